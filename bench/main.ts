@@ -106,10 +106,13 @@ const removed = ['P1', 'detector-pass', 'P2', 'half-space-trees'];
  * `npm run -s bench -- [-o json] [--count N] [--rounds N] [--data ROOT] [--reference BUILD] [NAME...]`:
  * prints the results, whether or not
  * they meet their goals, and returns the exit code. `npm run -s bench -- outages [--only NAME...] [--ci] [--keep
- * FOLDER] [-o json]` takes an hour and runs only when named.
+ * FOLDER] [-o json]` takes an hour and runs only when named, as does `prediction [--half development|held-out]
+ * [--set recordings|traces] [-o json]`, which takes minutes.
  */
 async function main(argv: readonly string[]): Promise<number> {
   if (argv.includes('outages')) return runOutageBench(argv.filter((word) => word !== 'outages'));
+  if (argv.includes('prediction'))
+    return (await import('./prediction/main.ts')).runPredictionBench(argv.filter((word) => word !== 'prediction'));
   const { values, positionals } = parseArgs({
     args: [...argv],
     options: {

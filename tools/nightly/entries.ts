@@ -116,6 +116,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   byName('a million active series', `${bench} series-memory --count 1000000`),
   byName('patching beside scripts', `${bench} patching --count 12`),
   byName('outages beside ordinary automation', `${bench} outages`),
+  byName('prediction beside alerting rules', `${bench} prediction`),
   byName('kubernetes: 10,000 pods', 'node test/e2e/kubernetes/at-scale.ts'),
   byName('kubernetes-cases', 'node test/e2e/kubernetes-cases/run.ts'),
   byName('data engines: what watching costs', 'node test/e2e/data-engines/cost.ts'),

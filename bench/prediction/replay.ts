@@ -1,0 +1,76 @@
+import { join } from 'node:path';
+import { prometheusIntegration } from '../../collectors/prometheus/integration.ts';
+import { loadPlaybooks, loadPolicy, policyErrorsText } from '../../daemon/agent-files.ts';
+import { createReplayAgent } from '../../daemon/replay/replay-agent.ts';
+import type { EntityRef } from '../../model/entity.ts';
+import type { AgentRecord } from '../../model/record.ts';
+import type { Range } from './rules.ts';
+import type { AgentOutput, Band, Warning } from './score.ts';
+
+const policyFile = join(import.meta.dirname, '../../examples/policies/stateless.yaml');
+const stepsPerRead = 720;
+
+const namesOf = ({ id }: EntityRef): string[] => id.split('/');
+
+/** Reduces the agent's records to what is scored. */
+function outputCollector(startS: number): { onRecord(record: AgentRecord): void; output(): AgentOutput } {
+  const secondsOf = (atMs: number): number => atMs / 1000 - startS;
+  const incidents = new Map<string, Warning>();
+  const restartTargets = new Map<string, string[]>();
+  const restarted = new Set<string>();
+  const bands: Band[] = [];
+  return {
+    onRecord(record) {
+      if (record.type === 'incident') {
+        const toS = secondsOf(record.resolvedAtMs ?? Number.POSITIVE_INFINITY);
+        incidents.set(record.id, { names: namesOf(record.entity), fromS: secondsOf(record.openedAtMs), toS });
+      } else if (record.type === 'plan') {
+        const restarts = record.steps.filter(({ action }) => action.name.includes('restart'));
+        restartTargets.set(
+          record.decisionId,
+          restarts.flatMap(({ action }) => namesOf(action.target)),
+        );
+      } else if (record.type === 'verdict' && record.wouldEffect === 'auto') {
+        for (const name of restartTargets.get(record.decisionId) ?? []) restarted.add(name);
+      } else if (record.type === 'failure-prediction' && record.came === undefined && record.expectedInMs !== null) {
+        const [p10Ms, p50Ms, p90Ms] = record.expectedInMs;
+        const inS = [p10Ms / 1000, p50Ms / 1000, p90Ms / 1000] as const;
+        bands.push({ names: namesOf(record.entity), atS: secondsOf(record.atMs), inS });
+      }
+    },
+    output: () => ({ incidents: [...incidents.values()], restarted: [...restarted], bands }),
+  };
+}
+
+/** Feeds a server's history to the agent's control loop. */
+export async function replayThroughAgent(url: string, { startS, lengthS, stepS }: Range): Promise<AgentOutput> {
+  const settings = prometheusIntegration.settings.parse({ url });
+  const history = await prometheusIntegration.history?.(settings, { pathOf: (path) => path });
+  const [policy, playbooks] = [loadPolicy(policyFile), loadPlaybooks([])];
+  if (!history) throw new Error('the prometheus integration offers no history');
+  if (!policy.ok) throw new Error(policyErrorsText(policy));
+  if (!playbooks.ok) throw new Error(playbooks.problems.map(({ where, message }) => `${where}: ${message}`).join('; '));
+  const [startMs, endMs, stepMs] = [1000 * startS, 1000 * (startS + lengthS), 1000 * stepS];
+  const { onRecord, output } = outputCollector(startS);
+  const files = { policy: policy.policy, playbooks: playbooks.playbooks };
+  const agent = createReplayAgent({
+    ...files,
+    clusterId: 'bench',
+    slos: [],
+    sources: ['prometheus'],
+    startMs,
+    stepMs,
+    onRecord,
+  });
+  for (let fromMs = startMs; fromMs < endMs; fromMs += stepsPerRead * stepMs) {
+    const toMs = Math.min(endMs, fromMs + stepsPerRead * stepMs);
+    const read = await history.read({ fromMs, toMs, stepMs }, new AbortController().signal);
+    if (!read.ok) throw new Error(`cannot read the history: ${read.why}`);
+    for (const { atMs, observations } of read.found.moments) {
+      agent.advanceTo(atMs);
+      agent.feed(atMs, new Map([['prometheus', observations]]));
+    }
+  }
+  agent.end();
+  return output();
+}
