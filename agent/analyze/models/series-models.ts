@@ -33,6 +33,7 @@ import {
   scoredForecastMinutesAhead,
 } from './scoreboard.ts';
 import { createSeasonSelection, type SeasonSelection, scoreSeasonalBaselines } from './season-selection.ts';
+import { steadyRisePerStep } from './steady-rise.ts';
 import {
   appendToMinuteHistory,
   createMinuteHistory,
@@ -162,7 +163,10 @@ export function advanceForecastModels(
   const step = history.endStep + 1;
   const predicted = boards.get(selection.champion)!.pending[1]![step % scoredForecastMinutesAhead[1]!]!;
   const seasonEvents = checkSeason(models, value);
+  const wasRising = steadyRisePerStep(models) !== null;
   appendToMinuteHistory(history, value);
+  // A rise, or its end, outdates the recorded forecast at once.
+  if (wasRising || steadyRisePerStep(models) !== null) models.writtenAtMs = 0;
   for (const board of boards.values()) scoreDueForecasts(board, step, value);
   scorePredictionIntervals(bands, step, value);
   if (Number.isFinite(value)) models.scatter += scatterWeight * (Math.abs(value - before) - models.scatter);
