@@ -1,8 +1,11 @@
+import { isOpenedByPrediction } from '../agent/knowledge/calibration-cases.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { HistoricalAlert } from '../agent/ports.ts';
 import { type EntityKey, type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
+import type { FailurePrediction } from '../model/forecast.ts';
 import type { Incident, RankedCause } from '../model/incident.ts';
-import { renderForDisplay } from '../model/messages/render.ts';
+import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
+import type { PageRecord } from '../model/page-record.ts';
 import { isPageOnlyPlan as isCall } from '../model/plan.ts';
 import { upperMedianOrNull } from '../model/statistics.ts';
 import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
@@ -23,6 +26,8 @@ export interface IncidentStats {
   spokeAtMs: number | null;
   /** The cause with the highest confidence during the incident. */
   cause: RankedCause | null;
+  /** Whether a failure that it predicted happened; null without a result. */
+  came: boolean | null;
 }
 
 /** The result of running the agent on historical metrics, with the alerts that fired at the time. */
@@ -35,6 +40,8 @@ export interface HistoryReplayResult {
   readonly knowledge: Knowledge;
   readonly traces: ReadonlyMap<IncidentId, IncidentStats>;
   readonly alerts: readonly HistoricalAlert[];
+  readonly predictions: readonly FailurePrediction[];
+  readonly pages: readonly PageRecord[];
   /** Time ranges without data. */
   readonly gaps: readonly (readonly [fromMs: number, toMs: number])[];
   /** The number of nodes, instances and series observed at the end. */
@@ -72,8 +79,8 @@ export interface ReplayedIncident {
   readonly downAfterPlanMs: number;
   /**
    * Whether history confirms the incident:
-   * - `borne-out`: an alert or downtime confirms it.
-   * - `warning`: a predicted failure did not happen, perhaps because an operator prevented it.
+   * - `borne-out`: an alert, downtime or the predicted failure confirms it.
+   * - `warning`: a prediction that was still open, without a result, when the replay ended.
    * - `false-alarm`: nothing confirms it.
    * - `note`: nothing confirms it, but the agent would not have notified anyone.
    */
@@ -89,7 +96,17 @@ export interface UnmatchedPage {
   readonly toMs: number;
 }
 
-export interface HistoryReplayView extends Omit<HistoryReplayResult, 'knowledge' | 'traces' | 'alerts'> {
+/** A page that the agent would have sent. */
+export interface ReplayedPage extends Pick<PageRecord, 'atMs' | 'incidentId' | 'severity' | 'to' | 'rule' | 'code'> {
+  readonly entity: string | null;
+}
+
+export interface HistoryReplayView
+  extends Omit<HistoryReplayResult, 'knowledge' | 'traces' | 'alerts' | 'predictions' | 'pages'> {
+  /** As in the journal, oldest first. A record with `came` is the result of an earlier one. */
+  readonly predictions: readonly Rendered<FailurePrediction>[];
+  /** The agent's own pages. `summary.pages` counts those that the alerting rules sent at the time. */
+  readonly pages: readonly ReplayedPage[];
   readonly isPartial: boolean;
   /** Sorted by downtime. Omits brief incidents that ended before the agent would have responded. */
   readonly incidents: readonly ReplayedIncident[];
@@ -139,6 +156,11 @@ export function historyReplayView({ knowledge, traces, alerts, ...findings }: Hi
   return {
     ...findings,
     isPartial: findings.endedBecause !== null,
+    predictions: renderForDisplay(findings.predictions),
+    pages: findings.pages.map(({ atMs, incidentId, severity, to, rule, code }) => {
+      const entity = nameOf(knowledge.incidents.get(incidentId)?.entity ?? null);
+      return { atMs, incidentId, entity, severity, to, rule, code };
+    }),
     incidents,
     leftAlone: all.length - incidents.length,
     needlessPages: unmatched.filter(({ entity }) => entity !== null),
@@ -187,12 +209,14 @@ function incidentOf(
 ): ReplayedIncident | null {
   const { id, openedAtMs, resolvedAtMs, entity } = incident;
   const isBrief = resolvedAtMs !== null && resolvedAtMs - openedAtMs < briefMs;
-  if (stats === undefined || (stats.spokeAtMs === null && isBrief)) return null;
+  // A prediction notifies as soon as it opens an incident.
+  const isPrediction = isOpenedByPrediction(knowledge.claims.get(id));
+  if (stats === undefined || (stats.spokeAtMs === null && isBrief && !isPrediction)) return null;
   const { downMs, downAfterPlanMs, worstSeverity, spokeAtMs, cause } = stats;
   const alertedAtMs = alerts.length === 0 ? null : Math.min(...alerts.map(({ fromMs }) => fromMs));
   return {
     id,
-    title: cause === null ? renderForDisplay(incident.title) : causeText(cause),
+    title: cause === null || isPrediction ? renderForDisplay(incident.title) : causeText(cause),
     entity: entityDisplayName(entity),
     severity: worstSeverity,
     openedAtMs,
@@ -208,7 +232,7 @@ function incidentOf(
     leadMs: alertedAtMs === null ? null : alertedAtMs - (spokeAtMs ?? openedAtMs),
     downMs,
     downAfterPlanMs,
-    standing: classifyIncident(stats, alerts),
+    standing: classifyIncident(stats, alerts, { isPrediction, isOpen: resolvedAtMs === null }),
   };
 }
 
@@ -216,18 +240,13 @@ function causeOf({ kind, entity, confidence, evidenceFor }: RankedCause): NonNul
   return { kind, entity: entityDisplayName(entity), confidence, why: renderForDisplay(evidenceFor[0]?.text ?? null) };
 }
 
-/**
- * Causes that warn of a future failure. If the failure never came, an operator may have prevented it, so they do not
- * count as false alarms.
- */
-const predictiveCauses: ReadonlySet<string> = new Set(['memory-leak', 'disk-fill']);
-
 function classifyIncident(
-  { downMs, cause, spokeAtMs }: IncidentStats,
+  { downMs, came, spokeAtMs }: IncidentStats,
   alerts: readonly HistoricalAlert[],
+  { isPrediction, isOpen }: { readonly isPrediction: boolean; readonly isOpen: boolean },
 ): ReplayedIncident['standing'] {
-  if (alerts.length > 0 || downMs > 0) return 'borne-out';
-  if (cause !== null && predictiveCauses.has(cause.kind)) return 'warning';
+  if (alerts.length > 0 || downMs > 0 || came === true) return 'borne-out';
+  if (isPrediction) return isOpen && came === null ? 'warning' : 'false-alarm';
   return spokeAtMs === null ? 'note' : 'false-alarm';
 }
 

@@ -1,9 +1,11 @@
+import { entityKey } from '../../model/entity.ts';
 import type { CauseSummary } from '../../model/feedback.ts';
+import type { FailurePrediction } from '../../model/forecast.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { SignalKind } from '../../model/signal.ts';
 import { type CalibrationCase, probabilityBinOf } from './calibration.ts';
 import { type IncidentFindingsForScoring, isSameCause } from './feedback-history.ts';
-import type { Knowledge } from './knowledge.ts';
+import type { Knowledge } from './knowledge-types.ts';
 import { isAnomalySignal } from './signal-shapes.ts';
 import { numberOfId } from './summaries.ts';
 
@@ -41,11 +43,37 @@ export function incidentCalibrationCases(knowledge: Knowledge, incident: ScoredI
   ];
 }
 
+export const isOpenedByPrediction = (findings: IncidentFindingsForScoring | undefined): boolean =>
+  findings?.detector === 'trend-to-limit';
+
+/** The id of the signal that goes with a prediction about a series. */
+export const predictionSignalId = ({ entity, metric }: Pick<FailurePrediction, 'entity' | 'metric'>): string =>
+  `trend-to-limit:${entityKey(entity)}:${metric}`;
+
+interface FindingsWithResult extends IncidentFindingsForScoring {
+  /** Whether a failure that the incident predicted happened. */
+  readonly came?: boolean;
+}
+
+/** Notes a prediction's result with the latest incident about it. One that came true outweighs any that did not. */
+export function rememberPredictionResult({ incidents, claims }: Knowledge, result: FailurePrediction): void {
+  if (result.came === undefined) return;
+  const signalId = predictionSignalId(result);
+  const incident = [...incidents.values()].findLast(({ signalIds }) => signalIds.includes(signalId));
+  const known: FindingsWithResult | undefined = incident && claims.get(incident.id);
+  if (incident === undefined || known === undefined) return;
+  const scored: FindingsWithResult = { ...known, came: known.came || result.came };
+  claims.set(incident.id, scored);
+}
+
 /** Whether an incident was real, from operator feedback or else from how it ended. */
 function wasReal({ feedback, claims }: Knowledge, { id, trust, signalIds }: ScoredIncident): boolean | null {
   const given = feedback.get(id);
   if (given !== undefined) return given.says !== 'not-an-incident';
-  const { ranItsCourse, isAftermath, causes } = claims.get(id)!;
+  const findings: FindingsWithResult = claims.get(id)!;
+  const { ranItsCourse, isAftermath, causes, came = null } = findings;
+  // The cause that the agent finds for a prediction only restates it.
+  if (isOpenedByPrediction(findings)) return trust === 'pushed' ? null : came;
   // Incidents from pushed telemetry count only with operator feedback.
   if (!ranItsCourse || trust === 'pushed') return null;
   const hadImpact = signalIds.some((one) => !isAnomalySignal({ kind: one.slice(0, one.indexOf(':')) as SignalKind }));

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type {
   HistoricalAlert,
+  HistoryCoverage,
   HistoryResult,
   HistorySource,
   HistoryWindow,
@@ -22,16 +23,20 @@ export interface ReplayOptions extends Omit<ReplayAgentOptions, 'sources' | 'sta
   readonly histories: readonly NamedHistorySource[];
   readonly fromMs: number;
   readonly toMs: number;
+  /** A multiple of 5 s; by default the sources' interval, or `stepMsMin` if that is longer. */
+  readonly stepMs?: number | undefined;
   /** Aborts the replay, which then returns the results so far. */
   readonly signal: AbortSignal;
   /** @param doneRatio fraction of the period that has been replayed, 0..1 */
   readonly onProgress: (doneRatio: number, atMs: number) => void;
 }
 
-/** Minimum replay step. The data that a live agent receives is seldom fresher than this. */
+/** Minimum of the default step, which keeps a replay of weeks short. */
 const stepMsMin = 60_000;
 /** Length of one read window. Two are in memory at once: one is replayed while the next loads. */
 const windowMs = 2 * 3_600_000;
+/** Prometheus refuses a query with more points than 11,000, and finds a sample up to 5 min old. */
+const [coveragePointsMax, lookBackMs] = [10_000, 300_000];
 /** Steps to replay before yielding to the event loop. */
 const stepsPerYield = 20;
 
@@ -40,10 +45,8 @@ const stepsPerYield = 20;
  * @returns the findings, or the reason why no history is available
  */
 export async function replayHistory(options: ReplayOptions): Promise<HistoryResult<HistoryReplayResult>> {
-  const { histories, fromMs, toMs, signal } = options;
-  const reached = await Promise.all(
-    histories.map(({ history }) => history.coverage({ fromMs, toMs, stepMs: 3_600_000 }, signal)),
-  );
+  const { histories, fromMs, toMs } = options;
+  const reached = await Promise.all(histories.map(({ history }) => coverageOf(history, options)));
   const refused = reached.find((one) => !one.ok);
   if (refused !== undefined) return refused;
   const known = reached.flatMap((one) => (one.ok && one.found !== null ? one.found : []));
@@ -53,11 +56,23 @@ export async function replayHistory(options: ReplayOptions): Promise<HistoryResu
       why: t`there is no data for that period`,
       fix: t`choose a more recent period with \`--since\``,
     };
-  const stepMs = Math.max(stepMsMin, 5_000 * Math.round(Math.max(...known.map((one) => one.intervalMs)) / 5_000));
+  const intervalMs = 5_000 * Math.round(Math.max(...known.map((one) => one.intervalMs)) / 5_000);
+  const stepMs = options.stepMs ?? Math.max(stepMsMin, intervalMs);
   const firstMs =
     Math.ceil(Math.max(fromMs, Math.min(...known.map((one) => one.fromMs)) - 3_600_000) / stepMs) * stepMs;
   const lastMs = Math.min(toMs, Math.max(...known.map((one) => one.toMs)) + 1);
   return { ok: true, found: await runReplay(options, { fromMs: firstMs, toMs: lastMs, stepMs }) };
+}
+
+/** A recording of less than an hour may lie between two hourly points. */
+async function coverageOf(
+  history: HistorySource,
+  { fromMs, toMs, signal }: ReplayOptions,
+): Promise<HistoryResult<HistoryCoverage | null>> {
+  const hourly = await history.coverage({ fromMs, toMs, stepMs: 3_600_000 }, signal);
+  if (!hourly.ok || hourly.found !== null) return hourly;
+  const stepMs = lookBackMs * Math.ceil((toMs - fromMs) / coveragePointsMax / lookBackMs);
+  return history.coverage({ fromMs, toMs, stepMs: Math.max(lookBackMs, stepMs) }, signal);
 }
 
 async function runReplay(options: ReplayOptions, whole: SteppedTimeRange): Promise<HistoryReplayResult> {
@@ -89,11 +104,11 @@ async function runReplay(options: ReplayOptions, whole: SteppedTimeRange): Promi
   const { nodes = [], instances = [] } = monitor.inventory ?? {};
   const watched = { nodes: nodes.length, instances: instances.length, series: monitor.series.count };
   const found = { knowledge, traces: trace.traces, alerts: joinAlerts(alerts, stepMs), gaps, watched, endedBecause };
-  return { fromMs, toMs: reachedMs, stepMs, ...found };
+  return { fromMs, toMs: reachedMs, stepMs, ...found, predictions: trace.predictions, pages: trace.pages };
 }
 
 function windowAt({ toMs, stepMs }: SteppedTimeRange, fromMs: number): SteppedTimeRange {
-  return { fromMs, toMs: Math.min(toMs, fromMs + windowMs), stepMs };
+  return { fromMs, toMs: Math.min(toMs, fromMs + stepMs * Math.ceil(windowMs / stepMs)), stepMs };
 }
 
 interface WindowData {

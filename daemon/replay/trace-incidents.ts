@@ -1,14 +1,20 @@
 import type { AgentState } from '../../agent/agent-state.ts';
+import { predictionSignalId } from '../../agent/knowledge/calibration-cases.ts';
 import { type Topology, topologyOf } from '../../agent/monitor/topology.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
+import type { FailurePrediction } from '../../model/forecast.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
 import type { Instance } from '../../model/inventory.ts';
+import type { PageRecord } from '../../model/page-record.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import type { IncidentStats } from '../../views/history-replay.ts';
 
 export interface ReplayIncidentTracer {
   readonly traces: ReadonlyMap<IncidentId, IncidentStats>;
+  /** The journalled predictions and their results, oldest first. */
+  readonly predictions: readonly FailurePrediction[];
+  readonly pages: readonly PageRecord[];
   onRecord(record: AgentRecord): void;
   /** Adds the open incidents' downtime for the step that just ended. */
   count(agent: AgentState, stepMs: number): void;
@@ -17,22 +23,18 @@ export interface ReplayIncidentTracer {
 export function createReplayIncidentTracer(): ReplayIncidentTracer {
   const traces = new Map<IncidentId, IncidentStats>();
   const planned = new Set<IncidentId>();
+  const predictions: FailurePrediction[] = [];
+  const pages: PageRecord[] = [];
+  const lastTraceOfSignal = new Map<string, IncidentStats>();
   const traceOf = (id: IncidentId): IncidentStats => {
-    const known = traces.get(id);
-    if (known !== undefined) return known;
-    const fresh: IncidentStats = {
-      concerns: new Set(),
-      downMs: 0,
-      downAfterPlanMs: 0,
-      worstSeverity: 4,
-      spokeAtMs: null,
-      cause: null,
-    };
-    traces.set(id, fresh);
-    return fresh;
+    const trace = traces.get(id) ?? createIncidentStats();
+    traces.set(id, trace);
+    return trace;
   };
   return {
     traces,
+    predictions,
+    pages,
     onRecord(record) {
       switch (record.type) {
         case 'plan':
@@ -42,7 +44,12 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
           if (record.wouldEffect !== null && record.wouldEffect !== 'deny')
             traceOf(record.incidentId).spokeAtMs ??= record.atMs;
           return;
+        case 'failure-prediction':
+          predictions.push(record);
+          takeResult(lastTraceOfSignal.get(predictionSignalId(record)), record);
+          return;
         case 'call':
+          pages.push(record);
           traceOf(record.incidentId).spokeAtMs ??= record.atMs;
           return;
         case 'diagnosis':
@@ -50,13 +57,19 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
           return;
         case 'incident':
           takeIncident(traceOf(record.id), record);
+          for (const id of record.signalIds) lastTraceOfSignal.set(id, traceOf(record.id));
       }
     },
-    count({ analysis, monitor }, stepMs) {
+    count({ analysis, monitor, knowledge }, stepMs) {
       if (monitor.inventory === null) return;
       for (const { incident, signals } of analysis.incidents.cases.values()) {
         const trace = traceOf(incident.id);
-        for (const { entity } of signals.values()) trace.concerns.add(entityKey(entity));
+        for (const { entity, metric } of signals.values()) {
+          trace.concerns.add(entityKey(entity));
+          // What was full from the start has no prediction, and so no result.
+          if (knowledge.forecasts.get(`${entityKey(entity)} ${metric}`)?.exhaustion?.stage === 'full')
+            trace.came = true;
+        }
         const members = membersOf(incident.entity, topologyOf(monitor.inventory));
         const downMs = stepMs * members.filter((one) => !serves(one)).length;
         trace.downMs += downMs;
@@ -66,6 +79,22 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
       }
     },
   };
+}
+
+function createIncidentStats(): IncidentStats {
+  return {
+    concerns: new Set(),
+    downMs: 0,
+    downAfterPlanMs: 0,
+    worstSeverity: 4,
+    spokeAtMs: null,
+    cause: null,
+    came: null,
+  };
+}
+
+function takeResult(trace: IncidentStats | undefined, { came }: FailurePrediction): void {
+  if (trace !== undefined && came !== undefined) trace.came ||= came;
 }
 
 function takeCause(trace: IncidentStats, { causes: [first] }: Diagnosis): void {

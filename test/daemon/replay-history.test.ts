@@ -148,3 +148,14 @@ test('the HTML report comes from the message catalogue', async () => {
   expect(page).toContain('⟦It would have proposed⟧');
   expect(untranslatedWords(withoutMarkup(page))).toEqual(['OrdersLate']);
 });
+
+test('replays at the given step, also a recording that lies between two hourly points', async () => {
+  const history = historyWith([]);
+  const range = { fromMs: downFromMs - 10 * minuteMs, toMs: downFromMs + 10 * minuteMs };
+  const coverage: HistorySource['coverage'] = async ({ stepMs }) => ({
+    ok: true,
+    found: stepMs < 60 * minuteMs ? { ...range, intervalMs: 15_000 } : null,
+  });
+  const view = await replayed({ ...history, coverage }, { ...range, stepMs: 5_000 });
+  expect(view).toMatchObject({ stepMs: 5_000, gaps: [], incidents: [{ entity: 'worker-2' }] });
+});

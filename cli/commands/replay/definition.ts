@@ -11,6 +11,7 @@ export const replayCommands: readonly CliCommandEntry[] = [
     ),
     options: [
       ['--since <duration>', phrase('how far back, such as 24h or 90d; default 30d')],
+      ['--step <duration>', phrase('time between samples, from 5s to 30m; default: the scrape interval, at least 1m')],
       ['--url <address>', phrase('Prometheus-compatible server with the telemetry; default: the configured ones')],
       ['--report <file>', phrase('write the full HTML report')],
     ],

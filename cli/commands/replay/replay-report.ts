@@ -40,7 +40,7 @@ export function replayReportHtml(view: HistoryReplayView): string {
       ...(timelines.length === 0 ? [] : [timelineChart(incidentTimelineRows(timelines, toMs), fromMs, toMs)]),
       ...timelines.map((incidentTimeline) => incidentTimelineSection(incidentTimeline, null)),
       ...section(t`The other incidents`, real.slice(timelinesMax).map(incidentRow), incidentHead),
-      ...section(t`Limit warnings that did not come true`, withStatus('warning').map(wrongRow), wrongHead),
+      ...section(t`Predictions that were still open at the end`, withStatus('warning').map(wrongRow), wrongHead),
       ...section(t`False alarms`, withStatus('false-alarm').map(wrongRow), wrongHead),
       ...section(t`Recorded without a notification`, withStatus('note').map(wrongRow), wrongHead),
       ...section(t`Pages without a measured fault`, needlessPages.map(pageRow), pageHead),

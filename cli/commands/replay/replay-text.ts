@@ -16,10 +16,7 @@ export function replayResultText(view: HistoryReplayView): string {
     ...replaySummaryLines(view),
     ...section(t`Incidents, by downtime`, real.length === 0 ? [] : [incidentTable(real)]),
     ...section(t`False alarms: no alert or outage confirms them`, withStatus('false-alarm').map(wrongLine)),
-    ...section(
-      t`Limit warnings that did not come true: an operator may have intervened`,
-      withStatus('warning').map(wrongLine),
-    ),
+    ...section(t`Predictions that were still open at the end`, withStatus('warning').map(wrongLine)),
     ...section(t`Recorded without a notification`, withStatus('note').map(wrongLine)),
     ...section(t`Pages for which no fault was measured`, needlessPages.map(pageLine)),
     ...section(t`Not visible in this replay`, [...unseenPages.map(pageLine), ...replayBlindSpots(view)]),

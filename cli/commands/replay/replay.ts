@@ -2,10 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
 import type { Integration } from '../../../agent/integration.ts';
+import { parseDurationMs } from '../../../config/units.ts';
 import { loadAgentFiles } from '../../../daemon/agent-files.ts';
 import type { NamedHistorySource, ReplayOptions } from '../../../daemon/replay/replay-history.ts';
 import { t, translated } from '../../../model/messages/language.ts';
 import { durationText } from '../../../model/text.ts';
+import { minuteMs } from '../../../model/time.ts';
 import { historyReplayView } from '../../../views/history-replay.ts';
 import { loadConfig } from '../../config-file.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textOption, usageError } from '../../io.ts';
@@ -24,6 +26,7 @@ type ReplaySetup = Pick<ReplayOptions, 'clusterId' | 'slos' | 'policy' | 'playbo
 export async function replayCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   if (args[0] !== undefined) return (await import('./advice.ts')).replayLlmRankingCommand(io, args);
   const fromMs = sinceOptionStartMs(io, { since: '30d', ...options });
+  const stepMs = stepOptionMs(options);
   const report = textOption(options, 'report');
   const url = textOption(options, 'url');
   const setup = url === null ? await setupFromConfig(io) : await setupFromUrl(io, url);
@@ -33,7 +36,7 @@ export async function replayCommand(io: CliIo, args: readonly string[], options:
   process.on('SIGINT', stop);
   const { signal } = interrupted;
   const onProgress = progressTo(io);
-  const answer = await replayHistory({ ...setup, fromMs, toMs: io.nowMs(), signal, onProgress });
+  const answer = await replayHistory({ ...setup, fromMs, toMs: io.nowMs(), stepMs, signal, onProgress });
   process.off('SIGINT', stop);
   if (!answer.ok) {
     const { why: message, fix: hint } = answer;
@@ -47,6 +50,15 @@ export async function replayCommand(io: CliIo, args: readonly string[], options:
   printResult(io, view, replayResultText);
   if (signal.aborted) return exitCodes.interrupted;
   return view.isPartial ? exitCodes.failed : exitCodes.done;
+}
+
+/** The loop of a replay ticks every 5 s, and a longer step than 30 min would let its lease expire. */
+function stepOptionMs(options: CliOptions): number | undefined {
+  const text = textOption(options, 'step');
+  if (text === null) return undefined;
+  const ms = parseDurationMs(text) ?? 0;
+  if (ms >= 5_000 && ms <= 30 * minuteMs && ms % 5_000 === 0) return ms;
+  throw usageError('--step', t`"${text}" is not a multiple of 5s from 5s to 30m`, t`such as 15s or 5m`);
 }
 
 /** Logs progress and the estimated time left every 5 s. */
@@ -70,9 +82,17 @@ async function setupFromConfig(io: CliIo): Promise<ReplaySetup> {
   const files = loadAgentFiles(config);
   if (!files.ok) throw new CliError(exitCodes.usage, files.problems);
   const pathOf = (written: string) => resolve(dirname(config.file), written);
+  const context = { pathOf, profileFolders: config.profiles };
   const histories: NamedHistorySource[] = [];
+  // Such as a profile of the user's that is not valid.
+  const unusable = ({ message }: Error): never => {
+    throw usageError(config.file, message);
+  };
   for (const { name, kind, settings } of config.integrations) {
-    const history = await io.integrations.find((one) => one.kind === kind)?.history?.(settings, { pathOf });
+    const history = await io.integrations
+      .find((one) => one.kind === kind)
+      ?.history?.(settings, context)
+      .catch(unusable);
     if (history) histories.push({ name, history });
   }
   if (histories.length === 0)

@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { incidentCalibrationCases, rememberPredictionResult } from '../../agent/knowledge/calibration-cases.ts';
+import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
+import { createReplayIncidentTracer } from '../../daemon/replay/trace-incidents.ts';
+import type { Feedback } from '../../model/feedback.ts';
+import type { FailurePrediction } from '../../model/forecast.ts';
+import type { AgentRecord } from '../../model/record.ts';
+import { hourMs } from '../../model/time.ts';
+import { historyReplayView } from '../../views/history-replay.ts';
+import { exhaustionForecasts, predictionIncident } from './exhaustion-records.ts';
+import { diagnosis, startMs } from './records.ts';
+
+const [leak] = exhaustionForecasts();
+const [raised, opened] = predictionIncident(leak, 'INC-0001');
+const endMs = startMs + hourMs;
+const diagnosed: AgentRecord[] = [raised, opened, diagnosis];
+const withdrawn: AgentRecord[] = [...diagnosed, { ...raised, clearedAtMs: endMs }, { ...opened, resolvedAtMs: endMs }];
+
+const result = (came: boolean, metric = leak.metric): FailurePrediction => ({
+  ...{ type: 'failure-prediction', atMs: endMs, entity: leak.entity, how: 'killed at its memory limit', metric, came },
+  ...{ horizonMs: hourMs, probability: 0.85, expectedInMs: null, model: 'test', reasons: [] },
+});
+
+function played(records: readonly AgentRecord[]) {
+  const [knowledge, tracer] = [createKnowledge(), createReplayIncidentTracer()];
+  for (const record of records) {
+    applyRecordToKnowledge(knowledge, record);
+    tracer.onRecord(record);
+  }
+  return { knowledge, ...tracer };
+}
+
+test.each([
+  ['no result', [], null],
+  ['a result about another resource', [result(true, 'disk.usage')], null],
+  ['a failure that did not come', [result(false)], false],
+  ['a failure that came', [result(true), result(false)], true],
+])('in calibration, a diagnosed prediction with %s is real: %j', (_name, results, held) => {
+  const { knowledge } = played(withdrawn);
+  for (const record of results) rememberPredictionResult(knowledge, record);
+  expect(incidentCalibrationCases(knowledge, opened)[0]).toMatchObject({ kind: 'trend-to-limit', held });
+});
+
+test('feedback scores a prediction that has no result', () => {
+  const { knowledge } = played(withdrawn);
+  knowledge.feedback.set(opened.id, { says: 'not-an-incident' } as Feedback);
+  expect(incidentCalibrationCases(knowledge, opened)[0]?.held).toBe(false);
+});
+
+function replayed(records: readonly AgentRecord[]) {
+  const { knowledge, traces, predictions, pages } = played(records);
+  return historyReplayView({
+    ...{ knowledge, traces, predictions, pages, fromMs: startMs, toMs: endMs, stepMs: 60_000, alerts: [], gaps: [] },
+    ...{ watched: { nodes: 0, instances: 0, series: 0 }, endedBecause: null },
+  });
+}
+
+test.each([
+  ['was withdrawn', withdrawn, 'false-alarm'],
+  ['outlasted its time', [...diagnosed, result(false)], 'false-alarm'],
+  ['came true', [...withdrawn, result(true)], 'borne-out'],
+  ['is still open', diagnosed, 'warning'],
+])('in a replay, a prediction that %s', (_name, records, standing) => {
+  expect(replayed(records)).toMatchObject({
+    incidents: [{ standing }],
+    summary: { falseAlarms: Number(standing === 'false-alarm') },
+  });
+});
+
+test('a replay lists its predictions and pages', () => {
+  const page = { atMs: endMs, incidentId: opened.id, severity: 2, to: [], rule: 'r', code: 'GUARD_ELSEWHERE' } as const;
+  expect(replayed([...diagnosed, { ...page, type: 'call', decisionId: null }, result(true)])).toMatchObject({
+    predictions: [result(true)],
+    pages: [{ ...page, entity: 'worker-2' }],
+  });
+});
