@@ -1,18 +1,18 @@
 import { t, term, translated } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import { durationText, entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
+import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { recall } from '../views/agent-api.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import { recallWithSimilar } from '../views/ask/similar-incidents.ts';
+import { whatBreaksNext } from '../views/breaks-next/breaks-next.ts';
 import { parseDecisionId, parseIncidentId } from '../views/commands/arguments.ts';
 import { commandReplyText } from '../views/commands/reply.ts';
 import { type CommandName, commandNamed } from '../views/commands/table.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
 import { decisionView } from '../views/decision.ts';
 import { fleetHeadline, fleetRowText, fleetTables } from '../views/fleet/tables.ts';
-import { failureProbabilityText, failureTargetName, forecastsView } from '../views/forecasts.ts';
 import { expectationMetSuffix } from '../views/format-amounts.ts';
 import { findEntities, formatEntityCandidates, impactView } from '../views/impact.ts';
 import { incidentView } from '../views/incident.ts';
@@ -27,6 +27,7 @@ import { roughDuration } from '../views/situation/chart.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { blockLines } from '../views/situation/text.ts';
 import { approvalParts, approvalsMessage } from './approval-message.ts';
+import { breaksNextMessage } from './breaks-next-message.ts';
 import { type CardOptions, chartAndLink, dotted, typedOffers } from './card-parts.ts';
 import { diagnosisFacts } from './diagnosis-facts.ts';
 import { chatHelpMessage } from './help-message.ts';
@@ -142,22 +143,7 @@ function whyMessage(api: AgentApi, about: string): ChatMessage {
 
 function forecastMessage(api: AgentApi, about: string, nowMs: number): ChatMessage {
   const scope = { nowMs, inventory: api.inventory(), about: about === '' ? null : about };
-  const { forecasts, predictions } = forecastsView(api.knowledge(), scope);
-  const lines = [
-    ...forecasts.flatMap(({ entity, metric, ahead }) =>
-      ahead?.crossMsP50 == null
-        ? []
-        : [t`${entityDisplayName(entity)} ${metric} reaches its limit in ${durationText(ahead.crossMsP50)}`],
-    ),
-    ...predictions.map(
-      (one) =>
-        t`${failureTargetName(one)} ${term(one.how)} within ${durationText(one.leftMs)} (${failureProbabilityText(one)})`,
-    ),
-  ];
-  return textChatMessage(
-    lines.length === 0 ? t`no limit is reached within the forecast horizon` : t`Expected`,
-    lines.slice(0, linesMax),
-  );
+  return breaksNextMessage(whatBreaksNext(api.knowledge(), scope));
 }
 
 function impactMessage(api: AgentApi, about: string): ChatMessage {

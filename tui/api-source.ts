@@ -2,6 +2,7 @@ import { createParser } from 'eventsource-parser';
 import { applyRecordToKnowledge, createKnowledge } from '../agent/knowledge/knowledge.ts';
 import { readAskStream } from '../api/read-progress.ts';
 import type { AgentCommand } from '../model/command.ts';
+import type { Forecast } from '../model/forecast.ts';
 import type { Inventory } from '../model/inventory.ts';
 import type { InvestigationProgress } from '../model/investigation.ts';
 import { t } from '../model/messages/language.ts';
@@ -198,7 +199,12 @@ class ApiSource implements TuiDataSource {
   async #readForecasts(): Promise<void> {
     if (this.#polls++ % pollsPerForecastRead !== 0) return;
     const view = (await getDaemonJson(this.#connection, '/v1/forecasts')) as ForecastsView | null;
-    for (const forecast of view?.forecasts ?? []) applyRecordToKnowledge(this.#knowledge, forecast);
+    if (view === null) return;
+    // A resource's forecast stands for hours, and the daemon withdraws it by leaving it out.
+    for (const [key, forecast] of this.#knowledge.forecasts)
+      if (forecast.exhaustion) this.#knowledge.forecasts.set(key, { ...forecast, standsForMs: 0 });
+    // Like the records of the event stream, these have their statements as text.
+    for (const forecast of view.forecasts) applyRecordToKnowledge(this.#knowledge, forecast as unknown as Forecast);
   }
 
   /** Discards the accumulated state if a daemon of another cluster now answers at the same address. */

@@ -1,3 +1,5 @@
+import { resourceOfMetric } from '../model/exhaustion/resource.ts';
+import { formatResource } from '../model/messages/en/exhaustion.ts';
 import { phrase, translated } from '../model/messages/language.ts';
 
 const labels: Readonly<Record<string, string>> = {
@@ -16,5 +18,10 @@ const labels: Readonly<Record<string, string>> = {
   'work.duration': phrase('mean processing time'),
   'work.latency': phrase('p95 latency'),
 };
-export const metricLabel = (metric: string): string =>
-  Object.hasOwn(labels, metric) ? translated(labels[metric]!) : metric;
+
+export function metricLabel(metric: string): string {
+  const label = Object.hasOwn(labels, metric) ? labels[metric] : undefined;
+  if (label !== undefined) return translated(label);
+  const resource = resourceOfMetric(metric);
+  return resource === null ? metric : formatResource({ resource: resource.name, part: resource.part });
+}

@@ -5,6 +5,8 @@ import type { Outcome } from '../model/outcome.ts';
 import { formatAction } from '../model/text.ts';
 import type { AgentStatus } from './agent-api.ts';
 import type { ApprovalView } from './approvals.ts';
+import { isWithinNotice, whatBreaksNext } from './breaks-next/breaks-next.ts';
+import type { UpcomingFailure } from './breaks-next/types.ts';
 import { type IncidentSummary, incidentsView } from './incident.ts';
 import { type AttentionItem, itemsNeedingOperator } from './needs-you.ts';
 import { type OutstandingChangeView, outstandingView } from './outstanding.ts';
@@ -43,6 +45,8 @@ export interface Overview {
   readonly lastActions: readonly LastAction[];
   /** The patch rollout that is active or has just ended; absent if there is none. */
   readonly rollout?: RolloutView;
+  /** What is full or within its notice, without charts; absent if nothing is. */
+  readonly breaksNext?: readonly UpcomingFailure[];
 }
 
 export function overviewOf(api: SituationApi, nowMs?: number): Overview {
@@ -66,7 +70,15 @@ export function buildOverview(
     outstanding: outstandingView(knowledge, nowMs),
     lastActions: lastActions(knowledge, nowMs - lastActionsMs),
   });
-  return { ...shown, situation: buildSituation({ ...live, knowledge, status, nowMs }), ...(rollout && { rollout }) };
+  const breaksNext = whatBreaksNext(knowledge, { nowMs, inventory: live.inventory })
+    .filter(isWithinNotice)
+    .map((row) => ({ ...row, chart: null }));
+  return {
+    ...shown,
+    situation: buildSituation({ ...live, knowledge, status, nowMs }),
+    ...(rollout && { rollout }),
+    ...(breaksNext.length > 0 && { breaksNext }),
+  };
 }
 
 function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {

@@ -22,6 +22,8 @@ import {
   formatTimeOfDay,
 } from '../model/text.ts';
 import { isVerdictDueToApproval, type Verdict } from '../model/verdict.ts';
+import { whatBreaksNextIn } from './breaks-next/breaks-next.ts';
+import { upcomingFailureSentence } from './breaks-next/text.ts';
 import { rehearsalShowsNoDifference } from './plan-reason.ts';
 import { proposalView } from './proposal.ts';
 
@@ -106,6 +108,9 @@ function signalText(signal: Signal): string {
 }
 
 function forecastText(forecast: Forecast): string | null {
+  if (forecast.standsForMs === 0) return null;
+  const [row] = forecast.exhaustion ? whatBreaksNextIn([forecast], forecast.atMs) : [];
+  if (row) return upcomingFailureSentence(row);
   const inMs = forecast.limit?.crossMsP50 ?? null;
   if (forecast.limit === null || inMs === null) return null;
   const error =

@@ -1,7 +1,9 @@
 import { type ActionSpec, actionCatalogue } from '../model/actions.ts';
 import { causeTitle } from '../model/cause-title.ts';
 import type { EntityRef } from '../model/entity.ts';
+import { exhaustionOfSignal } from '../model/exhaustion/signal.ts';
 import { t, translated } from '../model/messages/language.ts';
+import type { Statement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
 
 /** Describes a cause in a short sentence: `worker-5 leaked memory`. */
@@ -9,8 +11,17 @@ export function causeText(cause: {
   readonly kind: string;
   readonly entity: EntityRef;
   readonly condition?: Parameters<typeof causeTitle>[2];
+  readonly evidenceFor?: readonly { readonly text: Statement | string }[];
 }): string {
+  // This cause is mostly found days before the disk is full.
+  if (cause.kind === 'disk-fill' && !cause.evidenceFor?.some(({ text }) => saysFull(text)))
+    return t`Disk of ${plainName(cause.entity)} is filling up`;
   return escapeForDisplay(causeTitle(cause.kind, plainName(cause.entity), cause.condition));
+}
+
+function saysFull(text: Statement | string): boolean {
+  if (typeof text === 'string') return false;
+  return text.code === 'about' ? saysFull(text.values.why) : exhaustionOfSignal({ explanation: text })?.isFull === true;
 }
 
 /** Describes a completed action: `Scaled worker to 10`. */

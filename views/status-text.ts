@@ -1,6 +1,7 @@
 import { phrase, t, term } from '../model/messages/language.ts';
 import { countedText, durationText, formatTimeOfDay } from '../model/text.ts';
 import type { AgentResourceUsage } from './agent-api.ts';
+import { upcomingFailureHeadline } from './breaks-next/text.ts';
 import { changeEndingText } from './outstanding.ts';
 import type { Overview } from './overview.ts';
 import { columnLines, hanging } from './plain-text.ts';
@@ -53,7 +54,7 @@ export function statusText(view: Overview, layout: TextLayout): string {
     ),
     rollout ? rolloutLines(rollout, width) : [],
     section(t`POLICY WARNINGS`, wrap(status.policyWarnings)),
-    section(t`FORECASTS`, wrap(status.warnings)),
+    section(t`FORECASTS`, [...upcomingLines(view, width), ...wrap(status.warnings)]),
     ...changeSections(view, layout),
   ]
     .filter((lines) => lines.length > 0)
@@ -71,6 +72,17 @@ function firstRows<Row>(
 ): string[] {
   const more = rows.length > max ? [t`${rows.length - max} more: homeostat ${command}`] : [];
   return [...rows.slice(0, max).flatMap(linesOf), ...more];
+}
+
+/** What is full or within its notice, unless it is among the impacts above. */
+function upcomingLines({ breaksNext = [], situation }: Overview, width: number): string[] {
+  const said = situation.impacts.slice(0, impactsMax);
+  const rest = breaksNext.filter((row) =>
+    row.source === 'resource'
+      ? !said.some(({ title }) => title.startsWith(row.title))
+      : !said.some(({ kind, entity }) => kind === 'forecast' && entity.id === row.entity.id),
+  );
+  return firstRows(rest, (row) => hanging('', upcomingFailureHeadline(row), width), 'forecast');
 }
 
 /** An approval request is never left out. */

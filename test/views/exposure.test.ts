@@ -33,7 +33,8 @@ function reportAfter(polls: [day: number, ...hosts: HostPackages[]][], day: numb
     knowledge = parseKnowledge(serializeKnowledge(knowledge));
   }
   const { answer, parts } = weeklyReport(knowledge, 'c', at(day));
-  return { answer, records, text: parts.flatMap(({ rows }) => rows.map(answerRowText)).join('\n') };
+  const own = parts.filter(({ heading }) => heading !== 'What breaks next');
+  return { answer, records, text: own.flatMap(({ rows }) => rows.map(answerRowText)).join('\n') };
 }
 
 test('the weekly report lists exploited updates first, and counts host-days and patch age', () => {

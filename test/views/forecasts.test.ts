@@ -61,7 +61,7 @@ test('a limit crossing that is not renewed is hidden first, and the forecast and
   expect(seen(104).forecasts[0]?.ahead).not.toBeNull();
   expect(seen(105).forecasts[0]?.ahead).toBeNull();
   expect(seen(111)).toMatchObject({ forecasts: [{}], predictions: [{}] });
-  expect(seen(112)).toEqual({ forecasts: [], predictions: [] });
+  expect(seen(112)).toEqual({ breaksNext: [], forecasts: [], predictions: [] });
 });
 
 test('a forecast or prediction past its horizon is not shown, even if it has not expired', () => {
@@ -70,7 +70,7 @@ test('a forecast or prediction past its horizon is not shown, even if it has not
   applyRecordToKnowledge(knowledge, { ...prediction, horizonMs: 6 * minuteMs });
   const shown = (minute: number) => forecastsView(knowledge, { nowMs: minute * minuteMs, inventory: null });
   expect(shown(105)).toMatchObject({ forecasts: [{}], predictions: [{}] });
-  expect(shown(106)).toEqual({ forecasts: [], predictions: [] });
+  expect(shown(106)).toEqual({ breaksNext: [], forecasts: [], predictions: [] });
 });
 
 test.each([

@@ -1,6 +1,7 @@
-import type { Forecast } from '../../model/forecast.ts';
 import { t } from '../../model/messages/language.ts';
-import { formatTimeOfDay } from '../../model/text.ts';
+import { formatLocalDateTime, formatTimeOfDay } from '../../model/text.ts';
+import { dayMs } from '../../model/time.ts';
+import type { ActiveForecast } from '../../views/breaks-next/active.ts';
 import { compactMetricValueText } from '../../views/format-amounts.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { fitToWidth, type ScreenLine, type SpanStyle, screenLine, styledSpan, type TextSpan } from './text.ts';
@@ -19,7 +20,7 @@ const margin = 2;
  * @param height number of rows, including the axis
  */
 export function forecastChartLines(
-  forecast: Forecast,
+  forecast: ActiveForecast,
   history: readonly Point[],
   height: number,
   view: TuiDisplayOptions,
@@ -50,13 +51,15 @@ interface Scale {
   columnOf(atMs: number): number;
 }
 
-function scaleOf(forecast: Forecast, history: readonly Point[], rows: number, columns: number): Scale {
-  const { q10, q90, atMs, stepMs, q50, limit } = forecast;
-  const toMs = atMs + stepMs * q50.length;
-  // Show history for a third of the forecast horizon, which is enough to see the trend.
-  const fromMs = Math.max(history[0]?.atMs ?? atMs, atMs - (toMs - atMs) / 3);
+function scaleOf(forecast: ActiveForecast, history: readonly Point[], rows: number, columns: number): Scale {
+  const { q10, q90, atMs, stepMs, q50, limit, exhaustion } = forecast;
+  const toMs = atMs + Math.max(1, stepMs * q50.length);
+  // A third of the forecast horizon is enough to see a trend. The history of a resource is the reason for its forecast.
+  const fromMs = Math.max(history[0]?.atMs ?? atMs, exhaustion ? 0 : atMs - (toMs - atMs) / 3);
   const shown = history.filter((point) => point.atMs >= fromMs).map((point) => point.value);
-  const values = [...q10, ...q90, ...shown, ...(limit === null ? [] : [limit.value])];
+  // Usage cannot go beyond its limit.
+  const reachable = (value: number) => !exhaustion || (value >= 0 && (!limit?.value || value <= limit.value));
+  const values = [...[...q10, ...q90].filter(reachable), ...shown, ...(limit === null ? [] : [limit.value])];
   const high = Math.max(...values);
   const low = Math.min(...values);
   const padding = (high - low || Math.abs(high) || 1) * 0.05;
@@ -84,7 +87,7 @@ function put(grid: Grid, rowAt: number, columnAt: number, text: string, style: S
 
 function drawFuture(
   grid: Grid,
-  { q10, q50, q90, atMs, stepMs, limit }: Forecast,
+  { q10, q50, q90, atMs, stepMs, limit }: ActiveForecast,
   scale: Scale,
   { glyphs }: TuiDisplayOptions,
 ): void {
@@ -93,13 +96,16 @@ function drawFuture(
     for (let column = 0; column < columns; column += 1)
       put(grid, scale.rowOf(limit.value), column, glyphs.limit, 'bad');
   }
-  for (let column = scale.columnOf(atMs); column < columns; column += 1) {
+  for (let column = scale.columnOf(atMs); column < columns && q50.length > 0; column += 1) {
     const at = scale.fromMs + (column / (columns - 1)) * (scale.toMs - scale.fromMs);
     const step = Math.max(0, Math.min(q50.length - 1, Math.round((at - atMs) / stepMs) - 1));
+    if ((q10[step] ?? 0) > scale.top || (q90[step] ?? 0) < scale.bottom) continue;
     for (let rowAt = scale.rowOf(q90[step]!); rowAt <= scale.rowOf(q10[step]!); rowAt += 1) {
       put(grid, rowAt, column, glyphs.band, 'dim');
     }
-    put(grid, scale.rowOf(q50[step]!), column, glyphs.expected, 'accent');
+    const expected = q50[step] ?? 0;
+    if (expected <= scale.top && expected >= scale.bottom)
+      put(grid, scale.rowOf(expected), column, glyphs.expected, 'accent');
   }
 }
 
@@ -120,9 +126,10 @@ export function joinCells(cells: readonly TextSpan[]): TextSpan[] {
   return joined;
 }
 
-function axisLine({ atMs }: Forecast, scale: Scale, columns: number, view: TuiDisplayOptions): ScreenLine {
-  const minute = (ms: number) => formatTimeOfDay(ms).slice(0, 5);
-  const madeAt = scale.columnOf(atMs);
+function axisLine({ atMs }: ActiveForecast, scale: Scale, columns: number, view: TuiDisplayOptions): ScreenLine {
+  const isLong = scale.toMs - scale.fromMs > 2 * dayMs;
+  const minute = (ms: number) => (isLong ? formatLocalDateTime(ms).slice(5, 10) : formatTimeOfDay(ms).slice(0, 5));
+  const madeAt = Math.min(scale.columnOf(atMs), columns - 'made hh:mm  hh:mm'.length);
   const before = (madeAt > 'hh:mm '.length ? minute(scale.fromMs) : '').padEnd(madeAt);
   const marks = fitToWidth(before + t`made ${minute(atMs)}`, columns - 'hh:mm'.length) + minute(scale.toMs);
   return screenLine(styledSpan(`${' '.repeat(labelWidth)} ${view.glyphs.verticalRule}${marks}`, 'dim'));

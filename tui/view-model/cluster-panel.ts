@@ -1,9 +1,7 @@
-import type { Forecast } from '../../model/forecast.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { percentText } from '../../model/text.ts';
-import { compactDuration } from './format.ts';
 import type { InstanceAvailability } from './health.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
 
@@ -43,17 +41,6 @@ export function clusterPanelEntries(inventory: Inventory): ClusterPanelEntry[] {
     ({ id }): ClusterPanelEntry => ({ key: `queue/${id}`, units: '', up: 'all', entities: new Set([`queue/${id}`]) }),
   );
   return [...workloads, ...groups, ...queues];
-}
-
-/** The earliest and latest time to a limit, such as `8m-13m`; a single time if both are equal. */
-export function timeToLimitRangeText({ crossMsP10, crossMsP90 }: NonNullable<Forecast['limit']>): string {
-  // A null time means that the limit is not reached within the forecast horizon. Sort the two times, because either may
-  // be the earlier one.
-  const beyond = Number.POSITIVE_INFINITY;
-  const [soonest, latest] = [crossMsP10 ?? beyond, crossMsP90 ?? beyond]
-    .toSorted((a, b) => a - b)
-    .map((leftMs) => (leftMs === beyond ? t`later` : compactDuration(leftMs)));
-  return soonest === latest ? soonest! : `${soonest}-${latest}`;
 }
 
 export function sloNote({ status }: UiSnapshot): string {

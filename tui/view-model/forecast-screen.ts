@@ -1,17 +1,16 @@
-import type { Forecast } from '../../model/forecast.ts';
-import { phrase, t, term } from '../../model/messages/language.ts';
+import { formatTimeLeft } from '../../model/messages/en/exhaustion.ts';
+import { phrase, t } from '../../model/messages/language.ts';
 import { durationText, entityDisplayName, formatTimeOfDay, percentText } from '../../model/text.ts';
-import {
-  type ActiveFailurePrediction,
-  type ActiveForecast,
-  failureTargetName,
-  forecastsView,
-} from '../../views/forecasts.ts';
+import type { ActiveForecast } from '../../views/breaks-next/active.ts';
+import { seriesRowId } from '../../views/breaks-next/rows.ts';
+import { failureSparkline } from '../../views/breaks-next/sparkline.ts';
+import { bandText, nothingBreaksText, probabilityText } from '../../views/breaks-next/text.ts';
+import type { UpcomingFailure } from '../../views/breaks-next/types.ts';
+import { forecastsView, otherForecasts } from '../../views/forecasts.ts';
 import { compactMetricValueText } from '../../views/format-amounts.ts';
+import { metricLabel } from '../../views/metric-label.ts';
 import { headingLine } from './bars.ts';
 import { forecastChartLines } from './chart.ts';
-import { timeToLimitRangeText } from './cluster-panel.ts';
-import { compactDuration } from './format.ts';
 import { type Glyphs, sparkline, type TuiDisplayOptions } from './glyphs.ts';
 import { type FilteredSortedPanel, panelLines } from './panel-lines.ts';
 import { type PanelRow, type TuiPanel, tableCell } from './table.ts';
@@ -21,96 +20,94 @@ import type { UiState } from './ui-state.ts';
 
 const sparklineWidth = 24;
 
-/** The forecast screen's panels: metric forecasts, sorted by how soon they reach a limit, and predicted failures. */
+/** The forecast screen's panels: what breaks next, and the other series that are forecast. */
 export function forecastPanels(snapshot: UiSnapshot, glyphs: Glyphs): TuiPanel[] {
-  const { forecasts, predictions } = forecastsView(snapshot.knowledge, snapshot);
-  const lists: TuiPanel[] = [
-    {
-      key: 'forecasts',
-      title: t`FORECASTS (${forecasts.length})`,
-      note: t`the soonest limit on top`,
-      columns: [
-        { title: phrase('ENTITY'), width: 12, grow: true, priority: 0, cutAt: 'middle' },
-        { title: phrase('METRIC'), width: 12, grow: true, priority: 0 },
-        { title: phrase('NOW'), width: 9, align: 'right', priority: 1 },
-        { title: phrase('EXPECTED'), width: sparklineWidth, priority: 4, isGraphic: true },
-        { title: phrase('LIMIT IN'), width: 8, priority: 0 },
-        { title: phrase('80% BAND'), width: 16, priority: 2 },
-        { title: phrase('PAST ERR'), width: 8, align: 'right', priority: 3 },
-      ],
-      rows: forecasts.map((forecast) => forecastRow(forecast, snapshot, glyphs)),
-      empty: t`none yet: a series is forecast once it heads for a limit`,
-      share: 2,
-    },
+  const view = forecastsView(snapshot.knowledge, snapshot);
+  const others = otherForecasts(view);
+  return [
+    breaksNextPanel(view.breaksNext, glyphs),
+    ...(others.length > 0 ? [seriesPanel(others, snapshot, glyphs)] : []),
   ];
-  if (predictions.length > 0) lists.push(predictionsPanel(predictions));
-  return lists;
 }
 
-function forecastRow(forecast: ActiveForecast, { nowMs }: UiSnapshot, glyphs: Glyphs): PanelRow {
-  const { ahead, limit, pastErrorRatio: error } = forecast;
-  const inMs = ahead?.crossMsP50 ?? null;
+const stageStyles = { full: 'bad', page: 'bad', notify: 'warn', listed: 'plain' } as const;
+
+function shortTimeLeft(row: UpcomingFailure): string {
+  if (row.inMs === 0) return row.stage === 'full' ? t`now` : t`imminent`;
+  return `${row.isUpperBound ? '< ' : ''}${formatTimeLeft(row.inMs)}`;
+}
+
+function breaksNextPanel(failures: readonly UpcomingFailure[], glyphs: Glyphs): TuiPanel {
+  return {
+    key: 'breaks-next',
+    title: t`WHAT BREAKS NEXT (${failures.length})`,
+    note: t`the soonest on top`,
+    columns: [
+      { title: phrase('WHEN'), width: 9, priority: 0 },
+      { title: phrase('WHAT'), width: 40, grow: true, priority: 0, cutAt: 'middle' },
+      { title: phrase('80% BAND'), width: 16, priority: 1 },
+      { title: phrase('CHANCE'), width: 6, align: 'right', priority: 2 },
+      { title: phrase('INCIDENT'), width: 8, priority: 3 },
+      { title: phrase('TREND'), width: 21, priority: 4, isGraphic: true },
+    ],
+    rows: failures.map((row) => ({
+      id: row.id,
+      about: entityDisplayName(row.entity),
+      opens: row.incidentId === null ? null : { screen: 'incident', id: row.incidentId },
+      detail: [row.reasons.join('; '), t`To do: ${row.advice}`].filter(Boolean),
+      cells: [
+        tableCell(shortTimeLeft(row), stageStyles[row.stage], row.inMs),
+        tableCell(row.title),
+        tableCell(bandText(row) ?? ''),
+        tableCell(probabilityText(row) ?? '', 'plain', row.probability ?? 0),
+        tableCell(row.incidentId ?? ''),
+        tableCell(row.chart === null ? '' : failureSparkline(row.chart, glyphs.ramp), 'dim'),
+      ],
+    })),
+    empty: nothingBreaksText(),
+    rowsMin: 6,
+    share: 3,
+  };
+}
+
+function seriesPanel(forecasts: readonly ActiveForecast[], snapshot: UiSnapshot, glyphs: Glyphs): TuiPanel {
+  return {
+    key: 'forecasts',
+    title: t`OTHER SERIES (${forecasts.length})`,
+    note: t`forecast 1 h ahead`,
+    columns: [
+      { title: phrase('ENTITY'), width: 12, grow: true, priority: 0, cutAt: 'middle' },
+      { title: phrase('METRIC'), width: 12, grow: true, priority: 0 },
+      { title: phrase('NOW'), width: 9, align: 'right', priority: 1 },
+      { title: phrase('EXPECTED'), width: sparklineWidth, priority: 3, isGraphic: true },
+      { title: phrase('PAST ERR'), width: 8, align: 'right', priority: 2 },
+    ],
+    rows: forecasts.map((forecast) => seriesRow(forecast, snapshot, glyphs)),
+    empty: '',
+    share: 1,
+  };
+}
+
+function seriesRow(forecast: ActiveForecast, { nowMs }: UiSnapshot, glyphs: Glyphs): PanelRow {
+  const { entity, metric, unit, limit, pastErrorRatio: error } = forecast;
   const path = fromNow(forecast, nowMs);
   return {
-    id: forecastId(forecast),
-    about: entityDisplayName(forecast.entity),
+    id: seriesRowId(entity, metric),
+    about: entityDisplayName(entity),
     opens: null,
     cells: [
-      tableCell(entityDisplayName(forecast.entity)),
-      tableCell(forecast.metric),
-      tableCell(compactMetricValueText(path[0] ?? 0, forecast.unit), 'plain', path[0] ?? 0),
-      tableCell(sparkline(sampled(path, sparklineWidth), glyphs, limit?.value), ahead === null ? 'dim' : 'warn'),
-      tableCell(
-        ahead === null ? t`not seen` : inMs === null ? t`later` : compactDuration(inMs),
-        ahead === null ? 'dim' : 'warn',
-        inMs ?? Number.MAX_SAFE_INTEGER,
-      ),
-      tableCell(ahead === null ? '' : timeToLimitRangeText(ahead)),
+      tableCell(entityDisplayName(entity)),
+      tableCell(metric),
+      tableCell(compactMetricValueText(path[0] ?? 0, unit), 'plain', path[0] ?? 0),
+      tableCell(sparkline(sampled(path, sparklineWidth), glyphs, limit?.value), 'dim'),
       tableCell(error === null ? t`none yet` : percentText(error), error === null ? 'dim' : 'plain', error ?? 1),
     ],
   };
 }
 
 /** The forecast's median values from `nowMs` onward. */
-function fromNow({ q50, atMs, stepMs }: Forecast, nowMs: number): readonly number[] {
+function fromNow({ q50, atMs, stepMs }: ActiveForecast, nowMs: number): readonly number[] {
   return q50.slice(Math.min(q50.length - 1, Math.max(0, Math.floor((nowMs - atMs) / stepMs))));
-}
-
-function forecastId({ entity, metric }: Forecast): string {
-  return `${entity.kind}/${entity.id} ${metric}`;
-}
-
-function predictionsPanel(predictions: readonly ActiveFailurePrediction[]): TuiPanel {
-  return {
-    key: 'predictions',
-    title: t`FAILURE PREDICTIONS (${predictions.length})`,
-    note: '',
-    columns: [
-      { title: phrase('ENTITY'), width: 12, grow: true, priority: 0, cutAt: 'middle' },
-      { title: phrase('HOW'), width: 16, grow: true, priority: 0 },
-      { title: phrase('PROBABILITY'), width: 11, priority: 0 },
-      { title: phrase('WITHIN'), width: 6, priority: 1 },
-      { title: phrase('BECAUSE'), width: 24, grow: true, priority: 2 },
-    ],
-    rows: predictions.map((prediction) => ({
-      id: `${prediction.entity.kind}/${prediction.entity.id} ${prediction.disk?.serial ?? prediction.how}`,
-      about: entityDisplayName(prediction.entity),
-      opens: null,
-      cells: [
-        tableCell(failureTargetName(prediction)),
-        tableCell(term(prediction.how)),
-        tableCell(
-          prediction.chance?.toFixed(2) ?? t`not known`,
-          prediction.probability > 0.5 ? 'warn' : 'plain',
-          prediction.probability,
-        ),
-        tableCell(compactDuration(prediction.leftMs), 'plain', prediction.leftMs),
-        tableCell(prediction.reasons.join('; ')),
-      ],
-    })),
-    empty: '',
-    share: 1,
-  };
 }
 
 /** Resamples a series to exactly `count` evenly spaced values. */
@@ -119,7 +116,7 @@ function sampled(values: readonly number[], count: number): number[] {
   return Array.from({ length: count }, (_, index) => values[Math.floor((index * values.length) / count)]!);
 }
 
-/** Renders the forecast screen: the list of forecasts, with a chart of the selected one below. */
+/** Renders the forecast screen: the lists, with a chart of the selected row below. */
 export function forecastScreenLines(
   panels: readonly FilteredSortedPanel[],
   snapshot: UiSnapshot,
@@ -127,21 +124,23 @@ export function forecastScreenLines(
   height: number,
   view: TuiDisplayOptions,
 ): ScreenLine[] {
-  const list = panels[0];
+  const list = panels.find(({ isFocused }) => isFocused);
   const { forecasts } = forecastsView(snapshot.knowledge, snapshot);
-  const chosen = forecasts.find((forecast) => forecastId(forecast) === list?.selected);
+  const chosen = forecasts.find(({ entity, metric }) => seriesRowId(entity, metric) === list?.selected);
   if (chosen === undefined) return panelLines(panels, ui, height, view);
   if (view.isPlain) {
-    const description = describeForecast(chosen, snapshot.nowMs);
+    // The row of a resource says all that its chart shows.
+    const description = chosen.exhaustion ? [] : describeForecast(chosen, snapshot.nowMs);
     return [...panelLines(panels, ui, Math.max(3, height - description.length), view), ...description];
   }
-  const lists = panelLines(panels, ui, height - Math.floor(height * 0.6), view);
+  const lists = panelLines(panels, ui, height - Math.floor(height * 0.45), view);
   return [...lists, ...chartSection(chosen, height - lists.length, view)];
 }
 
-function chartSection(forecast: Forecast, height: number, view: TuiDisplayOptions): ScreenLine[] {
-  const title = `${entityDisplayName(forecast.entity)} ${forecast.metric}`;
-  const note = t`${forecast.model}, made ${formatTimeOfDay(forecast.atMs)}, ${errorText(forecast)}`;
+function chartSection(forecast: ActiveForecast, height: number, view: TuiDisplayOptions): ScreenLine[] {
+  const title = `${entityDisplayName(forecast.entity)} ${metricLabel(forecast.metric)}`;
+  const made = formatTimeOfDay(forecast.atMs);
+  const note = forecast.exhaustion ? t`made ${made}` : t`${forecast.model}, made ${made}, ${errorText(forecast)}`;
   return [
     headingLine(title, note, false, view),
     ...forecastChartLines(forecast, forecast.earlier ?? [], height - 2, view),
@@ -159,7 +158,7 @@ function legendLine({ glyphs, columns }: TuiDisplayOptions): ScreenLine {
   return clipLine(screenLine(styledSpan(`           ${parts.join('   ')}`, 'dim')), columns);
 }
 
-function errorText({ pastErrorRatio, pastCoverageRatio }: Forecast): string {
+function errorText({ pastErrorRatio, pastCoverageRatio }: ActiveForecast): string {
   if (pastErrorRatio === null) return t`forecast error not known yet`;
   const error = percentText(pastErrorRatio);
   if (pastCoverageRatio === null) return t`past error ${error}`;
@@ -167,7 +166,7 @@ function errorText({ pastErrorRatio, pastCoverageRatio }: Forecast): string {
 }
 
 /** Describes the chart in text, for screen readers. */
-function describeForecast(forecast: Forecast, nowMs: number): ScreenLine[] {
+function describeForecast(forecast: ActiveForecast, nowMs: number): ScreenLine[] {
   const { q10, q50, q90, unit, stepMs, atMs } = forecast;
   const [first, last] = [fromNow(forecast, nowMs)[0] ?? 0, q50.at(-1) ?? 0];
   const leftMs = atMs + stepMs * q50.length - nowMs;

@@ -62,7 +62,7 @@ function onePanel(item: FilteredSortedPanel, ui: UiState, height: number, view: 
     const why = panel.rows.length === 0 ? panel.empty : t`${panel.rows.length} hidden by the filter`;
     return [head, screenLine(styledSpan(`   ${why}`, 'dim'))].slice(0, height);
   }
-  if (height < 2 + headHeight(panel, view)) return [headingLine(panel.title, '', isFocused, view)];
+  if (height < 2 + headHeight(panel, view)) return [headingLine(panel.title, panel.note, isFocused, view)];
   const detail = detailLines(item, view).slice(0, height - 2 - headHeight(panel, view));
   const lead = (panel.lead ?? []).slice(0, Math.max(1, height - 2 - headHeight(panel, view)));
   const visible = Math.max(1, height - 1 - lead.length - detail.length - headHeight(panel, view));

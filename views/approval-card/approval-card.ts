@@ -79,7 +79,7 @@ function whyLines(sources: SituationSources, plan: Plan): string[] {
   if (cause)
     return [
       `${causeText(cause)} (${t`confidence ${cause.confidence.toFixed(2)}`})`,
-      ...evidenceLines(cause).slice(0, 2),
+      ...evidenceLines(sources, cause).slice(0, 2),
     ];
   return [...(hasFault(plan) ? [causeText(plan.cause)] : []), renderStatement(plan.summary)];
 }

@@ -2,6 +2,8 @@ import type { InvestigationAnswer, InvestigationProgress } from '../../model/inv
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import type { DisplayLanguage } from '../../model/messages/language.ts';
 import { currentDisplayLanguage, inLanguage, translated } from '../../model/messages/language.ts';
+import { failureSparkline } from '../breaks-next/sparkline.ts';
+import type { UpcomingFailureChart } from '../breaks-next/types.ts';
 
 /** A question in Korean is answered in Korean, regardless of the configured language. */
 export function answerLanguage(question: string): DisplayLanguage {
@@ -20,10 +22,18 @@ export interface AnswerRow {
   readonly text: string;
   readonly evidence?: readonly string[];
   readonly command?: string;
+  readonly chart?: UpcomingFailureChart;
 }
 
-export function answerRowText({ lead, text, evidence, command }: AnswerRow): string {
-  return [lead, text, evidence && `[${evidence.join(', ')}]`, command && `$ ${command}`].filter(Boolean).join('  ');
+export function answerRowText({ lead, text, evidence, command, chart }: AnswerRow): string {
+  const parts = [
+    lead,
+    chart && failureSparkline(chart),
+    text,
+    evidence && `[${evidence.join(', ')}]`,
+    command && `$ ${command}`,
+  ];
+  return parts.filter(Boolean).join('  ');
 }
 
 export function answerClaimSections({

@@ -6,15 +6,16 @@ import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { causeTraits, type Evidence, type Incident, isHighSeverity } from '../../model/incident.ts';
 import type { ToolFact } from '../../model/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
-import { formatMetricValue } from '../../model/messages/en/numbers.ts';
 import { translated } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { Signal } from '../../model/signal.ts';
 import { formatAction, formatTimeOfDay } from '../../model/text.ts';
 import { dayMs } from '../../model/time.ts';
+import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
+import { upcomingFailureFactId, upcomingFailureSentence } from '../breaks-next/text.ts';
 import { decisionState } from '../decision.ts';
-import { failureProbabilityText, failureTargetName, forecastsView } from '../forecasts.ts';
+import { causeText } from '../short-descriptions.ts';
 import { incidentCause, incidentDecisions, recallWithSimilar, similarIncidents } from './similar-incidents.ts';
 import { filterNearQueriedEntity, proximityToQueriedEntity, type ToolScope } from './tool-scope.ts';
 
@@ -105,6 +106,7 @@ export function incidentCauseText({ knowledge }: Pick<ToolScope, 'knowledge'>, i
   const cause = incidentCause(knowledge, incident);
   if (cause === null) return words.unexplained(incident.entity.id);
   const { kind, entity, condition } = cause;
+  if (kind === 'disk-fill' && condition === undefined) return causeText(cause);
   // If the diagnosed cause is only a symptom, show the underlying problem that the engine reported instead.
   const isSymptom = causeTraits[kind]?.symptomOn !== undefined && condition !== undefined && !condition.suspected;
   return isSymptom ? renderStatement(conditionTitle(condition)) : words.cause(kind, entity.id, condition);
@@ -195,17 +197,10 @@ export function journalTool(scope: ToolScope): ToolFact[] {
 }
 
 export function forecastsTool(scope: ToolScope): ToolFact[] {
-  const view = forecastsView(scope.knowledge, scope);
-  const limits = filterNearQueriedEntity(scope, view.forecasts).flatMap(({ entity, metric, unit, ahead }) => {
-    if (ahead?.crossMsP50 == null) return [];
-    const text = words.limit(`${entity.id} ${metric}`, formatMetricValue(ahead.value, unit), ahead.crossMsP50);
-    return { id: `forecast:${entityKey(entity)}:${metric}`, text };
-  });
-  const failures = filterNearQueriedEntity(scope, view.predictions).map((one) => ({
-    id: `forecast:${entityKey(one.entity)}`,
-    text: words.failure(failureTargetName(one), failureProbabilityText(one), one.leftMs),
+  return filterNearQueriedEntity(scope, whatBreaksNext(scope.knowledge, scope)).map((row) => ({
+    id: upcomingFailureFactId(row),
+    text: [upcomingFailureSentence(row), ...row.reasons].join('; '),
   }));
-  return [...limits, ...failures];
 }
 
 export function changesTool(scope: ToolScope): ToolFact[] {

@@ -57,7 +57,7 @@ export const commandTable = [
   entry('why', ['plan'], phrase('A plan with its evidence and its verdict'), { cli: 'decision show' }),
   entry('holds', [], phrase('The holds in force'), { cli: 'hold ls' }),
   entry('outstanding', [], phrase('What the agent has left changed'), { cli: 'outstanding ls' }),
-  entry('forecast', ['name?'], phrase('The limits that will be reached'), { cli: 'cluster forecast' }),
+  entry('forecast', ['name?'], phrase('What breaks next'), { cli: 'cluster forecast' }),
   entry('impact', ['name'], phrase('What stops if this entity stops'), { cli: 'cluster map' }),
   entry('policy', ['name?'], phrase('What the policy allows'), { cli: 'policy matrix' }),
   entry('report', ['name?'], phrase('The last day; or name an incident, handover or week'), { cli: 'cluster report' }),

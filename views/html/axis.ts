@@ -62,6 +62,7 @@ const unitsOf: Readonly<Record<string, readonly AxisUnit[]>> = {
     { name: 's', size: secondMs },
     { name: 'min', size: minuteMs },
     { name: 'h', size: hourMs },
+    { name: 'd', size: dayMs },
   ],
   '1': [{ name: '%', size: 0.01 }],
   Cel: [{ name: '°C', size: 1 }],

@@ -93,6 +93,7 @@ svg .number { fill: var(--paper); stroke: none; font-weight: 600 }
 .moments dt { color: var(--soft) }
 
 .next li { border-top: 1px solid var(--line); padding: .875rem 0 1rem; display: grid; gap: .5rem; justify-items: start }
+.next .picture { height: 6rem; margin-top: 1.5rem }
 .next small { display: inline-block }
 .figures + figure { padding-top: 1rem }
 details { margin-top: 1.5rem; border-top: 1px solid var(--line) }

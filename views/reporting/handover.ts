@@ -5,17 +5,17 @@ import { activeMuteOf } from '../../agent/knowledge/notifications.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
-import { formatMetricValue } from '../../model/messages/en/numbers.ts';
-import { phrase, t, term } from '../../model/messages/language.ts';
+import { phrase, t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { statement } from '../../model/statement.ts';
-import { countedText, durationText, formatPropertyOfEntity } from '../../model/text.ts';
+import { countedText, durationText } from '../../model/text.ts';
 import { hourMs, weekMs } from '../../model/time.ts';
 import type { AnswerRow } from '../ask/answer-parts.ts';
 import { nextStepsForOpenIncident, safeShellArgument } from '../ask/next-steps.ts';
 import { incidentCauseText } from '../ask/record-tools.ts';
-import { failureProbabilityText, forecastsView } from '../forecasts.ts';
+import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
+import { breaksNextReportRows } from '../breaks-next/text.ts';
 import { outstandingChangeRows } from '../outstanding.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet, regionalLocale } from './sheet.ts';
 
@@ -62,7 +62,7 @@ export function onCallHandoverReport(
       {
         of: t`Limits approaching`,
         value: String(due.length),
-        beside: t`by ${dayAndTimeText(mondayMs)}, within the forecast horizon`,
+        beside: t`by ${dayAndTimeText(mondayMs)}`,
       },
     ],
     parts: nonEmptySections({
@@ -132,22 +132,8 @@ function overrideAndSilenceRows(knowledge: Knowledge, { id }: Incident, nowMs: n
 }
 
 function dueBefore(knowledge: Knowledge, untilMs: number, nowMs: number): AnswerRow[] {
-  const { forecasts, predictions } = forecastsView(knowledge, { nowMs, inventory: null });
-  const limited = new Set<string>();
-  const limits = forecasts.flatMap(({ entity, metric, unit, ahead }) => {
-    if (ahead?.crossMsP50 == null || nowMs + ahead.crossMsP50 > untilMs) return [];
-    limited.add(entity.id);
-    return {
-      lead: formatPropertyOfEntity(metric, entity.id),
-      text: t`reaches its limit of ${formatMetricValue(ahead.value, unit)} about ${dayAndTimeText(nowMs + ahead.crossMsP50)}.`,
-    };
-  });
-  const failures = predictions
-    .filter(({ probability, leftMs }) => probability >= 0.5 && nowMs + leftMs <= untilMs)
-    .filter(({ entity }) => !limited.has(entity.id))
-    .map((one) => ({
-      lead: one.entity.id,
-      text: t`may fail by ${dayAndTimeText(nowMs + one.leftMs)} (${term(one.how)}, ${failureProbabilityText(one)}).`,
-    }));
-  return [...limits, ...failures];
+  const due = whatBreaksNext(knowledge, { nowMs }).filter(
+    ({ inMs, source, probability }) => nowMs + inMs <= untilMs && (source !== 'hardware' || (probability ?? 0) >= 0.5),
+  );
+  return due.length === 0 ? [] : breaksNextReportRows(due, due.length);
 }

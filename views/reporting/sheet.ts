@@ -1,8 +1,12 @@
 import { currentLocale, translated } from '../../model/messages/language.ts';
 import { timeZone } from '../../model/text.ts';
 import type { AnswerPart, AnswerRow } from '../ask/answer-parts.ts';
+import { failureSparkline } from '../breaks-next/sparkline.ts';
+import type { UpcomingFailureChart } from '../breaks-next/types.ts';
+import { timeTicks } from '../html/axis.ts';
 import { type Html, html } from '../html/html.ts';
 import { type KeyFigure, renderHtmlReport } from '../html/html-report.ts';
+import { lineChartSvg } from '../html/line-chart.ts';
 
 /**
  * A report independent of its output format: a headline, three key figures, then lists. Serialized as is for JSON
@@ -40,9 +44,15 @@ export function dayAndTimeText(atMs: number): string {
 }
 
 export function reportSectionHtml({ heading, rows }: AnswerPart): Html {
-  const item = ({ lead, text, evidence, command }: AnswerRow) =>
-    html`<li><p>${lead ? html`<b>${lead}</b> ` : null}${text} ${evidence ? html`<small>${evidence.join(', ')}</small>` : null}</p>${command ? html`<code>${command}</code>` : null}</li>`;
+  const item = ({ lead, text, evidence, command, chart }: AnswerRow) =>
+    html`<li><p>${lead ? html`<b>${lead}</b> ` : null}${text} ${evidence ? html`<small>${evidence.join(', ')}</small>` : null}</p>${chart ? chartSvg(chart, lead ?? text) : null}${command ? html`<code>${command}</code>` : null}</li>`;
   return html`<h2>${heading}</h2><ol class="next">${rows.map(item)}</ol>`;
+}
+
+function chartSvg(chart: UpcomingFailureChart, description: string): Html | null {
+  const times = [...chart.measured.map(([atMs]) => atMs), ...chart.ahead.map(({ at }) => at)];
+  const [from, to] = [Math.min(...times), Math.max(...times)];
+  return from < to ? lineChartSvg({ ...chart, description, from, to, ticks: timeTicks(from, to) }) : null;
 }
 
 /**
@@ -65,9 +75,10 @@ function markdownSafe(text: string): string {
 }
 
 export function reportSectionsMarkdown(parts: readonly AnswerPart[]): string[] {
-  const item = ({ lead, text, evidence, command }: AnswerRow) => {
+  const item = ({ lead, text, evidence, command, chart }: AnswerRow) => {
     const pieces = [
       lead && `**${markdownSafe(lead)}**`,
+      chart && markdownSafe(failureSparkline(chart)),
       markdownSafe(text),
       evidence && markdownSafe(`(${evidence.join(', ')})`),
     ];

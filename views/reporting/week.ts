@@ -9,6 +9,8 @@ import { weekMs } from '../../model/time.ts';
 import { alertHygiene } from '../alert-hygiene.ts';
 import type { AnswerRow } from '../ask/answer-parts.ts';
 import { incidentDecisions } from '../ask/similar-incidents.ts';
+import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
+import { breaksNextReportRows } from '../breaks-next/text.ts';
 import { outstandingChangeRows } from '../outstanding.ts';
 import { securityExposureSummary } from './exposure.ts';
 import { longTermRecommendations, type Recommendation } from './recommendations.ts';
@@ -16,6 +18,7 @@ import { capacitySavings } from './savings.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet } from './sheet.ts';
 
 const adviceMax = 5;
+const upcomingMax = 10;
 
 /**
  * The weekly report: the last seven days compared with the seven before. Last week's recommendations are recomputed
@@ -27,6 +30,8 @@ export function weeklyReport(knowledge: Knowledge, clusterId: string, nowMs: num
   const remediatedText = now.mended === 0 ? '' : t` The agent remediated ${now.mended}.`;
   const savings = capacitySavings(knowledge, nowMs - weekMs, nowMs);
   const exposure = securityExposureSummary(knowledge, nowMs - weekMs, nowMs);
+  const upcoming = whatBreaksNext(knowledge, { nowMs });
+  const breaksNext = { [phrase('What breaks next')]: breaksNextReportRows(upcoming, upcomingMax) };
   return renderForDisplay({
     crumbs: [
       clusterId,
@@ -44,6 +49,8 @@ export function weeklyReport(knowledge: Knowledge, clusterId: string, nowMs: num
       { of: t`Incidents that paged`, value: String(now.called), beside: t`${before.called} the week before` },
     ],
     parts: nonEmptySections({
+      // An empty list is worth a line, but not the first.
+      ...(upcoming.length > 0 && breaksNext),
       [phrase('Outstanding changes')]: outstandingChangeRows(knowledge, nowMs),
       ...exposure.parts,
       ...savings.parts,
@@ -52,6 +59,7 @@ export function weeklyReport(knowledge: Knowledge, clusterId: string, nowMs: num
         .map((given) => followUpRow(given, now.advice)),
       [phrase('Next steps, by expected benefit')]: now.advice.slice(0, adviceMax),
       [phrase('Alert rules to change')]: alerts.map(({ why }) => ({ text: why, command: 'homeostat alerts' })),
+      ...breaksNext,
     }),
   });
 }

@@ -1,8 +1,10 @@
+import { predictionSignalId } from '../../agent/knowledge/calibration-cases.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
+import { upcomingFailureOf } from '../breaks-next/breaks-next.ts';
 import { causeText } from '../short-descriptions.ts';
 import { raisedSignalsOf } from './impacts.ts';
 import type { SituationSources } from './sources.ts';
@@ -33,7 +35,7 @@ export function causesOf(sources: SituationSources, incidents: readonly Incident
 function leadingCause(sources: SituationSources, incident: Incident): SituationCause {
   const { id, severity, state, pendingRecovery } = incident;
   const cause = titleCauseOf(sources.knowledge, incident);
-  const detail = cause ? evidenceLines(cause).slice(0, 2).join('; ') : undiagnosedText(sources, incident);
+  const detail = cause ? evidenceLines(sources, cause).slice(0, 2).join('; ') : undiagnosedText(sources, incident);
   return {
     incidentId: id,
     incidentIds: [id],
@@ -56,7 +58,16 @@ function withOwnOnset(sources: SituationSources, incident: Incident, cause: Situ
 
 function undiagnosedText(sources: SituationSources, incident: Incident): string {
   const [signal] = raisedSignalsOf(sources, incident);
+  const current = signal && currentReasons(sources, signal.id);
+  if (current) return current.slice(0, 2).join('; ');
   return [t`cause unknown`, ...(signal ? [renderStatement(signal.explanation)] : [])].join('; ');
+}
+
+/** Null unless a limit is predicted for the signal's series. The signal, and a diagnosis that quotes it, are older. */
+function currentReasons({ knowledge, nowMs }: SituationSources, signalId: string | null): readonly string[] | null {
+  const { entity, metric } = knowledge.signals.get(signalId ?? '') ?? {};
+  const predicted = entity && metric ? knowledge.signals.get(predictionSignalId({ entity, metric })) : undefined;
+  return (predicted && upcomingFailureOf(knowledge, predicted, nowMs)?.reasons) ?? null;
 }
 
 /** A cause further down is another fault only if it has a raised signal of its own. Otherwise it is an alternative. */
@@ -76,7 +87,7 @@ function furtherCauses(sources: SituationSources, incident: Incident): Situation
     if (own.length === 0) return [];
     for (const { id } of own) explained.add(id);
     const sinceMs = Math.min(...own.map((signal) => signal.sinceMs));
-    const detail = evidenceLines(cause)[0] ?? '';
+    const detail = evidenceLines(sources, cause)[0] ?? '';
     return { ...leadingCause(sources, incident), kind, entity, title: causeText(cause), detail, sinceMs };
   });
 }
@@ -101,10 +112,12 @@ function earlierCauses(sources: SituationSources, incident: Incident): Situation
 }
 
 /** The evidence for a cause, to stand under its title, which already names the entity. */
-export function evidenceLines({ condition, evidenceFor, entity }: RankedCause): string[] {
+export function evidenceLines(sources: SituationSources, { condition, evidenceFor, entity }: RankedCause): string[] {
   const prefix = `${entity.id}: `;
-  return (condition ? [condition.summary] : evidenceFor.map(({ text }) => text))
-    .map((one) => renderStatement(one))
+  const lines = condition
+    ? [renderStatement(condition.summary)]
+    : evidenceFor.flatMap(({ signalId, text }) => currentReasons(sources, signalId) ?? renderStatement(text));
+  return [...new Set(lines)]
     .map((text) => (text.startsWith(prefix) ? text.slice(prefix.length) : text))
     .filter((text, index, all) => !repeatsOneOf(all.slice(0, index), text));
 }

@@ -3,6 +3,7 @@ import { limitForecastTtlMs } from '../../model/forecast.ts';
 import { formatMetricValue } from '../../model/messages/en/numbers.ts';
 import { durationText, formatPropertyOfEntity } from '../../model/text.ts';
 import { minuteMs } from '../../model/time.ts';
+import type { UpcomingFailure } from '../breaks-next/types.ts';
 import type { ChartPoint } from '../html/line-chart.ts';
 import { metricLabel } from '../metric-label.ts';
 import type { SituationSources } from './sources.ts';
@@ -43,6 +44,17 @@ export function chartOf(
   const without = limit === null || reachedAtMs === null || last[1] >= limit ? [] : lineTo(last, [reachedAtMs, limit]);
   const title = formatPropertyOfEntity(metricLabel(metric), entity.id);
   return { title, entity, metric, unit: series.unit, measured, limit, without, withPlan: [] };
+}
+
+/** A resource brings its own history, which may be weeks long. */
+export function chartOfUpcomingFailure({ entity, metric, chart }: UpcomingFailure): SituationChart | null {
+  if (metric === null || chart === null || chart.measured.length < 2) return null;
+  const { unit, limit, measured, ahead } = chart;
+  const expected = ahead.map(({ at, middle }): ChartPoint => [at, middle]);
+  const reachedAt = expected.findIndex(([, value]) => (limit > 0 ? value >= limit : value <= limit));
+  const without = reachedAt === 0 ? [] : expected.slice(0, reachedAt < 0 ? undefined : reachedAt + 1);
+  const title = formatPropertyOfEntity(metricLabel(metric), entity.id);
+  return { title, entity, metric, unit, measured, limit, without, withPlan: [] };
 }
 
 /** A straight line, cut off where it would leave the measurements too little room. */

@@ -10,14 +10,20 @@ import { wellKnownMetric } from '../../model/metrics.ts';
 import { freshnessMetric } from '../../model/pipeline/stage.ts';
 import { type Signal, signalTraits } from '../../model/signal.ts';
 import { knownBudgetRatio } from '../../model/slo-status.ts';
+import { upcomingFailureOf } from '../breaks-next/breaks-next.ts';
+import { certaintyText, upcomingFailureHeadline } from '../breaks-next/text.ts';
+import type { UpcomingFailure } from '../breaks-next/types.ts';
 import { metricLabel } from '../metric-label.ts';
 import { sparedMsOf } from './benefit.ts';
-import { amountText, chartOf, limitReachedAtMs, roughDuration } from './chart.ts';
+import { amountText, chartOf, chartOfUpcomingFailure, limitReachedAtMs, roughDuration } from './chart.ts';
 import type { SituationSources } from './sources.ts';
 import type { SituationImpact } from './types.ts';
 
 type Draft = Pick<SituationImpact, 'kind' | 'entity' | 'title' | 'detail' | 'sinceMs'> &
-  Partial<Pick<SituationImpact, 'sloId' | 'budgetRatio'>> & { readonly metric?: string; readonly limit?: number };
+  Partial<Pick<SituationImpact, 'sloId' | 'budgetRatio' | 'chart'>> & {
+    readonly metric?: string;
+    readonly limit?: number;
+  };
 
 const worstFirst = ['writes-rejected', 'slo-missed', 'unavailable', 'forecast', 'degraded'] as const;
 const chartsMax = 3;
@@ -53,13 +59,13 @@ export function impactsOf(
   );
   const bySubject = Map.groupBy(distinct, ({ entity, metric, sloId }) => sloId ?? `${entityKey(entity)} ${metric}`);
   return [...bySubject.values()].map(([worst], index) => {
-    const { metric, limit = null, ...draft } = worst!;
+    const { metric, limit = null, chart, ...draft } = worst!;
     return {
       sloId: null,
       budgetRatio: null,
       ...draft,
       level: draft.kind === 'forecast' || draft.kind === 'degraded' ? 'warning' : 'critical',
-      chart: metric && index < chartsMax ? chartOf(sources, { entity: draft.entity, metric, limit }) : null,
+      chart: metric && index < chartsMax ? (chart ?? chartOf(sources, { entity: draft.entity, metric, limit })) : null,
     };
   });
 }
@@ -105,6 +111,8 @@ function impactOfSignal(sources: SituationSources, signal: Signal): Draft | null
   const { kind, entity, severity, sinceMs, condition } = signal;
   if (severity === 'info') return null;
   if (kind === 'quorum-at-risk') return quorumImpact(sources, signal);
+  const upcoming = upcomingFailureOf(sources.knowledge, signal, sources.nowMs);
+  if (upcoming?.source === 'resource') return resourceImpact(signal, upcoming);
   if (kind === 'trend-to-limit' || kind === 'slo-at-risk') return forecastImpact(sources, signal);
   if (kind === 'backlog-growing') {
     const [title, detail] = [t`The backlog of ${entity.id} is growing`, renderStatement(signal.explanation)];
@@ -113,6 +121,18 @@ function impactOfSignal(sources: SituationSources, signal: Signal): Draft | null
   if (condition?.dueAtMs === undefined || condition.dueAtMs <= sources.nowMs) return null;
   const title = t`${entity.id} has about ${roughDuration(condition.dueAtMs - sources.nowMs)} left`;
   return { kind: 'forecast', entity, title, detail: renderStatement(condition.summary), sinceMs: null };
+}
+
+function resourceImpact({ entity, metric, trust }: Signal, row: UpcomingFailure): Draft {
+  return {
+    kind: row.stage === 'full' ? 'degraded' : 'forecast',
+    entity,
+    title: upcomingFailureHeadline(row) + (trust ? t` (${term(trust)} only)` : ''),
+    detail: [row.reasons[0], certaintyText(row)].filter(Boolean).join('; '),
+    sinceMs: null,
+    ...(metric !== null && { metric }),
+    chart: chartOfUpcomingFailure(row),
+  };
 }
 
 function quorumImpact({ inventory }: SituationSources, signal: Signal): Draft {

@@ -68,19 +68,19 @@ function optionsOf(data, container) {
   const width = data.rows.length > container.clientWidth ? 1 / devicePixelRatio : rem / 8;
   const line = { stroke: colour('blue'), width, spanGaps: true, points: { show: false } };
   const edge = { ...line, stroke: 'transparent' };
-  const weekday = data.rows[data.rows.length - 1][0] - data.rows[0][0] > 86_400 ? 'short' : undefined;
+  const days = (data.rows[data.rows.length - 1][0] - data.rows[0][0]) / 86_400;
   const timeZone = document.getElementById('bottom')?.dataset.zone ?? 'UTC';
-  const time = new Intl.DateTimeFormat(document.documentElement.lang, {
-    weekday,
-    hour: '2-digit',
-    minute: '2-digit',
-    hourCycle: 'h23',
-    timeZone,
-  });
+  /** @type {Intl.DateTimeFormatOptions} */
+  const fields =
+    days > 5
+      ? { month: 'short', day: 'numeric' }
+      : { weekday: days > 1 ? 'short' : undefined, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' };
+  const time = new Intl.DateTimeFormat(document.documentElement.lang, { ...fields, timeZone });
   return {
     width: container.clientWidth,
     height: container.clientHeight,
     tzDate: (at) => uPlot.tzDate(new Date(1_000 * at), timeZone),
+    padding: [1.25 * rem, null, null, null],
     legend: { show: false },
     cursor: { points: { show: false } },
     scales: { y: { range: [0, data.top] } },
@@ -101,17 +101,13 @@ function optionsOf(data, container) {
 }
 
 /**
- * Draws labels next to their lines, instead of a legend.
+ * Labels the limit on its line, and the band above the plot, where no line can cross the label.
  * @param {uPlot} plot
  * @param {ChartData} data
  */
-function drawLabels(plot, { rows, limit, limitSays, bandSays }) {
+function drawLabels(plot, { limit, limitSays, bandSays }) {
   const { ctx, bbox } = plot;
   const gap = 0.375 * Number.parseFloat(style.fontSize) * devicePixelRatio;
-  const lowest = Math.min(...rows.flatMap((row) => row[2] ?? []));
-  const below = Math.max(bbox.top, plot.valToPos(lowest, 'y', true)) + 4 * gap;
-  const highest = Math.max(...rows.flatMap((row) => row[4] ?? []));
-  const above = Math.max(bbox.top + 3 * gap, plot.valToPos(highest, 'y', true) - gap);
   ctx.save();
   Object.assign(ctx, {
     font: font(devicePixelRatio),
@@ -119,9 +115,10 @@ function drawLabels(plot, { rows, limit, limitSays, bandSays }) {
     textAlign: 'right',
     textBaseline: 'bottom',
   });
-  const bandStartX = plot.valToPos(rows.find((row) => row[2] !== null)?.[0] ?? 0, 'x', true);
-  const right = Math.min(bandStartX + gap + ctx.measureText(bandSays).width, bbox.left + bbox.width);
-  ctx.fillText(bandSays, right, below < bbox.top + bbox.height ? below : above);
+  const right = bbox.left + bbox.width;
+  ctx.fillText(bandSays, right, bbox.top - gap / 2);
+  ctx.fillStyle = `${colour('blue')}30`;
+  if (bandSays) ctx.fillRect(right - ctx.measureText(bandSays).width - 4 * gap, bbox.top - 2.5 * gap, 3 * gap, 2 * gap);
   if (limit !== null) {
     const y = plot.valToPos(limit, 'y', true);
     Object.assign(ctx, {

@@ -1,20 +1,20 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { entityDisplayName, formatTimeOfDay, percentText } from '../../model/text.ts';
+import type { ActiveForecast } from '../../views/breaks-next/active.ts';
 import {
-  type ActiveFailurePrediction,
-  type ActiveForecast,
-  type ForecastsView,
-  failureProbabilityText,
-  failureTargetName,
-  forecastsView,
-} from '../../views/forecasts.ts';
+  certaintyText,
+  nothingBreaksText,
+  timeLeftText,
+  upcomingFailureHeadline,
+} from '../../views/breaks-next/text.ts';
+import type { UpcomingFailure } from '../../views/breaks-next/types.ts';
+import { type ForecastsView, forecastsView, otherForecasts } from '../../views/forecasts.ts';
 import { compactMetricValueText } from '../../views/format-amounts.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { htmlTable } from '../../views/html/html-report.ts';
 import { metricLabel } from '../../views/metric-label.ts';
 import {
-  coarseDurationText,
   headlineHtml,
   listHtml,
   matchesSearch,
@@ -27,40 +27,48 @@ import {
 const chartsMax = 6;
 const failuresMax = 20;
 
-/**
- * The forecast screen: approaching limits, soonest first, predicted failures, and the capacity needed at twice the
- * load.
- */
+/** The forecast screen: what breaks next, the other forecast series, and the capacity needed at twice the load. */
 export function forecastScreen({ agent, knowledge, nowMs, about }: WebScreenProps): Html {
   const at = (loadFactor: number) => forecastsView(knowledge, { nowMs, inventory: agent.inventory(), loadFactor });
   const view = at(1);
-  const forecasts = view.forecasts.filter(({ entity, metric }) =>
+  const failures = view.breaksNext.filter(({ entity, metric, title }) =>
+    matchesSearch(`${entityKey(entity)} ${metric ?? ''} ${title}`, about),
+  );
+  const others = otherForecasts(view).filter(({ entity, metric }) =>
     matchesSearch(`${entityKey(entity)} ${metric}`, about),
   );
-  const failures = view.predictions.filter(({ entity }) => matchesSearch(entityKey(entity), about));
-  const next = view.forecasts.find(({ ahead }) => ahead !== null);
-  const answer = next
-    ? headlineHtml(`${seriesName(next)}:`, limitText(next))
-    : headlineHtml(t`No limit is forecast to be reached.`, t`Series with a forecast: ${view.forecasts.length}.`);
-  const reasons = failures
-    .slice(0, failuresMax)
-    .map((one) => html`<div><b>${failureTargetName(one)}</b> ${failureText(one)}${listHtml(one.reasons)}</div>`);
-  return html`${answer}${searchField(about)}<div class="charts" id="charts">${forecasts.slice(0, chartsMax).map(figure)}</div>${omittedCountHtml(forecasts, chartsMax)}
-${sectionHtml(t`Predicted failures`, listHtml(reasons, 'rows'))}${omittedCountHtml(failures, failuresMax)}
+  const [next] = view.breaksNext;
+  const answer = headlineHtml(next ? upcomingFailureHeadline(next) : nothingBreaksText());
+  const list =
+    failures.length === 0
+      ? null
+      : html`<ol class="upcoming" id="upcoming">${failures.slice(0, failuresMax).map(failureItem)}</ol>`;
+  const charts =
+    others.length === 0 ? null : html`<div class="charts" id="charts">${others.slice(0, chartsMax).map(figure)}</div>`;
+  return html`${answer}${searchField(about)}${sectionHtml(t`What breaks next`, list)}${omittedCountHtml(failures, failuresMax)}
+${sectionHtml(t`Other series, 1 h ahead`, charts)}${omittedCountHtml(others, chartsMax)}
 ${view.capacity ? sectionHtml(t`Members needed at the next peak`, capacityTable(view.capacity, at(2).capacity!)) : null}`;
 }
 
-/** One row for each approaching limit, predicted failure or capacity peak. */
-export function upcomingForecastRows({ forecasts, predictions, capacity = [] }: ForecastsView): Html[] {
+function failureItem(row: UpcomingFailure): Html {
+  const { id, entity, metric, title, stage, reasons, advice, incidentId, chart } = row;
+  const incident = incidentId && html` <a href="/stories/${incidentId}">${incidentId}</a>`;
+  return html`<li id="upcoming-${encodeURIComponent(id)}" data-stage="${stage}"><div><h3>${title}</h3>
+<p><b>${timeLeftText(row)}</b> <small>${certaintyText(row)}</small>${incident}</p>${listHtml(reasons)}<p>${t`To do: ${advice}`}</p></div>
+${chart && metric !== null ? chartElement(entity, metric, upcomingFailureHeadline(row)) : null}</li>`;
+}
+
+function chartElement(entity: EntityRef, metric: string, label: string): Html {
+  const query = String(new URLSearchParams({ ...entity, metric }));
+  return html`<forecast-chart id="chart-${query}" data-own data-from="/page/series?${query}" role="img" aria-label="${label}"></forecast-chart>`;
+}
+
+/** One row for each predicted failure or capacity peak. */
+export function upcomingForecastRows({ breaksNext, capacity = [] }: ForecastsView): Html[] {
   const row = (entity: EntityRef, name: string, text: string) =>
     html`<a href="/forecast?${String(new URLSearchParams({ q: entityKey(entity) }))}">${name}</a> <small>${text}</small>`;
-  const limits = forecasts.filter(({ ahead }) => ahead !== null);
-  // Leave out failure predictions for entities that are already listed, and for disks, which appear among the warnings.
-  const isNew = ({ entity, disk }: ActiveFailurePrediction) =>
-    disk === undefined && !limits.some((one) => entityKey(one.entity) === entityKey(entity));
   return [
-    ...limits.map((one) => row(one.entity, seriesName(one), limitText(one))),
-    ...predictions.filter(isNew).map((one) => row(one.entity, entityDisplayName(one.entity), failureText(one))),
+    ...breaksNext.map((failure) => row(failure.entity, failure.title, timeLeftText(failure))),
     ...capacity.flatMap((one) => {
       const peak = peakOf(one);
       // Skip a peak in the first hour, which has already started.
@@ -73,28 +81,16 @@ export function upcomingForecastRows({ forecasts, predictions, capacity = [] }: 
 
 const seriesName = ({ entity, metric }: ActiveForecast) => `${entityDisplayName(entity)}, ${metricLabel(metric)}`;
 
-function limitText({ ahead }: ActiveForecast): string {
-  if (ahead === null) return t`No limit is forecast to be reached.`;
-  if (ahead.crossMsP50 === null)
-    return t`may reach its limit in ${coarseDurationText((ahead.crossMsP10 ?? ahead.crossMsP90)!)}`;
-  return t`at its limit in about ${coarseDurationText(ahead.crossMsP50)}`;
-}
-
-function failureText(one: ActiveFailurePrediction): string {
-  return t`may fail within ${coarseDurationText(one.leftMs)} (${failureProbabilityText(one)})`;
-}
-
 function figure(forecast: ActiveForecast): Html {
-  const { entity, metric, unit, atMs, stepMs, q10, q90, ahead, pastCoverageRatio } = forecast;
+  const { entity, metric, unit, atMs, stepMs, q10, q90, pastCoverageRatio } = forecast;
   const query = String(new URLSearchParams({ ...entity, metric }));
   const until = formatTimeOfDay(atMs + stepMs * q10.length).slice(0, 5);
   const [low, high] = [q10, q90].map((path) => compactMetricValueText(path.at(-1)!, unit));
   const range = low === high ? t`near ${low} at ${until}` : t`between ${low} and ${high} at ${until}`;
-  const text = ahead === null ? range : limitText(forecast);
   const record =
     pastCoverageRatio === null ? null : t`So far ${percentText(pastCoverageRatio)} of values fell inside the band.`;
-  return html`<section id="${query}"><h2>${seriesName(forecast)} <small>${text}</small></h2>
-<forecast-chart id="chart-${query}" data-own data-from="/page/series?${query}" role="img" aria-label="${seriesName(forecast)}: ${text}"></forecast-chart><small>${record}</small></section>`;
+  return html`<section id="${query}"><h3>${seriesName(forecast)} <small>${range}</small></h3>
+${chartElement(entity, metric, `${seriesName(forecast)}: ${range}`)}<small>${record}</small></section>`;
 }
 
 type Capacity = NonNullable<ForecastsView['capacity']>[number];

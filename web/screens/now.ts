@@ -2,7 +2,8 @@ import { phrase, t, translated } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { formatTimeOfDay, percentText } from '../../model/text.ts';
 import { dayMs, hourMs } from '../../model/time.ts';
-import { forecastsView } from '../../views/forecasts.ts';
+import { nothingBreaksText } from '../../views/breaks-next/text.ts';
+import { diskWarnings, forecastsView } from '../../views/forecasts.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { type TimelineRow, timelineChart } from '../../views/html/timeline-chart.ts';
 import { currentRolloutView } from '../../views/rollout.ts';
@@ -34,9 +35,11 @@ export function webHomeScreen(props: WebScreenProps): Html {
     ...warningsOf(props),
     ...(rollout?.state === 'stopped' ? [t`The patch rollout ${rollout.id} has stopped and needs an operator.`] : []),
   ];
+  // Failing disks are in both lists.
+  const disks = diskWarnings(knowledge, nowMs);
   const coming = [
     ...upcomingForecastRows(forecastsView(knowledge, { nowMs, inventory: agent.inventory() })),
-    ...(status.warnings ?? []),
+    ...(status.warnings ?? []).filter((warning) => !disks.includes(warning)),
   ];
   const holds = [...knowledge.holds]
     .filter(([, { untilMs }]) => untilMs > nowMs)
@@ -49,7 +52,7 @@ export function webHomeScreen(props: WebScreenProps): Html {
   return html`${summaryHeadline(props, warnings.length + notes.length > 0)}
 ${warnings.map(warn)}${situationHtml(props)}${notes.map(warn)}${rolloutSection(rollout)}${outstandingSection(props)}
 <div class="columns" id="day"><div>${sectionHtml(t`The last 24 hours`, lastDay(props))}${sectionHtml(t`What the agent did`, recentActions(props))}</div>
-<div>${sectionHtml(t`Coming up`, listHtml(coming.length === 0 ? [t`No limit is forecast to be reached.`] : coming.slice(0, rowsMax), 'rows'))}${omittedCountHtml(coming, rowsMax)}
+<div>${sectionHtml(t`Coming up`, listHtml(coming.length === 0 ? [nothingBreaksText()] : coming.slice(0, rowsMax), 'rows'))}${omittedCountHtml(coming, rowsMax)}
 ${sectionHtml(t`Service objectives`, objectives(props))}${holdsSection(holds, nowMs)}</div></div>`;
 }
 

@@ -1,14 +1,10 @@
 import { loadFactorSchema } from '../../../config/units.ts';
-import { phrase, t, term } from '../../../model/messages/language.ts';
+import { phrase, t } from '../../../model/messages/language.ts';
 import { durationText, entityDisplayName, percentText } from '../../../model/text.ts';
-import {
-  type ActiveFailurePrediction,
-  type ActiveForecast,
-  type ForecastsView,
-  failureProbabilityText,
-  failureTargetName,
-  forecastsView,
-} from '../../../views/forecasts.ts';
+import type { ActiveForecast } from '../../../views/breaks-next/active.ts';
+import { breaksNextLines } from '../../../views/breaks-next/text.ts';
+import { type ForecastsView, forecastsView, otherForecasts } from '../../../views/forecasts.ts';
+import { hanging } from '../../../views/plain-text.ts';
 import { limitCrossingRangeText } from '../../../views/record-line.ts';
 import { loadConfig } from '../../config-file.ts';
 import {
@@ -17,13 +13,16 @@ import {
   exitCodes,
   notFoundError,
   printResult,
+  textLayoutOf,
   textOption,
   usageError,
 } from '../../io.ts';
 import { readViewFromDaemonOrJournal } from '../../read-view.ts';
-import { tableText, tableTextWithSelectedColumns } from '../../table.ts';
+import { tableTextWithSelectedColumns } from '../../table.ts';
 import { capacityPlanText } from './capacity-text.ts';
 import { nodeGroupText } from './node-group-text.ts';
+
+const rowsMax = 20;
 
 export async function forecastCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const entity = args[0] ?? null;
@@ -46,77 +45,66 @@ export async function forecastCommand(io: CliIo, args: readonly string[], option
     );
   // `--load` asks about a hypothetical load, so omit the forecasts and failure predictions that were made for the
   // actual load.
-  printResult(io, load === null ? view : { ...view, forecasts: [], predictions: [] }, (shown) =>
-    forecastsText(shown, io),
-  );
+  if (load !== null)
+    printResult(io, { ...view, breaksNext: [], forecasts: [], predictions: [] }, (shown) =>
+      capacityTexts(shown).join('\n\n'),
+    );
+  else
+    printResult(io, view, (shown) =>
+      forecastsText(shown, { columns: io.columns, width: textLayoutOf(io).width, isAll: options.all === true }),
+    );
   return exitCodes.done;
 }
 
-/** Formats limit forecasts, failure predictions and capacity plans as tables. */
-export function forecastsText(
-  { forecasts, predictions, capacity = [], nodeGroups = [] }: ForecastsView,
-  io: Pick<CliIo, 'columns'> = {},
-): string {
-  if (forecasts.length + predictions.length + capacity.length + nodeGroups.length === 0)
-    return t`nothing is forecast now`;
-  const tables = [
-    ...(forecasts.length === 0
-      ? []
-      : [
-          tableTextWithSelectedColumns(
-            io,
-            [
-              phrase('RESOURCE'),
-              phrase('LIMIT IN'),
-              phrase('80% BAND'),
-              phrase('PAST ERROR'),
-              phrase('COVERAGE'),
-              phrase('MODEL'),
-            ],
-            forecasts.map(forecastRow),
-          ),
-        ]),
-    ...(predictions.length === 0
-      ? []
-      : [
-          tableText(
-            [
-              phrase('MAY FAIL'),
-              phrase('HOW'),
-              phrase('WITHIN'),
-              phrase('PROBABILITY'),
-              phrase('MODEL'),
-              phrase('BECAUSE'),
-            ],
-            predictions.map(predictionRow),
-          ),
-        ]),
-  ];
-  return [...tables, ...capacity.map(capacityPlanText), ...nodeGroups.map(nodeGroupText)].join('\n\n');
+interface ForecastLayout extends Pick<CliIo, 'columns'> {
+  readonly width?: number;
+  readonly isAll?: boolean;
 }
 
-function forecastRow(forecast: ActiveForecast): (string | null)[] {
-  const { entity, metric, limit, ahead, pastErrorRatio, pastCoverageRatio, model } = forecast;
+/** What breaks next, then the forecast series and the capacity plans. */
+export function forecastsText(view: ForecastsView, layout: ForecastLayout = {}): string {
+  const { columns, width = Number.POSITIVE_INFINITY, isAll = false } = layout;
+  // Scripts select columns of the table, and a daemon of an earlier release sends no list.
+  if (columns !== undefined || view.breaksNext === undefined)
+    return [seriesTable(view.forecasts, layout), ...capacityTexts(view)].join('\n\n');
+  const shown = { width, rowsMax: isAll ? Number.POSITIVE_INFINITY : rowsMax, commandForAll: 'forecast --all' };
+  const others = otherForecasts(view).length;
+  const summary = t`Other series, forecast 1 h ahead: ${others}. List them with homeostat forecast --all`;
+  return [
+    breaksNextLines(view.breaksNext, shown).join('\n'),
+    ...(isAll && view.forecasts.length > 0 ? [seriesTable(view.forecasts, layout)] : []),
+    ...(!isAll && others > 0 ? [hanging('', summary, width).join('\n')] : []),
+    ...capacityTexts(view),
+  ].join('\n\n');
+}
+
+function capacityTexts({ capacity = [], nodeGroups = [] }: ForecastsView): string[] {
+  return [...capacity.map(capacityPlanText), ...nodeGroups.map(nodeGroupText)];
+}
+
+function seriesTable(forecasts: readonly ActiveForecast[], layout: ForecastLayout): string {
+  if (forecasts.length === 0) return t`nothing is forecast now`;
+  const head = [
+    phrase('RESOURCE'),
+    phrase('LIMIT IN'),
+    phrase('80% BAND'),
+    phrase('PAST ERROR'),
+    phrase('COVERAGE'),
+    phrase('MODEL'),
+  ];
+  return tableTextWithSelectedColumns(layout, head, forecasts.map(seriesRow));
+}
+
+function seriesRow(forecast: ActiveForecast): (string | null)[] {
+  const { entity, metric, limit, ahead, stepMs, q50, pastErrorRatio, pastCoverageRatio, model } = forecast;
   const meets = ahead?.crossMsP50 == null ? t`later` : durationText(ahead.crossMsP50);
   const ratio = (value: number | null) => (value === null ? null : percentText(value));
   return [
     `${entityDisplayName(entity)} ${metric}`,
-    limit === null ? t`no limit` : ahead === null ? t`not within the horizon` : meets,
+    limit === null ? t`no limit` : ahead === null ? t`not within ${durationText(stepMs * q50.length)}` : meets,
     ahead === null ? null : limitCrossingRangeText(ahead),
     ratio(pastErrorRatio),
     ratio(pastCoverageRatio),
     model,
-  ];
-}
-
-function predictionRow(one: ActiveFailurePrediction): (string | null)[] {
-  const { how, leftMs, model, reasons } = one;
-  return [
-    failureTargetName(one),
-    term(how),
-    durationText(leftMs),
-    failureProbabilityText(one),
-    model,
-    reasons.join('; ') || null,
   ];
 }

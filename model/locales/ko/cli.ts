@@ -642,8 +642,6 @@ export const cliTexts = {
   'so far': '지금까지',
   'cold starts in {0}: {1}': '{0} 동안의 콜드 스타트: {1}회',
   'if followed, {0}': '권고를 따랐다면 {0}',
-  'Show when limits will be reached, with past forecast error, and the planned capacity':
-    '한도 도달 시점과 과거 오차, 용량 계획을 보여 줍니다',
   'what-if load factor, such as 2x': '가정할 부하 배수(예: 2x)',
   '"{0}" is not a factor': '배수가 아닙니다: "{0}"',
   'such as 2x or 0.5x': '예: 2x, 0.5x',
@@ -657,12 +655,8 @@ export const cliTexts = {
   'PAST ERROR': '과거 오차',
   COVERAGE: '적중률',
   MODEL: '모델',
-  'MAY FAIL': '고장 예상',
-  HOW: '유형',
-  WITHIN: '기간',
   later: '그 이후',
   'no limit': '한도 없음',
-  'not within the horizon': '당분간 없음',
   'the agent sets its node count': '에이전트가 수를 정합니다',
   'an autoscaler sets its node count; the agent changes only the minimum':
     '오토스케일러가 수를 정하고 에이전트는 최솟값을 조정합니다',
@@ -1008,7 +1002,6 @@ export const cliTexts = {
   'Homeostat replay': 'Homeostat 과거 재현',
   'read only: nothing was changed': '읽기 전용: 변경 없음',
   'The other incidents': '그 밖의 장애',
-  'Limit warnings that did not come true': '한도에 이르지 않은 경고',
   'False alarms': '오탐',
   'Recorded without a notification': '기록만 하고 알리지 않은 것',
   'Pages without a measured fault': '근거 없는 호출',
@@ -1048,8 +1041,6 @@ export const cliTexts = {
   'Any Prometheus-compatible server works.': 'Prometheus 호환 서버라면 모두 됩니다.',
   'Incidents, by downtime': '장애(피해가 큰 순)',
   'False alarms: no alert or outage confirms them': '오탐: 알림도 중단도 없었음',
-  'Limit warnings that did not come true: an operator may have intervened':
-    '한도에 이르지 않은 경고: 누군가 조치했을 수 있음',
   'Pages for which no fault was measured': '지표에 근거가 없는 호출',
   ', with a median lead of {0}': '(중앙값 {0} 먼저)',
   'In {0} it would have reported {1}, {2} before any alert fired{3}.':

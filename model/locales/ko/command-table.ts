@@ -43,7 +43,6 @@ export const commandTableTexts = {
   'A plan with its evidence and its verdict': '계획과 그 근거, 판정',
   'The holds in force': '적용 중인 보류',
   'What the agent has left changed': '에이전트가 바꿔 둔 것',
-  'The limits that will be reached': '곧 도달할 한계',
   'What stops if this entity stops': '이 엔티티가 멈추면 함께 멈추는 것',
   'What the policy allows': '정책이 허용하는 것',
   'The last day; or name an incident, handover or week': '지난 하루. 장애, handover, week도 지정 가능',

@@ -98,10 +98,6 @@ export const directAnswersTexts: Readonly<Record<string, string>> = {
   highest: '가장 높은',
   lowest: '가장 낮은',
   '{0}: the {1} {2} of the {3} measured, at {4}.': '{0}: 측정한 {3}개 중 {1} {2}, {4}입니다.',
-  '{0} reaches its limit of {1} ({2}) in about {3}': '{0}: 약 {3} 뒤 {2} 한도 {1}에 도달합니다',
-  'No forecast says that {0} will fail or reach a further limit.':
-    '{0}의 고장이나 추가 한도 도달을 알리는 예측은 없습니다.',
-  'No forecast gives a time for that.': '그 시점을 알려 주는 예측은 없습니다.',
   'Ask separately: {0}': '따로 질문하세요: {0}',
   'I cannot answer that for the future.': '미래 시점에 대해서는 답할 수 없습니다.',
   'I cannot tell whether this concerns {0}:': '{0} 관련 여부는 알 수 없습니다:',

@@ -126,7 +126,7 @@ export const aboutTheCluster: readonly Intent[] = [
   {
     name: 'forecast',
     pattern:
-      /\b(will|going to|about to|until|till|before|likely)\b.*\b(full|fill\w*|out|limit|exhaust\w*|oom|fail|break|crash)\b|\brunning out\b|\b(forecast|predict)|언제.*(가득|차|찰|바닥|부족)|예측|예상/,
+      /\b(will|going to|about to|until|till|before|likely)\b.*\b(full|fill\w*|out|limit|exhaust\w*|oom|fail|break|crash)\b|\brunning out\b|\b(breaks?|fails?|runs? out) next\b|\b(forecast|predict)|언제.*(가득|차|찰|바닥|부족)|예측|예상/,
     live: measurements.answerWhenFull,
   },
   { name: 'owner', pattern: /\b(who|team)\b.*\b(owns?|owner|responsible)\b|담당/, recorded: history.answerOwner },

@@ -6,7 +6,9 @@ import { t } from '../../../model/messages/language.ts';
 import { wellKnownMetric } from '../../../model/metrics.ts';
 import { sum } from '../../../model/statistics.ts';
 import { numberText, percentText } from '../../../model/text.ts';
-import { failureProbabilityText, failureTargetName, forecastsView } from '../../forecasts.ts';
+import { whatBreaksNext } from '../../breaks-next/breaks-next.ts';
+import { upcomingFailureFactId, upcomingFailureSentence } from '../../breaks-next/text.ts';
+import type { UpcomingFailure } from '../../breaks-next/types.ts';
 import { metricLabel } from '../../metric-label.ts';
 import { roughDuration } from '../../situation/chart.ts';
 import type { MetricSeries } from '../query-context.ts';
@@ -230,27 +232,25 @@ export function answerWhenFull(query: LiveQuery): DirectAnswer {
   const ids = new Set(
     entities.flatMap((one) => [one, ...(one.kind === 'workload' ? membersOf(query, one) : [])]).map(({ id }) => id),
   );
-  const isAsked = ({ entity, metric }: { entity: EntityRef; metric?: string }) =>
-    (ids.size === 0 || ids.has(entity.id)) && (metrics === null || metrics.includes(metric ?? ''));
-  const view = forecastsView(knowledge, query);
-  const forecasts = view.forecasts.filter(isAsked);
-  const coming = [
-    ...forecasts.flatMap(({ entity, metric, unit, ahead }) =>
-      ahead?.crossMsP50 == null
-        ? []
-        : t`${entity.id} reaches its limit of ${amountText(ahead.value, unit)} (${metricLabel(metric)}) in about ${roughDuration(ahead.crossMsP50)}`,
-    ),
-    ...view.predictions
-      .filter(isAsked)
-      .map(
-        (one) =>
-          t`${failureTargetName(one)} may fail within ${roughDuration(one.leftMs)} (${failureProbabilityText(one)})`,
-      ),
-  ];
-  if (coming.length > 0) return { answer: `${listText(coming, '; ', 3)}.` };
+  // A volume is named in braces, and a heap is memory to the person who asks.
+  const baseOf = (metric: string | null) =>
+    (metric ?? '').replace(/\{.*/s, '').replace('resource.heap', 'memory.usage');
+  const isAsked = ({ entity, metric }: UpcomingFailure) =>
+    (ids.size === 0 || ids.has(entity.id)) && (metrics === null || metrics.includes(baseOf(metric)));
+  const coming = whatBreaksNext(knowledge, query).filter(isAsked);
+  if (coming.length > 0)
+    return {
+      answer: `${listText(coming.map(upcomingFailureSentence), '; ', 3)}.`,
+      details: coming.map((row) => ({
+        from: 'forecasts',
+        id: upcomingFailureFactId(row),
+        text: `${[row.title, row.reasons.join('; ')].filter(Boolean).join(': ')}. ${row.advice}`,
+      })),
+      nextSteps: [{ text: t`What breaks next`, command: 'homeostat forecast' }],
+    };
   if (metrics === null)
-    return { answer: t`No forecast says that ${subjectText(query)} will fail or reach a further limit.` };
+    return { answer: t`No forecast says that ${subjectText(query)} will fail in the next 4 weeks.` };
   const current = answerValue({ ...query, backMs: null });
   if (current.isUnknown) return current;
-  return { ...current, answer: `${t`No forecast gives a time for that.`} ${current.answer}` };
+  return { ...current, answer: `${t`No forecast says that it will in the next 4 weeks.`} ${current.answer}` };
 }

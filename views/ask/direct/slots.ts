@@ -34,7 +34,8 @@ const beforeName =
 const token = /[A-Za-z0-9](?:[\w./:#-]*\w)?/g;
 
 const opener = String.raw`(?:(?:what|who|where|how)s?|which|when|why|is|are|can|should|did|does|do|will)\b`;
-const clauseBreak = new RegExp(`(?:[,?]? and|[,?;]) (?=${opener})`, 'i');
+// A closing "and when?" has no subject of its own.
+const clauseBreak = new RegExp(String.raw`(?:[,?]? and|[,?;]) (?=${opener})(?!when\W*$)`, 'i');
 const startsQuestion = new RegExp(String.raw`^${opener}(?!.*\bif\b)`, 'i');
 
 /** @param before what "it" stands for */

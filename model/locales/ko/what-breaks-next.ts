@@ -1,0 +1,51 @@
+export const whatBreaksNextTexts: Readonly<Record<string, string>> = {
+  'What breaks next': '다가오는 장애',
+  'To do: {0}': '조치: {0}',
+  'Show what breaks next, soonest first, and the planned capacity':
+    '다가오는 장애를 가까운 순으로, 계획된 용량과 함께 표시',
+  'also list every forecast series, with its past error': '예측 중인 모든 시계열과 과거 오차도 표시',
+  'Other series, forecast 1 h ahead: {0}. List them with homeostat forecast --all':
+    '1시간 앞을 예측하는 그 밖의 시계열: {0}개. 목록: homeostat forecast --all',
+  'not within {0}': '{0} 안에는 없음',
+  'time between samples, from 5s to 30m; default: the scrape interval, at least 1m':
+    '샘플 간격(5s~30m). 기본값: 수집 주기, 최소 1m',
+  'Predictions that were still open at the end': '끝날 때까지 결과가 나오지 않은 예측',
+  '"{0}" is not a multiple of 5s from 5s to 30m': '"{0}": 5s~30m 범위에서 5s의 배수여야 합니다',
+  'such as 15s or 5m': '예: 15s, 5m',
+  "No resource with a usage and a limit was found. The server must scrape node-exporter, cAdvisor, the kubelet or your programs' own metrics.":
+    '사용량과 한도가 있는 리소스를 찾지 못했습니다. 서버가 node-exporter, cAdvisor, kubelet 또는 프로그램 자체의 메트릭을 수집해야 합니다.',
+  'Resources checked: {0}. None is predicted to run out in the next 4 weeks.':
+    '리소스 {0}개를 확인했습니다. 앞으로 4주 안에 고갈될 것으로 예측되는 리소스는 없습니다.',
+  'Resources checked: {0}. Full: {1}, running out soon: {2}, later: {3}.':
+    '리소스 {0}개를 확인했습니다. 고갈됨 {1}개, 곧 고갈 {2}개, 이후 고갈 {3}개.',
+  '{0} lists what it needs': '필요한 조건은 {0} 문서에 있습니다',
+  'Reading 4 weeks of history from {0}: {1} s': '{0}에서 4주간의 이력을 읽는 중: {1}초',
+  'WHAT BREAKS NEXT ({0})': '다가오는 장애 ({0})',
+  'the soonest on top': '가까운 순',
+  imminent: '임박',
+  WHEN: '시점',
+  TREND: '추세',
+  'OTHER SERIES ({0})': '그 밖의 시계열 ({0})',
+  'forecast 1 h ahead': '1시간 앞 예측',
+  'No forecast says that {0} will fail in the next 4 weeks.': '{0}: 앞으로 4주 안에 예측되는 장애가 없습니다.',
+  'No forecast says that it will in the next 4 weeks.': '앞으로 4주 안에 그렇게 된다는 예측은 없습니다.',
+  '{0} will reach the limit of its {1}': '{0} {1} 한도 도달 예상',
+  'it is heading for {0}': '{0}에 근접 중',
+  'valid until {0}': '{0}까지 유효',
+  'Check that its data has another copy, then replace the disk.':
+    '데이터의 다른 복제본이 있는지 확인한 뒤 디스크를 교체하세요.',
+  'Move its instances to other nodes, and check its hardware.': '인스턴스를 다른 노드로 옮기고 하드웨어를 점검하세요.',
+  'disk {0} may fail': '디스크 {0} 고장 가능성',
+  '{0} may fail ({1})': '{0} 장애 가능성({1})',
+  'See its incident for the evidence and the next step.': '근거와 다음 조치는 해당 인시던트에서 확인하세요.',
+  'Add capacity or reduce the load before then.': '그 전에 용량을 늘리거나 부하를 줄이세요.',
+  'No failure is predicted in the next 4 weeks.': '앞으로 4주 안에 예측되는 장애가 없습니다.',
+  'at any moment': '임박',
+  'within {0}': '{0} 이내',
+  'in about {0}': '약 {0} 후',
+  '{0} {1}': '{0}: {1}',
+  '80% band {0}': '80% 구간 {0}',
+  'probability {0}': '확률 {0}',
+  'Disk of {0} is filling up': '{0} 디스크가 차는 중',
+  'Other series, 1 h ahead': '그 밖의 시계열(1시간 앞)',
+};
