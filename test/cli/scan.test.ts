@@ -2,11 +2,16 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
+import { resourceFinding, resourceScanText } from '../../cli/commands/scan/resource-findings.ts';
 import { selectScans } from '../../cli/commands/scan/select-scans.ts';
+import { prometheusIntegration } from '../../collectors/prometheus/integration.ts';
 import { flinkIntegration } from '../../engines/flink/integration.ts';
 import { hadoopIntegration } from '../../engines/hadoop/integration.ts';
 import { kafkaIntegration } from '../../engines/kafka/integration.ts';
 import { sparkEventLogPieces } from '../../engines/spark/event-logs.ts';
+import { whatBreaksNextIn } from '../../views/breaks-next/breaks-next.ts';
+import { exhaustionForecasts } from '../views/exhaustion-records.ts';
+import { startMs } from '../views/records.ts';
 import { createCliTestBench } from './fixture.ts';
 
 const bench = createCliTestBench();
@@ -77,4 +82,29 @@ test.each([
 ])('the address %s means %j', (address, settings) => {
   const io = { integrations: [flinkIntegration, hadoopIntegration, kafkaIntegration], workDir: '.' };
   expect(selectScans(io as never, [address], {} as never).selected).toMatchObject([{ settings }]);
+});
+
+test.each([
+  ['prometheus=https://mimir/prometheus', 'https://mimir/prometheus'],
+  ['prom:9090', 'http://prom:9090'],
+  ['http://prom:9090/query?g0.expr=up', 'http://prom:9090'],
+])('the address %s means the Prometheus server %s', (address, url) => {
+  const io = { integrations: [kafkaIntegration, prometheusIntegration], workDir: '.' };
+  expect(selectScans(io as never, [address], {} as never).selected).toMatchObject([{ settings: { url } }]);
+});
+
+test('a configuration that only scrapes endpoints has no history to scan', async () => {
+  const integration = '{ kind: prometheus, scrape: { app: ["http://app.invalid/metrics"] } }';
+  bench.write('scrapes.yaml', `version: 1\ncluster: { id: lab }\nintegrations: [${integration}]\n`);
+  expect(await bench.run('scan --config scrapes.yaml')).toMatchObject({ exitCode: 2 });
+});
+
+test('a scan of resources begins with their counts, and a finding has the form of the others', () => {
+  const rows = whatBreaksNextIn(exhaustionForecasts(startMs), startMs);
+  expect(resourceScanText(rows, 42, 100).split('\n')[0]).toMatch(/42\D+1\D+1\D+1\.$/);
+  expect(resourceScanText([], 42, 100)).toContain('4 weeks');
+  expect(resourceScanText([], 0, 200)).toContain('node-exporter');
+  expect(rows.slice(0, 1).map(resourceFinding)).toMatchObject([
+    { object: 'node/node-1', cause: expect.stringContaining('/data'), evidence: [expect.any(String)], severity: 2 },
+  ]);
 });

@@ -1,44 +1,54 @@
-import { scanIntegration } from '../../../daemon/scan-integrations.ts';
 import { type Condition, formatEngineObjectRef } from '../../../model/condition.ts';
 import { conditionLines } from '../../../model/condition-lines.ts';
 import { t } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
-import type { Problem } from '../../../model/problem.ts';
 import { shellQuote } from '../../../model/shell-quote.ts';
+import { sum } from '../../../model/statistics.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
-import { CliError, type CliIo, type CliOptions, exitCodes, printResult } from '../../io.ts';
-import { selectScans } from './select-scans.ts';
+import { isWithinNotice, whatBreaksNextIn } from '../../../views/breaks-next/breaks-next.ts';
+import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
+import { resourceFinding, resourceScanText } from './resource-findings.ts';
+import { runScan } from './run-scan.ts';
+import { nothingToScanError, selectScans } from './select-scans.ts';
 
 /** `homeostat scan`. Exit code 8 with findings, 1 if a cluster cannot be read. It needs no daemon, and changes nothing. */
 export async function scanCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
-  const failures: Problem[] = [];
   const { selected, skipped } = selectScans(io, args, options);
-  const scans = await Promise.all(
-    selected.map(({ name, integration, settings, context }) =>
-      scanIntegration(integration, settings, context).catch(({ message }: Error) => {
-        const hint = integration.alone
-          ? t`check the connection and the permissions, or name another file with --${integration.alone}`
-          : t`docs/engines/${integration.kind}.md lists what it needs`;
-        failures.push({ code: 'SCAN_FAILED', message, where: integration.kind, hint });
-        return { conditions: [], notes: [t`${name} was not checked: ${message}`] };
-      }),
-    ),
+  const nowMs = io.nowMs();
+  const outcomes = await Promise.all(selected.map((scan) => runScan(io, scan, nowMs)));
+  const scans = outcomes.filter((outcome) => outcome !== null);
+  if (scans.length === 0) throw nothingToScanError(io, 'integrations');
+  const failures = scans.flatMap(({ failure }) => failure ?? []);
+  if (failures.length === scans.length) throw new CliError(exitCodes.failed, failures);
+  const conditions = scans.flatMap((scan) => scan.conditions).sort((a, b) => a.severity! - b.severity!);
+  const notes = scans.flatMap((scan) => scan.notes);
+  const unscanned = [...skipped, ...selected.filter((_, index) => outcomes[index] === null).map(({ name }) => name)];
+  if (unscanned.length > 0) notes.push(t`Not checked, because they have no scan: ${unscanned.join(', ')}.`);
+  const histories = scans.flatMap(({ resources }) => resources ?? []);
+  const breaksNext = whatBreaksNextIn(
+    histories.flatMap(({ forecasts }) => forecasts),
+    nowMs,
   );
-  if (failures.length === selected.length) throw new CliError(exitCodes.failed, failures);
-  const conditions = scans.flatMap((one) => one.conditions).sort((a, b) => a.severity! - b.severity!);
-  const notes = scans.flatMap((one) => one.notes);
-  if (skipped.length > 0) notes.push(t`Not checked, because they have no scan: ${skipped.join(', ')}.`);
-  printResult(io, { findings: conditions.map(toFinding), notes }, () => {
-    const blocks = conditions.map((one) =>
-      [`SEV${one.severity ?? 3}  ${escapeForDisplay(formatEngineObjectRef(one.object))}`, ...conditionLines(one)].join(
-        '\n  ',
-      ),
-    );
-    const count = conditions.length === 0 ? t`No findings.` : t`Findings: ${conditions.length}`;
-    return [...blocks, [...notes.map((note) => escapeForDisplay(note, 1_000)), count].join('\n')].join('\n\n');
+  const resourcesChecked = sum(histories.map(({ watched }) => watched));
+  const findings = [...conditions.map(toFinding), ...breaksNext.filter(isWithinNotice).map(resourceFinding)];
+  findings.sort((a, b) => a.severity - b.severity);
+  printResult(io, { findings, notes, ...(histories.length > 0 && { resourcesChecked, breaksNext }) }, () => {
+    const list = histories.length > 0 ? resourceScanText(breaksNext, resourcesChecked, textLayoutOf(io).width) : '';
+    const count = findings.length === 0 ? t`No findings.` : t`Findings: ${findings.length}`;
+    // The list has its own summary.
+    const end = [
+      ...notes.map((note) => escapeForDisplay(note, 1_000)),
+      ...(histories.length < scans.length ? [count] : []),
+    ];
+    return [list, ...conditions.map(conditionText), end.join('\n')].filter(Boolean).join('\n\n');
   });
   if (failures.length > 0) return exitCodes.failed;
-  return conditions.length === 0 ? exitCodes.done : exitCodes.findings;
+  return findings.length === 0 ? exitCodes.done : exitCodes.findings;
+}
+
+function conditionText(condition: Condition): string {
+  const head = `SEV${condition.severity ?? 3}  ${escapeForDisplay(formatEngineObjectRef(condition.object))}`;
+  return [head, ...conditionLines(condition)].join('\n  ');
 }
 
 function toFinding({

@@ -9,11 +9,13 @@ import { loadConfig } from '../../config-file.ts';
 import { CliError, type CliIo, type CliOptions, usageError } from '../../io.ts';
 import { integrationSelectedByFlag } from '../run/run-alone.ts';
 
-interface Scan {
+export interface Scan {
   readonly name: string;
   readonly integration: Integration;
   readonly settings: Record<string, unknown>;
-  readonly context: Pick<ClusterScanContext, 'pathOf' | 'statusCauses' | 'logCauses'>;
+  readonly context: Pick<ClusterScanContext, 'pathOf' | 'statusCauses' | 'logCauses'> & {
+    readonly profileFolders?: readonly string[] | undefined;
+  };
 }
 
 /**
@@ -32,13 +34,15 @@ export function selectScans(
   try {
     const config = loadConfig(io);
     const all = configuredIntegrations(config, io.integrations);
-    const context = integrationEnvironmentOf(config);
+    const context = { ...integrationEnvironmentOf(config), profileFolders: config.profiles };
     const selected = all.flatMap(({ integration, entry: { name, settings } }) =>
-      integration.scan ? { name, integration, settings, context } : [],
+      canBeScanned(integration) ? { name, integration, settings, context } : [],
     );
-    if (selected.length === 0)
-      throw usageError(config.file, t`no configured integration can be scanned`, usageHint(io));
-    return { selected, skipped: all.flatMap(({ integration, entry }) => (integration.scan ? [] : entry.name)) };
+    if (selected.length === 0) throw nothingToScanError(io, config.file);
+    return {
+      selected,
+      skipped: all.flatMap(({ integration, entry }) => (canBeScanned(integration) ? [] : entry.name)),
+    };
   } catch (error) {
     const isUnnamed = io.configFile === null && io.env.HOMEOSTAT_CONFIG === undefined;
     if (!(error instanceof CliError && error.problems[0]?.code === 'CONFIG_NOT_FOUND' && isUnnamed)) throw error;
@@ -46,6 +50,11 @@ export function selectScans(
     return { selected, skipped: [] };
   }
 }
+
+const canBeScanned = ({ scan, history }: Integration): boolean => scan !== undefined || history !== undefined;
+
+export const nothingToScanError = (io: CliIo, where: string): CliError =>
+  usageError(where, t`no configured integration can be scanned`, usageHint(io));
 
 function scanWith(io: CliIo, integration: Integration, given: object): Scan {
   const context = { pathOf: pathResolverFor(io.workDir) };
