@@ -14,7 +14,7 @@ import type { FailurePrediction } from '../../../../model/forecast.ts';
 import type { ClusterNode } from '../../../../model/inventory.ts';
 import type { Observation } from '../../../../model/observation.ts';
 import { calibrationView } from '../../../../views/feedback.ts';
-import { failureProbabilityText, forecastsView } from '../../../../views/forecasts.ts';
+import { forecastsView } from '../../../../views/forecasts.ts';
 import { builtInScenario } from '../../../investigations/simulated.ts';
 
 const minuteMs = 60_000;
@@ -95,8 +95,8 @@ test('the view shows the observed hit rate of similar predictions, and "not know
   applyRecordToKnowledge(knowledge, prediction);
   const shown = [true, false, false, false, false, false].map((came) => {
     applyRecordToKnowledge(knowledge, { ...prediction, came });
-    return forecastsView(knowledge, { nowMs: 1, inventory: null }).predictions.map(failureProbabilityText);
+    return forecastsView(knowledge, { nowMs: 1, inventory: null }).predictions.map(({ chance }) => chance?.toFixed(2));
   });
-  expect(shown.slice(3)).toEqual([['probability not known yet'], ['28%'], ['25%']]);
+  expect(shown.slice(3)).toEqual([[undefined], ['0.28'], ['0.25']]);
   expect(calibrationView(knowledge).fifths).toMatchObject([{ of: 'failure', cases: 1, stated: 0.28, came: 0 }]);
 });
