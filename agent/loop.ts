@@ -301,7 +301,7 @@ function resumeOnce(agent: AgentState, log: StepLog, nowMs: number): void {
 function executionContext(agent: AgentState, decision: Decision | null, nowMs: number): ExecutionContext {
   const { monitor } = agent;
   const facts = () =>
-    conditionFacts({ monitor, analysis: agent.analysis, holds: [...agent.knowledge.holds.values()], nowMs });
+    conditionFacts({ monitor, analysis: agent.analysis, holds: [...agent.knowledge.holds.values()], nowMs, decision });
   return {
     nowMs,
     epoch: agent.guard.lease?.epoch ?? null,

@@ -213,6 +213,17 @@ export interface PlanProposal extends Proposer {
   readonly clears: readonly Pick<Signal, 'id' | 'kind' | 'entity' | 'metric'>[];
 }
 
+/** The predicted failure that a plan prevents, as measured when the plan was made. Verification compares with it. */
+export interface Prevention {
+  readonly entity: EntityRef;
+  readonly metric: string;
+  readonly isQueried: boolean;
+  readonly usedRatio: number;
+  /** The time left, and the early end of its 80 % band. */
+  readonly leftMs: number;
+  readonly soonestMs: number;
+}
+
 /** One plan for one incident. The hash covers everything that an approver agrees to. */
 export interface Plan {
   readonly type: 'plan';
@@ -233,6 +244,12 @@ export interface Plan {
   /** Conditions checked before the plan and again after approval (CEL). */
   readonly checks: readonly string[];
   readonly verification: Verification;
+  readonly prevents?: Prevention;
+  /**
+   * The plan is not due yet: `until` is the condition that it waits for. With `mayAsk`, a plan that needs an approval
+   * requests it already. Another decision follows when either changes.
+   */
+  readonly waits?: { readonly until: string; readonly mayAsk: boolean };
   /** The machine is lost whatever the agent does: it is being reclaimed, or never worked. No disruption budget applies. */
   readonly involuntary?: true;
   /** How many nodes the plan adds to its group. */

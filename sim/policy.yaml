@@ -16,6 +16,7 @@ limits:
   targetsAtOnce: 2
   keepHealthy: { worker: "50%", gateway: "50%", broker: 2 }
   keepQuorum: true
+  allowSurge: [gateway]   # a second one may stand in while the only one is restarted
   oneFailureDomainAtATime: true
   changeBudget: { perTarget: 3 per 30m, perCluster: 12 per 1h }   # two scale-outs leave one change for a rollback
   dataAge: { max: 30s }

@@ -3,12 +3,12 @@ import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { type Inventory, isWorkProtectionVeto } from '../../model/inventory.ts';
 import { type Statement, statement } from '../../model/statement.ts';
-import { isBlockedBeforeLoss, type RemediationBlock, remediationBlocksOfIncident } from '../knowledge/blocks.ts';
+import { isBlockedBeforeSloLoss, type RemediationBlock, remediationBlocksOfIncident } from '../knowledge/blocks.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
 
 /**
- * True if the guard blocks remediation for a reason that only an operator can remove, or while a loss is forecast.
+ * True if the guard blocks remediation for a reason that only an operator can remove, or while an SLO breach is forecast.
  * Such an incident pages at any severity.
  */
 export function incidentNeedsOperator(knowledge: Knowledge, incident: Incident, nowMs: number): boolean {
@@ -20,7 +20,7 @@ export function incidentNeedsOperator(knowledge: Knowledge, incident: Incident, 
     code === 'GUARD_SAME_DEFECT' ||
     (found?.code === 'objection' && isWorkProtectionVeto(found.values.objection));
   return (
-    isBlockedBeforeLoss(knowledge, incident) || remediationBlocksOfIncident(knowledge, incident, nowMs).some(isFinal)
+    isBlockedBeforeSloLoss(knowledge, incident) || remediationBlocksOfIncident(knowledge, incident, nowMs).some(isFinal)
   );
 }
 

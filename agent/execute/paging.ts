@@ -2,36 +2,29 @@ import type { IncidentId } from '../../model/entity.ts';
 import { noIncident } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { createControlRecord } from '../../model/record.ts';
-import { isStateAfterCheck } from '../../model/state-after.ts';
-import { type Statement, statement } from '../../model/statement.ts';
+import { statement } from '../../model/statement.ts';
 import type { ActiveAlertNotification, AgentNotification, CoreInput } from '../core.ts';
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../guard/escalation.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
-import { explainRemediationBlock } from '../knowledge/blocked-by.ts';
-import {
-  lastDecision,
-  noPlanRemediationBlock,
-  type RemediationBlock,
-  remediationBlocksOfDecision,
-  remediationBlocksOfIncident,
-} from '../knowledge/blocks.ts';
+import { lastDecision, noPlanRemediationBlock, remediationBlocksOfIncident } from '../knowledge/blocks.ts';
 import {
   externalSilenceOf,
   isIncidentStillUnhealthy,
   openIncidents,
   silencedUntilMs,
 } from '../knowledge/incident-queries.ts';
-import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import type { Knowledge } from '../knowledge/knowledge.ts';
 import { activeMuteOf, pagesOfIncident } from '../knowledge/notifications.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { NotificationMessage, PagerAcknowledgement } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
 import { isOnlyBacklogDraining } from './draining-backlog.ts';
+import { type ExhaustionWatch, exhaustionNewsOf, isSevereByPredictionsAlone } from './exhaustion-paging.ts';
+import { incidentNotification } from './incident-notification.ts';
 import { incidentNeedsOperator, isStageFaultWithoutEngine } from './needs-operator.ts';
-import { describeCauseForPage, describeSharedFailureTraits, type LogsAndInventory } from './page-details.ts';
-import { describeImpactForPage, pageTitleOf } from './page-impact.ts';
-import { describeWaitingPatch } from './page-patches.ts';
+import type { LogsAndInventory } from './page-details.ts';
+import { pageTitleOf } from './page-impact.ts';
 
 /**
  * How long a SEV1 or SEV2 incident may go unattended before on-call is paged, in ms. With 10 s for delivery, the page
@@ -46,7 +39,7 @@ const renewMs = 60_000;
  */
 const resolveWindowMs = 5 * 60_000;
 
-interface PagingStatus {
+interface PagingStatus extends ExhaustionWatch {
   /** When the incident became unattended. Null while it is being handled or needs no operator. */
   aloneSinceMs: number | null;
 }
@@ -72,7 +65,8 @@ interface PagingScope {
 /** Pages on-call for every unattended SEV1 or SEV2 incident, and keeps the alerts already sent up to date. */
 export function pageOnCall(agent: PagingScope, log: StepLog, nowMs: number, inputs: readonly CoreInput[]): void {
   for (const input of inputs) if (input.type === 'taken') recordPagerAcknowledgement(agent, log, nowMs, input);
-  for (const incident of openIncidents(agent.knowledge)) pageIfUnattended(agent, log, incident, nowMs);
+  for (const incident of openIncidents(agent.knowledge))
+    if (!pageIfUnattended(agent, log, incident, nowMs)) reportExhaustion(agent, log, incident, nowMs);
   dropResolved(agent, log, nowMs);
   renewAlerts(agent, log, nowMs);
 }
@@ -148,30 +142,51 @@ function toEscalationPage(
   return rung === null ? null : { ...notification, severity, rung, to: pageRecipientsOf(agent.guard.policy, rung) };
 }
 
-function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
+/** @returns whether it paged */
+function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): boolean {
   const { knowledge, calls } = agent;
   const attention = pagingStatusOf(agent, incident);
   const isUrgent = isIntrusion(knowledge, incident) && !isMutedOrSilenced(knowledge, incident.id, nowMs);
   const isUnattended =
-    (isHighSeverity(incident) ||
+    ((isHighSeverity(incident) && !isSevereByPredictionsAlone(knowledge, incident)) ||
       incidentNeedsOperator(knowledge, incident, nowMs) ||
       isStageFaultWithoutEngine(incident, agent.monitor)) &&
     !isBeingHandled(knowledge, incident, nowMs);
   attention.aloneSinceMs = isUnattended ? Math.min(attention.aloneSinceMs ?? nowMs, nowMs) : null;
   calls.attention.set(incident.id, attention);
-  if (!isUrgent && (attention.aloneSinceMs === null || nowMs - attention.aloneSinceMs < unattendedMsMax)) return;
+  if (!isUrgent && (attention.aloneSinceMs === null || nowMs - attention.aloneSinceMs < unattendedMsMax)) return false;
   // Give a recent acknowledgement time to take effect before paging again. If the clock was set back, it need not be
   // the one with the latest date.
-  if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unattendedMsMax)) return;
-  if (!isIncidentStillUnhealthy(knowledge, incident)) return;
+  if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unattendedMsMax))
+    return false;
+  if (!isIncidentStillUnhealthy(knowledge, incident)) return false;
   // The timer keeps running, so the page goes out as soon as the backlog stops falling.
-  if (isOnlyBacklogDraining(knowledge, agent.monitor.series, incident, nowMs)) return;
+  if (isOnlyBacklogDraining(knowledge, agent.monitor.series, incident, nowMs)) return false;
   const [block = isUrgent ? null : noPlanRemediationBlock] = remediationBlocksOfIncident(knowledge, incident, nowMs);
-  const note = incidentNotification(agent, incident, block);
+  const note = incidentNotification(agent, incident, block, nowMs);
   const reason = note.reason ?? { rule: 'security', code: 'INTRUSION_SUSPECTED' };
   const page = toEscalationPage(agent, { ...note, reason }, incident, nowMs);
-  if (page === null) return;
-  log.requests.push({ type: 'notify', note: page });
+  if (page !== null) log.requests.push({ type: 'notify', note: page });
+  return page !== null;
+}
+
+/** Sends the notice or the page that the time left of a resource calls for. */
+function reportExhaustion(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
+  const news = exhaustionNewsOf(agent.knowledge, incident, pagingStatusOf(agent, incident), nowMs);
+  if (news === null || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
+  const note = () => incidentNotification(agent, incident, news.block, nowMs);
+  if (news.kind === 'notice') {
+    pagingStatusOf(agent, incident).isNoticeSent = true;
+    const key = `${incident.id}-${incident.openedAtMs}-notice`;
+    log.requests.push({ type: 'notify', note: { ...note(), kind: 'notice', severity: 4, reason: null, key } });
+    return;
+  }
+  // Receivers may wake somebody only for SEV1 and SEV2.
+  const severity = Math.min(2, incident.severity) as Incident['severity'];
+  const rung = dueEscalationLevel(agent.knowledge, agent.guard.policy, { id: incident.id, severity }, nowMs);
+  if (rung === null || (rung === 1 && news.isRepeat)) return;
+  const to = pageRecipientsOf(agent.guard.policy, rung);
+  log.requests.push({ type: 'notify', note: { ...note(), severity, rung, to } });
 }
 
 /**
@@ -274,6 +289,7 @@ function alertsOf(agent: PagingScope, nowMs: number): ActiveAlertNotification[] 
       agent,
       incident,
       remediationBlocksOfIncident(knowledge, incident, nowMs)[0] ?? null,
+      nowMs,
     );
     // Never lower an alert's severity below that of a page already sent.
     const severity = Math.min(incident.severity, ...calls.map((call) => call.severity)) as Incident['severity'];
@@ -281,76 +297,4 @@ function alertsOf(agent: PagingScope, nowMs: number): ActiveAlertNotification[] 
     const to = [...rungs].flatMap((rung) => pageRecipientsOf(agent.guard.policy, rung));
     return [{ note: { ...about, severity, to }, sinceMs: calls[0]!.atMs, endedAtMs }];
   });
-}
-
-/**
- * Builds the notification for an incident: what is wrong, what blocks remediation, and how to unblock it.
- * @param block the blocking rule, or null while the agent is remediating
- */
-function incidentNotification(
-  { knowledge, monitor }: PagingScope,
-  incident: Incident,
-  block: RemediationBlock | null,
-): AgentNotification {
-  const decision = lastDecision(knowledge, incident);
-  const isOver = incident.resolvedAtMs !== null;
-  const statusLines =
-    block === null ? [isOver ? resolutionLine(incident) : statement('agent-is-on-it')] : blockLines(block, decision);
-  const diagnosis = knowledge.diagnoses.get(incident.id);
-  const [cause] = diagnosis?.causes ?? [];
-  const known = isOver
-    ? []
-    : cause === undefined
-      ? describeSharedFailureTraits(incident.entity, monitor)
-      : describeCauseForPage(cause, diagnosis, monitor);
-  const show = statement('command', { command: `homeostat incident show ${incident.id}` });
-  const acknowledge = statement('command', { command: `homeostat ack ${incident.id}` });
-  return {
-    severity: incident.severity,
-    title: pageTitleOf({ knowledge, monitor }, incident),
-    text: [
-      ...describeImpactForPage({ knowledge, monitor }, incident),
-      ...statusLines,
-      ...describeWaitingPatch(knowledge, incident.id),
-      ...known,
-      ...recentChangeLines(knowledge, incident),
-      show,
-      ...(isOver ? [] : [acknowledge]),
-    ],
-    incidentId: incident.id,
-    decisionId: decision?.id ?? null,
-    reason: block === null ? null : { rule: block.rule, code: block.code },
-  };
-}
-
-function resolutionLine({ resolution = 'recovered' }: Incident): Statement {
-  return resolution === 'recovered' ? statement('incident-is-over') : statement('closed-unrecovered', { resolution });
-}
-
-/** A line about the nearby change that is most likely related to the incident, if there is one. */
-function recentChangeLines(
-  { contexts, changesMade }: Knowledge,
-  { id, openedAtMs, resolvedAtMs }: Incident,
-): Statement[] {
-  const nearest = contexts.get(id)?.changes.find(({ nearness }) => nearness !== 'elsewhere');
-  const change = nearest === undefined ? undefined : changesMade.get(nearest.id);
-  if (change === undefined || resolvedAtMs !== null) return [];
-  return [statement('changed-before', { text: change.what, beforeMs: openedAtMs - change.atMs })];
-}
-
-const consequencesShownMax = 4;
-
-function blockLines(block: RemediationBlock, decision: Decision | null): Statement[] {
-  const { rule, why, freedBy } = explainRemediationBlock(block, decision?.id);
-  const freed = statement('freed-by-line', { freedBy });
-  if (decision === null || remediationBlocksOfDecision(decision).length === 0) {
-    return [statement('nothing-is-done', { rule, why }), freed];
-  }
-  const actions = decision.plan.steps.map(({ action }) => statement('action', { spec: action }));
-  const consequences = decision.verdict?.checks.filter((one) => isStateAfterCheck(one) && one.name !== rule) ?? [];
-  return [
-    statement(block.asks ? 'plan-asks' : 'plan-refused', { decision: decision.id, does: actions, rule, why }),
-    ...consequences.slice(0, consequencesShownMax).map((check) => check.why),
-    freed,
-  ];
 }

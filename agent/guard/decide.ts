@@ -19,6 +19,7 @@ import {
 } from './guard-input.ts';
 import { limitTable } from './limit-table.ts';
 import { rolloutApproval } from './limits/patching.ts';
+import { withoutWaitForApprovers } from './limits/prevention.ts';
 import { checkEmergencyStop } from './limits/safety-checks.ts';
 import { checkApprovalCovers } from './limits/state-after.ts';
 import { checkActionParameters } from './limits/targets.ts';
@@ -80,7 +81,7 @@ function decide(input: HypotheticalGuardInput): Verdict {
   const results = evaluatePolicyRules(context);
   const ofTeams = domainsOf(context).flatMap((domain) => teamPolicyChecks(domain, context, limits));
   const settled = applyModeAndApproval(context, [...limits, ...results.checks, ...ofTeams, ...ofPlatform], results);
-  return verdictFromChecks(context, settled, approvalNeedOf(context, results));
+  return verdictFromChecks(context, withoutWaitForApprovers(context, settled), approvalNeedOf(context, results));
 }
 
 /**

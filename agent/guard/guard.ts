@@ -46,6 +46,7 @@ import { rolloutFacts } from './limits/patching.ts';
 import { openSev1s } from './limits/rolling-restart.ts';
 import { lessAutonomousMode } from './limits/trust.ts';
 import { activeLimitOverrides } from './overrides.ts';
+import type { ReplicaHistory } from './replica-history.ts';
 import { containmentFacts, entitiesUnderInvestigation } from './security-facts.ts';
 import { onlyRestoresCapacity } from './waivers.ts';
 
@@ -66,6 +67,7 @@ export interface Guard {
   readonly factsRead: Map<DecisionId, { readonly atMs: number; readonly unreachable: readonly string[] }>;
   /** Events that were already checked for manual changes. */
   readonly eventsChecked: WeakSet<ClusterEvent>;
+  readonly replicas: ReplicaHistory;
 }
 
 export function createGuard(policy: Policy): Guard {
@@ -75,6 +77,7 @@ export function createGuard(policy: Policy): Guard {
     stop: null,
     factsRead: new Map(),
     eventsChecked: new WeakSet(),
+    replicas: { ranSeveral: new Set<string>(), seen: null },
   };
   return { policy, mode: policy.mode, platformLimits: '', ...nothingYet };
 }
@@ -149,6 +152,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     ),
     unhealthyInstances: unhealthy,
     stalledInstances: stalledInstances(inventory, unhealthy),
+    ranSeveral: agent.guard.replicas.ranSeveral,
     baselineInstances: monitor.baselineInstances(nowMs),
     enginesStandAlone: isInstanceListExpectedEmpty(monitor.integrations),
     holds: withAliasedHolds(monitor.observedInventory, [...knowledge.holds.values()]).filter(

@@ -15,6 +15,7 @@ import { checkNodeClaims } from './limits/node-claims.ts';
 import { checkNodeGroups } from './limits/nodes.ts';
 import { checkManualChange, checkOperatorHolds } from './limits/operator-activity.ts';
 import { checkPatching } from './limits/patching.ts';
+import { checkDue, checkSecondReplica, checkVolumeMax } from './limits/prevention.ts';
 import { checkAutomatedProposal, checkGraphRehearsal } from './limits/proposals.ts';
 import { checkQuorum } from './limits/quorum.ts';
 import { checkChangeBudgetPerCluster, checkChangeBudgetPerTarget, checkCooldown } from './limits/rate-limits.ts';
@@ -133,6 +134,8 @@ export const limitTable: readonly Limit[] = [
   { name: 'futileRestart', check: checkFutileRestart, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
   { name: 'revertible', check: checkReverts, binds: newChanges },
   { name: 'limits.resourcePatch', check: checkResourcePatch, binds: newChanges },
+  { name: 'limits.volumeMax', check: checkVolumeMax, binds: newChanges },
+  { name: 'limits.allowSurge', check: checkSecondReplica, binds: ['remediation'], ownPolicyOnly: true },
   { name: 'stateAfter', check: checkStateAfter, binds: [...newChanges, 'undo'], ownPolicyOnly: true },
   { name: 'containment', check: checkContainment, binds: newChanges, ownPolicyOnly: true },
   { name: 'containment.keepEvidence', check: checkEvidencePreserved, binds: newChanges, ownPolicyOnly: true },
@@ -202,4 +205,5 @@ export const limitTable: readonly Limit[] = [
     waivers: ['patchUnderWay', 'recovery'],
   },
   { name: 'capacity', check: checkPlannedCapacity, binds: capacityPlanKinds, ownPolicyOnly: true },
+  { name: 'due', check: checkDue, binds: ['remediation'], ownPolicyOnly: true },
 ];

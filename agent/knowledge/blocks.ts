@@ -1,10 +1,13 @@
+import { exhaustionOfSignal } from '../../model/exhaustion/signal.ts';
 import type { Incident } from '../../model/incident.ts';
 import { lastingBlocksFirst } from '../../model/lasting-blocks.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
 import type { ReasonCode } from '../../model/reason-codes.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
+import { urgentExhaustionsOf } from './exhaustions.ts';
 import type { Decision, Knowledge } from './knowledge.ts';
+import { pagesOfIncident } from './notifications.ts';
 
 /** One reason why the agent is not remediating an incident. */
 export interface RemediationBlock {
@@ -127,20 +130,34 @@ function aged({ why, retryAfterMs }: GuardCheck, sinceMs: number): Statement {
 
 /** A denial that ends within this time is only a wait. */
 const waitMsMax = 60_000;
-/** Denials that end once another plan has finished, or once the fault has lasted long enough. */
-const waits: readonly (ReasonCode | null)[] = ['GUARD_IN_FLIGHT', 'GUARD_NEEDS', 'GUARD_HOLD_DOWN'];
+/** Denials that end once another plan has finished, once the fault has lasted long enough, or once the plan is due. */
+const waits: readonly (ReasonCode | null)[] = ['GUARD_IN_FLIGHT', 'GUARD_NEEDS', 'GUARD_HOLD_DOWN', 'GUARD_NOT_DUE'];
 
 /** Whether a plan was rejected by an approver, or denied for more than a short wait. */
-export function isDecisionBlocked({ verdict, approval }: Pick<Decision, 'verdict' | 'approval'>): boolean {
+export function isDecisionBlocked({
+  verdict,
+  approval,
+  plan,
+}: Pick<Decision, 'verdict' | 'approval'> & { readonly plan?: Plan }): boolean {
   if (approval?.state === 'rejected' || approval?.state === 'revoked') return true;
+  // A plan that is not due yet loses nothing by a denial that ends before the failure.
+  const spareMs = plan?.waits && plan.prevents && verdict ? plan.atMs + plan.prevents.soonestMs - verdict.atMs : 0;
+  const harmlessMs = Math.max(waitMsMax, spareMs - waitMsMax);
   return (verdict?.checks ?? []).some(
     ({ ok, effect, code, retryAfterMs }) =>
-      !ok && effect === 'deny' && !waits.includes(code) && (retryAfterMs === null || retryAfterMs > waitMsMax),
+      !ok && effect === 'deny' && !waits.includes(code) && (retryAfterMs === null || retryAfterMs > harmlessMs),
   );
 }
 
-/** Whether an incident is blocked while one of its signals forecasts that a limit or an SLO will be breached. */
-export function isBlockedBeforeLoss(
+/** Whether a forecast loss is left to an operator: the plan is blocked, or on-call was paged about a resource. */
+export function isBlockedBeforeLoss(knowledge: Knowledge, incident: Incident): boolean {
+  if (isBlockedBeforeSloLoss(knowledge, incident)) return true;
+  const isLeft = incident.state === 'blocked' || pagesOfIncident(knowledge, incident.id).length > 0;
+  return isLeft && urgentExhaustionsOf(knowledge, incident).length > 0;
+}
+
+/** Whether an incident is blocked while one of its signals forecasts that an SLO will be breached. */
+export function isBlockedBeforeSloLoss(
   { signals }: Pick<Knowledge, 'signals'>,
   { state, signalIds, trust }: Incident,
 ): boolean {
@@ -148,7 +165,8 @@ export function isBlockedBeforeLoss(
   if (state !== 'blocked' || trust === 'pushed') return false;
   return signalIds.some((id) => {
     const signal = signals.get(id);
-    return (signal?.kind === 'trend-to-limit' || signal?.kind === 'slo-at-risk') && signal.severity !== 'info';
+    if (signal === undefined || signal.severity === 'info') return false;
+    return signal.kind === 'slo-at-risk' || (signal.kind === 'trend-to-limit' && !exhaustionOfSignal(signal));
   });
 }
 
@@ -158,7 +176,7 @@ export function remediationBlockFromGuardCheck(
   atMs: number,
   approval: Decision['approval'],
 ): RemediationBlock {
-  const endsAtMs = retryAfterMs === null ? null : atMs + retryAfterMs;
+  const endsAtMs = retryAfterMs === null || code === 'GUARD_NOT_DUE' ? null : atMs + retryAfterMs;
   return {
     rule: name.replace(/^rule\./, ''),
     code: code ?? 'GUARD_ERROR',

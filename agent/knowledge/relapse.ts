@@ -13,6 +13,8 @@ import type { DecisionSummary } from './summaries.ts';
 const relapseMs = 30 * 60_000;
 /** An instance that runs this long after a restart counts as fixed, and its next exit is a new fault, in ms. */
 const stableMs = 90_000;
+/** A prevention only buys time, since the growth goes on. It was useless if it bought less than this. */
+const renewalMs = 5 * 60_000;
 /** External faults, which remediating the instance cannot prevent. */
 const external: ReadonlySet<CauseKind> = new Set(['instance-removed', 'partition']);
 
@@ -70,6 +72,8 @@ function relapsedTargets({ outcome, plan: earlier }: Pick<FinishedDecision, 'out
   const sinceMs = plan.atMs - outcome.atMs;
   if (sinceMs <= 0 || sinceMs > (external.has(plan.cause.kind) ? stableMs : relapseMs)) return [];
   if (continuesScaleOut(earlier, outcome, plan)) return [];
+  // A plan that is not due yet says nothing about how long the last one has lasted.
+  if (plan.waits !== undefined || (earlier.prevents && plan.prevents && sinceMs > renewalMs)) return [];
   const targets = earlier.steps.map(({ action }) => action.target.id);
   const exits = new Map(Object.entries(plan.exits ?? {}));
   const recurred = (id: string) => exits.has(id) && showsFailedStart(exits.get(id)!, outcome.atMs);

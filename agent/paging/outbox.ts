@@ -117,7 +117,9 @@ export class NotificationOutbox {
     return this.#options.knowledge.notifications.get(id ?? noIncident) ?? [];
   }
 
-  #keyOf({ incidentId, key, reason }: NotificationMessage): string {
+  #keyOf({ kind, incidentId, key, reason }: NotificationMessage): string {
+    // Under the incident's key, a notice that is retried would hold up its page, or close it.
+    if (kind === 'notice' && key !== undefined) return key;
     const { knowledge } = this.#options;
     const incident = incidentId === null ? undefined : knowledge.incidents.get(incidentId);
     if (incident !== undefined) return incidentPageKeyOf(knowledge, incident);
@@ -143,8 +145,8 @@ export class NotificationOutbox {
 
   #receiversOf(note: NotificationMessage): string[] {
     const wasPaged = (name: string) =>
-      this.#notificationsOf(note.incidentId).some(({ deliveries }) =>
-        deliveries.some(({ receiver }) => receiver === name),
+      this.#notificationsOf(note.incidentId).some(
+        ({ kind, deliveries }) => kind !== 'notice' && deliveries.some(({ receiver }) => receiver === name),
       );
     const isFor = ({ name, takes, renew, escalates }: Notifier) => {
       if (note.kind === 'resolve') return renew !== undefined && (wasPaged(name) || takes?.(note) !== false);
@@ -270,7 +272,8 @@ export class NotificationOutbox {
  * repeat across clusters. An incident that has been paged under another key keeps that one.
  */
 export function incidentPageKeyOf({ calls, notifications }: Knowledge, { id, openedAtMs }: Incident): string {
-  return notifications.get(id)?.[0]?.note.key ?? (calls.has(id) ? id : `${id}-${openedAtMs}`);
+  const first = notifications.get(id)?.find(({ kind }) => kind !== 'notice');
+  return first?.note.key ?? (calls.has(id) ? id : `${id}-${openedAtMs}`);
 }
 
 function attemptKey({ id }: Notification, receiver: string): string {

@@ -16,18 +16,14 @@ import type { Hold } from '../knowledge/knowledge.ts';
 import { isInInventory } from '../monitor/inventory-index.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { executingIntegrationOf } from '../monitor/owners.ts';
-import { queuesReadBy, type Topology, topologyOf } from '../monitor/topology.ts';
+import { type Topology, topologyOf } from '../monitor/topology.ts';
 import { buildActionForTarget, inverseActionOf } from './bind-action.ts';
-import { ConditionEntity } from './condition-facts.ts';
-import {
-  conditionFacts,
-  evaluateCondition,
-  evaluateNumericExpression,
-  type PlaybookConditionFacts,
-} from './conditions.ts';
+import { bindParams, predictedEffect } from './bind-values.ts';
+import { conditionFacts, evaluateCondition, type PlaybookConditionFacts } from './conditions.ts';
 import { type ContainmentScope, type ContainmentTarget, containmentTargetOf } from './containment.ts';
 import { entityHasName } from './entity-names.ts';
 import type { Playbook, PlaybookStep } from './playbook.ts';
+import { isPredictedCause, preventionOf, unnamedLeaks } from './prevention/bind.ts';
 import { withJobRestoreDetails } from './restore-facts.ts';
 import { describeRestoredCapacity } from './restored-capacity.ts';
 import { withRevertedFields } from './reverts.ts';
@@ -36,7 +32,6 @@ import { signalTriggerMatches } from './signal-trigger.ts';
 import { withRestartDelay, withStopTimeout } from './stop-timeout.ts';
 import { triggerSelectsCause, triggerSelectsTarget } from './trigger-selector.ts';
 import { eligibleCausesFor, isFallbackPlaybookFor, isPlaybookTriggeredBy } from './triggers.ts';
-import { volumeClosestToFull } from './volume-functions.ts';
 
 /** A plan that has not become a decision yet. */
 export type PlanDraft = Omit<Plan, 'decisionId' | 'revision' | 'planHash'>;
@@ -78,9 +73,14 @@ export function proposePlans(input: PlanDraftingInput): PlanDrafts {
       const isListed =
         isPlaybookTriggeredBy(playbook, cause) && eligibleCausesFor(playbook, input.diagnosis).includes(cause);
       if (!isListed && !isFallbackPlaybookFor(playbook, cause, input.diagnosis)) continue;
+      if (playbook.trigger.fallback && isPredictedCause(cause)) continue;
       const draft = draftPlan(input, playbook, cause, topology, facts);
       if (draft !== null) drafts.push(draft);
     }
+  }
+  for (const cause of unnamedLeaks(input.incident, input.diagnosis, facts.signals)) {
+    const timed = input.playbooks.filter((playbook) => playbook.due && isPlaybookTriggeredBy(playbook, cause));
+    drafts.push(...timed.flatMap((playbook) => draftPlan(input, playbook, cause, topology, facts) ?? []));
   }
   for (const { diagnosis, playbook, cause } of signalTriggerMatches(input, facts.signals)) {
     const draft = draftPlan({ ...input, diagnosis }, playbook, cause, topology, facts);
@@ -184,6 +184,7 @@ function draftPlan(
       ...(playbook.verify.inconclusive === 'hold' ? { inconclusive: 'hold' } : {}),
       ...(playbook.verify.afterwards === 'undo' ? { afterwards: 'undo' } : {}),
     },
+    ...preventionOf(playbook, cause, facts),
     cooldownMs: playbook.trigger.cooldownMs,
     ...(playbook.trigger.backOffMs !== undefined && { backOffMs: playbook.trigger.backOffMs }),
     risk: playbook.risk,
@@ -325,51 +326,6 @@ export function bindPlaybookStep(
     undoReason: inverse.reason,
     ...(until !== undefined && { until }),
   };
-}
-
-/** Returns null if a number cannot be computed or is outside the playbook's range. */
-function bindParams(
-  playbook: Playbook,
-  step: PlaybookStep,
-  target: EntityRef,
-  facts: PlaybookConditionFacts,
-): Record<string, unknown> | null {
-  const values: Record<string, unknown> = {};
-  if (step.action === 'storage.enlarge') values.volumeId = volumeClosestToFull(facts, target.id)?.id;
-  for (const [key, value] of Object.entries(step.params)) {
-    const param = typeof value === 'string' && value.startsWith('$') ? playbook.params.get(value.slice(1)) : undefined;
-    if (param?.type !== 'number') {
-      values[key] = value;
-      continue;
-    }
-    const number = evaluateNumericExpression(param.value, target, facts);
-    if (number === null || number < param.min || number > param.max) return null;
-    values[key] = number;
-  }
-  return values;
-}
-
-function predictedEffect(
-  step: PlaybookStep,
-  target: EntityRef,
-  topology: Topology,
-  facts: PlaybookConditionFacts,
-): PlanStep['predict'] {
-  const { predict } = step;
-  if (predict === null) return null;
-  const value =
-    typeof predict.value === 'number' ? predict.value : evaluateNumericExpression(predict.value, target, facts);
-  const entity = predict.of === 'target' ? target : queueOf(target, topology);
-  // No prediction is made if its value or entity is unknown.
-  if (value === null || entity === undefined) return null;
-  const { metric, becomes, withinMs, probability } = predict;
-  return { entity, metric, becomes, value, withinMs, probability };
-}
-
-function queueOf(target: EntityRef, topology: Topology): EntityRef | undefined {
-  if (target.kind === 'queue') return target;
-  const [queue] = queuesReadBy(topology, new ConditionEntity(target, topology).workload);
-  return queue && { kind: 'queue', id: queue.id };
 }
 
 function targetsOf(steps: readonly PlanStep[]): EntityRef[] {

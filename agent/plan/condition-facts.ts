@@ -4,7 +4,7 @@ import type { Signal } from '../../model/signal.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { AnalysisState } from '../analyze/analysis-state.ts';
 import { activeSignals } from '../analyze/run-detectors.ts';
-import type { Hold } from '../knowledge/knowledge.ts';
+import type { Decision, Hold } from '../knowledge/knowledge.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { Topology } from '../monitor/topology.ts';
 import { consumersOf, topologyOf } from '../monitor/topology.ts';
@@ -18,6 +18,8 @@ export interface PlaybookConditionFacts {
   readonly topology: Topology | null;
   readonly holds: readonly Hold[];
   readonly nowMs: number;
+  /** The decision that is being executed, if any. */
+  readonly decision?: Decision | null;
 }
 
 export function conditionFacts(input: {
@@ -25,6 +27,7 @@ export function conditionFacts(input: {
   readonly analysis: AnalysisState;
   readonly holds: readonly Hold[];
   readonly nowMs: number;
+  readonly decision?: Decision | null;
   /** By default, all engine-reported and queried signals. */
   readonly signals?: readonly Signal[];
 }): PlaybookConditionFacts {

@@ -24,6 +24,7 @@ import { jobConditionFunctions } from './job-functions.ts';
 import { downNodePlaybookFunctions } from './node-functions.ts';
 import { nodeGroupConditionFunctions } from './node-group-functions.ts';
 import { overrideConditionFunctions } from './override-functions.ts';
+import { resourceConditionFunctions } from './prevention/functions.ts';
 import { revertConditionFunctions } from './reverts.ts';
 import { metricConditionFunctions, requireMetricWindow, valueOrNoDataError } from './series-functions.ts';
 import { isTaskQueueDraining, serviceConditionFunctions } from './service-functions.ts';
@@ -271,6 +272,7 @@ export const conditionFunctions: readonly ConditionFunction[] = [
   ...workloadConditionFunctions,
   ...serviceConditionFunctions,
   ...volumeConditionFunctions,
+  ...resourceConditionFunctions,
   ...jobConditionFunctions,
   ...hostConditionFunctions,
   ...nodeGroupConditionFunctions,

@@ -5,7 +5,9 @@ import { type Statement, statement } from '../../model/statement.ts';
 import type { CoreInput } from '../core.ts';
 import { supersedeApproval } from '../guard/approvals.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
+import { rememberReplicaCounts } from '../guard/replica-history.ts';
 import { actionHistory } from '../knowledge/action-history.ts';
+import { urgentExhaustionsOf } from '../knowledge/exhaustions.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 import { takeClusterSnapshot } from '../monitor/cluster-snapshot.ts';
@@ -22,6 +24,7 @@ import { isRequestAwaitingWarmUp, shouldKeepApprovalRequest } from './pending-ap
 import { cheapestEquivalent, replacementSize } from './plan-cost.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, incidentPlanningOf, type Planner } from './planner-state.ts';
+import { arrangePreventions, hasTimingChanged } from './prevention/arrange.ts';
 import { rankByFleetSuccessRate } from './priors.ts';
 import {
   deferDrainsForLeaderTransfer,
@@ -52,6 +55,7 @@ export function makePlans(
   nowMs: number,
   inputs: readonly CoreInput[],
 ): void {
+  rememberReplicaCounts(agent.guard.replicas, agent.monitor.inventory, agent.knowledge, agent.executions.plans());
   applyLlmRankings(agent, log, nowMs, inputs);
   storePatchPreviews(agent.planner, inputs);
   planOpenIncidents(agent, log, nowMs);
@@ -119,7 +123,12 @@ function proposeFor(
     dropCurrent(agent, log, planning, nowMs, statement('trust-changed'));
     return;
   }
-  const ranked = rankByFleetSuccessRate(drafts, agent.planner.priors, actionHistory(agent.knowledge, nowMs));
+  if (isPending(last) && hasTimingChanged(last, drafts)) {
+    dropCurrent(agent, log, planning, nowMs, statement('rehearsal-outdated'));
+    return;
+  }
+  const arranged = arrangePreventions(agent, drafts, last, nowMs);
+  const ranked = rankByFleetSuccessRate(arranged, agent.planner.priors, actionHistory(agent.knowledge, nowMs));
   const due = deferDrainsForLeaderTransfer(
     agent,
     deferStartsAwaitingDependencies(agent, plansOf(agent, ranked, last), nowMs),
@@ -237,7 +246,7 @@ function adopt(
   if (!isCurrent(chosen)) decideOn(agent, log, planning, chosen, nowMs);
 }
 
-/** Delay before an expired approval request is repeated; shorter for SEV1 and SEV2. */
+/** Delay before an expired approval request is repeated; shorter for SEV1, SEV2 and an imminent failure. */
 const rerequestDelayMs = { highSeverity: 30_000, other: 30 * 60_000 };
 
 /**
@@ -261,7 +270,10 @@ function unapprovedPlans(
     lastExpiredAtMs = approval.atMs;
     if (!refused.has(plan.planHash)) refused.set(plan.planHash, 'expired');
   }
-  const delayMs = isHighSeverity(incidents.get(incidentId)) ? rerequestDelayMs.highSeverity : rerequestDelayMs.other;
+  const incident = incidents.get(incidentId);
+  const [failure] = incident ? urgentExhaustionsOf(agent.knowledge, incident) : [];
+  const isImminent = failure?.exhaustion.stage === 'page' && failure.soonestAtMs - nowMs < rerequestDelayMs.other;
+  const delayMs = isHighSeverity(incident) || isImminent ? rerequestDelayMs.highSeverity : rerequestDelayMs.other;
   const isAsking = currentDecision(agent.knowledge, planning)?.approval?.state === 'requested';
   if (isAsking || !Number.isFinite(lastExpiredAtMs) || Math.abs(nowMs - lastExpiredAtMs) < delayMs) return refused;
   planning.rerequestedAtMs = nowMs;

@@ -205,6 +205,13 @@ const playbookSchema = z.strictObject({
     .default({ require: 0, of: [], otherwise: 'abstain' })
     .describe('evidence required in addition to the diagnosis'),
   checks: z.array(condition).describe('preconditions that must all be true for each `target`'),
+  due: z
+    .array(condition)
+    .min(1)
+    .optional()
+    .describe(
+      'conditions on the entity of the cause; the plan is made at once, but [waits](rules/prevention.md) until all are true',
+    ),
   steps: z.array(step).min(1).max(6).describe('the steps, in order; at most six'),
   verify: z
     .strictObject({

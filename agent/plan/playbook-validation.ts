@@ -73,6 +73,7 @@ function validateExpressions(text: Text, metrics: readonly string[]): Validation
   const conditions: Expression[] = [
     ...(text.diagnose?.of ?? []).map((one, i): Expression => [one, ['diagnose', 'of', i]]),
     ...(text.checks ?? []).map((one, i): Expression => [one, ['checks', i]]),
+    ...(text.due ?? []).map((due, i): Expression => [due, ['due', i]]),
     ...(text.verify?.expect ?? []).map((one, i): Expression => [one, ['verify', 'expect', i]]),
     ...(text.steps ?? []).flatMap((step, i) =>
       (['when', 'until'] as const).flatMap((key) =>

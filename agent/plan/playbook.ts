@@ -89,6 +89,8 @@ export interface Playbook {
   };
   readonly diagnose: { readonly require: number; readonly of: readonly string[] };
   readonly checks: readonly string[];
+  /** A plan waits until these hold for the entity of its cause. */
+  readonly due?: readonly string[];
   readonly steps: readonly PlaybookStep[];
   readonly verify: {
     readonly afterMs: number;
@@ -166,6 +168,7 @@ function compile(text: PlaybookFile, file: string): Playbook {
     trigger: compileTrigger(text),
     diagnose: text.diagnose,
     checks: text.checks,
+    ...(text.due && { due: text.due }),
     steps: text.steps.map((step) => compileStep(step, text.undo)),
     verify: {
       afterMs: text.verify.after,

@@ -3,6 +3,7 @@ import { smoothedSeriesValue } from '../analyze/detectors/current-level.ts';
 import { metricLimitOf } from '../analyze/detectors/limits.ts';
 import { peerComparisonSettings, peerOutlierScore } from '../analyze/detectors/peers.ts';
 import { downsampleByMedian, theilSen } from '../analyze/detectors/statistics.ts';
+import { currentForecast, tracksOf } from '../analyze/resources/tracks.ts';
 import type { SeriesId } from '../monitor/series-store.ts';
 import { findSeries, lastSampleValue } from '../monitor/series-store.ts';
 import {
@@ -114,11 +115,10 @@ export const metricConditionFunctions: ConditionFunction[] = [
     means: 'ms until a metric reaches its limit at the current trend; very large if it is not rising',
     call: (facts, entity, metricName) => {
       seriesOf(facts, entity, metricName);
-      const key = `${entity.kind}/${entity.id} ${resolveMetricAlias(metricName) ?? metricName}`;
-      const fit = facts.analysis.trends.fits.get(key);
-      if (fit === undefined)
+      const metric = resolveMetricAlias(metricName) ?? metricName;
+      if (tracksOf(facts.analysis.resources, entity, metric).length === 0)
         throw new NoDataError(statement('metric-runs-into-no-limit', { metric: metricName, entity: entity.id }));
-      return fit.trend?.crossMsP50 ?? neverMs;
+      return currentForecast(facts.analysis.resources, entity, metric)?.limit?.crossMsP50 ?? neverMs;
     },
   },
   {

@@ -12,6 +12,7 @@ import { containmentSchema } from './containment-schema.ts';
 import { changeRateSchema, leastHealthySchema } from './limit-values.ts';
 import { nodeDisruptionSchema } from './node-schema.ts';
 import { patchingSchema } from './patching-schema.ts';
+import { preventionLimitKeys } from './prevention-schema.ts';
 import { resourcePatchSchema } from './resource-patch-schema.ts';
 import { securitySchema, selfApprovalKeys } from './security-schema.ts';
 import { selectorSchema } from './selector.ts';
@@ -192,6 +193,7 @@ const limits = z.strictObject({
     .describe(
       'workloads, by id or pattern, whose only instance an approver may restart or roll back; never one that holds data',
     ),
+  ...preventionLimitKeys,
   restartPaused: z
     .enum(verdictEffects)
     .default('ask')

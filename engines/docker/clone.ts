@@ -116,6 +116,8 @@ function labelsOf(
   if (homeostatContainerLabels.desired in labels || composeServiceOf(Labels) === null)
     labels[homeostatContainerLabels.desired] = String(desired);
   if (name === containerInstanceIdOf(template)) return labels;
+  // A container without such labels is a workload of its own name, which its clone would not join.
+  if (composeServiceOf(Labels) === null) labels[homeostatContainerLabels.workload] ??= containerInstanceIdOf(template);
   delete labels[homeostatContainerLabels.address];
   delete labels[dockerComposeLabels.replaces];
   if (dockerComposeLabels.number in labels) labels[dockerComposeLabels.number] = /\d+$/.exec(name)?.[0] ?? '1';

@@ -136,6 +136,7 @@ function toWorkload(
     : undefined;
   const awaitsReadiness = spec.podManagementPolicy === 'OrderedReady' && (status.availableReplicas ?? 0) < pods.length;
   const sources = workloadSourcesOf({ controller, autoscaler, previous, isScaleOnly });
+  const surge = homeostatAnnotationOf(controller, 'surge');
   const sameDefect = newest && previous && whyReplicaSetRollbackCannotHelp(newest, previous, pods, pending);
   return {
     id: kubeIdOf(controller),
@@ -157,7 +158,8 @@ function toWorkload(
     ...(sources.length > 0 && { sources }),
     ...(sameDefect && { sameDefect }),
     domainId: metadata.namespace ?? '',
-    labels: metadata.labels ?? {},
+    // The guard reads this mark from the labels; like the others, it may be written as an annotation.
+    labels: surge === undefined ? (metadata.labels ?? {}) : { ...metadata.labels, 'homeostat.dev/surge': surge },
   };
 }
 

@@ -13,12 +13,15 @@ trigger:
 diagnose:
   require: 1
   of:
-    - forecast.timeToLimitMs(target, "disk") < duration("30m")
+    - forecast.timeToLimitMs(target, "disk") < duration("672h")   # its root disk
 
 checks:
   - node.ready(target)
   - series.last(target, "disk") > 0.5 * series.limit(target, "disk")
   - "!entity.held(target)"
+
+due:
+  - resource.due(target, "disk")
 
 steps:
   - id: reclaim
@@ -32,6 +35,6 @@ verify:
   after: 10s
   within: 5m
   expect:
-    - series.last(target, "disk") < 0.8 * series.limit(target, "disk")
+    - resource.relieved()
 
 undo: { reason: "deleted files cannot be restored; only paths declared as scratch are cleared" }

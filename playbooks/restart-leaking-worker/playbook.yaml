@@ -1,21 +1,19 @@
 version: 1
 playbook: restart-leaking-worker
-summary: Restart a worker whose memory will reach its limit, before it is killed
+summary: Restart a worker that leaks, before it reaches its limit
 
 params:
   leaking: { type: instance, from: cause }
 
 trigger:
-  causes: [memory-leak]
+  causes: [memory-leak, resource-leak]
   roles: [worker, gateway]
   cooldown: 30m
 
-diagnose:                        # two of three, so that load alone is not mistaken for a leak
-  require: 2
+diagnose:                        # not growth that follows the load, which a restart would not end
+  require: 1
   of:
-    - forecast.timeToLimitMs(target, "memory") < duration("30m")
-    - trend.monotonic(target, "memory", duration("2m"))
-    - peers.outlier(target, "memory") > 3.0
+    - resource.runsOut(target, "leak")
 
 checks:
   - instance.state(target) == "running"
@@ -23,20 +21,23 @@ checks:
   - node.ready(target)
   - "!entity.held(target)"
 
+due:
+  - resource.due(target, "leak")
+
 steps:
   - id: restart
     each: leaking
     action: instance.restart
     params: { graceMs: 10000 }
     timeout: 2m
-    predict: { metric: memory, becomes: below, value: '0.7 * series.limit(target, "memory")', within: 2m, probability: 0.9 }
+    predict: { metric: memory, becomes: below, value: '0.7 * resource.limitOf(target, "memory")', within: 2m, probability: 0.9 }
 
 verify:
   after: 10s
   within: 5m
   expect:
     - instance.ready(target)
-    - series.last(target, "memory") < 0.7 * series.limit(target, "memory")
+    - resource.relieved()
 
 undo: { reason: "a restart has no inverse; the queue redelivers unacknowledged messages" }
 drill: { scenario: drill.yaml }

@@ -12,6 +12,7 @@ import type { ClusterFacts } from '../facts.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { onlyRestoresCapacity } from '../waivers.ts';
 import { leastHealthy, lossesIfStalledServe, lossesOf, type WorkloadLoss } from '../workload-loss.ts';
+import { surgedWorkloadOf } from './prevention.ts';
 import { isDowntimeAllowed, patchKeepsReplicas, withDowntimeSetting, withPaceSetting } from './rollouts.ts';
 import { inFlightPlansInScope } from './scope.ts';
 
@@ -23,8 +24,11 @@ export function checkTargetsAtOnce(context: GuardContext): GuardCheck {
   // A plan that only restores lost capacity does not wait for plans that only page on-call.
   const others = inFlightPlansInScope(context).filter((other) => !isRecovery || !isPageOnlyPlan(other));
   // A host being patched counts as one target, including its systemd units and their replica groups.
-  const targetsOf = (one: Plan, its: readonly ActionSpec[]) =>
-    isPatchPlan(one) ? [one.cause.entity] : its.map(({ target }) => target);
+  // So does a replica together with the temporary one that stands in for it.
+  const targetsOf = (its: Plan, steps: readonly ActionSpec[]) =>
+    isPatchPlan(its) || surgedWorkloadOf(its, context.facts.inventory)
+      ? [its.cause.entity]
+      : steps.map(({ target }) => target);
   const inFlight = others.flatMap((other) =>
     targetsOf(
       other,

@@ -17,6 +17,8 @@ const unblockHints: Readonly<Partial<Record<ReasonCode, string>>> = {
   GUARD_FACTS_NOT_FRESH: phrase('fresh data (homeostat doctor)'),
   GUARD_TARGETS_AT_ONCE: phrase('a higher limits.targetsAtOnce in the policy'),
   GUARD_CHANGE_BUDGET: phrase('a higher limits.changeBudget in the policy'),
+  GUARD_NOT_DUE: phrase('nothing; it goes ahead when it is due'),
+  GUARD_VOLUME_SIZE: phrase('a higher limits.volumeMax in the policy'),
   GUARD_PLATFORM: phrase('a change to the platform limits'),
   GUARD_DOMAIN: phrase("a change to the owning team's policy"),
   GUARD_PROPOSAL_RISK: phrase('the same proposal from an operator'),

@@ -16,6 +16,9 @@ checks:
   - volume.asOrdered(target)
   - "!entity.held(target)"
 
+due:
+  - resource.due(target, "disk")
+
 steps:
   - id: enlarge
     each: holder
@@ -28,5 +31,6 @@ verify:
   within: 15m
   expect:
     - volume.asOrdered(target)
+    - resource.relieved()
 
 undo: { reason: "a volume cannot shrink" }

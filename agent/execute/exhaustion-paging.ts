@@ -1,0 +1,184 @@
+import { isPagingAction } from '../../model/actions.ts';
+import { isSameEntity } from '../../model/entity.ts';
+import { exhaustionOfSignal } from '../../model/exhaustion/signal.ts';
+import { type Incident, isHighSeverity } from '../../model/incident.ts';
+import { phrase } from '../../model/messages/language.ts';
+import type { ReasonCode } from '../../model/reason-codes.ts';
+import { type Statement, statement, templated } from '../../model/statement.ts';
+import { minuteMs } from '../../model/time.ts';
+import { incidentSeverityOf } from '../analyze/incidents/severity.ts';
+import { raisedPages } from '../guard/escalation.ts';
+import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
+import { actionHistory } from '../knowledge/action-history.ts';
+import {
+  lastDecision,
+  noPlanRemediationBlock,
+  type RemediationBlock,
+  remediationBlocksOfIncident,
+} from '../knowledge/blocks.ts';
+import { exhaustionsOfIncident, type IncidentExhaustion, isUrgentStage } from '../knowledge/exhaustions.ts';
+import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+
+/* A resource that runs out pages by its time left, unless the agent will prevent that by itself. */
+
+/** What paging remembers about an incident's predictions. */
+export interface ExhaustionWatch {
+  obstructedSinceMs?: number | undefined;
+  /** An unattended plan has waited or run for the incident. */
+  wasOnCourse?: boolean;
+  isNoticeSent?: boolean;
+}
+
+type ExhaustionNews =
+  | { readonly kind: 'notice'; readonly block: RemediationBlock | null }
+  | { readonly kind: 'page'; readonly block: RemediationBlock; readonly isRepeat: boolean };
+
+/** A notice waits for the planner, so that it can say what the agent will do. */
+const noticeDelayMs = 30_000;
+
+/** Whether an incident's resources call for a notice or a page now. Updates `watch`. */
+export function exhaustionNewsOf(
+  knowledge: Knowledge,
+  incident: Incident,
+  watch: ExhaustionWatch,
+  nowMs: number,
+): ExhaustionNews | null {
+  const all = exhaustionsOfIncident(knowledge, incident);
+  const urgent = all.filter(({ exhaustion }) => isUrgentStage(exhaustion.stage));
+  const obstacles = obstaclesToPrevention(knowledge, incident, urgent, nowMs);
+  const [block] = obstacles;
+  watch.obstructedSinceMs = block && Math.min(watch.obstructedSinceMs ?? nowMs, nowMs);
+  if (block !== undefined) {
+    const leftMs = (urgent[0]?.soonestAtMs ?? nowMs) - nowMs;
+    if (nowMs - (watch.obstructedSinceMs ?? nowMs) < patienceFor(obstacles, watch, leftMs)) return null;
+    // Whoever has just approved one replica's restart is still there for the next.
+    const isJustNow = ({ atMs }: { readonly atMs: number }) => Math.abs(nowMs - atMs) < Math.min(answerMs, leftMs / 4);
+    if (acknowledgementsOf(knowledge, incident.id).some(isJustNow)) return null;
+    return { kind: 'page', block, isRepeat: hasPagedAbout(knowledge, incident, urgent) };
+  }
+  if (all.length === 0) return null;
+  watch.wasOnCourse ||= urgent.length > 0 && lastDecision(knowledge, incident)?.verdict != null;
+  const isKnown = watch.isNoticeSent || knowledge.notifications.has(incident.id) || knowledge.calls.has(incident.id);
+  if (isKnown || Math.abs(nowMs - incident.openedAtMs) < noticeDelayMs) return null;
+  const blocks = remediationBlocksOfIncident(knowledge, incident, nowMs);
+  return { kind: 'notice', block: blocks.find(({ code }) => code !== 'GUARD_NOT_DUE') ?? blocks[0] ?? null };
+}
+
+/** A denial must end this long before the failure, for the plan to run in between. */
+const actMs = minuteMs;
+/** The same for a plan that an approver must see first. */
+const answerMs = 5 * minuteMs;
+
+/** Why the agent will not prevent these failures unattended; empty if it will, or is doing so. */
+function obstaclesToPrevention(
+  knowledge: Knowledge,
+  incident: Incident,
+  [first, ...later]: readonly IncidentExhaustion[],
+  nowMs: number,
+): readonly RemediationBlock[] {
+  if (first === undefined) return [];
+  const endsInTime = ({ code, asks, endsAtMs }: RemediationBlock) =>
+    code === 'GUARD_NOT_DUE' || (!asks && endsAtMs !== null && Math.max(nowMs, endsAtMs) + actMs < first.soonestAtMs);
+  const current = remediationBlocksOfIncident(knowledge, incident, nowMs);
+  const blocks = current.filter((block) => !endsInTime(block));
+  // No request is open until a denial has ended, so a page before that would find nothing to approve.
+  const deniedUntilMs = Math.max(0, ...current.map(({ endsAtMs }) => endsAtMs ?? 0));
+  const asksLater = deniedUntilMs > nowMs && deniedUntilMs + answerMs < first.soonestAtMs;
+  if (asksLater && blocks.length > 0 && blocks.every(({ isUnanswerable }) => isUnanswerable)) return [];
+  const decision = lastDecision(knowledge, incident);
+  if (blocks.length > 0 || !decision?.plan.waits || decision.outcome !== null) return blocks;
+  const all = [first, ...later];
+  return leavesOut(decision, all, nowMs) ? [noPlanRemediationBlock] : exceedsBudget(knowledge, decision, all, nowMs);
+}
+
+/** A waiting plan stands for the replicas that follow it, but not for another resource or one that fails well before. */
+function leavesOut({ plan: { prevents } }: Decision, all: readonly IncidentExhaustion[], nowMs: number): boolean {
+  const own = all.find(
+    ({ signal }) => prevents && signal.metric === prevents.metric && isSameEntity(signal.entity, prevents.entity),
+  );
+  if (own === undefined) return true;
+  const isAlike = ({ exhaustion }: IncidentExhaustion) =>
+    exhaustion.pattern === own.exhaustion.pattern &&
+    (exhaustion.pattern === 'leak' || exhaustion.resource === own.exhaustion.resource);
+  return all.some((other) => !isAlike(other) || 2 * (other.expectedAtMs - nowMs) + actMs < own.expectedAtMs - nowMs);
+}
+
+/** Each replica gets a plan of its own, so the guard would name the change budget only when it is too late to page. */
+function exceedsBudget(
+  knowledge: Knowledge,
+  { verdict }: Decision,
+  all: readonly IncidentExhaustion[],
+  nowMs: number,
+): RemediationBlock[] {
+  const check = verdict?.checks.find(({ name }) => name === 'limits.changeBudget.perCluster');
+  if (check?.why.code !== 'budget-left' && check?.why.code !== 'budget-spent') return [];
+  const { count, windowMs } = check.why.values;
+  const spent = actionHistory(knowledge, nowMs).filter(
+    ({ planKind, purpose, name, wasStopped }) =>
+      planKind === 'remediation' && purpose === 'apply' && !isPagingAction(name) && !wasStopped,
+  );
+  const targets = [...Map.groupBy(all, ({ signal }) => signal.entity.id).values()].flatMap(
+    ([soonest]) => soonest ?? [],
+  );
+  for (const [before, { soonestAtMs }] of targets.entries()) {
+    // With more than a window left, the earlier changes may still be spread out.
+    if (soonestAtMs - nowMs > windowMs) break;
+    const used = spent.filter(({ atMs }) => atMs > soonestAtMs - actMs - windowMs).length;
+    if (used + before < count) continue;
+    const found = statement('budget-spent', { used, planned: targets.length, count, windowMs });
+    return [{ rule: check.name, code: 'GUARD_CHANGE_BUDGET', found, asks: false, endsAtMs: null }];
+  }
+  return [];
+}
+
+/** What another plan, a replica that is starting or a late scrape brings about for a moment. */
+const passing: readonly ReasonCode[] = [
+  'PLAN_NONE',
+  'GUARD_IN_FLIGHT',
+  'GUARD_TARGETS_AT_ONCE',
+  'GUARD_FAILURE_DOMAIN',
+  'GUARD_CAPACITY',
+  'GUARD_DATA_STALE',
+];
+const patienceMs = { lasting: 10_000, least: 45_000, most: 10 * minuteMs };
+
+/** How long obstacles must last before they page. */
+function patienceFor(blocks: readonly RemediationBlock[], { wasOnCourse }: ExhaustionWatch, leftMs: number): number {
+  if (!wasOnCourse || blocks.some(({ code, asks }) => asks || !passing.includes(code))) return patienceMs.lasting;
+  return Math.max(patienceMs.least, Math.min(patienceMs.most, leftMs / 4));
+}
+
+/** Whether only predictions make an incident severe, as those of three replicas do. Nothing has failed yet. */
+export function isSevereByPredictionsAlone({ signals }: Knowledge, incident: Incident): boolean {
+  const raised = incident.signalIds.flatMap((id) => signals.get(id) ?? []);
+  const others = raised.filter((signal) => exhaustionOfSignal(signal) === undefined);
+  return others.length < raised.length && !isHighSeverity({ severity: incidentSeverityOf(others) });
+}
+
+/** The escalation policy runs once for a prediction, and once more when it has come true. */
+function hasPagedAbout(knowledge: Knowledge, { id }: Incident, urgent: readonly IncidentExhaustion[]): boolean {
+  const handedBack = acknowledgementsOf(knowledge, id).findLast(({ handsBack }) => handsBack);
+  const full = urgent.find(({ exhaustion }) => exhaustion.stage === 'full');
+  const sinceMs = Math.max(handedBack?.atMs ?? 0, full?.signal.atMs ?? 0);
+  return raisedPages(knowledge, id).some((page) => isHighSeverity(page) && page.atMs >= sinceMs);
+}
+
+const resourcesShownMax = 3;
+
+/** What runs out, when, why and what to do. Empty for an incident without a prediction. */
+export function describeExhaustions(knowledge: Knowledge, incident: Incident, nowMs: number): Statement[] {
+  const all = exhaustionsOfIncident(knowledge, incident);
+  const [first] = all;
+  if (first === undefined) return [];
+  const from = (atMs: number) => Math.max(0, atMs - nowMs);
+  const lines = all.slice(0, resourcesShownMax).map(({ exhaustion, expectedAtMs, soonestAtMs, latestAtMs }) => {
+    if (exhaustion.stage === 'full' || exhaustion.pattern === 'expiry') return exhaustion.title;
+    const when = { inMs: from(expectedAtMs), soonestMs: from(soonestAtMs), latestMs: from(latestAtMs) };
+    return statement('each', { all: [exhaustion.title, statement('runs-out-in', when)] });
+  });
+  return [
+    ...lines,
+    statement('known-reason', { why: statement('each', { all: first.exhaustion.reasons }) }),
+    templated(phrase('What to do: {0}'), first.exhaustion.advice),
+  ];
+}

@@ -1,0 +1,44 @@
+import { entityKey } from '../../model/entity.ts';
+import type { Exhaustion, ExhaustionStage } from '../../model/exhaustion/exhaustion.ts';
+import { exhaustionOfSignal } from '../../model/exhaustion/signal.ts';
+import type { Incident } from '../../model/incident.ts';
+import type { Signal } from '../../model/signal.ts';
+import type { Knowledge } from './knowledge-types.ts';
+
+/** A resource that an incident is about. The times are the 80 % band of when it runs out. */
+export interface IncidentExhaustion {
+  readonly signal: Signal;
+  readonly exhaustion: Exhaustion;
+  readonly soonestAtMs: number;
+  readonly expectedAtMs: number;
+  readonly latestAtMs: number;
+}
+
+export const isUrgentStage = (stage: ExhaustionStage): boolean => stage === 'page' || stage === 'full';
+
+/** The incident's resources that will run out or have, soonest first. Pushed telemetry can be forged, and is left out. */
+export function exhaustionsOfIncident(
+  { signals, forecasts }: Pick<Knowledge, 'signals' | 'forecasts'>,
+  { signalIds, trust }: Incident,
+): IncidentExhaustion[] {
+  if (trust === 'pushed') return [];
+  return signalIds
+    .flatMap((id): IncidentExhaustion[] => {
+      const signal = signals.get(id);
+      if (signal === undefined || signal.trust === 'pushed' || exhaustionOfSignal(signal) === undefined) return [];
+      const forecast = forecasts.get(`${entityKey(signal.entity)} ${signal.metric}`);
+      if (!forecast?.exhaustion || !forecast.limit || forecast.standsForMs === 0) return [];
+      const { atMs, limit, exhaustion } = forecast;
+      const soonestAtMs = atMs + (limit.crossMsP10 ?? 0);
+      const expectedAtMs = atMs + (limit.crossMsP50 ?? 0);
+      return [{ signal, exhaustion, soonestAtMs, expectedAtMs, latestAtMs: atMs + (limit.crossMsP90 ?? 0) }];
+    })
+    .sort((a, b) => a.soonestAtMs - b.soonestAtMs);
+}
+
+export function urgentExhaustionsOf(
+  knowledge: Pick<Knowledge, 'signals' | 'forecasts'>,
+  incident: Incident,
+): IncidentExhaustion[] {
+  return exhaustionsOfIncident(knowledge, incident).filter(({ exhaustion }) => isUrgentStage(exhaustion.stage));
+}

@@ -1,0 +1,72 @@
+import { isInstanceReady } from '../../../model/inventory.ts';
+import { statement } from '../../../model/statement.ts';
+import { metricLimitOf } from '../../analyze/detectors/limits.ts';
+import { tracksOf } from '../../analyze/resources/tracks.ts';
+import {
+  type ConditionFunction,
+  NoDataError,
+  type PlaybookConditionFacts,
+  requireTopology,
+} from '../condition-facts.ts';
+import { valueOrNoDataError } from '../series-functions.ts';
+import { workloadInstances } from '../workload-functions.ts';
+import { isPredictionDue, predictionsFor } from './predictions.ts';
+
+/** A smaller fall, as a share of the limit, may be noise. */
+const reliefRatioMin = 0.05;
+
+export const resourceConditionFunctions: ConditionFunction[] = [
+  {
+    signature: 'resource.runsOut(Entity, string): bool',
+    means:
+      'a resource of this name, such as `disk`, is full or predicted to run out within its notice; `leak` stands for any that grows without more load and that a restart frees',
+    call: (facts, entity, what) => predictionsFor(facts, entity, what).length > 0,
+  },
+  {
+    signature: 'resource.due(Entity, string): bool',
+    means:
+      'such a resource runs out, and it is [time to act](rules/prevention.md#when-the-agent-acts): from 85 % of the limit, or earlier if the remedy needs the time',
+    call: (facts, entity, what) => predictionsFor(facts, entity, what).some((found) => isPredictionDue(facts, found)),
+  },
+  {
+    signature: 'resource.limitOf(Entity, string): double',
+    means: 'the limit of such a resource; unknown unless it runs out',
+    call: (facts, entity, what) =>
+      valueOrNoDataError(
+        predictionsFor(facts, entity, what)[0]?.limit ?? null,
+        statement('metric-runs-into-no-limit', { metric: what, entity: entity.id }),
+      ),
+  },
+  {
+    signature: 'resource.relieved(): bool',
+    means:
+      'for `verify`: in a sample from after the last action, the resource that the plan was made for uses at least 5 % less of its limit, and has more time left',
+    call: isRelieved,
+  },
+  {
+    signature: 'workload.readyForMs(string): double',
+    means: 'uptime of the youngest instance, in ms, if all desired instances are ready; otherwise 0',
+    call: (facts, id) => {
+      const ready = workloadInstances(facts, id).filter(isInstanceReady);
+      const desired = requireTopology(facts).workloads.get(id)?.desired ?? 0;
+      const youngestAtMs = Math.max(0, ...ready.map(({ startedAtMs }) => startedAtMs ?? 0));
+      return ready.length < Math.max(1, desired) ? 0 : facts.nowMs - youngestAtMs;
+    },
+  },
+];
+
+function isRelieved(facts: PlaybookConditionFacts): boolean {
+  const { decision, analysis } = facts;
+  const before = decision?.plan.prevents;
+  if (!decision || before === undefined || decision.actions.size === 0) throw new NoDataError(statement('no-sample'));
+  const { entity, metric } = before;
+  const actedAtMs = Math.max(...decision.actions.values().map(({ atMs }) => atMs));
+  // An engine and a server may count differently, so the source that measured it before measures it again.
+  const track = tracksOf(analysis.resources, entity, metric).find(({ isQueried }) => isQueried === before.isQueried);
+  const limit = track?.limit ?? metricLimitOf(requireTopology(facts), [], entity, metric);
+  if (track === undefined || limit === null || track.sampledAtMs <= actedAtMs)
+    throw new NoDataError(statement('awaits-samples', { entity: entity.id, metric }));
+  // A warm-up is listed with a short time left, but raises no finding.
+  const leftMs = track.finding === null ? Number.POSITIVE_INFINITY : (track.forecast?.limit?.crossMsP50 ?? 0);
+  return track.predictor.used / limit <= before.usedRatio - reliefRatioMin && leftMs > before.leftMs;
+}
