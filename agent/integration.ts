@@ -138,7 +138,10 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   /** On-demand queries about one entity, keyed by the name that users type, such as `logs`. */
   readonly questions?: Readonly<Record<string, EngineQuery<z.output<Settings>>>>;
   /** Access to historical data. Absent if this kind stores none; null if these settings name no source for it. */
-  history?(settings: z.output<Settings>, context: Pick<IntegrationContext, 'pathOf'>): Promise<HistorySource | null>;
+  history?(
+    settings: z.output<Settings>,
+    context: Pick<IntegrationContext, 'pathOf' | 'profileFolders'>,
+  ): Promise<HistorySource | null>;
 }
 
 /** A read-only, on-demand query to an engine, for data that is not collected continuously. */

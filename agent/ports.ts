@@ -122,6 +122,12 @@ export interface HistorySource {
   /** The part of the range that has data, and its sampling interval. Null if there is no data. */
   coverage(range: SteppedTimeRange, signal: AbortSignal): Promise<HistoryResult<HistoryCoverage | null>>;
   read(range: SteppedTimeRange, signal: AbortSignal): Promise<HistoryResult<HistoryWindow>>;
+  /** Emits the inventory, the past of every resource and its current reading. Returns what could not be read. */
+  resources(
+    nowMs: number,
+    signal: AbortSignal,
+    emit: (observations: readonly Observation[]) => void,
+  ): Promise<HistoryResult<readonly string[]>>;
 }
 
 export interface ActionCall {

@@ -1,28 +1,8 @@
 import { z } from 'zod';
 import { phrase } from '../model/messages/language.ts';
+import { labelMatch, labelName, metricName, namePattern, selection } from './profile-patterns.ts';
+import { profileResource } from './profile-resources.ts';
 import { durationMsSchema } from './units.ts';
-
-function isPattern(text: string): boolean {
-  try {
-    return Boolean(new RegExp(text, 'u'));
-  } catch {
-    return false;
-  }
-}
-
-const patternText = z.string().min(1).refine(isPattern, phrase('is not a regular expression'));
-const anchored = (text: string) => new RegExp(`^(?:${text})$`, 'u');
-const namePattern = patternText.transform(anchored);
-/** Sent to the server, whose RE2 has a smaller syntax. */
-const valuePattern = patternText
-  .refine((text) => !/\(\?<?[=!]|\\[1-9]/.test(text), phrase('Prometheus supports no lookaround or backreference'))
-  .transform(anchored);
-const metricName = z.string().regex(/^[A-Za-z_][\w:]*$/, phrase('is not the name of a metric'));
-const labelName = z.string().regex(/^[A-Za-z_]\w*$/, phrase('is not the name of a label'));
-
-/** Matches a series if any of the labels has a matching value. */
-const labelMatch = z.strictObject({ labels: z.array(labelName).min(1), matches: valuePattern });
-const selection = { from: metricName, where: z.record(labelName, valuePattern).default({}) };
 
 const metricMapping = z
   .strictObject({
@@ -67,6 +47,7 @@ export const profileSchema = z
     ignore: z.array(labelMatch).default([]),
     requests: requests.optional(),
     metrics: z.array(metricMapping).default([]),
+    resources: z.array(profileResource).default([]),
     tests: z.array(profileTest).default([]),
   })
   .refine(({ up, absentWhenZero }) => up !== undefined || absentWhenZero.length === 0, {

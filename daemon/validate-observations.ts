@@ -266,6 +266,12 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
   span: has({ entity: isEntity, durationMs: isNumber, calls: orNull(isEntity) }),
   disk: has({ entity: isEntity, device: isText, serial: isId, hour: isNumber, raw: isObject }),
+  resource: has({
+    entity: isEntity,
+    type: has({ name: isId, unit: isText, noticeMs: isNumber }),
+    used: isNumber,
+    limit: orNull(isNumber),
+  }),
   slo: has({
     sloId: isId,
     keepFromMs: isNumber,

@@ -1,4 +1,5 @@
 import type { EntityRef } from './entity.ts';
+import type { Exhaustion } from './exhaustion/exhaustion.ts';
 import type { Statement } from './statement.ts';
 import type { TrustLevel } from './trust.ts';
 
@@ -32,8 +33,10 @@ export interface Forecast {
   readonly pastCoverageRatio: number | null;
   /** How long the forecast stays valid unless it is renewed, in ms. Absent: until its horizon. */
   readonly standsForMs?: number;
-  /** Where the previous forecasts of this series began, oldest first. */
+  /** The series' recent values, or where its previous forecasts began; oldest first. */
   readonly earlier?: readonly { readonly atMs: number; readonly value: number }[];
+  /** Set if the series is a resource that will run out. The times of `limit` are then its 80 % band, and never null. */
+  readonly exhaustion?: Exhaustion;
 }
 
 /** How long a predicted limit breach stays valid, in ms. It is renewed well within this time while it still holds. */
@@ -55,6 +58,8 @@ export interface FailurePrediction {
   readonly metric?: string;
   readonly horizonMs: number;
   readonly probability: number;
+  /** The strength of the evidence, by which outcomes are grouped. Absent: they are grouped by `probability`. */
+  readonly grade?: string;
   /** Expected time until the failure in ms, with an 80 % interval; null if the model gives none. */
   readonly expectedInMs: readonly [p10: number, p50: number, p90: number] | null;
   readonly model: string;
@@ -64,6 +69,8 @@ export interface FailurePrediction {
    * a new one.
    */
   readonly came?: boolean;
+  /** In a result that came true: how long after the prediction the failure occurred, in ms. */
+  readonly cameInMs?: number;
   /** How long the prediction stays valid unless it is renewed, in ms. Absent: until its horizon. */
   readonly standsForMs?: number;
 }

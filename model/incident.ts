@@ -91,6 +91,8 @@ const table = {
   'job-failed': { title: phrase('* failed'), symptomOn: 'job' },
   'job-late': { title: phrase('* missed its deadline'), symptomOn: 'job' },
   'slow-sink': { title: phrase('* waited for a slow sink'), symptomOn: 'workload' },
+  'resource-leak': { title: phrase('* leaked a limited resource'), simulated: false, pages: false },
+  'resource-exhaustion': { title: phrase('* neared the limit of a resource'), simulated: false, pages: false },
   'idle-consumers': { title: phrase('* stopped taking tasks'), simulated: false, symptomOn: 'workload' },
   'unresponsive-service': { title: phrase('* stopped answering'), simulated: false, symptomOn: 'workload' },
   'traffic-lost': { title: phrase('Requests stopped reaching *'), simulated: false, symptomOn: 'workload' },

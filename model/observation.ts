@@ -1,4 +1,5 @@
 import type { EntityRef } from './entity.ts';
+import type { ResourceType } from './exhaustion/resource.ts';
 import type { ExternalAlert, ExternalSilence } from './external-alert.ts';
 import type { InventoryPart } from './inventory.ts';
 import type { ReportedChange } from './reported-change.ts';
@@ -114,6 +115,42 @@ export interface DiskReading extends ObservationBase {
   readonly raw: Readonly<Record<number, number>>;
 }
 
+/** The lowest and highest usage in each step that ends at `fromMs + index * stepMs`; null without a sample. */
+export interface PastUsage {
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly lows: readonly (number | null)[];
+  readonly highs: readonly (number | null)[];
+}
+
+/** The usage of something that runs out. It is no series, because its history outlives the instance. */
+export interface ResourceReading extends ObservationBase {
+  readonly kind: 'resource';
+  readonly entity: EntityRef;
+  readonly type: ResourceType;
+  /** Which one, if the entity has several: a mount point, a pool. */
+  readonly part: string | null;
+  /**
+   * - `usage`: something fails when `used` reaches `limit`.
+   * - `ceiling`: a part of that usage, which the program itself keeps below `limit`.
+   * - `expiry`: `used` is the time at which it ends, in Unix ms.
+   * - `load`: `used` is the entity's requests per second.
+   */
+  readonly role: 'usage' | 'ceiling' | 'expiry' | 'load';
+  readonly used: number;
+  /** Null if the inventory has the limit, or there is none. */
+  readonly limit: number | null;
+  /** For an instance that the inventory may no longer list. */
+  readonly workloadId?: string;
+  readonly version?: string;
+  /** The entity is an exporter, and the reading is of the program that it watches. */
+  readonly isExported?: true;
+  /** Its source cannot tell an entity that is gone from a gap in its scrapes. */
+  readonly isScraped?: true;
+  /** Backfill that ends at `observedAtMs`. */
+  readonly past?: PastUsage;
+}
+
 /** The events of a period. The numbers come from rates, so they need not be whole. */
 export interface EventCount {
   readonly fromMs: number;
@@ -175,6 +212,7 @@ export type Observation =
   | ClusterEvent
   | SpanRecord
   | DiskReading
+  | ResourceReading
   | SloObservation
   | SecurityObservation
   | InventoryObservation

@@ -26,8 +26,6 @@ import type { ScaledGauges } from './detectors/scaled-gauges.ts';
 import type { ServiceFindings } from './detectors/services.ts';
 import type { SloState } from './detectors/slo.ts';
 import { createSloState } from './detectors/slo.ts';
-import type { TrendState } from './detectors/trends.ts';
-import { createTrendState } from './detectors/trends.ts';
 import type { UnscoredPredictions } from './failure/score-predictions.ts';
 import type { IncidentRegistry } from './incidents/incident-registry.ts';
 import { createIncidentRegistry } from './incidents/incidents.ts';
@@ -35,6 +33,8 @@ import { restoreIncident } from './incidents/restore.ts';
 import { CustomModels } from './models/custom-models.ts';
 import { createLiveForecasts, type LiveForecasts } from './models/live-forecasts.ts';
 import { StageConditions } from './pipeline/stage-conditions.ts';
+import { storedHistoryPrefix } from './resources/stored-history.ts';
+import { createResourceState, type ResourceState } from './resources/tracks.ts';
 import { LiveSecurityDetection } from './security/live.ts';
 import type { BaselineExclusions } from './signals/exclusions.ts';
 import type { AnalysisContext } from './signals/finding.ts';
@@ -60,7 +60,7 @@ export interface AnalysisState {
   readonly longTerm: LongTermAnomalyState;
   readonly peers: PeerOutlierState;
   readonly scaledGauges: ScaledGauges;
-  readonly trends: TrendState;
+  readonly resources: ResourceState;
   readonly slo: SloState;
   readonly logs: LogStreams;
   readonly security: LiveSecurityDetection;
@@ -96,7 +96,7 @@ export function createAnalysis(own = new CustomModels()): AnalysisState {
     longTerm: createLongTermAnomalyState(),
     scaledGauges: new Map(),
     peers: createPeerOutlierState(),
-    trends: createTrendState(),
+    resources: createResourceState(),
     slo: createSloState(),
     logs: createLogStreams(),
     security: new LiveSecurityDetection(),
@@ -152,7 +152,8 @@ function restoreForecasts(
 ): AnalysisState {
   const analysis = createAnalysis(own);
   analysis.forecasts.feedback = knowledge.feedback;
-  for (const [key, text] of learned) analysis.forecasts.stored.set(key, text);
+  for (const [key, text] of learned)
+    (key.startsWith(storedHistoryPrefix) ? analysis.resources : analysis.forecasts).stored.set(key, text);
   for (const card of knowledge.models.values())
     if (card.task === 'forecast') analysis.forecasts.known.set(card.series, card);
   return analysis;

@@ -27,6 +27,7 @@ import { withoutMaintenanceSignals } from './incidents/maintenance.ts';
 import { acceptedSignalFilter, endRecoveredAcceptances } from './recovery/accepted-levels.ts';
 import { checkSignalRecoveryInIncident } from './recovery/recovery.ts';
 import { acceptSteadyShifts } from './recovery/steady-shift.ts';
+import { recalibrate } from './resources/tracks.ts';
 import { type AnalysisResult, activeSignals, analyze, analyzePushedTelemetry } from './run-detectors.ts';
 import { notifyOfUnknownBudgets } from './unknown-budgets.ts';
 
@@ -67,6 +68,7 @@ export function findIncidents(
   agent.analysis.exclusions = buildBaselineExclusions(registry, agent.knowledge, undefined, nowMs);
   agent.pushed.exclusions = buildBaselineExclusions(registry, agent.knowledge, 'pushed', nowMs);
   agent.analysis.security.endAccepted(agent.knowledge);
+  recalibrate(agent.analysis.resources, agent.knowledge.predictionsScored);
   const found = analyze(agent.analysis, agent.monitor, slos, nowMs, requested, derived);
   agent.analysis.slos = found.slos;
   recordResult(agent, log, 'engine', found);
@@ -123,7 +125,8 @@ function recordResult(agent: AnalysisScope, log: StepLog, trust: 'engine' | 'pus
   const from = trust === 'engine' ? agent.analysis : agent.pushed;
   const { changed, predictions, models, keep } = result;
   const forecasts = result.forecasts.map((forecast) => withEarlierValues(knowledge, forecast));
-  const isEvidence = ({ entity, metric }: Forecast) =>
+  const isEvidence = ({ entity, metric, standsForMs }: Forecast) =>
+    standsForMs !== 0 &&
     changed.some(
       (one) => one.clearedAtMs === null && one.metric === metric && entityKey(one.entity) === entityKey(entity),
     );
@@ -136,7 +139,7 @@ function recordResult(agent: AnalysisScope, log: StepLog, trust: 'engine' | 'pus
   );
   const budgets = takeDueSloBudgets(from.slo, trust);
   if (budgets !== null) log.requests.push({ type: 'keep-model', ...budgets });
-  if (from.context !== null) log.note(...scoreFailurePredictions(from.context, from.unscored, predictions, knowledge));
+  if (from.context !== null) log.note(...scoreFailurePredictions(from.context, from, predictions, knowledge));
   for (const state of keep) log.requests.push({ type: 'keep-model', ...state });
 }
 

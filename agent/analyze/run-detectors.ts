@@ -43,13 +43,15 @@ import { findPeerOutliers } from './detectors/peers.ts';
 import { findScaledGauges } from './detectors/scaled-gauges.ts';
 import { findServiceSymptoms, hasUnsettledPeers, serviceJudgedBy } from './detectors/services.ts';
 import { assessSlos, findSloBurn, withConsumedQueue } from './detectors/slo.ts';
-import { emitTrendForecasts, findSeriesNearingLimit, fitTrends } from './detectors/trends.ts';
 import { findUnresponsiveConsumers } from './detectors/unresponsive-consumers.ts';
 import { conditionsFromLogs } from './detectors/user-conditions.ts';
 import { emitDueForecasts, type StoredModelState, updateForecasts } from './models/live-forecasts.ts';
 import { withStageEntity } from './pipeline/freshness.ts';
+import { findExhaustions } from './resources/predict.ts';
+import { takeResourceRecords } from './resources/records.ts';
+import { takeDueHistories } from './resources/stored-history.ts';
 import { findUnansweringInstances } from './services/unanswered.ts';
-import { type AnalysisContext, type Finding, signalIdOf, withoutTrustSuffix } from './signals/finding.ts';
+import { type AnalysisContext, type Finding, signalIdOf } from './signals/finding.ts';
 import { accumulateFlappingTime } from './signals/flapping.ts';
 import { raisedSignals, updateSignalsFromFindings } from './signals/lifecycle.ts';
 import {
@@ -58,7 +60,6 @@ import {
   isEngineSignal,
   managedContext,
   trustOfMeasurement,
-  trustOfTrend,
   withTrustOfSeries,
 } from './signals/trust.ts';
 
@@ -84,10 +85,12 @@ interface TickInput {
 }
 
 /** Drops the state of evicted series, because their ids will be reused. */
-function forgetSeries({ levels, services, joint, forecasts }: AnalysisState, forgotten: readonly SeriesId[]): void {
+function forgetSeries(analysis: AnalysisState, forgotten: readonly SeriesId[]): void {
+  const { levels, services, joint, forecasts, resources } = analysis;
   for (const id of forgotten) {
     levels.delete(id);
     services.delete(id);
+    resources.bySeries.delete(id);
     joint.outliers.delete(id);
   }
   const gone = new Set(forgotten);
@@ -118,7 +121,6 @@ function prepareTick(analysis: AnalysisState, monitor: Monitor, slos: readonly S
     exclusions,
   };
   analysis.context = context;
-  fitTrends(context, analysis.trends, touched.length > 0);
   return { context, touched, statuses: assessSlos(context, analysis.slo) };
 }
 
@@ -134,11 +136,11 @@ function findInTelemetry(analysis: AnalysisState, { context, touched, statuses }
       ? findPeerOutliers(context, analysis.peers, analysis.current)
       : analysis.peers.findings
     ).filter((outlier) => !hasUnsettledPeers(context, outlier)),
-    ...findSeriesNearingLimit(context, analysis.trends, numbersOf),
     ...findBacklogs(context, analysis.baselineDepths, numbersOf),
     ...findSloBurn(context, analysis.slo, statuses, numbersOf),
   ];
-  return [...withTrustOfSeries(context, measured), ...findLogAnomalies(context, analysis.logs)];
+  const exhausted = findExhaustions(context, analysis.resources, touched, numbersOf);
+  return [...exhausted, ...withTrustOfSeries(context, measured), ...findLogAnomalies(context, analysis.logs)];
 }
 
 function findConditionsForTrust(
@@ -278,21 +280,21 @@ function withTrustOfIndicator(context: AnalysisContext, statuses: readonly SloSt
   );
 }
 
-/** Updates the forecast models of all series and returns their forecasts along with those of the trend detector. */
+/** Updates the forecast models of all series and returns their forecasts along with those of resources. */
 function runForecasts(analysis: AnalysisState, context: AnalysisContext): Omit<AnalysisResult, 'changed' | 'slos'> {
-  const raised = new Set([...analysis.tracks.keys()].map(withoutTrustSuffix));
+  const { resources } = analysis;
   const { records: models, keep: modelState } = updateForecasts(context, analysis.forecasts);
-  const keep = modelState === null ? [] : [modelState];
-  const { forecasts, predictions } = emitTrendForecasts(context, analysis.trends, raised);
-  return {
-    forecasts: [...forecasts, ...emitDueForecasts(context, analysis.forecasts, raised)].map((forecast) => ({
-      ...forecast,
-      trust: trustOfMeasurement(context, forecast),
-    })),
-    predictions: predictions.map((prediction) => ({ ...prediction, trust: trustOfTrend(context, prediction) })),
-    models,
-    keep,
-  };
+  const isDue = analysis.forecasts.shouldPersist && resources.sweptAtMs === context.nowMs;
+  const keep = [
+    ...(modelState === null ? [] : [modelState]),
+    ...(isDue ? takeDueHistories(resources, context.nowMs) : []),
+  ];
+  const { forecasts, predictions } = takeResourceRecords(resources, context.nowMs);
+  const seasonal = emitDueForecasts(context, analysis.forecasts, resources.written).map((forecast) => ({
+    ...forecast,
+    trust: trustOfMeasurement(context, forecast),
+  }));
+  return { forecasts: [...forecasts, ...seasonal], predictions, models, keep };
 }
 
 /** Finds faults in entities that no engine reports and that are known only from a queried metrics server. */
@@ -348,6 +350,8 @@ export function analyzePushedTelemetry(
   ].map(asPushed);
   const isKnown = (finding: Finding) => analysis.tracks.has(signalIdOf(finding));
   const taken = [...found.filter(isKnown), ...found.filter((finding) => !isKnown(finding))].slice(0, pushedMax);
+  // Pushed data gives no forecast.
+  analysis.resources.changed.clear();
   const changed = updateSignalsFromFindings(analysis.tracks, taken, nowMs);
   changed.push(...updateSignalsFromFindings(analysis.longTerm.tracks, anomalies.map(asPushed), nowMs));
   return { ...emptyResult, changed, slos: tick.statuses.map((status) => ({ ...status, trust })) };

@@ -5,7 +5,7 @@ import type { OwnModelRecord } from '../../model/own-model.ts';
 import type { Plan } from '../../model/plan.ts';
 import { dayMs } from '../../model/time.ts';
 import { modelOutputsForPlan } from './own-models.ts';
-import type { FailurePredictionKnowledge } from './predictions.ts';
+import { type FailurePredictionKnowledge, predictionKey } from './predictions.ts';
 
 /*
  * The latest forecast and model card of each series. They are cached in the model store, one row each, and enter the
@@ -38,6 +38,7 @@ export function cachedOutputKey(output: RoutineOutput): string {
 export function rememberForecast(knowledge: OutputKnowledge, forecast: Forecast): void {
   const { forecasts } = knowledge;
   const key = forecastKey(forecast);
+  if (forecast.standsForMs === 0) knowledge.predictions.delete(predictionKey({ ...forecast, how: '' }));
   if (!forecasts.has(key))
     for (const [other, { atMs }] of forecasts) if (forecast.atMs - atMs > dayMs) forecasts.delete(other);
   forecasts.set(key, forecast.earlier ? forecast : withEarlierValues(knowledge, forecast));
@@ -53,7 +54,7 @@ export function rememberModelCard({ models }: OutputKnowledge, card: ModelCard):
 /** Adds the starting points of the series' previous forecasts, for charts. */
 export function withEarlierValues({ forecasts }: OutputKnowledge, forecast: Forecast): Forecast {
   const last = forecasts.get(forecastKey(forecast));
-  if (last === undefined || last.atMs >= forecast.atMs) return forecast;
+  if (last === undefined || last.atMs >= forecast.atMs || forecast.earlier !== undefined) return forecast;
   const earlier = [...(last.earlier ?? []), { atMs: last.atMs, value: last.q50[0] ?? 0 }];
   return { ...forecast, earlier: earlier.slice(-earlierMax) };
 }

@@ -1,4 +1,5 @@
 import { entityKey } from '../../model/entity.ts';
+import type { PredictionOutcome } from '../../model/exhaustion/calibration.ts';
 import type { FailurePrediction } from '../../model/forecast.ts';
 import { dayMs } from '../../model/time.ts';
 import type { TrustLevel } from '../../model/trust.ts';
@@ -9,24 +10,42 @@ export interface FailurePredictionKnowledge {
   /** The latest prediction for each failure. */
   readonly predictions: Map<string, FailurePrediction>;
   /** Whether recent predictions came true, oldest first. */
-  readonly predictionsScored: CalibrationCase[];
+  readonly predictionsScored: ScoredPrediction[];
 }
+
+type ScoredPrediction = CalibrationCase & PredictionOutcome;
 
 const scoredMax = 1_000;
 
 export function failureCalibrationCase({
   how,
   probability,
-}: Pick<FailurePrediction, 'how' | 'probability'>): Omit<CalibrationCase, 'held'> {
-  return { of: 'failure', kind: how, grade: probabilityBinOf(probability) };
+  grade = probabilityBinOf(probability),
+}: Pick<FailurePrediction, 'how' | 'probability' | 'grade'>): Omit<CalibrationCase, 'held'> {
+  return { of: 'failure', kind: how, grade };
 }
+
+function scoredCase(record: FailurePrediction, held: boolean): ScoredPrediction {
+  const { cameInMs, expectedInMs } = record;
+  const timeRatio = cameInMs === undefined || !expectedInMs?.[1] ? undefined : cameInMs / expectedInMs[1];
+  return { ...failureCalibrationCase(record), held, ...(timeRatio !== undefined && { timeRatio }) };
+}
+
+/** The key in `predictions`. */
+export const predictionKey = ({
+  entity,
+  disk,
+  metric,
+  how,
+}: Pick<FailurePrediction, 'entity' | 'disk' | 'metric' | 'how'>) =>
+  `${entityKey(entity)} ${disk?.serial ?? metric ?? how}`;
 
 export function rememberFailurePrediction(
   { predictions, predictionsScored }: FailurePredictionKnowledge,
   record: FailurePrediction,
 ): void {
-  const { entity, disk, how, came } = record;
-  const key = `${entityKey(entity)} ${disk?.serial ?? how}`;
+  const { came } = record;
+  const key = predictionKey(record);
   if (came === undefined) {
     const known = predictions.get(key);
     if (known === undefined)
@@ -35,8 +54,7 @@ export function rememberFailurePrediction(
     // Less trusted data must not withdraw a prediction.
     if (known === undefined || !isStanding(known, record.atMs) || rankOf(record) >= rankOf(known))
       predictions.set(key, record);
-  } else if (predictionsScored.push({ ...failureCalibrationCase(record), held: came }) > scoredMax)
-    predictionsScored.shift();
+  } else if (predictionsScored.push(scoredCase(record, came)) > scoredMax) predictionsScored.shift();
 }
 
 const trustRanks: Readonly<Record<TrustLevel, number>> = { pushed: 0, queried: 1, engine: 2 };

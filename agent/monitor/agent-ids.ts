@@ -5,6 +5,7 @@ import { toAgentIds } from './aliases.ts';
 import { isInInventory } from './inventory-index.ts';
 import type { Monitor } from './monitor.ts';
 import { mapObservationIds } from './rename.ts';
+import { withMeasuredEntity } from './resource-owner.ts';
 import { entityScopeOf } from './sources.ts';
 
 /**
@@ -17,6 +18,7 @@ export function withAgentIds(monitor: Monitor, raw: Observation, trust: TrustLev
   const own = aliases.get(raw.source);
   const mapped = own === undefined ? raw : (mapObservationIds(raw, toAgentIds(own)) as typeof raw);
   if (trust === 'engine' || inventory === null || raw.kind === 'security') return mapped;
+  if (mapped.kind === 'resource') return withMeasuredEntity(inventory, mapped);
   const resolve = (sent: EntityRef): EntityRef => {
     const id = isInInventory(sent, inventory) ? undefined : idNamed([inventory], sent.kind, sent.id);
     const named = id === undefined ? sent : { kind: sent.kind, id };

@@ -80,6 +80,9 @@ export function ingestObservations(
       case 'disk':
         monitor.disks.set(observation.serial, { ...observation, trust });
         break;
+      case 'resource':
+        monitor.resources.push({ reading: observation, isQueried: trust === 'queried' });
+        break;
       case 'slo':
         addSloEvents(telemetryStoreFor(monitor, trust).sloEvents, observation);
         break;
@@ -156,7 +159,8 @@ function rejectionReasonFor(
   trust: UnverifiedSource,
 ): ObservationRejectionReason | null {
   const { kind, observedAtMs } = observation;
-  if (kind === 'inventory' || kind === 'disk' || kind === 'slo') return trust === 'queried' ? null : 'known-better';
+  if (kind === 'inventory' || kind === 'disk' || kind === 'resource' || kind === 'slo')
+    return trust === 'queried' ? null : 'known-better';
   if (kind === 'event') return 'known-better';
   if (observedAtMs > nowMs + clockSkewMsMax) return 'ahead-of-time';
   if (kind !== 'metric') return null;

@@ -4,6 +4,7 @@ import type {
   ClusterEvent,
   DiskReading,
   ExternalReport,
+  ResourceReading,
   SecurityObservation,
   TrustLevel,
 } from '../../model/observation.ts';
@@ -101,6 +102,8 @@ export interface Monitor extends TelemetryStore {
   readonly reports: { readonly trust: TrustLevel; readonly report: ExternalReport }[];
   /** The newest reading of each disk by serial number, until the analysis consumes it. */
   readonly disks: Map<string, ReceivedDiskReading>;
+  /** Readings of resources in the order of their arrival, until the analysis consumes them. */
+  readonly resources: { readonly reading: ResourceReading; readonly isQueried: boolean }[];
   /** Security events, until the detector consumes them. */
   readonly security: SecurityObservation[];
   /** The last inventory snapshot of each source, with the agent's ids. */
@@ -161,6 +164,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     events: [],
     reports: [],
     disks: new Map(),
+    resources: [],
     security: [],
     parts: new Map(),
     rawParts: new Map(),

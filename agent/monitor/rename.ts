@@ -23,6 +23,11 @@ export function mapObservationIds(observation: Observation, rename: EntityIdMapp
       const { entity, calls } = observation;
       return { ...observation, entity: mapEntityRefId(entity, rename), calls: calls && mapEntityRefId(calls, rename) };
     }
+    case 'resource': {
+      const { entity, workloadId } = observation;
+      const ofWorkload = workloadId !== undefined && { workloadId: rename('workload', workloadId) };
+      return { ...observation, entity: mapEntityRefId(entity, rename), ...ofWorkload };
+    }
     case 'metric':
     case 'log':
     case 'event':

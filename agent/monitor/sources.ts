@@ -1,6 +1,13 @@
 import { entityKey } from '../../model/entity.ts';
 import { memoizeWeak } from '../../model/memoize.ts';
-import type { DiskReading, LogLine, MetricSample, Observation, SpanRecord } from '../../model/observation.ts';
+import type {
+  DiskReading,
+  LogLine,
+  MetricSample,
+  Observation,
+  ResourceReading,
+  SpanRecord,
+} from '../../model/observation.ts';
 import type { SourceScope } from '../../model/source-scope.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import { seriesName } from './series-name.ts';
@@ -67,7 +74,7 @@ function assignSeries(sources: SourceStates, own: SourceState, id: SeriesId): vo
 export type SourceIngestionFilters = ReadonlyMap<string, Gate>;
 /** Returns why a sample, log line or span is rejected; null if it is accepted. */
 type Gate = (
-  observation: MetricSample | LogLine | SpanRecord | DiskReading,
+  observation: MetricSample | LogLine | SpanRecord | DiskReading | ResourceReading,
   context: GateContext,
 ) => ScopeViolation | null;
 type ScopeViolation = 'out-of-scope' | 'too-many-series' | 'too-many-bytes' | 'ahead-of-time';
@@ -94,7 +101,7 @@ export function scopeViolationOf(
   sent: Observation,
 ): ScopeViolation | null {
   const { kind } = observation;
-  if (kind !== 'metric' && kind !== 'log' && kind !== 'span' && kind !== 'disk') return null;
+  if (kind !== 'metric' && kind !== 'log' && kind !== 'span' && kind !== 'disk' && kind !== 'resource') return null;
   return scopes.get(observation.source)?.(observation, { sources, store, nowMs, sent }) ?? null;
 }
 

@@ -3,6 +3,7 @@ import { memoizeWeak } from '../../model/memoize.ts';
 import { isConsumerMetric } from './consumers/exporters.ts';
 import { seriesReadsOf } from './profiles/series-reads.ts';
 import { rateLimitedPrometheusRequest } from './query.ts';
+import { resourceMetricsOf } from './resources/usage-rows.ts';
 import { isBrokerJmxMetric } from './rules.ts';
 import { type PrometheusSource, profilesOf } from './source.ts';
 
@@ -22,7 +23,23 @@ const commonNames = [
   'grpc_server_handling_seconds',
 ].flatMap((name) => ['count', 'sum', 'bucket'].map((part) => `${name}_${part}`));
 
-const stateOf = memoizeWeak((_: PrometheusSource) => ({ names: commonNames as readonly string[], polls: 0, dueAt: 0 }));
+const commonResourceNames = [
+  ...['container_memory_rss', 'container_memory_working_set_bytes', 'process_open_fds', 'process_max_fds'],
+  ...['size_bytes', 'avail_bytes', 'files', 'files_free', 'readonly'].map((part) => `node_filesystem_${part}`),
+  ...['capacity', 'available'].map((part) => `kubelet_volume_stats_${part}_bytes`),
+];
+
+const stateOf = memoizeWeak((_: PrometheusSource) => ({
+  names: commonNames as readonly string[],
+  resourceNames: new Set(commonResourceNames),
+  polls: 0,
+  dueAt: 0,
+}));
+
+/** The metrics of the profiles' resources that this server has. */
+export function resourceCatalogOf(source: PrometheusSource): ReadonlySet<string> {
+  return stateOf(source).resourceNames;
+}
 
 /**
  * Returns the names that this server uses for Kafka JMX metrics and the metrics of profiles. These names differ between
@@ -41,6 +58,7 @@ export async function refreshMetricCatalog(source: PrometheusSource, signal: Abo
   const plain = await listMetricNames(source, signal);
   if (plain === null) return;
   if (plain.length <= shortList.namesMax) state.dueAt = Math.min(state.dueAt, state.polls + shortList.pollsMax);
+  state.resourceNames = resourceMetricsOf(profilesOf(source)).intersection(new Set(plain));
   const readOf = seriesReadsOf(profilesOf(source));
   state.names = plain.filter(
     (name) =>

@@ -7,6 +7,8 @@ import { listMetricNames } from './catalog.ts';
 import { formatSelector, type PromqlSelector, promqlSelectorsIn } from './promql-selectors.ts';
 import { evaluatePromql } from './query.ts';
 import { upMetricIfAbsentWhenZero } from './queues/queue-depth.ts';
+import type { DeclaredResource } from './resources/declared-resource.ts';
+import { type SeriesSteps, usageRowsOfDeclared } from './resources/usage-rows.ts';
 import { querySingleSeries, type UserQuery } from './single-series.ts';
 import type { PrometheusSource } from './source.ts';
 
@@ -41,7 +43,31 @@ export async function checkUserQueries(
   const findings: IntegrationCheckFinding[] = [];
   for (const query of [...ofQueues, ...ofSlos, ...series.map(({ name, query }) => ({ what: name, query }))])
     findings.push(await checkQuery(source, query, signal));
+  for (const resource of source.resources ?? []) findings.push(await checkResource(source, resource, signal));
   return findings;
+}
+
+/** Checks a declared resource's queries, and that each series of its usage finds a limit. */
+async function checkResource(
+  source: PrometheusSource,
+  resource: DeclaredResource,
+  signal: AbortSignal,
+): Promise<IntegrationCheckFinding> {
+  const what = `resource ${resource.name}`;
+  const found: SeriesSteps[][] = [];
+  for (const query of [resource.used, resource.limit].filter((given) => typeof given === 'string')) {
+    const result = await evaluatePromql(source, query, signal);
+    if (!result.ok || result.found.length === 0) return checkQuery(source, { what, query }, signal);
+    found.push(
+      result.found.map(({ labels, points }) => ({ labels, lows: [0], highs: points.map(({ value }) => value) })),
+    );
+  }
+  const [used = [], limits = []] = found;
+  const names = { hosts: new Map(), shared: new Set<string>(), pods: new Map() };
+  const joined = usageRowsOfDeclared(resource, used, limits, names).filter((row) => (row.limits?.[0] ?? 0) > 0).length;
+  const says = t`${joined} of ${used.length} series have a limit`;
+  if (joined === used.length) return { result: 'ok', what, says, fix: null };
+  return { result: 'WARN', what, says, fix: t`give \`limit\` a value above 0, with the same labels as \`used\`` };
 }
 
 /** Runs a user's query, and explains what is wrong with it, with the nearest metric, label or value that exists. */

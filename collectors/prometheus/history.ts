@@ -1,15 +1,17 @@
 import type { HistoryResult, HistorySource, HistoryWindow, SteppedTimeRange } from '../../agent/ports.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
-import type { MetricSample, Observation } from '../../model/observation.ts';
+import type { Observation } from '../../model/observation.ts';
+import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { historicalAlertsFromSeries } from './alerts.ts';
 import { metricCatalogOf, refreshMetricCatalog } from './catalog.ts';
 import { addLastKnownSeriesOfDownTargets, queryInventorySeries } from './inventory-queries.ts';
 import { runPromqlRangeQuery } from './query.ts';
+import { ServerResources } from './resources/server-resources.ts';
 import { metricMappingRules } from './rules.ts';
 import type { PrometheusSeries } from './series.ts';
 import type { SeriesEntityLookups } from './series-entities.ts';
 import { seriesSnapshotAt } from './series-snapshot.ts';
-import { type PrometheusSource, queryRangeSamples } from './server-reader.ts';
+import { type PrometheusSource, queryPrometheusInventory, queryRangeSamples } from './server-reader.ts';
 import { buildPrometheusSnapshot, type PrometheusSnapshot } from './snapshot.ts';
 
 /** Upper bound for the scrape interval. Beyond it, Prometheus treats a series as stale. */
@@ -17,9 +19,24 @@ const intervalMsMax = 300_000;
 
 /** Reads a server's stored history as the observations that the collector would have emitted at the time. */
 export function prometheusHistory(source: PrometheusSource): HistorySource {
+  const resources = new ServerResources(source);
   return {
     coverage: (range, signal) => availableRange(source, range, signal),
-    read: (range, signal) => readHistory(source, range, signal),
+    read: (range, signal) => readHistory(source, resources, range, signal),
+    async resources(nowMs, signal, emit) {
+      const inventory = await queryPrometheusInventory(source, signal);
+      if (!inventory.ok) return inventory;
+      const snapshot = inventory.found ?? buildPrometheusSnapshot(new Map());
+      const { readings, failures } = await resources.current(snapshot, nowMs, signal);
+      if (readings.length === 0 && failures[0] !== undefined) return failures[0];
+      emit([inventoryAt(nowMs, snapshot.part)]);
+      const gaps =
+        readings.length === 0
+          ? []
+          : await resources.backfill(snapshot, { nowMs, resources: readings.length }, signal, emit);
+      emit(readings);
+      return { ok: true, found: [...new Set([...failures, ...gaps].map(formatHttpFailure))] };
+    },
   };
 }
 
@@ -55,6 +72,7 @@ async function availableRange(
 
 async function readHistory(
   source: PrometheusSource,
+  resources: ServerResources,
   range: SteppedTimeRange,
   signal: AbortSignal,
 ): Promise<HistoryResult<HistoryWindow>> {
@@ -81,6 +99,9 @@ async function readHistory(
   );
   if (!firing.ok) return firing;
   const last = [...snapshots.values()].at(-1)?.part ?? {};
+  const { readings, failures } = await resources.replay({ names, part: last }, range, signal);
+  if (failures[0] !== undefined) return failures[0];
+  addToSteps(byStep, readings);
   const moments = [...byStep].map(([atMs, observations]) => ({ atMs, observations }));
   return {
     ok: true,
@@ -88,7 +109,7 @@ async function readHistory(
   };
 }
 
-function addToSteps(byStep: ReadonlyMap<number, Observation[]>, samples: readonly MetricSample[]): void {
+function addToSteps(byStep: ReadonlyMap<number, Observation[]>, samples: readonly Observation[]): void {
   for (const sample of samples) byStep.get(sample.observedAtMs)?.push(sample);
 }
 

@@ -9,6 +9,7 @@ import { inventoryKinds } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { certAndKeyRefinement, httpAccessSettings, httpUrlSchema, resolveHttpAccess } from '../../net/access.ts';
 import { declaredQueueSchema } from './queues/declared-queue.ts';
+import { declaredResourceSchema } from './resources/declared-resource.ts';
 
 /** Maximum number of endpoints per job that the agent scrapes directly. */
 const scrapeTargetsMax = 200;
@@ -48,6 +49,11 @@ const settings = z
       )
       .optional()
       .describe('queues that PromQL queries measure, with their consumers'),
+    resources: z
+      .array(declaredResourceSchema)
+      .max(100)
+      .optional()
+      .describe('things of your own that can run out, such as licences; the profiles know the common ones'),
     groups: consumerGroupSelection.unwrap().optional().describe('which consumer groups are monitored'),
     ...httpAccessSettings,
   })
@@ -63,6 +69,10 @@ const settings = z
   .refine(
     ({ scrape, queues }) => scrape === undefined || queues === undefined,
     phrase('`queues` needs a server `url`; it does not work with `scrape`'),
+  )
+  .refine(
+    ({ scrape, resources }) => scrape === undefined || resources === undefined,
+    phrase('`resources` needs a server `url`; it does not work with `scrape`'),
   )
   .refine(...certAndKeyRefinement);
 
@@ -97,6 +107,17 @@ export const prometheusIntegration: Integration<typeof settings> = {
     ...selectEngineConditionTypes('consumer-stalled'),
   ],
   actions: [],
+  scanTargets: [
+    {
+      name: 'prometheus',
+      example: 'http://prometheus:9090',
+      recognizes: /^(https?:\/\/)?[^/]+:9090(\/|$)/,
+      // A browser's address ends in a page of the server's own UI.
+      settings: (address) => ({
+        url: address.replace(/^(?!\w+:\/\/)/, 'http://').replace(/\/(graph|query|alerts|targets)?([?#].*)?$/, ''),
+      }),
+    },
+  ],
   // The check needs a long timeout: it reads the whole inventory, which takes many requests for thousands of pods.
   checkTimeoutMs: 60_000,
   async check(given, { signal, pathOf, profileFolders, slos }) {
@@ -104,11 +125,11 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const { profiles, findings } = await checkProfiles(profileFolders);
     const { checkScrapeTargets, checkPrometheus } = await import('./check.ts');
     const access = accessFor(given, pathOf);
-    const { url, scrape = {}, only = {}, queues, series } = given;
+    const { url, scrape = {}, only = {}, queues, series, resources } = given;
     const ofSource =
       url === undefined
         ? checkScrapeTargets({ scrape, access, profiles }, signal)
-        : checkPrometheus({ server: { url, ...access }, only, profiles, queues, series }, signal, slos);
+        : checkPrometheus({ server: { url, ...access }, only, profiles, queues, series, resources }, signal, slos);
     return [...(await ofSource), ...findings];
   },
   async open(given, { clock, timer, calls, pathOf, memoryBytes, kept, profileFolders, sloMetrics, slos = [] }) {
@@ -120,13 +141,21 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const consumers = new ExportedConsumers(given.groups, kept);
     const { prometheusCollector } = await import('./prometheus-collector.ts');
     const access = accessFor(given, pathOf);
-    const { url, scrape = {}, only = {}, queues, series } = given;
+    const { url, scrape = {}, only = {}, queues, series, resources } = given;
     const { createDirectScrapeReader } = await import('./scrape-reader.ts');
     const { createPrometheusServerReader } = await import('./server-reader.ts');
     const reader =
       url === undefined
         ? createDirectScrapeReader({ scrape, access, clock, calls, memoryBytes, profiles })
-        : createPrometheusServerReader({ server: { url, ...access }, only, calls, profiles, queues, series });
+        : createPrometheusServerReader({
+            server: { url, ...access },
+            only,
+            calls,
+            profiles,
+            queues,
+            series,
+            resources,
+          });
     const schedule = { clock, timer, intervalMs: given.every };
     const collector = prometheusCollector({ reader, consumers, sloMetrics, ...schedule });
     if (url === undefined) return { ok: true, collector, actuator: null };
@@ -134,11 +163,15 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const source = { server: { url, ...access }, only, calls };
     return { ok: true, collector: withSloEvents(collector, { source, slos, ...schedule }), actuator: null };
   },
-  async history(given, { pathOf }) {
-    const { url, only = {} } = given;
+  async history(given, { pathOf, profileFolders }) {
+    const { url, only = {}, resources } = given;
     // Direct scraping has no history.
     if (url === undefined) return null;
+    const { loadProfiles } = await import('../../config/profile-files.ts');
+    const loaded = loadProfiles(profileFolders);
+    if (!loaded.ok) throw new Error(loaded.problems.map(({ where, message }) => `${where}: ${message}`).join('; '));
     const { prometheusHistory } = await import('./history.ts');
-    return prometheusHistory({ server: { url, ...resolveHttpAccess(given, pathOf) }, only });
+    const server = { url, ...resolveHttpAccess(given, pathOf) };
+    return prometheusHistory({ server, only, resources, profiles: loaded.profiles });
   },
 };

@@ -8,6 +8,7 @@ import { type PrometheusBackfill, startPrometheusBackfill } from './backfill.ts'
 import { ExportedConsumers } from './consumers/exported-consumers.ts';
 import { diskReadingsFromSeries } from './disks.ts';
 import { createPrometheusSamplePoller, type PrometheusPollResult, sampleSeriesKey } from './poll-samples.ts';
+import { createResourcePoller } from './resources/poll-resources.ts';
 import type { PrometheusMetricsReader } from './server-reader.ts';
 import { createPrometheusRestartDetector } from './server-restart.ts';
 import type { PrometheusSnapshot } from './snapshot.ts';
@@ -75,6 +76,7 @@ function startPolling(
   let disksDueAtMs = 0;
   let before: ReadonlyMap<string, MetricSample> = new Map();
   const detectRestart = createPrometheusRestartDetector();
+  const pollResources = createResourcePoller({ reader: reader.resources, clock, signal, emit, report });
   const rounds = startRepeatingTask({ clock, timer, intervalMs }, async () => {
     const { snapshot, newest, rules, problems } = await observe(pollTimeoutMs);
     if (signal.aborted) return;
@@ -95,6 +97,8 @@ function startPolling(
       if (!disks.ok) report(`cannot query disk health: ${formatHttpFailure(disks)}`);
       else if (disks.found.length > 0) emit(diskReadingsFromSeries(disks.found, snapshot));
     }
+    await pollResources(snapshot);
+    if (signal.aborted) return;
     if (reader.unreported !== undefined) {
       const ofServices = [...newest.values()].filter(({ entity }) => entity.kind !== 'queue');
       return emit(consumers.withOwnSamples(reader.unreported(snapshot).concat(ofServices)));

@@ -16,6 +16,8 @@ import { kubeNumericMetrics, kubeStatusFlagMetrics } from './pods.ts';
 import { ProfileSampler } from './profiles/sampler.ts';
 import { seriesReadsOf } from './profiles/series-reads.ts';
 import { activeControllerMetricName } from './replicated.ts';
+import { scrapedResources } from './resources/scraped-resources.ts';
+import { resourceMetricsOf } from './resources/usage-rows.ts';
 import { metricMappingRules, sourceMetricNamesOfRule } from './rules.ts';
 import { scrapedProfileSeries } from './scrape/profile-series.ts';
 import { type ScrapeMemoryBudget, ScrapeParser } from './scrape/scrape-parser.ts';
@@ -56,8 +58,14 @@ const measured = new Set([...metricMappingRules.flatMap(sourceMetricNamesOfRule)
 
 function wantedBy(source: Pick<DirectScrapeSource, 'profiles'>): (name: string) => boolean {
   const readOf = seriesReadsOf(profilesOf(source));
+  const ofResources = resourceMetricsOf(profilesOf(source));
   return (name) =>
-    /^kafka_/.test(name) || isConsumerMetric(name) || facts.has(name) || measured.has(name) || readOf(name) !== null;
+    ofResources.has(name) ||
+    /^kafka_/.test(name) ||
+    isConsumerMetric(name) ||
+    facts.has(name) ||
+    measured.has(name) ||
+    readOf(name) !== null;
 }
 
 /**
@@ -99,6 +107,8 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
   const snapshotAt = snapshotCache(targets, scraped);
   const profileSeriesAt = scrapedProfileSeries(targets);
   const sampler = new ProfileSampler(profilesOf(source));
+  // The last values of an exporter that fails would look like consumers and resources that stand still.
+  const answering = () => targets.flatMap(({ reader, failure }) => (failure === null ? reader : []));
   return {
     async readInventory(signal) {
       // If another call is already scraping a target, that target is skipped and its previous values are used.
@@ -113,12 +123,14 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
     partialFailures: () => targets.flatMap(partialFailureOf),
     readCurrent: async (rule, names) => ({ ok: true, found: scraped.newest(rule, names) }),
     services: { current: (snapshot) => sampler.sample(profileSeriesAt(source.clock.nowMs()), snapshot) },
-    unreported: ({ rules, names }) => scraped.unreported(rules, names),
-    async consumers() {
-      // The last values of an exporter that fails would look like consumers that stand still.
-      const answering = new ScrapedMetrics(targets.flatMap(({ reader, failure }) => (failure === null ? reader : [])));
-      return { ok: true, found: answering.named(isConsumerMetric).flat() };
+    resources: {
+      current: async (snapshot, nowMs) => ({
+        readings: scrapedResources(profilesOf(source), answering(), snapshot, nowMs),
+        failures: [],
+      }),
     },
+    unreported: ({ rules, names }) => scraped.unreported(rules, names),
+    consumers: async () => ({ ok: true, found: new ScrapedMetrics(answering()).named(isConsumerMetric).flat() }),
     disks: async () => ({ ok: true, found: scraped.named((name) => diskSmartMetricNames.includes(name)).flat() }),
     queryHistory: null,
   };

@@ -18,6 +18,7 @@ import {
   runPromqlRangeQuery,
 } from './query.ts';
 import { withDeclaredQueues } from './queues/declared-queue.ts';
+import { ServerResources } from './resources/server-resources.ts';
 import { isBrokerJmxMetric, type MetricMappingRule, sourceMetricNamesOfRule } from './rules.ts';
 import { seriesToSamples } from './samples.ts';
 import { queriesForMetric } from './selectors.ts';
@@ -174,6 +175,7 @@ export interface PrometheusMetricsReader {
     signal: AbortSignal,
   ): Promise<PrometheusResult<MetricSample[]>>;
   readonly services: ServiceReader;
+  readonly resources: Pick<ServerResources, 'current'> & Partial<Pick<ServerResources, 'backfill'>>;
   /** Reads the series for the consumer analysis. */
   consumers?(
     snapshot: PrometheusSnapshot,
@@ -204,6 +206,7 @@ export function createPrometheusServerReader(source: PrometheusSource): Promethe
     readInventory: (signal) => queryPrometheusInventory(source, signal),
     readCurrent: (rule, names, signal) => queryCurrentSamples(source, rule, names, signal),
     services: createServiceReader(source),
+    resources: new ServerResources(source),
     async consumers({ part }, withHistory, signal) {
       const listed = metricCatalogOf(source).filter(isConsumerMetric);
       const names = [...new Set([...listed, ...(part.queues?.length ? commonConsumerMetrics : [])])];

@@ -269,7 +269,7 @@ function homeostatLabels(labels: PrometheusLabels): PrometheusLabels {
  * Picks a container's workload as the container engine integration does: the `homeostat.workload` label, else the
  * Compose service, else the container's own id.
  */
-function workloadOfContainer(labels: PrometheusLabels, id: string): string {
+export function workloadOfContainer(labels: PrometheusLabels, id: string): string {
   if (podIdOf(labels) === id) return workloadOfPod(id);
   const composed = (what: string) =>
     Object.entries(labels).find(
@@ -283,7 +283,7 @@ function workloadOfContainer(labels: PrometheusLabels, id: string): string {
  * Guesses the workload of a pod whose controller is unknown: `shop/cart` for `shop/cart-7d9f8c6b5-x2x4z` or
  * `shop/cart-0`.
  */
-function workloadOfPod(id: string): string {
+export function workloadOfPod(id: string): string {
   return id.replace(/(-[a-z0-9]{6,10})?-[a-z0-9]{5}$|-\d+$/, '');
 }
 

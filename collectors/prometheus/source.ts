@@ -5,6 +5,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
 import type { HttpEndpoint } from './client.ts';
 import type { DeclaredQueue } from './queues/declared-queue.ts';
+import type { DeclaredResource } from './resources/declared-resource.ts';
 import type { LabelSelector } from './rules.ts';
 
 /** A Prometheus server and the options for querying it. */
@@ -13,6 +14,7 @@ export interface PrometheusSource {
   readonly only: LabelSelector;
   readonly series?: readonly CustomSeries[] | undefined;
   readonly queues?: readonly DeclaredQueue[] | undefined;
+  readonly resources?: readonly DeclaredResource[] | undefined;
   /** Default: the built-in profiles. */
   readonly profiles?: readonly Profile[];
   /** Call rate limit; unlimited if absent. */

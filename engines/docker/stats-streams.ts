@@ -1,8 +1,8 @@
 import type { ContainerStats } from 'dockerode';
-import type { MetricSample } from '../../model/observation.ts';
+import type { MetricSample, Observation } from '../../model/observation.ts';
 import type { LazyDockerClient } from './client.ts';
 import { readStreamLines } from './lines.ts';
-import { containerStatsToSamples } from './stats.ts';
+import { containerStatsToReadings, containerStatsToSamples } from './stats.ts';
 
 /** A running container whose statistics are wanted. */
 export interface ContainerStatsTarget {
@@ -31,7 +31,7 @@ interface OpenStream {
 
 export function createContainerStatsStreams(
   docker: LazyDockerClient,
-  emit: (samples: readonly MetricSample[]) => void,
+  emit: (observations: readonly Observation[]) => void,
 ): ContainerStatsStreams {
   const streams = new Map<string, OpenStream>();
 
@@ -83,7 +83,7 @@ export function createContainerStatsStreams(
 async function readFrames(
   docker: LazyDockerClient,
   stream: OpenStream,
-  emit: (samples: readonly MetricSample[]) => void,
+  emit: (observations: readonly Observation[]) => void,
 ): Promise<void> {
   const body = await openBody(docker, stream);
   if (body === null) return;
@@ -92,7 +92,7 @@ async function readFrames(
     const samples = containerStatsToSamples(stream.target.instanceId, frame, stream.target.cpuLimitCores);
     if (samples.length === 0) return;
     for (const settle of [...stream.waiting]) settle(samples);
-    if (!stream.abort.signal.aborted) emit(samples);
+    if (!stream.abort.signal.aborted) emit([...samples, ...containerStatsToReadings(stream.target.instanceId, frame)]);
   });
 }
 

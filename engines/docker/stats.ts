@@ -1,6 +1,7 @@
 import type { ContainerStats } from 'dockerode';
+import { resourceType } from '../../model/exhaustion/resource.ts';
 import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
-import type { MetricSample } from '../../model/observation.ts';
+import type { MetricSample, ResourceReading } from '../../model/observation.ts';
 
 const nanosPerMs = 1e6;
 
@@ -23,7 +24,7 @@ export function containerStatsToSamples(
   };
   const cores = coresUsed(stats);
   return [
-    sample('memory.usage', workingSetBytes(stats)),
+    sample('memory.usage', retainedBytes(stats)),
     ...(cores === null ? [] : [sample('cpu.utilization', cores / (cpuLimitCores ?? 1))]),
     sample('network.errors', networkErrors(stats)),
   ];
@@ -37,13 +38,27 @@ function coresUsed({ read, preread, cpu_stats, precpu_stats }: ContainerStats): 
   return Math.max(0, usedMs / wallMs);
 }
 
-/**
- * A container's memory usage without inactive file cache, as `docker stats` reports it. Handles both cgroup v1 and v2.
- */
-function workingSetBytes({ memory_stats }: ContainerStats): number {
+/** Memory without the file cache, which the kernel reclaims before it kills; tmpfs stays in. For cgroup v1 and v2. */
+function retainedBytes({ memory_stats }: ContainerStats): number {
   const detail: Readonly<Record<string, number>> = { ...memory_stats.stats };
-  const reclaimable = detail.total_inactive_file ?? detail.inactive_file ?? 0;
-  return Math.max(0, memory_stats.usage - reclaimable);
+  const cached = (list: string) => detail[`total_${list}_file`] ?? detail[`${list}_file`] ?? 0;
+  return Math.max(0, memory_stats.usage - cached('inactive') - cached('active'));
+}
+
+const memory = resourceType('memory');
+const threads = resourceType('threads');
+
+/** The resources of a container that have a limit. Without one, Docker reports the host's memory, so the inventory decides. */
+export function containerStatsToReadings(instanceId: string, stats: ContainerStats): ResourceReading[] {
+  const observedAtMs = Date.parse(stats.read);
+  if (observedAtMs <= 0 || stats.memory_stats?.usage === undefined) return [];
+  const entity = { kind: 'instance', id: instanceId } as const;
+  const reading = { kind: 'resource', source: 'docker', observedAtMs, entity, part: null, role: 'usage' } as const;
+  const { current = 0, limit = 0 } = stats.pids_stats ?? {};
+  return [
+    { ...reading, type: memory, used: retainedBytes(stats), limit: null },
+    ...(limit > 0 && limit < 2 ** 31 ? [{ ...reading, type: threads, used: current, limit }] : []),
+  ];
 }
 
 function networkErrors({ networks }: ContainerStats): number {

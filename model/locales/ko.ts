@@ -35,6 +35,7 @@ import { sharedEngineTexts } from './ko/engines/shared.ts';
 import { sparkEngineTexts } from './ko/engines/spark.ts';
 import { sparkScanTexts } from './ko/engines/spark-scan.ts';
 import { entityTexts } from './ko/entities.ts';
+import { exhaustionTexts } from './ko/exhaustion.ts';
 import { giveBackTexts } from './ko/give-back.ts';
 import { historyTexts } from './ko/history.ts';
 import { investigationToolTexts } from './ko/investigation-tools.ts';
@@ -48,6 +49,7 @@ import { ownProblemTexts } from './ko/own-problems.ts';
 import { pipelineTexts } from './ko/pipeline.ts';
 import { policyLintTexts } from './ko/policy-lint.ts';
 import { policyMatrixTexts } from './ko/policy-matrix.ts';
+import { preventionTexts } from './ko/prevention.ts';
 import { prometheusServicesTexts } from './ko/prometheus-services.ts';
 import { proposalTexts } from './ko/proposals.ts';
 import { repairTexts } from './ko/repair.ts';
@@ -64,6 +66,7 @@ import { tuiTexts } from './ko/tui.ts';
 import { tuiScreenTexts } from './ko/tui-screens.ts';
 import { viewsTexts } from './ko/views.ts';
 import { webTexts } from './ko/web.ts';
+import { whatBreaksNextTexts } from './ko/what-breaks-next.ts';
 
 /**
  * The Korean translations, keyed by their English text. Each file is named after the source folder that uses its texts.
@@ -136,4 +139,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...viewsTexts,
   ...entityTexts,
   ...webTexts,
+  ...preventionTexts,
+  ...whatBreaksNextTexts,
+  ...exhaustionTexts,
 };

@@ -10,6 +10,7 @@ import { commandMessages } from './en/commands.ts';
 import { conditionMessages } from './en/conditions.ts';
 import { engineConditionMessages } from './en/engine-conditions.ts';
 import { executionMessages } from './en/execution.ts';
+import { exhaustionMessages } from './en/exhaustion.ts';
 import { faultMessages } from './en/faults.ts';
 import { feedbackMessages } from './en/feedback.ts';
 import { guardMessages } from './en/guard.ts';
@@ -74,6 +75,7 @@ export const englishMessageCatalogue = {
   ...journalMessages,
   ...modelMessages,
   ...analysisMessages,
+  ...exhaustionMessages,
   ...causeMessages,
   ...faultMessages,
   ...reportMessages,

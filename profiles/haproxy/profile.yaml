@@ -5,3 +5,5 @@ ignore:
 requests:
   counters: [haproxy_frontend_http_responses_total]
   failed: [{ labels: [code], matches: 5.. }]
+resources:
+  - { name: connections, used: haproxy_process_current_connections, limit: haproxy_process_max_connections }

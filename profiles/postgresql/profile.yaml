@@ -18,6 +18,12 @@ metrics:
     while:
       - { from: pg_locks_count, where: { mode: (accessexclusive|exclusive|sharerowexclusive|share)lock }, above: 0 }
       - { from: pg_stat_activity_max_tx_duration, where: { state: active }, above: 2 }
+resources:
+  - name: connections
+    used: pg_stat_activity_count
+    limit:
+      - pg_settings_max_connections
+      - { from: pg_settings_superuser_reserved_connections, times: -1, optional: true }
 tests:
   - { name: nothing waits, scrapes: [healthy.prom], expect: { work.blocked: 0, work.active: 0 } }
   - { name: six sessions wait for a locked table, scrapes: [locked.prom], expect: { work.blocked: 6, work.active: 7 } }

@@ -7,6 +7,17 @@ absentWhenZero: [redis_key_size]
 requests:
   protocol: redis
   counters: [redis_commands_processed_total]
+resources:
+  - { name: memory, role: ceiling, used: redis_memory_used_bytes, limit: redis_memory_max_bytes }
+  # Under any other policy, Redis evicts keys at its ceiling.
+  - name: maxmemory
+    unit: By
+    advice: Redis refuses writes at maxmemory. Give keys a TTL, choose an eviction policy, or raise maxmemory.
+    used: redis_memory_used_bytes
+    limit: redis_memory_max_bytes
+    while: [{ from: redis_instance_info, where: { maxmemory_policy: noeviction } }]
+  - { name: connections, used: redis_connected_clients, limit: redis_config_maxclients }
+  - { name: connections, used: redis_connected_clients, limit: redis_max_clients }
 tests:
   - name: commands are requests, and waiting consumers are not blocked
     scrapes: [healthy-1.prom, healthy-2.prom]

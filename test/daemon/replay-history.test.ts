@@ -57,6 +57,8 @@ const alert = (name: string, more: Partial<HistoricalAlert>): HistoricalAlert =>
 function historyWith(alerts: readonly HistoricalAlert[], hole: readonly [number, number] = [0, 0]): HistorySource {
   return {
     coverage: async () => ({ ok: true, found: { fromMs, toMs, intervalMs: 15_000 } }),
+    resources: async () => ({ ok: true, found: [] }),
+    resources: async () => ({ ok: true, found: [] }),
     read: async (range) => {
       const steps = Math.ceil((range.toMs - range.fromMs) / range.stepMs);
       const times = Array.from({ length: steps }, (_, index) => range.fromMs + index * range.stepMs);

@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import { wellKnownMetric, wellKnownMetrics } from '../../../model/metrics.ts';
+import { wellKnownMetric } from '../../../model/metrics.ts';
 import type { Slo } from '../../../model/slo.ts';
 import { isDiskUsage, volumeUsageSeriesName } from '../../monitor/series-name.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -24,9 +24,4 @@ export function metricLimitOf(
   }
   const slo = slos.find((s) => s.metric === metric && s.entity.kind === entity.kind && s.entity.id === entity.id);
   return slo?.direction === 'below' ? slo.bound : null;
-}
-
-/** The metrics of an entity kind that have a limit in the inventory. */
-export function metricsWithLimit(kind: 'instance' | 'node'): string[] {
-  return Object.entries(wellKnownMetrics).flatMap(([metric, { limit }]) => (limit?.[kind] === undefined ? [] : metric));
 }

@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { findSeries } from '../../monitor/series-store.ts';
@@ -46,7 +47,7 @@ function changeHypothesis(
   const change = findRaisedSignal(context, workload, 'changed', event);
   const errors = sharedErrors(context, workload, change !== undefined);
   const slower = sharedSymptoms(context, workload, (s) => s.metric === 'work.duration' && s.kind === 'level-high');
-  const growing = sharedSymptoms(context, workload, (s) => s.kind === 'trend-to-limit' && s.metric === 'memory.usage');
+  const growing = sharedSymptoms(context, workload, (s) => exhaustionOfSignal(s)?.pattern === 'leak');
   const dying = sharedSymptoms(context, workload, (s) => s.kind === 'missing' || s.kind === 'killed-for-memory');
   // One instance that fails to start is enough to suspect the change, because a rolling update stops at its first
   // failure.
@@ -70,7 +71,7 @@ function changeHypothesis(
   return weighing
     .signal(errors[0], 2)
     .signal(slower[0], 1)
-    .signal(growing[0], 1.5)
+    .signal(change && growing[0], 1.5)
     .signal(dying[0], 1)
     .signal(failsToStart[0], 3)
     .signal(stuck, 5.5)

@@ -9,6 +9,7 @@ import { workloadChangeHypotheses } from './change-causes.ts';
 import { mergeConditionCauses } from './condition-causes.ts';
 import { credibleSignals } from './credible-signals.ts';
 import { engineStateHypotheses } from './engine-causes.ts';
+import { exhaustionHypotheses } from './exhaustion-causes.ts';
 import { type DiagnosisContext, type Hypothesis, hypothesisConfidence } from './hypothesis.ts';
 import { instanceHypotheses } from './instance-causes.ts';
 import { queueTrafficCauses, replicaGroupHypotheses, telemetryFaultHypotheses } from './load-causes.ts';
@@ -27,6 +28,7 @@ const causesWithoutOwnSignal: readonly string[] = ['human-action', 'slow-service
 
 const rules = [
   zoneHypotheses,
+  exhaustionHypotheses,
   nodeHypotheses,
   workloadChangeHypotheses,
   operatorActionHypotheses,

@@ -7,7 +7,6 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { CauseKind } from '../../../model/incident.ts';
 import type { Signal, SignalKind } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import { isDiskUsage } from '../../monitor/series-name.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import {
   type DiagnosisContext,
@@ -38,7 +37,6 @@ export function engineStateHypotheses(context: DiagnosisContext): Hypothesis[] {
     ...conclusive.filter(({ layer }) => layer === 'job').flatMap(provenBy),
     ...of('node-pressure').map(certainCause('node-pressure')),
     ...of('at-ceiling').map(certainCause('ceiling-reached')),
-    ...of('trend-to-limit').filter(isOwnVolume).map(certainCause('disk-fill')),
     ...conclusive.filter(({ layer }) => layer !== 'job').flatMap(provenBy),
     ...of('restart-asked').map(certainCause('planned-restart')),
     ...active.flatMap((signal) => standaloneHypothesis(signal, active)),
@@ -76,8 +74,6 @@ function standaloneHypothesis(signal: Signal, active: readonly Signal[]): Hypoth
       .signal(active.find(isUnderlyingFault) ?? active.find(isBefore), -4).hypothesis,
   ];
 }
-
-const isOwnVolume = ({ entity, metric }: Signal): boolean => entity.kind === 'instance' && isDiskUsage(metric);
 
 /**
  * Whether a workload's instances are pending for lack of node capacity or quota, which a new version is not to blame

@@ -1,10 +1,12 @@
-import type { EntityRef } from '../../../model/entity.ts';
+import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
+import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import { lastExitOfStoppedInstance } from '../detectors/instance-state.ts';
 import { lostDependencyOf, quorumAwaitedBy } from '../incidents/symptoms.ts';
+import { isMemoryLeak } from './exhaustion-causes.ts';
 import {
   type DiagnosisContext,
   findRaisedOrClearedSignal,
@@ -127,22 +129,15 @@ function dependencyDown(context: DiagnosisContext, instance: Instance | undefine
 }
 
 function leak(context: DiagnosisContext, entity: EntityRef): Hypothesis {
-  const trend = findRaisedSignal(context, entity, 'trend-to-limit', 'memory.usage');
+  const trend = context.all.find((signal) => isSameEntity(signal.entity, entity) && isMemoryLeak(signal));
   const killed = findRaisedSignal(context, entity, 'killed-for-memory');
-  const shared = trend !== undefined && isShared(trend);
+  const isShared = trend !== undefined && exhaustionOfSignal(trend)?.peersAlike === true;
   return new HypothesisBuilder('memory-leak', entity)
     .signal(trend, 4)
     .signal(killed, 4)
     .signal(findRaisedSignal(context, entity, 'peer-outlier', 'memory.usage'), 1)
-    .signal(deployOf(context, entity), shared ? -1.5 : -0.5)
-    .fact(shared, -2.5, statement('peers-grow-alike'))
+    .signal(deployOf(context, entity), isShared ? -2.5 : -0.5)
     .missing(true, statement('see-heap')).hypothesis;
-}
-
-/** Whether the instance's peers are approaching their limit too. */
-function isShared({ severity, explanation }: Signal): boolean {
-  const inner = explanation.code === 'hearsay' ? explanation.values.what : explanation;
-  return severity === 'info' || (typeof inner !== 'string' && inner.code === 'nears-limit' && inner.values.peersAlike);
 }
 
 function deployOf(context: DiagnosisContext, entity: EntityRef): Signal | undefined {

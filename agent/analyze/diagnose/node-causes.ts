@@ -2,7 +2,6 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { ClusterNode } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
-import { isDiskUsage } from '../../monitor/series-name.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { readSeriesWindow } from '../../monitor/series-window.ts';
 import { showsSignsOfLife } from '../../monitor/signs-of-life.ts';
@@ -24,7 +23,6 @@ export function nodeHypotheses(context: DiagnosisContext): Hypothesis[] {
       nodeCrash(context, node),
       nodePartition(context, node),
       slowNode(context, node),
-      diskFill(context, node),
       risingMetricHypothesis(context, node, 'disk-errors', 'disk.errors'),
       risingMetricHypothesis(context, node, 'packet-loss', 'network.errors', context.incident.entity.kind === 'zone'),
       risingMetricHypothesis(context, node, 'clock-skew', 'clock.offset'),
@@ -235,17 +233,6 @@ function slowNode(context: DiagnosisContext, node: EntityRef): Hypothesis {
       statement('deployed-on-it'),
     )
     .missing(slow.length < 2, statement('see-slow-neighbour', { node: node.id })).hypothesis;
-}
-
-function diskFill({ own, all }: DiagnosisContext, node: EntityRef): Hypothesis {
-  const raised = new Set(all.map(({ id }) => id));
-  // Use only this incident's signals: a filling disk that the unhealthy instance does not use belongs to another
-  // incident.
-  const filling = own.find(
-    ({ id, kind, metric, entity }) =>
-      kind === 'trend-to-limit' && isDiskUsage(metric) && entity.id === node.id && raised.has(id),
-  );
-  return new HypothesisBuilder('disk-fill', node).signal(filling, 5).hypothesis;
 }
 
 /** Hypothesis from one node metric that is high compared with its baseline or with the other nodes. */

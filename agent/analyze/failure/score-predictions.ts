@@ -1,17 +1,12 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { FailurePrediction } from '../../../model/forecast.ts';
-import { probabilityBinOf } from '../../knowledge/calibration.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
-import { findSeries, lastSampleValue } from '../../monitor/series-store.ts';
-import { newestSampleAgeMs } from '../../monitor/series-window.ts';
-import { metricLimitOf } from '../detectors/limits.ts';
+import { failureCalibrationCase } from '../../knowledge/predictions.ts';
+import { type ResourceState, tracksOf } from '../resources/tracks.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import { isNodeDown } from './node-hazard.ts';
 
-/**
- * Failure predictions whose outcome is not yet known. A repeated prediction is stored again only if its probability
- * falls in another range (0-20 %, 20-40 %, ...).
- */
+/** Failure predictions whose outcome is not yet known. A repeated prediction is stored again only in another grade. */
 export type UnscoredPredictions = Map<string, FailurePrediction>;
 
 /**
@@ -21,46 +16,43 @@ export type UnscoredPredictions = Map<string, FailurePrediction>;
  */
 export function scoreFailurePredictions(
   context: AnalysisContext,
-  unscored: UnscoredPredictions,
+  { unscored, resources }: { readonly unscored: UnscoredPredictions; readonly resources: ResourceState },
   predictions: readonly FailurePrediction[],
   knowledge: Pick<Knowledge, 'decisions'>,
 ): FailurePrediction[] {
-  for (const one of predictions) {
-    const key = `${entityKey(one.entity)} ${one.metric} ${probabilityBinOf(one.probability)}`;
-    if (!unscored.has(key) && hasOccurred(context, one) === false) unscored.set(key, one);
+  const { nowMs } = context;
+  for (const prediction of predictions) {
+    const key = `${entityKey(prediction.entity)} ${prediction.metric} ${failureCalibrationCase(prediction).grade}`;
+    if (!unscored.has(key) && outcomeOf(context, resources, prediction) === undefined) unscored.set(key, prediction);
   }
-  return [...unscored].flatMap(([key, one]) => {
-    const came = hasOccurred(context, one);
-    if (came === false && context.nowMs - one.atMs < one.horizonMs) return [];
+  return [...unscored].flatMap(([key, prediction]) => {
+    const outcome = outcomeOf(context, resources, prediction);
+    if (outcome === undefined && nowMs - prediction.atMs < prediction.horizonMs) return [];
     unscored.delete(key);
-    return came === null || hadIntervention(context, knowledge, one) ? [] : { ...one, atMs: context.nowMs, came };
+    if (outcome === null || hadIntervention(context, knowledge, prediction)) return [];
+    const came = outcome ?? false;
+    return { ...prediction, atMs: nowMs, came, ...(came && { cameInMs: nowMs - prediction.atMs }) };
   });
 }
 
-/**
- * A disk or memory counts as full at this share of its limit. File systems reserve 5 % for root, and OOM kills begin
- * before 100 %.
- */
-const fullRatio = 0.95;
-const freshWithinMs = 5 * 60_000;
-
-/** Returns null if the outcome can no longer be observed. */
-function hasOccurred(context: AnalysisContext, { entity, metric, atMs }: FailurePrediction): boolean | null {
-  const { topology, monitor, nowMs } = context;
-  if (metric === undefined) return isNodeDown(topology.nodes.get(entity.id));
-  if (entity.kind === 'instance') {
-    const instance = topology.instances.get(entity.id);
-    if (instance?.exits.some((exit) => exit.reason === 'out-of-memory' && exit.atMs >= atMs)) return true;
-    return instance?.state === 'running' && (instance.startedAtMs ?? 0) <= atMs ? false : null;
+/** Whether the failure came; undefined while it still may, and null if that can no longer be observed. */
+function outcomeOf(
+  { topology }: AnalysisContext,
+  resources: ResourceState,
+  { entity, metric, atMs }: FailurePrediction,
+): boolean | null | undefined {
+  if (metric === undefined) {
+    const isDown = isNodeDown(topology.nodes.get(entity.id));
+    return isDown === false ? undefined : isDown;
   }
-  const id = findSeries(monitor.series, entity, metric);
-  const limit = metricLimitOf(topology, [], entity, metric);
-  if (id === null || limit === null || newestSampleAgeMs(monitor.series, id, nowMs) > freshWithinMs) return null;
-  return lastSampleValue(monitor.series, id)! >= fullRatio * limit;
+  const tracks = tracksOf(resources, entity, metric);
+  const ends = tracks.flatMap(({ ended }) => (ended !== null && ended.atMs > atMs ? [ended.hasRunOut] : []));
+  if (ends.includes(true)) return true;
+  return tracks.some(({ finding }) => finding !== null) ? undefined : ends.includes(false) ? false : null;
 }
 
 function hadIntervention(
-  { monitor }: AnalysisContext,
+  { monitor, topology }: AnalysisContext,
   { decisions }: Pick<Knowledge, 'decisions'>,
   one: FailurePrediction,
 ): boolean {
@@ -71,5 +63,8 @@ function hadIntervention(
   const operatorTargets = monitor.events
     .filter(({ name, observedAtMs }) => name === 'person.acted' && observedAtMs >= one.atMs)
     .map(({ entity }) => entity);
-  return [...agentTargets, ...operatorTargets].some((entity) => entityKey(entity) === entityKey(one.entity));
+  const workloadId = one.entity.kind === 'instance' ? topology.instances.get(one.entity.id)?.workloadId : undefined;
+  return [...agentTargets, ...operatorTargets].some(
+    (entity) => entityKey(entity) === entityKey(one.entity) || (entity.kind === 'workload' && entity.id === workloadId),
+  );
 }

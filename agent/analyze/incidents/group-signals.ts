@@ -1,6 +1,7 @@
 import type { ReportedCondition } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
+import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
 import { type Signal, type SignalKind, signalTraits } from '../../../model/signal.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -248,6 +249,8 @@ function workloadIfMostAffected(
   const isInRollout = topology.workloads.get(workloadId)?.rollout !== undefined;
   if (isInRollout && signalTraits[signal.kind].instance === 'starting') return { kind: 'workload', id: workloadId };
   if (members.length < 3) return null;
+  // Replicas that grow alike reach the threshold one after another.
+  if (exhaustionOfSignal(signal)?.peersAlike) return { kind: 'workload', id: workloadId };
   const ids = new Set(members.map((member) => member.id));
   const alike = all.filter(
     (s) =>

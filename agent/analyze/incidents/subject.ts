@@ -1,5 +1,6 @@
 import { conditionTitle } from '../../../model/condition-lines.ts';
 import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
+import { exhaustionOfSignal, exhaustionTitle, isExhaustionTitle } from '../../../model/exhaustion/signal.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { isConditionSignal, mostSevereSignal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
@@ -20,6 +21,11 @@ export function subjectOf(
     const title = lossTitleOf(one) ?? conditionTitle(group.lead);
     return JSON.stringify(title) === JSON.stringify(old.title) ? old : { entity: group.anchor, title };
   }
+  const predicted = entityKey(old.entity) === entityKey(group.anchor) ? predictionTitleOf(old.entity, group) : null;
+  if (predicted !== null && (old.title.code === 'trouble' || isExhaustionTitle(old.title)))
+    return predicted.code === old.title.code ? old : { entity: old.entity, title: predicted };
+  if (isExhaustionTitle(old.title) && group.signals.some(({ kind }) => kind === 'killed-for-memory'))
+    return { entity: group.anchor, title: titleOf(group.anchor, group) };
   // Do not move the incident to a narrower entity: anything still unhealthy after the cause is gone is only a symptom.
   const stays =
     old.title.code === 'condition-title' ? !isOutageSignalGroup(group) : !outranks(group, old.entity, groups);
@@ -43,8 +49,20 @@ function outranks({ anchor, signals }: SignalGroup, entity: EntityRef, groups: r
 /** Builds the title from the entity and its most severe signal. */
 export function titleOf(entity: EntityRef, group: SignalGroup): Statement {
   if (group.lead !== undefined) return conditionTitle(group.lead);
+  const predicted = predictionTitleOf(entity, group);
+  if (predicted !== null) return predicted;
   const { kind, metric } = mostSevereSignal(group.signals.filter((signal) => !isConditionSignal(signal)));
   return statement('trouble', { entity: entity.id, kind, metric, trust: isPushedGroup(group) ? 'pushed' : null });
+}
+
+/** What will run out, or has; null if something else in the group has already failed. */
+function predictionTitleOf(entity: EntityRef, group: SignalGroup): Statement | null {
+  const predictions = group.signals.filter((signal) => exhaustionOfSignal(signal) !== undefined);
+  const hasFailed = group.signals.some((signal) => signal.severity === 'critical' && !predictions.includes(signal));
+  const [soonest] = predictions.sort((a, b) => b.score - a.score);
+  const facts = soonest && exhaustionOfSignal(soonest);
+  if (facts === undefined || isPushedGroup(group) || (hasFailed && !facts.isFull)) return null;
+  return exhaustionTitle(entity.id, facts);
 }
 
 /**

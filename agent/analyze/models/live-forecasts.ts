@@ -316,14 +316,13 @@ const measuredMin = 0.5;
 const freshWithinMs = 180_000;
 
 /**
- * Returns the forecasts that are due to be renewed. Skips series that are trending towards a limit,
- * because the trend detector forecasts those.
- * @param raised ids of the raised signals
+ * Returns the forecasts that are due to be renewed.
+ * @param nearingLimit the series that have a forecast of running out, which this one must not replace
  */
 export function emitDueForecasts(
   context: AnalysisContext,
   state: LiveForecasts,
-  raised: ReadonlySet<string>,
+  nearingLimit: ReadonlyMap<string, unknown>,
 ): Forecast[] {
   const written: Forecast[] = [];
   for (const [id, models] of state.bySeries) {
@@ -332,7 +331,7 @@ export function emitDueForecasts(
     // Skip the series if this minute was already checked, or if no forecast has been made since the restart.
     if (models.checkedStep === history.endStep || models.latest.size === 0) continue;
     models.checkedStep = history.endStep;
-    if (context.nowMs - writtenAtMs < writeNearLimitMs || raised.has(`trend-to-limit:${key}`)) continue;
+    if (context.nowMs - writtenAtMs < writeNearLimitMs || nearingLimit.has(key)) continue;
     if (history.length < historyMin || history.measuredRatio < measuredMin) continue;
     if (newestSampleAgeMs(context.monitor.series, id, context.nowMs) > freshWithinMs) continue;
     const limit = metricLimitOf(context.topology, context.slos, entity, metric);

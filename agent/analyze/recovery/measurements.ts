@@ -8,6 +8,7 @@ import type { Topology } from '../../monitor/topology.ts';
 import type { QueueBaselineDepths } from '../detectors/backlog.ts';
 import { type SmoothedSeriesValues, smoothedSeriesValue } from '../detectors/current-level.ts';
 import type { LogStreams } from '../detectors/log-streams.ts';
+import type { ResourceState } from '../resources/tracks.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import type { SignalTracks } from '../signals/lifecycle.ts';
 import { isEngineSignal, managedContext } from '../signals/trust.ts';
@@ -25,6 +26,7 @@ export interface RecoveryMeasurements {
   readonly current: SmoothedSeriesValues;
   readonly baselineDepths: QueueBaselineDepths;
   readonly logs: LogStreams;
+  readonly resources: ResourceState;
   readonly slos: readonly SloStatus[];
 }
 

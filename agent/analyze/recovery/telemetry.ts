@@ -1,5 +1,6 @@
 import { signalKindBuildsBacklog } from '../../../model/engine-condition-types.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
+import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
 import { wellKnownMetric } from '../../../model/metrics.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { Slo } from '../../../model/slo.ts';
@@ -11,6 +12,7 @@ import { counterIncrease } from '../../monitor/series-window.ts';
 import { queueRecoveryThreshold } from '../detectors/backlog.ts';
 import { metricLimitOf } from '../detectors/limits.ts';
 import { promptInjectionDetectorName } from '../detectors/log-anomalies.ts';
+import { resourceRecovery } from '../resources/recovery.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import {
   currentMetricReading,
@@ -43,6 +45,8 @@ export function checkTelemetryRecovery(
     const isReporting = seriesOfEntity(context.monitor.series, entity).some((id) => isSeriesFresh(context, id));
     return isReporting ? 'recovered' : statement('awaits-samples', { entity: entity.id, metric: null });
   }
+  const [{ resources }] = recoveryMeasurementsFor(all, signal);
+  if (exhaustionOfSignal(signal) !== undefined) return resourceRecovery(context, resources, signal);
   const metric = metricOf(signal);
   const slo = sloOf(context, signal);
   if (metric === null) return 'recovered';

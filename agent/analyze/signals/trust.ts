@@ -62,10 +62,7 @@ export function trustOfTrend(context: AnalysisContext, trend: Measurement): Trus
 
 /** Marks the findings that rest on a queried series. */
 export function withTrustOfSeries(context: AnalysisContext, findings: readonly Finding[]): Finding[] {
-  return findings.map((finding) => {
-    const trustOf = finding.kind === 'trend-to-limit' ? trustOfTrend : trustOfMeasurement;
-    return trustOf(context, finding) === 'queried' ? asQueried(finding) : finding;
-  });
+  return findings.map((finding) => (trustOfMeasurement(context, finding) === 'queried' ? asQueried(finding) : finding));
 }
 
 /**

@@ -4,6 +4,7 @@ import { readTextOrProblem } from '../../../config/files/read-text.ts';
 import type { Profile } from '../../../config/profile.ts';
 import { builtInProfiles, loadProfiles } from '../../../config/profile-files.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
+import { scrapedResources } from '../resources/scraped-resources.ts';
 import { scrapedProfileSeries } from '../scrape/profile-series.ts';
 import { ScrapeParser } from '../scrape/scrape-parser.ts';
 import { buildPrometheusSnapshot } from '../snapshot.ts';
@@ -34,6 +35,11 @@ export async function replayScrapes(
     for (const { name, entity, type, value, attributes: { quantile = '0.95' } = {} } of samples)
       if (quantile === '0.95' && (entity.kind === 'workload' || !(name in values)))
         values[name] = type === 'counter' ? rateOf(name) : value;
+    for (const { type, part, role, used, limit } of scrapedResources(profiles, [reader], snapshot, 0)) {
+      const name = `${role === 'ceiling' ? 'ceiling' : 'resource'}.${type.name}${part === null ? '' : `{${part}}`}`;
+      values[name] = used;
+      if (limit !== null) values[`${name}.limit`] = limit;
+    }
   }
   return values;
 }

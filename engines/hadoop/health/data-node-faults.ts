@@ -1,8 +1,7 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { pipelineConditionTypes } from '../../../model/pipeline/condition-types.ts';
-import { templated } from '../../../model/statement.ts';
+import { statement, templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
-import { dayMs, minuteMs } from '../../../model/time.ts';
 import { isDataNodeInService, type NameNode } from '../name-node.ts';
 import type { NameNodeDetails } from './details.ts';
 import type { HadoopFault } from './fault.ts';
@@ -28,8 +27,6 @@ export function hdfsCapacityFault(
   const ratio = 1 - total('remaining') / Math.max(1, total('capacity'));
   const full = nodes.filter(({ remaining }) => remaining < (settings?.blockBytes || 1));
   const isFull = nodes.length - full.length < Math.min(nodes.length, settings?.replicationMin || 1);
-  // A batch job writes fast for a while, so a forecast counts for more the fuller the cluster is.
-  const isSoon = leftMs !== null && leftMs < (ratio >= 0.85 ? dayMs : ratio >= 0.5 ? 30 * minuteMs : 10 * minuteMs);
   const advice = phrase(
     'Add disks or DataNodes, or free space: trash, snapshots, and other files on the same volumes. Check dfs.datanode.du.reserved.',
   );
@@ -42,7 +39,7 @@ export function hdfsCapacityFault(
       .map(({ id }) => id)
       .join(', '),
   );
-  if (!isFull && !isSoon && ratio < 0.95)
+  if (!isFull && leftMs === null && ratio < 0.95)
     return full.length === 0 ? null : { type: 'datanode-full', summary: noRoom, advice, command: report };
   const percent = Math.floor(100 * ratio);
   return {
@@ -54,9 +51,9 @@ export function hdfsCapacityFault(
       : leftMs === null
         ? templated(phrase('HDFS is {0} % full'), percent)
         : templated(
-            phrase('HDFS is {0} % full, and will be full in about {1} min'),
+            phrase('HDFS is {0} % full, and will be full in about {1}'),
             percent,
-            Math.ceil(leftMs / minuteMs),
+            statement('time-left', { ms: leftMs }),
           ),
     evidence: [
       templated(

@@ -1,7 +1,8 @@
 import type { Condition } from '../../../model/condition.ts';
-import { TimeLeftEstimator } from '../../../model/pipeline/time-left.ts';
+import { ExhaustionPredictor } from '../../../model/exhaustion/predictor.ts';
+import { resourceType } from '../../../model/exhaustion/resource.ts';
 import { sum } from '../../../model/statistics.ts';
-import { hourMs, minuteMs } from '../../../model/time.ts';
+import { minuteMs } from '../../../model/time.ts';
 import type { NameServiceServers } from '../federation.ts';
 import type { NameNode } from '../name-node.ts';
 import {
@@ -32,7 +33,7 @@ const copyWaitMs = 30 * minuteMs;
 /** The faults of one name service other than dead members and missing blocks. */
 export class HdfsHealth {
   readonly details: NameNodeDetails;
-  #space: { nodes: number; estimator: TimeLeftEstimator } | undefined;
+  #space: { nodes: number; predictor: ExhaustionPredictor } | undefined;
   /** Since when each leaving DataNode has had the same number of blocks left, by both. */
   #leavingSinceMs = new Map<string, number>();
 
@@ -75,9 +76,12 @@ export class HdfsHealth {
     const nodes = writableDataNodes(nameNode);
     // DataNodes that leave one after another are no trend.
     if (this.#space?.nodes !== nodes.length)
-      this.#space = { nodes: nodes.length, estimator: new TimeLeftEstimator({ windowMs: 6 * hourMs }) };
-    this.#space.estimator.observe(nowMs, sum(nodes.map(({ remaining }) => remaining)));
-    return hdfsCapacityFault(nameNode, this.details, this.#space.estimator.timeLeftMs(), nowMs);
+      this.#space = { nodes: nodes.length, predictor: new ExhaustionPredictor() };
+    const capacity = sum(nodes.map((node) => node.capacity));
+    this.#space.predictor.observe(nowMs, capacity - sum(nodes.map(({ remaining }) => remaining)));
+    const outlook = this.#space.predictor.predict(resourceType('disk', { fullRatio: null }), capacity);
+    const leftMs = outlook?.state === 'predicted' ? Math.round(outlook.leftMs) : null;
+    return hdfsCapacityFault(nameNode, this.details, leftMs, nowMs);
   }
 
   #stuckDataNodes({ DecomNodes, EnteringMaintenanceNodes, serving, reconstructing }: NameNode, nowMs: number) {

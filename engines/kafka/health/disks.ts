@@ -1,39 +1,31 @@
 import type { Condition } from '../../../model/condition.ts';
+import { ExhaustionPredictor } from '../../../model/exhaustion/predictor.ts';
+import { resourceType } from '../../../model/exhaustion/resource.ts';
 import { formatFirstNames } from '../../../model/first-names.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { pipelineConditionTypes } from '../../../model/pipeline/condition-types.ts';
-import { TimeLeftEstimator } from '../../../model/pipeline/time-left.ts';
-import { type Statement, templated } from '../../../model/statement.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
-import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
+import { hourMs } from '../../../model/time.ts';
 import { type DiskUsage, diskUsagesOf, type ReplicaSizes } from '../log-dirs.ts';
 import { isRequestTimeout, type KafkaBroker } from '../state.ts';
 import { brokerFault, brokerPartFault, formatBytes } from './condition.ts';
 import { freeSpaceAdvice } from './condition-types.ts';
 
-const usedRatios = { forecast: 0.5, clears: 0.88, raises: 0.9, urgent: 0.95 };
+const usedRatios = { clears: 0.88, raises: 0.9, urgent: 0.95 };
 /** A broker can write this much between two polls. With more left, a full disk does not explain its death. */
 const nearlyFullBytes = 256 * 2 ** 20;
 /** Nothing tells the agent that the disk of a stopped broker was freed, so it trusts the last reading only this long. */
 const trustedMs = hourMs;
-/** A forecast outlasts a pause of the writers by this long. */
-const forecastHeldMs = 5 * minuteMs;
 
 export interface NearlyFullDisk extends DiskUsage {
   readonly broker: number;
   readonly atMs: number;
 }
 
-/** A short trend looks only a short way ahead, so that a batch load is not taken for a day's growth. */
-const createTrend = () => ({
-  horizons: [
-    { aheadMs: 30 * minuteMs, estimator: new TimeLeftEstimator() },
-    { aheadMs: dayMs, estimator: new TimeLeftEstimator({ windowMs: dayMs, spanMinMs: 4 * hourMs }) },
-    { aheadMs: 3 * hourMs, estimator: new TimeLeftEstimator({ windowMs: 3 * hourMs, spanMinMs: 30 * minuteMs }) },
-  ],
-  forecast: null as { atMs: number; leftMs: number; freeBytes: number } | null,
-  isHigh: false,
-});
+/** A disk that is nearly full is reported by the ratios above. */
+const diskSpace = resourceType('disk', { fullRatio: null });
+const createTrend = () => ({ predictor: new ExhaustionPredictor(), isHigh: false });
 
 /** Forecasts when the brokers' volumes will be full, and recognizes a broker or log directory that failed on one. */
 export class DiskTracker {
@@ -66,28 +58,19 @@ export class DiskTracker {
   }
 
   #filling(id: number, disk: DiskUsage, sizes: ReplicaSizes, nowMs: number): Condition[] {
-    const { logDir, freeBytes, usedRatio } = disk;
+    const { logDir, totalBytes, freeBytes, usedRatio } = disk;
     const trend = this.#trends.get(`${id} ${logDir}`) ?? createTrend();
     this.#trends.set(`${id} ${logDir}`, trend);
-    const times = trend.horizons.flatMap(({ aheadMs, estimator }) => {
-      estimator.observe(nowMs, freeBytes);
-      const leftMs = usedRatio < usedRatios.forecast ? null : estimator.timeLeftMs();
-      return leftMs !== null && leftMs <= aheadMs ? leftMs : [];
-    });
-    if (times.length > 0) trend.forecast = { atMs: nowMs, leftMs: Math.min(...times), freeBytes };
-    else if (
-      trend.forecast &&
-      (nowMs - trend.forecast.atMs > forecastHeldMs || freeBytes > 2 * trend.forecast.freeBytes)
-    )
-      trend.forecast = null;
+    trend.predictor.observe(nowMs, totalBytes - freeBytes);
+    const outlook = trend.predictor.predict(diskSpace, totalBytes);
     trend.isHigh = usedRatio >= (trend.isHigh ? usedRatios.clears : usedRatios.raises);
-    if (trend.forecast === null) return trend.isHigh ? [diskFillingCondition(id, disk, sizes)] : [];
-    const { leftMs } = trend.forecast;
+    if (outlook?.state !== 'predicted') return trend.isHigh ? [diskFillingCondition(id, disk, sizes)] : [];
+    const leftMs = Math.round(outlook.leftMs);
     const filling = diskFillingCondition(id, disk, sizes);
     const summary = templated(
-      phrase('{0}; at this rate it is full in {1} min'),
+      phrase('{0}; at this rate it is full in {1}'),
       filling.summary,
-      Math.ceil(leftMs / minuteMs),
+      statement('time-left', { ms: leftMs }),
     );
     return [{ ...filling, summary, dueAtMs: nowMs + leftMs, ...(leftMs <= hourMs && { severity: 2 }) }];
   }

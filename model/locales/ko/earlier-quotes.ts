@@ -131,4 +131,6 @@ export const earlierQuotes = {
   'Remove what still uses or remains in {0}': '{0}을(를) 사용 중이거나 그 안에 남아 있는 것을 제거하세요',
   'Restore the controller of the finalizer. Removing the finalizer skips its cleanup':
     '파이널라이저의 컨트롤러를 복구하세요. 파이널라이저를 제거하면 정리 작업이 생략됩니다',
+  '{0}; at this rate it is full in {1} min': '{0}. 이 속도면 {1}분 뒤 가득 찹니다',
+  'HDFS is {0} % full, and will be full in about {1} min': 'HDFS가 {0} % 찼으며 약 {1}분 뒤에 가득 찹니다',
 };

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { StageNode } from '../../../agent/monitor/pipeline/stage-node.ts';
 import { verdictOf } from '../../../agent/monitor/pipeline/verdict.ts';
-import { TimeLeftEstimator } from '../../../model/pipeline/time-left.ts';
 import { stageOf } from './line.ts';
 
 const [hour, day] = [3_600, 86_400];
@@ -56,25 +55,4 @@ test.each([20, 60, 600])('of 40 sources with a record every %i s at random, at m
   };
   const found = Array.from({ length: 40 }, () => alarms(day / 2, () => random() < 10 / meanS));
   expect(found.flat().length).toBeLessThanOrEqual(1);
-});
-
-function timesLeft(seconds: number, headroom: (second: number) => number) {
-  const estimator = new TimeLeftEstimator();
-  return Array.from({ length: seconds / 3 + 1 }, (_, i) => {
-    estimator.observe(i * 3_000, headroom(i * 3));
-    return estimator.timeLeftMs();
-  });
-}
-
-test.each([0, hour])('the time left follows a fall that begins after %i s', (from) => {
-  const leftMs = timesLeft(from + 240, (s) => 1_240 - Math.max(0, s - from)).at(-1)!;
-  expect(Math.abs(leftMs / 1_000_000 - 1)).toBeLessThan(0.25);
-});
-
-test('neither one large write nor a sawtooth runs out', () => {
-  expect(new Set(timesLeft(900, (s) => (s < 300 ? 1_000 : 200)))).toEqual(new Set([null]));
-  const soon = timesLeft(2 * hour, (s) => 500 - (s % 300))
-    .slice(110)
-    .filter((ms) => ms !== null && ms < 3_600_000);
-  expect(soon).toEqual([]);
 });

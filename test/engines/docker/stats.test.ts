@@ -1,6 +1,6 @@
 import type { ContainerStats } from 'dockerode';
 import { expect, test } from 'vitest';
-import { containerStatsToSamples } from '../../../engines/docker/stats.ts';
+import { containerStatsToReadings, containerStatsToSamples } from '../../../engines/docker/stats.ts';
 
 const MiB = 2 ** 20;
 
@@ -30,6 +30,17 @@ test('subtracts inactive file pages from memory usage, for cgroup v1 and v2', ()
     50 * MiB,
   );
   expect(sampleOf('memory.usage', frame({ usage: 80 * MiB, inactive: { inactive_file: 20 * MiB } }))).toBe(60 * MiB);
+});
+
+test('leaves out active file pages too, which the kernel reclaims before it kills', () => {
+  const inactive = { inactive_file: 20 * MiB, active_file: 46 * MiB };
+  expect(sampleOf('memory.usage', frame({ usage: 80 * MiB, inactive }))).toBe(14 * MiB);
+});
+
+test('threads are a resource only under a pids limit', () => {
+  const limitsOf = (limit: number) =>
+    containerStatsToReadings('w', { ...frame({}), pids_stats: { current: 7, limit } }).map((reading) => reading.limit);
+  expect([limitsOf(64), limitsOf(2 ** 64)]).toEqual([[null, 64], [null]]);
 });
 
 test('adds up errors and drops of both directions', () => {

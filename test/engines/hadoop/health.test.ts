@@ -46,11 +46,11 @@ test('storage that keeps filling is forecast', async () => {
   const server = await fakeNameNode('healthy');
   const hadoop = watchHadoop({ nameNodes: [server.url] });
   const leftMs = [];
-  for (let poll = 1; poll <= 10; poll++) {
+  for (let poll = 1; poll <= 35; poll++) {
     server.change(liveWith(5e8 - poll * 1e7));
-    leftMs.push(...(await hadoop.poll(10_000)).conditions!.map(({ dueAtMs }) => dueAtMs! - 1_100_000));
+    leftMs.push(...(await hadoop.poll(10_000)).conditions!.map(({ dueAtMs }) => dueAtMs! - 1_350_000));
   }
-  expect(leftMs.at(-1)).toBeCloseTo(400_000, -5);
+  expect(leftMs.at(-1)).toBeCloseTo(150_000, -5);
 });
 
 test('blocks of a dead DataNode are reported after a while, and are no loss', async () => {

@@ -56,7 +56,7 @@ describe('disks', () => {
   test.each([
     ['steady', () => 200, false],
     ['written and deleted in turn', (i: number) => 300 - (i % 10), false],
-    ['filling', (i: number) => 400 - i, true],
+    ['filling', (i: number) => 400 - 3 * i, true],
   ])('a disk that is %s', (_, free, isForecast) => {
     const tracker = new DiskTracker();
     const seen = Array.from({ length: 100 }, (_, i) =>

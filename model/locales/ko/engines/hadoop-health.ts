@@ -72,7 +72,7 @@ export const hadoopHealthTexts = {
     '디스크나 DataNode를 추가하거나 휴지통, 스냅샷, 같은 볼륨의 다른 파일을 정리하세요. dfs.datanode.du.reserved도 확인하세요.',
   '{0} of {1} DataNodes have no room for a block: {2}': 'DataNode {1}개 중 {0}개에 블록을 쓸 공간이 없습니다: {2}',
   'HDFS is {0} % full': 'HDFS가 {0} % 찼습니다',
-  'HDFS is {0} % full, and will be full in about {1} min': 'HDFS가 {0} % 찼으며 약 {1}분 뒤에 가득 찹니다',
+  'HDFS is {0} % full, and will be full in about {1}': 'HDFS가 {0} % 찼으며 약 {1} 뒤에 가득 찹니다',
   'Of {0} MiB, blocks use {1} MiB, and {2} MiB are free': '{0} MiB 중 블록이 {1} MiB를 사용하며 {2} MiB가 남았습니다',
   'The NameNode knows no DataNode, so no file can be written': 'NameNode가 아는 DataNode가 없어 파일을 쓸 수 없습니다',
   'Check that the DataNodes run, and their logs for a refused registration or a different clusterID.':

@@ -92,7 +92,7 @@ export const kafkaBrokerTexts: Readonly<Record<string, string>> = {
   'A replication throttle was left behind: *': '복제 속도 제한이 남아 있음: *',
   'Topics have fewer replicas than min.insync.replicas: *': '토픽의 레플리카가 min.insync.replicas보다 적음: *',
   'Consumer groups cannot start without *': '* 없이는 컨슈머 그룹을 시작할 수 없음',
-  '{0}; at this rate it is full in {1} min': '{0}. 이 속도면 {1}분 뒤 가득 찹니다',
+  '{0}; at this rate it is full in {1}': '{0}. 이 속도면 {1} 뒤 가득 찹니다',
   'the broker or its log directory failed after this reading: {0}':
     '다음 측정 이후 브로커나 로그 디렉터리에 장애가 났습니다: {0}',
   'the disk of broker {0} ({1}) is {2} % full, with {3} free':

@@ -101,19 +101,23 @@ test("a memory trend signal includes the limit, the baseline and the peers' medi
   const { entity, explanation, numbers } = first('trend-to-limit', 'memory.usage');
   expect(entity.id).toBe('a');
   expect(explanation).toMatchObject({
-    code: 'nears-limit',
+    code: 'runs-out',
     values: {
-      numbers: {
-        unit: 'By',
-        limit: 512 * mib,
-        usual: { low: expect.any(Number), high: expect.any(Number), of: 'recent' },
-        peers: { count: 3, median: between(100 * mib, 110 * mib) },
-      },
-      perMinute: between(0, Infinity),
-      inMs: between(120_000, 7_200_000),
+      resource: 'memory',
+      pattern: 'leak',
+      all: [
+        { code: 'resource-grows', values: { limit: 512 * mib, perMs: between(0, Infinity) } },
+        { code: 'runs-out-in', values: { inMs: between(120_000, 7_200_000) } },
+        { code: 'peers-are-steady', values: { count: 3 } },
+      ],
     },
   });
-  expect(numbers).toMatchObject({ unit: 'By', limit: 512 * mib, peers: { count: 3 } });
+  expect(numbers).toMatchObject({
+    unit: 'By',
+    limit: 512 * mib,
+    usual: { low: expect.any(Number), high: expect.any(Number), of: 'recent' },
+    peers: { count: 3, median: between(100 * mib, 110 * mib) },
+  });
 });
 
 test('a queue age far below its objective raises no signal', () => {

@@ -6,7 +6,7 @@ import { createMonitor } from '../../../../agent/monitor/monitor.ts';
 import type { Instance } from '../../../../model/inventory.ts';
 import type { Observation } from '../../../../model/observation.ts';
 import recorded from '../../../fixtures/worker-memory.json' with { type: 'json' };
-import { startMs, workerInstance as workerOf } from './analysis-harness.ts';
+import { startMs, workerInstance as workerOf } from '../detectors/analysis-harness.ts';
 
 const mib = 1_048_576;
 
@@ -80,7 +80,12 @@ describe('memory that trends toward its limit', () => {
     const untilS = fromS + (150 / perMinute) * 60;
     const leak = path(untilS, (s) => 100 + Math.max(0, s - fromS) * (perMinute / 60) + ((s * 7) % 5) / 10);
     const steady = path(untilS, (s) => 100 + ((s * 3) % 5) / 10);
-    const seen = firstWarnings({ everyMs: 4_000, limitMiB: 250, ageMs: 3_600_000, memoryMiB: { leak, calm: steady } });
+    const seen = firstWarnings({
+      everyMs: 4_000,
+      limitMiB: 250,
+      ageMs: 3_600_000,
+      memoryMiB: { leak, calm: steady, idle: steady },
+    });
     expect([...seen.keys()]).toEqual(['leak']);
     const leftS = untilS - seen.get('leak')! / 1_000;
     expect(leftS).toBeGreaterThan(Math.min(1_400, 0.55 * (untilS - fromS)));
@@ -112,7 +117,7 @@ test('each volume of a node is compared with its own size', () => {
       ...{ kind: 'metric', source: 'host', observedAtMs: nowMs, entity: { kind: 'node', id: 'node-1' }, value },
       ...{ name: 'disk.usage', unit: 'By', type: 'gauge', ...(attributes === undefined ? {} : { attributes }) },
     });
-    const growing = Math.round((50 + i / 4) * gib);
+    const growing = Math.round((50 + i / 3) * gib);
     ingestObservations(monitor, nowMs, [
       { kind: 'inventory', source: 'engine', observedAtMs: nowMs, part: { nodes: [node] } },
       ...[used(20 * gib), used(growing, { volume: '/data' }), used(growing, { volume: '/logs' })],

@@ -1,0 +1,22 @@
+import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
+import type { Signal } from '../../../model/signal.ts';
+import { type DiagnosisContext, type Hypothesis, HypothesisBuilder } from './hypothesis.ts';
+
+export function isMemoryLeak(signal: Signal): boolean {
+  const facts = exhaustionOfSignal(signal);
+  return facts?.pattern === 'leak' && (facts.resource === 'memory' || facts.resource === 'heap');
+}
+
+/** The causes of resources that run out. A memory leak has more evidence, and is among the causes of instances. */
+export function exhaustionHypotheses({ own, all }: DiagnosisContext): Hypothesis[] {
+  const raised = new Set(all.map(({ id }) => id));
+  // Only this incident's signals: a filling disk that the unhealthy instance does not use belongs to another.
+  return own.flatMap((signal) => {
+    const facts = exhaustionOfSignal(signal);
+    if (facts === undefined || !raised.has(signal.id) || isMemoryLeak(signal)) return [];
+    if (facts.resource === 'disk')
+      return new HypothesisBuilder('disk-fill', signal.entity).signal(signal, 5).hypothesis;
+    const kind = facts.pattern === 'leak' ? 'resource-leak' : 'resource-exhaustion';
+    return new HypothesisBuilder(kind, signal.entity).signal(signal, 3.5).hypothesis;
+  });
+}

@@ -1,0 +1,25 @@
+import type { Profile } from '../../../config/profile.ts';
+import type { ResourceReading } from '../../../model/observation.ts';
+import type { ScrapeParser } from '../scrape/scrape-parser.ts';
+import type { PrometheusSnapshot } from '../snapshot.ts';
+import { readingsAt } from './readings.ts';
+import { resourceMetricsOf, usageRowsOfProfiles } from './usage-rows.ts';
+
+/** The resources in the last scrapes of these targets. */
+export function scrapedResources(
+  profiles: readonly Profile[],
+  readers: readonly ScrapeParser[],
+  { names, part }: Pick<PrometheusSnapshot, 'names' | 'part'>,
+  nowMs: number,
+): ResourceReading[] {
+  const stepsOf = (metric: string) =>
+    readers.flatMap(({ byName }) =>
+      (byName.get(metric) ?? []).map((series) => {
+        const values = [series.value()];
+        return { labels: series.labels, lows: values, highs: values };
+      }),
+    );
+  const byMetric = new Map([...resourceMetricsOf(profiles)].map((metric) => [metric, stepsOf(metric)]));
+  const rows = usageRowsOfProfiles(profiles, (metric) => byMetric.get(metric) ?? [], names);
+  return readingsAt(rows, part, 0, nowMs);
+}

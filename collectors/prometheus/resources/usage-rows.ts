@@ -1,0 +1,241 @@
+import { matchesAnyLabel, type Profile } from '../../../config/profile.ts';
+import type { ProfileResource, ResourceTerm } from '../../../config/profile-resources.ts';
+import type { EntityRef } from '../../../model/entity.ts';
+import { type ResourceType, resourceMetric, resourceType } from '../../../model/exhaustion/resource.ts';
+import { memoizeWeak } from '../../../model/memoize.ts';
+import type { ResourceReading } from '../../../model/observation.ts';
+import type { PrometheusLabels } from '../series.ts';
+import {
+  containerEntityOf,
+  hostEntityOf,
+  podIdOf,
+  type SeriesEntityLookups,
+  scrapeTargetEntityOf,
+} from '../series-entities.ts';
+import { workloadOfContainer, workloadOfPod } from '../snapshot.ts';
+import type { DeclaredResource } from './declared-resource.ts';
+
+/** One series over a number of steps; NaN where it has no sample. Instant values use one array for both. */
+export interface SeriesSteps {
+  readonly labels: PrometheusLabels;
+  readonly lows: readonly number[];
+  readonly highs: readonly number[];
+}
+
+/** One resource over the same steps. */
+export interface UsageRow
+  extends Pick<ResourceReading, 'entity' | 'type' | 'part' | 'role' | 'workloadId' | 'version' | 'isExported'>,
+    Omit<SeriesSteps, 'labels'> {
+  /** Equal for the copies of a resource, such as those of two Prometheus replicas. */
+  readonly key: string;
+  /** Null if the inventory has it. */
+  readonly limits: readonly number[] | null;
+}
+
+const typeOf = memoizeWeak((resource: ProfileResource | DeclaredResource): ResourceType => {
+  const { name, unit, notice, advice, freedByRestart, fullAt } = resource;
+  const fullRatio = fullAt === 'never' ? null : fullAt;
+  return resourceType(name, { unit, noticeMs: notice, advice, isFreedByRestart: freedByRestart, fullRatio });
+});
+
+export const termsOf = ({ used, limit, while: conditions }: ProfileResource): ResourceTerm[] => [
+  ...used,
+  ...limit,
+  ...conditions,
+];
+
+/** The metrics that the resources of these profiles read. */
+export const resourceMetricsOf = memoizeWeak(
+  (profiles: readonly Profile[]) =>
+    new Set(profiles.flatMap(({ resources }) => resources.flatMap(termsOf).map(({ from }) => from))),
+);
+
+/** Returns a function that finds the rows that agree with an anchor on all labels that both have. */
+function joiner(anchors: readonly SeriesSteps[], rows: readonly SeriesSteps[], ignored: readonly string[] = []) {
+  const namesOf = (all: readonly SeriesSteps[]) => {
+    const names = new Set<string>();
+    for (const { labels } of all) for (const name in labels) names.add(name);
+    return names;
+  };
+  const shared = [...namesOf(anchors).intersection(namesOf(rows))].filter(
+    (name) => name !== '__name__' && !ignored.includes(name),
+  );
+  const keyOf = ({ labels }: SeriesSteps) => shared.map((name) => labels[name]).join('\n');
+  const byKey = Map.groupBy(rows, keyOf);
+  return (anchor: SeriesSteps): readonly SeriesSteps[] => byKey.get(keyOf(anchor)) ?? [];
+}
+
+/** The sum of the terms in each step; NaN where a required one has no sample. */
+function total(
+  parts: readonly (readonly [ResourceTerm, readonly SeriesSteps[]])[],
+  steps: number,
+  side: 'lows' | 'highs',
+) {
+  const sums = new Array<number>(steps).fill(0);
+  for (const [{ times, optional }, rows] of parts) {
+    const used = rows.map((row) => row[times < 0 === (side === 'lows') ? 'highs' : 'lows']);
+    for (let step = 0; step < steps; step += 1) {
+      let sum = Number.NaN;
+      for (const values of used) {
+        const value = values[step] ?? Number.NaN;
+        if (!Number.isNaN(value)) sum = (sum || 0) + value;
+      }
+      sums[step] = (sums[step] ?? 0) + times * (optional ? sum || 0 : sum);
+    }
+  }
+  return sums;
+}
+
+/** Evaluates the profiles' resources. For one entity and resource, the first mapping that has series wins. */
+export function usageRowsOfProfiles(
+  profiles: readonly Profile[],
+  seriesOf: (metric: string) => readonly SeriesSteps[],
+  names: SeriesEntityLookups,
+): UsageRow[] {
+  const taken = new Set<string>();
+  return profiles.flatMap((profile) =>
+    profile.resources.flatMap((resource) => {
+      const rows = usageRowsOf(profile, resource, seriesOf, names).filter(({ key }) => !taken.has(key));
+      for (const { key } of rows) taken.add(key);
+      return rows;
+    }),
+  );
+}
+
+function usageRowsOf(
+  profile: Profile,
+  resource: ProfileResource,
+  seriesOf: (metric: string) => readonly SeriesSteps[],
+  names: SeriesEntityLookups,
+): UsageRow[] {
+  const select = ({ from, where }: ResourceTerm) => {
+    const patterns = Object.entries(where);
+    return seriesOf(from).filter(
+      ({ labels }) =>
+        patterns.every(([label, pattern]) => pattern.test(labels[label] ?? '')) &&
+        !matchesAnyLabel(profile.ignore, labels),
+    );
+  };
+  // Each series of the limit is one resource. The usage may have more labels, and is summed over them.
+  const [first] = [...resource.limit, ...resource.used];
+  if (first === undefined || termsOf(resource).some(({ from, optional }) => !optional && seriesOf(from).length === 0))
+    return [];
+  const anchors = withoutRepeats(select(first), resource);
+  const joins = new Map(
+    termsOf(resource).map((term) => {
+      const told = Object.keys(term.where).filter((label) => term.from === first.from && label in first.where);
+      return [term, term === first ? (anchor: SeriesSteps) => [anchor] : joiner(anchors, select(term), told)];
+    }),
+  );
+  return anchors.flatMap((anchor): UsageRow | [] => {
+    const subject = subjectOf(resource, anchor.labels, names);
+    const parts = (terms: readonly ResourceTerm[]) =>
+      terms.map((term) => [term, joins.get(term)?.(anchor) ?? []] as const);
+    const steps = anchor.lows.length;
+    const limits = resource.limit.length === 0 ? null : total(parts(resource.limit), steps, 'highs');
+    const holds = resource.while.map((term) => total(parts([term]), steps, 'highs').map((value) => value === term.is));
+    // Exporters report "no limit" as 0 or -1.
+    const isValid = (step: number) => (limits === null || (limits[step] ?? 0) > 0) && holds.every((all) => all[step]);
+    const usedParts = parts(resource.used);
+    const used = (side: 'lows' | 'highs') =>
+      total(usedParts, steps, side).map((value, step) => (isValid(step) ? value : Number.NaN));
+    const lows = used('lows');
+    if (subject === null || lows.every(Number.isNaN)) return [];
+    const isInstant = usedParts.every(([, rows]) => rows.every((row) => row.lows === row.highs));
+    const part =
+      resource.part
+        .map((label) => anchor.labels[label] ?? '')
+        .join(' ')
+        .trim() || null;
+    return {
+      ...subject,
+      ...(profile.up !== undefined && { isExported: true }),
+      key: `${resource.role} ${subject.entity.kind}/${subject.entity.id} ${resourceMetric(resource.name, part)}`,
+      type: typeOf(resource),
+      part,
+      role: resource.role,
+      lows,
+      highs: isInstant ? lows : used('highs'),
+      limits,
+    };
+  });
+}
+
+/** A file system that is mounted several times counts once, under its shortest mount point. */
+function withoutRepeats(anchors: readonly SeriesSteps[], { sameIf, part }: ProfileResource): readonly SeriesSteps[] {
+  if (sameIf === undefined) return anchors;
+  const partOf = ({ labels }: SeriesSteps) => part.map((label) => labels[label]).join(' ');
+  const groups = Map.groupBy(anchors, ({ labels }) => `${labels.instance} ${labels[sameIf]}`);
+  return [...groups.values()].flatMap((same) => {
+    const [shortest] = same.map(partOf).sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
+    return same.filter((row) => partOf(row) === shortest);
+  });
+}
+
+type Subject = Pick<UsageRow, 'entity' | 'workloadId' | 'version'>;
+
+function subjectOf(
+  { of }: Pick<ProfileResource, 'of'>,
+  labels: PrometheusLabels,
+  names: SeriesEntityLookups,
+): Subject | null {
+  if (typeof of === 'object') {
+    const values = of.labels.flatMap((label) => labels[`exported_${label}`] ?? labels[label] ?? []);
+    return { entity: { kind: 'resource', id: [of.kind, ...values].join('/') } };
+  }
+  if (of === 'host') {
+    const host = hostEntityOf(labels, names);
+    return host && { entity: host.entity };
+  }
+  if (of === 'target') return targetSubjectOf(labels, names);
+  const container = containerEntityOf(labels, names);
+  if (container === null || !container.isWhole) return null;
+  const { entity } = container;
+  return { entity, workloadId: workloadOfContainer(labels, entity.id), ...(labels.image && { version: labels.image }) };
+}
+
+/** Null for a node-exporter, which stands for its host. */
+export function targetSubjectOf(labels: PrometheusLabels, names: SeriesEntityLookups): Subject | null {
+  const entity = names.hosts.has(labels.instance ?? '') ? undefined : scrapeTargetEntityOf(labels, names)?.entity;
+  if (entity === undefined) return null;
+  return { entity, workloadId: podIdOf(labels) === entity.id ? workloadOfPod(entity.id) : (labels.job ?? entity.id) };
+}
+
+/** Labels that say where a series comes from, not which resource it is. */
+const placeLabels =
+  /^(__name__|job|instance|(exported_)?(namespace|pod|container)|endpoint|service|node|prometheus(_replica)?)$/;
+const containerLabels = /^(id|name|image|container_label_.*)$/;
+
+/** @param limits empty if the limit is a number */
+export function usageRowsOfDeclared(
+  resource: DeclaredResource,
+  used: readonly SeriesSteps[],
+  limits: readonly SeriesSteps[],
+  names: SeriesEntityLookups,
+): UsageRow[] {
+  const limitsOf = joiner(used, limits);
+  return used.flatMap((row): UsageRow | [] => {
+    const { labels, lows, highs } = row;
+    const { limit } = resource;
+    const values =
+      typeof limit === 'number'
+        ? lows.map(() => limit)
+        : (limitsOf(row)[0] ?? limits[limits.length === 1 ? 0 : -1])?.highs;
+    if (values === undefined) return [];
+    const container = subjectOf({ of: 'container' }, labels.id === undefined ? {} : labels, names);
+    const own = Object.entries(labels).filter(
+      ([label]) => !placeLabels.test(label) && !(container && containerLabels.test(label)),
+    );
+    const host = names.hosts.get(labels.instance ?? '');
+    const place = container ?? (host && { entity: host.entity }) ?? targetSubjectOf(labels, names);
+    const told = (place === null ? Object.entries(labels).filter(([label]) => label !== '__name__') : own).map(
+      ([, value]) => value,
+    );
+    const entity: EntityRef = place?.entity ?? { kind: 'resource', id: [resource.name, ...told].join('/') };
+    const part = place === null || told.length === 0 ? null : told.join(' ');
+    const valid = (all: readonly number[]) => all.map((value, step) => ((values[step] ?? 0) > 0 ? value : Number.NaN));
+    const key = `usage ${entity.kind}/${entity.id} ${resourceMetric(resource.name, part)}`;
+    const usage = { lows: valid(lows), highs: valid(highs), limits: values };
+    return { ...place, entity, key, type: typeOf(resource), part, role: 'usage', ...usage };
+  });
+}

@@ -1,0 +1,24 @@
+import { z } from 'zod';
+import { phrase } from '../model/messages/language.ts';
+
+function isPattern(text: string): boolean {
+  try {
+    return Boolean(new RegExp(text, 'u'));
+  } catch {
+    return false;
+  }
+}
+
+const patternText = z.string().min(1).refine(isPattern, phrase('is not a regular expression'));
+const anchored = (text: string) => new RegExp(`^(?:${text})$`, 'u');
+export const namePattern = patternText.transform(anchored);
+/** Sent to the server, whose RE2 has a smaller syntax. */
+const valuePattern = patternText
+  .refine((text) => !/\(\?<?[=!]|\\[1-9]/.test(text), phrase('Prometheus supports no lookaround or backreference'))
+  .transform(anchored);
+export const metricName = z.string().regex(/^[A-Za-z_][\w:]*$/, phrase('is not the name of a metric'));
+export const labelName = z.string().regex(/^[A-Za-z_]\w*$/, phrase('is not the name of a label'));
+
+/** Matches a series if any of the labels has a matching value. */
+export const labelMatch = z.strictObject({ labels: z.array(labelName).min(1), matches: valuePattern });
+export const selection = { from: metricName, where: z.record(labelName, valuePattern).default({}) };

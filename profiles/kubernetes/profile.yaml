@@ -1,0 +1,24 @@
+version: 1
+description: PersistentVolumeClaims and ResourceQuotas, with the kubelet and kube-state-metrics
+resources:
+  - name: disk
+    of: { kind: PersistentVolumeClaim, labels: [namespace, persistentvolumeclaim] }
+    used: [kubelet_volume_stats_capacity_bytes, { from: kubelet_volume_stats_available_bytes, times: -1 }]
+    limit: kubelet_volume_stats_capacity_bytes
+  - name: disk
+    of: { kind: PersistentVolumeClaim, labels: [namespace, persistentvolumeclaim] }
+    used: kubelet_volume_stats_used_bytes
+    limit: kubelet_volume_stats_capacity_bytes
+  - name: inodes
+    of: { kind: PersistentVolumeClaim, labels: [namespace, persistentvolumeclaim] }
+    used: kubelet_volume_stats_inodes_used
+    limit: kubelet_volume_stats_inodes
+  - name: inodes
+    of: { kind: PersistentVolumeClaim, labels: [namespace, persistentvolumeclaim] }
+    used: [kubelet_volume_stats_inodes, { from: kubelet_volume_stats_inodes_free, times: -1 }]
+    limit: kubelet_volume_stats_inodes
+  - name: quota
+    of: { kind: ResourceQuota, labels: [namespace, resourcequota] }
+    used: { from: kube_resourcequota, where: { type: used } }
+    limit: { from: kube_resourcequota, where: { type: hard } }
+    part: [resource]

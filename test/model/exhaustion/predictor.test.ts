@@ -1,0 +1,137 @@
+import { describe, expect, test } from 'vitest';
+import { ExhaustionCalibration, gradeOf } from '../../../model/exhaustion/calibration.ts';
+import { ExpiryTracker } from '../../../model/exhaustion/expiry.ts';
+import { ExhaustionPredictor, type Outlook } from '../../../model/exhaustion/predictor.ts';
+import { resourceMetric, resourceOfMetric, resourceType } from '../../../model/exhaustion/resource.ts';
+import { UsageHistory } from '../../../model/exhaustion/usage-history.ts';
+import { dayMs as day, hourMs as hour, minuteMs as minute } from '../../../model/time.ts';
+
+const startMs = 20_000 * day;
+
+/** Feeds a usage in percent, until it reaches 100. Returns the outlook after each sample. */
+function follow(name: string, forMs: number, percent: (ms: number) => number) {
+  const predictor = new ExhaustionPredictor();
+  const stepMs = forMs > 3 * hour ? 5 * minute : 15_000;
+  const seen: { ms: number; outlook: Outlook | null }[] = [];
+  for (let ms = 0; ms <= forMs && percent(ms) < 100; ms += stepMs) {
+    predictor.observe(startMs + ms, percent(ms) + ((ms / stepMs) % 7) / 20);
+    seen.push({ ms, outlook: predictor.predict(resourceType(name), 100) });
+  }
+  const isRaised = (index: number) => (seen[index]?.outlook?.state ?? 'possible') !== 'possible';
+  const raises = seen.filter((_, index) => isRaised(index) && !isRaised(index - 1));
+  return { seen, raises, endMs: seen.at(-1)!.ms, isRaisedAtEnd: isRaised(seen.length - 1) };
+}
+
+const daily = (ms: number) => Math.sin((2 * Math.PI * ms) / day);
+const backup = (ms: number) => (ms % day < hour ? (33 * (ms % day)) / hour : 0);
+
+describe('what runs out is predicted once, and in time', () => {
+  test.each([
+    ['a leak of 25 min', 'memory', hour, 6 * minute, (ms: number) => 10 + (3.6 * ms) / minute],
+    ['a leak in steps', 'memory', hour, 3 * minute, (ms: number) => 5 + 14 * Math.floor(ms / (4 * minute))],
+    [
+      'a leak under a sawtooth',
+      'heap',
+      hour,
+      3 * minute,
+      (ms: number) => 10 + (3 * ms) / minute + (ms % minute) / 5_000,
+    ],
+    ['a leak of 12 h', 'memory', day, 4 * hour, (ms: number) => 30 + (70 * ms) / (12 * hour)],
+    ['a leak under a daily cycle', 'memory', 9 * day, day, (ms: number) => 35 + (9 * ms) / day + 8 * daily(ms)],
+    ['a disk that grows for two weeks', 'disk', 15 * day, 4 * day, (ms: number) => 50 + (3.7 * ms) / day],
+    ['a disk whose backup will not fit', 'disk', 15 * day, 3 * day, (ms: number) => 30 + (3 * ms) / day + backup(ms)],
+    [
+      'a runaway after a quiet week',
+      'disk',
+      8 * day,
+      hour,
+      (ms: number) => 45 + Math.max(0, (9 * (ms - 7 * day)) / hour),
+    ],
+  ])('%s', (_, name, forMs, leadMs, percent) => {
+    const { raises, endMs, isRaisedAtEnd } = follow(name, forMs, percent);
+    expect(raises).toHaveLength(1);
+    expect(endMs - raises[0]!.ms).toBeGreaterThanOrEqual(leadMs);
+    const [soonestMs, , latestMs] = new ExhaustionCalibration().band(raises[0]!.outlook!);
+    expect(endMs - raises[0]!.ms).toSatisfy((leftMs) => leftMs >= soonestMs && leftMs <= latestMs);
+    expect(isRaisedAtEnd).toBe(true);
+  });
+});
+
+describe('a healthy program is left alone', () => {
+  test.each([
+    ['a warm-up', 'memory', hour, (ms: number) => 80 - 70 * Math.exp(-ms / (5 * minute))],
+    ['a cache that warms for a day', 'memory', 4 * day, (ms: number) => 75 - 55 * Math.exp(-ms / (10 * hour))],
+    ['a batch', 'memory', hour, (ms: number) => 5 + Math.max(0, 12 * ((ms / minute) % 7) - 24)],
+    ['a pool that fills to half', 'descriptors', hour, (ms: number) => Math.min(50, (4 * ms) / minute)],
+    ['a nightly backup', 'disk', 5 * day, (ms: number) => 45 + backup(ms)],
+    ['a daily cycle', 'memory', 5 * day, (ms: number) => 55 + 18 * daily(ms - day / 4)],
+    ['one large write', 'disk', hour, (ms: number) => (ms < 20 * minute ? 10 : 88)],
+    ['high and flat', 'disk', 3 * day, () => 92],
+  ])('%s', (_, name, forMs, percent) => {
+    expect(follow(name, forMs, percent).raises).toEqual([]);
+  });
+});
+
+test('early growth is listed long before it is predicted', () => {
+  const { seen, raises } = follow('memory', hour, (ms) => 10 + (3.6 * ms) / minute);
+  expect(seen.find(({ outlook }) => outlook !== null)!.ms).toBeLessThan(raises[0]!.ms - 8 * minute);
+});
+
+test('a cycle that alarmed once is learnt, and a leak beyond it is still found', () => {
+  const cycle = (ms: number) => 10 + 6.5 * ((ms / minute) % 10);
+  const { raises } = follow('memory', 2 * hour, (ms) => (ms < 50 * minute ? cycle(ms) : 10 + 6.5 * (ms / minute - 50)));
+  expect(raises.map(({ ms }) => Math.floor(ms / (10 * minute)))).toEqual([0, 6]);
+});
+
+test('a prediction outlasts a pause, and is withdrawn when the plateau lasts', () => {
+  const paused = follow('memory', hour, (ms) => 10 + 3 * (ms / minute - Math.min(5, Math.max(0, ms / minute - 22))));
+  expect([paused.raises.length, paused.isRaisedAtEnd]).toEqual([1, true]);
+  const level = follow('memory', hour, (ms) => Math.min(75, 10 + (3 * ms) / minute));
+  expect([level.raises.length, level.isRaisedAtEnd]).toEqual([1, false]);
+});
+
+test('a full resource is a fault whatever its slope, unless it may sit at its limit', () => {
+  expect(follow('disk', 5 * minute, () => 99).seen.at(-1)!.outlook).toMatchObject({ state: 'full', leftMs: 0 });
+  expect(follow('quota', 5 * minute, () => 99).raises).toEqual([]);
+  expect(follow('pool', hour, (ms) => (ms % (5 * minute) < 30_000 ? 99 : 20)).raises).toEqual([]);
+});
+
+test('a leak that ran out before is predicted earlier the next time', () => {
+  const { raises } = follow('memory', 50 * minute, (ms) => 10 + 3.5 * ((ms / minute) % 25));
+  expect(raises.map(({ outlook }) => outlook!.endedAtMs.length)).toEqual([0, 1]);
+  expect(raises[1]!.outlook!.used).toBeLessThan(raises[0]!.outlook!.used - 15);
+});
+
+test('bands and probabilities move with outcomes', () => {
+  const outlook = follow('memory', hour, (ms) => 10 + (3.6 * ms) / minute).raises[0]!.outlook!;
+  const after = (outcome: { held: boolean; timeRatio?: number }) =>
+    new ExhaustionCalibration(Array.from({ length: 40 }, () => ({ grade: gradeOf(outlook), ...outcome })));
+  const shipped = new ExhaustionCalibration();
+  expect(after({ held: false }).probability(outlook)).toBeLessThan(shipped.probability(outlook) / 2);
+  expect(after({ held: true, timeRatio: 5 }).band(outlook)[2]).toBeCloseTo(5 * outlook.leftMs, -1);
+  expect(shipped.band(outlook)[2]).toBeLessThan(3 * outlook.leftMs);
+});
+
+test('the history keeps the extremes of four weeks, and forgets what is older', () => {
+  const history = new UsageHistory();
+  for (let ms = 0; ms <= 40 * day; ms += 10 * minute)
+    history.add(startMs + ms, ms === 20 * day || ms === day ? 90 : 10);
+  expect(history.range(startMs + 19 * day, startMs + 21 * day)).toMatchObject({ low: 10, high: 90 });
+  expect(history.range(startMs, startMs + 2 * day)).toBeNull();
+});
+
+test('a certificate that is always renewed within the notice is overdue only past its usual renewal', () => {
+  const expiry = new ExpiryTracker();
+  expiry.observe(0, day);
+  expect(expiry.noticeMs(14 * day)).toBe(14 * day);
+  expiry.observe(16 * hour, 40 * hour);
+  expect(expiry.noticeMs(14 * day)).toBe(4 * hour);
+});
+
+test.each([
+  ['memory', null, 'memory.usage'],
+  ['disk', '/data', 'disk.usage{volume=/data}'],
+  ['pool', 'a}b', 'resource.pool{part=a}b}'],
+])('%s %s is the metric %s', (name, part, metric) => {
+  expect([resourceMetric(name, part), resourceOfMetric(metric)]).toEqual([metric, { name, part }]);
+});
