@@ -164,7 +164,7 @@ test('the situation states only the current figures of a prediction', () => {
   const knowledge = knowing(leak, raised, opened, { ...diagnosis, causes } as Diagnosis);
   const situation = buildSituation({ knowledge, nowMs: startMs + 11 * minuteMs });
   expect(situation.impacts).toMatchObject([{ title: expect.stringContaining('9 min'), chart: { limit: 2 ** 29 } }]);
-  expect(situation.causes[0]?.detail).toContain('410 MiB');
+  expect(situation.causes).toMatchObject([{ detail: expect.stringContaining('410 MiB'), isPrediction: true }]);
   expect(JSON.stringify(situation)).not.toContain('limit in');
 });
 
@@ -183,5 +183,5 @@ test('a disk is said to have filled up only once it is full', () => {
   const why = statement('runs-out', { ...facts, all: [verbatimStatement('100 %')] });
   const text = statement('about', { what: 'node-1', why });
   expect(causeText(cause)).toContain('is filling up');
-  expect(causeText({ ...cause, evidenceFor: [{ id: 'E1', signalId: null, text }] })).toContain('filled up');
+  expect(causeText({ ...cause, evidenceFor: [{ text }] })).toContain('filled up');
 });

@@ -55,7 +55,7 @@ export const upcomingFailureFactId = ({ entity, metric }: UpcomingFailure): stri
 const marks = { full: '■', page: '■', notify: '▲', listed: '·' } as const;
 
 /** A row in a terminal: what and when, how certain, why, and what to do. */
-export function upcomingFailureLines(row: UpcomingFailure, width: number): string[] {
+function upcomingFailureLines(row: UpcomingFailure, width: number): string[] {
   const { stage, incidentId, chart, reasons, advice } = row;
   const picture = chart === null ? '' : failureSparkline(chart);
   const details = [[picture, certaintyText(row)].filter(Boolean).join('  '), reasons.join('; '), t`To do: ${advice}`];

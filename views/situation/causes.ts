@@ -46,6 +46,7 @@ function leadingCause(sources: SituationSources, incident: Incident): SituationC
     title: incidentTitle(sources.knowledge, incident),
     detail: pendingRecovery ? renderStatement(pendingRecovery) : detail,
     sinceMs: incident.openedAtMs,
+    ...(['will-run-out', 'will-expire'].includes(incident.title.code) && { isPrediction: true }),
   };
 }
 

@@ -26,10 +26,9 @@ export function causeLines(cause: SituationCause, { nowMs, width }: TextLayout, 
   const { incidentId, incidentIds, severity, sinceMs, title, detail } = cause;
   const more = incidentIds.length > 1 ? ` (+ ${incidentIds.slice(1).join(', ')})` : '';
   const prefix = `${padToWidth(`${incidentId} `, idCells)}SEV${severity}  `;
-  return [
-    ...hanging(prefix, t`${title} (for ${roughDuration(nowMs - sinceMs)})` + more, width),
-    ...(isDetailed && detail ? hanging(indent, detail, width) : []),
-  ];
+  const age = roughDuration(nowMs - sinceMs);
+  const lasting = cause.isPrediction ? `${title} (${t`predicted ${age} ago`})` : t`${title} (for ${age})`;
+  return [...hanging(prefix, lasting + more, width), ...(isDetailed && detail ? hanging(indent, detail, width) : [])];
 }
 
 /** Commands and rules are never wrapped, so that they can be copied. */

@@ -67,6 +67,8 @@ export interface SituationCause {
   /** The main evidence, in one sentence; may be empty. */
   readonly detail: string;
   readonly sinceMs: number;
+  /** The title is in the future tense, so its age must not read like the time left. */
+  readonly isPrediction?: true;
 }
 
 export interface NextStep {

@@ -54,7 +54,9 @@ function impactHtml({ situation, nowMs }: WebScreenProps, impact: SituationImpac
   return html`<a class="state ${level === 'critical' ? 'missed' : 'other'}" href="${entityHref(entityKey(entity))}">${sinceMs === null ? text : t`${text} (for ${coarseDurationText(nowMs - sinceMs)})`}</a>`;
 }
 
-function causeHtml(props: WebScreenProps, { incidentId, severity, title, detail, sinceMs }: SituationCause): Html {
+function causeHtml(props: WebScreenProps, cause: SituationCause): Html {
+  const { incidentId, severity, title, detail, sinceMs, isPrediction } = cause;
+  const age = coarseDurationText(props.nowMs - sinceMs);
   const hasCard = props.situation.steps.some((step) => step.incidentId === incidentId);
-  return html`<span class="severity ${severity <= 2 ? 'missed' : 'seen'}" role="img" aria-label="${t`severity ${severity}`}">SEV${severity}</span><div><a href="/stories/${incidentId}"><b>${title}</b></a> <small>${coarseDurationText(props.nowMs - sinceMs)}</small><small class="evidence">${detail}</small>${hasCard ? null : ownerHtml(props, incidentId)}</div>`;
+  return html`<span class="severity ${severity <= 2 ? 'missed' : 'seen'}" role="img" aria-label="${t`severity ${severity}`}">SEV${severity}</span><div><a href="/stories/${incidentId}"><b>${title}</b></a> <small>${isPrediction ? t`predicted ${age} ago` : age}</small><small class="evidence">${detail}</small>${hasCard ? null : ownerHtml(props, incidentId)}</div>`;
 }

@@ -23,6 +23,7 @@ export const whatBreaksNextTexts: Readonly<Record<string, string>> = {
   'WHAT BREAKS NEXT ({0})': '다가오는 장애 ({0})',
   'the soonest on top': '가까운 순',
   imminent: '임박',
+  'predicted {0} ago': '{0} 전 예측',
   WHEN: '시점',
   TREND: '추세',
   'OTHER SERIES ({0})': '그 밖의 시계열 ({0})',
