@@ -73,7 +73,8 @@ function caseOf(program: Program, { startS, failures }: Recording): TraceCase {
   );
   return {
     name: program.name,
-    entities: [...new Set([program.name, ...replicas.flatMap(({ entities }) => entities)])],
+    // Compose names a workload by its project and service.
+    entities: [...new Set([program.name, `lab-${program.name}`, ...replicas.flatMap(({ entities }) => entities)])],
     failsAt: first?.atS ?? null,
     leadMin: leadMinS,
     ...(first && { event: first.event }),
