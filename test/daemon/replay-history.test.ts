@@ -58,7 +58,6 @@ function historyWith(alerts: readonly HistoricalAlert[], hole: readonly [number,
   return {
     coverage: async () => ({ ok: true, found: { fromMs, toMs, intervalMs: 15_000 } }),
     resources: async () => ({ ok: true, found: [] }),
-    resources: async () => ({ ok: true, found: [] }),
     read: async (range) => {
       const steps = Math.ceil((range.toMs - range.fromMs) / range.stepMs);
       const times = Array.from({ length: steps }, (_, index) => range.fromMs + index * range.stepMs);
