@@ -22,6 +22,10 @@ const probes = {
     command: ['sh', '-c', 'prometheus --version && prometheus-node-exporter --version'],
     install: 'Debian: prometheus prometheus-node-exporter',
   },
+  redis: {
+    command: ['sh', '-c', 'redis-server --version && redis-cli --version && command -v prometheus-redis-exporter'],
+    install: 'Debian: redis-server prometheus-redis-exporter',
+  },
   alertmanager: { command: ['prometheus-alertmanager', '--version'], install: 'Debian: prometheus-alertmanager' },
   journald: {
     command: ['sh', '-c', 'test "$(id -u)" = 0 && test -x /usr/lib/systemd/systemd-journald && journalctl --version'],

@@ -81,6 +81,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   fixed('thu', 15, 'known bugs are found', `${campaign} bugs`),
 
   e2e('fri', 50, 'controllers', 'controllers'),
+  e2e('fri', 9, 'leaks on Docker', 'leaks'),
   fixed('fri', 12, 'coverage', 'npm run -s coverage'),
   fixed('fri', 30, 'newest Kubernetes', onNewestKubernetes),
   fixed('fri', 15, 'kube-prometheus-stack: 5,000 pods', 'node test/e2e/kube-stack/run.ts'),
