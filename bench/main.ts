@@ -39,6 +39,11 @@ const benches: readonly Bench[] = [
     load: async (_, dataRoot) => (await import('./redaction/main.ts')).redactionRows(dataRoot),
   },
   { name: 'forecast', alias: 'P8', load: async () => (await import('./forecast.ts')).forecastRows() },
+  {
+    name: 'resources',
+    alias: 'RESOURCES',
+    load: async (count) => (await import('./resources.ts')).benchResources(count),
+  },
   { name: 'sim-kernel', alias: 'P9', load: async () => (await import('./sim-kernel.ts')).benchSimKernel() },
   { name: 'sim-cluster', alias: 'P10', load: async () => (await import('./sim-cluster.ts')).benchSimCluster() },
   { name: 'guard', alias: 'P11', load: async () => (await import('./guard.ts')).benchGuard() },

@@ -10,6 +10,7 @@ import { isCapacityPlan } from '../../model/plan.ts';
 import type { AgentRecord, ControlRecord, LlmRanking } from '../../model/record.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { rememberAlert, rememberChange, toObservedChange } from './alerts-and-changes.ts';
+import { rememberPredictionResult } from './calibration-cases.ts';
 import { rememberCapacity } from './capacity-history.ts';
 import { rememberClockStep, settledTimeOf } from './clock-steps.ts';
 import { rememberHostSecurityUpdates } from './exposure.ts';
@@ -99,6 +100,7 @@ export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord
       return;
     case 'failure-prediction':
       rememberFailurePrediction(knowledge, record);
+      rememberPredictionResult(knowledge, record);
       return;
     case 'incident':
       applyIncident(knowledge, record);

@@ -6,7 +6,7 @@ import { readRecordings } from './recordings.ts';
 import { replayThroughAgent } from './replay.ts';
 import { reportText } from './report.ts';
 import { alertsOf, type LinearRuleTimes, rivalsOf } from './rules.ts';
-import { type SetScore, scoreSet, type Warning } from './score.ts';
+import { type AgentOutput, type SetScore, scoreSet, type Warning } from './score.ts';
 import { serveTrace, startS } from './serve-trace.ts';
 import { generateSlowTrace, seeds } from './slow/generate.ts';
 import { type Half, halves, lengthSOf, type Trace } from './trace.ts';
@@ -19,7 +19,7 @@ interface CaseSet {
   readonly linear: LinearRuleTimes;
 }
 
-const sets: readonly CaseSet[] = [
+export const sets: readonly CaseSet[] = [
   { name: 'recordings', load: readRecordings, stepS: 15, linear: { window: '10m:15s', aheadS: 1800, forS: 120 } },
   {
     name: 'traces',
@@ -29,7 +29,10 @@ const sets: readonly CaseSet[] = [
   },
 ];
 
-async function runSet({ load, stepS, linear }: CaseSet, half: Half): Promise<SetScore> {
+export async function runSet(
+  { load, stepS, linear }: CaseSet,
+  half: Half,
+): Promise<{ trace: Trace; output: AgentOutput; score: SetScore }> {
   const trace = load(half);
   const range = { startS, lengthS: lengthSOf(trace), stepS };
   const folder = mkdtempSync(join(tmpdir(), 'prediction-'));
@@ -38,7 +41,8 @@ async function runSet({ load, stepS, linear }: CaseSet, half: Half): Promise<Set
     const rivals: Record<string, Warning[]> = {};
     for (const [name, rules] of Object.entries(rivalsOf(linear)))
       rivals[name] = (await Promise.all(rules.map((rule) => alertsOf(server.url, rule, range)))).flat();
-    return scoreSet(trace.cases, await replayThroughAgent(server.url, range), rivals, stepS);
+    const output = await replayThroughAgent(server.url, range);
+    return { trace, output, score: scoreSet(trace.cases, output, rivals, stepS) };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -64,7 +68,7 @@ export async function runPredictionBench(args: readonly string[]): Promise<numbe
     return 2;
   }
   for (const set of chosen) {
-    const score = await runSet(set, half);
+    const { score } = await runSet(set, half);
     const isJson = values.output === 'json';
     console.log(isJson ? JSON.stringify({ set: set.name, half, ...score }) : reportText(`${set.name}, ${half}`, score));
   }

@@ -35,7 +35,7 @@ function outputCollector(startS: number): { onRecord(record: AgentRecord): void;
       } else if (record.type === 'failure-prediction' && record.came === undefined && record.expectedInMs !== null) {
         const [p10Ms, p50Ms, p90Ms] = record.expectedInMs;
         const inS = [p10Ms / 1000, p50Ms / 1000, p90Ms / 1000] as const;
-        bands.push({ names: namesOf(record.entity), atS: secondsOf(record.atMs), inS });
+        bands.push({ names: namesOf(record.entity), atS: secondsOf(record.atMs), inS, grade: record.grade });
       }
     },
     output: () => ({ incidents: [...incidents.values()], restarted: [...restarted], bands }),

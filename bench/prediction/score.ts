@@ -15,6 +15,7 @@ export interface Band {
   readonly names: readonly string[];
   readonly atS: number;
   readonly inS: readonly [p10: number, p50: number, p90: number];
+  readonly grade?: string | undefined;
 }
 
 export interface AgentOutput {

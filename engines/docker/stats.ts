@@ -41,8 +41,11 @@ function coresUsed({ read, preread, cpu_stats, precpu_stats }: ContainerStats): 
 /** Memory without the file cache, which the kernel reclaims before it kills; tmpfs stays in. For cgroup v1 and v2. */
 function retainedBytes({ memory_stats }: ContainerStats): number {
   const detail: Readonly<Record<string, number>> = { ...memory_stats.stats };
-  const cached = (list: string) => detail[`total_${list}_file`] ?? detail[`${list}_file`] ?? 0;
-  return Math.max(0, memory_stats.usage - cached('inactive') - cached('active'));
+  const stat = (name: string) => detail[`total_${name}`] ?? detail[name] ?? 0;
+  // Cgroup v1 does not say how much of the kernel's own memory is cache, such as directory entries.
+  const charged =
+    detail.total_rss === undefined ? memory_stats.usage - stat('slab_reclaimable') : stat('rss') + stat('cache');
+  return Math.max(0, charged - stat('inactive_file') - stat('active_file'));
 }
 
 const memory = resourceType('memory');

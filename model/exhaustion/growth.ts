@@ -1,4 +1,4 @@
-import { hourMs } from '../time.ts';
+import { dayMs, hourMs } from '../time.ts';
 import { type Tier, tiers, type UsageHistory, type UsageRange } from './usage-history.ts';
 
 /** Growth that is not given back, as one window of the history shows it. */
@@ -84,8 +84,8 @@ function growthIn(history: UsageHistory, tier: Tier, size: number, used: number,
   const usualPeak = middleOf(blocks.map(({ high, highAtMs }) => high + perMs * (nowMs - highAtMs)));
   const ripple = Math.max(0, middleOf(blocks.map(({ low, high }) => high - low)) - mean);
   const isCyclic = ripple > 0.75 * mean;
-  // Few samples of a noisy series rise in a row by chance.
-  if (count < 2 * bucketsMin && ripple > 3 * mean) return null;
+  // The troughs of a noisy series rise in a row by chance. Those of whole days do not.
+  if (ripple > 3 * mean && size * tier.bucketMs < dayMs) return null;
   // The troughs lag by a block. The peaks show whether it still rises.
   const latest = last.high - third.high;
   if (!isCyclic && latest < evenRatio * mean) return null;

@@ -14,6 +14,8 @@ export interface Circumstances {
   /** Set if most replicas did not grow. */
   readonly steadyPeers?: { readonly count: number; readonly peak: number };
   readonly growingPeers?: number;
+  /** When the process started, if that is known. */
+  readonly startedAtMs?: number;
   /** The version that was deployed when it began. */
   readonly version?: string;
   /** Overrides how many times the headroom it must have grown. */
@@ -47,8 +49,8 @@ export const exhaustionHorizonMs = 28 * dayMs;
 const reach = { predicted: 4, possible: 8 };
 /** Processes are killed, and restarted, a little before the last sample reaches the limit. */
 const exhaustedRatio = 0.93;
-/** A resource that stops growing above this share of its limit stays predicted, since one write can fill it. */
-const heldRatio = 0.9;
+/** Above this share of its limit, one write or allocation can exhaust a resource. */
+export const nearLimitRatio = 0.88;
 const fullForMs = minuteMs;
 const renewalsMax = 8;
 
@@ -124,6 +126,7 @@ export class ExhaustionPredictor {
         hasSeenDay: rise.sinceMs - this.history.firstAtMs >= dayMs,
         isData: isData(type),
         wasCleaned,
+        isFromStart: rise.sinceMs - (circumstances.startedAtMs ?? this.history.firstAtMs) < 3 * minuteMs,
         recurs: endedAtMs.length > 0,
         followsDeploy: version !== undefined,
       });
@@ -148,7 +151,7 @@ export class ExhaustionPredictor {
   /** Whether much of the growth is gone, or the limit was raised. */
   #isGivenBack({ growth, limit: before }: Outlook, limit: number): boolean {
     if (limit > 1.02 * before) return true;
-    if (growth === null) return this.used < heldRatio * limit;
+    if (growth === null) return this.used < nearLimitRatio * limit;
     return this.used < growth.trough - Math.max(0.25 * (growth.trough - growth.base), 0.02 * limit, growth.ripple / 2);
   }
 
@@ -158,7 +161,10 @@ export class ExhaustionPredictor {
     const { growth } = before;
     if (growth === null) return null;
     const grownMs = this.#confirmedAtMs - growth.sinceMs;
-    const patienceMs = Math.max(2 * minuteMs, used >= heldRatio * limit ? Math.max(hourMs, 2 * grownMs) : grownMs / 2);
+    const patienceMs = Math.max(
+      2 * minuteMs,
+      used >= nearLimitRatio * limit ? Math.max(hourMs, 2 * grownMs) : grownMs / 2,
+    );
     if (history.lastAtMs - this.#confirmedAtMs > patienceMs) return null;
     const leftMs = Math.max(1_000, Math.min(growth.leftMs, (limit - used) / growth.perMs));
     return { ...before, state: 'predicted', atMs: history.lastAtMs, used, limit, leftMs, isStalled: true };
@@ -184,7 +190,7 @@ function precedentsOf(
   const recurs = lastRun !== null && lastRun.high - lastRun.low > rise / 3;
   const usual = Math.min(1.25 * givenBack, (givenBack + limit - base) / 2);
   // Somebody may have cleaned up by hand, and cannot be counted on to do it again.
-  const isTooClose = trough >= heldRatio * limit && overMs > 1.5 * dayMs;
+  const isTooClose = trough >= nearLimitRatio * limit && overMs > 1.5 * dayMs;
   const isUsual = (base + givenBack < failsAt * limit || trough <= peak) && rise <= usual && !isTooClose;
   if (isUsual && !recurs && circumstances.riseNeeded === undefined) return null;
   return { circumstances, wasCleaned: givenBack > 0.08 * limit, endedAtMs: recurs ? endedAtMs : [] };

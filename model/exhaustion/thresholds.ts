@@ -12,10 +12,14 @@ export interface Rise {
   readonly isData: boolean;
   /** A slow rise was given back before, though a smaller one. */
   readonly wasCleaned: boolean;
+  /** It began when the process started, or when the resource was first seen. */
+  readonly isFromStart: boolean;
   readonly recurs: boolean;
   readonly followsDeploy: boolean;
 }
 
+/** Pools and buffers fill at a steady rate after a start, and then stop at once. */
+const warmUpMs = 11 * minuteMs;
 /** Longer than any part of a daily cycle. */
 const overDayMs = dayMs + 2 * hourMs;
 
@@ -24,9 +28,9 @@ const overDayMs = dayMs + 2 * hourMs;
  * counts. Early growth looks the same in a leak, a batch and a warm-up, so it waits as long as the time left allows.
  */
 const thresholds: readonly (readonly [times: number, applies: (rise: Rise) => boolean])[] = [
-  [4, () => true],
+  [5, () => true],
   // There is no time to wait: for the agent, or for a person.
-  [1.7, ({ leftMs }) => leftMs <= 15 * minuteMs],
+  [1.7, ({ leftMs, isFromStart, grownMs }) => leftMs <= 15 * minuteMs && !(isFromStart && grownMs < warmUpMs)],
   [1.3, ({ grownMs, leftMs }) => grownMs >= 4.5 * hourMs && leftMs <= 5.5 * hourMs],
   [1.3, ({ grownMs, leftMs }) => grownMs >= overDayMs && leftMs <= 30 * hourMs],
   // It is no nightly job.

@@ -1,4 +1,5 @@
 import { entityKey } from '../../../model/entity.ts';
+import { nearLimitRatio } from '../../../model/exhaustion/predictor.ts';
 import type { FailurePrediction } from '../../../model/forecast.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { failureCalibrationCase } from '../../knowledge/predictions.ts';
@@ -29,10 +30,18 @@ export function scoreFailurePredictions(
     const outcome = outcomeOf(context, resources, prediction);
     if (outcome === undefined && nowMs - prediction.atMs < prediction.horizonMs) return [];
     unscored.delete(key);
+    if (!outcome && hasStalledAtLimit(resources, prediction)) return [];
     if (outcome === null || hadIntervention(context, knowledge, prediction)) return [];
     const came = outcome ?? false;
     return { ...prediction, atMs: nowMs, came, ...(came && { cameInMs: nowMs - prediction.atMs }) };
   });
+}
+
+/** Usage that stops just below the limit may have done so because the next write failed. */
+function hasStalledAtLimit(resources: ResourceState, { entity, metric = '' }: FailurePrediction): boolean {
+  return tracksOf(resources, entity, metric).some(
+    ({ predictor: { outlook } }) => outlook?.state === 'predicted' && outlook.used >= nearLimitRatio * outlook.limit,
+  );
 }
 
 /** Whether the failure came; undefined while it still may, and null if that can no longer be observed. */

@@ -24,7 +24,7 @@ const loadFactorMin = 1.3;
 export function circumstancesOf(scope: Scope, growth: Growth): Circumstances {
   if (scope.track.role === 'bound') return { riseNeeded: Math.max(0.25, noiseOf(growth, scope.limit)) };
   if (isBounded(scope, growth)) return { isBounded: true };
-  const { type, entity } = scope.track;
+  const { type, entity, startedAtMs } = scope.track;
   // More requests write more data, but the disk is no less full for it.
   const loadFactor = isData(type) ? undefined : loadFactorOf(scope, growth);
   const version = versionAtOnset(scope.track, growth);
@@ -32,6 +32,7 @@ export function circumstancesOf(scope: Scope, growth: Growth): Circumstances {
     ...(loadFactor !== undefined && { loadFactor }),
     ...(entity.kind === 'instance' && comparePeers(scope, growth)),
     ...(version !== undefined && { version }),
+    ...(startedAtMs !== null && { startedAtMs }),
   };
 }
 

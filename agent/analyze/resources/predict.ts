@@ -1,5 +1,5 @@
 import type { Outlook } from '../../../model/exhaustion/predictor.ts';
-import { exhaustionHorizonMs } from '../../../model/exhaustion/predictor.ts';
+import { exhaustionHorizonMs, nearLimitRatio } from '../../../model/exhaustion/predictor.ts';
 import type { Forecast } from '../../../model/forecast.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
@@ -20,8 +20,6 @@ const movedRatio = 0.004;
 /** A process that has run out of descriptors or threads often stops answering its scrapes, so a finding outlasts a gap. */
 const gapMs = { least: 15 * minuteMs, most: 3 * hourMs };
 const criticalWithinMs = 10 * minuteMs;
-/** An instance that ends above this share of its limit is taken to have run out. */
-const diedAtRatio = 0.9;
 
 /** Updates every resource's prediction, and returns a finding for each that is full or within its notice. */
 export function findExhaustions(
@@ -72,7 +70,7 @@ function endIfGone(context: AnalysisContext, state: ResourceState, track: Resour
   const gapMsMax = Math.min(gapMs.most, (sampledAtMs - (forecast?.exhaustion?.sinceMs ?? sampledAtMs)) / 10);
   const isSilent = silentMs > Math.max(gapMs.least, gapMsMax, 4 * track.cadenceMs);
   const mayBeGap = track.isOnlyScraped && silentMs <= gapMsMax;
-  const hasStopped = entity.kind === 'instance' && instance?.state !== 'running' && !mayBeGap;
+  const hasStopped = track.wasListed && instance?.state !== 'running' && !mayBeGap;
   const isRestarted = startedAtMs !== null && (processStartOf(instance) ?? 0) > startedAtMs;
   // The data on a volume outlives the process.
   const hasEnded = type.isFreedByRestart && (hasStopped || isRestarted);
@@ -80,7 +78,7 @@ function endIfGone(context: AnalysisContext, state: ResourceState, track: Resour
   const exit = instance?.exits.at(-1);
   const wasKilled = type.name === 'memory' && exit?.reason === 'out-of-memory' && exit.atMs > (startedAtMs ?? 0);
   const hasRunOut =
-    wasKilled || (hasEnded && track.predictedUsed >= diedAtRatio * (predictor.outlook?.limit ?? Number.NaN));
+    wasKilled || (hasEnded && track.predictedUsed >= nearLimitRatio * (predictor.outlook?.limit ?? Number.NaN));
   if (track.finding !== null) track.ended = { atMs: nowMs, hasRunOut: hasRunOut || null };
   if (hasEnded)
     predictor.restarted(Math.min(sampledAtMs, isRestarted ? (processStartOf(instance) ?? nowMs) : nowMs), wasKilled);
@@ -99,9 +97,10 @@ function update(
   const instance = instanceOf(context, track);
   if (track.forecast !== null) endIfGone(context, state, track);
   track.startedAtMs = processStartOf(instance) ?? track.startedAtMs;
+  track.wasListed ||= instance !== undefined;
   // A server repeats the last sample of a process that has ended.
-  if (entity.kind === 'instance' && instance?.state !== 'running') return;
-  if (track.type.isFreedByRestart && track.sampledAtMs < (track.startedAtMs ?? 0)) return;
+  const hasEnded = instance?.state !== 'running' || track.sampledAtMs < (track.startedAtMs ?? 0);
+  if (track.wasListed && (instance === undefined || (track.type.isFreedByRestart && hasEnded))) return;
   const limit = track.limit ?? metricLimitOf(topology, track.role === 'bound' ? slos : [], entity, metric);
   if (!isDue(track, limit ?? 0, nowMs)) return;
   track.predictedAtMs = nowMs;

@@ -32,6 +32,8 @@ export interface ResourceTrack extends TrackIdentity {
   isRead: boolean;
   /** Nothing but its scrapes shows that the entity exists. */
   isOnlyScraped: boolean;
+  /** Whether an inventory has listed the instance. Series that are written to a server belong to no target. */
+  wasListed: boolean;
   /** Null if the inventory or an SLO has it. */
   limit: number | null;
   sampledAtMs: number;
@@ -146,6 +148,7 @@ export function addTrack(
     predictor: new ExhaustionPredictor(),
     expiry: fields.role === 'expiry' ? new ExpiryTracker() : null,
     isRead: false,
+    wasListed: false,
     isOnlyScraped: false,
     limit: null,
     sampledAtMs: Number.NEGATIVE_INFINITY,
