@@ -219,9 +219,7 @@ export interface Prevention {
   readonly metric: string;
   readonly isQueried: boolean;
   readonly usedRatio: number;
-  /** The time left, and the early end of its 80 % band. */
   readonly leftMs: number;
-  readonly soonestMs: number;
 }
 
 /** One plan for one incident. The hash covers everything that an approver agrees to. */

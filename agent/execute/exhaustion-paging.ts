@@ -52,7 +52,8 @@ export function exhaustionNewsOf(
     const leftMs = (urgent[0]?.soonestAtMs ?? nowMs) - nowMs;
     if (nowMs - (watch.obstructedSinceMs ?? nowMs) < patienceFor(obstacles, watch, leftMs)) return null;
     // Whoever has just approved one replica's restart is still there for the next.
-    const isJustNow = ({ atMs }: { readonly atMs: number }) => Math.abs(nowMs - atMs) < Math.min(answerMs, leftMs / 4);
+    const isJustNow = ({ atMs }: { readonly atMs: number }) =>
+      Math.abs(nowMs - atMs) < Math.max(actMs, Math.min(answerMs, leftMs / 4));
     if (acknowledgementsOf(knowledge, incident.id).some(isJustNow)) return null;
     return { kind: 'page', block, isRepeat: hasPagedAbout(knowledge, incident, urgent) };
   }
@@ -67,7 +68,13 @@ export function exhaustionNewsOf(
 /** A denial must end this long before the failure, for the plan to run in between. */
 const actMs = minuteMs;
 /** The same for a plan that an approver must see first. */
-const answerMs = 5 * minuteMs;
+const answerMs = 3 * minuteMs;
+/** The least warning that is of use to on-call. */
+const warningMs = 10 * minuteMs;
+
+/** The early end of the band moves later as time passes, so it counts only once a page could not wait any longer. */
+const deadlineOf = ({ soonestAtMs, expectedAtMs }: IncidentExhaustion, nowMs: number): number =>
+  soonestAtMs - nowMs > warningMs ? expectedAtMs : soonestAtMs;
 
 /** Why the agent will not prevent these failures unattended; empty if it will, or is doing so. */
 function obstaclesToPrevention(
@@ -77,13 +84,14 @@ function obstaclesToPrevention(
   nowMs: number,
 ): readonly RemediationBlock[] {
   if (first === undefined) return [];
+  const deadlineMs = deadlineOf(first, nowMs);
   const endsInTime = ({ code, asks, endsAtMs }: RemediationBlock) =>
-    code === 'GUARD_NOT_DUE' || (!asks && endsAtMs !== null && Math.max(nowMs, endsAtMs) + actMs < first.soonestAtMs);
+    code === 'GUARD_NOT_DUE' || (!asks && endsAtMs !== null && Math.max(nowMs, endsAtMs) + actMs < deadlineMs);
   const current = remediationBlocksOfIncident(knowledge, incident, nowMs);
   const blocks = current.filter((block) => !endsInTime(block));
   // No request is open until a denial has ended, so a page before that would find nothing to approve.
   const deniedUntilMs = Math.max(0, ...current.map(({ endsAtMs }) => endsAtMs ?? 0));
-  const asksLater = deniedUntilMs > nowMs && deniedUntilMs + answerMs < first.soonestAtMs;
+  const asksLater = deniedUntilMs > nowMs && deniedUntilMs + answerMs < deadlineMs;
   if (asksLater && blocks.length > 0 && blocks.every(({ isUnanswerable }) => isUnanswerable)) return [];
   const decision = lastDecision(knowledge, incident);
   if (blocks.length > 0 || !decision?.plan.waits || decision.outcome !== null) return blocks;
@@ -120,10 +128,10 @@ function exceedsBudget(
   const targets = [...Map.groupBy(all, ({ signal }) => signal.entity.id).values()].flatMap(
     ([soonest]) => soonest ?? [],
   );
-  for (const [before, { soonestAtMs }] of targets.entries()) {
+  for (const [before, target] of targets.entries()) {
     // With more than a window left, the earlier changes may still be spread out.
-    if (soonestAtMs - nowMs > windowMs) break;
-    const used = spent.filter(({ atMs }) => atMs > soonestAtMs - actMs - windowMs).length;
+    if (target.soonestAtMs - nowMs > windowMs) break;
+    const used = spent.filter(({ atMs }) => atMs > deadlineOf(target, nowMs) - actMs - windowMs).length;
     if (used + before < count) continue;
     const found = statement('budget-spent', { used, planned: targets.length, count, windowMs });
     return [{ rule: check.name, code: 'GUARD_CHANGE_BUDGET', found, asks: false, endsAtMs: null }];

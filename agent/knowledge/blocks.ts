@@ -141,7 +141,7 @@ export function isDecisionBlocked({
 }: Pick<Decision, 'verdict' | 'approval'> & { readonly plan?: Plan }): boolean {
   if (approval?.state === 'rejected' || approval?.state === 'revoked') return true;
   // A plan that is not due yet loses nothing by a denial that ends before the failure.
-  const spareMs = plan?.waits && plan.prevents && verdict ? plan.atMs + plan.prevents.soonestMs - verdict.atMs : 0;
+  const spareMs = plan?.waits && plan.prevents && verdict ? plan.atMs + plan.prevents.leftMs - verdict.atMs : 0;
   const harmlessMs = Math.max(waitMsMax, spareMs - waitMsMax);
   return (verdict?.checks ?? []).some(
     ({ ok, effect, code, retryAfterMs }) =>

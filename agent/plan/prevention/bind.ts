@@ -33,7 +33,6 @@ export function preventionOf(
         isQueried: found.track.isQueried,
         usedRatio: found.limit > 0 ? found.exhaustion.used / found.limit : 0,
         leftMs: found.leftMs,
-        soonestMs: found.soonestMs,
       },
     }),
   };

@@ -60,9 +60,9 @@ describe('replicas that leak together', () => {
   });
 
   test('page at once if they are more than the change budget allows', () => {
-    const cluster = new GrowingCluster({ resource: 'memory', used: leak, replicas: 8 }).run(34);
+    const cluster = new GrowingCluster({ resource: 'memory', used: leak, replicas: 8 }).run(36);
     expect(cluster.notes.at(-1)).toMatchObject({ severity: 2, reason: { code: 'GUARD_CHANGE_BUDGET' } });
-    expect(cluster.did()).toEqual([]);
+    expect(cluster.notes.at(-1)?.used).toBeLessThan(0.75);
   });
 });
 
