@@ -3,6 +3,8 @@ import { prometheusIntegration } from '../../collectors/prometheus/integration.t
 import { loadPlaybooks, loadPolicy, policyErrorsText } from '../../daemon/agent-files.ts';
 import { createReplayAgent } from '../../daemon/replay/replay-agent.ts';
 import type { EntityRef } from '../../model/entity.ts';
+import type { ClusterNode } from '../../model/inventory.ts';
+import type { Observation } from '../../model/observation.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import type { Range } from './rules.ts';
 import type { AgentOutput, Band, Warning } from './score.ts';
@@ -42,6 +44,25 @@ function outputCollector(startS: number): { onRecord(record: AgentRecord): void;
   };
 }
 
+const engineNode: ClusterNode = {
+  id: 'engine-node',
+  zoneId: 'default',
+  state: 'ready',
+  cordoned: false,
+  cpuCores: 0,
+  memoryBytes: 0,
+  diskBytes: null,
+  labels: {},
+};
+
+/** An engine lists every instance on a ready node. Without one, no restart would ever pass its playbook's checks. */
+function asReportedByEngine(observation: Observation): Observation {
+  if (observation.kind !== 'inventory') return observation;
+  const { nodes = [], instances = [] } = observation.part;
+  const placed = instances.map((instance) => ({ ...instance, nodeId: instance.nodeId ?? engineNode.id }));
+  return { ...observation, part: { ...observation.part, nodes: [...nodes, engineNode], instances: placed } };
+}
+
 /** Feeds a server's history to the agent's control loop. */
 export async function replayThroughAgent(url: string, { startS, lengthS, stepS }: Range): Promise<AgentOutput> {
   const settings = prometheusIntegration.settings.parse({ url });
@@ -68,7 +89,7 @@ export async function replayThroughAgent(url: string, { startS, lengthS, stepS }
     if (!read.ok) throw new Error(`cannot read the history: ${read.why}`);
     for (const { atMs, observations } of read.found.moments) {
       agent.advanceTo(atMs);
-      agent.feed(atMs, new Map([['prometheus', observations]]));
+      agent.feed(atMs, new Map([['prometheus', observations.map(asReportedByEngine)]]));
     }
   }
   agent.end();
