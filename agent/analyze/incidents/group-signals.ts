@@ -43,7 +43,13 @@ export function groupSignals(
   changes?: RecentChanges,
 ): SignalGroup[] {
   const collapsed = signals.find((signal) => signal.kind === 'inventory-collapsed');
-  if (collapsed !== undefined) return [{ anchor: collapsed.entity, signals: [...signals] }];
+  if (collapsed !== undefined) {
+    // A resource that has been running out for days is no symptom of a gap in the data.
+    const { own = [], symptoms = [] } = Object.groupBy(signals, (signal) =>
+      exhaustionOfSignal(signal) === undefined ? 'symptoms' : 'own',
+    );
+    return [{ anchor: collapsed.entity, signals: symptoms }, ...groupSignals(own, topology, blamed, changes)];
+  }
   const groups = new Map<string, SignalGroup>();
   const put = (anchor: EntityRef, signal: Signal) => {
     const key = isSourceStaleSignal(signal) ? signal.id : entityKey(anchor);

@@ -173,3 +173,13 @@ test.each([
   const { exhaustions, incidents } = run('memory', 2, () => ({ used: { a: 10 }, more: [expiry] }));
   expect([exhaustions[0]?.stage, incidents.length]).toEqual([stage, Number(days <= 10)]);
 });
+
+test('a gap in the whole inventory does not take over a prediction', () => {
+  const others = (m: number) =>
+    Object.fromEntries(['b', 'c', 'd', 'e'].map((id) => [id, m > 20 && m < 22 ? null : 10]));
+  const { incidents } = run('descriptors', 24, (m) => ({ used: { a: leak(m), ...others(m) } }));
+  expect(incidents).toMatchObject([
+    { entity: { id: 'a' }, title: { code: 'will-run-out' }, resolvedAtMs: null },
+    { entity: { kind: 'cluster' } },
+  ]);
+});
