@@ -46,9 +46,21 @@ export function incidentCalibrationCases(knowledge: Knowledge, incident: ScoredI
 export const isOpenedByPrediction = (findings: IncidentFindingsForScoring | undefined): boolean =>
   findings?.detector === 'trend-to-limit';
 
-/** The id of the signal that goes with a prediction about a series. */
-export const predictionSignalId = ({ entity, metric }: Pick<FailurePrediction, 'entity' | 'metric'>): string =>
-  `trend-to-limit:${entityKey(entity)}:${metric}`;
+type PredictedSeries = Pick<FailurePrediction, 'entity' | 'metric'>;
+
+/** The ids that the signal of a prediction can have: the series comes from an engine, or from a query. */
+function predictionSignalIds({ entity, metric }: PredictedSeries): string[] {
+  const id = `trend-to-limit:${entityKey(entity)}:${metric}`;
+  return [id, `${id} (queried)`];
+}
+
+/** Looks up a prediction in a map that is keyed by signal id. */
+export function ofPredictionSignal<Value>(
+  bySignal: ReadonlyMap<string, Value>,
+  series: PredictedSeries,
+): Value | undefined {
+  return predictionSignalIds(series).flatMap((id) => bySignal.get(id) ?? [])[0];
+}
 
 interface FindingsWithResult extends IncidentFindingsForScoring {
   /** Whether a failure that the incident predicted happened. */
@@ -58,8 +70,8 @@ interface FindingsWithResult extends IncidentFindingsForScoring {
 /** Notes a prediction's result with the latest incident about it. One that came true outweighs any that did not. */
 export function rememberPredictionResult({ incidents, claims }: Knowledge, result: FailurePrediction): void {
   if (result.came === undefined) return;
-  const signalId = predictionSignalId(result);
-  const incident = [...incidents.values()].findLast(({ signalIds }) => signalIds.includes(signalId));
+  const ids = predictionSignalIds(result);
+  const incident = [...incidents.values()].findLast(({ signalIds }) => ids.some((id) => signalIds.includes(id)));
   const known: FindingsWithResult | undefined = incident && claims.get(incident.id);
   if (incident === undefined || known === undefined) return;
   const scored: FindingsWithResult = { ...known, came: known.came || result.came };

@@ -1,5 +1,5 @@
 import type { AgentState } from '../../agent/agent-state.ts';
-import { predictionSignalId } from '../../agent/knowledge/calibration-cases.ts';
+import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { type Topology, topologyOf } from '../../agent/monitor/topology.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { FailurePrediction } from '../../model/forecast.ts';
@@ -46,7 +46,7 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
           return;
         case 'failure-prediction':
           predictions.push(record);
-          takeResult(lastTraceOfSignal.get(predictionSignalId(record)), record);
+          takeResult(ofPredictionSignal(lastTraceOfSignal, record), record);
           return;
         case 'call':
           pages.push(record);

@@ -1,4 +1,4 @@
-import { predictionSignalId } from '../../agent/knowledge/calibration-cases.ts';
+import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { ReportedCondition } from '../../model/condition.ts';
@@ -54,7 +54,7 @@ function forecastRows(knowledge: Knowledge, scope: PredictionScope): UpcomingFai
     limit?.crossMsP50 != null &&
     (exhaustion !== undefined ||
       resourceOfMetric(metric) === null ||
-      knowledge.signals.has(predictionSignalId({ entity, metric })));
+      ofPredictionSignal(knowledge.signals, { entity, metric }) !== undefined);
   return [...knowledge.forecasts.values()]
     .filter((forecast) => counts(forecast) && isForecastActive(forecast, scope))
     .flatMap((forecast) => forecastRow(activeForecastOf(forecast, scope.nowMs)) ?? []);
@@ -71,7 +71,7 @@ function predictionRows(knowledge: Knowledge, scope: PredictionScope): UpcomingF
 
 function withIncident(row: UpcomingFailure, incidents: IncidentsBySignal): UpcomingFailure {
   const { entity, metric } = row;
-  const incidentId = metric === null ? undefined : incidents.get(predictionSignalId({ entity, metric }));
+  const incidentId = metric === null ? undefined : ofPredictionSignal(incidents, { entity, metric });
   return incidentId === undefined ? row : { ...row, incidentId, stage: isWithinNotice(row) ? row.stage : 'notify' };
 }
 

@@ -1,4 +1,4 @@
-import { predictionSignalId } from '../../agent/knowledge/calibration-cases.ts';
+import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
@@ -67,7 +67,7 @@ function undiagnosedText(sources: SituationSources, incident: Incident): string 
 /** Null unless a limit is predicted for the signal's series. The signal, and a diagnosis that quotes it, are older. */
 function currentReasons({ knowledge, nowMs }: SituationSources, signalId: string | null): readonly string[] | null {
   const { entity, metric } = knowledge.signals.get(signalId ?? '') ?? {};
-  const predicted = entity && metric ? knowledge.signals.get(predictionSignalId({ entity, metric })) : undefined;
+  const predicted = entity && metric ? ofPredictionSignal(knowledge.signals, { entity, metric }) : undefined;
   return (predicted && upcomingFailureOf(knowledge, predicted, nowMs)?.reasons) ?? null;
 }
 

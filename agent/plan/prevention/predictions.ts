@@ -83,7 +83,7 @@ function loadOfDay({ analysis, monitor: { series }, nowMs }: PlaybookConditionFa
   const id =
     findSeries(series, workload, 'call.rate') ??
     findSeries(series, entity, 'work.completed') ??
-    findSeries(series, entity, 'cpu.usage');
+    findSeries(series, entity, 'cpu.utilization');
   if (id === null) return [];
   const { hours, means } = series.hourly.read(id);
   return [...means].filter((_, index) => (hours[index] ?? 0) * hourMs >= nowMs - dayMs - hourMs);
