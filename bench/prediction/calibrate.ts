@@ -40,8 +40,8 @@ function outcomes(evidence: string): { cases: number; held: number } {
   return { cases: predicted.length, held: predicted.filter(({ failsAt }) => failsAt !== null).length };
 }
 
-const table = <Value>(keys: readonly string[], valueOf: (key: string) => Value) =>
-  JSON.stringify(Object.fromEntries(keys.map((key) => [key, valueOf(key)])));
+const table = <Value>(keys: readonly string[], entryOf: (key: string) => Value) =>
+  JSON.stringify(Object.fromEntries(keys.map((key) => [key, entryOf(key)])));
 
 writeFileSync(
   join(import.meta.dirname, '../../model/exhaustion/shipped-calibration.ts'),

@@ -63,7 +63,7 @@ const processStartOf = (instance: Instance | undefined): number | null =>
 /** Ends the forecast of a process that was restarted or has stopped, and of a resource that no longer reports. */
 function endIfGone(context: AnalysisContext, state: ResourceState, track: ResourceTrack): void {
   const { nowMs } = context;
-  const { predictor, entity, type, startedAtMs, forecast, sampledAtMs } = track;
+  const { predictor, type, startedAtMs, forecast, sampledAtMs } = track;
   const instance = instanceOf(context, track);
   const silentMs = Math.abs(nowMs - sampledAtMs);
   // A prediction that took days to form outlasts a longer gap.

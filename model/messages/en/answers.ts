@@ -54,10 +54,6 @@ export const investigatorTexts = {
   members: (name: string, healthy: number, all: number) => t`${name}: ${healthy} of ${all} are healthy`,
   series: (name: string, it: { now: string; first: string; low: string; high: string }, overMs: number) =>
     t`${name}: last ${it.now}, ${it.first} ${durationText(overMs)} ago; between ${it.low} and ${it.high}`,
-  limit: (name: string, limit: string, inMs: number) =>
-    t`${name} reaches its limit of ${limit} in about ${durationText(inMs)}`,
-  failure: (name: string, chance: string, withinMs: number) =>
-    t`${name} may fail within ${durationText(withinMs)} (${chance})`,
 
   approve: (action: string) => t`Approve or deny the pending plan: ${action}`,
   reviewDenied: (action: string) => t`Review the plan that was denied: ${action}`,

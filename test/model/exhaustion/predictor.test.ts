@@ -79,8 +79,10 @@ test('early growth is listed long before it is predicted', () => {
 
 test('a cycle that alarmed once is learnt, and a leak beyond it is still found', () => {
   const cycle = (ms: number) => 10 + 6.5 * ((ms / minute) % 10);
-  const { raises } = follow('memory', 2 * hour, (ms) => (ms < 50 * minute ? cycle(ms) : 10 + 6.5 * (ms / minute - 50)));
-  expect(raises.map(({ ms }) => Math.floor(ms / (10 * minute)))).toEqual([0, 6]);
+  // The flat start keeps the first rise from counting as a warm-up.
+  const at = (ms: number) => (ms < 20 * minute ? 10 : ms < 70 * minute ? cycle(ms) : 10 + 6.5 * (ms / minute - 70));
+  const { raises } = follow('memory', 2 * hour, at);
+  expect(raises.map(({ ms }) => Math.floor(ms / (10 * minute)))).toEqual([2, 8]);
 });
 
 test('a prediction outlasts a pause, and is withdrawn when the plateau lasts', () => {
