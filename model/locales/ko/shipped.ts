@@ -61,7 +61,6 @@ export const shipped = {
   'Restart the next member of a workload, while all replicas are in sync':
     '모든 복제본이 동기화된 상태에서 다음 멤버 재시작',
   'Restart a worker that was OOM-killed at its memory limit': '메모리 한도 초과로 종료된 워커 재시작',
-  'Restart a worker whose memory will reach its limit, before it is killed': '메모리가 한도에 닿기 전에 워커 재시작',
   'Roll a workload back to the version before the one that broke it': '워크로드를 문제 이전 버전으로 롤백',
   'Add as many workers as the load needs and the policy allows': '부하에 필요하고 정책이 허용하는 만큼 워커 추가',
   'Start replacements elsewhere, wait until they are ready, then drain an outlier node':

@@ -49,6 +49,12 @@ test("labels the clone with the action and the new count, and drops the template
   expect(clone.NetworkingConfig).toEqual({ EndpointsConfig: { 'orders-net': {} } });
 });
 
+test('puts the clone of a container without labels into the workload of that container', () => {
+  const plain = { ...template, Config: { ...template.Config, Labels: {} } };
+  const { Labels } = cloneCreateOptions(plain, { name: 'worker-7', actionId: 'D-9.1', desired: 2 });
+  expect(Labels).toMatchObject({ 'homeostat.workload': 'worker-6' });
+});
+
 test('recreates a removed container unchanged, including its address', () => {
   const again = cloneCreateOptions(template, { name: 'worker-6', actionId: 'D-9.1', desired: 6 });
   expect(again).toMatchObject({ Hostname: 'worker-6', Labels: { 'homeostat.address': '10.0.0.26' } });
