@@ -1,6 +1,19 @@
 version: 1
 description: The JVM with client_java, the JMX exporter, Micrometer or OpenTelemetry
 resources:
+  # G1 collects the old generation only if it holds garbage, so during a leak its size after collection stands still.
+  - name: heap
+    used: { from: jvm_memory_pool_used_bytes, where: { pool: G1 Old Gen } }
+    limit: { from: jvm_memory_pool_max_bytes, where: { pool: G1 Old Gen } }
+  - name: heap
+    used: { from: jvm_memory_pool_bytes_used, where: { pool: G1 Old Gen } }
+    limit: { from: jvm_memory_pool_bytes_max, where: { pool: G1 Old Gen } }
+  - name: heap
+    used: { from: jvm_memory_used_bytes, where: { id: G1 Old Gen } }
+    limit: { from: jvm_memory_max_bytes, where: { id: G1 Old Gen } }
+  - name: heap
+    used: { from: jvm_memory_used_bytes, where: { jvm_memory_pool_name: G1 Old Gen } }
+    limit: { from: jvm_memory_limit_bytes, where: { jvm_memory_pool_name: G1 Old Gen } }
   # What survives a collection. Garbage fills the rest of the heap by design.
   - name: heap
     used: { from: jvm_memory_pool_collection_used_bytes, where: { pool: '.*(Old|Tenured) Gen(eration)?|ZHeap|Shenandoah' } }
@@ -51,3 +64,6 @@ resources:
   - { name: pool, used: hikaricp_connections_active, limit: hikaricp_connections_max, part: [pool] }
   - { name: pool, used: hikaricp_active_connections, limit: hikaricp_max_connections, part: [pool] }
   - { name: threads, used: tomcat_threads_busy_threads, limit: tomcat_threads_config_max_threads, part: [name] }
+tests:
+  - { name: G1's old generation counts as it is, scrapes: [g1.prom], expect: { resource.heap: 1.1e8, resource.heap.limit: 1.34e8 } }
+  - { name: other collectors count after collection, scrapes: [parallel.prom], expect: { resource.heap: 1.2e7 } }

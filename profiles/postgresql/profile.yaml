@@ -27,3 +27,6 @@ resources:
 tests:
   - { name: nothing waits, scrapes: [healthy.prom], expect: { work.blocked: 0, work.active: 0 } }
   - { name: six sessions wait for a locked table, scrapes: [locked.prom], expect: { work.blocked: 6, work.active: 7 } }
+  - name: idle sessions use connections, and reserved ones are not available
+    scrapes: [connections.prom]
+    expect: { resource.connections: 65, resource.connections.limit: 97 }

@@ -23,3 +23,5 @@ tests:
     scrapes: [healthy-1.prom, healthy-2.prom]
     every: 31s
     expect: { call.rate: 5.097, work.blocked: null }
+  - { name: maxmemory runs out without eviction, scrapes: [noeviction.prom], expect: { resource.maxmemory: 6e7, resource.maxmemory.limit: 1e8 } }
+  - { name: with eviction it is only a ceiling, scrapes: [allkeys-lru.prom], expect: { resource.maxmemory: null, ceiling.memory.limit: 1e8 } }
