@@ -1,16 +1,27 @@
 import { parseArgs } from 'node:util';
 
+function exitWithUsage(problem?: string): never {
+  if (problem !== undefined) console.error(problem);
+  console.error('usage: --count N (at least 1) --seed N');
+  process.exit(2);
+}
+
+function parseOptions() {
+  try {
+    return parseArgs({
+      options: { count: { type: 'string' }, seed: { type: 'string' }, postgres: { type: 'boolean' } },
+    }).values;
+  } catch (error) {
+    return exitWithUsage((error as Error).message);
+  }
+}
+
 /** `--count N --seed N` of a campaign, and `--postgres` of those that run on both stores. */
 export function campaignArguments(defaultCount: number) {
-  const { values } = parseArgs({
-    options: { count: { type: 'string' }, seed: { type: 'string' }, postgres: { type: 'boolean' } },
-  });
+  const values = parseOptions();
   const count = Number(values.count ?? defaultCount);
   const seed = Number(values.seed ?? 1);
-  if (!Number.isSafeInteger(count) || count < 1 || !Number.isSafeInteger(seed)) {
-    console.error('usage: --count N (at least 1) --seed N');
-    process.exit(2);
-  }
+  if (!Number.isSafeInteger(count) || count < 1 || !Number.isSafeInteger(seed)) exitWithUsage();
   return { count, seed, onPostgres: values.postgres === true };
 }
 

@@ -56,6 +56,7 @@ test.each([
   ['campaign.ts gard', 'guard'],
   ['campaign.ts guard --budget soon', 'soon'],
   ['campaign.ts advice --budget 1m', 'fixed size'],
+  ['campaign.ts guard --count 10 --bogus 1', 'usage: --count'],
 ])('%s is refused', (line, named) => {
   expect(tool(line)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining(named) });
 });
