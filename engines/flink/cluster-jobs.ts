@@ -22,6 +22,7 @@ import { readSourceGroups } from './flow/threads.ts';
 import { FlinkJobFaultDetector } from './job-faults.ts';
 import { flinkJobStatusOf } from './job-state.ts';
 import { measureLiveJob } from './live-job.ts';
+import { LoopRecovery } from './loop-recovery.ts';
 import type { ObservedFlinkJob } from './observed-job.ts';
 import {
   flinkRescaleRefusalReason,
@@ -63,6 +64,7 @@ interface TrackedRun {
   readonly faults: FlinkJobFaultDetector;
   readonly delay: SchedulingDelay;
   readonly gap: RescaleGap;
+  readonly recovery: LoopRecovery;
   readonly flows: JobFlowTracker;
   /** Cached details of a finished run, which are read only once. */
   ended?: FlinkRunDetails;
@@ -125,6 +127,7 @@ export class FlinkClusterJobs {
         flows: new JobFlowTracker(),
         delay: new SchedulingDelay(),
         gap: new RescaleGap(),
+        recovery: new LoopRecovery(),
       };
     this.#groups = undefined;
     this.#tracked = new Map(latestRuns.map(([, run]) => [runKey(run), tracked(run)]));
@@ -185,9 +188,9 @@ export class FlinkClusterJobs {
       tracked.ended = run;
       return withException({ ...seen, flow: tracked.flows.flow }, flinkSubmitRefusalReason(id, cluster, settings));
     }
-    const { faults, flows, delay, gap } = tracked;
+    const { faults, flows, delay, gap, recovery } = tracked;
     const readGroups = () => (this.#groups ??= readSourceGroups(cluster.rest));
-    const context = { cluster, faults, flows, delay, gap, settings, readGroups, nowMs, signal };
+    const context = { cluster, faults, flows, delay, gap, recovery, settings, readGroups, nowMs, signal };
     const { engineConditions, progress, findings, bottleneck, throughput } = await measureLiveJob(
       id,
       listed,

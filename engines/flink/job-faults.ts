@@ -16,7 +16,7 @@ const loopRestarts = 5;
  * A restart loop counts as over after this long without a failure. Flink's default restart strategy waits up to a
  * minute between attempts.
  */
-const loopEndsAfterMs = 150_000;
+export const loopEndsAfterMs = 150_000;
 const busyRatioMax = 0.9;
 /**
  * A job is catching up if its lag shrinks by at least this fraction of the elapsed time. Such a job is not reported as

@@ -6,6 +6,7 @@ import { usesAdaptiveScheduler } from './deployment.ts';
 import type { JobFlowTracker } from './flow/job-flow.ts';
 import type { FlinkJobFaultDetector } from './job-faults.ts';
 import { checkpointTimingOf, defaultWatermarkLagLimitMs, type FlinkJobProgress } from './layout.ts';
+import type { LoopRecovery } from './loop-recovery.ts';
 import type { RescaleGap } from './rescale-gap.ts';
 import type { FlinkRunSummary } from './runs.ts';
 import { frequentRestartsFinding, type SchedulingDelay, schedulingFinding } from './scheduling.ts';
@@ -16,6 +17,7 @@ interface MeasureContext {
   readonly faults: FlinkJobFaultDetector;
   readonly delay: SchedulingDelay;
   readonly gap: RescaleGap;
+  readonly recovery: LoopRecovery;
   readonly flows: JobFlowTracker;
   readonly settings: FlinkJobSettings | undefined;
   readonly readGroups: () => Promise<string[]>;
@@ -62,9 +64,10 @@ export async function measureLiveJob(
     (one.kind === 'job-saturated' && flow.isRescaleInDoubt) ||
     (one.kind === 'checkpoints-fail' && flow.bottleneck !== null && one.detail.includes('expired'));
   const unscheduled = context.delay.confirm(schedulingFinding(state, run, cluster), run.now);
+  const unsteady = context.recovery.observe(isLooping, state, run);
   const findings: (FlinkFinding | null)[] = isLooping
     ? [restartLoopFinding(run), ...flow.findings.filter(({ loss }) => loss)]
-    : [unscheduled, frequentRestartsFinding(run), ...flow.findings].filter(() => !isBatchJob(run));
+    : [unscheduled, unsteady ?? frequentRestartsFinding(run), ...flow.findings].filter(() => !isBatchJob(run));
   const progress: FlinkJobProgress = {
     ...checkpointTimingOf(listed, run),
     parallelism: run.parallelism,

@@ -161,3 +161,12 @@ test('each job that runs keeps its cause, and an open transaction is not merged 
 test('each job that fails keeps its cause', async () => {
   expect(await leadingCauses('flink/jobs-failing')).toEqual(failingJobs);
 });
+
+test('a job in a restart loop keeps one incident between its restarts', async () => {
+  const { findings, period } = await replay('flink/jobs-failing');
+  const jobs = findings
+    .before(period('start')[1])
+    .incidents()
+    .map(({ entity }) => entity.id);
+  expect(jobs.toSorted()).toEqual(Object.keys(failingJobs).sort());
+});

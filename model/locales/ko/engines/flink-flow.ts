@@ -180,6 +180,8 @@ export const flinkFlowTexts: Readonly<Record<string, string>> = {
   'A task of {0} stays {1}': '{0}의 태스크가 계속 {1} 상태입니다',
   'Unless it restores a large state, take a thread dump of its TaskManager and look for a call that blocks in `open` or `close`':
     '큰 상태를 복원하는 중이 아니라면 TaskManager의 스레드 덤프에서 `open`이나 `close`에 막힌 호출을 찾으세요',
+  'It was in a restart loop and has not yet run steadily; it last failed with {0}':
+    '재시작 루프에 빠졌었고 아직 안정적으로 실행되지 않았습니다. 마지막 실패: {0}',
   'It failed at least {0} times within an hour, last with {1}':
     '한 시간 안에 {0}번 이상 실패했습니다. 마지막 예외: {1}',
   'Slow sinks, skew and state growth show only over time; a running agent finds them':
