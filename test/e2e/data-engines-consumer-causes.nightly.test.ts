@@ -2,6 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { renderStatement } from '../../model/messages/render-statement.ts';
 import { canRun } from '../servers/availability.ts';
 import { startPager } from '../servers/pager.ts';
 import { startPrometheus } from '../servers/prometheus.ts';
@@ -61,12 +62,16 @@ test.runIf(canRun('java', 'prometheus'))(
     expect.soft(last('expired', 'records-expiring')?.field?.path).toBe('retention.ms');
     expect.soft(last('by-size', 'records-expiring')?.field?.path).toBe('retention.bytes');
     expect.soft(last('compacted', 'records-expiring')).toBeUndefined();
-    const [counted, skipped] = [
-      last('expired', 'records-lost')?.loss?.count ?? 0,
-      Number(/skipped (\d+)/.exec(clients.output())?.[1]),
-    ];
-    console.info(`the consumer skipped ${skipped} records, and the agent counted ${counted}`);
-    expect(counted / skipped).toBeCloseTo(1, 1);
+    const lost = last('expired', 'records-lost');
+    const counted = lost?.loss?.count ?? 0;
+    const countedMax = Number(
+      /up to ([\d,]+)/.exec(lost ? renderStatement(lost.summary) : '')?.[1]?.replaceAll(',', ''),
+    );
+    const skipped = Number(/skipped (\d+)/.exec(clients.output())?.[1]);
+    console.info(`the consumer skipped ${skipped} records, and the agent counted ${counted} to ${countedMax}`);
+    expect(counted).toBeGreaterThan(0);
+    expect(counted).toBeLessThanOrEqual(skipped);
+    expect(countedMax / skipped).toBeCloseTo(1, 1);
   },
   1_200_000,
 );

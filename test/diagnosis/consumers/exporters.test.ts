@@ -86,7 +86,9 @@ describe.each(Object.entries(dialects))('from the series of %s', (_, linesOf) =>
       complaints: [{ hasMembers: false }],
       conditions: [{ type: 'records-expiring' }],
     });
-    expect(parts.at(-1)!.conditions![0]).toMatchObject({ entity: { id: 'billing' }, loss: { count: 1_800 } });
+    // Of 1,800 deleted records, it may have read those that were written before the first scrape without members.
+    const loss = { count: 1_650, isLowerBound: true };
+    expect(parts.at(-1)!.conditions![0]).toMatchObject({ entity: { id: 'billing' }, loss });
   });
 
   test('a stall outlasts an outage of the exporter', () => {

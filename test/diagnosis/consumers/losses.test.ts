@@ -8,14 +8,6 @@ const last = (reports: ReturnType<typeof reportsOf>, type: string) =>
   reports.at(-1)!.conditions.find((one) => one.type === type);
 
 test.each<[string, number, (second: number) => Moment]>([
-  ['is still away', 4 * 1_800, (s) => ({ ...expiring(s), ...away })],
-  ['returns at the log end', 4 * 1_290, (s) => ({ ...expiring(s), ...(s < 130 && away) })],
-  [
-    'returns at the log start',
-    4 * 720,
-    (s) => ({ ...expiring(s), ...(s < 130 ? away : { committed: () => offsetAt(Math.min(s, 2 * s - 190)) }) }),
-  ],
-  ['is overtaken and resets between two polls', 4 * 180, (s) => (s < 20 ? away : { start: offsetAt(10) })],
   [
     'is away when its topic is created anew',
     4 * 600,
@@ -35,6 +27,27 @@ test.each<[string, number, (second: number) => Moment]>([
 ])('a group that %s has lost %i records', (_, count, after) => {
   expect(last(reportsOf(after), 'records-lost')?.loss).toEqual({ count });
   expect(last(reportsOf(after), 'records-lost')?.suspected).toBeUndefined();
+});
+
+// It was first seen without members at second 3, and last at second 129.
+test.each<[string, number, number, (second: number) => Moment]>([
+  ['is still away', 4 * 1_770, 4 * 1_800, (s) => ({ ...expiring(s), ...away })],
+  ['returns at the log end', 4 * 660, 4 * 1_290, (s) => ({ ...expiring(s), ...(s < 130 && away) })],
+  [
+    'returns at the log start',
+    4 * 660,
+    4 * 720,
+    (s) => ({ ...expiring(s), ...(s < 130 ? away : { committed: () => offsetAt(Math.min(s, 2 * s - 190)) }) }),
+  ],
+])('a group that %s has lost at least %i and up to %i records', (_, count, countMax, after) => {
+  const lost = last(reportsOf(after), 'records-lost');
+  expect([lost?.loss, lost?.suspected]).toEqual([{ count, isLowerBound: true }, undefined]);
+  expect(lost?.summary).toMatchObject({ values: { detail: [`${count}`, 'orders', `${countMax}`] } });
+});
+
+test('what is deleted between the last poll without members and the first commit may have been read', () => {
+  const reports = reportsOf((s) => (s < 20 ? away : { start: offsetAt(10) }));
+  expect(last(reports, 'records-lost')).toMatchObject({ suspected: true, loss: { count: 4 * 100 } });
 });
 
 test('a jump without members is only suspected, also after a restart, and is withdrawn when commits continue', () => {
