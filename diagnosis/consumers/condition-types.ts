@@ -7,6 +7,7 @@ import { phrase } from '../../model/messages/language.ts';
  */
 const table = {
   'transaction-hanging': ['workload', phrase('An open transaction blocks *')],
+  'transactions-possibly-aborted': ['workload', phrase('* is stalled, or its input is aborted transactions')],
   'consumer-denied': ['configuration', phrase('An ACL denies * access')],
   'consumer-throttled': ['configuration', phrase('A client quota throttles *')],
   'consumer-evicted': ['workload', phrase('Members of * keep dropping out before they commit')],

@@ -9,10 +9,12 @@ import { RejectedWrites, type SilencedTopic } from './causes/rejected-writes.ts'
 import { type ThrottledTopic, ThrottledWrites } from './causes/throttled-writes.ts';
 import { ConsumerDiagnosis, stallReports } from './diagnosis.ts';
 import type { ConsumerGroup, ConsumerGroupQuery, LogFacts } from './facts.ts';
-import { ConsumerGroupProgress, type LogView, type StoredConsumerGroup } from './group-progress.ts';
+import { ConsumerGroupProgress, type LogView } from './group-progress.ts';
 import type { PartitionCommitTracker } from './partition-progress.ts';
+import { replacedGroupIds } from './replaced-groups.ts';
 import type { ConsumerGroupSelection } from './selection.ts';
 import { consumerGroupStage, topicStages } from './stages.ts';
+import type { StoredConsumerGroup } from './stored-group.ts';
 import { TopicHistory, topicEventKeptMs } from './topic-history.ts';
 
 /**
@@ -45,6 +47,8 @@ export class ConsumerLagTracker {
   readonly #missedPolls = new Map<string, number>();
   /** Consumer groups whose past use has already been checked, or that were created after the agent started. */
   readonly #classified = new Set<string>();
+  /** Groups that a redeployment left behind. They are reported no more, as if they had been deleted. */
+  readonly #replaced = new Set<string>();
   readonly #selection: ConsumerGroupSelection;
   readonly #isWatched: (id: string) => boolean;
   /** Set once all groups have been listed; any group that appears later is new. */
@@ -99,7 +103,9 @@ export class ConsumerLagTracker {
     const values = new Map(groups.map((group) => [group.id, this.#follow(group, view)]));
     if (isComplete) this.#forgetDeleted(new Set(values.keys()));
     this.#hasListedAll ||= isComplete;
-    const all = [...this.#groups];
+    this.#retireReplaced();
+    for (const id of this.#replaced) values.delete(id);
+    const all = [...this.#groups].filter(([id]) => !this.#replaced.has(id));
     this.#last = {
       samples: [],
       queues: all.map(([id, { partitionCount: partitions }]) => ({
@@ -108,7 +114,7 @@ export class ConsumerLagTracker {
         consumerPaused: false,
         ...(partitions > 0 && { partitions }),
       })),
-      conditions: this.#diagnosis.conditions(this.#groups, view),
+      conditions: this.#diagnosis.conditions(new Map(all), view),
       complaints: all.flatMap(([id, group]) => stallReports(id, group, this.#diagnosis.explains(id))),
       stages: [...topicStages(view), ...all.map(([id, group]) => consumerGroupStage(id, group, values.get(id), nowMs))],
     };
@@ -163,6 +169,16 @@ export class ConsumerLagTracker {
     return progress.isInUse && progress.hasEverCommitted ? progress.values(group, view.nowMs) : {};
   }
 
+  #retireReplaced(): void {
+    for (const id of this.#replaced) if (this.#groups.get(id)?.isInUse) this.#replaced.delete(id);
+    for (const id of replacedGroupIds(this.#groups)) {
+      if (this.#selection.include.includes(id)) continue;
+      this.#groups.get(id)?.retire();
+      this.#classified.add(id);
+      this.#replaced.add(id);
+    }
+  }
+
   #isUnclassified(id: string): boolean {
     const known = this.#groups.get(id);
     return known === undefined ? !this.#hasListedAll : !known.isInUse && !this.#classified.has(id);
@@ -189,7 +205,7 @@ export class ConsumerLagTracker {
       const missed = (this.#missedPolls.get(id) ?? 0) + 1;
       this.#missedPolls.set(id, missed);
       if (missed >= deletedAfterPolls)
-        for (const byGroup of [this.#groups, this.#missedPolls, this.#classified]) byGroup.delete(id);
+        for (const byGroup of [this.#groups, this.#missedPolls, this.#classified, this.#replaced]) byGroup.delete(id);
     }
   }
 }

@@ -2,7 +2,7 @@ import type { Condition } from '../../model/condition.ts';
 import type { EngineCondition } from '../../model/engine-condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';
-import { deniedByAcl, openTransaction, recreatedTopic, throttledByQuota } from './causes/blocked.ts';
+import { deniedByAcl, openTransaction, possiblyAborted, recreatedTopic, throttledByQuota } from './causes/blocked.ts';
 import { missingTopic, offsetBeyondEnd, rewoundOffsets, stoppedEarly } from './causes/offsets.ts';
 import { churningMembers, harmlessStorm, neverCommitted, stuckRebalance } from './causes/rebalances.ts';
 import { expiringRecords, lostRecords } from './causes/retention.ts';
@@ -39,6 +39,7 @@ const whyStalled: Rule<LaggingGroup>[] = [
   overloadedMember,
   silentMember,
   stuckPartition,
+  possiblyAborted,
 ];
 const whySlow: Rule<LaggingGroup>[] = [
   throttledByQuota,
@@ -79,8 +80,9 @@ function overloadedMember(view: LaggingGroup): ConsumerExplanation | undefined {
 
 function explainGroup(view: GroupView): ConsumerExplanation | undefined {
   const { group, nowMs } = view;
-  const stalled = group.counted.filter(({ stalledSinceMs }) => stalledSinceMs !== null);
-  const affected = stalled.length > 0 ? stalled : group.counted.filter((one) => one.isFallingBehind(nowMs));
+  const { stalled, counted, drains } = group;
+  const affected =
+    stalled.length > 0 ? stalled : counted.filter((one) => one.isFallingBehind(nowMs) && !drains.covers(one.name));
   if (affected.length === 0 || !group.isInUse) return firstFit(withoutLag, view);
   const sinceMs = Math.min(...affected.map((one) => one.stalledSinceMs ?? one.trend!.sinceMs));
   const found = firstFit(stalled.length > 0 ? whyStalled : whySlow, { ...view, affected, sinceMs });
@@ -160,7 +162,7 @@ function joinByTransaction(all: readonly Condition[]): Condition[] {
 
 /** The stall itself, which is reported whether or not its cause is known. */
 export function stallReports(id: string, group: ConsumerGroupProgress, isExplained: boolean): EngineCondition[] {
-  const stalled = group.counted.filter(({ stalledSinceMs }) => stalledSinceMs !== null);
+  const { stalled } = group;
   if (stalled.length === 0) return [];
   const { members, state } = group.membership;
   return [

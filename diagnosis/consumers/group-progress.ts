@@ -1,33 +1,13 @@
 import { commitOverdueMs } from '../../model/commit-interval.ts';
 import { upperMedian } from '../../model/statistics.ts';
+import { BacklogDrains } from './backlog-drains.ts';
 import { type ConsumerGroup, type LogFacts, topicOfPartition } from './facts.ts';
-import { canLoseRecords, LossLedger, type StoredLoss } from './loss-ledger.ts';
+import { canLoseRecords, LossLedger } from './loss-ledger.ts';
 import { GroupMembership } from './membership.ts';
 import { assumedCommitIntervalMs, notableRecords, PartitionCommitTracker, stalledMsMin } from './partition-progress.ts';
 import { RunSchedule, toleranceRatio } from './run-schedule.ts';
+import type { StoredConsumerGroup } from './stored-group.ts';
 import type { TopicHistory } from './topic-history.ts';
-
-/**
- * Consumer group state that is persisted across agent restarts. It must change rarely, since every change is written to
- * disk.
- */
-export interface StoredConsumerGroup {
-  readonly isInUse: boolean;
-  readonly partitions: number;
-  /** The group commits offsets without having members. */
-  readonly isStandalone: boolean;
-  /** Commit interval, rounded to whole minutes and no shorter than the assumed default. */
-  readonly intervalMs: number;
-  readonly stalled: readonly (readonly [partition: string, committed: number, sinceMs: number])[];
-  /** Topics that the group has left. */
-  readonly left?: readonly string[];
-  /** Partitions in which it falls behind. */
-  readonly behind?: readonly string[];
-  /** How long it may be away between scheduled runs. */
-  readonly pauseMsMax?: number;
-  readonly losses?: readonly StoredLoss[];
-  readonly hasStoppedEarly?: boolean;
-}
 
 /** One poll, and what earlier polls showed of the topics. */
 export interface LogView {
@@ -64,6 +44,7 @@ export class ConsumerGroupProgress {
   hasStoppedEarly: boolean;
   readonly firstSeenMs: number;
   readonly membership = new GroupMembership();
+  readonly drains = new BacklogDrains();
   readonly losses: LossLedger;
   /** The partitions that the group should read. */
   counted: readonly PartitionCommitTracker[];
@@ -122,6 +103,17 @@ export class ConsumerGroupProgress {
     return this.#isStandalone || this.#hadMembers === false;
   }
 
+  /** The stalled partitions, without those that wait their turn while their consumer catches up. */
+  get stalled(): PartitionCommitTracker[] {
+    return this.counted.filter(({ name, stalledSinceMs }) => stalledSinceMs !== null && !this.drains.covers(name));
+  }
+
+  /** It counts as abandoned until it commits or has members again. */
+  retire(): void {
+    this.isInUse = false;
+    for (const partition of this.counted) partition.release();
+  }
+
   get topics(): string[] {
     return [...new Set(this.counted.map(({ topic }) => topic))];
   }
@@ -177,6 +169,7 @@ export class ConsumerGroupProgress {
     this.counted = [...this.#partitions.values()].filter(({ name }) => !this.#unassigned.has(name));
     if (this.#hadMembers && !this.#isStandalone)
       for (const one of this.counted) one.observePresence(group.state, nowMs);
+    this.drains.observe(this.counted, this.membership.members, nowMs);
     if (this.isNew) this.#schedule.isRunSeenWhole = true;
     this.#schedule.observe(isEmpty, () => this.counted.every((one) => one.ageMs(nowMs) < emptyMsMax), nowMs);
     if (this.isInUse && this.hasEverCommitted) this.#checkStalls(view);
@@ -290,7 +283,7 @@ export class ConsumerGroupProgress {
     const topic = facts.topics.get(one.topic);
     const [start, hasMoved] = [topic?.starts?.[one.index], committed !== one.committed];
     if (hasMoved && canLoseRecords(one.topic, topic))
-      this.losses.observeCommit(one, committed, start ?? one.start, nowMs);
+      this.losses.observeCommit(one, { committed, logStart: start ?? one.start, membership: this.membership }, nowMs);
     const isRead = this.assigned && (this.assigned.has(one.name) || this.membership.subscribed.has(one.topic));
     if (hasMoved || isRead) this.#unassigned.delete(one.name);
     else if (isRead === false) this.#unassigned.add(one.name);
@@ -383,9 +376,7 @@ export class ConsumerGroupProgress {
       isStandalone: this.#isStandalone,
       intervalMs:
         intervalMs > assumedCommitIntervalMs ? Math.round(intervalMs / 60_000) * 60_000 : assumedCommitIntervalMs,
-      stalled: this.counted
-        .filter(({ stalledSinceMs }) => stalledSinceMs !== null)
-        .map(({ name, committed, stalledSinceMs }) => [name, committed, stalledSinceMs!] as const),
+      stalled: this.counted.flatMap((partition) => partition.storedStalls()),
       left: [...new Set([...this.#leftBeforeRestart, ...this.#unassigned.values().map(topicOfPartition)])],
       ...(behind.length > 0 && { behind }),
       ...(pauseMsMax > 0 && { pauseMsMax }),

@@ -1,17 +1,23 @@
 import { dayMs, minuteMs } from '../../model/time.ts';
 import type { TopicFacts } from './facts.ts';
+import type { GroupMembership } from './membership.ts';
 import { notableRecords, type PartitionCommitTracker } from './partition-progress.ts';
 
 export interface TopicLoss {
   readonly sinceMs: number;
   /** When it last grew; absent until the first poll after a restart. */
   atMs?: number;
-  /** Deleted before the group read them, in partitions where it has since moved on. */
+  /** Deleted before the group committed them, in partitions where it has since moved on. */
   expired: number;
-  /** Still in the log when the group's offset jumped to the log end. */
-  skipped: number;
   /** Deleted ahead of a commit that still stands. */
   pending: number;
+  /** How many of those two a consumer may have read without committing them. */
+  expiredInDoubt?: number;
+  pendingInDoubt?: number;
+  /** Still in the log when the group resumed at the log end. It may have read them before its first commit. */
+  passed?: number;
+  /** Left behind by a reset of the offsets, from which members then resumed. */
+  skipped: number;
   /** How far the offsets moved while the group had no members: by a reset, or by a client that needs none. */
   jumped?: number;
   /** A consumer was seen to miss records. Without members, it may otherwise have read them and not committed. */
@@ -26,10 +32,21 @@ export type StoredLoss = Omit<TopicLoss, 'atMs' | 'partitions'> & {
   readonly partitions: readonly string[];
 };
 
+interface Commit {
+  readonly committed: number;
+  readonly logStart: number;
+  readonly membership: GroupMembership;
+}
+
 /** The agent keeps the incident open after that. */
 const reportedMs = 5 * minuteMs;
 /** A jump that nothing has proven or disproven by then is withdrawn. */
 const suspectedMs = dayMs;
+
+/** The deleted records that no consumer of the group can have read. */
+export function deletedUnread({ expired, pending, expiredInDoubt = 0, pendingInDoubt = 0 }: TopicLoss): number {
+  return expired - expiredInDoubt + pending - pendingInDoubt;
+}
 
 /** Compaction keeps each key's last value, and Streams purges a repartition topic of what it has read. */
 export function canLoseRecords(name: string, facts: TopicFacts | undefined): boolean {
@@ -57,7 +74,7 @@ export class LossLedger {
   }
 
   /** Call before the partition's tracker sees the new commit. */
-  observeCommit(one: PartitionCommitTracker, committed: number, logStart: number, nowMs: number): void {
+  observeCommit(one: PartitionCommitTracker, { committed, logStart, membership }: Commit, nowMs: number): void {
     // Retention may already have passed the new commit too.
     const start = committed < logStart ? one.startBefore(committed) : logStart;
     const expired = start - one.committed;
@@ -74,12 +91,18 @@ export class LossLedger {
     const resumedAt = one.endWhileAbsent ?? one.end ?? start;
     const isAtEnd = committed >= (one.endWhileAbsent ?? one.endBefore(nowMs - 10_000));
     const loss = this.#of(one, nowMs);
-    const skipped = isAtEnd ? Math.max(0, Math.min(committed, resumedAt) - start) : 0;
+    const passed = isAtEnd ? Math.max(0, Math.min(committed, resumedAt) - start) : 0;
     // A running consumer has read its usual share of the jump.
     const unread = committed - one.committed - (wasAway ? 0 : step);
-    loss.expired += Math.min(expired, unread);
-    loss.skipped += Math.max(0, Math.min(skipped, unread - expired));
-    if (!isAtEnd || !wasAway) loss.isWitnessed = true;
+    const deleted = Math.min(expired, unread);
+    loss.expired += deleted;
+    loss.passed = (loss.passed ?? 0) + Math.max(0, Math.min(passed, unread - expired));
+    // A client that had read on without committing would now be at the log end. A successor says nothing of that.
+    const isSuccessor =
+      one.endWhileAbsent !== undefined ||
+      (membership.members.length > 0 && !membership.hasMemberSince(one.stalledSinceMs ?? nowMs));
+    if (!wasAway || (!isAtEnd && !isSuccessor)) loss.isWitnessed = true;
+    else loss.expiredInDoubt = (loss.expiredInDoubt ?? 0) + Math.max(0, deleted - one.missed);
     if (wasAway) return;
     loss.isLowerBound = true;
     one.overtakenAtStep = step;
@@ -110,8 +133,12 @@ export class LossLedger {
 
   /** @param standing the partitions in which the group reads nothing while records are deleted */
   observeStanding(standing: readonly PartitionCommitTracker[], nowMs: number): void {
-    for (const loss of this.byTopic.values()) loss.pending = 0;
-    for (const one of standing) this.#of(one, nowMs).pending += one.expired;
+    for (const loss of this.byTopic.values()) [loss.pending, loss.pendingInDoubt] = [0, 0];
+    for (const partition of standing) {
+      const loss = this.#of(partition, nowMs);
+      loss.pending += partition.expired;
+      loss.pendingInDoubt = (loss.pendingInDoubt ?? 0) + Math.max(0, partition.expired - partition.missed);
+    }
     for (const [topic, loss] of this.byTopic) {
       loss.atMs ??= nowMs;
       const isOver = nowMs - loss.atMs > (loss.jumped ? suspectedMs : reportedMs);

@@ -1,4 +1,5 @@
 import { commitOverdueMs } from '../../model/commit-interval.ts';
+import { CommitStyle } from './commit-style.ts';
 import { type OpenTransaction, topicOfPartition } from './facts.ts';
 import { LagTrend } from './lag-trend.ts';
 import { LongestPause } from './longest-pause.ts';
@@ -17,11 +18,14 @@ export const stalledMsMin = 60_000;
 /** A consumer counts as caught up after a commit if its oldest unread record is younger than this. */
 const caughtUpMs = 30_000;
 /** A commit that leaves records this old unread starts a measurement of the lag's trend. */
-const trailingMs = 10_000;
+export const trailingMs = 10_000;
 /** Smaller lags and rewinds are ordinary. */
 export const notableRecords = 50;
 const gapsMax = 8;
 const marksMax = 100;
+
+/** `leftAtEnd` is the log end at which the group lost its members. */
+export type StoredStall = readonly [partition: string, committed: number, sinceMs: number, leftAtEnd?: number];
 
 /**
  * Tracks one consumer group's commits on one partition. It infers commit times and the age of the lag from successive
@@ -47,6 +51,12 @@ export class PartitionCommitTracker {
   endWhileAbsent: number | undefined;
   startAtReturn: number | undefined;
   returnedAtMs = 0;
+  /**
+   * Records since the commit that were written and deleted while the group had no members. What was in the log while it
+   * had some may have been read without a commit.
+   */
+  missed = 0;
+  readonly commitStyle = new CommitStyle();
   trend: LagTrend | null = null;
   /** It was falling behind when the agent restarted, and no new measurement has begun. */
   wasLosing = false;
@@ -64,6 +74,8 @@ export class PartitionCommitTracker {
   #marks: { end: number; atMs: number }[] = [];
   /** The log starts that were seen beyond the commit. */
   #passedStarts: number[] = [];
+  /** While the group has no members: the log end when that began, and what it had missed in earlier absences. */
+  #absence: { readonly fromEnd: number; readonly missedBefore: number } | undefined;
   #hasEndMoved = false;
   #committedAtMs: number | null = null;
   /** Intervals between the most recent commits. */
@@ -74,7 +86,7 @@ export class PartitionCommitTracker {
   readonly #transactions = new TransactionWait();
 
   /** @param stalledSinceMs start of a stall that began before the agent restarted; the lag is at least that old */
-  constructor(name: string, committed: number, stalledSinceMs: number | null = null) {
+  constructor(name: string, committed: number, stalledSinceMs: number | null = null, leftAtEnd?: number) {
     this.name = name;
     this.topic = topicOfPartition(name);
     this.index = Number(name.slice(this.topic.length + 1));
@@ -82,6 +94,14 @@ export class PartitionCommitTracker {
     this.committed = committed;
     this.stalledSinceMs = stalledSinceMs;
     if (stalledSinceMs !== null) this.#marks.push({ end: committed + 2, atMs: stalledSinceMs });
+    if (leftAtEnd !== undefined) this.#absence = { fromEnd: leftAtEnd, missedBefore: 0 };
+  }
+
+  /** The constructor's arguments after a restart of the agent, if the partition is stalled. */
+  storedStalls(): StoredStall[] {
+    if (this.stalledSinceMs === null) return [];
+    const stall = [this.name, this.committed, this.stalledSinceMs] as const;
+    return [this.#absence ? [...stall, this.#absence.fromEnd] : stall];
   }
 
   /** A lag of 1 counts as 0: a transaction's end marker takes an offset that many clients never commit. */
@@ -126,6 +146,11 @@ export class PartitionCommitTracker {
     if (state === 'Empty') [this.endWhileAbsent, this.startAtReturn] = [this.end, undefined];
     else if (isJoining && state !== 'Stable') this.endWhileAbsent = this.end;
     else if (isJoining) [this.startAtReturn, this.returnedAtMs] = [this.start, nowMs];
+    if (state !== 'Empty') this.#absence = undefined;
+    else if (this.end !== undefined) this.#absence ??= { fromEnd: this.end, missedBefore: this.missed };
+    if (this.#absence === undefined) return;
+    const { fromEnd, missedBefore } = this.#absence;
+    this.missed = missedBefore + Math.max(0, this.start - Math.max(fromEnd, this.committed));
   }
 
   /**
@@ -147,6 +172,7 @@ export class PartitionCommitTracker {
       const wasStall = this.stalledSinceMs !== null;
       this.#transactions.observeCommit({ offset: committed, end, ageMs: this.ageMs(nowMs), wasStall }, nowMs);
       if (this.#committedAtMs !== null) this.#longestGap.observe(waitedMs, nowMs, wasStall);
+      this.commitStyle.observeCommit(committed, end);
       this.#recordStep(committed, nowMs);
     }
     // A commit that moves may be ahead only because the log end was read first.
@@ -171,6 +197,7 @@ export class PartitionCommitTracker {
     this.rewound = null;
     this.overtakenAtStep = null;
     this.endWhileAbsent = undefined;
+    [this.#absence, this.missed] = [undefined, 0];
     this.#committedAtMs = null;
     this.stalledSinceMs = null;
   }
@@ -195,6 +222,7 @@ export class PartitionCommitTracker {
    * usual time to commit.
    */
   awaitsTransaction(open: OpenTransaction | undefined, nowMs: number, fallbackMs: number): boolean {
+    if (open) this.commitStyle.observeTransaction(this.committed, open);
     if (open && isAtLastStableOffset(this, open)) return this.#transactions.observeWait(open, this.ageMs(nowMs), nowMs);
     const { last } = this.#transactions;
     return last !== null && nowMs - last.atMs < this.overdueMs(fallbackMs);
@@ -225,6 +253,7 @@ export class PartitionCommitTracker {
     this.hasCommittedBelowStart = committed < this.start;
     this.endWhileAbsent = undefined;
     this.startAtReturn = undefined;
+    [this.#absence, this.missed] = [undefined, 0];
   }
 
   #recordCommit(waitedMs: number, nowMs: number): void {

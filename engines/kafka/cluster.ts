@@ -3,7 +3,7 @@ import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Clock, IntegrationStateStore } from '../../agent/ports.ts';
 import type { SilencedTopic } from '../../diagnosis/consumers/causes/rejected-writes.ts';
 import type { ThrottledTopic } from '../../diagnosis/consumers/causes/throttled-writes.ts';
-import type { StoredConsumerGroup } from '../../diagnosis/consumers/group-progress.ts';
+import type { StoredConsumerGroup } from '../../diagnosis/consumers/stored-group.ts';
 import { BrokerConnections } from './brokers.ts';
 import type { ConfigOverride } from './configs.ts';
 import type { NearlyFullDisk } from './health/disks.ts';

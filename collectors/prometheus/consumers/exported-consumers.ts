@@ -1,7 +1,7 @@
 import type { IntegrationStateStore } from '../../../agent/ports.ts';
 import { ConsumerLagTracker } from '../../../diagnosis/consumers/consumer-lag.ts';
-import type { StoredConsumerGroup } from '../../../diagnosis/consumers/group-progress.ts';
 import { type ConsumerGroupSelection, consumerGroupSelection } from '../../../diagnosis/consumers/selection.ts';
+import type { StoredConsumerGroup } from '../../../diagnosis/consumers/stored-group.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
 import type { MetricSample } from '../../../model/observation.ts';
 import type { PrometheusSeries } from '../series.ts';

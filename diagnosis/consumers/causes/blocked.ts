@@ -66,6 +66,27 @@ export function openTransaction({
   };
 }
 
+/** Only the records show whether a transaction was aborted, and the agent reads none. */
+export function possiblyAborted({ affected, group }: LaggingGroup): ConsumerExplanation | undefined {
+  if (group.membership.state !== 'Stable' || !affected.every(({ commitStyle }) => commitStyle.stopsAtMarkers))
+    return undefined;
+  return {
+    type: 'transactions-possibly-aborted',
+    confidence: 0.6,
+    summary: templated(
+      phrase(
+        'The group commits nothing in {0}, which gets transactions. Its consumers may hang, but aborted transactions look the same: they leave a read_committed consumer nothing to read',
+      ),
+      partitionNames(affected),
+    ),
+    fix: templated(
+      phrase(
+        'Check whether the producers abort their transactions. If they commit them, check that the consumers run, and what they wait for',
+      ),
+    ),
+  };
+}
+
 /** Brokers do not tell a member's principal, so an ACL is blamed only if it changed about when the client stopped. */
 export const coincidesMs = 1.5 * minuteMs;
 

@@ -11,7 +11,7 @@ import {
   totalOf,
   writtenPerSTo,
 } from '../explanation.ts';
-import { canLoseRecords, type TopicLoss } from '../loss-ledger.ts';
+import { canLoseRecords, deletedUnread, type TopicLoss } from '../loss-ledger.ts';
 import { assumedCommitIntervalMs, notableRecords, type PartitionCommitTracker } from '../partition-progress.ts';
 import type { TopicHistory } from '../topic-history.ts';
 import { coincidesMs } from './blocked.ts';
@@ -46,7 +46,8 @@ export function lostRecords(view: GroupView): ConsumerExplanation[] {
   const { group, nowMs } = view;
   return [...group.losses.byTopic].flatMap(([topic, loss]) => {
     const hasCount = loss.expired + loss.pending + loss.skipped > 0;
-    if (hasCount && (loss.isWitnessed || !group.isStandalone)) return provenLoss(view, topic, loss);
+    const isProven = deletedUnread(loss) + loss.skipped > 0 && (loss.isWitnessed || !group.isStandalone);
+    if (isProven) return provenLoss(view, topic, loss);
     return hasCount || (loss.jumped && group.hasLostMembers(nowMs)) ? suspectedLoss(view, topic, loss) : [];
   });
 }
@@ -79,44 +80,61 @@ function suspectedLoss({ id }: GroupView, topic: string, loss: TopicLoss): Consu
   };
 }
 
+/** @param count the records that are certainly lost, and `countMax` those that may be */
+function summaryOfLoss(topic: string, loss: TopicLoss, count: number, countMax: number): Statement {
+  if (deletedUnread(loss) === 0)
+    return templated(
+      phrase('{0} records of {1} were skipped: the offsets were moved forward while the group had no members'),
+      count,
+      topic,
+    );
+  if (countMax > count && !loss.isLowerBound)
+    return templated(
+      phrase('At least {0} and up to {2} records of {1} are lost: they were deleted before the group read them'),
+      count,
+      topic,
+      countMax,
+    );
+  return templated(
+    loss.isLowerBound
+      ? phrase('At least {0} records of {1} are lost: they were deleted faster than the group read them')
+      : phrase('{0} records of {1} are lost: they were deleted before the group committed them'),
+    count,
+    topic,
+  );
+}
+
 function provenLoss({ id, facts, topics }: GroupView, topic: string, loss: TopicLoss): ConsumerExplanation {
-  const { sinceMs, expired, pending, skipped, partitions, isLowerBound } = loss;
-  const deleted = expired + pending;
+  const { sinceMs, expired, pending, skipped, passed = 0, partitions } = loss;
+  const deleted = deletedUnread(loss);
+  const [count, inDoubt] = [deleted + skipped, expired + pending - deleted];
+  const countMax = count + inDoubt + passed;
   const isSparse = facts.topics.get(topic)?.retention?.compacts;
   return {
     type: 'records-lost',
     key: `records-lost/${id}/${topic}/${sinceMs}`,
     object: logObject('Topic', topic),
     confidence: 1,
-    loss: { count: deleted + skipped, ...(isLowerBound && skipped === 0 && { isLowerBound }) },
-    summary:
-      deleted === 0
-        ? templated(
-            phrase('{0} records of {1} were skipped: the offsets were moved forward while the group had no members'),
-            skipped,
-            topic,
-          )
-        : skipped === 0
-          ? templated(
-              isLowerBound
-                ? phrase('At least {0} records of {1} are lost: they were deleted faster than the group read them')
-                : phrase('{0} records of {1} are lost: they were deleted before the group committed them'),
-              deleted,
-              topic,
-            )
-          : templated(
-              phrase(
-                'Up to {0} records of {1} are lost: {2} were deleted unread, and the offset then jumped over {3} more to the log end. Those were skipped unless auto.offset.reset is earliest',
-              ),
-              deleted + skipped,
-              topic,
-              deleted,
-              skipped,
-            ),
+    loss: { count, ...((loss.isLowerBound || countMax > count) && { isLowerBound: true }) },
+    summary: summaryOfLoss(topic, loss, count, countMax),
     evidence: [
       templated(phrase('affected partitions: {0}'), firstNames(partitions)),
-      ...(isSparse ? [templated(phrase('the topic is also compacted, so the count includes superseded records'))] : []),
-    ],
+      inDoubt > 0 &&
+        templated(
+          phrase(
+            '{0} more were deleted uncommitted, but a consumer may have read them: check before sending those again',
+          ),
+          inDoubt,
+        ),
+      passed > 0 &&
+        templated(
+          phrase(
+            'the offset then jumped over {0} more to the log end; those were skipped unless auto.offset.reset is earliest',
+          ),
+          passed,
+        ),
+      Boolean(isSparse) && templated(phrase('the topic is also compacted, so the count includes superseded records')),
+    ].filter((line) => line !== false),
     fix:
       deleted > 0
         ? fixOfLoss(topics.get(topic), sinceMs, pending)
@@ -156,7 +174,9 @@ function expiriesOf(view: GroupView, one: PartitionCommitTracker): Expiry[] {
     const leftMs = Math.max(0, spanMs - usedMs) / losingRatio;
     return leftMs <= noticeMs(spanMs) ? [{ one, leftMs, ...(path && { field: { path, value: `${value}` } }) }] : [];
   };
-  const ageMs = Math.max(one.ageMs(nowMs), nowMs - (facts.writtenAtMs?.get(`${one.name}@${one.committed}`) ?? nowMs));
+  // A record that is gone cannot be dated: the time index finds a later offset for any time.
+  const writtenAtMs = one.committed < one.start ? undefined : facts.writtenAtMs?.get(`${one.name}@${one.committed}`);
+  const ageMs = Math.max(one.ageMs(nowMs), nowMs - (writtenAtMs ?? nowMs));
   const toWriteMs = (records = Number.NaN) => (1_000 * records) / writtenPerS;
   if (ms === undefined) return within(toWriteMs(topic.retained[one.index]), toWriteMs(one.lag));
   const recordBytes = topic.bytesPerRecord(one.index);

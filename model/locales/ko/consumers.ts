@@ -11,8 +11,17 @@ export const consumerTexts: Readonly<Record<string, string>> = {
     '{1}의 레코드 {0}개를 건너뛰었습니다. 그룹에 멤버가 없는 동안 오프셋이 앞으로 옮겨졌습니다',
   '{0} records of {1} are lost: they were deleted before the group committed them':
     '{1}의 레코드 {0}개가 유실되었습니다. 그룹이 커밋하기 전에 삭제되었습니다',
-  'Up to {0} records of {1} are lost: {2} were deleted unread, and the offset then jumped over {3} more to the log end. Those were skipped unless auto.offset.reset is earliest':
-    '{1}의 레코드가 최대 {0}개 유실되었습니다. {2}개는 읽기 전에 삭제되었고 이어서 오프셋이 {3}개를 넘어 로그 끝으로 이동했습니다. auto.offset.reset이 earliest가 아니라면 이들도 건너뛴 것입니다',
+  'At least {0} and up to {2} records of {1} are lost: they were deleted before the group read them':
+    '{1}의 레코드가 최소 {0}개, 최대 {2}개 유실되었습니다. 그룹이 읽기 전에 삭제되었습니다',
+  '{0} more were deleted uncommitted, but a consumer may have read them: check before sending those again':
+    '{0}개가 더 커밋되지 않은 채 삭제되었지만 컨슈머가 이미 읽었을 수 있습니다. 다시 보내기 전에 확인하세요',
+  'the offset then jumped over {0} more to the log end; those were skipped unless auto.offset.reset is earliest':
+    '이어서 오프셋이 {0}개를 넘어 로그 끝으로 이동했습니다. auto.offset.reset이 earliest가 아니라면 이들도 건너뛴 것입니다',
+  '* is stalled, or its input is aborted transactions': '*이(가) 멈췄거나 입력이 중단(abort)된 트랜잭션뿐임',
+  'The group commits nothing in {0}, which gets transactions. Its consumers may hang, but aborted transactions look the same: they leave a read_committed consumer nothing to read':
+    '그룹이 트랜잭션이 기록되는 {0}에서 아무것도 커밋하지 않습니다. 컨슈머가 멈췄을 수 있지만, 중단(abort)된 트랜잭션도 똑같이 보입니다. 이때 read_committed 컨슈머는 읽을 것이 없습니다',
+  'Check whether the producers abort their transactions. If they commit them, check that the consumers run, and what they wait for':
+    '프로듀서가 트랜잭션을 중단(abort)하는지 확인하세요. 커밋하고 있다면 컨슈머가 실행 중인지, 무엇을 기다리는지 확인하세요',
   'The topic was deleted and created again. Send the unread records again from their source':
     '토픽이 삭제된 뒤 다시 생성되었습니다. 읽지 않은 레코드를 원본에서 다시 보내세요',
   'Records were deleted long before retention.ms: their timestamps are old or in seconds, or a client deletes records. Correct that client, or set message.timestamp.type=LogAppendTime. Send the deleted records again from their source':

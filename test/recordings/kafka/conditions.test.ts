@@ -139,6 +139,17 @@ const failedCommits = (seconds: number) =>
   withSink(180, (s) => ({ metrics: { offset_commit_failure_percentage: Number(s < seconds) } }));
 const unassigned = (seconds: number) => withSink(seconds, () => ({ state: 'UNASSIGNED' }));
 
+/** A group that stops committing, and until then stayed this far short of the log end. */
+const stopsShort = (offsets: number) =>
+  withBrokers(130, (kafka, s) => {
+    if (s > 40) return;
+    const lastMs = s < 40 ? Number.POSITIVE_INFINITY : Date.now();
+    kafka.groups.set('billing', {
+      topic: 'orders',
+      committed: () => kafka.offsetAt(Math.min(Date.now(), lastMs)) - offsets,
+    });
+  });
+
 const offlineDirectories = (count: number) => async () => {
   const rule = brokerMetricRuleOf('kafka_log_logmanager_offlinelogdirectorycount_value');
   return rule ? brokerMetricConditions('broker', rule, count).map(({ type }) => type) : [];
@@ -184,6 +195,11 @@ testConditions('kafka', {
     'Kafka 3.7 and later cap it',
     ['4 of 3', configured(20, { 'min.insync.replicas': '4' })],
     ['3 of 3', configured(20, { 'min.insync.replicas': '3' })],
+  ),
+  'transactions-possibly-aborted': fakes(
+    notStaged,
+    ['commits that stop before a marker', stopsShort(1)],
+    ['commits at the log end', stopsShort(0)],
   ),
   'isr-flapping': fakes(notStaged, ['three returns', flaps(3)], ['two returns', flaps(2)]),
   'throttle-left-over': fakes(notStaged, ['a list of replicas', throttled('0:1')], ['a wildcard', throttled('*')]),
