@@ -128,7 +128,9 @@ export function decisionState(decision: Decision): DecisionState {
   if (verdict === null) return 'planned';
   if (verdict.wouldEffect === 'auto') return 'would-act';
   if (verdict.wouldEffect === 'ask') return 'would-ask';
-  return verdict.effect === 'deny' ? 'denied' : 'planned';
+  const denials = verdict.checks.filter(({ ok, effect }) => !ok && effect === 'deny');
+  const onlyWaits = denials.length > 0 && denials.every(({ code }) => code === 'GUARD_NOT_DUE');
+  return verdict.effect === 'deny' && !onlyWaits ? 'denied' : 'planned';
 }
 
 function approvalState({ state }: Approval): DecisionState {

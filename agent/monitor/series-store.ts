@@ -3,7 +3,6 @@ import { growTypedArray } from '../../model/grow-typed-array.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { sampleTimestampMsMax } from './chunks/chunk-header.ts';
 import { createSampleBuffer, ensureSampleCapacity, type SampleColumns } from './chunks/chunks.ts';
-import { largeStoreSeriesCount } from './chunks/decoded-chunk-cache.ts';
 import { PlainStore, plainSeriesMax, uncompressedSampleCount } from './chunks/plain-store.ts';
 import { HourlyHistory } from './hourly-history.ts';
 import { type SeriesId, SeriesIndex, type SeriesLabels } from './series-index.ts';
@@ -13,9 +12,6 @@ import type { AppendSampleResult, SeriesStore, SeriesStoreOptions } from './seri
 export type { SeriesId, SeriesLabels } from './series-index.ts';
 
 export type { AppendSampleResult, SeriesStore } from './series-store-types.ts';
-
-/** True if the store has so many series that detectors check unchanged ones less often (docs/adr/0062). */
-export const isLargeSeriesStore = ({ count }: SeriesStore): boolean => count > largeStoreSeriesCount;
 
 /** How far a source's clock may be ahead of the agent's. Hosts that use NTP are accurate to within a second. */
 export const clockSkewMsMax = 60_000;

@@ -105,7 +105,6 @@ function startPolling(
     }
     // Backfill before emitting current samples, so that each series is stored in time order.
     if (polls === 2 && reader.queryHistory !== null) {
-      const take = (samples: readonly MetricSample[]) => signal.aborted || emit(samples);
       backfill = startPrometheusBackfill({
         queryHistory: reader.queryHistory,
         services: reader.services,
@@ -114,7 +113,7 @@ function startPolling(
         rules,
         clock,
         signal,
-        emit: take,
+        emit: (samples) => signal.aborted || emit(samples),
       });
       void backfill.done.then((gaps) => {
         for (const gap of signal.aborted ? [] : gaps) report(`the history backfill is incomplete: ${gap}`);

@@ -118,6 +118,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   byName('patching beside scripts', `${bench} patching --count 12`),
   byName('outages beside ordinary automation', `${bench} outages`),
   byName('prediction beside alerting rules', `${bench} prediction`),
+  byName('prediction: 10,000 resources', `${bench} resources`),
   byName('kubernetes: 10,000 pods', 'node test/e2e/kubernetes/at-scale.ts'),
   byName('kubernetes-cases', 'node test/e2e/kubernetes-cases/run.ts'),
   byName('data engines: what watching costs', 'node test/e2e/data-engines/cost.ts'),

@@ -36,6 +36,11 @@ const moreExamples = [
   'host.rebootDue(target)',
   'host.canBoot(target)',
   'instance.runsOldCode(target, "")',
+  'trend.monotonic(target, "memory", duration("5m"))',
+  'peers.outlier(target, "memory") > 3.0',
+  'series.last(target, "memory") < 0.7 * resource.limitOf(target, "memory")',
+  'forecast.timeToLimitMs(target, "disk") < duration("30m")',
+  'series.last(target, "disk") < 0.8 * series.limit(target, "disk")',
 ];
 
 type Variables = typeof ruleVariables;
@@ -133,9 +138,10 @@ export function conditionsReferencePage(): string {
 }
 
 function functionRows(): string[][] {
-  const inUse = shippedPlaybooks().flatMap(({ diagnose, checks, steps, verify }) => [
+  const inUse = shippedPlaybooks().flatMap(({ diagnose, checks, due = [], steps, verify }) => [
     ...diagnose.of,
     ...checks,
+    ...due,
     ...steps.flatMap(({ when = [], until = [] }) => [...when, ...until]),
     ...verify.expect,
   ]);

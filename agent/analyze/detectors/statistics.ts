@@ -9,7 +9,7 @@ export function median(values: ArrayLike<number>): number {
 }
 
 /** Median of the values from index `from` up to, but not including, `to`. */
-export function medianOfRange(values: Float64Array, from: number, to: number): number {
+function medianOfRange(values: Float64Array, from: number, to: number): number {
   if (scratch.length < to - from) scratch = new Float64Array(2 * (to - from));
   for (let i = from; i < to; i += 1) scratch[i - from] = values[i]!;
   return middleOf(scratch, to - from);
@@ -122,7 +122,7 @@ export function theilSen(atMs: ArrayLike<number>, values: ArrayLike<number>, poi
 }
 
 /** Mann-Kendall z of values in time order. */
-export function kendallZ(values: ArrayLike<number>): number {
+function kendallZ(values: ArrayLike<number>): number {
   let kendall = 0;
   for (let i = 0; i < values.length; i += 1)
     for (let j = i + 1; j < values.length; j += 1) kendall += Math.sign(values[j]! - values[i]!);

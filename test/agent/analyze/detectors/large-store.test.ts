@@ -2,14 +2,10 @@ import { expect, test } from 'vitest';
 import { createAnalysis } from '../../../../agent/analyze/analysis-state.ts';
 import { leaveOneOutMedian, median } from '../../../../agent/analyze/detectors/statistics.ts';
 import { analyze } from '../../../../agent/analyze/run-detectors.ts';
+import { largeStoreSeriesCount } from '../../../../agent/monitor/chunks/decoded-chunk-cache.ts';
 import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../../agent/monitor/monitor.ts';
-import {
-  appendSample,
-  createSeriesStore,
-  isLargeSeriesStore,
-  takeEvictedSeries,
-} from '../../../../agent/monitor/series-store.ts';
+import { appendSample, createSeriesStore, takeEvictedSeries } from '../../../../agent/monitor/series-store.ts';
 import { seededRandom } from '../../../../bench/random.ts';
 import type { MetricSample } from '../../../../model/observation.ts';
 import { startMs, workerInstance } from './analysis-harness.ts';
@@ -66,7 +62,7 @@ function raisedAmong(otherSeries: number): Map<string, number> {
     ]);
     for (const { id } of analyze(analysis, monitor, [], nowMs).changed) if (!raised.has(id)) raised.set(id, step);
   }
-  expect(isLargeSeriesStore(monitor.series)).toBe(otherSeries > 0);
+  expect(monitor.series.count > largeStoreSeriesCount).toBe(otherSeries > 0);
   return raised;
 }
 
