@@ -52,7 +52,8 @@ export function flinkStateTests(): void {
     await example.sh('rm .run/counts');
     await until(
       'the sink is back',
-      waitTimeoutMs,
+      // The job must first run steadily for 150 s.
+      2 * waitTimeoutMs,
       () => latestIncidents(agent).every(({ resolvedAtMs }) => resolvedAtMs !== null),
       agent.timeline,
     );
