@@ -67,6 +67,7 @@ test('reads back exactly the samples that were appended to each series', () => {
       }
       expect(all.map((_, id) => readAll(chunks, id))).toStrictEqual(all);
     }),
-    { numRuns: 40 },
+    // biome-ignore format: the second value needs nine decimals, with which the first overflows
+    { numRuns: 40, examples: [[[[[5_000, 4_505_600], [10_000, 1_978_619.361920786]]]]] },
   );
 });
