@@ -40,7 +40,7 @@ export const resourceConditionFunctions: ConditionFunction[] = [
   {
     signature: 'resource.relieved(): bool',
     means:
-      'for `verify`: in a sample from after the last action, the resource that the plan was made for uses at least 5 % less of its limit, and has more time left',
+      'for `verify` in a playbook with `due`: in a sample from after the last action, the resource that the plan was made for uses at least 5 % less of its limit, and has more time left',
     call: isRelieved,
   },
   {

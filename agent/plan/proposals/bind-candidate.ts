@@ -81,10 +81,10 @@ function candidateOf(
     : null;
   if (bound === null || !hasIntegrationForPlaybookAction(agent.monitor, playbook, bound.action)) return null;
   if (actionValidationError(bound.action) !== null) return null;
-  // A playbook's success criteria apply only to its last step. Those about `$slo` are dropped, because a proposal
-  // succeeds when its signals clear.
-  const expect =
-    written === playbook.steps.at(-1) ? playbook.verify.expect.filter((one) => !one.includes('"$slo"')) : [];
+  // A playbook's success criteria apply only to its last step. Those about `$slo` or a prediction are dropped,
+  // because a proposal succeeds when its signals clear.
+  const isGeneral = (condition: string) => !condition.includes('"$slo"') && !condition.includes('resource.relieved(');
+  const expect = written === playbook.steps.at(-1) ? playbook.verify.expect.filter(isGeneral) : [];
   const step = { ...withStopTimeout(bound, topology, facts.signals), checks: playbook.checks, expect };
   const isTriggered = diagnosis?.causes.some((cause) => isPlaybookTriggeredBy(playbook, cause)) ?? false;
   const hasEvidence = playbook.diagnose.of.some(holds);
