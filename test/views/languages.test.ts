@@ -56,7 +56,7 @@ test('the journal is the same in every language', () => {
 test.each(['memory-leak', 'bad-deploy'])(
   'every report of %s uses only text from the message catalogue',
   (name) => {
-    const ran = run(name, 15);
+    const ran = run(name, name === 'memory-leak' ? 22 : 15);
     const marked = inLanguage('marked', () => reportsOf(ran)).join('\n');
     expect(untranslatedWords(withoutMarkup(marked))).toEqual([]);
     expect(inLanguage('ko', () => reportsOf(ran))[0]).toMatch(/<html lang="ko">.*\d+월 \d+일.*감지부터 정상화까지/s);

@@ -81,7 +81,6 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   fixed('thu', 15, 'known bugs are found', `${campaign} bugs`),
 
   e2e('fri', 50, 'controllers', 'controllers'),
-  e2e('fri', 9, 'leaks on Docker', 'leaks'),
   fixed('fri', 12, 'coverage', 'npm run -s coverage'),
   fixed('fri', 30, 'newest Kubernetes', onNewestKubernetes),
   fixed('fri', 15, 'kube-prometheus-stack: 5,000 pods', 'node test/e2e/kube-stack/run.ts'),
@@ -95,6 +94,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   fixed('sat', 10, 'reach of the offered moves', `${campaign} reach --all`),
   fixed('sat', 5, 'incidents that need no token', `${campaign} tokens`),
 
+  e2e('sun', 8, 'leaks on Docker', 'leaks'),
   e2e('sun', 40, 'end to end', ''),
   e2e('sun', 15, 'conformance', 'kubernetes-conformance', 'kubernetes-engine-effects', 'docker-conformance'),
   e2e('sun', 4, 'outages in sequence', 'outage-sequence'),

@@ -413,8 +413,6 @@ export const statementTexts = {
   'without {0}, {1} loses its quorum': '{0} 중단 시 {1} 정족수 상실',
   '{0}: {1} of {2} are healthy': '{0}: {2}개 중 {1}개 정상',
   '{0}: last {1}, {2} {3} ago; between {4} and {5}': '{0}: 최근 {1}, {3} 전 {2}, 범위 {4}~{5}',
-  '{0} reaches its limit of {1} in about {2}': '{0}: 약 {2} 뒤 한도 {1} 도달',
-  '{0} may fail within {1} ({2})': '{0}: {1} 안에 고장 날 수 있음 ({2})',
   'Approve or deny the pending plan: {0}': '대기 중인 계획에 답하기: {0}',
   'Review the plan that was denied: {0}': '에이전트가 실행할 수 없는 계획 확인: {0}',
   'See what blocks the remediation, and override it': '조치를 막는 제한 확인 및 해제',

@@ -46,9 +46,9 @@ test('storage that keeps filling is forecast', async () => {
   const server = await fakeNameNode('healthy');
   const hadoop = watchHadoop({ nameNodes: [server.url] });
   const leftMs = [];
-  for (let poll = 1; poll <= 35; poll++) {
-    server.change(liveWith(5e8 - poll * 1e7));
-    leftMs.push(...(await hadoop.poll(10_000)).conditions!.map(({ dueAtMs }) => dueAtMs! - 1_350_000));
+  for (let poll = -29; poll <= 35; poll++) {
+    server.change(liveWith(5e8 - Math.max(0, poll) * 1e7));
+    leftMs.push(...(await hadoop.poll(10_000)).conditions!.map(({ dueAtMs }) => dueAtMs! - 1_650_000));
   }
   expect(leftMs.at(-1)).toBeCloseTo(150_000, -5);
 });

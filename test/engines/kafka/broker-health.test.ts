@@ -56,10 +56,10 @@ describe('disks', () => {
   test.each([
     ['steady', () => 200, false],
     ['written and deleted in turn', (i: number) => 300 - (i % 10), false],
-    ['filling', (i: number) => 400 - 3 * i, true],
+    ['filling', (i: number) => 400 - 3 * Math.max(0, i - 100), true],
   ])('a disk that is %s', (_, free, isForecast) => {
     const tracker = new DiskTracker();
-    const seen = Array.from({ length: 100 }, (_, i) =>
+    const seen = Array.from({ length: 200 }, (_, i) =>
       tracker.observe([broker(1, { dirs: dirs(free(i)) })], new Map(), i * 3_000),
     );
     expect(seen.flat().some(({ dueAtMs }) => dueAtMs !== undefined)).toBe(isForecast);

@@ -14,12 +14,11 @@ const prediction: FailurePrediction = {
   type: 'failure-prediction',
   atMs: 0,
   entity,
-  how: 'disk full',
-  metric: 'disk.usage',
+  how: 'node crash',
   horizonMs: 60 * minuteMs,
   probability: 0.9,
   expectedInMs: null,
-  model: 'theil-sen',
+  model: 'hazard',
   reasons: [],
 };
 
@@ -27,11 +26,16 @@ test('a leak prediction is scored if the leak runs its course, but not if the ag
   const loaded = loadAgentFiles({ policy: join(packageRoot(), 'sim', 'policy.yaml'), playbooks: [] });
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
   const scenario = { ...builtInScenario('memory-leak'), durationMs: 25 * minuteMs };
-  const [left, ended] = [[], loaded.files.playbooks].map(
-    (playbooks) => simulateScenario(scenario, 2, { ...loaded.files, playbooks }).shell!.agent.knowledge,
+  const runs = [[], loaded.files.playbooks].map((playbooks) =>
+    simulateScenario(scenario, 2, { ...loaded.files, playbooks }),
   );
-  expect(left!.predictionsScored).toMatchObject([{ kind: 'killed at its memory limit', held: true }]);
-  expect([ended!.predictions.size, ended!.predictionsScored.length]).toEqual([1, 0]);
+  const [left, ended] = runs.map(({ shell }) => shell!.agent.knowledge);
+  // It is scored once in each grade that it passed through.
+  expect(new Set(left!.predictionsScored.map(({ kind, held }) => `${kind} ${held}`))).toEqual(
+    new Set(['killed at its memory limit true']),
+  );
+  expect(runs[1]!.rows.map(({ record }) => record.type)).toContain('failure-prediction');
+  expect(ended!.predictionsScored).toEqual([]);
 });
 
 test('the view shows the observed hit rate of similar predictions, and "not known yet" below five cases', () => {

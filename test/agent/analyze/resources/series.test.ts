@@ -112,7 +112,7 @@ test('each volume of a node is compared with its own size', () => {
   } as const;
   const metrics = new Set<string | null>();
   for (let i = 0; i < 120; i += 1) {
-    const nowMs = startMs + i * 5_000;
+    const nowMs = startMs + i * 10_000;
     const used = (value: number, attributes?: Record<string, string>): Observation => ({
       ...{ kind: 'metric', source: 'host', observedAtMs: nowMs, entity: { kind: 'node', id: 'node-1' }, value },
       ...{ name: 'disk.usage', unit: 'By', type: 'gauge', ...(attributes === undefined ? {} : { attributes }) },
