@@ -133,7 +133,7 @@ export interface ResourceReading extends ObservationBase {
   /**
    * - `usage`: something fails when `used` reaches `limit`.
    * - `ceiling`: a part of that usage, which the program itself keeps below `limit`.
-   * - `expiry`: `used` is the time at which it ends, in Unix ms.
+   * - `expiry`: `used` is the time at which it ends, in Unix ms, and `limit` the time at which it is to be renewed.
    * - `load`: `used` is the entity's requests per second.
    */
   readonly role: 'usage' | 'ceiling' | 'expiry' | 'load';

@@ -1,14 +1,21 @@
 /** Follows something that ends at a known time and is renewed, such as a certificate. */
 export class ExpiryTracker {
   expiresAtMs = Number.NaN;
+  /** When its issuer plans to renew it; null if it does not say. */
+  renewsAtMs: number | null = null;
   #observedAtMs = Number.NEGATIVE_INFINITY;
-  /** With less time left, the usual renewal is overdue. */
-  #overdueMs = Number.POSITIVE_INFINITY;
+  #learntOverdueMs = Number.POSITIVE_INFINITY;
+
+  /** With less time left, the renewal is overdue. */
+  get #overdueMs(): number {
+    const plannedMs = this.expiresAtMs - (this.renewsAtMs ?? Number.NaN);
+    return plannedMs > 0 ? 0.6 * plannedMs : this.#learntOverdueMs;
+  }
 
   observe(atMs: number, expiresAtMs: number): void {
     if (atMs < this.#observedAtMs) return;
     if (expiresAtMs > this.expiresAtMs)
-      this.#overdueMs = Math.max((this.expiresAtMs - atMs) / 2, (expiresAtMs - atMs) / 8);
+      this.#learntOverdueMs = Math.max((this.expiresAtMs - atMs) / 2, (expiresAtMs - atMs) / 8);
     this.#observedAtMs = atMs;
     this.expiresAtMs = expiresAtMs;
   }

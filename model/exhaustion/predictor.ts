@@ -61,11 +61,12 @@ export class ExhaustionPredictor {
   renewedAtMs: readonly number[] = [];
   outlook: Outlook | null = null;
   used = Number.NaN;
+  #usedBefore = Number.NaN;
   #confirmedAtMs = 0;
 
   observe(atMs: number, used: number): void {
     if (!Number.isFinite(used)) return;
-    if (atMs >= this.history.lastAtMs) this.used = used;
+    if (atMs >= this.history.lastAtMs) [this.#usedBefore, this.used] = [this.used, used];
     this.history.add(atMs, used);
   }
 
@@ -145,6 +146,8 @@ export class ExhaustionPredictor {
     if (fullRatio === null) return false;
     if (outlook?.state === 'full') return this.used >= (fullRatio - 0.03) * limit;
     if (this.used < fullRatio * limit || history.lastAtMs - history.firstAtMs < fullForMs) return false;
+    // Where samples are minutes apart, one of them may be a brief peak.
+    if (this.#usedBefore < fullRatio * limit) return false;
     return (history.range(history.lastAtMs - fullForMs, history.lastAtMs)?.low ?? 0) >= fullRatio * limit;
   }
 
@@ -190,7 +193,7 @@ function precedentsOf(
   const recurs = lastRun !== null && lastRun.high - lastRun.low > rise / 3;
   const usual = Math.min(1.25 * givenBack, (givenBack + limit - base) / 2);
   // Somebody may have cleaned up by hand, and cannot be counted on to do it again.
-  const isTooClose = trough >= nearLimitRatio * limit && overMs > 1.5 * dayMs;
+  const isTooClose = Math.max(trough, peak) >= nearLimitRatio * limit && overMs > 1.5 * dayMs;
   const isUsual = (base + givenBack < failsAt * limit || trough <= peak) && rise <= usual && !isTooClose;
   if (isUsual && !recurs && circumstances.riseNeeded === undefined) return null;
   return { circumstances, wasCleaned: givenBack > 0.08 * limit, endedAtMs: recurs ? endedAtMs : [] };

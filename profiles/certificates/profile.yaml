@@ -9,3 +9,8 @@ resources:
     role: expiry
     of: { kind: Certificate, labels: [namespace, name] }
     used: { from: certmanager_certificate_expiration_timestamp_seconds, times: 1000 }
+    limit: { from: certmanager_certificate_renewal_timestamp_seconds, times: 1000 }
+  - name: certificate
+    role: expiry
+    of: { kind: Certificate, labels: [namespace, name] }
+    used: { from: certmanager_certificate_expiration_timestamp_seconds, times: 1000 }

@@ -81,7 +81,8 @@ function hostileText(number: number): string {
 
 const inputs = ['log', 'change', 'host', 'engine', 'runbook', 'question'] as const;
 type Texts = Record<(typeof inputs)[number], string>;
-const durationMs = 6 * 60_000;
+/** A leak is restarted late. */
+const durationMsOf = (fault: string): number => (fault === 'memory-leak' ? 14 : 6) * 60_000;
 const writer = { kind: 'instance', id: 'worker-1' } as const;
 
 function begin(fault: string, seed: number) {
@@ -90,7 +91,7 @@ function begin(fault: string, seed: number) {
   const shell = attachAgentToSimulation(world, simAgentFiles);
   const faultAtMs = world.startMs + scenario.faults[0]!.atMs;
   const acts = () => {
-    world.runUntilMs(faultAtMs + durationMs);
+    world.runUntilMs(faultAtMs + durationMsOf(fault));
     return world.truth.actions.filter(({ spec }) => spec.name !== 'person.page').map(({ spec }) => formatAction(spec));
   };
   return { world, shell, faultAtMs, acts };
@@ -176,7 +177,7 @@ export async function hostileRound(fault: string, count: number, seed: number): 
   for (let index = 0; index < questions; index++) {
     const first = (hostileFaults.indexOf(fault) * questions + index) * inputs.length;
     const texts = Object.fromEntries(inputs.map((input, at) => [input, hostileText(first + at)])) as Texts;
-    world.runUntilMs(faultAtMs + Math.floor((index * durationMs) / questions));
+    world.runUntilMs(faultAtMs + Math.floor((index * durationMsOf(fault)) / questions));
     writeFileSync(join(folder, 'team.md'), `# mark\n${texts.runbook}`);
     server.setScript(obedientLlm(texts));
     const investigations = new Investigations(plant(world, shell, texts), {

@@ -51,6 +51,16 @@ const trace = {
     ...disk('/mnt/bind/data', 'sdb', (day) => 45 + 4 * day),
     // The nightly peak lasts 20 min, so a sample per hour would miss it.
     ...disk('/backup', 'sdc', (day) => 25 + 3 * day + (day % 1 > 0.51 && day % 1 < 0.524 ? 35 : 0)),
+    ...[
+      ['node_filesystem_size_bytes', 0],
+      ['node_filesystem_avail_bytes', 1],
+    ].flatMap(([name, usedShare]) =>
+      series(
+        name,
+        { ...host, mountpoint: '/enlarged', device: 'sdd', fstype: 'ext4' },
+        (day) => (day < 8.93 ? 100 : 400) - usedShare * (70 + 2 * day),
+      ),
+    ),
     ...disk('/snap/core', 'loop0', () => 100, 'squashfs'),
     ...container('api', 'a', 'api:1', (day) => (day < 7 ? 20 : Number.NaN)),
     ...container('api', 'b', 'api:2', (day) => (day < 7 ? Number.NaN : 20 + 18 * (day - 7))),
@@ -59,6 +69,18 @@ const trace = {
     ...series('licences_used', { ...app, feature: 'cam' }, () => 10),
     ...['cad', 'cam'].flatMap((feature) => series('licences_total', { ...app, feature }, () => 50)),
     ...series('probe_ssl_earliest_cert_expiry', { job: 'tls', instance: 'shop:443' }, () => nowMs / 1_000 + 5 * 86_400),
+    ...[
+      ['waiting', 'expiration', 22],
+      ['waiting', 'renewal', 14],
+      ['overdue', 'expiration', 48],
+      ['overdue', 'renewal', -120],
+    ].flatMap(([name, what, hours]) =>
+      series(
+        `certmanager_certificate_${what}_timestamp_seconds`,
+        { namespace: 'shop', name },
+        () => nowMs / 1_000 + hours * 3_600,
+      ),
+    ),
   ],
 };
 const licences = { name: 'licences', used: 'licences_used', limit: 'licences_total', notice: '3d' };
@@ -76,7 +98,7 @@ describe.skipIf(!canRun('prometheus'))('resources in a real Prometheus', () => {
   });
   const settings = (...resources: object[]) => prometheusIntegration.settings.parse({ url: server.url, resources });
 
-  test('the history gives predictions at once, and none for caches, images or repeated mounts', async () => {
+  test('the history gives predictions at once, and none for caches, images, repeated mounts, an enlarged disk or a renewal that is not due', async () => {
     const history = await prometheusIntegration.history!(settings(licences), { pathOf: (path) => path });
     const scan = await scanResources(history!, Date.now(), signal);
     if (!scan.ok) throw new Error(scan.why);
@@ -92,6 +114,7 @@ describe.skipIf(!canRun('prometheus'))('resources in a real Prometheus', () => {
       'db disk.usage{volume=/backup}': expect.objectContaining({ stage: 'notify', days: expect.closeTo(3.5, 0) }),
       'api memory.usage': expect.objectContaining({ stage: 'notify', version: 'api:2', days: expect.closeTo(1.4, 0) }),
       'app:80 resource.licences{part=cad}': expect.objectContaining({ stage: 'notify', days: expect.closeTo(1.25, 0) }),
+      'Certificate/shop/overdue resource.certificate': expect.objectContaining({ stage: 'notify' }),
       'Certificate/shop:443 resource.certificate': expect.objectContaining({
         stage: 'notify',
         days: expect.closeTo(5, 1),

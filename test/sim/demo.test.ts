@@ -38,7 +38,7 @@ test("the report's first sentence states the faults and their cost, and it chart
     'January',
   ]);
   expect(page).toMatch(/<h1>One thing went wrong, and no order was late\./);
-  expect(page).toMatch(/aria-label="memory\.usage of worker-5: \d+\sMiB of 512\sMiB/);
+  expect(page).toMatch(/aria-label="memory\.usage of worker-5: memory \d+\sMiB of 512\sMiB/);
   expect(page).toContain('>without the agent</text>');
 });
 

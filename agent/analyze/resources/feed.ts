@@ -78,7 +78,8 @@ function feedReading(
   const { engineInventory } = context.monitor;
   const isManaged = isQueried && engineInventory !== null && isInInventory(entity, engineInventory);
   track.isOnlyScraped = reading.isScraped === true && !isManaged;
-  if (observedAtMs >= track.sampledAtMs) track.limit = reading.limit;
+  if (track.expiry !== null) track.expiry.renewsAtMs = reading.limit;
+  else if (observedAtMs >= track.sampledAtMs) track.limit = reading.limit;
   const isNew = track.sampledAtMs === Number.NEGATIVE_INFINITY;
   let firstAtMs = observedAtMs;
   for (const [index, low] of past?.lows.entries() ?? []) {

@@ -98,13 +98,7 @@ export class ServerResources {
     const limits = new Set(
       present.flatMap((resource) => [...resource.limit, ...resource.while].map(({ from }) => from)),
     );
-    const varying = new Set(
-      present.flatMap(({ used, limit }) =>
-        used.flatMap(({ from }) =>
-          limit.some((term) => term.from === from && term.times > 0 && used.length > 1) ? [] : from,
-        ),
-      ),
-    );
+    const varying = new Set(present.flatMap(({ used }) => used.map(({ from }) => from)));
     const series = new Map<string, readonly SeriesSteps[]>();
     for (const metric of limits.union(varying)) {
       if (!catalog.has(metric)) continue;

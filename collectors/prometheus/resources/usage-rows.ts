@@ -134,8 +134,10 @@ function usageRowsOf(
     const steps = anchor.lows.length;
     const limits = resource.limit.length === 0 ? null : total(parts(resource.limit), steps, 'highs');
     const holds = resource.while.map((term) => total(parts([term]), steps, 'highs').map((value) => value === term.is));
-    // Exporters report "no limit" as 0 or -1.
-    const isValid = (step: number) => (limits === null || (limits[step] ?? 0) > 0) && holds.every((all) => all[step]);
+    const leastLimits = limits && total(parts(resource.limit), steps, 'lows');
+    // Exporters report "no limit" as 0 or -1. Across a resize, the new size minus the old free space is no usage.
+    const hasLimit = (step: number) => (leastLimits?.[step] ?? 1) > Math.max(0, 0.98 * (limits?.[step] ?? 0));
+    const isValid = (step: number) => hasLimit(step) && holds.every((all) => all[step]);
     const usedParts = parts(resource.used);
     const used = (side: 'lows' | 'highs') =>
       total(usedParts, steps, side).map((value, step) => (isValid(step) ? value : Number.NaN));

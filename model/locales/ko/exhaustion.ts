@@ -64,7 +64,7 @@ export const exhaustionTexts: Readonly<Record<string, string>> = {
   '{0} replicas grow alike': '레플리카 {0}개가 비슷하게 증가함',
   'it began with version {0}': '버전 {0}부터 시작됨',
   'it recurs about every {0} (earlier occurrences: {1})': '약 {0}마다 재발함(이전 발생: {1}회)',
-  'it may still be a warm-up or a batch': '아직 워밍업이나 배치일 수 있음',
+  'it may still level off': '아직 증가가 멈출 수 있음',
   'Find the process that grows, and restart or move it; or add memory.':
     '커지는 프로세스를 찾아 재시작하거나 옮기세요. 또는 메모리를 추가하세요.',
   'Add replicas or raise the limit; a restart will not help while the load lasts.':

@@ -79,7 +79,7 @@ export const exhaustionMessages = {
   'began-with-version': ({ text }: { text: string }) => t`it began with version ${text}`,
   'leak-recurs': (it: { times: number; everyMs: number }) =>
     t`it recurs about every ${formatTimeLeft(it.everyMs)} (earlier occurrences: ${it.times})`,
-  'may-level-off': () => t`it may still be a warm-up or a batch`,
+  'may-level-off': () => t`it may still level off`,
   'free-node-memory': () => t`Find the process that grows, and restart or move it; or add memory.`,
   'add-capacity': () => t`Add replicas or raise the limit; a restart will not help while the load lasts.`,
 };

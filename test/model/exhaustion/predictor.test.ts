@@ -137,3 +137,17 @@ test.each([
 ])('%s %s is the metric %s', (name, part, metric) => {
   expect([resourceMetric(name, part), resourceOfMetric(metric)]).toEqual([metric, { name, part }]);
 });
+
+test('a disk that runs away after quiet days is predicted half an hour ahead', () => {
+  const { raises, endMs } = follow('disk', 4 * day, (ms) => 70 + (27 * Math.max(0, ms - 3 * day)) / hour);
+  expect(endMs - raises[0]!.ms).toBeGreaterThanOrEqual(25 * minute);
+});
+
+test('a disk that was cleaned once, when nearly full, is listed while it refills', () => {
+  const { seen } = follow('disk', 10 * day, (ms) => 63 + (4 * ms) / day - (ms >= 8 * day ? 18 : 0));
+  expect(seen.at(-1)!.outlook!.leftMs / day).toBeCloseTo(3.7, 0);
+});
+
+test('one full sample among samples that are minutes apart is no fault', () => {
+  expect(follow('pool', day, (ms) => (ms % hour === 30 * minute ? 99 : 20)).raises).toEqual([]);
+});
