@@ -20,6 +20,8 @@ export interface Circumstances {
   readonly version?: string;
   /** Overrides how many times the headroom it must have grown. */
   readonly riseNeeded?: number;
+  /** Overrides the share of the growth that must be given back to end a prediction. */
+  readonly fallNeeded?: number;
 }
 
 /** Where a resource is heading. */
@@ -152,10 +154,11 @@ export class ExhaustionPredictor {
   }
 
   /** Whether much of the growth is gone, or the limit was raised. */
-  #isGivenBack({ growth, limit: before }: Outlook, limit: number): boolean {
+  #isGivenBack({ growth, limit: before, circumstances: { fallNeeded = 0.25 } }: Outlook, limit: number): boolean {
     if (limit > 1.02 * before) return true;
     if (growth === null) return this.used < nearLimitRatio * limit;
-    return this.used < growth.trough - Math.max(0.25 * (growth.trough - growth.base), 0.02 * limit, growth.ripple / 2);
+    const fall = Math.max(fallNeeded * (growth.trough - growth.base), 0.02 * limit, growth.ripple / 2);
+    return this.used < growth.trough - fall;
   }
 
   /** The standing prediction during a pause; null once the pause has lasted half as long as the growth. */
