@@ -23,6 +23,7 @@ import { startPrometheus } from './prediction/prometheus.ts';
 
 const pollMs = 15_000;
 const polls = 40;
+const access = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
 
 /** Descriptors of one process each: a tenth leak, and the rest follow the day. All move enough to be predicted again. */
 function usageAt(index: number, ageMs: number): number {
@@ -70,7 +71,7 @@ function retainedMegabytes(): number {
 
 /** The collector's polls and the prediction, on virtual time, after the backfill. */
 async function watch(url: string, startMs: number, count: number): Promise<BenchRow[]> {
-  const reader = createPrometheusServerReader({ server: { url }, only: {} });
+  const reader = createPrometheusServerReader({ server: { ...access, url }, only: {} });
   const { signal } = new AbortController();
   const inventory = await reader.readInventory(signal);
   if (!inventory.ok || inventory.found === null) throw new Error('the server lists no target');
@@ -132,7 +133,7 @@ export async function benchResources(count = 10_000): Promise<BenchRow[]> {
     await using server = await startPrometheus('/dev/null', data);
     const watching = await watch(server.url, nowMs, count);
     const beganMs = performance.now();
-    const history = prometheusHistory({ server: { url: server.url }, only: {} });
+    const history = prometheusHistory({ server: { ...access, url: server.url }, only: {} });
     const scan = await scanResources(history, nowMs, new AbortController().signal);
     if (!scan.ok || scan.found.watched !== count)
       throw new Error(`the scan is incomplete: ${JSON.stringify(scan).slice(0, 300)}`);

@@ -1,5 +1,6 @@
 import type { HistoryResult, HistorySource, HistoryWindow, SteppedTimeRange } from '../../agent/ports.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
+import { t } from '../../model/messages/language.ts';
 import type { Observation } from '../../model/observation.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { historicalAlertsFromSeries } from './alerts.ts';
@@ -35,7 +36,10 @@ export function prometheusHistory(source: PrometheusSource): HistorySource {
           ? []
           : await resources.backfill(snapshot, { nowMs, resources: readings.length }, signal, emit);
       emit(readings);
-      return { ok: true, found: [...new Set([...failures, ...gaps].map(formatHttpFailure))] };
+      const unread = (source.resources ?? [])
+        .filter(({ name }) => !readings.some(({ type }) => type.name === name))
+        .map(({ name }) => t`resource ${name} has no series with a limit; homeostat doctor checks its queries`);
+      return { ok: true, found: [...new Set([...failures, ...gaps].map(formatHttpFailure)), ...unread] };
     },
   };
 }

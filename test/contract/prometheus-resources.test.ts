@@ -39,6 +39,16 @@ const container = (name: string, id: string, image: string, rss: (day: number) =
     ...series('container_start_time_seconds', labels, whileItRuns(1)),
   ];
 };
+const enlarged = { ...host, mountpoint: '/enlarged', device: 'sdd', fstype: 'ext4' };
+const sizeAt = (day: number) => (day < 8.93 ? 100 : 400);
+const managedCertificate = (name: string, hoursAhead: Record<string, number>) =>
+  Object.entries(hoursAhead).flatMap(([what, hours]) =>
+    series(
+      `certmanager_certificate_${what}_timestamp_seconds`,
+      { namespace: 'shop', name },
+      () => nowMs / 1_000 + hours * 3_600,
+    ),
+  );
 const app = { job: 'app', instance: 'app:80' };
 const trace = {
   step: stepS,
@@ -51,16 +61,8 @@ const trace = {
     ...disk('/mnt/bind/data', 'sdb', (day) => 45 + 4 * day),
     // The nightly peak lasts 20 min, so a sample per hour would miss it.
     ...disk('/backup', 'sdc', (day) => 25 + 3 * day + (day % 1 > 0.51 && day % 1 < 0.524 ? 35 : 0)),
-    ...[
-      ['node_filesystem_size_bytes', 0],
-      ['node_filesystem_avail_bytes', 1],
-    ].flatMap(([name, usedShare]) =>
-      series(
-        name,
-        { ...host, mountpoint: '/enlarged', device: 'sdd', fstype: 'ext4' },
-        (day) => (day < 8.93 ? 100 : 400) - usedShare * (70 + 2 * day),
-      ),
-    ),
+    ...series('node_filesystem_size_bytes', enlarged, sizeAt),
+    ...series('node_filesystem_avail_bytes', enlarged, (day) => sizeAt(day) - 70 - 2 * day),
     ...disk('/snap/core', 'loop0', () => 100, 'squashfs'),
     ...container('api', 'a', 'api:1', (day) => (day < 7 ? 20 : Number.NaN)),
     ...container('api', 'b', 'api:2', (day) => (day < 7 ? Number.NaN : 20 + 18 * (day - 7))),
@@ -69,18 +71,8 @@ const trace = {
     ...series('licences_used', { ...app, feature: 'cam' }, () => 10),
     ...['cad', 'cam'].flatMap((feature) => series('licences_total', { ...app, feature }, () => 50)),
     ...series('probe_ssl_earliest_cert_expiry', { job: 'tls', instance: 'shop:443' }, () => nowMs / 1_000 + 5 * 86_400),
-    ...[
-      ['waiting', 'expiration', 22],
-      ['waiting', 'renewal', 14],
-      ['overdue', 'expiration', 48],
-      ['overdue', 'renewal', -120],
-    ].flatMap(([name, what, hours]) =>
-      series(
-        `certmanager_certificate_${what}_timestamp_seconds`,
-        { namespace: 'shop', name },
-        () => nowMs / 1_000 + hours * 3_600,
-      ),
-    ),
+    ...managedCertificate('waiting', { expiration: 22, renewal: 14 }),
+    ...managedCertificate('overdue', { expiration: 48, renewal: -120 }),
   ],
 };
 const licences = { name: 'licences', used: 'licences_used', limit: 'licences_total', notice: '3d' };
@@ -121,6 +113,14 @@ describe.skipIf(!canRun('prometheus'))('resources in a real Prometheus', () => {
       }),
     });
     expect(scan.found.notes).toEqual([]);
+  });
+
+  test('a scan says that a declared resource was not found', async () => {
+    const mistyped = settings({ ...licences, used: 'licenses_used' });
+    const history = await prometheusIntegration.history!(mistyped, { pathOf: (path) => path });
+    expect(await scanResources(history!, Date.now(), signal)).toMatchObject({
+      found: { notes: [expect.stringContaining('resource licences has no series')] },
+    });
   });
 
   test.each([

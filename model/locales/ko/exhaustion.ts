@@ -64,6 +64,9 @@ export const exhaustionTexts: Readonly<Record<string, string>> = {
   '{0} replicas grow alike': '레플리카 {0}개가 비슷하게 증가함',
   'it began with version {0}': '버전 {0}부터 시작됨',
   'it recurs about every {0} (earlier occurrences: {1})': '약 {0}마다 재발함(이전 발생: {1}회)',
+  'at its limit': '한도에 도달함',
+  'resource {0} has no series with a limit; homeostat doctor checks its queries':
+    '리소스 {0}에 한도가 있는 시계열이 없습니다. homeostat doctor로 쿼리를 확인하세요',
   'it may still level off': '아직 증가가 멈출 수 있음',
   'Find the process that grows, and restart or move it; or add memory.':
     '커지는 프로세스를 찾아 재시작하거나 옮기세요. 또는 메모리를 추가하세요.',

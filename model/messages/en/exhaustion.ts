@@ -65,7 +65,9 @@ export const exhaustionMessages = {
   'resource-stalls': (it: Usage) => t`${formatUsage(it)}, and not falling`,
   'resource-full': (it: Usage) => t`${formatUsage(it)} in use`,
   'runs-out-in': (it: { inMs: number; soonestMs: number; latestMs: number }) =>
-    t`limit in ${formatTimeLeft(it.inMs)} (${formatTimeLeft(it.soonestMs)} to ${formatTimeLeft(it.latestMs)})`,
+    it.inMs <= 1_000
+      ? t`at its limit`
+      : t`limit in ${formatTimeLeft(it.inMs)} (${formatTimeLeft(it.soonestMs)} to ${formatTimeLeft(it.latestMs)})`,
   'time-left': ({ ms }: { ms: number }) => formatTimeLeft(ms),
   'expires-in': ({ inMs }: { inMs: number }) =>
     inMs > 0 ? t`expires in ${formatTimeLeft(inMs)}` : t`expired ${formatTimeLeft(-inMs)} ago`,
