@@ -13,7 +13,7 @@ restart_services() {
   [[ $lines == *$'services\tread' ]] || refuse 'systemd does not list its services'
   for one; do
     name=${one%=*}
-    IFS='|' read -r _ _ now _ _ _ run _ rule < <(grep -F $'service\t'"$name"$'\t' <<<"$lines" | tr '\t' '|')
+    IFS='|' read -r _ _ now _ _ _ run _ rule _ < <(grep -F $'service\t'"$name"$'\t' <<<"$lines" | tr '\t' '|')
     [ "${rule:-allowed}" = allowed ] && grep -qsxF "$name" "$state/ran" && ! any_matches "$name" "${unit_patterns[@]}" "${never_restart[@]}" ||
       refuse "$name may not be restarted"
     [ "${run:-none}" = "${one##*=}" ] || continue
