@@ -36,6 +36,10 @@ const thresholds: readonly (readonly [times: number, applies: (rise: Rise) => bo
   // It is no nightly job.
   [2.6, ({ hasSeenDay, grownMs }) => hasSeenDay || grownMs >= 4.5 * hourMs],
   [1.2, ({ hasSeenDay, leftMs }) => hasSeenDay && leftMs <= hourMs],
+  [
+    0.6,
+    ({ hasSeenDay, grownMs, leftMs, isData }) => hasSeenDay && isData && grownMs >= 30 * minuteMs && leftMs <= hourMs,
+  ],
   [1.4, ({ hasSeenDay, grownMs, isData }) => hasSeenDay && grownMs >= 6 * hourMs && !isData],
   [1, ({ grownMs, isData }) => grownMs >= overDayMs && !isData],
   [0.5, ({ grownMs, level, wasCleaned }) => grownMs >= overDayMs && level >= (wasCleaned ? 0.86 : 0.785)],
