@@ -67,7 +67,11 @@ export function incidentTimeline(knowledge: Knowledge, view: IncidentView): Inci
         ...notificationLines(view.notifications),
         ...operatorActivity(knowledge, knowledge.incidents.get(incident.id)!),
       ].map(({ atMs, text }): TimelineEvent => ({ atMs, tone: 'other', what: t`People`, text: html`${text}` })),
-      ...decisions.flatMap(({ id }) => decisionEvents(decisionView(knowledge, id)!)),
+      ...decisions
+        .map(({ id }) => decisionView(knowledge, id)!)
+        // A plan that only waited until it was due is told by the one that replaced it.
+        .filter(({ plan, state }, index) => !(plan.waits && state === 'planned' && index < decisions.length - 1))
+        .flatMap(decisionEvents),
     ].toSorted((a, b) => a.atMs - b.atMs),
   };
 }
