@@ -23,7 +23,8 @@ const loadFactorMin = 1.3;
 /** Reads the load, the other replicas, the program's own ceiling and the deploys over the time of a growth. */
 export function circumstancesOf(scope: Scope, growth: Growth): Circumstances {
   // An indicator that a partial remedy has lowered may well rise again.
-  if (scope.track.role === 'bound') return { riseNeeded: Math.max(0.25, noiseOf(growth, scope.limit)), fallNeeded: 0.6 };
+  if (scope.track.role === 'bound')
+    return { riseNeeded: Math.max(0.25, noiseOf(growth, scope.limit)), fallNeeded: 0.6 };
   if (isBounded(scope, growth)) return { isBounded: true };
   const { type, entity, startedAtMs } = scope.track;
   // More requests write more data, but the disk is no less full for it.
