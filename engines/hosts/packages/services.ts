@@ -23,6 +23,8 @@ export interface ServiceStatus {
 export interface ReplacedCode {
   /** The run in which each service was found on replaced code. */
   readonly staleRuns: ReadonlyMap<string, string>;
+  /** The run of every service at the time of the listing. */
+  readonly runs: ReadonlyMap<string, string>;
   readonly staleProcesses: readonly string[];
   readonly packagesOf: ReadonlyMap<string, readonly string[]>;
   readonly hasNewKernel: boolean;
@@ -75,6 +77,7 @@ export function parseReplacedCode(rows: Rows): ReplacedCode {
   const services = parseServiceStatus(rows, 0).services ?? [];
   return {
     staleRuns: new Map(services.filter(({ name }) => stale.has(name)).map(({ name, run }) => [name, run])),
+    runs: new Map(services.map(({ name, run }) => [name, run])),
     staleProcesses: rows('stale-process').flat().filter(Boolean).slice(0, 50),
     packagesOf: new Map([...uses].map(([name, all]) => [name, all.map(([, used = '']) => used)])),
     hasNewKernel: rows('reboot').flat().includes('kernel'),
@@ -95,12 +98,15 @@ export function serviceFactsOf(
   staleUnits: readonly string[],
 ): Pick<HostPackages, 'services' | 'shortages' | 'staleUnits' | 'staleProcesses' | 'hasNewKernel'> {
   const { services, shortages } = status;
-  const { staleProcesses, hasNewKernel, packagesOf } = code;
+  const { staleProcesses, hasNewKernel, packagesOf, runs } = code;
+  // The next listing takes a while, and until then a restarted unit would be reported as left undone.
+  const hasRestarted = (unit: string) =>
+    services?.some(({ name, run }) => name === unit && (runs.get(name) ?? run) !== run);
   return {
     ...(services !== undefined && {
       services: services?.map((one) => ({ ...one, packages: packagesOf.get(one.name) ?? [] })) ?? null,
     }),
-    staleUnits: [...new Set([...staleUnits, ...staleServicesOf(status, code)])],
+    staleUnits: [...new Set([...staleUnits.filter((unit) => !hasRestarted(unit)), ...staleServicesOf(status, code)])],
     shortages,
     staleProcesses,
     hasNewKernel,

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { parseServiceStatus } from '../../../engines/hosts/packages/services.ts';
+import { parseReplacedCode, parseServiceStatus, serviceFactsOf } from '../../../engines/hosts/packages/services.ts';
 
 const script = fileURLToPath(new URL('../../../engines/hosts/packages/host/services.sh', import.meta.url));
 const bash = (code: string, given: string) =>
@@ -62,4 +62,13 @@ test.each([
     'Id=new.service\nNames=new.service\nActiveState=active',
   );
   expect(line?.split('\t').at(-1)).toBe(names);
+});
+
+test('a listed unit that has restarted since the listing is no longer stale', () => {
+  const rowsAt = (run: string) => (kind: string) =>
+    ({ service: [['shop.service', 'running', 'daemon', '0', '', run, 'yes', 'listed']], services: [['read']] })[kind] ??
+    [];
+  const staleAt = (run: string) =>
+    serviceFactsOf(parseServiceStatus(rowsAt(run), 0), parseReplacedCode(rowsAt('a')), ['shop.service']).staleUnits;
+  expect([staleAt('a'), staleAt('b')]).toEqual([['shop.service'], []]);
 });
