@@ -3,6 +3,7 @@ import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
 import { type Diagnosis, diagnosisConfidenceMin, type Incident, type RankedCause } from '../../../model/incident.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { isMemoryLeak } from '../../analyze/diagnose/exhaustion-causes.ts';
 import { isUrgentStage } from '../../knowledge/exhaustions.ts';
 import { evaluateCondition, type PlaybookConditionFacts } from '../conditions.ts';
 import type { Playbook } from '../playbook.ts';
@@ -50,9 +51,8 @@ export function unnamedLeaks({ signalIds }: Incident, { causes }: Diagnosis, rai
   const confidence = Math.max(diagnosisConfidenceMin, Math.min(measuredLeakConfidence, belowLeading));
   return raised.flatMap((signal): RankedCause[] => {
     const { id, entity, explanation } = signal;
-    const facts = exhaustionOfSignal(signal);
-    if (facts?.pattern !== 'leak' || !signalIds.includes(id)) return [];
-    const kind = facts.resource === 'memory' || facts.resource === 'heap' ? 'memory-leak' : 'resource-leak';
+    if (exhaustionOfSignal(signal)?.pattern !== 'leak' || !signalIds.includes(id)) return [];
+    const kind = isMemoryLeak(signal) ? 'memory-leak' : 'resource-leak';
     const isNamed = (cause: RankedCause) =>
       cause.kind === kind && isSameEntity(cause.entity, entity) && cause.confidence >= diagnosisConfidenceMin;
     const evidenceFor = [{ id: 'E1', signalId: id, text: explanation }];
