@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [static, test, campaigns, docker, engines, hosts, outages, kubernetes]
+        stage: [static, test, simulation, campaigns, docker, engines, hosts, outages, kubernetes]
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/run
