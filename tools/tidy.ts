@@ -1,6 +1,6 @@
 /**
  * `npm run tidy` checks what the compiler and linter cannot: import layering, purity of the core, sizes, dead exports
- * and names. It prints every failure with its reason and exits with 1.
+ * and names. It prints every failure with its reason and exits with 1. A long file is only a warning.
  * `--tighten` lowers the function length limit in `ratchet.json` to the current longest function.
  */
 import { execFileSync } from 'node:child_process';
@@ -15,7 +15,13 @@ import { checkImports, checkPlaybookFolder } from './tidy/import-rules.ts';
 import { checkBannedJargonInNames, checkNaming } from './tidy/naming.ts';
 import { checkActuatorCallSites, checkPurity } from './tidy/purity.ts';
 import { checkFetchSetsRedirect } from './tidy/redirects.ts';
-import { checkFileAndFunctionLengths, functionLinesGoal, functionSizes, summarizeCodeLengths } from './tidy/sizes.ts';
+import {
+  checkFunctionLengths,
+  functionLinesGoal,
+  functionSizes,
+  summarizeCodeLengths,
+  warnOfLongFiles,
+} from './tidy/sizes.ts';
 import { readSourceFile } from './tidy/source-file.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -46,11 +52,12 @@ const failures = [
     ...checkEngineNames(file, engines),
   ]),
   ...checkPlaybookFolder(paths),
-  ...checkFileAndFunctionLengths(files, ratchet),
+  ...checkFunctionLengths(files, ratchet),
   ...checkDeadExports(files),
   ...checkImportCycles(files),
   ...checkFolderCycles(files),
 ];
+for (const warning of warnOfLongFiles(files)) console.error(`warning: ${formatViolation(warning)}`);
 for (const failure of failures) console.error(formatViolation(failure));
 console.log(summarizeCodeLengths(files));
 const naming = failures.filter(({ rule }) => rule.startsWith('engine-name'));

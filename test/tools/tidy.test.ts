@@ -6,7 +6,7 @@ import { checkImports, checkPlaybookFolder } from '../../tools/tidy/import-rules
 import { checkBannedJargonInNames, checkNaming } from '../../tools/tidy/naming.ts';
 import { checkActuatorCallSites, checkPurity } from '../../tools/tidy/purity.ts';
 import { checkFetchSetsRedirect } from '../../tools/tidy/redirects.ts';
-import { checkFileAndFunctionLengths } from '../../tools/tidy/sizes.ts';
+import { checkFunctionLengths, warnOfLongFiles } from '../../tools/tidy/sizes.ts';
 import { readSourceFile } from '../../tools/tidy/source-file.ts';
 
 const rulesOf = (failures: readonly { rule: string }[]) => failures.map(({ rule }) => rule.split(':')[0]);
@@ -132,16 +132,16 @@ test('a playbook folder holds data only', () => {
 
 test('reports a function longer than the ratchet limit, which never exceeds the ceiling', () => {
   const long = (lines: number) => readSourceFile('cli/x.ts', `\nfunction long() {\n${'f();\n'.repeat(lines - 2)}}\n`);
-  expect(checkFileAndFunctionLengths([long(60)], { longestFunctionLines: 60 })).toEqual([]);
-  expect(checkFileAndFunctionLengths([long(61)], { longestFunctionLines: 60 })).toMatchObject([{ line: 2 }]);
-  expect(checkFileAndFunctionLengths([long(71)], { longestFunctionLines: 500 })).toHaveLength(1);
-  expect(checkFileAndFunctionLengths([long(50)], { longestFunctionLines: 10 })).toEqual([]);
+  expect(checkFunctionLengths([long(60)], { longestFunctionLines: 60 })).toEqual([]);
+  expect(checkFunctionLengths([long(61)], { longestFunctionLines: 60 })).toMatchObject([{ line: 2 }]);
+  expect(checkFunctionLengths([long(71)], { longestFunctionLines: 500 })).toHaveLength(1);
+  expect(checkFunctionLengths([long(50)], { longestFunctionLines: 10 })).toEqual([]);
 });
 
-test('a file over 400 lines fails', () => {
+test('a file over 400 lines gets a warning, and does not fail', () => {
   const file = (lines: number) => readSourceFile('cli/x.ts', 'f();\n'.repeat(lines));
-  expect(checkFileAndFunctionLengths([file(400)], { longestFunctionLines: 70 })).toEqual([]);
-  expect(rulesOf(checkFileAndFunctionLengths([file(401)], { longestFunctionLines: 70 }))).toEqual(['file-length']);
+  expect(checkFunctionLengths([file(401)], { longestFunctionLines: 70 })).toEqual([]);
+  expect(rulesOf(warnOfLongFiles([file(400), file(401)]))).toEqual(['file-length']);
 });
 
 test('an export that only a test imports is dead', () => {

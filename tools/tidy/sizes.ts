@@ -2,11 +2,8 @@ import { type AstNode, isAstNode, walkAst } from './ast.ts';
 import type { RuleViolation } from './failure.ts';
 import type { ParsedSourceFile } from './source-file.ts';
 
-/**
- * Maximum lines per file and per function. `ratchet.json` lowers the function limit further, to the length of the
- * longest existing function.
- */
-const fileLinesMax = 400;
+const fileLinesGoal = 400;
+/** `ratchet.json` lowers this further, to the length of the longest existing function. */
 const functionLinesMax = 70;
 /** Target maximum function length. The limit in `ratchet.json` is never lowered below this. */
 export const functionLinesGoal = 50;
@@ -56,12 +53,12 @@ function rootName(expression: unknown): string {
   return isAstNode(node) ? String(node.name) : '';
 }
 
-export function checkFileAndFunctionLengths(
+export function checkFunctionLengths(
   files: readonly ParsedSourceFile[],
   ratchet: { readonly longestFunctionLines: number },
 ): RuleViolation[] {
   const limit = Math.min(Math.max(ratchet.longestFunctionLines, functionLinesGoal), functionLinesMax);
-  const tooLong = files
+  return files
     .flatMap(functionSizes)
     .filter(({ lines }) => lines > limit)
     .map(({ file, line, name, lines }) => ({
@@ -71,16 +68,19 @@ export function checkFileAndFunctionLengths(
       why: 'a function that fits on a screen is read at once; the limit is today’s longest and only shrinks',
       instead: 'name a part of it and move that part out',
     }));
-  const tooBig = files
-    .filter(({ path, lines }) => lines > fileLinesMax && !path.startsWith('model/locales/'))
+}
+
+/** Only a warning: a hard limit gets files split by length instead of by idea. */
+export function warnOfLongFiles(files: readonly ParsedSourceFile[]): RuleViolation[] {
+  return files
+    .filter(({ path, lines }) => lines > fileLinesGoal && !path.startsWith('model/locales/'))
     .map(({ path, lines }) => ({
       file: path,
-      line: fileLinesMax + 1,
-      rule: `file-length: ${lines} lines, the limit is ${fileLinesMax}`,
-      why: 'a long file holds more than one idea',
-      instead: 'split it by idea, each file named for its main export',
+      line: fileLinesGoal + 1,
+      rule: `file-length: ${lines} lines, more than ${fileLinesGoal}`,
+      why: 'a long file often holds more than one idea',
+      instead: 'if it does, split it by idea, each file named for its main export',
     }));
-  return [...tooLong, ...tooBig];
 }
 
 /** A two-line summary of file and function lengths. */
