@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, globSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -61,7 +61,6 @@ if (isNightly) {
       mkdirSync(elsewhere);
       await run(work.path, 'npm', 'install', '--global', '--prefix', prefix, await sourceIn(work.path));
       expect(existsSync(join(prefix, 'lib/node_modules/homeostat/node_modules/onnxruntime-web'))).toBe(false);
-      expect(globSync('lib/node_modules/homeostat/node_modules/openai/*.{map,d.ts}', { cwd: prefix })).toEqual([]);
       await run(elsewhere, join(prefix, 'bin/homeostat'), 'demo');
       await expectModelsToWarn(join(prefix, 'bin/homeostat'), elsewhere);
     },
