@@ -26,7 +26,7 @@ export interface FeedbackScope {
 type FeedbackCommand = Extract<AgentCommand, { type: 'feedback' }> & { readonly person: Operator };
 type Result = CommandResult<Statement>;
 
-/** Records an operator's feedback on an open or resolved incident, and returns its effects (docs/adr/0044). */
+/** Records an operator's feedback on an open or resolved incident, and returns its effects (docs/adr/0021). */
 export function handleIncidentFeedback(
   agent: FeedbackScope,
   log: StepLog,

@@ -273,7 +273,7 @@ export interface IntegrationCheckFinding {
   readonly fix: string | null;
 }
 
-/** Several agents that monitor one cluster and divide the pushed metrics among themselves (docs/adr/0041). */
+/** Several agents that monitor one cluster and divide the pushed metrics among themselves (docs/adr/0040). */
 export interface AgentGroup {
   /**
    * Joins the group until this agent's collector stops.

@@ -181,7 +181,7 @@ export interface Journal {
   append(atMs: number, records: readonly AgentRecord[]): readonly JournalRow[];
   /**
    * Calls `done` once all rows appended so far are durable. If this process loses the lease first, `done` is never
-   * called. Only asynchronous stores have this method; their `append` just queues rows (docs/adr/0039).
+   * called. Only asynchronous stores have this method; their `append` just queues rows (docs/adr/0002).
    */
   whenDurable?(done: () => void): void;
   /** Rows with `seq` >= `fromSeq`, in order. */

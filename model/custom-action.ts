@@ -19,7 +19,7 @@ export type CustomValues = Readonly<Record<string, string | number>>;
 
 /**
  * What the agent knows of a declaration. Plans carry it, so an approval covers it and the journal outlives the
- * declaration. Nothing is ever run from it: the actuator reads the configuration (docs/adr/0087).
+ * declaration. Nothing is ever run from it: the actuator reads the configuration (docs/adr/0055).
  */
 export interface CustomActionDefinition extends CustomActionFields {
   /** It has no undo of its own, because two actions may undo each other. */

@@ -1,6 +1,6 @@
 import type { ActionId } from './entity.ts';
 
-/** Who declares the fields that an action writes, and what their next deploy does to the change (docs/adr/0083). */
+/** Who declares the fields that an action writes, and what their next deploy does to the change (docs/adr/0030). */
 export interface FieldSource {
   /** By the engine's names, such as `Helm release shop/web`. */
   readonly owner: string;

@@ -6,7 +6,7 @@ import { templated } from './statement.ts';
 
 /**
  * The condition type for a data engine's server, such as a broker, that is down. The agent's monitor reports it for all
- * engines, so integrations need not (docs/adr/0060).
+ * engines, so integrations need not (docs/adr/0047).
  */
 export const memberDownType: ConditionType = {
   id: 'member-down',

@@ -2,7 +2,7 @@ import type { ActionId } from './entity.ts';
 import type { Headroom, Resources } from './resources.ts';
 
 /*
- * The interface for cloud node providers (docs/adr/0066). A provider is an integration that owns the entity kind
+ * The interface for cloud node providers (docs/adr/0036). A provider is an integration that owns the entity kind
  * `node-group`, lists `nodeGroups` in its inventory and implements the `node-group.*` actions.
  * A provider reports no nodes, zones or conditions. The core matches group members to other integrations' nodes, and
  * derives conditions such as an exceeded quota from the fields below.

@@ -17,7 +17,7 @@ export interface ChangeNote {
   readonly spec?: ActionSpec;
 }
 
-/** A change of the agent's that goes beyond what the owner declared (docs/adr/0075). */
+/** A change of the agent's that goes beyond what the owner declared (docs/adr/0004). */
 export interface OutstandingChange {
   readonly key: string;
   readonly class: ChangeClass;

@@ -1,4 +1,4 @@
-/* What a scheduler considers when it places an instance, in terms that name no engine (docs/adr/0069). */
+/* What a scheduler considers when it places an instance, in terms that name no engine (docs/adr/0068). */
 
 export interface LabelRule {
   readonly key: string;

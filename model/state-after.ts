@@ -2,7 +2,7 @@ import type { ActionSource } from './field-source.ts';
 import type { NodeScheduling, Placement } from './placement.ts';
 import type { WorkloadPace } from './rollout-pace.ts';
 
-/* The facts from which the guard predicts the state after an action (docs/adr/0069). */
+/* The facts from which the guard predicts the state after an action (docs/adr/0068). */
 
 /** A reference by the engine's names, such as from `Deployment shop/web` to `ConfigMap shop/settings[dbHost]`. */
 export interface NamedReference {

@@ -3,7 +3,7 @@ import { type Signal, signalTraits } from '../../model/signal.ts';
 
 /**
  * Returns the ids of the instances that are not serving: not running, not ready, disconnected, on a down node, or
- * reported down by a signal. Only engine-reported evidence counts (docs/adr/0019).
+ * reported down by a signal. Only engine-reported evidence counts (docs/adr/0012).
  */
 export function unhealthyInstances(inventory: Inventory, signals: readonly Signal[]): Set<string> {
   const nodesDown = new Set(inventory.nodes.filter((node) => node.state !== 'ready').map((node) => node.id));

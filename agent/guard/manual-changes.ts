@@ -14,7 +14,7 @@ type ChangeKind = Extract<Statement, { code: 'changed-by-person' }>['values']['d
 
 /**
  * Maps event names and action names to the kind of manual change. A stop counts as manual only if it is attributed to
- * an operator (docs/adr/0006).
+ * an operator (docs/adr/0016).
  */
 const changeKinds: Readonly<Partial<Record<EventName | ActionName, ChangeKind>>> = {
   'instance.restarted': 'restart',

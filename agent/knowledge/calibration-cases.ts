@@ -94,7 +94,7 @@ function wasReal({ feedback, claims }: Knowledge, { id, trust, signalIds }: Scor
 
 /**
  * Whether a diagnosed cause was right. Only operator feedback decides this, because a remediation can succeed after a
- * wrong diagnosis or fail after a right one (ADR 46).
+ * wrong diagnosis or fail after a right one (ADR 21).
  */
 function wasCause({ feedback }: Knowledge, { id }: ScoredIncident, cause: CauseSummary): boolean | null {
   const given = feedback.get(id);

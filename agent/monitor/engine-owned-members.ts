@@ -16,7 +16,7 @@ import { likelyUnmatchedServerIds, type MembershipState } from './unmatched-memb
 
 /*
  * A server, such as a broker, that is known only from its engine's member list and has no matching container, pod or
- * unit. It is added to the inventory as an instance, so that its failure is detected (docs/adr/0060).
+ * unit. It is added to the inventory as an instance, so that its failure is detected (docs/adr/0047).
  */
 
 export interface MemberManagedOnlyByEngine {

@@ -38,7 +38,7 @@ export function trustOfSeries(monitor: Monitor, entity: EntityRef, metric: strin
 
 /**
  * Adds the queried queues that an engine's workload consumes, aliases, and the edges between known entities. Nodes, instances and
- * replica groups, which the guard counts, are never added (docs/adr/0019).
+ * replica groups, which the guard counts, are never added (docs/adr/0012).
  */
 export function withQueriedTopology(engines: Inventory, observed: Inventory): Inventory {
   if (engines === observed) return engines;

@@ -6,7 +6,7 @@ import { createEndpointLocator, type InstanceWithNetworkProfile } from './match-
 import { mapEntityRefId, mapInventoryPartIds } from './rename.ts';
 
 /*
- * Joins a queried server's jobs and targets to the workloads and instances that the engines run (docs/adr/0078).
+ * Joins a queried server's jobs and targets to the workloads and instances that the engines run (docs/adr/0012).
  */
 
 export interface EngineServices {

@@ -3,7 +3,7 @@ import type { Topology } from './topology.ts';
 
 /*
  * Restart limits for replicas that become unready together. They probably share a cause, which a restart may not fix
- * (docs/adr/0049).
+ * (docs/adr/0018).
  */
 
 /** While no replica is ready, at most this many are restarted at once. */

@@ -46,7 +46,7 @@ interface Attempt {
 
 /**
  * Delivers pages, notices and resolves to each receiver independently and at least once. Pending deliveries come from
- * the journal, so they survive a restart or failover (docs/adr/0051).
+ * the journal, so they survive a restart or failover (docs/adr/0011).
  */
 export class NotificationOutbox {
   readonly #options: NotificationOutboxOptions;

@@ -195,7 +195,7 @@ function instancesWithSameCause(
 
 /**
  * Selects which unhealthy instances to restart now. Running ones are restarted in a small batch first, because they may
- * share a cause that a restart cannot fix (docs/adr/0049).
+ * share a cause that a restart cannot fix (docs/adr/0018).
  */
 function smallGroup(unhealthy: readonly Instance[], from: PlaybookSelectorInput): EntityRef[] {
   const { cause, topology, atOnce, without } = from;

@@ -51,7 +51,7 @@ const newForMs = 300_000;
 
 /**
  * Builds an agent that runs on past telemetry. It fully trusts that data, and assumes that every kind of action is
- * available (docs/adr/0023).
+ * available (docs/adr/0012).
  */
 export function createReplayAgent(options: ReplayAgentOptions): ReplayAgent {
   const { startMs, stepMs, sources, policy, ...agentOptions } = options;

@@ -14,7 +14,7 @@ import {
 
 /*
  * Infers whether a container is a long-running service or a run-once task, which Docker does not record
- * (docs/adr/0048).
+ * (docs/adr/0016).
  */
 
 /** `unsure` means that the container has exited and may be either a service or a one-shot. */

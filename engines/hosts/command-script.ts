@@ -11,7 +11,7 @@ import { type VerbRow, verbComment, verbRows } from './verb-table.ts';
 
 /*
  * The SSH command that opens a session with the agent's script on a host. That script is an SSH forced command, and
- * accepts only the configured requests (docs/adr/0063).
+ * accepts only the configured requests (docs/adr/0061).
  * - Each line of stdin is a request: `COMMAND ARGUMENT...` or `poll SECTION[=ARGUMENT]...`.
  * - Each line of output starts with `|`, and `done NAME CODE` follows the output.
  * - The whole reply ends with `end CODE`.

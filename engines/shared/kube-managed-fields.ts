@@ -4,7 +4,7 @@ import { KubeApiError, type KubernetesApi } from './kube-api.ts';
 
 /*
  * A write takes its fields from their manager, whose next server-side apply then fails with a conflict. So the agent
- * hands them back (docs/adr/0083). https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management
+ * hands them back (docs/adr/0030). https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management
  */
 
 /** The field manager name under which the agent makes changes. */

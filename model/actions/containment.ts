@@ -10,7 +10,7 @@ import { affectsInstance } from './impact.ts';
 import type { LastingChange } from './lasting-change.ts';
 import { addressesParam, integerParam, noParams, type TypedParameter, textParam } from './parameters.ts';
 
-/* Properties shared by the actions that contain an intrusion or collect its evidence (docs/adr/0065). */
+/* Properties shared by the actions that contain an intrusion or collect its evidence (docs/adr/0027). */
 
 const shared = { since: 3, simulated: false, namedOnly: true } as const;
 

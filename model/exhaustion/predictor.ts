@@ -56,7 +56,7 @@ export const nearLimitRatio = 0.88;
 const fullForMs = minuteMs;
 const renewalsMax = 8;
 
-/** Follows one resource, and predicts when it runs out (docs/adr/0084). A prediction stands until it is disproved. */
+/** Follows one resource, and predicts when it runs out (docs/adr/0042). A prediction stands until it is disproved. */
 export class ExhaustionPredictor {
   readonly history = new UsageHistory();
   /** The restarts that followed a prediction or a failure. */

@@ -46,7 +46,7 @@ export interface LeaderTerm {
 }
 
 /**
- * An agent replica's client for the database that all replicas share (docs/adr/0039). Each call to `round` syncs once;
+ * An agent replica's client for the database that all replicas share (docs/adr/0002). Each call to `round` syncs once;
  * calls must not overlap.
  */
 export class SharedPostgresStore {

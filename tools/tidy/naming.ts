@@ -4,7 +4,7 @@ import type { ParsedSourceFile } from './source-file.ts';
 
 const vagueFileName = /(^|[-./])(utils?|helpers?|manager|misc|common|impl|stuff)([-./]|$)/;
 const vagueNameSuffix = /(Utils?|Helpers?|Manager|Impl)$/;
-/** Project jargon that is banned from names in favour of standard terms (docs/adr/0067). */
+/** Project jargon that is banned from names in favour of standard terms (docs/adr/0053). */
 const retiredWords =
   /^(tell|told|said|scenes?|sight|eyes|hands|hearsay|mistakes?|brakes?|troubles?|objections?|complaints?|adviser|grave|anew)$/;
 const declarations = new Set([

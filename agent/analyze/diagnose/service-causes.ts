@@ -32,7 +32,7 @@ const explainedLatencyRatio = 0.1;
 /**
  * Explains the symptoms of services and task queues by five questions: does the service wait for a dependency, did it
  * change, is it idle while work waits, did its demand rise, is it saturated? The first leads down to the deepest
- * abnormal service, which is asked the same (docs/adr/0080).
+ * abnormal service, which is asked the same (docs/adr/0054).
  */
 export function serviceHypotheses(context: DiagnosisContext): Hypothesis[] {
   const services = new Set(

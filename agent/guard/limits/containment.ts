@@ -24,7 +24,7 @@ import type { ClusterIpAddresses } from '../security-facts.ts';
 
 /*
  * Builds the denial of an intrusion containment action, or nothing if `why` is null. No override or approval lifts such
- * a denial (docs/adr/0065).
+ * a denial (docs/adr/0027).
  */
 
 const deny = (name: string, code: ReasonCode, why: Statement | null): GuardCheck[] =>

@@ -25,7 +25,7 @@ interface Budget {
 const defaultPerDay = { share: 0.5, least: 3 };
 const retryMs = 10_000;
 
-/** The disruption budget of each node group that the plan takes nodes from (docs/adr/0070). */
+/** The disruption budget of each node group that the plan takes nodes from (docs/adr/0036). */
 export function checkNodeBudget(context: GuardContext): GuardCheck[] {
   const { actions, facts, plan, nowMs } = context;
   const own = plan.involuntary ? [] : machinesDisruptedBy(actions, facts.inventory);

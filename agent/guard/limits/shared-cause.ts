@@ -15,7 +15,7 @@ import { affectedIds, type Effect } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
 
 /*
- * Name of the check that refuses restarts which cannot help, for example because a dependency is down (docs/adr/0049).
+ * Name of the check that refuses restarts which cannot help, for example because a dependency is down (docs/adr/0018).
  */
 
 const name = 'limits.sharedCause';

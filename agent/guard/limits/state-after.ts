@@ -16,7 +16,7 @@ import { checkSources } from '../state-after/sources.ts';
 import { checkRolloutConsequences } from './rollouts.ts';
 
 /**
- * Judges what a plan leaves behind, with one check for each consequence (docs/adr/0069). An undo returns to a state
+ * Judges what a plan leaves behind, with one check for each consequence (docs/adr/0068). An undo returns to a state
  * that the cluster was just in, so only a loss of data stops it.
  */
 export function checkStateAfter(context: GuardContext): GuardCheck[] {

@@ -49,7 +49,7 @@ function cached<Value>(cache: Map<string, Value>, key: string, compute: () => Va
   return cache.get(key)!;
 }
 
-/** The most that the policies permit (ADR 72). Which cells exist, and their order, depends on the cluster alone. */
+/** The most that the policies permit (ADR 52). Which cells exist, and their order, depends on the cluster alone. */
 export function policyCells(scope: PolicyScope): PolicyCell[] {
   const bounds = new Map<string, EffectBound>();
   const rows = scope.cluster === null ? rowsOfAnyCluster() : rowsOfCluster(scope.cluster, instanceKeyUnder(scope));

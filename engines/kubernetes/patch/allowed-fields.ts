@@ -46,7 +46,7 @@ const ofWorkloads: readonly AllowedField[] = [
   [/^spec (strategy|updateStrategy) rollingUpdate maxUnavailable$/, unavailableBound],
 ];
 
-/** Everything that `resource.patch` may change, by kind. Whatever is not listed is refused (docs/adr/0076). */
+/** Everything that `resource.patch` may change, by kind. Whatever is not listed is refused (docs/adr/0055). */
 const allowedFields = new Map<string, readonly AllowedField[]>(
   Object.entries({
     Deployment: ofWorkloads,

@@ -40,7 +40,7 @@ interface Run {
 
 /**
  * One agent in a group that shares the metrics load. It sends heartbeats, discovers the other agents, and reads its own
- * partitions of the metrics stream (docs/adr/0041).
+ * partitions of the metrics stream (docs/adr/0040).
  */
 export class AgentGroupMember implements Collector, AgentGroup {
   readonly name = 'jetstream';
