@@ -37,13 +37,13 @@ const command = new Command('npm run mutation --')
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
 const options = command.opts<{ sample?: number; seed: string; survivors?: true; jobs: number }>();
-const equivalents = parseEquivalents(readFileSync(join(root, 'docs/dev/mutation.md'), 'utf8'));
+const equivalents = parseEquivalents(readFileSync(join(root, 'test/mutation/equivalents.md'), 'utf8'));
 const mutantsByFile = new Map<string, Mutant[]>();
 
 const results = options.survivors ? await rerunSurvivors() : run(await selectMutants());
 writeFileSync(resultsFile, JSON.stringify(results));
 const wrongRows = await wrongEquivalents();
-for (const row of wrongRows) console.error(`docs/dev/mutation.md: ${row}`);
+for (const row of wrongRows) console.error(`test/mutation/equivalents.md: ${row}`);
 process.exitCode = reportScore() && wrongRows.length === 0 ? 0 : 1;
 
 function positiveInteger(text: string): number {

@@ -39,7 +39,7 @@ test.each([
 
 test('every mutant that is listed as equivalent still exists', async () => {
   const read = (file: string) => readFileSync(join(import.meta.dirname, '../..', file), 'utf8');
-  for (const [file, rows] of Map.groupBy(parseEquivalents(read('docs/dev/mutation.md')), (row) => row.file)) {
+  for (const [file, rows] of Map.groupBy(parseEquivalents(read('test/mutation/equivalents.md')), (row) => row.file)) {
     const existing = keysOf(await listMutants(file, read(file)));
     expect(keysOf(rows).filter((key) => !existing.includes(key))).toEqual([]);
   }
