@@ -31,6 +31,11 @@ function namesOnlySignal(incident: Incident, cause: RankedCause): boolean {
 
 /** The one title of an incident for people. A diagnosed cause replaces a title that only names a signal. */
 export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Statement {
+  const { title } = incident;
+  if (title.code === 'part-of' && typeof title.values.title !== 'string') {
+    const own = incidentHeadline(knowledge, { ...incident, title: title.values.title });
+    return statement('part-of', { ...title.values, title: own });
+  }
   const cause = titleCauseOf(knowledge, incident);
   if (cause === undefined || (cause.suspected && !cause.condition?.program) || !namesOnlySignal(incident, cause))
     return incident.title;

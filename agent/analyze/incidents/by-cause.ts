@@ -10,7 +10,7 @@ import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { catchUpMs, isLoadSignal, outageShowsWithinMs } from './symptoms.ts';
 
 /** The leading cause that the rules found. Conditions have their own keys, and are grouped by those. */
-function diagnosedCause({ diagnosis }: TrackedIncident): RankedCause | undefined {
+export function diagnosedCause({ diagnosis }: TrackedIncident): RankedCause | undefined {
   const cause = diagnosis?.causes[0];
   return cause?.condition === undefined ? cause : undefined;
 }
@@ -133,7 +133,7 @@ function release(held: readonly TrackedIncident[], others: readonly TrackedIncid
   return held.filter((one) => !others.includes(one));
 }
 
-function isFault(signal: Signal): boolean {
+export function isFault(signal: Signal): boolean {
   if (isConsequence(signal) || signalTraits[signal.kind].from === 'text') return false;
   return !isLoadSignal(signal) || signal.metric === 'work.duration';
 }

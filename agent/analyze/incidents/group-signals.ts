@@ -27,7 +27,7 @@ interface RecentChanges {
 }
 
 // Faults with a common cause begin within this time of each other.
-const sameOnsetMs = 120_000;
+export const sameOnsetMs = 120_000;
 // If this share of a workload's instances has the same fault, the workload itself is suspected.
 const workloadWideRatio = 0.6;
 
@@ -182,6 +182,8 @@ function hasNodeFault(node: EntityRef, signal: Signal, all: readonly Signal[], k
 function areAllInstancesAffected(nodeId: string, signal: Signal, all: readonly Signal[], topology: Topology): boolean {
   const hosted = topology.instancesOfNode.get(nodeId) ?? [];
   if (hosted.length < 2 || topology.nodes.size < 2) return false;
+  // What runs out is the instance's own limit, whatever its neighbours show.
+  if (exhaustionOfSignal(signal) !== undefined && signal.metric === 'memory.usage') return false;
   return hosted.every((instance) =>
     all.some(
       (s) =>
@@ -189,7 +191,9 @@ function areAllInstancesAffected(nodeId: string, signal: Signal, all: readonly S
         s.kind !== 'log-new' &&
         s.entity.kind === 'instance' &&
         s.entity.id === instance.id &&
-        hasSimilarOnset(s, signal),
+        hasSimilarOnset(s, signal) &&
+        // Nor is another kind of fault that the neighbour shares with its replicas on other nodes.
+        (isAlike(s.kind, signal.kind) || workloadIfMostAffected(s, all, topology, instance.workloadId) === null),
     ),
   );
 }

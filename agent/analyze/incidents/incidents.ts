@@ -36,6 +36,7 @@ import type { SignalGroup } from './group-signals.ts';
 import { isSourceStaleSignal } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { expireJoinedSignals, joinTrustedIncident, signalsJoinedTo } from './join-pushed.ts';
+import { splitBySubject } from './keep-subjects.ts';
 import {
   type IncidentRecoveryInput,
   markMerged,
@@ -87,7 +88,9 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   const over: Incident[] = [];
   let number = input.nextIncidentNumber;
   const unaccepted = input.signals.filter((signal) => !input.isAccepted?.(signal));
-  const groups = groupSignalsByTrust(unaccepted, topologyFor, input.monitor);
+  const groups = groupSignalsByTrust(unaccepted, topologyFor, input.monitor).flatMap((group) =>
+    splitBySubject(registry, group, input.nowMs),
+  );
   for (const group of groups) {
     const topology = topologyFor(group.signals);
     const claimed = claimIncidentsForSignalGroup(incidentsOfGroup(registry, group, input.nowMs), group, topology);
