@@ -1,3 +1,4 @@
+import { outcomeReason } from '../views/outcome-reason.ts';
 import type { Approval } from '../model/approval.ts';
 import { unsilenceMs } from '../model/command.ts';
 import type { ReportedCondition } from '../model/condition.ts';
@@ -230,7 +231,7 @@ function decisionFacts(
       : fact(t`Next`, card.blocks.length > 0 && typedOffers(card))),
     ...fact(
       t`Result`,
-      outcome && `${formatTimeOfDay(outcome.atMs)} ${term(outcome.result)}: ${renderStatement(outcome.why)}`,
+      outcome && `${formatTimeOfDay(outcome.atMs)} ${term(outcome.result)}: ${outcomeReason(outcome)}`,
     ),
   ];
 }

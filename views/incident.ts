@@ -7,9 +7,7 @@ import type { Diagnosis, Incident, IncidentResolution, RankedCause } from '../mo
 import { t, term } from '../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import type { Outcome } from '../model/outcome.ts';
 import type { Signal } from '../model/signal.ts';
-import { statement } from '../model/statement.ts';
 import { entityDisplayName, formatAction } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import { type DecisionSummary, decisionSummary } from './decision.ts';
@@ -24,6 +22,7 @@ import {
   notificationsView,
 } from './notifications.ts';
 import { operatorActivity } from './operator-activity.ts';
+import { outcomeReason } from './outcome-reason.ts';
 import { incidentPages, type PageView, pageTimelineEntries, unsentPages } from './sent-pages.ts';
 import { incidentTitle } from './situation/titles.ts';
 import type { Situation } from './situation/types.ts';
@@ -235,11 +234,4 @@ function decisionEntries(decision: Decision): TimelineEntry[] {
   if (outcome !== null)
     entries.push({ atMs: outcome.atMs, text: `${id} ${term(outcome.result)}: ${outcomeReason(outcome)}` });
   return entries;
-}
-
-/** Leaves the conditions in CEL to `homeostat why`. */
-function outcomeReason({ result, why }: Outcome): string {
-  if (!JSON.stringify(why).includes('"condition-found"')) return renderStatement(why);
-  if (result === 'succeeded') return t`the expected effect was measured`;
-  return renderStatement(why.code === 'reason-with-detail' ? statement('reason-code', { code: why.values.code }) : why);
 }

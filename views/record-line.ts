@@ -24,6 +24,7 @@ import {
 import { isVerdictDueToApproval, type Verdict } from '../model/verdict.ts';
 import { whatBreaksNextIn } from './breaks-next/breaks-next.ts';
 import { upcomingFailureSentence } from './breaks-next/text.ts';
+import { outcomeReason } from './outcome-reason.ts';
 import { rehearsalShowsNoDifference } from './plan-reason.ts';
 import { proposalView } from './proposal.ts';
 
@@ -193,5 +194,5 @@ function actionText(action: Action): string | null {
 
 /** Formats a plan's outcome, such as `succeeded: 2 of 2 conditions met`. */
 export function outcomeText({ result, undone, why }: Outcome | Rendered<Outcome>): string {
-  return `${term(result)}${undone === 'not-needed' ? '' : `, ${term(undone)}`}: ${renderStatement(why)}`;
+  return `${term(result)}${undone === 'not-needed' ? '' : `, ${term(undone)}`}: ${outcomeReason({ why })}`;
 }

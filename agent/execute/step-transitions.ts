@@ -92,7 +92,7 @@ function unmetCheck({ execution, context }: ExecutionTransitionContext): Stateme
     const { value, why } = context.evaluate(check, target);
     if (value === true) continue;
     const code = value === null ? 'PLAN_CHECK_UNKNOWN' : 'PLAN_CHECK_FAILED';
-    return reasonWithDetail(code, statement('about', { what: check, why }));
+    return reasonWithDetail(code, statement('about', { what: target.id, why }));
   }
   return null;
 }

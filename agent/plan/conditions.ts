@@ -193,8 +193,7 @@ export function evaluateCondition(
     const why = statement('condition-found', { condition: isPlain ? null : condition, found: asked });
     return { value: value === true, why };
   } catch (error) {
-    if (error instanceof NoDataError)
-      return { value: null, why: statement('about', { what: condition, why: error.why }) };
+    if (error instanceof NoDataError) return { value: null, why: error.why };
     throw error;
   }
 }

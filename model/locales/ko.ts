@@ -62,6 +62,7 @@ import { restoreTexts } from './ko/restore.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
 import { riskTexts } from './ko/risks.ts';
 import { runbookTexts } from './ko/runbooks.ts';
+import { screenTexts } from './ko/screens.ts';
 import { serviceTexts } from './ko/services.ts';
 import { shipped } from './ko/shipped.ts';
 import { simTexts } from './ko/sim.ts';
@@ -143,6 +144,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...simTexts,
   ...simWorkTexts,
   ...situationTexts,
+  ...screenTexts,
   ...stateAfterTexts,
   ...historyTexts,
   ...profileTexts,

@@ -1,3 +1,4 @@
+import { outcomeReason } from '../../views/outcome-reason.ts';
 import { t, term } from '../../model/messages/language.ts';
 import type { Rendered } from '../../model/messages/render.ts';
 import { escapeForDisplay, formatAction, formatPropertyOfEntity } from '../../model/text.ts';
@@ -129,7 +130,7 @@ export function outcomeBlock(decision: DecisionView | null): DetailBlock | null 
           styledSpan(`${was}${expectationMetSuffix(hit)}`, hit ? 'good' : 'warn'),
         ),
       ]),
-      detailBlockRow(0, styledSpan(outcome.why, outcomeResultStyle(outcome.result))),
+      detailBlockRow(0, styledSpan(outcomeReason(outcome), outcomeResultStyle(outcome.result))),
     ],
   };
 }

@@ -1,6 +1,6 @@
+import { outcomeReason } from '../../views/outcome-reason.ts';
 import { noIncident } from '../../model/entity.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
-import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../../model/text.ts';
 import { type IncidentSummary, incidentsView } from '../../views/incident.ts';
@@ -142,7 +142,7 @@ function lastActionsPanel({ lastActions }: Overview, { knowledge, rows }: UiSnap
  */
 function measuredText(knowledge: UiSnapshot['knowledge'], decisionId: string): string {
   const outcome = knowledge.decisions.get(decisionId as `D-${number}`)?.outcome ?? null;
-  return outcome === null ? '' : escapeForDisplay(renderStatement(outcome.why).split(';')[0]!);
+  return outcome === null ? '' : escapeForDisplay(outcomeReason(outcome).split(';')[0]!);
 }
 
 /** The newest journal records, worded as in the CLI's progress lines. */

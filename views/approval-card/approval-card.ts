@@ -138,7 +138,7 @@ function foldedPart({ plan, verdict }: Decision): ApprovalCard['folded'] {
   return {
     summary: t`${passed.length} checks passed`,
     passedChecks: passed.map(({ name, why }) => ({ name, why: renderStatement(why) })),
-    conditions: [...new Set([...plan.checks, ...ofSteps, ...declared, ...plan.verification.expect])],
+    conditions: [...new Set([...(plan.waits ? [plan.waits.until] : []), ...plan.checks, ...ofSteps, ...declared, ...plan.verification.expect])],
     planHash: plan.planHash,
     policyHash: verdict?.policyHash ?? null,
   };

@@ -1,3 +1,4 @@
+import { outcomeReason } from '../outcome-reason.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { phrase, t, term, translated } from '../../model/messages/language.ts';
 import type { Rendered } from '../../model/messages/render.ts';
@@ -124,7 +125,7 @@ function decisionEvents(decision: DecisionView): TimelineEvent[] {
     atMs: outcome.atMs,
     tone: outcome.result === 'succeeded' ? 'held' : 'missed',
     what: translated(outcomeLabels[outcome.result]),
-    text: html`${outcome.result === 'succeeded' && outcome.saidWas.length > 0 ? null : outcome.why}`,
+    text: html`${outcome.result === 'succeeded' && outcome.saidWas.length > 0 ? null : outcomeReason(outcome)}`,
     claims: outcome.saidWas,
   };
   return [acted, held];

@@ -12,7 +12,7 @@ import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
 
 const texts = {
-  waits: phrase('it runs as late as is safe, because the growth may still level off; it waits for {0}'),
+  waits: phrase('it runs as late as is safe, because the growth may still level off'),
   unproven: phrase(
     '{0} is not known to tolerate a second replica; declare that with the label {1} or `limits.allowSurge: [{0}]`',
   ),
@@ -28,7 +28,7 @@ const recheckMs = 5 * minuteMs;
 
 export function checkDue({ plan: { waits } }: GuardContext): GuardCheck[] {
   if (waits === undefined) return [];
-  return [failedCheck('due', 'deny', 'GUARD_NOT_DUE', templated(texts.waits, waits.until), recheckMs)];
+  return [failedCheck('due', 'deny', 'GUARD_NOT_DUE', templated(texts.waits), recheckMs)];
 }
 
 /** An approver needs time to answer, so a plan that asks does not wait until it is due. It runs once it is approved. */

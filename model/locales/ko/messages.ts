@@ -588,7 +588,6 @@ export const statementTexts = {
   'the rehearsed SLO loss': '리허설의 SLO 손실',
   'no SLO time lost ({0})': 'SLO 손실 없음 ({0})',
   '{0} of SLO time lost ({1})': 'SLO 손실 {0} ({1})',
-  'the plan began {0} after its rehearsal': '리허설 {0} 뒤에 계획이 시작됨',
   'engaged: {0}': '작동 중: {0}',
   'not engaged': '해제 상태',
   'paused: {0}': '일시 정지: {0}',

@@ -1,8 +1,8 @@
 export const preventionTexts: Readonly<Record<string, string>> = {
   'What to do: {0}': '조치: {0}',
   '{0} will run by itself when it is due: {1}': '{0}은(는) 실행 시점이 되면 자동으로 실행됩니다: {1}',
-  'it runs as late as is safe, because the growth may still level off; it waits for {0}':
-    '증가가 멈출 수도 있으므로 안전한 범위에서 최대한 늦게 실행합니다. 대기 조건: {0}',
+  'it runs as late as is safe, because the growth may still level off':
+    '증가가 멈출 수도 있으므로 안전한 범위에서 최대한 늦게 실행합니다',
   '{0} is not known to tolerate a second replica; declare that with the label {1} or `limits.allowSurge: [{0}]`':
     '{0}이(가) 두 번째 레플리카를 허용하는지 알 수 없습니다. 레이블 {1} 또는 `limits.allowSurge: [{0}]`로 선언하세요',
   'the owner of {0} has declared that it must not run a second replica':

@@ -7,7 +7,6 @@ export const situationTexts = {
   'none: {0}': '없음: {0}',
   'Watch: {0}': '관찰 중: {0}',
   'the agent is looking for the next step': '에이전트가 다음 조치를 찾는 중',
-  'the expected effect was measured': '기대한 효과가 측정됨',
   '  because': '  사유',
   ', {0} of the error budget left': ', 오류 예산 {0} 남음',
   Affects: '영향 범위',

@@ -1,10 +1,11 @@
 import { t, term } from '../language.ts';
+import { conditionSentence } from './condition-sentence.ts';
 
 /** Messages about playbook conditions: the values found, or why one could not be evaluated. */
 export const conditionMessages = {
-  /** Such as `instance.ready = true`, preceded by the condition itself if it has several terms. */
+  /** `found` has one entry per call, such as `instance.ready = true`. `condition` is null if it is only that call. */
   'condition-found': ({ condition, found }: { condition: string | null; found: readonly string[] }) =>
-    condition === null ? found.join(', ') : `${condition}: ${found.join(', ')}`,
+    conditionSentence(condition ?? '', found),
   'no-inventory': () => t`no inventory yet`,
   'entity-unknown': ({ kind, id }: { kind: string; id: string }) => t`${term(kind)} ${id} is unknown`,
   'metric-missing': ({ metric, entity }: { metric: string; entity: string }) => t`${entity} has no ${metric}`,

@@ -33,8 +33,14 @@ const endings = {
   quarantined: ({ why }: { why: string }) => t`quarantined: ${why}`,
   'call-taken': () => t`the call was accepted`,
   'conditions-met': ({ met, wanted, found }: { met: number; wanted: number; found: readonly string[] }) =>
-    [t`${met} of ${wanted} conditions met`, ...found].join('; '),
+    [t`${met} of ${wanted} conditions met`, ...groupedBySubject(found)].join('; '),
 };
+
+/** Turns `api: it is ready` and `api: it completes work` into one clause that names `api` once. */
+function groupedBySubject(clauses: readonly string[]): string[] {
+  const groups = Map.groupBy(new Set(clauses), (clause) => /^\S+: /.exec(clause)?.[0] ?? clause);
+  return [...groups].map(([subject, same]) => subject + same.map((clause) => clause.slice(subject.length)).join(', '));
+}
 
 /** Formats an SLO loss in whole seconds: `none`, `4 s`, `at most 7 s`. */
 function formatLoss(lowMs: number, highMs: number): string {
@@ -73,7 +79,7 @@ const predictions = {
   },
   'slo-loss': ({ lostMs }: { lostMs: number }) => formatLoss(lostMs, lostMs),
   'began-after-rehearsal': ({ lateMs }: { lateMs: number }) =>
-    t`the plan began ${formatRoundedDuration(lateMs)} after its rehearsal`,
+    t`nothing comparable, because the plan began ${formatRoundedDuration(lateMs)} after its rehearsal`,
 };
 
 export const executionMessages = { ...calls, ...endings, ...predictions };

@@ -65,7 +65,7 @@ describe('starting a plan', () => {
     expect([run.sent, run.asks, run.outcome]).toMatchObject([
       [],
       [],
-      { result: 'error', undone: 'not-needed', why: reason(code, about('down')) },
+      { result: 'error', undone: 'not-needed', why: reason(code, about('w2')) },
     ]);
   });
 });
