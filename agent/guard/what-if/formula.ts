@@ -1,11 +1,19 @@
-/** A test of one unknown, such as `diagnosis.confidence >= 0.8`. */
+import {
+  allOf,
+  anyOf,
+  equalsAnyOf,
+  type Literal,
+  type Formula as Logic,
+  negationOf,
+} from '../../policy/lint/formula.ts';
+import { isSatisfiable as hasSolution } from '../../policy/lint/satisfiable.ts';
+import { ruleDomains } from '../../policy/lint/variable-domains.ts';
+
+/** A test such as `diagnosis.confidence >= 0.8`: as it is shown, and as the solver reads it. */
 export interface FormulaAtom {
   readonly op: 'atom';
   readonly text: string;
-  readonly unknown: string;
-  /** Values of the unknown on each side of every boundary that this test draws. */
-  readonly samples: readonly unknown[];
-  readonly holds: (value: unknown) => boolean;
+  readonly logic: Logic;
 }
 
 /** A condition that is true, false, or still depends on unknowns. */
@@ -17,7 +25,7 @@ export type Formula =
 
 /** A condition of which nothing is known, except that the same text has the same value. */
 export function opaqueAtom(text: string): FormulaAtom {
-  return { op: 'atom', text, unknown: text, samples: [true, false], holds: (value) => value === true };
+  return { op: 'atom', text, logic: { op: '==', variable: `(${text})`, value: true } };
 }
 
 export function negated(formula: Formula): Formula {
@@ -43,38 +51,23 @@ export function formulaText(formula: Formula, within?: '!' | '&&' | '||'): strin
   return within === undefined || within === formula.op ? text : `(${text})`;
 }
 
-/** The search is exponential at worst, and runs in the agent's process. */
-const branchesMax = 500;
+const domains = ruleDomains(null);
 
 /** Whether some values of the unknowns make the formula true. If the search is cut short, the answer is yes. */
-export function isSatisfiable(whole: Formula): boolean {
-  let branches = 0;
-  const search = (formula: Formula): boolean => {
-    if (typeof formula === 'boolean') return formula;
-    if (++branches > branchesMax) return true;
-    const atoms = atomsOf(formula);
-    const { unknown } = atoms[0]!;
-    const samples = new Set(atoms.flatMap((atom) => (atom.unknown === unknown ? atom.samples : [])));
-    return [...samples].some((value) => search(assign(formula, unknown, value)));
-  };
-  return search(whole);
+export const isSatisfiable = (formula: Formula): boolean => hasSolution(logicOf(formula), domains);
+
+function logicOf(formula: Formula): Logic {
+  if (typeof formula === 'boolean') return formula ? allOf([]) : anyOf([]);
+  if (formula.op === 'atom') return formula.logic;
+  if (formula.op === '!') return negationOf(logicOf(formula.parts[0]));
+  return (formula.op === '&&' ? allOf : anyOf)(formula.parts.map(logicOf));
 }
 
-function atomsOf(formula: Formula): FormulaAtom[] {
-  if (typeof formula === 'boolean') return [];
-  return formula.op === 'atom' ? [formula] : formula.parts.flatMap(atomsOf);
-}
-
-function assign(formula: Formula, unknown: string, value: unknown): Formula {
-  if (typeof formula === 'boolean') return formula;
-  if (formula.op === 'atom') return formula.unknown === unknown ? formula.holds(value) : formula;
-  const parts = formula.parts.map((part) => assign(part, unknown, value));
-  return formula.op === '!' ? negated(parts[0]!) : joined(formula.op, parts);
-}
-
-/** @param samples every value that the unknown can have */
-export function oneOfAtom(unknown: string, wanted: readonly unknown[], samples: readonly unknown[]): FormulaAtom {
-  const names = wanted.map((one) => JSON.stringify(one)).join(', ');
-  const text = wanted.length === 1 ? `${unknown} == ${names}` : `${unknown} in [${names}]`;
-  return { op: 'atom', text, unknown, samples, holds: (value) => wanted.includes(value) };
+export function oneOfAtom(
+  unknown: string,
+  wanted: readonly Literal[],
+  logic = equalsAnyOf(unknown, wanted),
+): FormulaAtom {
+  const names = wanted.map((value) => JSON.stringify(value)).join(', ');
+  return { op: 'atom', text: wanted.length === 1 ? `${unknown} == ${names}` : `${unknown} in [${names}]`, logic };
 }

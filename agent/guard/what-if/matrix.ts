@@ -4,6 +4,7 @@ import type { Instance } from '../../../model/inventory.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
 import { actionTypesOf } from '../../policy/custom-actions.ts';
 import { policyOfTeam } from '../../policy/domain-policy.ts';
+import { equalsAnyOf, negationOf } from '../../policy/lint/formula.ts';
 import { policyOfPlatform } from '../../policy/platform-policy.ts';
 import type { AgentStateForGuard } from '../guard.ts';
 import { type EffectBound, effectBoundOf, type PolicyProvision } from './effect-bound.ts';
@@ -75,20 +76,24 @@ const signatureOf = ({ rule, effect, grants, restricts }: PolicyProvision) =>
 /** A provision that holds for only some parts gets their ids as a further condition. */
 function provisionsOfParts(scope: PolicyScope, parts: readonly CellPart[]): PolicyProvision[] {
   if (parts.length === 1) return policyProvisions(scope, parts[0]!.subject);
-  const allIds = parts.flatMap(({ ids }) => ids);
   const unknown = parts[0]!.subject.action.target.kind === 'instance' ? 'target.id' : 'id';
-  const found = parts.flatMap(({ ids, subject }) =>
-    policyProvisions(scope, subject).map((provision) => ({ ids, provision })),
-  );
+  const found = parts.flatMap(({ ids, subject }) => {
+    const provisions = policyProvisions(scope, subject);
+    // Parts with equal provisions are one case for the solver, however many instances they have.
+    const kind = provisions.map(signatureOf).join('\n');
+    return provisions.map((provision) => ({ ids, kind, provision }));
+  });
+  const kinds = new Set(found.map(({ kind }) => kind));
+  if (new Set(found.map(({ ids }) => ids)).size < parts.length) kinds.add('');
   return [...Map.groupBy(found, ({ provision }) => signatureOf(provision)).values()].map((same) => {
     const { grants, restricts, ...rest } = same[0]!.provision;
-    const only =
-      same.length === parts.length ||
-      oneOfAtom(
-        unknown,
-        same.flatMap(({ ids }) => ids),
-        allIds,
-      );
+    const ids = same.flatMap((part) => part.ids);
+    const own = new Set(same.map(({ kind }) => kind));
+    // The solver also tries a value that is not listed. That one stands for the first kind.
+    const logic = own.has(found[0]?.kind ?? '')
+      ? negationOf(equalsAnyOf('part', [...kinds.difference(own)]))
+      : equalsAnyOf('part', [...own]);
+    const only = same.length === parts.length || oneOfAtom(unknown, ids, logic);
     return { ...rest, grants: conjunction([only, grants]), restricts: conjunction([only, restricts]) };
   });
 }

@@ -1,5 +1,6 @@
 import { type ASTNode, serialize } from '@marcbachmann/cel-js';
 import { compileExpression } from '../../policy/conditions.ts';
+import { formulaOf } from '../../policy/lint/formula.ts';
 import { type PolicyRuleVariableValues, targetIdFields } from '../../policy/rule-variables.ts';
 import { conjunction, disjunction, type Formula, type FormulaAtom, negated, opaqueAtom } from './formula.ts';
 
@@ -28,7 +29,12 @@ export function remainingCondition(node: ASTNode, facts: PartialRuleFacts): Form
 const leaves = new WeakMap<ASTNode, ReturnType<typeof leafOf>>();
 
 function leafOf(node: ASTNode) {
-  return { variables: variablesReadBy(node), evaluate: compileExpression(node), open: atomOf(node) };
+  const variables = variablesReadBy(node);
+  const text = serialize(node);
+  // Which short names and aliases an id equals depends on the cluster, and a bound must hold in every one.
+  const readsId = targetIdFields.some((field) => variables.includes(`target.${field}`));
+  const open: FormulaAtom = readsId ? opaqueAtom(text) : { op: 'atom', text, logic: formulaOf(node) };
+  return { variables, evaluate: compileExpression(node), open };
 }
 
 function variableOf(node: ASTNode): string | null {
@@ -42,33 +48,4 @@ export function variablesReadBy(node: ASTNode): string[] {
   if (node.op === 'value') return [];
   const children = ([node.args] as unknown[]).flat(2).filter((one) => typeof one !== 'string');
   return (children as ASTNode[]).flatMap(variablesReadBy);
-}
-
-/** A comparison of one variable with constants is understood, so that `x < 2` and `x > 4` exclude each other. */
-function atomOf(node: ASTNode): FormulaAtom {
-  const text = serialize(node);
-  if (!['==', '!=', '<', '<=', '>', '>=', 'in'].includes(node.op)) return opaqueAtom(text);
-  const [left, right] = node.args as [ASTNode, ASTNode];
-  const unknown = variableOf(left);
-  if (unknown === null || variablesReadBy(right).length > 0) return opaqueAtom(text);
-  // One id equals several names, its full one and its short ones.
-  if (targetIdFields.some((field) => unknown === `target.${field}`)) return opaqueAtom(text);
-  const constants = [compileExpression(right)({} as PolicyRuleVariableValues)].flat();
-  if (constants.length === 0) return opaqueAtom(text);
-  const [group, field] = unknown.split('.') as [string, string];
-  const evaluate = compileExpression(node);
-  const holds = (value: unknown) =>
-    evaluate({ [group]: { [field]: value } } as unknown as PolicyRuleVariableValues) === true;
-  return { op: 'atom', text, unknown, samples: constants.flatMap((one) => samplesAround(one, unknown)), holds };
-}
-
-function samplesAround(constant: unknown, variable: string): unknown[] {
-  if (typeof constant === 'string') return ['', constant, `${constant}\0`];
-  if (typeof constant !== 'number') return [true, false];
-  const step = Math.abs(constant) * Number.EPSILON || Number.MIN_VALUE;
-  const near = [constant - step, constant, constant + step];
-  if (variable === 'diagnosis.confidence') return near.map((value) => Math.min(1, Math.max(0, value)));
-  if (variable === 'incident.severity') return [1, 2, 3, 4];
-  // A number that was not measured is NaN, which fails every comparison.
-  return [...near, Number.NaN];
 }

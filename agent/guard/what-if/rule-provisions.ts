@@ -32,7 +32,7 @@ export function whenRuleMatches(rule: PolicyRule, subject: ActionCase): Formula 
 function reachOf({ match }: PolicyRule, subject: ActionCase): Pick<PolicyProvision, 'grants' | 'restricts'> {
   if (match === null) return { grants: true, restricts: true };
   const { severity, ...ofTarget } = match;
-  const isSevere = severity === undefined || oneOfAtom('incident.severity', severity, [1, 2, 3, 4]);
+  const isSevere = severity === undefined || oneOfAtom('incident.severity', severity);
   const reach = subject.inventory && selectorReach({ match: ofTarget }, subject.action, subject.inventory, undefined);
   const selects = (purpose: 'grants' | 'restricts') =>
     conjunction([reach?.[purpose] ?? openSelector(ofTarget, subject), isSevere]);

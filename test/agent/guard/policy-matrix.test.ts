@@ -47,6 +47,9 @@ test.each<[string, object[]]>([
   ['ask b', [rule('auto'), when('ask', 'diagnosis.confidence < 0.8'), when('ask', 'diagnosis.confidence >= 0.8')]],
   ['auto a data.ageMs >= 5 && !(data.ageMs > 5)', [when('auto', 'data.ageMs >= 5'), when('deny', 'data.ageMs > 5')]],
   ['deny b', [when('auto', 'data.ageMs > 5'), when('deny', 'data.ageMs >= 5')]],
+  ['deny b', [when('auto', '5 < data.ageMs'), when('deny', 'data.ageMs >= 5')]],
+  ['ask b', [rule('auto'), when('ask', 'plan.targets <= 1'), when('ask', 'plan.targets >= 2')]],
+  ['ask c', [rule('auto'), when('ask', 'target.id.endsWith("2")'), when('ask', '!target.id.endsWith("2")')]],
 ])('a cell is %s under %j', (expected, rules) => {
   expect(cellOf({ policy: policyFrom(rules) })).toBe(expected);
 });
