@@ -50,3 +50,17 @@ export function quantileOfSorted(sorted: ArrayLike<number>, probability: number)
   const high = sorted[Math.min(below + 1, n - 1)]!;
   return low + (high - low) * (at - below);
 }
+
+/**
+ * The slope between every two points, whose median is the Theil-Sen slope.
+ * @param slopes takes them from index 0: an empty array, or a buffer that is large enough
+ */
+export function pairwiseSlopes<Slopes extends number[] | Float64Array>(
+  xs: ArrayLike<number>,
+  ys: ArrayLike<number>,
+  slopes: Slopes,
+): Slopes {
+  for (let i = 0, count = 0; i < ys.length; i++)
+    for (let j = i + 1; j < ys.length; j++) slopes[count++] = (ys[j]! - ys[i]!) / (xs[j]! - xs[i]!);
+  return slopes;
+}

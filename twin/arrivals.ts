@@ -1,4 +1,4 @@
-import { mean, median } from '../model/statistics.ts';
+import { mean, median, pairwiseSlopes } from '../model/statistics.ts';
 import type { ArrivalModel } from './flow-model.ts';
 import { measuredValues } from './history.ts';
 import type { RandomStream } from './kernel/random.ts';
@@ -87,9 +87,7 @@ function walkOf(minutes: readonly number[], noise: number): number {
 function slopeOf(values: readonly number[]): number {
   const minutes = minuteMeans(values);
   if (minutes.length < driftMinutes) return 0;
-  const slopes: number[] = [];
-  for (let i = 0; i < minutes.length; i++)
-    for (let j = i + 1; j < minutes.length; j++) slopes.push((minutes[j]! - minutes[i]!) / (j - i));
+  const slopes: number[] = pairwiseSlopes([...minutes.keys()], minutes, []);
   const slope = median(slopes);
   const alike = slopes.filter((one) => Math.sign(one) === Math.sign(slope)).length / slopes.length;
   const jumps = minutes.slice(1).map((value, i) => Math.abs(value - minutes[i]!));

@@ -1,5 +1,5 @@
 import type { Inventory } from '../model/inventory.ts';
-import { median } from '../model/statistics.ts';
+import { median, pairwiseSlopes } from '../model/statistics.ts';
 import type { TwinInstance } from './flow-model.ts';
 import type { TwinMetricHistory } from './history.ts';
 
@@ -91,9 +91,9 @@ export function estimateByteGrowth(
 function growthWithin(points: readonly [number, number][], limitBytes: number | null): Growth {
   const none = { growthPerStep: 0, growthSdPerStep: 0 };
   if (points.length < 4 || limitBytes === null) return none;
-  const slopes: number[] = [];
-  for (const [i, [x, y]] of points.entries())
-    for (let j = i + 1; j < points.length; j++) slopes.push((y - points[j]![1]) / (x - points[j]![0]));
+  const steps = points.map(([step]) => step);
+  const bytes = points.map(([, used]) => used);
+  const slopes: number[] = pairwiseSlopes(steps, bytes, []);
   const growthPerStep = median(slopes);
   const rising = slopes.filter((slope) => slope > 0).length / slopes.length;
   if (rising < 0.8 || growthPerStep < limitBytes / 10 / slowSteps) return none;

@@ -1,3 +1,5 @@
+import { pairwiseSlopes } from '../../../model/statistics.ts';
+
 /** Reused buffer: medians are computed constantly, and allocating an array costs more than the median. */
 let scratch = new Float64Array(256);
 
@@ -87,16 +89,8 @@ export function theilSen(atMs: ArrayLike<number>, values: ArrayLike<number>, poi
   const n = values.length;
   if (n < pointsMin) return null;
   if (scratch.length < (n * n) / 2) scratch = new Float64Array(n * n);
-  const slopes = scratch;
-  let count = 0;
-  for (let i = 0; i < n; i += 1) {
-    for (let j = i + 1; j < n; j += 1) {
-      const rise = values[j]! - values[i]!;
-      slopes[count] = rise / (atMs[j]! - atMs[i]!);
-      count += 1;
-    }
-  }
-  const slope = select(slopes, count, count >> 1);
+  const count = (n * (n - 1)) / 2;
+  const slope = select(pairwiseSlopes(atMs, values, scratch), count, count >> 1);
   const end = atMs[n - 1]!;
   const levels: number[] = [];
   for (let i = 0; i < n; i += 1) levels.push(values[i]! - slope * (atMs[i]! - end));

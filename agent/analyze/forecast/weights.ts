@@ -1,4 +1,4 @@
-import { meanOfRange } from './season.ts';
+import { mean } from '../../../model/statistics.ts';
 
 /**
  * Weights forecasting methods by their backtest errors. A method that is consistently better gets most of the weight.
@@ -26,8 +26,4 @@ export function ensembleWeightsFromErrors(errors: readonly (readonly number[])[]
 function centred(values: readonly number[]): number[] {
   const middle = mean(values);
   return values.map((value) => value - middle);
-}
-
-function mean(values: readonly number[]): number {
-  return meanOfRange(values, 0, values.length);
 }
