@@ -1,6 +1,7 @@
 import type { EntityRef } from '../../model/entity.ts';
+import { createReservations } from '../../sim/cluster/scheduler.ts';
 import type { ClusterSpec, NodeSpec, WorkloadSpec } from '../../sim/cluster/spec.ts';
-import { nodesIn, requestOf, reservations, withWorkloads } from './cluster-graph.ts';
+import { nodesIn, withWorkloads } from './cluster-graph.ts';
 
 export const formsQuorum = ({ replicaGroups }: ClusterSpec, { instances = [] }: WorkloadSpec): boolean =>
   replicaGroups.some(({ members }) => instances.some(({ id }) => members.includes(id)));
@@ -11,10 +12,9 @@ export const formsQuorum = ({ replicaGroups }: ClusterSpec, { instances = [] }: 
  */
 function createPlacer(cluster: ClusterSpec, lost: readonly EntityRef[]) {
   const avoided = new Set(lost.flatMap((target) => [...nodesIn(cluster, target)]));
-  const reserved = reservations(cluster.workloads);
+  const reserved = createReservations(cluster.workloads);
   const added: NodeSpec[] = [];
   const zones = new Map(cluster.zones.map((zone) => [zone.id, zone]));
-  const freeCores = (node: NodeSpec) => node.cpuCores - (reserved.get(node.id)?.cores ?? 0);
   const losesZone = lost.some(({ kind }) => kind === 'zone');
   const chosen: { readonly workloadId: string; readonly node: string }[] = [];
   const peerNodes = (workload: WorkloadSpec): NodeSpec[] => {
@@ -37,16 +37,12 @@ function createPlacer(cluster: ClusterSpec, lost: readonly EntityRef[]) {
     return node;
   };
   const place = (workload: WorkloadSpec): string => {
-    const { cores, bytes } = requestOf(workload);
     const allowed = cluster.nodes.filter(({ id }) => !avoided.has(id) && (workload.nodes?.includes(id) ?? true));
     const peers = peerNodes(workload);
-    const [{ id } = addNode(workload)] = [...allowed, ...added]
-      .filter((node) => !peers.includes(node) && isZoneOpen(node.zone, peers))
-      .filter(({ zone }) => workload.site === null || zones.get(zone)?.site === workload.site)
-      .filter((node) => freeCores(node) >= cores && node.memoryBytes - (reserved.get(node.id)?.bytes ?? 0) >= bytes)
-      .toSorted((a, b) => freeCores(b) - freeCores(a));
-    const before = reserved.get(id) ?? { cores: 0, bytes: 0 };
-    reserved.set(id, { cores: before.cores + cores, bytes: before.bytes + bytes });
+    const nodes = [...allowed, ...added].filter((node) => !peers.includes(node) && isZoneOpen(node.zone, peers));
+    const id =
+      reserved.place({ ...workload, nodes: undefined }, { nodes, zones: [...zones.values()] }) ??
+      reserved.reserve(workload, addNode(workload).id);
     chosen.push({ workloadId: workload.id, node: id });
     return id;
   };

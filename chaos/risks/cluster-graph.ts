@@ -69,22 +69,6 @@ export function clusterGraph(cluster: ClusterSpec): ClusterGraph {
   };
 }
 
-/** What the scheduler has reserved on each node. */
-export function reservations(workloads: readonly WorkloadSpec[]): Map<string, { cores: number; bytes: number }> {
-  const reserved = new Map<string, { cores: number; bytes: number }>();
-  for (const workload of workloads)
-    for (const { node } of workload.instances ?? []) {
-      const [before, own] = [reserved.get(node), requestOf(workload)];
-      reserved.set(node, { cores: (before?.cores ?? 0) + own.cores, bytes: (before?.bytes ?? 0) + own.bytes });
-    }
-  return reserved;
-}
-
-export const requestOf = (workload: WorkloadSpec) => ({
-  cores: workload.cpuRequest ?? workload.cpuCores,
-  bytes: workload.memoryRequestBytes ?? workload.memoryLimitBytes,
-});
-
 export function withWorkloads(
   cluster: ClusterSpec,
   change: (workload: WorkloadSpec) => Partial<WorkloadSpec> | false,

@@ -1,7 +1,8 @@
 import type { EntityRef } from '../../model/entity.ts';
 import { sum } from '../../model/statistics.ts';
+import { createReservations } from '../../sim/cluster/scheduler.ts';
 import type { ClusterSpec, WorkloadSpec } from '../../sim/cluster/spec.ts';
-import { type ClusterGraph, linkAll, reachable, reservations, workloadsOf } from './cluster-graph.ts';
+import { type ClusterGraph, linkAll, reachable, workloadsOf } from './cluster-graph.ts';
 
 const coresMax = ({ cpuCores, concurrency, serviceMs, cpuMs = serviceMs }: WorkloadSpec) =>
   Math.min(cpuCores, (concurrency * cpuMs) / serviceMs);
@@ -32,14 +33,14 @@ export function createSlicer(
     if (kept.size === 0 || kept.size === cluster.workloads.length) return cluster;
     const part = { ...cluster, workloads: cluster.workloads.filter(({ id }) => kept.has(id)) };
     const isKept = (entity: EntityRef) => workloadsOf(part, entity).length > 0;
-    const taken = reservations(cluster.workloads.filter(({ id }) => !kept.has(id)));
+    const { usageOf } = createReservations(cluster.workloads.filter(({ id }) => !kept.has(id)));
     return {
       ...part,
       nodes: cluster.nodes.map((node) => ({
         ...node,
         // The simulator divides by both.
-        cpuCores: Math.max(0.001, node.cpuCores - (taken.get(node.id)?.cores ?? 0)),
-        memoryBytes: Math.max(1, node.memoryBytes - (taken.get(node.id)?.bytes ?? 0)),
+        cpuCores: Math.max(0.001, node.cpuCores - usageOf(node.id).cores),
+        memoryBytes: Math.max(1, node.memoryBytes - usageOf(node.id).bytes),
       })),
       queues: cluster.queues.filter(({ id }) => isKept({ kind: 'queue', id })),
       replicaGroups: cluster.replicaGroups.filter(({ id }) => isKept({ kind: 'replica-group', id })),

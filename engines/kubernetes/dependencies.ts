@@ -2,6 +2,7 @@ import type { EntityAlias } from '../../model/entity-alias.ts';
 import { memoizeWeak } from '../../model/memoize.ts';
 import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { KubeObjects } from './cluster-cache.ts';
+import { matchesLabelSelector } from './label-selector.ts';
 import { type KubernetesObject, type KubeService, kubeIdOf, type WorkloadController } from './objects.ts';
 import { hostDigest } from './templates.ts';
 
@@ -64,7 +65,11 @@ const keysOf = memoizeWeak(({ metadata: { name, namespace }, spec: { clusterIP =
   return [`${namespace} ${hostDigest(name)}`, hostDigest(`${name}.${namespace}`), ...addresses];
 });
 
-function selects({ spec: { selector = {} } }: KubeService, { spec: { template } }: WorkloadController): boolean {
-  const wanted = Object.entries(selector);
-  return wanted.length > 0 && wanted.every(([key, value]) => template.metadata?.labels?.[key] === value);
+const selectorOf = memoizeWeak(({ spec }: KubeService) => ({ matchLabels: spec.selector ?? {} }));
+
+function selects(service: KubeService, { spec: { template } }: WorkloadController): boolean {
+  const selector = selectorOf(service);
+  return (
+    Object.keys(selector.matchLabels).length > 0 && matchesLabelSelector(selector, template.metadata?.labels ?? {})
+  );
 }

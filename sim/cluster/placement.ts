@@ -1,43 +1,30 @@
 import type { SimInstance, SimNode, SimWorkload } from './instance.ts';
 import { instanceIdAt } from './instance-ids.ts';
 import { createSimInstance } from './instances.ts';
+import { bestNodeFor, type NodeUsage } from './scheduler.ts';
 import type { SimClusterState } from './state.ts';
 
-/**
- * Picks a powered, uncordoned node in the workload's site with enough memory and cores. Prefers the node with the
- * fewest instances of this workload, then the one with the most free cores.
- */
+/** Picks among the powered, uncordoned nodes, by the workload's current size. */
 export function selectNodeForInstance(
   state: SimClusterState,
   workload: SimWorkload,
   exceptNodeId: string | null = null,
 ): SimNode | null {
-  let best: SimNode | null = null;
-  let bestScore = Number.NEGATIVE_INFINITY;
-  for (const node of state.nodes.values()) {
-    if (node.id === exceptNodeId || !node.powered || node.parked || node.cordoned) continue;
-    if (workload.spec.site !== null && workload.spec.site !== node.siteId) continue;
-    if (workload.spec.nodes?.includes(node.id) === false) continue;
-    const use = usageOf(node, workload.id);
-    const coresLeft = node.spec.cpuCores - use.cores - (workload.spec.cpuRequest ?? workload.cpuLimitCores);
-    const memoryLeft =
-      node.spec.memoryBytes - use.memoryBytes - (workload.spec.memoryRequestBytes ?? workload.memoryLimitBytes);
-    if (coresLeft < 0 || memoryLeft < 0) continue;
-    // Anti-affinity weighs most, because instances of a workload on one node fail together.
-    const score = -100 * use.siblings + coresLeft;
-    if (score > bestScore) [best, bestScore] = [node, score];
-  }
-  return best;
+  const { spec, cpuLimitCores: cpuCores, memoryLimitBytes } = workload;
+  const open = [...state.nodes.values()].filter(
+    (node) => node.id !== exceptNodeId && node.powered && !node.parked && !node.cordoned,
+  );
+  return bestNodeFor({ ...spec, cpuCores, memoryLimitBytes }, open, (node) => usageOf(node, workload.id));
 }
 
-function usageOf(node: SimNode, workloadId: string) {
-  let [cores, memoryBytes, siblings] = [0, 0, 0];
+function usageOf(node: SimNode, workloadId: string): NodeUsage {
+  let [cores, bytes, siblings] = [0, 0, 0];
   for (const instance of node.instances) {
     cores += instance.workload.spec.cpuRequest ?? instance.cpuLimitCores;
-    memoryBytes += instance.workload.spec.memoryRequestBytes ?? instance.memoryLimitBytes;
+    bytes += instance.workload.spec.memoryRequestBytes ?? instance.memoryLimitBytes;
     if (instance.workloadId === workloadId) siblings++;
   }
-  return { cores, memoryBytes, siblings };
+  return { cores, bytes, siblings };
 }
 
 /**

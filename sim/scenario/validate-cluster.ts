@@ -1,10 +1,10 @@
 import type { ValidationError } from '../../config/document.ts';
 import type { PartiallyParsed } from '../../config/partial-parse.ts';
 import { t } from '../../model/messages/language.ts';
+import { placeableReplicas } from '../cluster/scheduler.ts';
 import { checkReference } from './check-reference.ts';
 import { type ClusterFile, clusterFileSchema, compileClusterDefinition } from './cluster-file.ts';
 import { instanceIdsOfEntry, type KnownClusterEntities } from './cluster-outline.ts';
-import { placeableReplicas } from './initial-placement.ts';
 import { invalidValueError, type ScenarioPath } from './scenario-errors.ts';
 import { parseBytes } from './units.ts';
 import { validateScenarioWork } from './validate-work.ts';
@@ -211,7 +211,7 @@ function validateCapacity(file: File): ValidationError[] {
     spec.zones.every(({ site }) => names(spec.sites).has(site)) &&
     spec.workloads.every(({ site }) => site === null || names(spec.sites).has(site));
   if (!isPlaced) return [];
-  const placeable = placeableReplicas(spec.workloads, spec.nodes, spec.zones);
+  const placeable = placeableReplicas(spec);
   const short = spec.workloads.findIndex((workload, i) => placeable[i]! < workload.replicas);
   const workload = file.workloads?.[short];
   if (workload === undefined) return [];

@@ -3,6 +3,7 @@ import { assert, expect, test } from 'vitest';
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import { largeClusterText } from '../../bench/risks/large-cluster.ts';
 import { assess } from '../../chaos/risks/assess.ts';
+import { withMoreReplicas } from '../../chaos/risks/cluster-changes.ts';
 import { findClusterFix } from '../../chaos/risks/cluster-fix.ts';
 import { allExperiments, type Experiment, loadOn, losses } from '../../chaos/risks/experiments.ts';
 import { createPlayer, play } from '../../chaos/risks/player.ts';
@@ -209,4 +210,10 @@ test('a slice loses what the whole cluster loses, and a shared dependency preven
   expect(whole.brokenSlos).toEqual(['app1-on-time']);
   expect(play(large, fault, large.clusterFor(fault))).toEqual(whole);
   expect(playerOf(largeClusterText(3, true)).clusterFor(fault).workloads).toHaveLength(12);
+});
+
+test('added replicas are spread as the simulator spreads them, not piled on the largest node', () => {
+  const [worker] = withMoreReplicas(cluster, new Map([['worker', 3]]), []).workloads;
+  const [scheduled] = playerOf(shop.replace('replicas: 3', 'replicas: 6')).scenario.cluster.workloads;
+  expect(worker?.instances?.map(({ node }) => node)).toEqual(scheduled?.instances?.map(({ node }) => node));
 });

@@ -5,11 +5,11 @@ import { describe, expect, test } from 'vitest';
 import { parseDurationMs } from '../../config/units.ts';
 import { simulatedFaultNames } from '../../model/incident.ts';
 import { createSimCluster } from '../../sim/cluster/cluster.ts';
+import { placeableReplicas } from '../../sim/cluster/scheduler.ts';
 import { faultCatalogue } from '../../sim/faults/catalogue.ts';
 import { faultExampleOf, presetForFaultExample } from '../../sim/faults/examples.ts';
 import { clusterPresets } from '../../sim/presets/presets.ts';
 import { streamSmallPreset } from '../../sim/presets/stream.ts';
-import { placeableReplicas } from '../../sim/scenario/initial-placement.ts';
 import { scenarioJsonSchema } from '../../sim/scenario/json-schema.ts';
 import { overloadWarnings } from '../../sim/scenario/overload.ts';
 import { faultParamRangeText, faultParamValueText } from '../../sim/scenario/param-text.ts';
@@ -122,7 +122,7 @@ test("the validator's placement check agrees with the simulator's placement", ()
     fc.property(fc.tuple(shape, shape, shape), fc.integer({ min: 2, max: 6 }), (shapes, count) => {
       const workloads = small.workloads.map((workload, i) => ({ ...workload, ...shapes[i]! }));
       const cluster = { ...small, nodes: small.nodes.slice(0, count), workloads, replicaGroups: [], queues: [] };
-      const placeable = placeableReplicas(workloads, cluster.nodes, cluster.zones);
+      const placeable = placeableReplicas(cluster);
       const fits = workloads.every((workload, i) => placeable[i] === workload.replicas);
       if (fits) fitting++;
       else lacking++;
@@ -134,6 +134,19 @@ test("the validator's placement check agrees with the simulator's placement", ()
     { seed: 1, numRuns: 300 },
   );
   expect(Math.min(fitting, lacking)).toBeGreaterThan(30);
+});
+
+test.each([
+  [1, 0.2, 5],
+  [2, 0.1, 20],
+  [2, 0.4, 5],
+])('a node of %d cores holds exactly its share of instances of %d', (cores, each, count) => {
+  const textFor = (replicas: number) => `{ version: 1, name: full, duration: 1m, cluster: {
+    sites: [{ id: s, kind: core }], zones: [{ id: z, site: s }], nodes: [{ id: a, zone: z, cpuCores: ${cores}, memory: 64GiB }],
+    workloads: [{ id: web, role: worker, replicas: ${replicas}, cpuCores: ${each} }] } }`;
+  const full = parseScenario(textFor(count), 'full.yaml');
+  expect(full.ok && createSimWorld({ scenario: full.scenario, seed: 1 }).state.instances.size).toBe(count);
+  expect(parseScenario(textFor(count + 1), 'full.yaml').ok).toBe(false);
 });
 
 test('every preset handles its base load, and is overloaded at three times that load', () => {

@@ -1,6 +1,7 @@
 import { sortBySimilarity } from '../../../config/closest-match.ts';
 import type { ObjectRef } from '../../../model/condition.ts';
 import { type KubeCollectionName, type KubeCollections, kubeCollectionNames, kubeCollections } from '../collections.ts';
+import { matchesLabelSelector } from '../label-selector.ts';
 import { type KubeEvent, type KubernetesObject, objectRefOf, type Pod } from '../objects.ts';
 import type { CachedKubeObject, KubeLabels } from './shapes.ts';
 import type { DiagnosisSnapshot } from './snapshot.ts';
@@ -94,7 +95,8 @@ export class DiagnosisGraph {
     if (wanted.length === 0) return [];
     const index = this.once(`labels ${namespace}`, () => labelIndex(this.workloadsIn(namespace)));
     const [fewest] = wanted.map(([key, value]) => index.get(key)?.get(value) ?? []).sort((a, b) => a.length - b.length);
-    const matches = (labels: KubeLabels = {}) => wanted.every(([key, value]) => labels[key] === value);
+    const whole = { matchLabels: selector };
+    const matches = (labels: KubeLabels = {}) => matchesLabelSelector(whole, labels);
     return fewest!.flatMap((workload) => {
       const pods = workload.pods.filter((pod) => isPodLive(pod) && matches(pod.metadata.labels));
       return pods.length > 0 || matches(declaredPodSpecOf(workload).metadata?.labels) ? { workload, pods } : [];
