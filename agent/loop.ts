@@ -3,6 +3,7 @@ import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';
 import type { Outcome } from '../model/outcome.ts';
 import { competingModels } from '../model/own-model.ts';
 import { isPatchPlan, type PredictedEffect } from '../model/plan.ts';
+import { statement } from '../model/statement.ts';
 import type { AgentState } from './agent-state.ts';
 import { findIncidents } from './analyze/find-incidents.ts';
 import { nodeGroupConditions } from './capacity/nodes/conditions.ts';
@@ -25,7 +26,7 @@ import { clusterHealthOf, hasSignalCleared } from './execute/health.ts';
 import { pageAfterAction, pageOnCall, recordPage } from './execute/paging.ts';
 import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
 import { expireEntities } from './expire-entities.ts';
-import { planGiveBacks, storeGiveBackRehearsal } from './give-back/plan-give-backs.ts';
+import { planGiveBacks } from './give-back/plan-give-backs.ts';
 import { requestApproval, withdrawApproval } from './guard/approvals.ts';
 import { decideVerdictWithoutHints } from './guard/decide.ts';
 import {
@@ -58,7 +59,7 @@ import { allocatePushQuotas } from './monitor/push-quotas.ts';
 import { measureThroughput } from './monitor/throughput.ts';
 import { runPatchRollout } from './patching/run-rollout.ts';
 import { conditionFacts, evaluateCondition, measurePredictedEffect } from './plan/conditions.ts';
-import { makePlans, sloLostSince, storeRehearsalResult } from './plan/planner.ts';
+import { makePlans, sloLostSince } from './plan/planner.ts';
 import { currentDecision, incidentPlanningOf } from './plan/planner-state.ts';
 import { processProposalQueue } from './plan/proposals/admit.ts';
 import { draftForStalledIncidents } from './plan/proposals/auto-draft.ts';
@@ -68,6 +69,7 @@ import { offerRememberedRepairs } from './plan/proposals/offer-remembered.ts';
 import { applyPatchPreviews } from './plan/proposals/patch-proposal.ts';
 import { closeRequestIncidents } from './plan/proposals/request-incident.ts';
 import { trackOpenProposals } from './plan/proposals/track-proposals.ts';
+import { storeTwinAnswer } from './plan/twin-requests.ts';
 import { StepLog } from './step-log.ts';
 
 /**
@@ -118,8 +120,7 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
         applyEmergencyStop(agent, log, nowMs, input.why);
         break;
       case 'rehearsed':
-        storeRehearsalResult(agent.planner, input);
-        storeGiveBackRehearsal(agent.giveBack, input);
+        storeTwinAnswer(agent, input);
         break;
       case 'inferred':
         agent.analysis.own.receive(input);
@@ -197,13 +198,10 @@ function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: 
   closeRequestIncidents(agent, log, open, nowMs);
   offerRememberedRepairs(agent, log, open, nowMs);
   applyPatchPreviews(agent, log, nowMs, inputs);
-  processProposalQueue(agent, log, nowMs, inputs);
+  processProposalQueue(agent, log, nowMs);
   applyDraftDryRuns(agent, log, nowMs);
-  processMoveListings(agent, log, nowMs, inputs);
-  trackOpenProposals(agent, log, nowMs, (decision, verdict) => {
-    const context = executionContext(agent, decision, nowMs);
-    addExecutorResult(agent, log, beginExecution(agent.executions, decision.plan, verdict, context), nowMs);
-  });
+  processMoveListings(agent, log, nowMs);
+  for (const decision of trackOpenProposals(agent, log, nowMs)) evaluateDecision(agent, log, decision, nowMs);
   draftForStalledIncidents(agent, log, nowMs);
   answerDeferredCommands(agent, log);
 }
@@ -217,33 +215,28 @@ function planProactively(agent: AgentState, log: StepLog, nowMs: number): void {
   for (const decision of planGiveBacks(agent, log, nowMs)) evaluateDecision(agent, log, decision, nowMs);
 }
 
+/** Takes a waiting plan of any origin one step on: it starts, asks for approval, or loses an approval that is spent. */
 function evaluateDecision(agent: AgentState, log: StepLog, decision: Decision, nowMs: number): void {
   refreshApproval(agent, log, decision, nowMs);
   const bare = evaluatePlan(agent, decision.plan, 'apply', nowMs, undefined, decideVerdictWithoutHints);
   if (bare === null) return;
-  agent.planner.byIncident.get(decision.plan.incidentId)?.pace.wakeFor(bare, decision);
+  if (!decision.plan.proposal) agent.planner.byIncident.get(decision.plan.incidentId)?.pace.wakeFor(bare, decision);
   // The hints cost several more evaluations, and are only read from the journal.
   const hasChanged = hasVerdictChanged(decision, bare);
   const verdict = hasChanged ? evaluatePlan(agent, decision.plan, 'apply', nowMs)! : bare;
   if (hasChanged) log.note(verdict, ...newlyOpenedBreakerRecords(agent, decision.plan, verdict, nowMs));
   if (agent.options.shadows) return;
-  switch (verdict.effect) {
-    case 'auto':
-      stopWithdrawnOrders(agent.executions, decision.plan);
-      addExecutorResult(
-        agent,
-        log,
-        beginExecution(agent.executions, decision.plan, verdict, executionContext(agent, decision, nowMs)),
-        nowMs,
-      );
-      return;
-    case 'ask':
-      if (decision.approval === null) log.note(requestApproval(decision.plan, verdict, nowMs));
-      return;
-    case 'deny':
-      return;
-    default:
-      verdict.effect satisfies never;
+  const { plan, approval, actions } = decision;
+  if (verdict.effect === 'auto') {
+    stopWithdrawnOrders(agent.executions, plan);
+    const context = executionContext(agent, decision, nowMs);
+    addExecutorResult(agent, log, beginExecution(agent.executions, plan, verdict, context), nowMs);
+  } else if (approval === null) {
+    if (verdict.effect === 'ask') log.note(requestApproval(plan, verdict, nowMs));
+  } else if (approval.state === 'approved' && actions.size === 0) {
+    // If the guard asks again, the policy has changed and this approval no longer satisfies it.
+    if (verdict.effect === 'ask' || nowMs - approval.atMs >= approval.need.expiresMs)
+      log.note(withdrawApproval(approval, nowMs, statement('approval-unused', { why: verdict.why })));
   }
 }
 

@@ -15,9 +15,9 @@ import { describeFieldSource } from '../guard/state-after/sources.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import { outstandingChanges } from '../knowledge/outstanding.ts';
 import { hostsBeingPatched } from '../knowledge/rollouts.ts';
-import { takeClusterSnapshot } from '../monitor/cluster-snapshot.ts';
 import { pullRequestOf } from '../monitor/inventory-index.ts';
 import { surroundingsOf } from '../plan/review-pace.ts';
+import { askTwin, isAbandoned, twinAnswerTo } from '../plan/twin-requests.ts';
 import { capacitySettingsFor } from '../policy/capacity-schema.ts';
 import type { StepLog } from '../step-log.ts';
 import { cordonsKeepingReplicas, dueAtMs, isNodeLost, waitWhileShortMs, whyStillNeeded } from './cause-passed.ts';
@@ -210,19 +210,15 @@ function rehearsedStep(context: GiveBackContext, log: StepLog, change: Outstandi
 function rehearse({ agent, nowMs }: GiveBackContext, log: StepLog, plans: Plan[], watch: ChangeWatch): Plan[] | null {
   if (!agent.options.rehearses) return plans;
   const asked = watch.rehearsal;
-  if (asked === null || Math.abs(nowMs - asked.askedAtMs) > 2 * rehearsalTimeoutMs) {
-    const picture = takeClusterSnapshot(agent.monitor, agent.analysis.context?.slos ?? [], nowMs);
-    if (picture === null) return null;
-    const requestId = `give-back/${plans[0]!.planHash}/${nowMs}`;
-    watch.rehearsal = { requestId, askedAtMs: nowMs, plans, results: null };
-    log.requests.push({ type: 'rehearse', requestId, plans, picture });
+  if (asked === null || isAbandoned(asked, nowMs, rehearsalTimeoutMs)) {
+    watch.rehearsal = askTwin(agent, log, `give-back/${plans[0]?.planHash}`, plans, nowMs);
     return null;
   }
-  if (asked.results === null && nowMs - asked.askedAtMs < rehearsalTimeoutMs) return null;
+  const answer = twinAnswerTo(asked, nowMs, rehearsalTimeoutMs);
+  if (answer === null) return null;
   watch.rehearsal = null;
-  const late = { status: 'cannot-rehearse', why: statement('twin-late', { withinMs: rehearsalTimeoutMs }) } as const;
   return plans.flatMap((plan) => {
-    const index = asked.plans.findIndex(({ planHash }) => planHash === plan.planHash);
-    return index === -1 ? [] : { ...plan, rehearsal: asked.results?.[index] ?? late };
+    const rehearsal = answer[asked.plans.findIndex(({ planHash }) => planHash === plan.planHash)];
+    return rehearsal ? { ...plan, rehearsal } : [];
   });
 }

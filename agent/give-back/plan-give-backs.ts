@@ -2,7 +2,6 @@ import { phrase } from '../../model/messages/language.ts';
 import type { OutstandingChange } from '../../model/outstanding-change.ts';
 import { templated } from '../../model/statement.ts';
 import { hourMs } from '../../model/time.ts';
-import type { CoreInput } from '../core.ts';
 import { withdrawApproval } from '../guard/approvals.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 import { changeKeyOf, outstandingChanges } from '../knowledge/outstanding.ts';
@@ -14,7 +13,7 @@ import { liftWrongBlocks } from './lift-blocks.ts';
 import { type ChangeOutlook, nextGiveBackStep } from './next-step.ts';
 import { reconcileChange } from './reconcile.ts';
 import { announceApprovalRequest, remindOfChanges } from './reminders.ts';
-import { type AgentStateForGiveBack, changeControlRecord, type GiveBackContext, type GiveBackState } from './state.ts';
+import { type AgentStateForGiveBack, changeControlRecord, type GiveBackContext } from './state.ts';
 
 const reviewEveryMs = 10_000;
 
@@ -97,12 +96,4 @@ function* awaitingApproval(context: GiveBackContext, log: StepLog): Generator<De
     else if (!isCurrent || approval.state === 'approved' || nowMs >= approval.expiresAtMs)
       log.note(withdrawApproval(approval, nowMs, why));
   }
-}
-
-export function storeGiveBackRehearsal(
-  { watches }: GiveBackState,
-  input: Extract<CoreInput, { type: 'rehearsed' }>,
-): void {
-  for (const { rehearsal } of watches.values())
-    if (rehearsal?.requestId === input.requestId) rehearsal.results = input.rehearsals;
 }

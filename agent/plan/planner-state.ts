@@ -9,25 +9,23 @@ import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import type { PendingRankingQuery } from './llm-ranking/ranking-query.ts';
 import { ReviewPace } from './review-pace.ts';
+import type { TwinRequest } from './twin-requests.ts';
 
 /** Candidate plans that await the twin's rehearsal before one is chosen. */
-export interface PendingRehearsal {
-  readonly requestId: string;
+interface PendingRehearsal {
+  readonly request: TwinRequest;
   /** Plan hashes of the candidates. */
   readonly considered: string;
   readonly askedAtMs: number;
-  /** One rehearsal per candidate; null until the twin has answered. */
-  rehearsals: readonly Rehearsal[] | null;
 }
 
 /** A new rehearsal of a plan that is still waiting, made because its first rehearsal looks outdated. */
 interface Recheck {
   readonly decisionId: DecisionId;
-  readonly requestId: string;
   /** Number of repeated rehearsals so far. */
   readonly count: number;
-  /** The twin's result, held from its arrival until it is processed. */
-  rehearsal: Rehearsal | null;
+  /** Null once its answer is processed. */
+  request: TwinRequest | null;
 }
 
 /** The twin's latest rehearsal of a waiting plan, and how it has held up. */
@@ -46,7 +44,7 @@ export interface RepeatedRehearsal {
 
 interface Repeats {
   waiting: readonly RepeatedRehearsal[];
-  asked: Readonly<{ requestId: string; plans: readonly Plan[]; atMs: number; lostMs: number }> | null;
+  asked: Readonly<{ request: TwinRequest; lostMs: number }> | null;
   checkedAtMs: number;
   /** The newest decision at that time. */
   decisionNumber: number;
@@ -91,6 +89,7 @@ export interface IncidentPlanning {
 export interface Planner {
   readonly byIncident: Map<IncidentId, IncidentPlanning>;
   readonly repeats: Repeats;
+  readonly awaitingTwin: Set<TwinRequest>;
   /** LLM ranking requests in flight. */
   readonly pendingRankings: Map<DecisionId, PendingRankingQuery>;
   /**
@@ -107,6 +106,7 @@ export function createPlanner(knowledge: Knowledge): Planner {
   const planner: Planner = {
     byIncident: new Map(),
     repeats: { waiting: [], asked: null, checkedAtMs: 0, decisionNumber: 0 },
+    awaitingTwin: new Set(),
     pendingRankings: new Map(),
     sloLostAtPlanMs: new Map(),
     priors: [],

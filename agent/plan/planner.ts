@@ -10,7 +10,6 @@ import { actionHistory } from '../knowledge/action-history.ts';
 import { urgentExhaustionsOf } from '../knowledge/exhaustions.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
-import { takeClusterSnapshot } from '../monitor/cluster-snapshot.ts';
 import { hasInventory } from '../monitor/monitor.ts';
 import type { StepLog } from '../step-log.ts';
 import type { PlanDraft } from './bind-playbook.ts';
@@ -23,7 +22,7 @@ import { isInLlmPreferenceWindow, llmPreferredPlan, plansForLlm } from './llm-ra
 import { isRequestAwaitingWarmUp, shouldKeepApprovalRequest } from './pending-approval.ts';
 import { cheapestEquivalent, replacementSize } from './plan-cost.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
-import { currentDecision, type IncidentPlanning, incidentPlanningOf, type Planner } from './planner-state.ts';
+import { currentDecision, type IncidentPlanning, incidentPlanningOf } from './planner-state.ts';
 import { arrangePreventions, hasTimingChanged } from './prevention/arrange.ts';
 import { rankByFleetSuccessRate } from './priors.ts';
 import {
@@ -40,10 +39,9 @@ import { canPlanPage } from './should-page.ts';
 import { correctsScaleOut, hasLoadJustJumped, smallerSizesOf } from './smaller-sizes.ts';
 import { discardUnreliableRehearsal, hasStaleRehearsal } from './stale-rehearsal.ts';
 import { isStopgapInsufficient } from './stopgap.ts';
+import { askTwin, isAbandoned, twinAnswerTo } from './twin-requests.ts';
 import { viableDrafts } from './viable-drafts.ts';
 
-/** How long to wait for the twin before planning continues without a rehearsal. */
-const rehearsalTimeoutMs = 10_000;
 /** Maximum number of candidate plans that the twin rehearses for one decision. One paging plan may be added. */
 const candidatesMax = 5;
 
@@ -62,7 +60,7 @@ export function makePlans(
   storePatchPreviews(agent.planner, inputs);
   planOpenIncidents(agent, log, nowMs);
   requestLlmRankings(agent, log, nowMs);
-  repeatRehearsals(agent, log, nowMs, inputs);
+  repeatRehearsals(agent, log, nowMs);
 }
 
 /** Chooses the best current plan for every open incident. An unchanged plan keeps its decision. */
@@ -172,12 +170,13 @@ function plansOf(
 }
 
 /**
- * Whether a decision can still be executed. An approval request that has expired, or that did not name a consequence,
- * is repeated as a new decision.
+ * Whether a decision can still be executed. An approval request that has expired, did not name a consequence or
+ * no longer suffices is repeated as a new decision.
  */
 function isPending(decision: Decision | null): decision is Decision {
   if (decision === null || decision.outcome !== null) return false;
-  return decision.approval?.state !== 'expired' && decision.approval?.why?.code !== 'new-consequence';
+  const { state, why } = decision.approval ?? {};
+  return state !== 'expired' && why?.code !== 'new-consequence' && why?.code !== 'approval-unused';
 }
 
 /**
@@ -306,32 +305,15 @@ function requestRehearsals(
   nowMs: number,
 ): readonly Rehearsal[] | null {
   const { pending, incidentId } = planning;
+  const isAsked = pending?.considered === considered;
   // Count the timeout from the first request. Otherwise, candidates that keep changing would postpone the decision
   // forever.
-  const askedAtMs = pending?.askedAtMs ?? nowMs;
-  if (pending?.considered === considered && pending.rehearsals !== null) return pending.rehearsals;
-  if (nowMs - askedAtMs >= rehearsalTimeoutMs) {
-    const why = statement('twin-late', { withinMs: rehearsalTimeoutMs });
-    return plans.map(() => ({ status: 'cannot-rehearse', why }));
-  }
-  if (pending?.considered === considered) return null;
-  const snapshot = takeClusterSnapshot(agent.monitor, agent.analysis.context?.slos ?? [], nowMs);
-  if (snapshot === null) return null;
-  const requestId = `${incidentId}/${nowMs}`;
-  planning.pending = { requestId, considered, askedAtMs, rehearsals: null };
-  log.requests.push({ type: 'rehearse', requestId, plans, picture: snapshot });
+  const askedAtMs = pending && (isAsked || !isAbandoned(pending.request, nowMs)) ? pending.askedAtMs : nowMs;
+  const answer = twinAnswerTo({ plans, askedAtMs, rehearsals: isAsked ? pending.request.rehearsals : null }, nowMs);
+  if (answer !== null || isAsked) return answer;
+  const request = askTwin(agent, log, incidentId, plans, nowMs);
+  planning.pending = request && { request, considered, askedAtMs };
   return null;
-}
-
-/** Stores the twin's rehearsals for the candidates of one decision. */
-export function storeRehearsalResult(
-  { byIncident: deliberations }: Planner,
-  input: Extract<CoreInput, { type: 'rehearsed' }>,
-): void {
-  for (const planning of deliberations.values()) {
-    if (planning.pending?.requestId === input.requestId) planning.pending.rehearsals = input.rehearsals;
-    if (planning.recheck?.requestId === input.requestId) planning.recheck.rehearsal = input.rehearsals[0] ?? null;
-  }
 }
 
 function decideOn(

@@ -1,18 +1,17 @@
 import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../model/plan.ts';
 import { statement } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
-import type { CoreInput } from '../core.ts';
 import { twinResolutionMs } from '../guard/rehearsed.ts';
 import { currentRehearsals } from '../knowledge/current-rehearsals.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
-import { takeClusterSnapshot } from '../monitor/cluster-snapshot.ts';
 import type { StepLog } from '../step-log.ts';
 import { withOneCostOfWaiting } from './cost-of-waiting.ts';
 import { isContradictedBy } from './divergence.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import type { RepeatedRehearsal } from './planner-state.ts';
 import { discardUnreliableRehearsal } from './stale-rehearsal.ts';
+import { askTwin } from './twin-requests.ts';
 
 const checkEveryMs = 5_000;
 /** The twin has one thread, and new decisions wait for it. */
@@ -23,16 +22,11 @@ const missesMax = 2;
 const keptForMs = 3 * minuteMs;
 
 /** Rehearses waiting plans again, and publishes what their cards may say. It journals nothing and changes no plan. */
-export function repeatRehearsals(
-  agent: AgentStateForPlanner,
-  log: StepLog,
-  nowMs: number,
-  inputs: readonly CoreInput[],
-): void {
+export function repeatRehearsals(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
   const { options, knowledge, planner } = agent;
   if (!options.rehearses || !options.someoneCanAnswer) return;
   const { repeats } = planner;
-  const hasNews = storeAnswer(agent, inputs) || repeats.decisionNumber !== knowledge.lastDecisionNumber;
+  const hasNews = storeAnswer(agent) || repeats.decisionNumber !== knowledge.lastDecisionNumber;
   if (!hasNews && Math.abs(nowMs - repeats.checkedAtMs) < checkEveryMs) return;
   repeats.checkedAtMs = nowMs;
   repeats.decisionNumber = knowledge.lastDecisionNumber;
@@ -73,14 +67,14 @@ function firstRehearsal({ planner }: AgentStateForPlanner, plan: Plan): Repeated
   };
 }
 
-function storeAnswer({ planner: { repeats } }: AgentStateForPlanner, inputs: readonly CoreInput[]): boolean {
-  const { asked } = repeats;
-  const answer = asked && inputs.find((input) => input.type === 'rehearsed' && input.requestId === asked.requestId);
-  if (asked === null || answer?.type !== 'rehearsed') return false;
-  const { atMs, lostMs, plans } = asked;
+function storeAnswer({ planner: { repeats } }: AgentStateForPlanner): boolean {
+  if (repeats.asked === null) return false;
+  const { lostMs, request } = repeats.asked;
+  const { askedAtMs: atMs, plans, rehearsals } = request;
+  if (rehearsals === null) return false;
   repeats.asked = null;
   repeats.waiting = repeats.waiting.map((entry) => {
-    const rehearsal = answer.rehearsals[plans.indexOf(entry.plan)];
+    const rehearsal = rehearsals[plans.indexOf(entry.plan)];
     if (rehearsal === undefined) return entry;
     const holds = entry.rehearsal.status === 'rehearsed' && !entry.isContradicted && atMs - entry.atMs < keptForMs;
     if (holds && rehearsal.status !== 'rehearsed') return { ...entry, triedAtMs: atMs };
@@ -123,18 +117,16 @@ function isDue({ plan, triedAtMs, isContradicted }: RepeatedRehearsal, nowMs: nu
   return Math.abs(nowMs - triedAtMs) >= Math.max(minuteMs, everyMs);
 }
 
-function requestDue({ planner, monitor, analysis }: AgentStateForPlanner, log: StepLog, nowMs: number): void {
-  const { repeats } = planner;
-  if (repeats.asked !== null && Math.abs(nowMs - repeats.asked.atMs) < minuteMs) return;
+function requestDue(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
+  const { repeats } = agent.planner;
+  if (repeats.asked !== null && Math.abs(nowMs - repeats.asked.request.askedAtMs) < minuteMs) return;
   if (!repeats.waiting.some((entry) => isDue(entry, nowMs))) return;
-  const picture = takeClusterSnapshot(monitor, analysis.context?.slos ?? [], nowMs);
-  if (picture === null) return;
   // Plans that are half due come along, so that they share a snapshot from now on.
   const oldest = repeats.waiting
     .filter(({ triedAtMs }) => Math.abs(nowMs - triedAtMs) >= minuteMs / 2)
     .toSorted((a, b) => a.triedAtMs - b.triedAtMs)
-    .slice(0, plansAtOnceMax);
-  const [requestId, plans] = [`waiting/${nowMs}`, oldest.map(({ plan }) => plan)];
-  repeats.asked = { requestId, plans, atMs: nowMs, lostMs: analysis.slo.lostMs };
-  log.requests.push({ type: 'rehearse', requestId, plans, picture });
+    .slice(0, plansAtOnceMax)
+    .map(({ plan }) => plan);
+  const request = askTwin(agent, log, 'waiting', oldest, nowMs);
+  repeats.asked = request && { request, lostMs: agent.analysis.slo.lostMs };
 }

@@ -5,12 +5,12 @@ import { type Statement, statement } from '../../model/statement.ts';
 import { type AgentStateForGuard, failedChecksOfPlan } from '../guard/guard.ts';
 import { twinResolutionMs } from '../guard/rehearsed.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
-import { takeClusterSnapshot } from '../monitor/cluster-snapshot.ts';
 import type { StepLog } from '../step-log.ts';
 import { conditionFacts } from './condition-facts.ts';
 import { measuredWithinMs, rehearsalDivergenceOf } from './divergence.ts';
 import { slosAtRisk } from './generic/drafts.ts';
 import { currentDecision, type IncidentPlanning, type Planner } from './planner-state.ts';
+import { askTwin } from './twin-requests.ts';
 
 /* The agent state needed to check a waiting plan's rehearsal against the SLO loss measured since. */
 
@@ -35,9 +35,10 @@ export function hasStaleRehearsal(agent: Scope, log: StepLog, planning: Incident
   const { plan } = decision;
   if (planning.recheck?.decisionId !== decision.id) planning.recheck = null;
   const { recheck } = planning;
-  if (recheck?.rehearsal != null) {
-    const rehearsal = discardUnreliableRehearsal(agent, planning, plan, recheck.rehearsal, nowMs);
-    recheck.rehearsal = null;
+  const answer = recheck?.request?.rehearsals?.[0];
+  if (recheck && answer) {
+    const rehearsal = discardUnreliableRehearsal(agent, planning, plan, answer, nowMs);
+    recheck.request = null;
     if (wasTooEarly(plan) && decision.approval === null && rehearsal.status === 'rehearsed') return true;
     const isFree = (one: Plan) => failedChecksOfPlan(agent, one, nowMs).length === 0;
     return isFree({ ...plan, rehearsal }) && !isFree(plan);
@@ -47,11 +48,8 @@ export function hasStaleRehearsal(agent: Scope, log: StepLog, planning: Incident
   const waitMs = exponentialBackoffMs(wasTooEarly(plan) ? earlyRepeatMs : firstRepeatMs, repeats);
   if (nowMs - plan.atMs < waitMs || !isOutdated(agent, incident, plan, nowMs)) return false;
   if (decision.approval === null && plan.rehearsal.status === 'rehearsed') return true;
-  const snapshot = takeClusterSnapshot(agent.monitor, agent.analysis.context?.slos ?? [], nowMs);
-  if (snapshot === null) return false;
-  const requestId = `${decision.id}/${nowMs}`;
-  planning.recheck = { decisionId: decision.id, requestId, count: (recheck?.count ?? 0) + 1, rehearsal: null };
-  log.requests.push({ type: 'rehearse', requestId, plans: [plan], picture: snapshot });
+  const request = askTwin(agent, log, decision.id, [plan], nowMs);
+  if (request) planning.recheck = { decisionId: decision.id, request, count: (recheck?.count ?? 0) + 1 };
   return false;
 }
 

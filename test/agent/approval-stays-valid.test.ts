@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { startAgent } from './fixture.ts';
 
 /** A worker crashes and its restart awaits approval. A minute later a peer crashes or is removed. */
@@ -20,3 +20,21 @@ test.each(['instance-crash', 'instance-removed'])(
     expect(agent.effects()).toContain('instance.restart worker-3');
   },
 );
+
+test.each([
+  ['in time runs on its approval', -30_000, ['requested', 'approved'], ['instance.restart worker-3']],
+  ['too late asks again', 30_000, ['requested', 'approved', 'withdrawn', 'requested'], []],
+])('an approved plan whose block is lifted %s', (_, lateMs, states, effects) => {
+  const agent = startAgent({ restart: 'ask', faults: '[{ at: 2m, kind: instance-crash, target: worker-3 }]' });
+  agent.runForMs(150_000);
+  const [request] = agent.ofType('approval');
+  assert(request);
+  const { id: decisionId, planHash, need } = request;
+  agent.submit('unix:maria', { type: 'pause', why: 'maintenance', now: false });
+  agent.submit('unix:maria', { type: 'answer', decisionId, planHash, answer: 'approve', reason: null });
+  agent.runForMs(need.expiresMs + lateMs);
+  agent.submit('unix:maria', { type: 'resume', why: 'done' });
+  agent.runForMs(20_000);
+  expect(agent.ofType('approval').map(({ state }) => state)).toEqual(states);
+  expect(agent.effects()).toEqual(effects);
+});

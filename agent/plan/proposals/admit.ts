@@ -4,17 +4,16 @@ import { patchRequestOf, patchReviewOf } from '../../../model/patch-review.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
-import type { CoreInput } from '../../core.ts';
 import { withMissingApprover, withOwnUnblock } from '../../guard/approval-need.ts';
 import { requestApproval } from '../../guard/approvals.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
-import { takeClusterSnapshot } from '../../monitor/cluster-snapshot.ts';
 import type { StepLog } from '../../step-log.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
 import { discardUnreliableRehearsal } from '../stale-rehearsal.ts';
+import { askTwin, twinAnswerTo, twinTimeoutMs } from '../twin-requests.ts';
 import { isPassingDenial } from './passing-denial.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { changeKeyOf } from './repair-memory.ts';
@@ -25,8 +24,6 @@ import { isOpenProposal, type PlanToRehearse, type ProposalCaller, type Proposal
 type Result = CommandResult<Statement>;
 
 const queueMax = 8;
-/** Timeout for the twin's rehearsal, and for a submission's wait in the queue. */
-const timeoutMs = 10_000;
 /** Maximum open proposals per proposer and incident, so that approvers are not flooded. */
 const openMax = 3;
 
@@ -49,16 +46,11 @@ const busy = () => proposalRefusal('PROPOSAL_BUSY', statement('twin-busy'), stat
  * Rehearses each queued proposal and records the guard's verdict on it. Proposals use the twin one at a time, and the
  * planner's own plans go first.
  */
-export function processProposalQueue(
-  agent: AgentStateForProposals,
-  log: StepLog,
-  nowMs: number,
-  inputs: readonly CoreInput[],
-): void {
+export function processProposalQueue(agent: AgentStateForProposals, log: StepLog, nowMs: number): void {
   const { queue } = agent.proposals;
   while (queue[0] !== undefined) {
     const { plan, dryRun, caller } = queue[0];
-    const rehearsal = rehearsalOf(agent, log, queue[0], nowMs, inputs);
+    const rehearsal = rehearsalOf(agent, log, queue[0], nowMs);
     if (rehearsal === null) return;
     queue.shift();
     const rehearsed = rehearsal === 'busy' ? null : withRehearsal(agent, plan, rehearsal, nowMs);
@@ -99,33 +91,26 @@ export function queueProposalAnswer(
  * long in the queue.
  */
 export function rehearsalOf(
-  { options, planner, monitor, analysis }: AgentStateForProposals,
+  agent: AgentStateForProposals,
   log: StepLog,
   submission: PlanToRehearse,
   nowMs: number,
-  inputs: readonly CoreInput[],
 ): Rehearsal | 'busy' | null {
   const { plan, rehearsing, submittedAtMs } = submission;
   // The twin cannot simulate a patch, which was rehearsed on the reference graph with its dry run.
-  if (!options.rehearses || patchReviewOf(plan) !== null) return plan.rehearsal;
-  const isOverdue = (sinceMs: number) => Math.abs(nowMs - sinceMs) >= timeoutMs;
+  if (!agent.options.rehearses || patchReviewOf(plan) !== null) return plan.rehearsal;
+  const isOverdue = (sinceMs: number) => Math.abs(nowMs - sinceMs) >= twinTimeoutMs;
   if (rehearsing !== null) {
-    for (const input of inputs)
-      if (input.type === 'rehearsed' && input.requestId === rehearsing.requestId)
-        return input.rehearsals[0] ?? plan.rehearsal;
-    const late = { status: 'cannot-rehearse', why: statement('twin-late', { withinMs: timeoutMs }) } as const;
-    return isOverdue(rehearsing.sinceMs) ? late : null;
+    const answer = twinAnswerTo(rehearsing, nowMs);
+    return answer && (answer[0] ?? plan.rehearsal);
   }
   // Reject a proposal that waited too long instead of skipping its rehearsal. Otherwise, flooding the queue would
   // bypass the twin.
   if (isOverdue(submittedAtMs)) return 'busy';
-  if (planner.byIncident.values().some(({ pending }) => pending?.rehearsals === null && !isOverdue(pending.askedAtMs)))
-    return null;
-  const snapshot = takeClusterSnapshot(monitor, analysis.context?.slos ?? [], nowMs);
-  if (snapshot === null) return null;
-  const requestId = `proposal/${plan.planHash}/${nowMs}`;
-  submission.rehearsing = { requestId, sinceMs: nowMs };
-  log.requests.push({ type: 'rehearse', requestId, plans: [plan], picture: snapshot });
+  const isTwinBusy = agent.planner.byIncident
+    .values()
+    .some(({ pending }) => pending?.request.rehearsals === null && !isOverdue(pending.askedAtMs));
+  if (!isTwinBusy) submission.rehearsing = askTwin(agent, log, `proposal/${plan.planHash}`, [plan], nowMs);
   return null;
 }
 

@@ -2,7 +2,6 @@ import type { Operator } from '../../../model/approval.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import type { CoreInput } from '../../core.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import type { StepLog } from '../../step-log.ts';
 import { queueProposalAnswer, rehearsalOf, withRehearsal } from './admit.ts';
@@ -47,14 +46,9 @@ export function listMoves(
 }
 
 /** Rehearses the moves of queued listings, one at a time, while no proposal needs the twin. */
-export function processMoveListings(
-  agent: AgentStateForProposals,
-  log: StepLog,
-  nowMs: number,
-  inputs: readonly CoreInput[],
-): void {
+export function processMoveListings(agent: AgentStateForProposals, log: StepLog, nowMs: number): void {
   const { listings } = agent.proposals;
-  while (listings[0] !== undefined && judgeMoves(agent, log, listings[0], nowMs, inputs)) {
+  while (listings[0] !== undefined && judgeMoves(agent, log, listings[0], nowMs)) {
     const { caller, message, moves } = listings.shift()!;
     queueProposalAnswer(agent, caller, { ok: true, message, moves }, false);
   }
@@ -66,12 +60,11 @@ function judgeMoves(
   log: StepLog,
   { pending, moves }: MoveListing,
   nowMs: number,
-  inputs: readonly CoreInput[],
 ): boolean {
   for (const move of pending.slice(moves.length)) {
     const isLate = move.rehearsing === null && Math.abs(nowMs - move.submittedAtMs) >= listingMsMax;
     if (!isLate && move.rehearsing === null && agent.proposals.queue.length > 0) return false;
-    const rehearsal = isLate ? 'busy' : rehearsalOf(agent, log, move, nowMs, inputs);
+    const rehearsal = isLate ? 'busy' : rehearsalOf(agent, log, move, nowMs);
     if (rehearsal === null) return false;
     const plan = rehearsal === 'busy' ? move.plan : withRehearsal(agent, move.plan, rehearsal, nowMs);
     const offer = { variants: move.variants, verdict: evaluatePlan(agent, plan, 'apply', nowMs)! };

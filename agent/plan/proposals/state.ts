@@ -7,6 +7,7 @@ import type { PatchRequest } from '../../../model/resource-patch.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
+import type { TwinRequest } from '../twin-requests.ts';
 import type { CandidateActionOffer } from './candidate-actions.ts';
 import type { DraftForm } from './draft-form.ts';
 
@@ -24,7 +25,7 @@ export interface ProposalSubmission {
   readonly caller: ProposalCaller | null;
   readonly submittedAtMs: number;
   /** Null until the rehearsal has been requested. */
-  rehearsing: { readonly requestId: string; readonly sinceMs: number } | null;
+  rehearsing: TwinRequest | null;
 }
 
 export type PlanToRehearse = Pick<ProposalSubmission, 'plan' | 'submittedAtMs' | 'rehearsing'>;
