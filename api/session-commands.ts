@@ -11,6 +11,7 @@ export const sessionCommands: ReadonlyMap<EndpointName, AgentCommand['type']> = 
   ['unmute', 'unmute'],
   ['checkProposal', 'list-moves'],
   ['propose', 'propose'],
+  ['proposeChange', 'propose'],
   ['draft', 'draft-plan'],
   ['giveFeedback', 'feedback'],
   ['stopAfterStep', 'stop-after-step'],

@@ -4,7 +4,7 @@ import type { Knowledge } from '../views/agent-api.ts';
 import { commandNamed } from '../views/commands/table.ts';
 import type { ChatTurn } from './turn.ts';
 
-/** Splits a message into its command and the clusters that it names. In a card's thread, a bare answer means that card. */
+/** Splits a message into its command and the clusters that it names. In a thread with one card, a bare answer means that card. */
 export function readAddressedMessage(
   message: string,
   { cards, clusterId }: ChatTurn,
@@ -16,9 +16,10 @@ export function readAddressedMessage(
   );
   const typed = message.replace(/^\s*(<@!?[A-Z0-9]+>|[@/]homeostat\b)[:,]?/, '');
   const text = typed.replace(clusterFlag, '').trim();
-  const incidentId = commandNamed(text.toLowerCase())?.type === 'answer' && cards?.threadIncidentId;
+  const [card, other] = [cards?.threadIncidentId ?? [], cards?.threadRequests ?? []].flat();
+  const isBareAnswer = commandNamed(text.toLowerCase())?.type === 'answer';
   return {
-    text: incidentId ? `${text} ${incidentId}` : text,
+    text: isBareAnswer && card && !other ? `${text} ${card}` : text,
     clusterIds: [...typed.matchAll(clusterFlag)].map(([, id = '']) => id),
   };
 }
@@ -28,5 +29,6 @@ export function wrongThreadRefusal(knowledge: Knowledge, { cards }: ChatTurn, co
   const here = cards?.threadIncidentId;
   if (!here || command.type !== 'answer' || knowledge.decisions.get(command.decisionId)?.plan.incidentId === here)
     return null;
+  if (cards.threadRequests.includes(command.decisionId)) return null;
   return t`This thread is about ${here}, and ${command.decisionId} is not; nothing ran. Answer in its own thread, or in the channel.`;
 }

@@ -1,8 +1,12 @@
 import type { AgentCommand, CommandResult } from '../model/command.ts';
-import type { IncidentId } from '../model/entity.ts';
-import { inLanguage, t, term } from '../model/messages/language.ts';
+import type { DecisionId, IncidentId } from '../model/entity.ts';
+import { currentDisplayLanguage, inLanguage, t, term } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
+import { hourMs } from '../model/time.ts';
+import { approvalCardOf } from '../views/approval-card/approval-card.ts';
 import { parseIncidentId } from '../views/commands/arguments.ts';
+import { decisionView } from '../views/decision.ts';
+import { requestProgressOf } from '../views/request-progress.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { approvalForm, incidentConfirmationNumber } from './approval-message.ts';
 import type { ChatBotOptions } from './bot-options.ts';
@@ -14,7 +18,7 @@ import { Conversation, replyPrivately } from './conversation.ts';
 import { withDisplayNames } from './display-names.ts';
 import { handoverMessage, incidentCard } from './incident-card.ts';
 import type { ButtonClick, ChatInteraction, SubmittedForm } from './interaction.ts';
-import { fetchChatGroupMembers } from './live-groups.ts';
+import { fetchChatGroupMembers, unreadGroupsText } from './live-groups.ts';
 import { type ChatMessage, signedByCluster, textChatMessage } from './message.ts';
 import { ChatOutbox, type RenderedIncidentCard } from './outbox.ts';
 import { queueChatUpdatesForRow } from './process-row.ts';
@@ -49,6 +53,14 @@ export class ChatBot {
     this.#outbox = new ChatOutbox({
       ...this.#options,
       draw: (id) => inLanguage(options.language, () => this.#renderCard(id)),
+      progressOf: ({ decisionId, language }) =>
+        inLanguage(language, () => {
+          const [view, card] = [
+            decisionView(options.api.knowledge(), decisionId),
+            approvalCardOf(options.api, decisionId),
+          ];
+          return view && card && requestProgressOf({ ...view, card });
+        }),
     });
   }
 
@@ -157,7 +169,7 @@ export class ChatBot {
   }
 
   #turnOf(interaction: ChatInteraction, key: string): ChatTurn {
-    const { api, port, store, platform, clusterId } = this.#options;
+    const { api, port, store, platform, clusterId, clock } = this.#options;
     const { location } = interaction;
     const person = { id: this.#userIdentity(interaction), via: platform };
     const liveGroups = () => fetchChatGroupMembers(this.#options);
@@ -170,12 +182,22 @@ export class ChatBot {
       liveGroups,
       inLanguage: (render) => this.#inUserLanguage(interaction, render),
       setLanguage: (language) => store.setLanguage(person.id, language),
-      toAll: (message) => port.reply(location, signed(message)),
-      toAsker: (message) => port.replyPrivately(location, interaction.userId, signed(message)),
+      toAll: (message) => this.#outbox.reply(() => port.reply(location, signed(message))),
+      toAsker: (message) => this.whisper(interaction, signed(message)),
       reader: async () => api.readAccessOf(person, await liveGroups()),
       writeRefusal: () => this.#inUserLanguage(interaction, () => interactionRefusal(this.#options, interaction)),
       submit: (command) => this.#submitOnce(interaction, command, `${key} ${command.type}`),
+      follow: (decisionId) => this.#follow(interaction, decisionId),
       cards: {
+        threadRequests: store
+          .requests()
+          .filter(
+            ({ channel, threadId }) =>
+              threadId !== null && threadId === location.threadId && channel === location.channel,
+          )
+          .map(({ decisionId }) => decisionId),
+        isRedelivery: () => !store.isFirstUse(`order ${key} ${person.id}`, clock.nowMs(), clock.nowMs() - hourMs),
+        groupsDoubt: (groups) => unreadGroupsText(this.#options, groups),
         threadIncidentId: store.incidentOfThread(location.threadId),
         clusterDoubt: () => this.#inUserLanguage(interaction, () => this.sharedApp.doubtAbout(location)),
         shownDecision: (id) => store.card(id)?.shownDecisionId ?? null,
@@ -185,6 +207,15 @@ export class ChatBot {
           ),
       },
     };
+  }
+
+  #follow(interaction: ChatInteraction, decisionId: DecisionId): void {
+    const { api, store } = this.#options;
+    const { channel, threadId } = interaction.location;
+    // The thread of the plan's own incident gets its progress anyway.
+    if (store.incidentOfThread(threadId) === api.knowledge().decisions.get(decisionId)?.plan.incidentId) return;
+    const language = this.#inUserLanguage(interaction, currentDisplayLanguage);
+    store.saveRequest({ decisionId, channel, threadId, language, stage: 'waiting' });
   }
 
   #renderCard(incidentId: IncidentId): RenderedIncidentCard | null {
@@ -227,14 +258,18 @@ export class ChatBot {
   async #submit(interaction: ChatInteraction, command: AgentCommand, idempotencyKey: string): Promise<CommandResult> {
     const { api, platform } = this.#options;
     const liveGroups = await fetchChatGroupMembers(this.#options);
-    return this.#inUserLanguage(interaction, () =>
+    const unread = this.#inUserLanguage(interaction, () => unreadGroupsText(this.#options, liveGroups));
+    const result = await this.#inUserLanguage(interaction, () =>
       api.submit({
-        idempotencyKey,
+        // The agent remembers a refusal too, which must not answer the next try.
+        idempotencyKey: unread === null ? idempotencyKey : `${idempotencyKey} without groups`,
         person: { id: this.#userIdentity(interaction), via: platform },
         liveGroups,
         command,
       }),
     );
+    if (result.ok || unread === null || !result.code.endsWith('_NOT_ALLOWED')) return result;
+    return { ok: false, code: 'GROUPS_UNREAD', message: unread, hint: null };
   }
 
   /** Opens the confirmation form, unless the approval request has closed in the meantime. */
@@ -252,11 +287,10 @@ export class ChatBot {
   }
 
   async #details(click: ButtonClick, { incidentId, decisionId }: ChatButtonAction): Promise<void> {
-    const { api, port, clock } = this.#options;
+    const { api, clock } = this.#options;
     const why = decisionId === null ? 'incident' : 'why';
-    await port.replyPrivately(
-      click.location,
-      click.userId,
+    await this.whisper(
+      click,
       this.#inUserLanguage(click, () => runReadOnlyChatCommand(api, why, decisionId ?? incidentId, clock.nowMs())),
     );
   }
@@ -266,11 +300,11 @@ export class ChatBot {
   }
 
   #replyPrivately(interaction: ChatInteraction, render: () => string): Promise<void> {
-    return this.#options.port.replyPrivately(
-      interaction.location,
-      interaction.userId,
-      textChatMessage(escapeForDisplay(this.#inUserLanguage(interaction, render))),
-    );
+    return this.whisper(interaction, textChatMessage(escapeForDisplay(this.#inUserLanguage(interaction, render))));
+  }
+
+  whisper({ location, userId }: ChatInteraction, message: ChatMessage): Promise<void> {
+    return this.#outbox.reply(() => this.#options.port.replyPrivately(location, userId, message));
   }
 
   /** Runs `render` in the user's language if it is known, else in the channel's. */

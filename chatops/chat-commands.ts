@@ -71,7 +71,7 @@ export function runReadOnlyChatCommand(
     case 'fleet':
       return fleetMessage(api);
     default:
-      return chatHelpMessage(about);
+      return chatHelpMessage(about, api.status());
   }
 }
 

@@ -8,7 +8,7 @@ import { publicReadAccess, type ReadAccess } from '../views/ask/read-access.ts';
 import { parseIncidentId } from '../views/commands/arguments.ts';
 import { parseCommandLine, type UnderstoodLine } from '../views/commands/parse.ts';
 import { acceptedReplyLines, roleRefusalText } from '../views/commands/reply.ts';
-import { isWrite } from '../views/commands/table.ts';
+import { isOrder, isWrite } from '../views/commands/table.ts';
 import { investigationHeading, investigationRows } from '../views/investigation.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { readAddressedMessage, wrongThreadRefusal } from './addressed-message.ts';
@@ -18,6 +18,7 @@ import { runReadOnlyChatCommand } from './chat-commands.ts';
 import { Confirmations, confirmWithinMs } from './confirmations.ts';
 import { investigateInChat } from './investigate.ts';
 import { type ChatMessage, signedByCluster, textChatMessage } from './message.ts';
+import { submitOrder } from './orders.ts';
 import { handleProposalCommand, type ProposalConversation } from './proposals.ts';
 import { refusalText } from './refusals.ts';
 import type { ChatTurn } from './turn.ts';
@@ -67,7 +68,13 @@ export class Conversation {
         () => t`No command of yours waits for confirmation; send it again. Nothing has changed.`,
       );
     const parsed = turn.inLanguage(() =>
-      parseCommandLine(text, { frontEnd: 'chat', knowledge: api.knowledge(), inventory: api.inventory(), nowMs }),
+      parseCommandLine(text, {
+        frontEnd: 'chat',
+        knowledge: api.knowledge(),
+        inventory: api.inventory(),
+        status: api.status(),
+        nowMs,
+      }),
     );
     // Everyone who saw the order must also see that it was not carried out.
     if (parsed.kind === 'refused') return turn.toAll(textChatMessage(parsed.message));
@@ -76,6 +83,8 @@ export class Conversation {
     const refusal = isWrite(parsed.entry) || parsed.entry.name === 'rehearse' ? turn.writeRefusal() : null;
     if (refusal !== null) return replyPrivately(turn, () => refusal);
     if (doubt && isWrite(parsed.entry)) return this.#refuse(turn, () => doubt);
+    if (parsed.kind === 'write' && isOrder(parsed.entry))
+      return submitOrder(api, turn, parsed.command, this.#cardOptions);
     return parsed.kind === 'write' ? this.#write(turn, parsed, parsed.command) : this.#call(turn, parsed);
   }
 
@@ -141,9 +150,10 @@ export class Conversation {
     // A terminal has shown no card, so it asks as `homeostat approve` does.
     const isRisky = turn.cards === null && (plan?.risk === 'high' || plan?.risk === 'severe');
     if (confirm === null && !isRisky) return this.run(turn, command);
-    const role = this.#api.roleOf(turn.person, await turn.liveGroups());
+    const groups = await turn.liveGroups();
+    const role = this.#api.roleOf(turn.person, groups);
     const refusal = turn.inLanguage(() => roleRefusalText(turn.person, role, command));
-    if (refusal !== null) return replyPrivately(turn, () => refusal);
+    if (refusal !== null) return replyPrivately(turn, () => turn.cards?.groupsDoubt(groups) ?? refusal);
     const { yesToken, noToken } = this.confirmations.open(turn, entry.name, command, this.#clock.nowMs());
     const mention = { slack: '@homeostat ', discord: '/homeostat ' }[turn.person.via as string] ?? '';
     const answer = `${mention}yes${turn.cards?.clusterDoubt() ? ` --cluster ${turn.clusterId}` : ''}`;
@@ -172,6 +182,7 @@ export class Conversation {
     return {
       approverOf: (proposed) => requiredApproverOf(this.#api, proposed, caller),
       submit: turn.submit,
+      follow: turn.follow,
       reply: (render) => this.#reply(turn, render),
       replyPrivately: (render) => replyPrivately(turn, render),
     };

@@ -1,14 +1,18 @@
 import { t, term, translated } from '../model/messages/language.ts';
+import type { AgentStatus } from '../views/agent-api.ts';
+import { declaredActionUsage } from '../views/commands/order.ts';
 import { type CommandEntry, commandNamed, commandsOf, isWrite, roleOf, usageOf } from '../views/commands/table.ts';
 import { fact } from './card-parts.ts';
 import { type ChatMessage, textChatMessage } from './message.ts';
 
-export function chatHelpMessage(about: string): ChatMessage {
+export function chatHelpMessage(about: string, { declaredActions = [] }: AgentStatus): ChatMessage {
   const entry = commandNamed(about.toLowerCase());
+  const declared = declaredActions.map(declaredActionUsage);
   if (entry !== undefined)
     return textChatMessage(t`Usage: ${usageOf(entry)}.`, [
       translated(entry.summary),
       t`Lowest role: ${term(roleOf(entry))}`,
+      ...(entry.name === 'run' ? declared : []),
     ]);
   const names = (isListed: (one: CommandEntry) => boolean) =>
     commandsOf('chat')
@@ -17,6 +21,7 @@ export function chatHelpMessage(about: string): ChatMessage {
       .join(', ');
   return {
     ...textChatMessage(t`Homeostat commands`, [
+      t`Say what you want done: ${['restart api', 'scale worker to 6', 'roll back api', 'drain node-2', ...declared.slice(0, 3)].join(' | ')}`,
       t`Examples: approve D-12 | ack 42 | hold broker-2 for 2h because disk swap | help hold`,
       t`and any question, in English or Korean: why is orders late?`,
     ]),

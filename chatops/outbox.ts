@@ -1,13 +1,16 @@
 import type { Clock, Timer } from '../agent/ports.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
+import type { RequestProgress } from '../views/request-progress.ts';
 import { type ChatMessage, textChatMessage } from './message.ts';
 import type { ChatDelivery, ChatPort } from './port.ts';
-import type { ChatStore, StoredIncidentCard, ThreadNote } from './store.ts';
+import type { ChatStore, FollowedRequest, StoredIncidentCard, ThreadNote } from './store.ts';
 
 /** Shortest time between two edits of one message, ms. */
 const editGapMs = 3_000;
 /** Maximum lines per thread message; the rest go in the next message. */
 const linesMax = 10;
+/** A reply is given up after this many rate limits. */
+const replyTriesMax = 5;
 
 /** An incident's message, with the decision and plan that it shows. */
 export interface RenderedIncidentCard {
@@ -23,6 +26,8 @@ export interface ChatOutboxOptions {
   readonly timer: Timer;
   /** Renders an incident's current card; null if the incident is no longer known. */
   readonly draw: (incidentId: IncidentId) => RenderedIncidentCard | null;
+  /** Null if the plan is no longer known. */
+  readonly progressOf: (request: FollowedRequest) => RequestProgress | null;
   readonly onProblem: (problem: string) => void;
 }
 
@@ -44,7 +49,9 @@ export class ChatOutbox {
   /** Incidents whose chat message has an Approve button, as far as this process knows. */
   readonly #awaitingApproval = new Set<IncidentId>();
   /** Retry time per incident after a rejected message, so that one bad message does not block the others. */
-  readonly #heldUntilMs = new Map<IncidentId | null, number>();
+  readonly #heldUntilMs = new Map<IncidentId | DecisionId | null, number>();
+  /** Replies that met a rate limit. They may be private, so they are not stored. */
+  readonly #replies = new Set<Job>();
   #stopped = false;
   #cancelTimer: () => void = () => {};
 
@@ -58,6 +65,23 @@ export class ChatOutbox {
     this.#running ??= this.#run().finally(() => {
       this.#running = null;
     });
+  }
+
+  /** Sends a reply at once, and again after a rate limit. */
+  async reply(send: () => Promise<ChatDelivery>, triesLeft = replyTriesMax): Promise<void> {
+    const delivery = await send();
+    if (delivery.ok) return;
+    if (delivery.code !== 'busy' || triesLeft === 1) return this.#options.onProblem(`reply: ${delivery.detail}`);
+    this.#failed(delivery, null);
+    const job: Job = {
+      dueAtMs: 0,
+      run: () => {
+        this.#replies.delete(job);
+        return this.reply(send, triesLeft - 1);
+      },
+    };
+    this.#replies.add(job);
+    this.wake();
   }
 
   /** Resolves when all due messages have been sent. */
@@ -96,7 +120,7 @@ export class ChatOutbox {
       const gapEndMs = isFree || card.writtenAtMs > this.#options.clock.nowMs() ? 0 : card.writtenAtMs + editGapMs;
       return { dueAtMs: Math.max(gapEndMs, this.#heldUntil(card.incidentId)), run: () => this.#write(card) };
     });
-    const jobs = [...cards, ...this.#noteJobs(store.notes())];
+    const jobs = [...this.#replies, ...cards, ...this.#requestJobs(), ...this.#noteJobs(store.notes())];
     return jobs.toSorted((a, b) => a.dueAtMs - b.dueAtMs)[0] ?? null;
   }
 
@@ -106,6 +130,26 @@ export class ChatOutbox {
    */
   #showsClosedRequest(incidentId: IncidentId): boolean {
     return this.#awaitingApproval.has(incidentId) && !hasApproveButton(this.#options.draw(incidentId));
+  }
+
+  #requestJobs(): Job[] {
+    const { store, progressOf } = this.#options;
+    return store.requests().flatMap((request) => {
+      const progress = progressOf(request);
+      if (progress?.stage === request.stage || progress?.stage === 'waiting') return [];
+      return { dueAtMs: this.#heldUntil(request.decisionId), run: () => this.#report(request, progress) };
+    });
+  }
+
+  async #report(request: FollowedRequest, progress: RequestProgress | null): Promise<void> {
+    const { store, port } = this.#options;
+    if (progress === null) return store.forgetRequest(request);
+    const { stage, title, lines } = progress;
+    const { channel, threadId, decisionId } = request;
+    const delivery = await port.post(textChatMessage(title, lines), { channel, threadId, alsoInChannel: false });
+    if (!delivery.ok && delivery.code !== 'gone') return this.#delay(delivery, decisionId);
+    if (delivery.ok && stage !== 'ended') store.saveRequest({ ...request, stage });
+    else store.forgetRequest(request);
   }
 
   /** Creates one send job per incident, which combines its pending thread replies into one message. */
@@ -127,8 +171,8 @@ export class ChatOutbox {
     return { dueAtMs: this.#heldUntil(first.incidentId), run: () => this.#postNotes(batch) };
   }
 
-  #heldUntil(incidentId: IncidentId | null): number {
-    return this.#heldUntilMs.get(incidentId) ?? 0;
+  #heldUntil(id: IncidentId | DecisionId | null): number {
+    return this.#heldUntilMs.get(id) ?? 0;
   }
 
   #threadOf(incidentId: IncidentId): string | null {
@@ -171,12 +215,16 @@ export class ChatOutbox {
       this.#options.store.markDeleted(incidentId);
       return;
     }
+    this.#delay(delivery, incidentId);
+  }
+
+  #delay(delivery: ChatDelivery & { ok: false }, id: IncidentId | DecisionId | null): void {
     const againAtMs = this.#options.clock.nowMs() + delivery.retryAfterMs;
     if (delivery.code === 'busy') {
       this.#notBeforeMs = againAtMs;
       return;
     }
-    this.#heldUntilMs.set(incidentId, againAtMs);
+    this.#heldUntilMs.set(id, againAtMs);
     this.#options.onProblem(delivery.detail);
   }
 }

@@ -29,17 +29,17 @@ export interface ChatLocation {
 
 /** The interface to one chat platform. No method throws: failures are returned or reported as problems. */
 export interface ChatPort {
-  /** Posts to the incident channel. */
+  /** Posts to the incident channel, unless another is named. */
   post(
     message: ChatMessage,
-    into: { readonly threadId: string | null; readonly alsoInChannel: boolean },
+    into: { readonly threadId: string | null; readonly alsoInChannel: boolean; readonly channel?: string },
   ): Promise<ChatDelivery>;
   edit(messageId: string, message: ChatMessage): Promise<ChatDelivery>;
   remove(messageId: string): Promise<void>;
   /** Replies publicly at the given location. */
-  reply(location: ChatLocation, message: ChatMessage): Promise<void>;
+  reply(location: ChatLocation, message: ChatMessage): Promise<ChatDelivery>;
   /** Sends a reply that only the given user sees. */
-  replyPrivately(location: ChatLocation, userId: string, message: ChatMessage): Promise<void>;
+  replyPrivately(location: ChatLocation, userId: string, message: ChatMessage): Promise<ChatDelivery>;
   openForm(triggerId: string, form: ChatForm): Promise<void>;
   /** The current user ids of a group; null if they cannot be read, which counts as an empty group. */
   membersOf(groupId: string): Promise<ReadonlySet<string> | null>;

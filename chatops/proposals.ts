@@ -1,5 +1,5 @@
 import type { CommandResult, ProposalCommand } from '../model/command.ts';
-import type { IncidentId } from '../model/entity.ts';
+import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { t, term } from '../model/messages/language.ts';
 import type { CandidateAction, ProposalResult } from '../model/proposal.ts';
 import { escapeForDisplay } from '../model/text.ts';
@@ -22,6 +22,7 @@ type ProposalCommandName = 'moves' | 'rehearse' | 'propose' | 'draft';
 export interface ProposalConversation {
   submit(command: ProposalCommand): Promise<CommandResult>;
   approverOf(proposed: ProposalResult): RequiredApprover | null;
+  follow(decisionId: DecisionId): void;
   /** Replies publicly. */
   reply(render: () => ChatMessage): Promise<void>;
   /** Replies only to the user. */
@@ -68,9 +69,13 @@ async function submit(conversation: ProposalConversation, command: ProposalComma
   const result = await conversation.submit(command);
   if (!result.ok) return replyWithRefusal(conversation, result);
   const { message, proposed } = result;
+  if (proposed?.decisionId && proposed.effect !== 'deny') conversation.follow(proposed.decisionId);
+  // The restart of a workload may have become more steps than a proposal can name.
+  const typed =
+    command.type === 'propose' && command.proposal.steps.length !== proposed?.steps.length && command.proposal;
   await conversation.reply(() => {
     const approver = conversation.approverOf(proposed!);
-    const next = nextText(command.incidentId, proposed!, approver);
+    const next = nextText(command.incidentId, { ...proposed!, ...(typed && { steps: typed.steps }) }, approver);
     const lines = [
       ...proposalResultLines(proposed!).slice(0, linesMax),
       ...(approver ? [approver.text] : []),

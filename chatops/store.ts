@@ -1,7 +1,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import { chatStoreFormat, ensurePrivateFile } from '../config/state-files.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
-import type { Language } from '../model/messages/language.ts';
+import type { DisplayLanguage, Language } from '../model/messages/language.ts';
 import type { ButtonKind } from './message.ts';
 
 /** The action that a button or form triggers. */
@@ -37,6 +37,16 @@ export interface ThreadNote {
   readonly alsoInChannel: boolean;
 }
 
+/** A plan that was asked for in chat, and whose end has not been reported there yet. */
+export interface FollowedRequest {
+  readonly decisionId: DecisionId;
+  readonly channel: string;
+  readonly threadId: string | null;
+  readonly language: DisplayLanguage;
+  /** The stage that was reported last. */
+  readonly stage: string;
+}
+
 interface ChatUser {
   readonly name: string | null;
   readonly language: Language | null;
@@ -57,6 +67,10 @@ const schema = `
   CREATE TABLE IF NOT EXISTS note (
     seq INTEGER PRIMARY KEY, incidentId TEXT, text TEXT NOT NULL, alsoInChannel INTEGER NOT NULL
   ) STRICT;
+  CREATE TABLE IF NOT EXISTS request (
+    decisionId TEXT NOT NULL, channel TEXT NOT NULL, threadId TEXT, language TEXT NOT NULL, stage TEXT NOT NULL
+  ) STRICT;
+  CREATE UNIQUE INDEX IF NOT EXISTS requestPlace ON request (decisionId, channel, coalesce(threadId, ''));
   CREATE TABLE IF NOT EXISTS person (id TEXT PRIMARY KEY, name TEXT, locale TEXT, chosen TEXT) STRICT;
   CREATE TABLE IF NOT EXISTS shared (id INTEGER PRIMARY KEY CHECK (id = 1), untilMs REAL NOT NULL) STRICT;
   CREATE TABLE IF NOT EXISTS used (signature TEXT PRIMARY KEY, atMs INTEGER NOT NULL) STRICT;
@@ -169,6 +183,23 @@ export class ChatStore {
   /** Records that the message was deleted, so that the next write posts a new one. */
   markDeleted(incidentId: IncidentId): void {
     this.#run('UPDATE card SET messageId = NULL, version = version + 1 WHERE incidentId = ?', incidentId);
+  }
+
+  requests(): FollowedRequest[] {
+    return this.#database.prepare('SELECT * FROM request').all() as unknown as FollowedRequest[];
+  }
+
+  saveRequest({ decisionId, channel, threadId, language, stage }: FollowedRequest): void {
+    this.#run('INSERT OR REPLACE INTO request VALUES (?, ?, ?, ?, ?)', decisionId, channel, threadId, language, stage);
+  }
+
+  forgetRequest({ decisionId, channel, threadId }: FollowedRequest): void {
+    this.#run(
+      'DELETE FROM request WHERE decisionId = ? AND channel = ? AND threadId IS ?',
+      decisionId,
+      channel,
+      threadId,
+    );
   }
 
   addNote({ seq, incidentId, text, alsoInChannel }: ThreadNote): void {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Operator } from '../model/approval.ts';
 import type { LiveGroups } from '../model/command.ts';
+import type { DecisionId } from '../model/entity.ts';
 import { type DisplayLanguage, inLanguage } from '../model/messages/language.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { type ChatMessage, messagePlainText } from './message.ts';
@@ -14,14 +15,15 @@ export interface TerminalSession {
   readonly width?: number | undefined;
 }
 
-/** A turn of `homeostat chat`. Each reply names its language, which the client keeps after `lang`. */
+/** A turn of `homeostat chat`. Each reply names its language, which the client keeps after `lang`, and any plan to follow. */
 export function terminalTurn(
   api: AgentApi,
   { person, liveGroups = new Map(), conversation, language, width }: TerminalSession,
-  print: (reply: { text: string; language: DisplayLanguage }) => Promise<void>,
+  print: (reply: { text: string; language: DisplayLanguage; follows?: DecisionId }) => Promise<void>,
 ): ChatTurn {
+  let follows: DecisionId | undefined;
   const send = (message: ChatMessage) =>
-    print({ text: messagePlainText({ ...message, buttons: [] }, width), language });
+    print({ text: messagePlainText({ ...message, buttons: [] }, width), language, ...(follows && { follows }) });
   return {
     person,
     clusterId: api.status().clusterId,
@@ -38,6 +40,9 @@ export function terminalTurn(
     writeRefusal: () => null,
     submit: (command) =>
       inLanguage(language, () => api.submit({ idempotencyKey: randomUUID(), person, liveGroups, command })),
+    follow(decisionId) {
+      follows = decisionId;
+    },
     cards: null,
   };
 }

@@ -23,10 +23,18 @@ export interface ChatTurn {
   writeRefusal(): string | null;
   /** A second delivery of the same message has no further effect. */
   submit(command: AgentCommand): Promise<CommandResult>;
+  /** Has the progress and the result of a plan reported where this message was sent. */
+  follow(decisionId: DecisionId): void;
   /** Null in a terminal, which has no incident cards and no other users. */
   readonly cards: {
     /** The incident in whose thread the message was sent. */
     readonly threadIncidentId: IncidentId | null;
+    /** The open plans that were asked for in this thread. */
+    readonly threadRequests: readonly DecisionId[];
+    /** Notes the message, and tells whether it was noted before, even before a restart. */
+    isRedelivery(): boolean;
+    /** Why the sender's role may be higher than these groups show. */
+    groupsDoubt(groups: LiveGroups): string | null;
     /** Why the message may be for another agent, unless it names this cluster. */
     clusterDoubt(): string | null;
     shownDecision(incidentId: IncidentId): DecisionId | null;

@@ -6,6 +6,7 @@ import { redactText } from '../agent/knowledge/redact.ts';
 import { withCallEdges } from '../agent/monitor/calls/call-metrics.ts';
 import { identifyEntity } from '../agent/monitor/identify.ts';
 import { entityNamesBySource } from '../agent/monitor/subjects.ts';
+import { parameterRanges } from '../agent/plan/proposals/custom-moves.ts';
 import { canRunCommand, groupsOfOperator, roleOfOperator } from '../agent/policy/authorization.ts';
 import { policyOfTeam } from '../agent/policy/domain-policy.ts';
 import type { Clock, PagedGroup } from '../agent/ports.ts';
@@ -252,6 +253,11 @@ function statusOf(
     ),
     ...analysis.security.silence.warnings(nowMs).map((warning) => escapeForDisplay(renderStatement(warning), 500)),
   ];
+  const declaredActions = (guard.policy.customActions ?? []).map((action) => ({
+    name: action.name.slice('custom.'.length),
+    workload: action.workload,
+    params: parameterRanges(action),
+  }));
   const policyWarnings = policyWarningsOf(agent);
   const openWindows = guard.policy.windows.flatMap(({ id, effect, why, spanAt }) => {
     const span = spanAt(nowMs);
@@ -265,6 +271,7 @@ function statusOf(
     policyName: guard.policy.name,
     policyHash: guard.policy.hash,
     ...(guard.policy.ownRequest && { selfApproval: true }),
+    ...(declaredActions.length > 0 && { declaredActions }),
     policyProblem:
       guard.policyProblem && ((currentDisplayLanguage() === 'ko' && refusalInKorean) || guard.policyProblem),
     ...(policyWarnings.length > 0 && { policyWarnings }),

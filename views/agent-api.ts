@@ -48,6 +48,15 @@ export interface AgentResourceUsage {
   readonly callsPerMinuteMax: number;
 }
 
+/** One of the owner's actions, as a person types it. */
+export interface DeclaredAction {
+  /** Without `custom.`. */
+  readonly name: string;
+  readonly workload: string;
+  /** Such as `seconds=1..60`. */
+  readonly params: readonly string[];
+}
+
 /** The health and operating state of the agent itself. */
 export interface AgentStatus {
   readonly clusterId: string;
@@ -96,6 +105,8 @@ export interface AgentStatus {
   readonly warnings?: readonly string[];
   /** Set if the policy lets users approve their own proposals (`approval.ownRequest`). */
   readonly selfApproval?: true;
+  /** Absent if the configuration declares none. */
+  readonly declaredActions?: readonly DeclaredAction[];
   readonly inFleet?: true;
   /** Null if the process has no resource limits, as in the simulator. */
   readonly own: AgentResourceUsage | null;

@@ -38,6 +38,7 @@ import { incidentDetailScreen, incidentListScreen, weeklyReportScreen } from './
 import { askScreen, logsScreen } from './screens/inquiry.ts';
 import { mapScreen } from './screens/map.ts';
 import { webHomeScreen } from './screens/now.ts';
+import { planScreen } from './screens/plan.ts';
 import { policyScreen } from './screens/policy.ts';
 import { proposeScreen } from './screens/propose.ts';
 import type { WebScreen } from './screens/screen.ts';
@@ -52,6 +53,7 @@ const screens: Readonly<Record<string, WebScreen>> = {
   '/forecast': forecastScreen,
   '/stories': incidentListScreen,
   '/stories/:id': incidentDetailScreen,
+  '/plans/:id': planScreen,
   '/sources': sourcesScreen,
   '/week': weeklyReportScreen,
   '/policy': policyScreen,

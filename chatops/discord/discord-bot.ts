@@ -153,7 +153,7 @@ async function handle(
   const origin = { userId: user.id, location, atMs };
   if (type === kinds.command) {
     const text = data.options[0]?.value ?? '';
-    await port.replyPrivately(location, user.id, textChatMessage(`/homeostat ${text}`));
+    await bot.whisper(origin, textChatMessage(`/homeostat ${text}`));
     return bot.onMessage(origin, text, id);
   }
   if (type === kinds.click) {

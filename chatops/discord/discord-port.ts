@@ -70,17 +70,28 @@ export function createDiscordChatPort(
   const respond = async (token: string, type: number, data?: object) => {
     const id = unanswered.get(token);
     unanswered.delete(token);
-    if (id === undefined) report(await call('POST', `webhooks/${applicationId}/${token}`, data));
-    else report(await call('POST', `interactions/${id}/${token}/callback`, { type, data }));
+    if (id === undefined) return call('POST', `webhooks/${applicationId}/${token}`, data);
+    const response = await call('POST', `interactions/${id}/${token}/callback`, { type, data });
+    if (response.status === 429) unanswered.set(token, id);
+    return response;
   };
   const send = ({ triggerId = '' }: ChatLocation, message: ChatMessage, flags = 0) =>
-    respond(triggerId, callbacks.message, { ...renderDiscordMessage(message), flags });
+    respond(triggerId, callbacks.message, { ...renderDiscordMessage(message), flags })
+      // A first response has no message id.
+      .then((response) => deliveryOf({ id: '', ...response }, null));
   const messages = `channels/${channel}/messages`;
   return {
     unanswered,
-    acknowledge: (token) => respond(token, callbacks.nothingYet),
-    async post(message, { threadId, alsoInChannel }) {
+    acknowledge: (token) => respond(token, callbacks.nothingYet).then(report),
+    async post(message, { threadId, alsoInChannel, channel: named }) {
       const body = renderDiscordMessage(message);
+      if (named !== undefined) {
+        const posted = await call('POST', `channels/${threadId ?? named}/messages`, body);
+        return deliveryOf(
+          posted.code === errors.unknownChannel ? { ...posted, code: errors.unknownMessage } : posted,
+          threadId,
+        );
+      }
       if (threadId === null || alsoInChannel) {
         const about = threadId !== null && { message_reference: { message_id: threadId, fail_if_not_exists: false } };
         return deliveryOf(await call('POST', messages, { ...body, ...about }), threadId);
@@ -98,7 +109,7 @@ export function createDiscordChatPort(
     remove: async (id) => report(await call('DELETE', `${messages}/${id}`)),
     reply: (location, message) => send(location, message),
     replyPrivately: (location, _userId, message) => send(location, message, ephemeralFlag),
-    openForm: (token, form) => respond(token, callbacks.form, renderDiscordForm(form)),
+    openForm: (token, form) => respond(token, callbacks.form, renderDiscordForm(form)).then(report),
     // Groups are not supported: a policy lists Discord users individually.
     membersOf: async () => null,
   };

@@ -16,6 +16,8 @@ const factsMax = 17;
 const linesMax = 12;
 const listsMax = 4_000;
 const fallbackMax = 3_000;
+/** `chat.update` refuses a longer text, and a Korean syllable takes three bytes. */
+const fallbackBytesMax = 4_000;
 /** Slack's limit for a modal's title. */
 const modalTitleMax = 24;
 
@@ -43,7 +45,12 @@ export function renderSlackMessage(message: ChatMessage): SlackMessage {
   const lines = message.lines.slice(0, linesMax);
   if (lines.length > 0) blocks.push(linesBlock(lines, isCard ? valueMax : lineMaxOf(lines)));
   if (message.buttons.length > 0) blocks.push(buttonsBlock(message));
-  return { text: escapeMarkup(clipText(messagePlainText(message), fallbackMax)), blocks };
+  return { text: fallbackText(messagePlainText(message)), blocks };
+}
+
+function fallbackText(text: string, lengthMax = fallbackMax): string {
+  const escaped = escapeMarkup(clipText(text, lengthMax));
+  return Buffer.byteLength(escaped) <= fallbackBytesMax ? escaped : fallbackText(text, lengthMax - 100);
 }
 
 /**

@@ -32,24 +32,27 @@ export function createSlackChatPort(
     ...(threadId === null ? {} : { thread_ts: threadId }),
   });
   return {
-    post: (message, { threadId, alsoInChannel }) => {
+    post: (message, { threadId, alsoInChannel, channel: into = channel }) => {
       const thread = threadId === null ? {} : { thread_ts: threadId, reply_broadcast: alsoInChannel };
-      return delivered(client.chat.postMessage({ channel, ...renderSlackMessage(message), ...thread, ...noUnfurl }));
+      return delivered(
+        client.chat.postMessage({ channel: into, ...renderSlackMessage(message), ...thread, ...noUnfurl }),
+      );
     },
     edit: (ts, message) =>
       delivered(client.chat.update({ channel, ts, ...renderSlackMessage(message) }).then(() => ({ ts }))),
     remove: (ts) => quietly('chat.delete', client.chat.delete({ channel, ts })),
     reply: (location, message) =>
-      quietly('reply', client.chat.postMessage({ ...here(location), ...renderSlackMessage(message), ...noUnfurl })),
+      delivered(client.chat.postMessage({ ...here(location), ...renderSlackMessage(message), ...noUnfurl })),
     // Slack shows a private message in a thread only if the thread already has a reply.
     replyPrivately: (location, user, message) =>
-      quietly(
-        'private answer',
-        client.chat.postEphemeral({
-          ...here(location.isNewThread ? { ...location, threadId: null } : location),
-          user,
-          ...renderSlackMessage(message),
-        }),
+      delivered(
+        client.chat
+          .postEphemeral({
+            ...here(location.isNewThread ? { ...location, threadId: null } : location),
+            user,
+            ...renderSlackMessage(message),
+          })
+          .then(() => ({})),
       ),
     openForm: (triggerId, form) =>
       quietly('views.open', client.views.open({ trigger_id: triggerId, view: renderSlackForm(form) })),

@@ -135,8 +135,14 @@ export function commandCompletions(
 function choicesOf(
   action: string,
   panels: readonly FilteredSortedPanel[],
-  { knowledge, inventory, nowMs }: UiSnapshot,
+  { knowledge, inventory, nowMs, status }: UiSnapshot,
 ): string[] {
+  const idsOf = (...lists: (readonly { readonly id: string }[] | undefined)[]) =>
+    lists.flatMap((list = []) => list.map(({ id }) => escapeForDisplay(id)));
+  if (action === 'run') return (status?.declaredActions ?? []).map(({ name }) => name);
+  if (action === 'restart') return idsOf(inventory?.workloads, inventory?.instances);
+  if (action === 'scale' || action === 'rollback') return idsOf(inventory?.workloads);
+  if (action === 'drain') return idsOf(inventory?.nodes);
   if (action === 'go-namespaces') return ['all', ...namespacesOf(inventory)];
   if (action === 'adopt' || action === 'give-back') return outstandingView(knowledge, nowMs).map(({ id }) => id);
   if (action === 'release')

@@ -24,7 +24,7 @@ export function helpScreenLines({ day }: UiSnapshot, view: TuiDisplayOptions): S
       ),
     )
     .filter((block) => block.rows.length > 0);
-  const all = [...blocks, statesBlock(), safetyBlock(view), screenBlock()];
+  const all = [...blocks, statesBlock(), safetyBlock(view), screenBlock(), ...(view.isReadOnly ? [] : [ordersBlock()])];
   if (view.isPlain) return all.flatMap((block) => detailBlockLines(block, view.columns, view));
   return inColumns(all, view.columns >= 96 ? 3 : 2, view);
 }
@@ -41,6 +41,13 @@ function keyBlock(title: string, entries: readonly KeyBinding[]): DetailBlock {
     ),
   };
 }
+
+const ordersBlock = (): DetailBlock => ({
+  title: t`PROPOSE A CHANGE`,
+  rows: [':restart api', ':scale worker to 6', ':roll back api', ':drain node-2', ':run ACTION'].map((order) =>
+    detailBlockRow(0, styledSpan(order, 'accent')),
+  ),
+});
 
 const statesBlock = (): DetailBlock => ({
   title: t`STATES`,

@@ -1,5 +1,5 @@
 import type { CommandResult, ProposalCommand } from '../../model/command.ts';
-import type { IncidentId } from '../../model/entity.ts';
+import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { proposalStepsMax } from '../../model/proposal.ts';
 import { activeCandidatePicker, candidateStepWithChosenValue, pickedProposalSteps } from './candidates-screen.ts';
@@ -63,6 +63,7 @@ export function applyProposalResponse(ui: UiState, command: ProposalCommand, res
     const picker = { ...ui.picker, candidates: (result.ok && result.moves) || [] };
     return { ...ui, picker, notice: result.ok ? ui.notice : notice };
   }
+  if (incidentId === noIncident) return showOrderedPlan({ ...ui, notice }, result);
   const picker = activeCandidatePicker(ui);
   const isPicking = picker?.incidentId === incidentId && ui.dialog === null && ui.typed === null && !ui.isFiltering;
   if (!result.ok || result.proposed === undefined || !isPicking) return { ...ui, notice };
@@ -75,4 +76,11 @@ export function applyProposalResponse(ui: UiState, command: ProposalCommand, res
     };
   const selected = { ...ui.selected, decision: proposed.decisionId ?? '' };
   return { ...navigateToRoute(ui, { screen: 'incident', id: incidentId }), selected, notice };
+}
+
+/** A typed order leads to its card, where it is approved and shows its result. */
+function showOrderedPlan(ui: UiState, result: CommandResult): UiState {
+  const id = result.ok && result.proposed?.decisionId;
+  if (!id || ui.dialog !== null || ui.typed !== null || ui.isFiltering) return ui;
+  return { ...navigateToRoute(ui, { screen: 'plan', id }), scroll: 0, showsChecks: false, notice: ui.notice };
 }

@@ -79,7 +79,8 @@ export function runSharedCommand(
     return show({ ...next, dialog: next.dialog && { ...next.dialog, reason: parsed.args.why ?? '' } });
   }
   const { command, confirm, line } = parsed;
-  if (confirm === null && !view.isProduction)
+  // A proposal changes nothing until its card is approved.
+  if (confirm === null && (!view.isProduction || command.type === 'propose'))
     return { ui: { ...ui, notice: t`waiting for the agent ...` }, effect: { type: 'submit', command } };
   return show({ dialog: choiceDialog(confirm ?? t`Run "${line}"?`, { [phrase('Run it')]: command }) });
 }

@@ -17,6 +17,11 @@ export interface CommandArguments {
   readonly cause?: CauseKind | null;
   readonly language?: Language;
   readonly steps?: readonly string[];
+  /** As a proposal takes it: `6`, `+2` or `-1`. */
+  readonly replicas?: string;
+  /** Where a declared action runs, and with which values. */
+  readonly on?: string;
+  readonly values?: readonly string[];
   readonly why?: string;
 }
 
@@ -57,11 +62,38 @@ const duration: Reader = (words) => {
   return forMs !== null && forMs >= 1_000 && [{ forMs: Math.round(forMs) }, to];
 };
 
+/** `up 2` could mean "to" or "by", so it is not among these. */
+const replicaWordings = [
+  ['', /^(?:(?:(?:up|down|out|in|back) )?to |(?:--)?replicas[= ])?(\d{1,9})/],
+  ['+', /^(?:(?:(?:up|out) )?by \+?|\+)(\d{1,9})/],
+  ['-', /^(?:(?:down|in) by |(?:by )?-)(\d{1,9})/],
+] as const;
+
+const replicas: Reader = (words) => {
+  const text = words.join(' ').toLowerCase();
+  for (const [sign, { source }] of replicaWordings) {
+    const [all, count] = new RegExp(`${source}(?: (?:replica|instance|pod)s?)?(?= |$)`).exec(text) ?? [];
+    if (all !== undefined) return [{ replicas: sign + count }, all.split(' ').length];
+  }
+  return null;
+};
+
+const action: Reader = (words) => {
+  const [all, name, rest = ''] = /^(\S+)((?: on \S+| (?:with )?\w+=\S+)*)/.exec(words.join(' ')) ?? [];
+  const [on, other] = rest.match(/(?<= on )\S+/g) ?? [];
+  if (all === undefined || name === undefined || other !== undefined) return null;
+  const values = (rest.match(/\w+=\S+/g) ?? []).map((pair) => pair.replace(/,$/, ''));
+  return [{ name, values, ...(on && { on }) }, all.split(' ').length];
+};
+
 const readers: Readonly<Record<Exclude<ArgumentKind, 'why'>, Reader>> = {
   incident,
   name,
   duration,
   entity: name,
+  target: name,
+  replicas,
+  action,
   decision,
   plan: (words) => decision(words) || incident(words),
   person: (words) => {

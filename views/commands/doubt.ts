@@ -2,6 +2,7 @@ import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { closestMatch } from '../../config/closest-match.ts';
 import { t } from '../../model/messages/language.ts';
 import { type ReadArguments, readArguments } from './arguments.ts';
+import { inOrderGrammar } from './order-wording.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import type { CommandContext } from './resolve.ts';
 import { type CommandEntry, cliOnlyCommands, commandNamed, commandsOf, isWrite, usageOf } from './table.ts';
@@ -50,9 +51,13 @@ export function doubtAbout(entry: CommandEntry, read: ReadArguments, context: Co
   const isSecondTarget =
     /^((INC-|D-|#)?\d|[,&+])/i.test(first) || (!!args.name && loose.length === 1 && namesEntity(first, context));
   if (!isSecondTarget && !hedge.test(text)) return null;
+  return refuseLooseWords(read);
+}
+
+export function refuseLooseWords({ line, loose }: ReadArguments): RefusedLine {
   return refuseLine(
     'doubtful',
-    t`"${text.slice(0, 80)}" is not part of this command. If it is the reason, put "because" before it.`,
+    t`"${loose.join(' ').slice(0, 80)}" is not part of this command. If it is the reason, put "because" before it.`,
     [line],
   );
 }
@@ -61,17 +66,21 @@ const movesUsage = ({ frontEnd }: CommandContext) =>
   commandNamed('moves')!.frontEnds.includes(frontEnd) ? 'moves INCIDENT' : 'homeostat plan moves INCIDENT';
 
 const actionsHint = (context: CommandContext) =>
-  t`To act on the cluster, pick a step from "${movesUsage(context)}" and propose it.`;
+  t`To act on the cluster, use restart, scale, rollback, drain or run, or propose a step from "${movesUsage(context)}".`;
 
 const politeness =
   /^((please|pls|just|ok|okay|yes|now|hey|go ahead and|let['’]?s|i|i want to|(can|could|would|will) you|don['’]?t|do not|never|no|not|maybe),? )+/i;
 const clusterVerb =
-  /^(restart|reboot|scale|roll|rollback|revert|undo|drain|cordon|uncordon|kill|delete|remove|purge|start|deploy|fix|disable|enable|turn|set|shut|shutdown|failover|evict|abort|resolve|close|snooze|revoke|freeze)$/;
+  /^(reboot|roll|revert|undo|cordon|uncordon|kill|delete|remove|purge|start|deploy|fix|disable|enable|turn|set|shut|shutdown|failover|evict|abort|resolve|close|snooze|revoke|freeze)$/;
 const asking = /^(wh(at|y|o|en|ere|ich)|how|is|are|was|does|did|should|can|has|show|list|tell|any)\b/i;
 const koreanAsking =
   /왜|누가|언제|무엇|뭐|어떻|어디|안전|[해어여아]도|면|알려|보여|[했됐]|[나까]요?\??$|대기|목록|횟수/;
 const koreanVerbs: readonly (readonly [RegExp, string])[] = [
-  [/재시작|롤백|롤아웃|늘려|줄여|삭제|드레인|스케일/, 'moves'],
+  [/재시작/, 'restart'],
+  [/롤백/, 'rollback'],
+  [/드레인/, 'drain'],
+  [/늘려|줄여|스케일/, 'scale'],
+  [/롤아웃|삭제/, 'moves'],
   [/승인/, 'approve'],
   [/반려|거절|거부해/, 'reject'],
   [/해제|풀어/, 'release'],
@@ -86,10 +95,9 @@ const koreanVerbs: readonly (readonly [RegExp, string])[] = [
  * Null if it is a question. These guesses choose only the reply.
  */
 export function refuseOrder(text: string, context: CommandContext): RefusedLine | null {
-  const [first = '', ...rest] = text
-    .replace(politeness, '')
-    .replace(/[?？.!]+$/, '')
-    .split(' ');
+  const [first = '', ...rest] = inOrderGrammar(text.replace(politeness, '').replace(/[?？.!]+$/, ''), context).split(
+    ' ',
+  );
   const word = first
     .toLowerCase()
     .replace(/^\W+|[,:]$/g, '')
@@ -108,11 +116,15 @@ export function refuseOrder(text: string, context: CommandContext): RefusedLine 
   // "describe broker-2" and "cluster is slow" are for the investigator.
   const isTopic =
     (word === 'describe' && rest.length > 0) || /^(is|are|was|has|of|at|looks|seems|health)$/.test(rest[0] ?? '');
-  if (cliOnlyCommands.includes(word) && (word === 'restart' || !(isAsked || isTopic)))
-    return refuseLine('not-here', `${onlyInCli(word)}${word === 'restart' ? ` ${actionsHint(context)}` : ''}`);
+  if (cliOnlyCommands.includes(word) && !(isAsked || isTopic)) return refuseLine('not-here', onlyInCli(word));
   if (clusterVerb.test(word))
     return refuseLine('unknown-command', `${t`There is no command "${word}".`} ${actionsHint(context)}`);
   if (asking.test(word) || namesEntity(word, context)) return null;
+  const declared = closestMatch(
+    word,
+    (context.status?.declaredActions ?? []).map(({ name }) => name),
+  );
+  if (declared && word.includes('-')) return notOne([['run', declared, ...rest].join(' ')]);
   const known = commandsOf(context.frontEnd).flatMap(({ name, aliases }) => [name, ...aliases]);
   const near = /^[a-z-]{2,}$/.test(word) ? commandNamed(closestMatch(word, known) ?? '') : undefined;
   if (near && fits(near, rest, context)) return notOne([completed(near, rest)]);

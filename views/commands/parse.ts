@@ -3,9 +3,19 @@ import { t } from '../../model/messages/language.ts';
 import { waitingDecisions } from '../current-decisions.ts';
 import { type CommandArguments, type ReadArguments, readArguments } from './arguments.ts';
 import { completed, doubtAbout, isAssent, onlyInCli, refuseOrder } from './doubt.ts';
+import { resolveOrder } from './order.ts';
+import { inOrderGrammar } from './order-wording.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import { type CommandContext, knownEntity, resolveCommand } from './resolve.ts';
-import { type CommandEntry, cliOnlySubcommands, commandNamed, commandTable, isWrite, usageOf } from './table.ts';
+import {
+  type CommandEntry,
+  cliOnlySubcommands,
+  commandNamed,
+  commandTable,
+  isOrder,
+  isWrite,
+  usageOf,
+} from './table.ts';
 
 export interface UnderstoodLine {
   readonly entry: CommandEntry;
@@ -36,10 +46,13 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
       // Copied text keeps its bold or italics, and phones turn two hyphens into a dash.
       .replace(/^(\*{1,2}|_)(\S.*)\1$/, '$2')
       .replace(/ [—–](for|why|reason) /g, ' --$1 ')
+      .replace(/^help roll back$/i, 'help rollback')
       .replace(/^homeostat /i, '') || 'help';
   if (/^ask ./i.test(text)) return { kind: 'question', text: text.slice('ask '.length) };
   if (/^ask$/i.test(text)) return refuseLine('usage', t`Usage: ${'ask QUESTION'}.`);
-  const words = text.replace(/^feedback (right|wrong-cause|not-an-incident|undo) (\S+)/, 'feedback $2 $1').split(' ');
+  const words = inOrderGrammar(text, context)
+    .replace(/^feedback (right|wrong-cause|not-an-incident|undo) (\S+)/, 'feedback $2 $1')
+    .split(' ');
   // Other screens print the CLI's long names, such as `hold rm`, and people paste them.
   const long = commandTable.findLast(({ cli }) => words.length > 1 && cli === `${words[0]} ${words[1]}`);
   const entry = long ?? commandNamed(words[0]!.toLowerCase().replace(/^(status|help)[?!.]+$/, '$1'));
@@ -51,6 +64,9 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
     return refuseLine('doubtful', t`Send one command at a time, on one line.`);
   const given = words.slice(long ? 2 : 1);
   const read = readArguments(entry, given);
+  // "run out of disk when?" and "restart count of api?" only begin like orders.
+  if (isOrder(entry) && /[?？]$/.test(text) && /^(out|counts?|history|status|of)$/i.test(given[0] ?? ''))
+    return { kind: 'question', text };
   const isWhole =
     read.missing === null && (!read.args.why || entry.args.some((arg) => arg === 'why?' || arg === 'steps'));
   if (isWhole && isWrite(entry)) return doubtAbout(entry, read, context) ?? parseWrite(entry, read, context);
@@ -70,7 +86,7 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
 }
 
 function parseWrite(entry: CommandEntry, read: ReadArguments, context: CommandContext): ParsedLine {
-  const command = resolveCommand(entry, read, context);
+  const command = (isOrder(entry) ? resolveOrder : resolveCommand)(entry, read, context);
   const understood = { entry, args: read.args, line: read.line, confirm: confirmationOf(entry, read, context) };
   if (command === null) return { kind: 'call', ...understood };
   return 'kind' in command ? command : { kind: 'write', command, ...understood };

@@ -6,13 +6,14 @@ import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { statement } from '../../model/statement.ts';
 import { escapeForDisplay } from '../../model/text.ts';
-import type { Knowledge } from '../agent-api.ts';
+import type { Decision, Knowledge } from '../agent-api.ts';
 import { planTitle } from '../situation/titles.ts';
-import { commandsOf, type FrontEnd } from './table.ts';
+import { commandsOf, type FrontEnd, isOrder } from './table.ts';
 
 /** The agent's replies name CLI commands, such as the one that ends a hold. This gives them their names in a front end. */
 export function commandReplyText(message: string, frontEnd: FrontEnd): string {
-  const entries = commandsOf(frontEnd);
+  // `homeostat run` and `homeostat restart` are not the orders of the same names.
+  const entries = commandsOf(frontEnd).filter((entry) => !isOrder(entry));
   const prefix = frontEnd === 'tui' ? ':' : '';
   return message.replace(/\bhomeostat ([a-z-]+)( [a-z][\w-]*)?/g, (all, first: string, second = '') => {
     const long = entries.findLast(({ cli }) => cli === first + second);
@@ -55,4 +56,17 @@ export function roleRefusalText(person: Operator, role: OperatorRole, { type }: 
   if (type === 'answer' || canRunCommand(role, type)) return null;
   const refusal = renderStatement(statement('may-not-command', { person: person.id, role, command: type }));
   return `${refusal}. ${t`Nothing has changed.`}`;
+}
+
+/** The ways left to restart a workload whose instances the guard does not take in one plan. */
+export function deniedRestartHint({ plan: { steps, blastRadius, proposal }, approval, verdict }: Decision): string[] {
+  const isTooWide = verdict?.checks.some(
+    ({ name, effect }) => effect === 'deny' && /keepQuorum|keepHealthy|AtOnce/.test(name),
+  );
+  const isRestart = steps.length > 1 && steps.every(({ action }) => action.name === 'instance.restart');
+  if (!proposal || approval !== null || !isTooWide || !isRestart) return [];
+  const [single, all] = [`restart ${steps[0]?.action.target.id}`, `homeostat restart ${blastRadius.workloads[0]}`];
+  return [
+    escapeForDisplay(t`For one instance, send "${single}". In a shell, an approver's "${all}" makes a plan for each.`),
+  ];
 }

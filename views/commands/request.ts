@@ -1,8 +1,10 @@
 import type { AgentCommand } from '../../model/command.ts';
+import { noIncident } from '../../model/entity.ts';
 
 /** The request by which the HTTP API takes a command: a POST if it has a body. Null if the command table lacks it. */
 export function httpRequestOf(command: AgentCommand): { readonly path: string; readonly body?: object } | null {
-  const incident = 'incidentId' in command ? `/v1/incidents/${command.incidentId}` : '';
+  const incident =
+    'incidentId' in command && command.incidentId !== noIncident ? `/v1/incidents/${command.incidentId}` : '/v1';
   switch (command.type) {
     case 'answer': {
       const { answer, planHash, reason } = command;

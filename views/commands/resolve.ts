@@ -6,7 +6,7 @@ import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.t
 import type { Inventory } from '../../model/inventory.ts';
 import { t } from '../../model/messages/language.ts';
 import { dayMs } from '../../model/time.ts';
-import { type Knowledge, silencedUntilMs } from '../agent-api.ts';
+import { type AgentStatus, type Knowledge, silencedUntilMs } from '../agent-api.ts';
 import type { ReadArguments } from './arguments.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import type { CommandEntry, FrontEnd } from './table.ts';
@@ -15,6 +15,7 @@ export interface CommandContext {
   readonly frontEnd: FrontEnd;
   readonly knowledge: Knowledge;
   readonly inventory: Inventory | null;
+  readonly status?: Pick<AgentStatus, 'declaredActions'> | null;
   readonly nowMs: number;
 }
 
@@ -109,12 +110,12 @@ function heldEntity(read: ReadArguments, { knowledge, inventory, nowMs }: Comman
   return refuseLine('no-effect', t`There is no hold on "${name.slice(0, 80)}".`, choices(held, read));
 }
 
-function onlyOne(found: readonly EntityRef[], read: ReadArguments): EntityRef | RefusedLine {
+export function onlyOne(found: readonly EntityRef[], read: ReadArguments): EntityRef | RefusedLine {
   if (found.length === 1) return found[0]!;
   return refuseLine('ambiguous-name', t`"${read.args.name}" names ${found.length} entities.`, choices(found, read));
 }
 
-const renamed = ({ line }: ReadArguments, name: string) => line.split(' ').with(1, name).join(' ');
+export const renamed = ({ line }: ReadArguments, name: string) => line.split(' ').with(1, name).join(' ');
 
 const choices = (entities: readonly EntityRef[], read: ReadArguments) =>
   entities.slice(0, choicesMax).map((one) => renamed(read, entityKey(one)));

@@ -11,6 +11,9 @@ const placeholders = {
   plan: 'INCIDENT|DECISION',
   decision: 'DECISION',
   entity: 'ENTITY',
+  target: 'NAME',
+  replicas: 'to|by COUNT',
+  action: 'ACTION [on INSTANCE] [NAME=VALUE...]',
   name: 'NAME',
   duration: 'for DURATION',
   person: '@PERSON',
@@ -47,6 +50,8 @@ function entry<Name extends string>(
 }
 
 const frontEnds: readonly FrontEnd[] = ['chat', 'tui', 'web'];
+
+const order = { type: 'propose', frontEnds } as const;
 
 /** What an operator can tell a running agent. */
 export const commandTable = [
@@ -150,6 +155,23 @@ export const commandTable = [
     frontEnds,
     confirms: 'if-wordy',
   }),
+  entry('restart', ['target', 'why?'], phrase('Propose to restart an instance, or all of a workload in turn'), {
+    ...order,
+    aliases: ['재시작'],
+  }),
+  entry('scale', ['target', 'replicas', 'why?'], phrase('Propose a number of replicas'), {
+    ...order,
+    aliases: ['스케일'],
+  }),
+  entry('rollback', ['target', 'why?'], phrase('Propose to roll a workload back to its previous version'), {
+    ...order,
+    aliases: ['roll-back', '롤백'],
+  }),
+  entry('drain', ['target', 'why?'], phrase('Propose to move all work off a node'), { ...order, aliases: ['드레인'] }),
+  entry('run', ['action', 'why?'], phrase('Propose an action that the configuration declares'), {
+    ...order,
+    aliases: ['실행'],
+  }),
   entry('rehearse', ['incident', 'steps'], phrase('Try steps on the twin; changes nothing'), {
     cli: 'plan propose',
     type: 'list-moves',
@@ -185,9 +207,7 @@ export type CommandName = (typeof commandTable)[number]['name'];
 /** The first words of the commands that only the CLI has. The other front ends refuse them by name. */
 export const cliOnlyCommands: readonly string[] = `agent alert alerts audit backtest breaker case chaos chat cluster
   completion config decision demo describe doctor entity hosts init investigator look map mcp models page patch plan
-  playbook profile record replay restart run scan shadow shell source sources store transcript tui workload`.split(
-  /\s+/,
-);
+  playbook profile record replay scan shadow shell source sources store transcript tui workload`.split(/\s+/);
 
 /** Likewise, where the first word is a command of the table. */
 export const cliOnlySubcommands: readonly string[] = Object.entries({
@@ -203,6 +223,9 @@ export const commandNamed = (word: string): CommandEntry | undefined =>
   commandTable.find(({ name, aliases }) => name === word || aliases.includes(word));
 
 export const isWrite = ({ type }: CommandEntry): boolean => type !== null && type !== 'list-moves';
+
+/** Whether it says in a verb what to do to the cluster. */
+export const isOrder = ({ args: [first] }: CommandEntry): boolean => first === 'target' || first === 'action';
 
 /** The lowest role of the policy that may run the command. */
 export const roleOf = ({ type }: CommandEntry) => (type === null ? 'viewer' : roleNeeded[type]);

@@ -85,13 +85,14 @@ async function awaitDraft(path, fields, key = '') {
 async function send(path, fields) {
   try {
     const key = idempotencyKey;
-    const { message, proof, dialog: markup, error, isPending } = await post(path, fields, key);
+    const { message, proof, dialog: markup, error, isPending, decisionId } = await post(path, fields, key);
     idempotencyKey = newIdempotencyKey();
     if (error !== '') return error;
     if (markup !== undefined) {
       showDialog('propose', templateOf(markup));
       return '';
     }
+    if (path.endsWith('/v1/proposals')) location.assign(`/plans/${decisionId}`);
     if (proof !== undefined) localStorage.proof = proof;
     dialog.close();
     showNotice(message);

@@ -43,7 +43,7 @@ function cardWithCause({ agent, pendingInvestigations }: WebScreenProps, id: Dec
   return card && withModelsReason({ id, card }, (incidentId) => pendingInvestigations?.[incidentId] ?? null).card;
 }
 
-function blockHtml({ rule, why, freedBy, ruleToAdd }: StepBlock, state: NextStep['state']): Html {
+export function blockHtml({ rule, why, freedBy, ruleToAdd }: StepBlock, state: NextStep['state']): Html {
   if (rule === 'approval' || !['blocked', 'approval'].includes(state)) return html`<p>${why}</p>`;
   const wayOut =
     ruleToAdd === null

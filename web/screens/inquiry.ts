@@ -12,10 +12,10 @@ function inquiryForm(name: 'ask' | 'logs', fields: Html, label: string): Html {
 <div id="result" data-own aria-live="${name === 'ask' ? 'polite' : 'off'}"></div>`;
 }
 
-export function askScreen({ about }: WebScreenProps): Html {
+export function askScreen({ about, status }: WebScreenProps): Html {
   const fields = html`<input name="text" value="${about}" required maxlength="500" aria-keyshortcuts="/" aria-label="${t`Your question`}" placeholder="${t`What is wrong?`}">
 <label><input type="checkbox" name="follows"> ${t`Follow up`}</label>`;
-  return html`${headlineHtml(t`Ask about the cluster`)}<p class="lead">${t`Why, what if, who, where, how much, what is allowed, what to do. A question changes nothing.`}</p>${inquiryForm('ask', fields, t`Ask`)}${commandListHtml()}`;
+  return html`${headlineHtml(t`Ask about the cluster`)}<p class="lead">${t`Why, what if, who, where, how much, what is allowed, what to do. A question changes nothing.`}<br>${t`Say what you want done: ${'restart api, scale worker to 6, roll back api, drain node-2'}`}</p>${inquiryForm('ask', fields, t`Ask`)}${commandListHtml(status)}`;
 }
 
 export function logsScreen({ about }: WebScreenProps): Html {

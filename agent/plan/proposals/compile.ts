@@ -17,11 +17,12 @@ import {
   candidateWithValue,
 } from './bind-candidate.ts';
 import { candidateOfferOf, candidateVariantsOf } from './candidate-actions.ts';
-import { composeProposalPlan } from './compose.ts';
+import { composeProposalPlan, isServiceSymptom, isTemporary } from './compose.ts';
 import { contextOfTargets, type ProposalContext } from './context.ts';
 import { resolveCustomStep } from './custom-moves.ts';
 import { liftContainmentCandidate } from './lift-containment.ts';
 import { echoedInputLengthMax, isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
+import { restartsInTurn, verifiedByEffect } from './requested.ts';
 import { allowedActionValues } from './values.ts';
 
 const reasonMax = 2_000;
@@ -59,7 +60,23 @@ export function compileProposal(
       };
   }
   const targets = candidates.map(({ step }) => step.action.target);
-  return planOfCandidates(contextOfTargets(context, targets), candidates, proposal, proposer);
+  const joined = contextOfTargets(context, targets);
+  if (proposer.source !== 'person' || proposer.remembered)
+    return planOfCandidates(joined, candidates, proposal, proposer);
+  const [only, other] = candidates;
+  const restarts = (only && !other ? restartsInTurn(context, only) : []).map((step) => resolveStep(joined, step, []));
+  const refused = restarts.find(isProposalRefusal);
+  if (refused) return refused;
+  const all = restarts.length > 0 ? restarts.flatMap((step) => (isProposalRefusal(step) ? [] : step)) : candidates;
+  // A spare replica beside a leak cures nothing, and must not be undone for that.
+  const isPrecaution =
+    context.incident.id === noIncident &&
+    proposal.clears === null &&
+    all.every(({ step }) => step.action.name === 'workload.scale' || step.action.name === 'node.drain') &&
+    !joined.signals.some(isServiceSymptom);
+  return isPrecaution || joined.signals.length === 0
+    ? planOfCandidates({ ...joined, signals: [] }, all.map(verifiedByEffect), proposal, proposer)
+    : planOfCandidates(joined, all, proposal, proposer);
 }
 
 /** Builds the plan of resolved steps, with the proposer's own words reduced to plain quotations. */
@@ -161,7 +178,11 @@ function resolveValue(
   value: string | null,
 ): CandidatePlanStep | ProposalRefusal {
   const space = allowedActionValues(action, target, context.facts);
-  const variants = candidateVariantsOf(context, action, target);
+  // A count that is asked for without an incident is meant to stay, unlike a playbook's stopgap.
+  const isLasting = action === 'workload.scale' && context.incident.id === noIncident;
+  const variants = candidateVariantsOf(context, action, target).filter(
+    (variant) => !(isLasting && isTemporary(variant)),
+  );
   const unbound = proposalRefusal(
     'PROPOSAL_NOT_APPLICABLE',
     statement('proposal-unbound', { action }),

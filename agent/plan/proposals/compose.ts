@@ -140,7 +140,7 @@ function declarationOf({ definition, params }: CustomActionSpec): Statement[] {
   ];
 }
 
-const isTemporary = ({ playbook }: CandidatePlanStep) => playbook?.verify.afterwards === 'undo';
+export const isTemporary = ({ playbook }: CandidatePlanStep) => playbook?.verify.afterwards === 'undo';
 
 function stepsOf(context: ProposalContext, candidates: readonly CandidatePlanStep[]): PlanStep[] {
   return candidates.map((candidate, index) => ({
@@ -181,6 +181,7 @@ function verificationOf(candidates: readonly CandidatePlanStep[], clears: readon
 }
 
 const serviceSymptoms: ReadonlySet<Signal['kind']> = new Set(['slo-burn', 'slo-at-risk', 'backlog-growing']);
+export const isServiceSymptom = ({ kind }: Signal): boolean => serviceSymptoms.has(kind);
 
 /**
  * The signals that must clear for a proposal to succeed, if the proposer names none. Signals about the service and the

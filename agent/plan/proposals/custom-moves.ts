@@ -117,7 +117,7 @@ export function resolveCustomStep(
   step: ProposedStep,
 ): CandidatePlanStep | ProposalRefusal {
   const { inventory } = context.topology;
-  const { name: action, workload, params } = definition;
+  const { name: action, workload } = definition;
   const { otherTargetKind } = actionEntryOf({ name: action, definition });
   const found = [step.target, `workload/${step.target}`]
     .flatMap((name) => findEntities(inventory, name))
@@ -142,7 +142,7 @@ export function resolveCustomStep(
   const values = step.value === null ? {} : parseValues(definition, step.value);
   const candidate = values && candidateOf(context, definition, target, values);
   if (candidate !== null) return candidate;
-  const ranges = Object.entries(params).map(([name, parameter]) => `${name}=${rangeOf(parameter)}`);
+  const ranges = parameterRanges(definition);
   if (ranges.length === 0)
     return proposalRefusal('PROPOSAL_VALUE_INVALID', statement('takes-no-value', { action }), plain);
   const why = statement(step.value === null ? 'needs-value' : 'value-invalid', { action });
@@ -152,6 +152,9 @@ export function resolveCustomStep(
     statement('valid-values', { ranges: [ranges.join(',')], examples: [] }),
   );
 }
+
+export const parameterRanges = ({ params }: CustomActionDefinition): string[] =>
+  Object.entries(params).map(([name, parameter]) => `${name}=${rangeOf(parameter)}`);
 
 function rangeOf(parameter: CustomParameter): string {
   if ('idOf' in parameter) return parameter.idOf.toUpperCase();

@@ -1,0 +1,34 @@
+import type { DecisionId } from '../../model/entity.ts';
+import { t } from '../../model/messages/language.ts';
+import { recall } from '../../views/agent-api.ts';
+import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
+import { deniedRestartHint } from '../../views/commands/reply.ts';
+import { decisionView } from '../../views/decision.ts';
+import { type Html, html } from '../../views/html/html.ts';
+import { requestProgressOf } from '../../views/request-progress.ts';
+import { situationSourcesOf } from '../../views/situation/sources.ts';
+import { stepOfDecision } from '../../views/situation/steps.ts';
+import { approvalDetails } from './approval.ts';
+import { blockHtml, stepCards } from './cards.ts';
+import { headlineHtml, incidentLink, type WebScreenProps } from './screen.ts';
+
+/** One plan from its card to its result. A typed order leads here. */
+export function planScreen(props: WebScreenProps): Html | null {
+  const id = props.about as DecisionId;
+  const knowledge = recall(props.knowledge, id);
+  const [decision, view, card] = [
+    knowledge.decisions.get(id),
+    decisionView(knowledge, id),
+    approvalCardOf(props.agent, id),
+  ];
+  if (decision === undefined || view === null || card === null) return null;
+  const { stage, title, lines } = requestProgressOf({ ...view, card });
+  const incident = knowledge.incidents.get(card.incidentId);
+  const blocks = view.state === 'denied' ? card.blocks.map((block) => blockHtml(block, 'blocked')) : [];
+  const body =
+    stage === 'ended'
+      ? html`<article class="ask">${blocks}${approvalDetails(card, null)}</article>`
+      : stepCards(props, [stepOfDecision(situationSourcesOf(props.agent), decision)]);
+  return html`${headlineHtml(title)}${[...lines, ...deniedRestartHint(decision)].map((line) => html`<p class="lead">${line}</p>`)}
+<h2 class="unseen">${t`Plan`}</h2>${body}${incident ? html`<p class="pager">${incidentLink(knowledge, incident)}</p>` : null}`;
+}
