@@ -6,9 +6,10 @@ import type { AgentApi } from '../views/agent-api.ts';
 import { approvalCardOf } from '../views/approval-card/approval-card.ts';
 import { type RequiredApprover, requiredApproverOf } from '../views/approver.ts';
 import { commandReplyText, deniedRestartHint } from '../views/commands/reply.ts';
+import { hasFault } from '../views/situation/benefit.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { blockLines } from '../views/situation/text.ts';
-import { approvalParts } from './approval-message.ts';
+import { planFacts } from './approval-message.ts';
 import { answerButtons, type CardOptions, chartAndLink } from './card-parts.ts';
 import { type ChatMessage, textChatMessage } from './message.ts';
 import { refusalText } from './refusals.ts';
@@ -60,7 +61,12 @@ function orderCard(
   const next = approver.callerMayApprove ? approve : t`ask an approver to run ${approve}`;
   return {
     title: t`${id} waits for approval: ${card.title}`,
-    ...approvalParts(situationSourcesOf(api), plan),
+    // Without a fault, "Why" only repeats the order.
+    facts: planFacts(
+      situationSourcesOf(api),
+      card,
+      card.rows.filter(({ key }) => key !== 'why' || hasFault(plan)),
+    ),
     ...chartAndLink(card.chart, options, `/plans/${id}`),
     lines: [
       ...blocks,

@@ -39,8 +39,6 @@ export function requestProgressOf({
   if (approval?.state === 'approved')
     return verdict?.effect === 'deny' ? progress('held', verdict.why) : progress('waiting');
   const refusal = approval?.answers.find(({ answer }) => answer === 'deny');
-  const why = refusal
-    ? [t`deny by ` + refusal.person.id, refusal.reason ?? []].flat().join(': ')
-    : (approval ?? verdict)?.why;
+  const why = refusal ? [t`deny by ` + refusal.person.id, refusal.reason ?? []].flat().join(': ') : approval?.why;
   return progress('ended', why, t`Nothing has changed.`);
 }

@@ -48,7 +48,7 @@ export function nextGiveBackStep(
   if (needed !== null || watch.quietSinceMs > nowMs) watch.quietSinceMs = nowMs;
   const running = runningPlanOn(context, change);
   if (running !== undefined) return outlookOfRunning(context, change, running);
-  const asked = outlookOfApproval(context, change);
+  const asked = outlookOfApproval(context, change) ?? outlookOfOrder(context, change);
   if (asked !== null) return asked;
   if (change.class === 'cordon' && isNodeLost(context, change.spec.target.id))
     return {
@@ -116,6 +116,15 @@ function outlookOfApproval({ agent }: GiveBackContext, change: OutstandingChange
   const wasAsked = last.approval !== null || last.outcome?.why.code === 'not-merged';
   if (!wasAsked || last.outcome?.result === 'succeeded') return null;
   return { endsBy: 'operator', why: templated(phrase('{0} asked to give it back, and was not carried out'), id) };
+}
+
+/** What a person asked for without any fault has no cause that could pass: a drained node may be under repair. */
+function outlookOfOrder({ agent }: GiveBackContext, change: OutstandingChange): ChangeOutlook | null {
+  if (change.cause.kind !== 'undiagnosed' || change.requested) return null;
+  const proposal = agent.knowledge.decisions.get(change.decisionIds.at(-1) ?? 'D-0')?.plan.proposal;
+  if (proposal?.source !== 'person' || !proposal.by || proposal.clears.length > 0) return null;
+  const template = phrase('{0} asked for it, so it stays until someone adopts it or gives it back');
+  return { endsBy: 'operator', why: templated(template, proposal.by.id) };
 }
 
 /** Remediation comes first: nothing is given back while a plan acts, or a fault is too new to have its plan. */

@@ -49,6 +49,7 @@ import { netTexts } from './ko/net.ts';
 import { nodeAutoscalerTexts } from './ko/node-autoscalers.ts';
 import { nodeBudgetTexts } from './ko/node-budget.ts';
 import { nodeCostTexts } from './ko/node-costs.ts';
+import { orderTexts } from './ko/orders.ts';
 import { ownProblemTexts } from './ko/own-problems.ts';
 import { pipelineTexts } from './ko/pipeline.ts';
 import { policyLintTexts } from './ko/policy-lint.ts';
@@ -131,6 +132,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...giveBackTexts,
   ...investigationToolTexts,
   ...commandTableTexts,
+  ...orderTexts,
   ...discoveryTexts,
   ...netTexts,
   ...ownProblemTexts,

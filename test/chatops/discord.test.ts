@@ -127,3 +127,22 @@ test("reposts a deleted message once Discord's rate limit ends", async () => {
   await chat.runForMs(20_000);
   expect(cards()).toHaveLength(1);
 });
+
+test('an order in a thread gets its card, and its end is reported there after a restart', async () => {
+  const channel = {
+    id: [...discord.messages.values()].find((message) => message.channel !== '2')?.channel,
+    type: 11,
+    parent_id: '2',
+  };
+  await interact('11', { ...typed('restart worker-1'), channel });
+  expect(JSON.stringify(discord.answers.at(-1))).toContain('Approve D-2');
+  await start();
+  // The thread now has two cards.
+  await interact('12', { ...typed('approve'), channel });
+  await interact('12', { ...typed('reject D-2'), channel });
+  await chat.runForMs(3_000);
+  expect(chat.answers()).toEqual(['deny discord:12']);
+  expect(JSON.stringify([...discord.messages.values()].filter((message) => message.channel === channel.id))).toContain(
+    'D-2 rejected',
+  );
+});

@@ -33,6 +33,8 @@ export const outsiderUser = { id: 'U0OUTSIDER', username: 'maria', name: 'maria'
 
 export interface ChatSetup {
   readonly faults?: string;
+  /** Replaces the whole policy. */
+  readonly policy?: string;
   readonly need?: number;
   readonly effect?: 'ask' | 'auto';
 }
@@ -61,7 +63,7 @@ export async function startChat(setup: ChatSetup = {}) {
     't.yaml',
   );
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.errors));
-  const policy = parsePolicy(policyText(setup), 'policy.yaml');
+  const policy = parsePolicy(setup.policy ?? policyText(setup), 'policy.yaml');
   if (!policy.ok) throw new Error(JSON.stringify(policy.problems));
   const files = loadAgentFiles({ policy: join(packageRoot(), 'sim', 'policy.yaml'), playbooks: [] });
   if (!files.ok) throw new Error(JSON.stringify(files.problems));

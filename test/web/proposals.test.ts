@@ -142,3 +142,16 @@ test('the TUI mutes an incident, and the web UI then offers to unmute it', async
   // Request another language, because the daemon briefly caches a screen that was slow to render.
   expect(await read('/stories/INC-0001?lang=ko')).toContain('/v1/incidents/INC-0001/unmute');
 });
+
+test('an order in the TUI opens its card, which the web UI shows too', async () => {
+  expect(await openTui()(':', ...'restart worker-1', 'enter')).toMatch(/plan D-4.*Restart worker-1/s);
+  expect(await read('/plans/D-4')).toContain('Restart worker-1');
+});
+
+test('an order in the web UI only opens the dialog that proposes it', async () => {
+  const before = site.knowledge.decisions.size;
+  const reply = await (await site.asToken('/page/ask', { text: 'scale worker by 1' })).text();
+  expect(reply).toContain('/v1/proposals');
+  expect(reply).toContain(encodeURIComponent(JSON.stringify([scale])));
+  expect(site.knowledge.decisions.size).toBe(before);
+});

@@ -94,7 +94,16 @@ function targetOf(actions: ActionByKind, read: ReadArguments, inventory: Invento
     ids.map((id) => id.replace(/^.*-(?=\D)/, '')),
   );
   const near = closestMatch(name.slice(0, 64), ids) ?? ids.find((id) => id.endsWith(`-${service}`));
-  return refuseLine('unknown-name', t`The inventory has no "${name.slice(0, 80)}".`, near ? [renamed(read, near)] : []);
+  // "wroker" is as near to "broker" as to "worker".
+  const second = closestMatch(
+    name.slice(0, 64),
+    ids.filter((id) => id !== near),
+  );
+  return refuseLine(
+    'unknown-name',
+    t`The inventory has no "${name.slice(0, 80)}".`,
+    [near, second].flatMap((id) => (id ? renamed(read, id) : [])),
+  );
 }
 
 /** The agent checks the target and the values against the declaration. */

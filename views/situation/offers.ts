@@ -32,7 +32,9 @@ export function stepBlock(block: RemediationBlock): StepBlock {
 /** What denies a plan now, lasting blocks first. */
 export function denialsOf(sources: SituationSources, decision: Decision): StepBlock[] {
   const { nowMs, status } = sources;
-  const isJudged = isLatestPlan(sources, decision) || isAwaitingAnswer(decision, nowMs);
+  // A proposal is denied once and for all, so its reasons do not go stale.
+  const isFinal = decision.plan.proposal?.source === 'person' && decision.approval === null;
+  const isJudged = isFinal || isLatestPlan(sources, decision) || isAwaitingAnswer(decision, nowMs);
   const isSamePolicy = !status || status.policyHash === decision.verdict?.policyHash;
   const stands = ({ rule, code }: RemediationBlock) =>
     isJudged || rule === 'approval' || (isSamePolicy && (code === 'GUARD_NO_RULE' || code === 'GUARD_RULE_DENY'));

@@ -81,8 +81,6 @@ export const commandTableTexts = {
   '"{0}" applies to the whole agent, not to "{1}".': '"{0}" 명령은 "{1}"만이 아니라 에이전트 전체에 적용됩니다.',
   '"{0}" is not part of this command. If it is the reason, put "because" before it.':
     '"{0}" 부분은 이 명령에 속하지 않습니다. 사유라면 앞에 "사유:"를 붙이세요.',
-  'To act on the cluster, pick a step from "{0}" and propose it.':
-    '클러스터에 조치하려면 "{0}"에서 단계를 골라 제안하세요.',
   'That is not a command; "help" lists them.': '명령이 아닙니다. 명령 목록은 "help"로 볼 수 있습니다.',
   'There is no command "{0}".': '"{0}" 명령은 없습니다.',
   '"{0}" is not available here; run "homeostat {1}" in a shell.':

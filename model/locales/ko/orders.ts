@@ -1,0 +1,31 @@
+export const orderTexts = {
+  'Say what you want done: {0}': '원하는 작업을 입력하세요: {0}',
+  'Slack did not list the members of {0}, so your role is unknown; try again':
+    'Slack에서 {0} 구성원을 조회하지 못해 역할을 확인할 수 없습니다. 다시 시도하세요',
+  '{0} is already approved: {1}': '{0} 이미 승인됨: {1}',
+  '{0} waits for approval: {1}': '{0} 승인 대기: {1}',
+  'Nothing has changed yet: {0}.': '아직 아무것도 바뀌지 않았습니다. {0}.',
+  '{0} is still open; see: homeostat why {1}': '{0} 계획은 아직 끝나지 않았습니다. 확인: homeostat why {1}',
+  'PROPOSE A CHANGE': '변경 제안',
+  'To act on the cluster, use restart, scale, rollback, drain or run, or propose a step from "{0}".':
+    '클러스터에 조치하려면 restart, scale, rollback, drain, run 명령을 쓰거나 "{0}"에서 단계를 골라 제안하세요.',
+  'The agent has not read the cluster yet.': '에이전트가 아직 클러스터를 읽지 못했습니다.',
+  'This command takes a {0}, not the {1} {2}.': '이 명령의 대상은 {0}입니다. {1} {2}에는 쓸 수 없습니다.',
+  'The agent knows no earlier version of {0}.': '에이전트가 아는 {0}의 이전 버전이 없습니다.',
+  '{0} is already scaled to {1}.': '{0}의 레플리카는 이미 {1}개입니다.',
+  'The configuration declares no action "{0}".': '설정에 "{0}" 조치가 선언되어 있지 않습니다.',
+  'For one instance, send "{0}". In a shell, an approver\'s "{1}" makes a plan for each.':
+    '인스턴스 하나만 재시작하려면 "{0}" 명령을 보내세요. 승인자가 셸에서 "{1}" 명령을 실행하면 인스턴스마다 계획을 만듭니다.',
+  'Propose to restart an instance, or all of a workload in turn': '인스턴스 재시작 또는 워크로드 순차 재시작 제안',
+  'Propose a number of replicas': '레플리카 수 변경 제안',
+  'Propose to roll a workload back to its previous version': '워크로드를 이전 버전으로 롤백하도록 제안',
+  'Propose to move all work off a node': '노드의 모든 작업을 옮기도록 제안',
+  'Propose an action that the configuration declares': '설정에 선언된 조치 제안',
+  'is approved, but cannot start yet': '승인되었지만 아직 시작할 수 없음',
+  'The measured result follows here.': '측정 결과는 여기에 알려 드립니다.',
+  'Propose "{0}"?': '"{0}" 작업을 제안할까요?',
+  'Its card comes next. Nothing changes until it is approved.':
+    '다음 화면에 카드가 표시됩니다. 승인 전에는 아무것도 바뀌지 않습니다.',
+  '{0} asked for it, so it stays until someone adopts it or gives it back':
+    '{0}의 요청이므로 누군가 인수하거나 되돌릴 때까지 유지됩니다',
+};
