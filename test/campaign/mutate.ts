@@ -41,6 +41,9 @@ const edgeCaseValues: readonly unknown[] = [
 /** Splits into words, numbers and punctuation, so that a mutated text stays close to the original. */
 const tokens = /[\p{L}\p{N}_]+|\s+|[^\p{L}\p{N}_\s]/gu;
 
+/** A token that is repeated three times over would exceed the longest string that V8 can hold. */
+const repeatedLengthMax = 20_000;
+
 /** Changes one to three tokens of a text, or splices it with another. */
 export function mutateText(next: Next, samples: readonly string[]): string {
   const parts = pick(next, samples).match(tokens) ?? [];
@@ -52,7 +55,7 @@ export function mutateText(next: Next, samples: readonly string[]): string {
     else if (how < 0.65) parts.splice(at, 0, ...parts.slice(at, at + between(next, 1, 8)));
     else if (how < 0.8) parts[at] = parts[between(next, 0, Math.max(0, parts.length - 1))] ?? '';
     else if (how < 0.9) parts.splice(at, parts.length, ...(pick(next, samples).match(tokens) ?? []).slice(at));
-    else parts[at] = (parts[at] ?? '').repeat(between(next, 2, 500));
+    else parts[at] = (parts[at] ?? '').slice(0, repeatedLengthMax).repeat(between(next, 2, 500));
   }
   return parts.join('');
 }
