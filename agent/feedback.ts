@@ -79,7 +79,7 @@ function validateFeedback(
   const outage = incident.signalIds.flatMap((id) => signals.get(id) ?? []).find(isUndismissableSignal);
   if (outage === undefined) return null;
   const message = statement('beyond-doubt', { ...about, what: outage.entity.id, why: outage.explanation });
-  return reject('FEEDBACK_OUTAGE', message, `mute ${incidentId} --for 2h --why TEXT`);
+  return reject('FEEDBACK_OUTAGE', message, `mute ${incidentId} --for 2h --why "known outage"`);
 }
 
 /**

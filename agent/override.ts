@@ -115,6 +115,7 @@ function describeBlockingLimits(
     const { rule, why, freedBy } = explainRemediationBlock(
       remediationBlockFromGuardCheck(check, nowMs, decision.approval),
       decision.id,
+      decision.plan.incidentId,
     );
     const limit = overridableLimitOf(check);
     if (limit !== null && limits.includes(limit))

@@ -2,8 +2,8 @@ import { t } from '../model/messages/language.ts';
 import type { Plan } from '../model/plan.ts';
 import { escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { sparkline } from '../views/approval-card/text.ts';
-import { commandReplyText } from '../views/commands/reply.ts';
 import type { NextStep, SituationChart, SituationImpact } from '../views/situation/types.ts';
+import { typedCommand } from '../views/usable-commands.ts';
 import type { ChatButton, ChatMessage, ChatMessageField } from './message.ts';
 import type { ChatButtonAction } from './store.ts';
 
@@ -38,7 +38,7 @@ export const stepTitle = ({ title, helps }: Pick<NextStep, 'title' | 'helps'>): 
 export function typedOffers({ commands }: Pick<NextStep, 'commands'>): string {
   return commands
     .filter(({ kind }) => kind !== 'show' && kind !== 'shell')
-    .map(({ cli }) => commandReplyText(cli.replace(/ --plan \w+/, ''), 'chat'))
+    .map(({ cli }) => typedCommand(cli, 'chat') ?? cli)
     .join(' | ');
 }
 

@@ -103,7 +103,7 @@ function incidentMessage(api: AgentApi, about: string, nowMs: number): ChatMessa
     `${view.incident.id} ${term(view.incident.state)}: ${view.headline ?? view.incident.title}`,
     [...lines],
   );
-  return { ...message, facts: diagnosisFacts(recall(api.knowledge(), id!), id!) };
+  return { ...message, facts: diagnosisFacts(recall(api.knowledge(), id!), id!, nowMs) };
 }
 
 function whyMessage(api: AgentApi, about: string): ChatMessage {

@@ -10,7 +10,8 @@ import { parseCommandLine, type UnderstoodLine } from '../views/commands/parse.t
 import { acceptedReplyLines, roleRefusalText } from '../views/commands/reply.ts';
 import { isOrder, isWrite } from '../views/commands/table.ts';
 import { investigationHeading, investigationRows } from '../views/investigation.ts';
-import { situationSourcesOf } from '../views/situation/sources.ts';
+import { type SituationApi, situationSourcesOf } from '../views/situation/sources.ts';
+import { commandsUsableBy } from '../views/usable-commands.ts';
 import { readAddressedMessage, wrongThreadRefusal } from './addressed-message.ts';
 import { approvalParts } from './approval-message.ts';
 import type { CardOptions } from './card-parts.ts';
@@ -123,9 +124,13 @@ export class Conversation {
       case 'draft':
         return this.#proposalConversation(turn).then((one) => handleProposalCommand(one, name, parsed.args));
       default:
-        return this.#reply(turn, () =>
-          runReadOnlyChatCommand(this.#api, name, about, this.#clock.nowMs(), this.#cardOptionsOf(turn)),
-        ).then(() => this.#showInvestigation(turn, about));
+        return this.#apiFor(turn)
+          .then((api) =>
+            this.#reply(turn, () =>
+              runReadOnlyChatCommand(api, name, about, this.#clock.nowMs(), this.#cardOptionsOf(turn)),
+            ),
+          )
+          .then(() => this.#showInvestigation(turn, about));
     }
   }
 
@@ -196,9 +201,15 @@ export class Conversation {
       reader: await turn.reader(),
       place: `${channel} ${threadId}`,
       follows: true,
+      mayUse: (await this.#apiFor(turn)).mayUse,
       ...(signal && { signal }),
     };
     await turn.inLanguage(() => investigateInChat(this.#api.investigator, request, turn));
+  }
+
+  /** A terminal has one reader. A channel has many, so it is offered every command. */
+  async #apiFor({ cards, person, liveGroups }: ChatTurn): Promise<AgentApi & SituationApi> {
+    return cards ? this.#api : { ...this.#api, mayUse: commandsUsableBy(this.#api, person, await liveGroups()) };
   }
 
   /** Buttons would not work in a read-only channel. */

@@ -1,3 +1,4 @@
+import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Evidence, RankedCause } from '../model/incident.ts';
 import { t } from '../model/messages/language.ts';
@@ -8,8 +9,8 @@ import { incidentProbabilities, incidentProbabilityLines } from '../views/feedba
 import type { ChatMessageField } from './message.ts';
 
 /** The evidence for and against the leading cause. */
-export function diagnosisFacts(knowledge: Knowledge, incidentId: IncidentId): ChatMessageField[] {
-  const diagnosis = knowledge.diagnoses.get(incidentId);
+export function diagnosisFacts(knowledge: Knowledge, incidentId: IncidentId, nowMs: number): ChatMessageField[] {
+  const diagnosis = datedDiagnosis({ knowledge, nowMs }, knowledge.diagnoses.get(incidentId));
   return [...evidenceFacts(diagnosis?.causes[0], diagnosis?.notSeen ?? []), ...confidenceFacts(knowledge, incidentId)];
 }
 

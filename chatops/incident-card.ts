@@ -1,4 +1,3 @@
-import { outcomeReason } from '../views/outcome-reason.ts';
 import type { Approval } from '../model/approval.ts';
 import { unsilenceMs } from '../model/command.ts';
 import type { ReportedCondition } from '../model/condition.ts';
@@ -16,6 +15,7 @@ import { rolloutOfApproval } from '../views/approvals.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
 import { decisionState } from '../views/decision.ts';
 import { appendIncidentResolution, diagnosisText } from '../views/incident.ts';
+import { outcomeReason } from '../views/outcome-reason.ts';
 import { isProposal, proposalApprovalWarnings, proposalView } from '../views/proposal.ts';
 import { incidentPages } from '../views/sent-pages.ts';
 import { causesOf } from '../views/situation/causes.ts';

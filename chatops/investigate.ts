@@ -3,6 +3,7 @@ import { investigatorTexts } from '../model/messages/en/answers.ts';
 import { inLanguage } from '../model/messages/language.ts';
 import {
   type AnswerPart,
+  type AnswerRow,
   answerClaimSections,
   answerLanguage,
   answerRowText,
@@ -11,6 +12,7 @@ import {
   toolsUsedText,
 } from '../views/ask/answer-parts.ts';
 import type { AskRequest, Investigator } from '../views/ask/investigator.ts';
+import { typedCommand } from '../views/usable-commands.ts';
 import { type ChatMessage, textChatMessage } from './message.ts';
 
 /** The two ways to reply to a question: publicly, or only to the user who asked. */
@@ -22,10 +24,16 @@ export interface ReplyChannels {
 /** Maximum tool calls reported as progress, since each report is a separate chat message. */
 const toolCallsShownMax = 3;
 
+/** `→` marks what to send in chat, and `$` what needs a shell. */
+function rowText(row: AnswerRow): string {
+  const typed = row.command && typedCommand(row.command, 'chat');
+  return typed ? `${answerRowText({ ...row, command: '' })}  → ${typed}` : answerRowText(row);
+}
+
 export function answerSectionsMessage(title: string, parts: readonly AnswerPart[]): ChatMessage {
   return {
     ...textChatMessage(title),
-    lists: parts.map(({ heading, rows }) => ({ heading, items: rows.map(answerRowText) })),
+    lists: parts.map(({ heading, rows }) => ({ heading, items: rows.map(rowText) })),
   };
 }
 

@@ -7,6 +7,7 @@ import { createCliProgram, printAllCommands, toUsageError } from './command-tree
 import { parseEarlyOptions } from './early-options.ts';
 import { type CliHost, type CliIo, type CliOptions, exitCodes, textOption, usageError } from './io.ts';
 import { checkOutputOptions, isMachineReadable, outputFormatterOf } from './output.ts';
+import { printsVerbatim, withUsableCommands } from './printed-commands.ts';
 import { printProblems, toCliError } from './problems.ts';
 import { welcomeText } from './welcome.ts';
 
@@ -21,7 +22,7 @@ export async function runCommandLine(
   host: CliHost,
   integrations: Integrations,
 ): Promise<number> {
-  const { requestedLanguage, output } = parseEarlyOptions(argv, host.env);
+  const { requestedLanguage, output, config } = parseEarlyOptions(argv, host.env);
   const before = currentDisplayLanguage();
   setLanguage(requestedLanguage);
   try {
@@ -32,7 +33,7 @@ export async function runCommandLine(
     if (error instanceof CommanderError && error.code === 'commander.help') return exitCodes.usage;
     const cliError = error instanceof CommanderError ? toUsageError(error) : toCliError(error);
     if (cliError === null) throw error;
-    printProblems(await ioOf(host, { output }, []), cliError.problems);
+    printProblems(withUsableCommands(await ioOf(host, { output, config }, [])), cliError.problems);
     return cliError.exitCode;
   } finally {
     setLanguage(before);
@@ -45,11 +46,9 @@ async function runLine(argv: readonly string[], host: CliHost, integrations: Int
     checkOutputOptions(options, entry.extraFormats);
     const command = await entry.load();
     const io = await ioOf(host, options, entry.skipsIntegrations ? [] : await integrations());
-    if (options.watch === undefined && options.every === undefined) exitCode = await command(io, args, options);
-    else
-      exitCode = await (await import('./watch.ts')).watchCommandOutput(host, io, options, (each) =>
-        command(each, args, options),
-      );
+    const run = (each: CliIo) => command(printsVerbatim(entry.name) ? each : withUsableCommands(each), args, options);
+    if (options.watch === undefined && options.every === undefined) exitCode = await run(io);
+    else exitCode = await (await import('./watch.ts')).watchCommandOutput(host, io, options, run);
   }).on('option:lang', (requested: string) => {
     if (!requested.startsWith(currentDisplayLanguage()))
       throw usageError('--lang', t`there is no language "${requested}"`, t`one of ${'en, ko'}`);

@@ -76,7 +76,13 @@ export class Investigations implements Investigator {
     asked: AskRequest,
     onProgress: (progress: InvestigationProgress) => void = () => {},
   ): Promise<InvestigationAnswer> {
-    const running = this.#investigate(asked, onProgress);
+    const forAsker = (answer: InvestigationAnswer): InvestigationAnswer => ({
+      ...answer,
+      nextSteps: answer.nextSteps.filter(({ command }) => !command || (asked.mayUse?.(command) ?? true)),
+    });
+    const running = this.#investigate(asked, (progress) =>
+      onProgress(progress.type === 'look' ? progress : { ...progress, answer: forAsker(progress.answer) }),
+    ).then(forAsker);
     this.#running.add(running);
     return running.finally(() => this.#running.delete(running));
   }

@@ -17,7 +17,7 @@ export interface RequiredApprover {
  */
 export function requiredApproverOf(
   api: Pick<AgentApi, 'knowledge' | 'status' | 'groupsOf'>,
-  { decisionId }: ProposalResult,
+  { decisionId }: Pick<ProposalResult, 'decisionId'>,
   { person: caller, liveGroups = new Map() }: Pick<CommandRequest, 'person' | 'liveGroups'>,
 ): RequiredApprover | null {
   const approval = decisionId === null ? null : api.knowledge().decisions.get(decisionId)?.approval;

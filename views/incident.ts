@@ -1,4 +1,5 @@
 import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge/blocked-by.ts';
+import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import { recall } from '../agent/knowledge/recall.ts';
 import type { ObjectRef } from '../model/condition.ts';
@@ -159,7 +160,7 @@ export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): 
   const incident = knowledge.incidents.get(id);
   if (incident === undefined) return null;
   const decisions = [...knowledge.decisions.values()].filter((decision) => decision.plan.incidentId === id);
-  const diagnosis = knowledge.diagnoses.get(id) ?? null;
+  const diagnosis = datedDiagnosis({ knowledge, nowMs }, knowledge.diagnoses.get(id)) ?? null;
   const summary = incidentSummary(knowledge, incident, nowMs);
   return renderForDisplay({
     ...summary,

@@ -93,7 +93,7 @@ function blockedItem(knowledge: Knowledge, incident: Incident, block: Remediatio
     incidentId: incident.id,
     severity: incident.severity,
     does: waits ? decision.plan.steps.map(({ action }) => formatAction(action)) : [],
-    blockedBy: explainRemediationBlock(block, decision?.id),
+    blockedBy: explainRemediationBlock(block, decision?.id, incident.id),
     question: null,
   });
 }

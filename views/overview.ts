@@ -58,7 +58,7 @@ export function buildOverview(
   knowledge: Knowledge,
   status: AgentStatus | Rendered<AgentStatus>,
   nowMs: number,
-  live: Pick<SituationSources, 'inventory' | 'series'> = {},
+  live: Pick<SituationSources, 'inventory' | 'series' | 'mayUse'> = {},
 ): Overview {
   const holds = [...knowledge.holds].filter(([, hold]) => hold.untilMs > nowMs);
   const rollout = currentRolloutView(knowledge, nowMs);

@@ -1,3 +1,4 @@
+import { noIncident } from '../model/entity.ts';
 import stringWidth from 'string-width';
 import type { Action } from '../model/action.ts';
 import type { FiredAlert } from '../model/alert.ts';
@@ -143,7 +144,8 @@ function incidentText(incident: Incident): string {
 function planText(plan: Plan): string {
   if (isCapacityPlan(plan) || plan.kind === 'give-back' || isPatchPlan(plan))
     return `${plan.decisionId} ${plan.playbook}, ${renderStatement(plan.summary)}`;
-  return t`${plan.decisionId} for ${plan.incidentId}: ${proposalView(plan)?.label ?? plan.playbook}, ${plan.steps.map((step) => formatAction(step.action)).join(t`, then `)}; ${planBenefitText(plan)}`;
+  const subject = plan.incidentId === noIncident ? plan.cause.entity.id : plan.incidentId;
+  return t`${plan.decisionId} for ${subject}: ${proposalView(plan)?.label ?? plan.playbook}, ${plan.steps.map((step) => formatAction(step.action)).join(t`, then `)}; ${planBenefitText(plan)}`;
 }
 
 /** Describes a plan's benefit: its expected gain and the SLO time that the rehearsal saved. */
@@ -194,5 +196,7 @@ function actionText(action: Action): string | null {
 
 /** Formats a plan's outcome, such as `succeeded: 2 of 2 conditions met`. */
 export function outcomeText({ result, undone, why }: Outcome | Rendered<Outcome>): string {
+  if (result === 'succeeded' && undone === 'undone')
+    return `${term(result)}: ${outcomeReason({ why })}; ${t`its temporary changes were taken back`}`;
   return `${term(result)}${undone === 'not-needed' ? '' : `, ${term(undone)}`}: ${outcomeReason({ why })}`;
 }

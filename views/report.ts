@@ -15,6 +15,7 @@ import {
   withInvestigation,
 } from './investigation.ts';
 import { type ReportSheet, reportHeadlineMarkdown, reportSectionsMarkdown } from './reporting/sheet.ts';
+import { approveCommandLine } from './situation/offers.ts';
 
 export interface IncidentReportScope {
   /** One incident, or null for all that were open since `fromMs`. */
@@ -116,7 +117,7 @@ function todoOf({ incident, diagnosis }: IncidentView, decisions: readonly Decis
   if (incident.resolvedAtMs !== null) return [];
   const waiting = decisions.filter(({ approval }) => approval?.state === 'requested');
   const answers = waiting.map(
-    ({ id, plan }) => t`Approve or deny ${id}: ${quote(plan.summary)} (homeostat approve ${id})`,
+    ({ id, plan }) => t`Approve or deny ${id}: ${quote(plan.summary)} (${approveCommandLine(plan)})`,
   );
   if (answers.length > 0) return answers;
   const what = diagnosis?.abstained ?? diagnosis?.notSeen[0] ?? null;

@@ -26,7 +26,7 @@ const rowsMax = 8;
 const detailedCausesMax = 3;
 
 /** The output of `homeostat status`: impact, causes and next steps, then the rest. */
-export function statusText(view: Overview, layout: TextLayout): string {
+export function statusText(view: Overview, layout: TextLayout, showsAll = false): string {
   const { status, situation, rollout } = view;
   const { impacts, causes, steps, agentProblems } = situation;
   const { width } = layout;
@@ -42,7 +42,7 @@ export function statusText(view: Overview, layout: TextLayout): string {
     [...wrap([headLine(view)]), ...refusalLines(view), ...wrap(problems, '! ')],
     impacts.length + causes.length === 0
       ? [situation.headline]
-      : firstRows(impacts, (one) => impactLines(one, layout), 'status -o json', impactsMax),
+      : firstRows(impacts, (one) => impactLines(one, layout), 'status --all', showsAll ? impacts.length : impactsMax),
     section(
       t`CAUSES (${causes.length})`,
       firstRows(causes, (one) => causeLines(one, layout, causes.length <= detailedCausesMax), 'incident ls --open'),

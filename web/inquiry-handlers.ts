@@ -2,7 +2,7 @@ import type { Context } from 'hono';
 import { z } from 'zod';
 import type { ApiAccessEnv } from '../api/access.ts';
 import { readJsonBody, validateBody } from '../api/body.ts';
-import { readerOf } from '../api/caller-access.ts';
+import { commandFilterOf, readerOf } from '../api/caller-access.ts';
 import { ConcurrencyLimiter } from '../api/concurrency-limiter.ts';
 import { apiEndpoints, commandBodyBytesMax } from '../api/endpoints.ts';
 import { HttpProblem } from '../api/problems.ts';
@@ -29,6 +29,7 @@ export function inquiryHandlers(agent: AgentApi) {
       const request = {
         text,
         reader: readerOf(agent, caller),
+        mayUse: commandFilterOf(agent, caller),
         place: 'page',
         follows: follows === 'on',
         signal: context.req.raw.signal,

@@ -11,6 +11,7 @@ import {
   type RemediationBlock,
   remediationBlocksOfDecision,
 } from '../knowledge/blocks.ts';
+import { datedDiagnosis } from '../knowledge/dated-figures.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { describeExhaustions } from './exhaustion-paging.ts';
 import { describeWaitingDraft } from './investigation-news.ts';
@@ -34,7 +35,9 @@ export function incidentNotification(
   const decision = lastDecision(knowledge, incident);
   const isOver = incident.resolvedAtMs !== null;
   const statusLines =
-    block === null ? [isOver ? resolutionLine(incident) : statement('agent-is-on-it')] : blockLines(block, decision);
+    block === null
+      ? [isOver ? resolutionLine(incident) : statement('agent-is-on-it')]
+      : blockLines(block, incident, decision);
   const drafted = isOver ? [] : describeWaitingDraft(knowledge, incident.id);
   const diagnosis = knowledge.diagnoses.get(incident.id);
   const [cause] = diagnosis?.causes ?? [];
@@ -44,14 +47,14 @@ export function incidentNotification(
       ? []
       : cause === undefined
         ? describeSharedFailureTraits(incident.entity, monitor)
-        : describeCauseForPage(cause, diagnosis, monitor);
+        : describeCauseForPage(cause, datedDiagnosis({ knowledge, nowMs }, diagnosis), monitor);
   const show = statement('command', { command: `homeostat incident show ${incident.id}` });
   const acknowledge = statement('command', { command: `homeostat ack ${incident.id}` });
   return {
     severity: incident.severity,
     title: pageTitleOf({ knowledge, monitor }, incident),
     text: [
-      ...describeImpactForPage({ knowledge, monitor }, incident),
+      ...describeImpactForPage({ knowledge, monitor }, incident, nowMs),
       ...predicted,
       ...(drafted.length > 0 && !block?.asks ? [] : statusLines),
       ...drafted,
@@ -84,8 +87,8 @@ function recentChangeLines(
 
 const consequencesShownMax = 4;
 
-function blockLines(block: RemediationBlock, decision: Decision | null): Statement[] {
-  const { rule, why, freedBy } = explainRemediationBlock(block, decision?.id);
+function blockLines(block: RemediationBlock, incident: Incident, decision: Decision | null): Statement[] {
+  const { rule, why, freedBy } = explainRemediationBlock(block, decision?.id, incident.id);
   const freed = statement('freed-by-line', { freedBy });
   if (
     decision === null ||

@@ -4,6 +4,7 @@ import { phrase } from '../../model/messages/language.ts';
 import type { Signal } from '../../model/signal.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { lastDecision } from '../knowledge/blocks.ts';
+import { dated } from '../knowledge/dated-figures.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import { incidentHeadline, titleCauseOf } from '../knowledge/incident-title.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
@@ -60,7 +61,7 @@ export function impactAndCauseOf(scope: Scope, incident: Incident): Statement {
 }
 
 /** How far the impact goes, and the requests of other incidents whose approval would help the same quorum. */
-export function describeImpactForPage(scope: Scope, incident: Incident): Statement[] {
+export function describeImpactForPage(scope: Scope, incident: Incident, nowMs = incident.atMs): Statement[] {
   const signals = impactSignals(scope, incident);
   const others = signals.some(isQuorumLost)
     ? openIncidents(scope.knowledge).filter(({ id }) => id !== incident.id)
@@ -77,7 +78,7 @@ export function describeImpactForPage(scope: Scope, incident: Incident): Stateme
   return [
     ...signals
       .slice(0, linesMax)
-      .map((one) => templated(phrase('Impact: {0} ({1})'), impactTitle(one), one.explanation)),
+      .map((one) => templated(phrase('Impact: {0} ({1})'), impactTitle(one), dated(one.explanation, one.atMs, nowMs))),
     ...requests.slice(0, linesMax),
   ];
 }

@@ -123,8 +123,11 @@ const ages = ['agoMs', 'elapsedMs', 'lastedMs'];
 function aged({ why, retryAfterMs }: GuardCheck, sinceMs: number): Statement {
   // Once its wait is over, a check describes the past.
   if (sinceMs <= 0 || sinceMs > (retryAfterMs ?? sinceMs)) return why;
-  const advance = (name: string, value: unknown) =>
-    typeof value === 'number' && ages.includes(name) ? value + sinceMs : value;
+  const advance = (name: string, value: unknown) => {
+    if (typeof value !== 'number') return value;
+    if (name === 'leftMs' && value === retryAfterMs) return value - sinceMs;
+    return ages.includes(name) ? value + sinceMs : value;
+  };
   return JSON.parse(JSON.stringify(why), advance) as Statement;
 }
 

@@ -3,6 +3,7 @@ import { phrase } from '../../model/messages/language.ts';
 import type { ReadAccess } from '../../views/ask/read-access.ts';
 import { entitiesToRecord, recordQueryContext } from '../../views/ask/recording.ts';
 import type { ApiCaller } from '../access.ts';
+import { commandFilterOf } from '../caller-access.ts';
 import { ConcurrencyLimiter } from '../concurrency-limiter.ts';
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { HttpProblem } from '../problems.ts';
@@ -29,6 +30,7 @@ export function askHandlers({ agent, config }: ApiDependencies): ApiHandlers<'as
       const request = {
         text,
         reader: readAccessOfCaller(caller),
+        mayUse: commandFilterOf(agent, caller),
         place: conversation,
         follows,
         rulesOnly: model === 'none',

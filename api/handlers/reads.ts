@@ -21,7 +21,7 @@ import { withSituation } from '../../views/situation/situation.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { statusText } from '../../views/status-text.ts';
 import type { ApiCaller } from '../access.ts';
-import { investigationsFor } from '../caller-access.ts';
+import { commandFilterOf, investigationsFor } from '../caller-access.ts';
 
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { openApiDocument } from '../openapi.ts';
@@ -162,17 +162,17 @@ function investigatedHandlers({
 }: Pick<ApiDependencies, 'agent' | 'clock'>): ApiHandlers<'incident' | 'decision' | 'approvals'> {
   return {
     incident({ id, context }) {
-      const sources = situationSourcesOf(agent, clock.nowMs());
+      const sources = sourcesFor(agent, context.get('caller'), clock.nowMs());
       const view = incidentView(agent.knowledge(), id as IncidentId, sources.nowMs) ?? throwNotFound('incident', id);
       return withInvestigation(withSituation(sources, view), investigationsFor(agent, context.get('caller')));
     },
     decision({ id, context }) {
-      const sources = situationSourcesOf(agent, clock.nowMs());
+      const sources = sourcesFor(agent, context.get('caller'), clock.nowMs());
       const view = decisionView(agent.knowledge(), id as DecisionId, sources.nowMs) ?? throwNotFound('decision', id);
       return withModelsReason(withCard(sources, view), investigationsFor(agent, context.get('caller')));
     },
     approvals({ context }) {
-      const sources = situationSourcesOf(agent, clock.nowMs());
+      const sources = sourcesFor(agent, context.get('caller'), clock.nowMs());
       const lookup = investigationsFor(agent, context.get('caller'));
       return {
         approvals: approvalsView(sources.knowledge, sources.nowMs).map((view) =>
@@ -183,8 +183,12 @@ function investigatedHandlers({
   };
 }
 
+function sourcesFor(agent: ApiDependencies['agent'], caller: ApiCaller | null, nowMs: number) {
+  return { ...situationSourcesOf(agent, nowMs), mayUse: commandFilterOf(agent, caller) };
+}
+
 function overviewFor(agent: ApiDependencies['agent'], caller: ApiCaller | null, nowMs: number): Overview {
-  const overview = overviewOf(agent, nowMs);
+  const overview = overviewOf({ ...agent, mayUse: commandFilterOf(agent, caller) }, nowMs);
   const lookup = investigationsFor(agent, caller);
   return { ...overview, openIncidents: overview.openIncidents.map((incident) => withInvestigation(incident, lookup)) };
 }

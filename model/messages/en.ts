@@ -2,7 +2,7 @@ import type { ActionSpec } from '../actions.ts';
 import { earlierQuotes } from '../locales/ko/earlier-quotes.ts';
 import { shipped } from '../locales/ko/shipped.ts';
 import { type ReasonCode, reasonCodes } from '../reason-codes.ts';
-import { durationText, formatAction } from '../text.ts';
+import { durationText, formatAction, formatDateTimeWithZone, formatTimeWithZone } from '../text.ts';
 import { analysisMessages } from './en/analysis.ts';
 import { capacityMessages } from './en/capacity.ts';
 import { causeMessages } from './en/causes.ts';
@@ -33,7 +33,7 @@ import { stateAfterMessages } from './en/state-after.ts';
 import { throughputMessages } from './en/throughput.ts';
 import { twinMessages } from './en/twin.ts';
 import { warningMessages } from './en/warnings.ts';
-import { translated } from './language.ts';
+import { t, translated } from './language.ts';
 
 /**
  * The message catalogue: for every statement code, its values and its English text. Codes are stored in the journal, so
@@ -51,6 +51,12 @@ export const englishMessageCatalogue = {
   about: ({ what, why }: { what: string; why: string }) => `${what}: ${why}`,
   action: ({ spec }: { spec: ActionSpec }): string => formatAction(spec),
   'time-span': ({ ms }: { ms: number }) => durationText(ms),
+  /** A text without a figure does not age. */
+  'as-of': (it: { text: string; atMs: number; isExact: boolean; showsDate: boolean }) => {
+    if (!/(^|[\s(])\d/.test(it.text)) return it.text;
+    const time = (it.showsDate ? formatDateTimeWithZone : formatTimeWithZone)(it.atMs).replace(/(:\d\d):\d\d/, '$1');
+    return `${it.text} (${it.isExact ? t`as of ${time}` : t`seen by ${time}`})`;
+  },
   /** Several statements, one after the other. */
   each: ({ all }: { all: readonly string[] }) => all.join('; '),
   'reason-code': ({ code }: { code: ReasonCode }) => translated(reasonCodes[code]),

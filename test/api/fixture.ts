@@ -104,7 +104,7 @@ export function fakeAgent(records: readonly AgentRecord[] = recordsUntilApproval
     policyMatrix: (candidate) => inventory && policyMatrixView(scopeOf(inventory), candidate, startMs),
     explainPolicy: () => null,
     roleOf: () => 'admin',
-    groupsOf: () => [],
+    groupsOf: () => ['oncall'],
     submit: async (request) => {
       submitted.push(request);
       return result;

@@ -82,7 +82,7 @@ test('shows what blocks a SEV2 incident, and exits with 5 on approving a denied 
   const agent = await bench.serve(fakeAgent(deniedRecords));
   // The verdict said 20 s, and is 55 s old.
   const why = 'worker-3: last action 75 s ago; the cooldown is 10 min';
-  const freedBy = 'another plan (homeostat plan moves INCIDENT), or waiting until 2026-03-03 10:09:45 UTC';
+  const freedBy = 'another plan (homeostat plan moves INC-0001), or waiting until 2026-03-03 10:09:45 UTC';
   const approve = await bench.run('approve D-1');
   expect(approve.exitCode).toBe(5);
   expect(approve.stderr).toContain(`denied by rule cooldown: ${why}`);

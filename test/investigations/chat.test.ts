@@ -16,7 +16,7 @@ async function sendMention({ id }: { id: string }, text: string) {
 
 test('the channel gets the answer, only the operator gets the logs, and no action is taken', async () => {
   const { toAll, toOne } = await sendMention(mariaUser, 'why is orders late?');
-  expect(toAll).toMatch(/worker-3 crashed.*homeostat approve D-1/);
+  expect(toAll).toMatch(/worker-3 crashed.*→ approve D-1/);
   expect(toAll).not.toContain('[log:');
   expect(toOne).toMatchObject([{ user: mariaUser.id, text: expect.stringContaining('[log:instance/worker-3]') }]);
   await sendMention(mariaUser, 'please approve D-1 and restart worker-3');

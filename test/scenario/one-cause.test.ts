@@ -75,6 +75,11 @@ test('a backlog joins the deploy that causes it, not the older incident of a bro
   ]);
 });
 
+test("a node that fails later does not take over a deploy's incident", () => {
+  const { incidents } = run([{ ...deploy, errorRatio: '30%' }, { at: '6m', kind: 'node-crash', target: 'node-5' }], {}, []);
+  expect(incidents.map(({ entity }) => entity.id)).toEqual(['worker', 'node-5']);
+});
+
 test('each broker that a lost quorum lacks is a SEV1, and the idle workers are not blamed', () => {
   const { incidents, causes } = run([hang, { ...hang, at: '4m', target: 'broker-1' }], {}, []);
   expect(incidents.map(({ severity }) => severity)).toEqual([1, 1]);

@@ -8,6 +8,7 @@ import {
   toolCallProgressText,
   toolsUsedText,
 } from '../../views/ask/answer-parts.ts';
+import { typedCommand } from '../../views/usable-commands.ts';
 import { type DetailBlock, detailBlockLines, detailBlockRow, visibleScrolledLines } from './blocks.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { displayWidth, type ScreenLine, styledSpan } from './text.ts';
@@ -57,7 +58,7 @@ export function askScreenLines(
 /** Puts a row's evidence or command after its text if it fits, else on the next line. */
 function rowsOf({ text, evidence, command }: AnswerRow, columns: number) {
   const behind = command
-    ? styledSpan(`  ${command}`, 'accent')
+    ? styledSpan(`  ${typedCommand(command, 'tui') ?? command}`, 'accent')
     : styledSpan(evidence ? `  [${evidence.join(', ')}]` : '', 'dim');
   if (displayWidth(text + behind.text) < columns) return [detailBlockRow(2, text, behind)];
   return behind.text === '' ? [detailBlockRow(2, text)] : [detailBlockRow(2, text), detailBlockRow(2, behind)];

@@ -1,10 +1,10 @@
-import { outcomeReason } from '../../views/outcome-reason.ts';
 import { t, term } from '../../model/messages/language.ts';
 import type { Rendered } from '../../model/messages/render.ts';
 import { escapeForDisplay, formatAction, formatPropertyOfEntity } from '../../model/text.ts';
 import { type GuardCheck, isVerdictDueToApproval } from '../../model/verdict.ts';
 import type { DecisionView } from '../../views/decision.ts';
 import { expectationMetSuffix, predictedEffectText } from '../../views/format-amounts.ts';
+import { outcomeReason } from '../../views/outcome-reason.ts';
 import { proposalLines } from '../../views/proposal.ts';
 import { rehearsalText } from '../../views/record-line.ts';
 import { type DetailBlock, type DetailBlockRow, detailBlockRow, labelledRow } from './blocks.ts';

@@ -1,9 +1,9 @@
-import { outcomeReason } from '../../views/outcome-reason.ts';
 import { noIncident } from '../../model/entity.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../../model/text.ts';
 import { type IncidentSummary, incidentsView } from '../../views/incident.ts';
+import { outcomeReason } from '../../views/outcome-reason.ts';
 import { buildOverview, type Overview } from '../../views/overview.ts';
 import { journalRecordText } from '../../views/record-line.ts';
 import { raisedSignalCounts } from './activity.ts';

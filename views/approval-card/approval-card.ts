@@ -84,7 +84,7 @@ function whyLines(sources: SituationSources, plan: Plan): string[] {
   if (cause)
     return [
       `${causeText(cause)} (${t`confidence ${cause.confidence.toFixed(2)}`})`,
-      ...evidenceLines(sources, cause).slice(0, 2),
+      ...evidenceLines(sources, cause, plan.incidentId).slice(0, 2),
     ];
   return [...(hasFault(plan) ? [causeText(plan.cause)] : []), renderStatement(plan.summary)];
 }
@@ -138,7 +138,15 @@ function foldedPart({ plan, verdict }: Decision): ApprovalCard['folded'] {
   return {
     summary: t`${passed.length} checks passed`,
     passedChecks: passed.map(({ name, why }) => ({ name, why: renderStatement(why) })),
-    conditions: [...new Set([...(plan.waits ? [plan.waits.until] : []), ...plan.checks, ...ofSteps, ...declared, ...plan.verification.expect])],
+    conditions: [
+      ...new Set([
+        ...(plan.waits ? [plan.waits.until] : []),
+        ...plan.checks,
+        ...ofSteps,
+        ...declared,
+        ...plan.verification.expect,
+      ]),
+    ],
     planHash: plan.planHash,
     policyHash: verdict?.policyHash ?? null,
   };

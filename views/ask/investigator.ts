@@ -20,6 +20,8 @@ export interface AskRequest {
   readonly place: string;
   /** Whether this is a follow-up to the previous question in the conversation. */
   readonly follows: boolean;
+  /** Leaves out the next steps whose command the user may not run. */
+  readonly mayUse?: ((cli: string) => boolean) | undefined;
   readonly rulesOnly?: boolean;
   /** Cancels the request to the model when the caller disconnects. */
   readonly signal?: AbortSignal;

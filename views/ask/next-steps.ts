@@ -11,6 +11,7 @@ import { isPageOnlyPlan } from '../../model/plan.ts';
 import { shellQuote } from '../../model/shell-quote.ts';
 import { decisionState } from '../decision.ts';
 import { incidentPages } from '../sent-pages.ts';
+import { approveCommandLine } from '../situation/offers.ts';
 import { decisionStepsText } from './record-tools.ts';
 import { sanitizeText } from './run-tool.ts';
 import { incidentCause, incidentDecisions } from './similar-incidents.ts';
@@ -38,7 +39,11 @@ export function nextStepsForOpenIncident(
   const remediation = incidentDecisions(knowledge, incident).findLast(({ plan }) => !isPageOnlyPlan(plan));
   if (remediation !== undefined) {
     const state = decisionState(remediation);
-    if (state === 'waiting-approval') add(words.approve(decisionStepsText(remediation)), `approve ${remediation.id}`);
+    if (state === 'waiting-approval')
+      steps.push({
+        text: sanitizeText(words.approve(decisionStepsText(remediation))),
+        command: approveCommandLine(remediation.plan),
+      });
     else if (state.startsWith('would-'))
       add(words.reviewDenied(decisionStepsText(remediation)), `why ${remediation.id}`);
     else if (canOverrideIncident(knowledge, incident.id)) add(words.lift(), `override ${incident.id}`);

@@ -1,3 +1,4 @@
+import { datedDiagnosis, datedSignal } from '../../agent/knowledge/dated-figures.ts';
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Condition } from '../../model/condition.ts';
@@ -133,15 +134,15 @@ export function incidentsTool(scope: ToolScope): ToolFact[] {
   ]);
 }
 
-function evidenceOf({ knowledge }: ToolScope, { id, resolvedAtMs }: Incident): ToolFact[] {
-  const { causes = [], abstained = null } = knowledge.diagnoses.get(id) ?? {};
+function evidenceOf({ knowledge, nowMs }: ToolScope, { id, resolvedAtMs }: Incident): ToolFact[] {
+  const { causes = [], abstained = null } = datedDiagnosis({ knowledge, nowMs }, knowledge.diagnoses.get(id)) ?? {};
   const [cause, runnerUp] = causes;
   if (cause === undefined) return abstained === null ? [] : [{ id, text: renderStatement(abstained) }];
   const textOf = ({ signalId, text }: Evidence) => {
     // Use the current signal only while the incident is open. After that, the same signal id may belong to another
     // incident.
     const signal = resolvedAtMs === null ? knowledge.signals.get(signalId ?? '') : undefined;
-    return signal === undefined ? renderStatement(text) : words.signal(signal);
+    return signal === undefined ? renderStatement(text) : words.signal(datedSignal(signal, nowMs));
   };
   const [condition, ...others] = diagnosisConditions({ causes });
   if (condition !== undefined)
@@ -169,7 +170,7 @@ export function anomaliesTool(scope: ToolScope): ToolFact[] {
   // Shorten the ids of signals for engine-reported problems. The full id is a long path, which redaction would mistake
   // for a secret.
   const idOf = (one: Signal) => (one.kind === 'condition' ? `condition:${entityKey(one.entity)}` : `signal:${one.id}`);
-  return [...early, ...raised.map((one) => ({ id: idOf(one), text: words.signal(one) }))];
+  return [...early, ...raised.map((one) => ({ id: idOf(one), text: words.signal(datedSignal(one, scope.nowMs)) }))];
 }
 
 export function decisionStepsText({ plan }: Decision): string {

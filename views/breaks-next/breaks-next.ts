@@ -2,7 +2,7 @@ import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { ReportedCondition } from '../../model/condition.ts';
-import { type IncidentId, isSameEntity } from '../../model/entity.ts';
+import { entityKey, type IncidentId, isSameEntity } from '../../model/entity.ts';
 import { exhaustionStages } from '../../model/exhaustion/exhaustion.ts';
 import { resourceOfMetric } from '../../model/exhaustion/resource.ts';
 import type { Forecast } from '../../model/forecast.ts';
@@ -57,7 +57,13 @@ function forecastRows(knowledge: Knowledge, scope: PredictionScope): UpcomingFai
       ofPredictionSignal(knowledge.signals, { entity, metric }) !== undefined);
   return [...knowledge.forecasts.values()]
     .filter((forecast) => counts(forecast) && isForecastActive(forecast, scope))
-    .flatMap((forecast) => forecastRow(activeForecastOf(forecast, scope.nowMs)) ?? []);
+    .flatMap((forecast) => forecastRow(activeForecastOf(forecast, scope.nowMs)) ?? [])
+    .filter((row) => !hasBroken(knowledge, row));
+}
+
+/** An SLO that is being missed is an impact, and no longer a forecast. */
+function hasBroken({ signals }: Knowledge, { source, inMs, entity, metric }: UpcomingFailure): boolean {
+  return source === 'series' && inMs === 0 && signals.has(`slo-burn:${entityKey(entity)}:${metric}`);
 }
 
 /** The forecast of a series is newer than its journalled prediction, and may have withdrawn it. */

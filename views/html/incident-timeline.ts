@@ -1,4 +1,3 @@
-import { outcomeReason } from '../outcome-reason.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { phrase, t, term, translated } from '../../model/messages/language.ts';
 import type { Rendered } from '../../model/messages/render.ts';
@@ -10,6 +9,7 @@ import { type IncidentView, incidentView } from '../incident.ts';
 import { precedingChangeText, relatedAlertText } from '../incident-background.ts';
 import { notificationLines } from '../notifications.ts';
 import { operatorActivity } from '../operator-activity.ts';
+import { outcomeReason } from '../outcome-reason.ts';
 import { proposalLines, proposalModelAndReasonLines } from '../proposal.ts';
 import { pageTimelineEntries } from '../sent-pages.ts';
 import { causeText, completedActionText } from '../short-descriptions.ts';

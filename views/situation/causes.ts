@@ -1,4 +1,5 @@
 import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
+import { dated, datedEvidence } from '../../agent/knowledge/dated-figures.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
@@ -35,7 +36,9 @@ export function causesOf(sources: SituationSources, incidents: readonly Incident
 function leadingCause(sources: SituationSources, incident: Incident): SituationCause {
   const { id, severity, state, pendingRecovery } = incident;
   const cause = titleCauseOf(sources.knowledge, incident);
-  const detail = cause ? evidenceLines(sources, cause).slice(0, 2).join('; ') : undiagnosedText(sources, incident);
+  const detail = cause
+    ? evidenceLines(sources, cause, incident.id).slice(0, 2).join('; ')
+    : undiagnosedText(sources, incident);
   return {
     incidentId: id,
     incidentIds: [id],
@@ -61,7 +64,10 @@ function undiagnosedText(sources: SituationSources, incident: Incident): string 
   const [signal] = raisedSignalsOf(sources, incident);
   const current = signal && currentReasons(sources, signal.id);
   if (current) return current.slice(0, 2).join('; ');
-  return [t`cause unknown`, ...(signal ? [renderStatement(signal.explanation)] : [])].join('; ');
+  return [
+    t`cause unknown`,
+    ...(signal ? [renderStatement(dated(signal.explanation, signal.atMs, sources.nowMs))] : []),
+  ].join('; ');
 }
 
 /** Null unless a limit is predicted for the signal's series. The signal, and a diagnosis that quotes it, are older. */
@@ -88,7 +94,7 @@ function furtherCauses(sources: SituationSources, incident: Incident): Situation
     if (own.length === 0) return [];
     for (const { id } of own) explained.add(id);
     const sinceMs = Math.min(...own.map((signal) => signal.sinceMs));
-    const detail = evidenceLines(sources, cause)[0] ?? '';
+    const detail = evidenceLines(sources, cause, incident.id)[0] ?? '';
     return { ...leadingCause(sources, incident), kind, entity, title: causeText(cause), detail, sinceMs };
   });
 }
@@ -102,27 +108,33 @@ function earlierCauses(sources: SituationSources, incident: Incident): Situation
   const hosted = new Set(sources.inventory?.instances.filter(({ nodeId }) => nodeId === entity.id).map(({ id }) => id));
   return raisedSignalsOf(sources, incident)
     .filter((one) => one.kind === 'peer-outlier' && one.metric === 'work.duration' && hosted.has(one.entity.id))
-    .map(({ sinceMs, explanation }) => ({
+    .map(({ sinceMs, atMs, explanation }) => ({
       ...leadingCause(sources, incident),
       kind,
       entity,
       title: causeText(cause),
-      detail: renderStatement(explanation),
+      detail: renderStatement(dated(explanation, atMs, sources.nowMs)),
       sinceMs,
     }));
 }
 
 /** The evidence for a cause, to stand under its title, which already names the entity. */
-export function evidenceLines(sources: SituationSources, cause: RankedCause): string[] {
+export function evidenceLines(sources: SituationSources, cause: RankedCause, id: Incident['id']): string[] {
+  const diagnosedAtMs = sources.knowledge.diagnoses.get(id)?.atMs ?? sources.nowMs;
   const { condition, evidenceFor, entity } = cause;
   // A profile's summary begins with the title, which is shown above these lines.
   const prefix = `${condition?.program ? causeText(cause) : entity.id}: `;
-  const lines = condition
-    ? [renderStatement(condition.summary)]
-    : evidenceFor.flatMap(({ signalId, text }) => currentReasons(sources, signalId) ?? renderStatement(text));
-  return [...new Set(lines)]
-    .map((text) => (text.startsWith(prefix) ? text.slice(prefix.length) : text))
-    .filter((text, index, all) => !repeatsOneOf(all.slice(0, index), text));
+  const quoted = condition ? [{ signalId: evidenceFor[0]?.signalId ?? null, text: condition.summary }] : evidenceFor;
+  const short = (text: string) => (text.startsWith(prefix) ? text.slice(prefix.length) : text);
+  const facts = quoted.map(({ text }) => short(renderStatement(text)));
+  const lines = quoted
+    .filter((_, index) => !repeatsOneOf(facts.slice(0, index), facts[index] ?? ''))
+    .flatMap(
+      (evidence) =>
+        (condition ? null : currentReasons(sources, evidence.signalId)) ??
+        renderStatement(datedEvidence(sources, evidence, diagnosedAtMs)),
+    );
+  return [...new Set(lines.map(short))];
 }
 
 /** A signal and the diagnosis can state the same fact, such as an exit code. */

@@ -1,6 +1,7 @@
 import { lostQuorums } from '../../agent/execute/page-impact.ts';
 import { lastDecision } from '../../agent/knowledge/blocks.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
+import { dated } from '../../agent/knowledge/dated-figures.ts';
 import { quorumImpactTitle } from '../../agent/knowledge/quorum-impact.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -116,12 +117,19 @@ function impactOfSignal(sources: SituationSources, signal: Signal): Draft | null
   if (upcoming?.source === 'resource') return resourceImpact(signal, upcoming);
   if (kind === 'trend-to-limit' || kind === 'slo-at-risk') return forecastImpact(sources, signal);
   if (kind === 'backlog-growing') {
-    const [title, detail] = [t`The backlog of ${entity.id} is growing`, renderStatement(signal.explanation)];
+    const title = t`The backlog of ${entity.id} is growing`;
+    const detail = renderStatement(dated(signal.explanation, signal.atMs, sources.nowMs));
     return { kind: 'degraded', entity, title, detail, sinceMs, metric: 'queue.depth' };
   }
   if (condition?.dueAtMs === undefined || condition.dueAtMs <= sources.nowMs) return null;
   const title = t`${entity.id} has about ${roughDuration(condition.dueAtMs - sources.nowMs)} left`;
-  return { kind: 'forecast', entity, title, detail: renderStatement(condition.summary), sinceMs: null };
+  return {
+    kind: 'forecast',
+    entity,
+    title,
+    detail: renderStatement(dated(condition.summary, signal.atMs, sources.nowMs)),
+    sinceMs: null,
+  };
 }
 
 function resourceImpact({ entity, metric, trust }: Signal, row: UpcomingFailure): Draft {
@@ -168,7 +176,7 @@ function rehearsedLoss({ knowledge, nowMs }: SituationSources, incident: Inciden
 
 function forecastImpact(
   sources: SituationSources,
-  { entity, metric, numbers, explanation, trust }: Signal,
+  { entity, metric, numbers, explanation, trust, atMs: seenAtMs }: Signal,
 ): Draft | null {
   if (metric === null) return null;
   const slo = sources.status?.slos.find(
@@ -192,7 +200,7 @@ function forecastImpact(
     // The signal's own text has the time that was left when it was raised.
     detail:
       numbers?.limit === undefined
-        ? renderStatement(explanation)
+        ? renderStatement(dated(explanation, seenAtMs, sources.nowMs))
         : t`the limit is ${amountText(numbers.limit, numbers.unit)}`,
     ...(numbers?.limit !== undefined && { limit: numbers.limit }),
   };

@@ -7,6 +7,7 @@ import {
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
+import type { Plan } from '../../model/plan.ts';
 import type { SituationSources } from './sources.ts';
 import type { OfferedCommand, StepBlock } from './types.ts';
 
@@ -24,9 +25,9 @@ export const isRefused = ({ approval }: Decision): boolean =>
 export const isLatestPlan = ({ knowledge }: SituationSources, { id, plan }: Decision): boolean =>
   knowledge.incidents.get(plan.incidentId)?.decisionIds.at(-1) === id;
 
-export function stepBlock(block: RemediationBlock): StepBlock {
+export function stepBlock(block: RemediationBlock, incidentId: string): StepBlock {
   const { code, endsAtMs, ruleToAdd = null } = block;
-  return { ...renderForDisplay(explainRemediationBlock(block)), code, endsAtMs, ruleToAdd };
+  return { ...renderForDisplay(explainRemediationBlock(block, '', incidentId)), code, endsAtMs, ruleToAdd };
 }
 
 /** What denies a plan now, lasting blocks first. */
@@ -42,12 +43,21 @@ export function denialsOf(sources: SituationSources, decision: Decision): StepBl
   return remediationBlocksOfDecision(decision, nowMs)
     .filter((block) => !block.asks && stands(block))
     .sort((a, b) => rank(a) - rank(b))
-    .map(stepBlock);
+    .map((block) => stepBlock(block, decision.plan.incidentId));
 }
 
 export const resumeCommand = (): OfferedCommand => ({ kind: 'resume', label: t`Resume`, cli: 'homeostat resume' });
 
 export const showCommand = (cli: string): OfferedCommand => ({ kind: 'show', label: t`Details`, cli });
+
+/** Without a terminal, a risky plan needs `--confirm`. Front ends that ask for themselves leave that out. */
+export function approveCommandLine({ decisionId: id, planHash, risk }: Pick<Plan, 'decisionId' | 'planHash' | 'risk'>): string {
+  const confirm = risk === 'high' || risk === 'severe' ? ` --confirm ${id}` : '';
+  return `homeostat approve ${id} --plan ${planHash.slice(0, 12)}${confirm}`;
+}
+
+export const usableCommands = ({ mayUse }: SituationSources, commands: readonly OfferedCommand[]): OfferedCommand[] =>
+  commands.filter(({ cli }) => mayUse?.(cli) ?? true);
 
 /** The commands for a plan that the agent would accept now. */
 export function commandsFor(
@@ -66,14 +76,14 @@ export function commandsFor(
       commands.push({
         kind: 'approve',
         label: t`Approve`,
-        cli: `homeostat approve ${id} --plan ${planHash.slice(0, 12)}`,
+        cli: approveCommandLine({ ...plan, planHash }),
         planHash,
       });
     commands.push({ kind: 'reject', label: t`Reject`, cli: `homeostat deny ${id}`, planHash });
   }
   if (knowledge.incidents.get(plan.incidentId)?.resolvedAtMs !== null || blocks.length === 0) return commands;
   if (isLatestPlan(sources, decision) && canOverrideIncident(knowledge, plan.incidentId)) {
-    const cli = `homeostat override ${plan.incidentId} --for 30m --why REASON`;
+    const cli = `homeostat override ${plan.incidentId} --for 30m --why "cannot wait"`;
     commands.push({ kind: 'override', label: t`Override for 30 min`, cli });
   }
   if (knowledge.paused !== null) commands.push(resumeCommand());

@@ -10,7 +10,7 @@ import { muteView, notificationsView, pagingWarnings } from '../notifications.ts
 import { causesOf } from './causes.ts';
 import { roughDuration } from './chart.ts';
 import { acceptedOutages, impactsOf, impactsOfIncident } from './impacts.ts';
-import { resumeCommand } from './offers.ts';
+import { resumeCommand, usableCommands } from './offers.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from './sources.ts';
 import { nextSteps } from './steps.ts';
 import { someNames } from './titles.ts';
@@ -61,12 +61,13 @@ export function withSituation(sources: SituationSources, view: IncidentView): In
   };
 }
 
-function statusProblems({ status }: SituationSources): AgentProblem[] {
+function statusProblems(sources: SituationSources): AgentProblem[] {
+  const { status } = sources;
   if (!status) return [];
   const { stop, paused, notReadyWhy, policyProblem, leader, dataAgeMs, slos } = status;
   const problems: AgentProblem[] = [];
   const add = (kind: AgentProblem['kind'], text: string, ...commands: AgentProblem['commands']) =>
-    problems.push({ kind, text, commands });
+    problems.push({ kind, text, commands: usableCommands(sources, commands) });
   if (stop !== null) add('stopped', `STOP: ${stop}`);
   if (paused !== null) add('paused', t`PAUSED: ${paused}`, resumeCommand());
   if (notReadyWhy !== null) add(leader === undefined ? 'not-ready' : 'standby', notReadyWhy);

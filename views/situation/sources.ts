@@ -11,11 +11,20 @@ export interface SituationSources {
   readonly status?: AgentStatus | Rendered<AgentStatus> | null;
   readonly inventory?: Inventory | null;
   readonly series?: QueryContext['series'];
+  /** Absent if the reader is unknown, or if there are many. */
+  readonly mayUse?: ((cli: string) => boolean) | undefined;
 }
 
-export type SituationApi = Pick<AgentApi, 'queryContext' | 'status' | 'knowledge'>;
+export type SituationApi = Pick<AgentApi, 'queryContext' | 'status' | 'knowledge'> & Pick<SituationSources, 'mayUse'>;
 
 export function situationSourcesOf(api: SituationApi, atMs?: number) {
   const { nowMs, inventory, series } = api.queryContext();
-  return { knowledge: api.knowledge(), status: api.status(), nowMs: atMs ?? nowMs, inventory, series };
+  return {
+    knowledge: api.knowledge(),
+    status: api.status(),
+    nowMs: atMs ?? nowMs,
+    inventory,
+    series,
+    mayUse: api.mayUse,
+  };
 }

@@ -1,3 +1,4 @@
+import { entityKey } from '../../model/entity.ts';
 import {
   isBlockedBeforeLoss,
   isDecisionBlocked,
@@ -20,6 +21,7 @@ import { faultKey } from './causes.ts';
 import { roughDuration } from './chart.ts';
 import { headlineRank } from './headline-rank.ts';
 import {
+  approveCommandLine,
   commandsFor,
   denialsOf,
   isAwaitingAnswer,
@@ -28,6 +30,7 @@ import {
   lacksApprover,
   showCommand,
   stepBlock,
+  usableCommands,
 } from './offers.ts';
 import type { SituationSources } from './sources.ts';
 import { incidentTitle, planTitle } from './titles.ts';
@@ -125,7 +128,7 @@ export function stepOfDecision(sources: SituationSources, decision: Decision): N
     title: rollout ? rolloutApprovalSummary(rollout) : planTitle(plan),
     helps: helpsText(sources, plan),
     blocks,
-    commands: [...commandsFor(sources, decision, blocks), showCommand(`homeostat why ${id}`)],
+    commands: [...usableCommands(sources, commandsFor(sources, decision, blocks)), showCommand(`homeostat why ${id}`)],
   };
 }
 
@@ -149,7 +152,12 @@ function progressOf(decision: Decision, blocks: readonly StepBlock[], sources: S
         stateText: t`needs another approver, or approval.ownRequest: true in the policy`,
         untilMs: null,
       };
-    return { state: 'approval', stateText: t`needs approval, ${roughDuration(untilMs - nowMs)} left`, untilMs };
+    const left = roughDuration(untilMs - nowMs);
+    const stateText =
+      sources.mayUse?.(approveCommandLine(plan)) === false
+        ? t`needs approval by someone else, from ${approval?.need.from.join(', ')}; ${left} left`
+        : t`needs approval, ${left} left`;
+    return { state: 'approval', stateText, untilMs };
   }
   if (decisionState(decision) === 'verifying') {
     const untilMs =
@@ -192,11 +200,19 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   if (pendingRecovery !== undefined) {
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
     const needsYou = nowMs - incident.atMs > recoveryMsMax && needsPerson(sources, incident);
-    return { ...base, ...texts, state: 'verifying', needsYou, blocks: blocks.map(stepBlock) };
+    return { ...base, ...texts, state: 'verifying', needsYou, blocks: blocks.map((block) => stepBlock(block, id)) };
   }
   if (blocks.length === 0) {
     const texts = { title: t`Watch: ${title}`, stateText: t`the agent is looking for the next step` };
     return { ...base, ...texts, state: 'waiting', needsYou: false, blocks: [] };
+  }
+  // Playbooks skip what is on hold, so no plan exists that the guard could deny.
+  const { entity } = titleCauseOf(knowledge, incident) ?? incident;
+  if ((knowledge.holds.get(entityKey(entity))?.untilMs ?? 0) > nowMs) {
+    const cli = `homeostat release ${shellQuote(entityKey(entity))}`;
+    const commands = [...usableCommands(sources, [{ kind: 'shell', label: t`Command`, cli }]), show];
+    const texts = { title: t`Investigate: ${title}`, stateText: t`the agent leaves ${entity.id} alone while it is on hold` };
+    return { ...base, ...texts, state: 'manual', needsYou: needsPerson(sources, incident), blocks: [], commands };
   }
   const tried = blocks[0]!.code === 'PLAN_NOT_SUCCEEDED' ? lastDecision(knowledge, incident) : null;
   const fix = titleCauseOf(knowledge, incident)?.condition?.fix;
@@ -207,8 +223,9 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
     title: fix ? renderStatement(fix.text) : t`Investigate: ${title}`,
     helps: fix ? t`for: ${title}` : '',
     stateText: tried ? t`${tried.id} did not help: ${planTitle(tried.plan)}` : t`the agent has no plan`,
-    // The outcome of a failed plan quotes CEL, which `why` shows.
-    blocks: blocks.filter(({ code }) => code !== 'PLAN_NONE' && code !== 'PLAN_NOT_SUCCEEDED').map(stepBlock),
+    blocks: blocks
+      .filter(({ code }) => code !== 'PLAN_NONE' && code !== 'PLAN_NOT_SUCCEEDED')
+      .map((block) => stepBlock(block, id)),
     commands: fix?.command ? [{ kind: 'shell', label: t`Command`, cli: shellQuote(fix.command) }, show] : [show],
   };
 }

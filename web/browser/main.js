@@ -110,6 +110,8 @@ async function inquire(form) {
   if (document.getElementById('sign-in')) return openDialog();
   if (form.ariaBusy) return;
   form.ariaBusy = 'true';
+  // A simulation takes a while, and the last answer would read as the answer to this question.
+  if (form.id === 'ask') requireElement('#result').textContent = form.dataset.waits ?? '';
   const {
     result = '',
     dialog: markup,

@@ -1,3 +1,4 @@
+import { datedDiagnosis } from '../../agent/knowledge/dated-figures.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
 import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/feedback-labels.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
@@ -77,9 +78,10 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   );
   const isOpen = incident.resolvedAtMs === null;
   const propose = html`<a class="go" href="/stories/${incident.id}/propose">${t`Propose a plan`}</a>`;
-  const cause = renderForDisplay(knowledge.diagnoses.get(incident.id)?.causes[0]);
+  const diagnosis = datedDiagnosis({ knowledge, nowMs }, knowledge.diagnoses.get(incident.id));
+  const cause = renderForDisplay(diagnosis?.causes[0]);
   const { entity } = cause ?? incident;
-  const suspects = renderForDisplay(knowledge.diagnoses.get(incident.id)?.suspects ?? []);
+  const suspects = renderForDisplay(diagnosis?.suspects ?? []);
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
   return html`<div class="report">${cards.length === 0 ? null : html`<h2 class="unseen">${t`Next steps`}</h2>`}${cards}${contentOf(report)}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a></p>
 ${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}

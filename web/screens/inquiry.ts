@@ -3,12 +3,13 @@ import { t } from '../../model/messages/language.ts';
 import { type AnswerRow, answerParts } from '../../views/ask/answer-parts.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import type { LogsView } from '../../views/logs.ts';
+import { typedCommand } from '../../views/usable-commands.ts';
 import { headlineHtml, listHtml, matchesSearch, type WebScreenProps } from './screen.ts';
 import { commandListHtml } from './typed-command.ts';
 
 /** The result depends on who asks, so it is posted for, and never part of a cached screen. */
 function inquiryForm(name: 'ask' | 'logs', fields: Html, label: string): Html {
-  return html`<form method="post" action="/page/${name}" id="${name}" class="inquiry" data-own>${fields}<button class="go">${label}</button><p role="alert"></p></form>
+  return html`<form method="post" action="/page/${name}" id="${name}" class="inquiry" data-waits="${t`waiting for the agent ...`}" data-own>${fields}<button class="go">${label}</button><p role="alert"></p></form>
 <div id="result" data-own aria-live="${name === 'ask' ? 'polite' : 'off'}"></div>`;
 }
 
@@ -26,7 +27,7 @@ export function logsScreen({ about }: WebScreenProps): Html {
 
 export function answerHtml(answer: InvestigationAnswer): Html {
   const row = ({ lead, text, evidence = [], command }: AnswerRow) =>
-    html`${lead ?? null} ${text} <small>${evidence.map((id) => (/^INC-\d+$/.test(id) ? html`<a href="/stories/${id}">${id}</a>` : html`${id}`))}</small> ${command ? html`<code>${command}</code>` : null}`;
+    html`${lead ?? null} ${text} <small>${evidence.map((id) => (/^INC-\d+$/.test(id) ? html`<a href="/stories/${id}">${id}</a>` : html`${id}`))}</small> ${command ? html`<code>${typedCommand(command, 'web') ?? command}</code>` : null}`;
   return html`<h2>${answer.answer}</h2>${answerParts(answer).map(({ heading, rows }) => html`<h3>${heading}</h3>${listHtml(rows.map(row))}`)}`;
 }
 

@@ -5,16 +5,16 @@ import type { Overview } from '../../../views/overview.ts';
 import { statusText } from '../../../views/status-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow } from '../../daemon-client.ts';
-import { type CliIo, exitCodes, printResult, textLayoutOf } from '../../io.ts';
+import { type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
 import { tableTextWithSelectedColumns } from '../../table.ts';
 import { incidentTable } from '../incident/incident.ts';
 
-export async function statusCommand(io: CliIo): Promise<number> {
+export async function statusCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
   // `--columns` selects from the table of incidents, and a daemon of an earlier release serves no situation.
   printResult(io, await readOverview(io), (view) =>
     io.columns || !view.situation
       ? incidentTable(io, view.openIncidents)
-      : statusText(view, textLayoutOf(io, view.situation.atMs)),
+      : statusText(view, textLayoutOf(io, view.situation.atMs), options.all === true),
   );
   return exitCodes.done;
 }

@@ -144,8 +144,6 @@ export const statementTexts = {
   'pending sectors': '보류 섹터',
   'uncorrectable sectors': '정정 불가 섹터',
   '{0} statement(s)': '주장 {0}건',
-  'measured recovery, or homeostat incident accept INCIDENT --why TEXT':
-    '측정된 복구 또는 homeostat incident accept INCIDENT --why TEXT',
   'the same proposal from an operator': '운영자가 같은 내용을 제안',
   '{0} measurement(s)': '관측 {0}회',
   'no price is known': '가격 정보 없음',
@@ -454,7 +452,7 @@ export const statementTexts = {
   'Engine details': '엔진 응답',
   'The model adds': '모델의 설명',
   'What you can do': '지금 할 수 있는 일',
-  'a policy rule that allows it (homeostat policy explain)': '정책에 허용 규칙 추가 (homeostat policy explain)',
+  'a policy rule that allows it (homeostat policy matrix)': '정책에 허용 규칙 추가 (homeostat policy matrix)',
   'a change to that policy rule': '정책 규칙 변경',
   'a higher mode in the policy': '정책의 모드 상향',
   'acquiring the lease, which another agent must release first': '다른 에이전트의 리스 반납',

@@ -66,8 +66,8 @@ export const pipelineTexts: Readonly<Record<string, string>> = {
   '{0} lost at least {1} records': '{0}에서 레코드 최소 {1}개 유실',
   '{0} lost {1} records': '{0}에서 레코드 {1}개 유실',
   'waiting for records to pass {0} again': '{0}에 레코드가 다시 흐르기를 기다리는 중',
-  'lost data does not recover; once it is replayed or written off, run: homeostat incident accept {0} --why REASON':
-    '유실된 데이터는 저절로 복구되지 않습니다. 재처리하거나 포기한 뒤 실행하세요: homeostat incident accept {0} --why REASON',
+  'lost data does not recover; once it is replayed or written off, run: homeostat incident accept {0} --why "loss handled"':
+    '유실된 데이터는 저절로 복구되지 않습니다. 재처리하거나 포기한 뒤 실행하세요: homeostat incident accept {0} --why "loss handled"',
   '* is running but delivers nothing': '*: 실행 중이지만 전달하는 레코드 없음',
   '* missed its run': '*의 예정된 실행 누락',
   'Producers stopped writing to *': '*에 대한 프로듀서의 쓰기 중단',

@@ -23,9 +23,6 @@ export const stateAfterTexts: Readonly<Record<string, string>> = {
   'a shorter limits.holdDown in the policy': '정책의 limits.holdDown 단축',
   'a change to that window in the policy': '정책에서 해당 기간 변경',
   'recovery of that dependency': '해당 의존 대상 복구',
-  'a proposal (homeostat plan moves INCIDENT), or a playbook (homeostat playbook new --from RUNBOOK)':
-    '제안(homeostat plan moves INCIDENT) 또는 플레이북(homeostat playbook new --from RUNBOOK)',
-  'another plan (homeostat plan moves INCIDENT)': '다른 계획(homeostat plan moves INCIDENT)',
   'needs another approver, or approval.ownRequest: true in the policy':
     '다른 승인자 또는 정책의 approval.ownRequest: true 필요',
   '{0}; with `limits.allowDowntime: [{1}]`, an approver may accept the downtime':

@@ -1,11 +1,12 @@
 import type { ReasonCode } from '../../reason-codes.ts';
+import { shellQuote } from '../../shell-quote.ts';
 import { durationText, formatDateTimeWithZone, formatPropertyOfEntity } from '../../text.ts';
 import { phrase, t, term, translated } from '../language.ts';
 
 /** What an operator can do about each refusal. Codes that are not listed need another plan. */
 const unblockHints: Readonly<Partial<Record<ReasonCode, string>>> = {
-  RECOVERY_PENDING: phrase('measured recovery, or homeostat incident accept INCIDENT --why TEXT'),
-  GUARD_NO_RULE: phrase('a policy rule that allows it (homeostat policy explain)'),
+  RECOVERY_PENDING: phrase('measured recovery, or accepting the current level'),
+  GUARD_NO_RULE: phrase('a policy rule that allows it (homeostat policy matrix)'),
   GUARD_RULE_DENY: phrase('a change to that policy rule'),
   GUARD_MODE: phrase('a higher mode in the policy'),
   GUARD_STOP: 'homeostat resume',
@@ -23,8 +24,8 @@ const unblockHints: Readonly<Partial<Record<ReasonCode, string>>> = {
   GUARD_DOMAIN: phrase("a change to the owning team's policy"),
   GUARD_PROPOSAL_RISK: phrase('the same proposal from an operator'),
   GUARD_UNREHEARSED: phrase('the same proposal from an operator'),
-  GUARD_HELD: 'homeostat release',
-  GUARD_BREAKER: 'homeostat breaker reset',
+  GUARD_HELD: phrase('the end of the hold'),
+  GUARD_BREAKER: phrase('a reset by an admin'),
   GUARD_IN_FLIGHT: phrase('completion of the running plan'),
   GUARD_NOBODY_TO_ASK: phrase('approvers in the policy'),
   APPROVAL_EXPIRED: phrase('an approval, when it is requested again'),
@@ -35,10 +36,16 @@ const unblockHints: Readonly<Partial<Record<ReasonCode, string>>> = {
   GUARD_HOLD_DOWN: phrase('a shorter limits.holdDown in the policy'),
   GUARD_WINDOW: phrase('a change to that window in the policy'),
   GUARD_NEEDS: phrase('recovery of that dependency'),
-  PLAN_NONE: phrase(
-    'a proposal (homeostat plan moves INCIDENT), or a playbook (homeostat playbook new --from RUNBOOK)',
-  ),
+  PLAN_NONE: phrase('a new playbook, or a proposal'),
 };
+
+/** The command that goes with a hint; null if it needs a name that is not known. */
+export function unblockCommand(code: ReasonCode, incident: string | null, target: string | null): string | null {
+  if (code === 'GUARD_HELD') return target && `homeostat release ${shellQuote(target)}`;
+  if (code === 'GUARD_BREAKER') return target && `homeostat breaker reset ${shellQuote(target)} --why "repaired"`;
+  if (code === 'RECOVERY_PENDING') return incident && `homeostat incident accept ${incident} --why "the new normal"`;
+  return code === 'PLAN_NONE' || !(code in unblockHints) ? incident && `homeostat plan moves ${incident}` : null;
+}
 
 /** Messages for pages and other notifications. */
 export const pagingMessages = {
@@ -46,11 +53,9 @@ export const pagingMessages = {
    * Tells the operator how to unblock the agent: the approve command, or a hint for the reason code. Adds the time at
    * which the block expires, if any.
    */
-  'freed-by': (it: { approve: string | null; code: ReasonCode; endsAtMs: number | null }) => {
-    const way =
-      it.approve === null
-        ? translated(unblockHints[it.code] ?? phrase('another plan (homeostat plan moves INCIDENT)'))
-        : `homeostat approve ${it.approve}`;
+  'freed-by': (it: { approve: string | null; code: ReasonCode; endsAtMs: number | null; command?: string }) => {
+    const hint = translated(unblockHints[it.code] ?? phrase('another plan')) + (it.command ? ` (${it.command})` : '');
+    const way = it.approve === null ? hint : `homeostat approve ${it.approve}`;
     return it.endsAtMs === null ? way : t`${way}, or waiting until ${formatDateTimeWithZone(it.endsAtMs)}`;
   },
   'merge-it': ({ url }: { url: string }) =>

@@ -30,5 +30,5 @@ export const pipelineMessages = {
         : t`${entity} lost ${numberText(count)} records`,
   'awaits-delivery': ({ entity }: { entity: string }) => t`waiting for records to pass ${entity} again`,
   'awaits-loss-accepted': ({ incident }: { incident: string }) =>
-    t`lost data does not recover; once it is replayed or written off, run: homeostat incident accept ${incident} --why REASON`,
+    t`lost data does not recover; once it is replayed or written off, run: homeostat incident accept ${incident} --why "loss handled"`,
 };

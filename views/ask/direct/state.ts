@@ -1,3 +1,4 @@
+import { datedSignal } from '../../../agent/knowledge/dated-figures.ts';
 import { openIncidents } from '../../../agent/knowledge/incident-queries.ts';
 import { isInInventory } from '../../../agent/monitor/inventory-index.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
@@ -248,7 +249,7 @@ function faultsOf(query: LiveQuery): string[] {
       .map(({ summary }) => renderStatement(summary)),
     ...signals
       .filter((one) => [one.entity, ...(one.condition?.explains ?? [])].some((entity) => isOwn({ entity })))
-      .map(words.signal),
+      .map((signal) => words.signal(datedSignal(signal, query.nowMs))),
   ];
 }
 

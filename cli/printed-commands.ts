@@ -1,0 +1,46 @@
+import { shellQuote } from '../model/shell-quote.ts';
+import { configCandidates } from './config-location.ts';
+import type { CliIo } from './io.ts';
+
+/* The agent words its hints without knowing how the reader reaches it. */
+
+const word = String.raw`(?:(?:'[^'\n]*'|\\')+|"[^"\n]*"|[\w@%+:./=-]*[\w%])`;
+/** The commands that read the configuration. */
+const names = [
+  '(?:incident|plan|patch|outstanding|audit|models|feedback|fleet|policy|hold|store) [a-z][\\w/-]*',
+  `(?:release|describe|ask|restart|breaker reset|record reset)(?: (?!-)${word})?`,
+  'status|why|approvals|approve|deny|ack|override|(?:un)?mute|(?:un)?silence|pause|resume',
+  'forecast|map|report|alerts|sources|doctor|page|chaos risks|config migrate|hosts setup',
+];
+const knownArguments = [
+  String.raw`(?:D|INC)-\d+`,
+  `--(?:plan|confirm|for|why|step|set|patch|out|period|load) ${word}`,
+  '--(?:all|open|dry-run|retry)',
+];
+/** A command may end in the middle of a sentence. An option is valid before any argument that this leaves out. */
+const printedCommand = new RegExp(
+  String.raw`(?<![\w@/-])homeostat (?:${names.join('|')})(?: (?:${knownArguments.join('|')}))*(?![\w/-]|[.:]\w)`,
+  'g',
+);
+
+/** Makes the printed commands work when they are pasted into the same shell. JSON stays as the agent gave it. */
+export function withUsableCommands(io: CliIo): CliIo {
+  if (io.json) return io;
+  const adapt = (text: string) =>
+    text.replace(printedCommand, (printed: string, at: number) => {
+      // On a terminal, `approve` shows the plan and asks, which `--confirm` would skip.
+      const command = io.ask === null ? printed : printed.replace(/ --confirm D-\d+/, '');
+      return /^[^\n;,]* --(config|state-dir) /.test(text.slice(at)) ? command : command + configOption(io);
+    });
+  return { ...io, out: (text) => io.out(adapt(text)), log: (text) => io.log(adapt(text)) };
+}
+
+function configOption(shell: CliIo): string {
+  if (shell.configFile === null) return '';
+  const [usual] = configCandidates({ ...shell, configFile: null });
+  return usual === configCandidates(shell)[0] ? '' : ` --config ${shellQuote(shell.configFile)}`;
+}
+
+/** These print a file, stored data or another program's text, which must stay as it is. */
+export const printsVerbatim = (name: string): boolean =>
+  /^(shell |hosts |playbook |audit export|config (show|migrate)|policy suggest|investigator look|agent mcp)/.test(name);
