@@ -1,7 +1,7 @@
-import { noIncident } from '../model/entity.ts';
 import stringWidth from 'string-width';
 import type { Action } from '../model/action.ts';
 import type { FiredAlert } from '../model/alert.ts';
+import { noIncident } from '../model/entity.ts';
 import type { Forecast } from '../model/forecast.ts';
 import type { Incident } from '../model/incident.ts';
 import { t, term } from '../model/messages/language.ts';

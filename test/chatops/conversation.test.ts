@@ -47,7 +47,7 @@ const parse = (text: string, inventory = night.api.inventory()) =>
   parseCommandLine(text, { frontEnd: 'chat', knowledge: night.api.knowledge(), inventory, nowMs: night.nowMs() });
 
 test.each([
-  ['pause the rollout of worker', 'doubtful', 'moves INCIDENT'],
+  ['pause the rollout of worker', 'doubtful', 'moves INC-0003'],
   ['pause worker', 'doubtful', 'hold worker for 1h'],
   ['pause for 2h', 'doubtful', 'pause'],
   ['pause --now', 'doubtful', 'pause'],

@@ -76,7 +76,14 @@ test('a backlog joins the deploy that causes it, not the older incident of a bro
 });
 
 test("a node that fails later does not take over a deploy's incident", () => {
-  const { incidents } = run([{ ...deploy, errorRatio: '30%' }, { at: '6m', kind: 'node-crash', target: 'node-5' }], {}, []);
+  const { incidents } = run(
+    [
+      { ...deploy, errorRatio: '30%' },
+      { at: '6m', kind: 'node-crash', target: 'node-5' },
+    ],
+    {},
+    [],
+  );
   expect(incidents.map(({ entity }) => entity.id)).toEqual(['worker', 'node-5']);
 });
 

@@ -1,9 +1,11 @@
+import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { closestMatch } from '../../config/closest-match.ts';
 import { t } from '../../model/messages/language.ts';
 import { type ReadArguments, readArguments } from './arguments.ts';
 import { inOrderGrammar } from './order-wording.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
+import { commandReplyText } from './reply.ts';
 import type { CommandContext } from './resolve.ts';
 import { type CommandEntry, cliOnlyCommands, commandNamed, commandsOf, isWrite, usageOf } from './table.ts';
 
@@ -62,8 +64,11 @@ export function refuseLooseWords({ line, loose }: ReadArguments): RefusedLine {
   );
 }
 
-const movesUsage = ({ frontEnd }: CommandContext) =>
-  commandNamed('moves')!.frontEnds.includes(frontEnd) ? 'moves INCIDENT' : 'homeostat plan moves INCIDENT';
+/** Without an open incident there are no moves, and the policy says what is allowed. */
+function movesUsage({ frontEnd, knowledge }: CommandContext): string {
+  const id = openIncidents(knowledge).at(-1)?.id;
+  return commandReplyText(id ? `homeostat plan moves ${id}` : 'homeostat policy matrix', frontEnd);
+}
 
 const actionsHint = (context: CommandContext) =>
   t`To act on the cluster, use restart, scale, rollback, drain or run, or propose a step from "${movesUsage(context)}".`;

@@ -51,7 +51,11 @@ export const resumeCommand = (): OfferedCommand => ({ kind: 'resume', label: t`R
 export const showCommand = (cli: string): OfferedCommand => ({ kind: 'show', label: t`Details`, cli });
 
 /** Without a terminal, a risky plan needs `--confirm`. Front ends that ask for themselves leave that out. */
-export function approveCommandLine({ decisionId: id, planHash, risk }: Pick<Plan, 'decisionId' | 'planHash' | 'risk'>): string {
+export function approveCommandLine({
+  decisionId: id,
+  planHash,
+  risk,
+}: Pick<Plan, 'decisionId' | 'planHash' | 'risk'>): string {
   const confirm = risk === 'high' || risk === 'severe' ? ` --confirm ${id}` : '';
   return `homeostat approve ${id} --plan ${planHash.slice(0, 12)}${confirm}`;
 }

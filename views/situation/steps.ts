@@ -1,4 +1,3 @@
-import { entityKey } from '../../model/entity.ts';
 import {
   isBlockedBeforeLoss,
   isDecisionBlocked,
@@ -8,6 +7,7 @@ import {
 import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
@@ -211,7 +211,10 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   if ((knowledge.holds.get(entityKey(entity))?.untilMs ?? 0) > nowMs) {
     const cli = `homeostat release ${shellQuote(entityKey(entity))}`;
     const commands = [...usableCommands(sources, [{ kind: 'shell', label: t`Command`, cli }]), show];
-    const texts = { title: t`Investigate: ${title}`, stateText: t`the agent leaves ${entity.id} alone while it is on hold` };
+    const texts = {
+      title: t`Investigate: ${title}`,
+      stateText: t`the agent leaves ${entity.id} alone while it is on hold`,
+    };
     return { ...base, ...texts, state: 'manual', needsYou: needsPerson(sources, incident), blocks: [], commands };
   }
   const tried = blocks[0]!.code === 'PLAN_NOT_SUCCEEDED' ? lastDecision(knowledge, incident) : null;
