@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import type { z } from 'zod';
-import { formatFieldPath } from '../config/document.ts';
+import { formatFieldPath } from '../config/field-path.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import { HttpProblem } from './problems.ts';
 

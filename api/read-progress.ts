@@ -6,7 +6,7 @@ import type { InvestigationAnswer, InvestigationProgress } from '../model/invest
  * @throws Error if the stream ends without an answer
  */
 export async function readAskStream(
-  response: Response,
+  response: Pick<Response, 'body'>,
   onProgress: (progress: InvestigationProgress) => void,
 ): Promise<InvestigationAnswer> {
   for await (const progress of readEventStream<InvestigationProgress>(response)) {
@@ -16,7 +16,7 @@ export async function readAskStream(
   throw new Error('the daemon closed the connection before it answered');
 }
 
-export async function* readEventStream<Event>(response: Response): AsyncGenerator<Event> {
+export async function* readEventStream<Event>(response: Pick<Response, 'body'>): AsyncGenerator<Event> {
   const events = response.body!.pipeThrough(new TextDecoderStream()).pipeThrough(new EventSourceParserStream());
   for await (const { data } of events) yield JSON.parse(data) as Event;
 }

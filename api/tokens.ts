@@ -1,7 +1,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { chownSync, linkSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
-import { formatFieldPath } from '../config/document.ts';
+import { formatFieldPath } from '../config/field-path.ts';
 import { type ApiScope, apiScopes } from '../config/scopes.ts';
 import { stateFiles } from '../config/state-files.ts';
 import { t } from '../model/messages/language.ts';
@@ -67,7 +67,7 @@ export class TokenFileError extends Error {
 export function readApiTokenFile(stateDir: string): TokenReadResult {
   const where = apiTokenFilePath(stateDir);
   return readSecretFile(where, (text) => {
-    const parsed = tokenFileSchema.safeParse(JSON.parse(text));
+    const parsed = tokenFileSchema.safeParse(JSON.parse(text), { jitless: true });
     if (parsed.success) return { ok: true, tokens: parsed.data.tokens };
     const { path, message } = parsed.error.issues[0]!;
     return refusal('TOKENS_INVALID', where, `${formatFieldPath(path)}: ${message}`);

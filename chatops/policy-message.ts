@@ -1,8 +1,13 @@
 import { t, term } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { AgentApi } from '../views/agent-api.ts';
-import { filterPolicyMatrix } from '../views/policy-matrix.ts';
-import { cellEffectText, cellRuleLines, type FoldedPolicyRow, policySheet } from '../views/policy-matrix-sheet.ts';
+import {
+  cellEffectText,
+  cellRuleLines,
+  type FoldedPolicyRow,
+  filterPolicyMatrix,
+  policySheet,
+} from '../views/policy-matrix-sheet.ts';
 import { type ChatMessage, clipText, textChatMessage } from './message.ts';
 
 const rowsMax = 8;

@@ -14,8 +14,11 @@ import { type CliError, type CliHost, type CliOptions, usageError } from './io.t
 
 type CommandRunner = (entry: CliCommandEntry, args: string[], options: CliOptions) => Promise<void>;
 
-/** Builds the Commander program from the command table, with help in the current language. */
-export function createCliProgram(host: CliHost, perform: CommandRunner): Command {
+/**
+ * Builds the Commander program from the command table, with help in the current language.
+ * @param argv if given, groups that it does not name stay empty, which saves time
+ */
+export function createCliProgram(host: CliHost, perform: CommandRunner, argv?: readonly string[]): Command {
   const program = newCommand('homeostat', host)
     .description(
       t`An AIOps agent that finds, explains and repairs faults in clusters and data pipelines, within a policy that you write`,
@@ -31,7 +34,10 @@ export function createCliProgram(host: CliHost, perform: CommandRunner): Command
     .map((entry) => ({ noun: entry.name.split(' ')[0]!, command: leafCommand(entry, entry.alias!, host, perform) }));
   const parents = Object.entries(commandGroupDescriptions).map(([noun, description]) => ({
     noun,
-    command: nounCommand(noun, description, host, perform),
+    command:
+      argv?.includes(noun) === false
+        ? new Command(noun).description(translated(description))
+        : nounCommand(noun, description, host, perform),
   }));
   // Commander lists groups, and the commands within them, in the order in which they are added.
   const rank = (command: Command) => gettingStartedCommands.indexOf(command.name());

@@ -1,18 +1,11 @@
 import { resolve } from 'node:path';
-import { type Config, parseConfig } from '../config/config.ts';
+import type { Config } from '../config/config.ts';
 import { type ConfigOverride, environmentOverrides } from '../config/overrides.ts';
 import { t } from '../model/messages/language.ts';
 import { configCandidates, isFile } from './config-location.ts';
-import { CliError, type CliIo, exitCodes } from './io.ts';
+import { CliError, type CliIo, type ConfigFile, exitCodes } from './io.ts';
 import { printWarnings } from './problems.ts';
 import { readUserFile } from './user-file.ts';
-
-/** A configuration file that was found, with its text. */
-export interface ConfigFile {
-  readonly path: string;
-  readonly text: string;
-  readonly overrides: readonly ConfigOverride[];
-}
 
 export function findConfigFile(io: CliIo, flags: readonly ConfigOverride[] = []): ConfigFile {
   const named = io.configFile ?? io.env.HOMEOSTAT_CONFIG ?? null;
@@ -37,18 +30,10 @@ export function findConfigFile(io: CliIo, flags: readonly ConfigOverride[] = [])
  * @throws CliError with all validation errors, exit code 2
  */
 export function loadConfig(io: CliIo, flags: readonly ConfigOverride[] = []): Config {
-  return loadConfigFile(io, flags).config;
-}
-
-export function loadConfigFile(
-  io: CliIo,
-  flags: readonly ConfigOverride[],
-): { config: Config; text: string; hasWarnings: boolean } {
-  const { path, text, overrides } = findConfigFile(io, flags);
-  const parsed = parseConfig(text, path, { kinds: io.integrations, overrides });
+  const parsed = io.parseConfig(findConfigFile(io, flags));
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
   printWarnings(io, parsed.warnings);
-  return { config: parsed.config, text, hasWarnings: parsed.warnings.length > 0 };
+  return parsed.config;
 }
 
 /** Like `loadConfig`, but null if no configuration was named and none is found. */

@@ -6,13 +6,14 @@ import { shellQuote } from '../model/shell-quote.ts';
 import {
   commandRequest,
   type DaemonRequest,
-  fetchDaemon,
   isConnectionRefused,
   jsonRequest,
+  prepareDaemonRequest,
   problemDetailsOf,
   readJsonBody,
   repeatWhilePending,
 } from '../net/daemon-client.ts';
+import { type LightResponse, lightFetch } from '../net/light-fetch.ts';
 import { CliError, exitCodes } from './io.ts';
 
 /** Timeout for a response from the local daemon, in ms. */
@@ -62,7 +63,7 @@ export function streamFromDaemon<Result>(
   config: Config,
   path: string,
   body: object,
-  follow: (response: Response) => Promise<Result>,
+  follow: (response: LightResponse) => Promise<Result>,
 ): Promise<Result | null> {
   return fetchFromDaemon(config, path, { ...jsonRequest(body), token: operatorSecret(config) }, async (response) => {
     if (!response.ok) responseBodyOrThrow(await parseResponse(config, response));
@@ -79,7 +80,7 @@ function requestDaemon(
   return fetchFromDaemon(config, path, { ...request, timeoutMs }, (response) => parseResponse(config, response));
 }
 
-async function parseResponse(config: Config, response: Response): Promise<NonNullable<DaemonResponse>> {
+async function parseResponse(config: Config, response: LightResponse): Promise<NonNullable<DaemonResponse>> {
   const body = await readJsonBody(response);
   if (response.status === 401 && problemDetailsOf(body).code === 'TOKEN_UNKNOWN') throw wrongDaemonError(config);
   return { status: response.status, body };
@@ -89,12 +90,13 @@ async function fetchFromDaemon<Result>(
   config: Config,
   path: string,
   { token, ...request }: RequestWithToken,
-  read: (response: Response) => Promise<Result>,
+  read: (response: LightResponse) => Promise<Result>,
 ): Promise<Result | null> {
   const address = apiAddress(config);
   const url = address + path;
   try {
-    return await read(await fetchDaemon({ address: () => address, token: () => token }, path, request));
+    const connection = { address: () => address, token: () => token };
+    return await read(await lightFetch(...prepareDaemonRequest(connection, path, request)));
   } catch (error) {
     if (error instanceof CliError) throw error;
     if (isConnectionRefused(error)) return null;

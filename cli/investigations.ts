@@ -3,7 +3,6 @@ import type { Config } from '../config/config.ts';
 import { systemTime } from '../daemon/system-clock.ts';
 import type { Investigations } from '../investigate/investigations.ts';
 import { JournalError } from '../stores/journal-error.ts';
-import { journalQueryContext } from '../views/ask/query-context.ts';
 import type { CliIo } from './io.ts';
 import { journalCliError, withJournalFile } from './journal.ts';
 
@@ -19,6 +18,7 @@ export async function withLocalInvestigator<Result>(
   const { readKnowledgeFromStateDir } = await import('../stores/journal-file.ts');
   const { Investigations } = await import('../investigate/investigations.ts');
   const { investigationOptions } = await import('../investigate/investigation-options.ts');
+  const { journalQueryContext } = await import('../views/ask/query-context.ts');
   const knowledge = withJournalFile(config, readKnowledgeFromStateDir);
   const investigations = new Investigations(
     { queryContext: () => journalQueryContext(knowledge, io.nowMs()), describe: async () => [] },

@@ -1,4 +1,6 @@
 import type { Integration } from '../agent/integration.ts';
+import type { ParsedConfig } from '../config/config.ts';
+import type { ConfigOverride } from '../config/overrides.ts';
 import { t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 
@@ -23,6 +25,13 @@ export const exitCodes = {
 /** The parts of the process that a command may touch. */
 export type CliHost = Pick<NodeJS.Process, 'stdin' | 'stdout' | 'stderr' | 'env' | 'cwd'>;
 
+/** A configuration file that was found, with its text. */
+export interface ConfigFile {
+  readonly path: string;
+  readonly text: string;
+  readonly overrides: readonly ConfigOverride[];
+}
+
 /** The environment of a CLI command: output streams, global options and working directory. */
 export interface CliIo {
   /** Writes results to stdout. In JSON mode, the output must be one JSON document or JSON lines. */
@@ -44,8 +53,10 @@ export interface CliIo {
   /** Value of `--config`, or null if not given. */
   readonly configFile: string | null;
   readonly nowMs: () => number;
-  /** Kinds of engine and collector that a configuration may name. */
+  /** Kinds of engine and collector that a configuration may name. Empty for a command that `onlyAsksDaemon`. */
   readonly integrations: readonly Integration[];
+  readonly loadIntegrations: () => Promise<readonly Integration[]>;
+  readonly parseConfig: (file: ConfigFile) => ParsedConfig;
 }
 
 export type CliOptions = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;

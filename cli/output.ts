@@ -34,8 +34,19 @@ const jsonLine = (value: unknown) => `${escapeKeepingNewlines(JSON.stringify(val
 const rawLine = (value: unknown) =>
   typeof value === 'string' ? `${value.replace(/[^\t]+/g, escapeKeepingNewlines)}\n` : jsonLine(value);
 
+/** V8's default: how long WebAssembly runs before it is optimized. */
+const wasmTieringBudget = 13_000_000;
+
+/** Optimizing jq takes longer than a usual filter runs, and the process would wait for it at exit. */
+async function loadJq() {
+  const [jq, { setFlagsFromString }] = await Promise.all([import('jq-wasm'), import('node:v8')]);
+  setFlagsFromString(`--wasm-tiering-budget=${100 * wasmTieringBudget}`);
+  // The instance keeps its budget. Cached code is only used under the flags that it was compiled with.
+  return jq.loadJq().finally(() => setFlagsFromString(`--wasm-tiering-budget=${wasmTieringBudget}`));
+}
+
 async function filterOf(filter: string): Promise<(json: string) => unknown[]> {
-  const jq = await (await import('jq-wasm')).loadJq();
+  const jq = await loadJq();
   const run = (json: string) => {
     const { stdout, stderr, exitCode } = jq.raw(json, filter, ['--compact-output', '--']);
     if (exitCode !== 0) throw usageError('--jq', stderr.split('\n')[0]!, t`-o json shows the input of the filter`);

@@ -1,15 +1,17 @@
-import { createInterface } from 'node:readline/promises';
 import { CommanderError } from 'commander';
 import type { Integration } from '../agent/integration.ts';
 import { currentDisplayLanguage, setLanguage, t } from '../model/messages/language.ts';
 import { escapeKeepingNewlines } from '../model/text.ts';
 import { createCliProgram, printAllCommands, toUsageError } from './command-tree.ts';
+import { onlyAsksDaemon } from './daemon-commands.ts';
 import { parseEarlyOptions } from './early-options.ts';
 import { type CliHost, type CliIo, type CliOptions, exitCodes, textOption, usageError } from './io.ts';
 import { checkOutputOptions, isMachineReadable, outputFormatterOf } from './output.ts';
 import { printsVerbatim, withUsableCommands } from './printed-commands.ts';
 import { printProblems, toCliError } from './problems.ts';
+import type { StartCache } from './start-cache.ts';
 import { welcomeText } from './welcome.ts';
+import { withIntegrations } from './with-integrations.ts';
 
 export type { CliHost };
 
@@ -21,35 +23,54 @@ export async function runCommandLine(
   argv: readonly string[],
   host: CliHost,
   integrations: Integrations,
+  openCache: () => StartCache | null = () => null,
 ): Promise<number> {
   const { requestedLanguage, output, config } = parseEarlyOptions(argv, host.env);
   const before = currentDisplayLanguage();
   setLanguage(requestedLanguage);
   try {
-    return await runLine(argv, host, integrations);
+    return await runLine(argv, host, integrations, openCache);
   } catch (error) {
     // Commander also throws for `--help` and `--version`, which succeed. Its other errors are usage errors.
     if (error instanceof CommanderError && error.exitCode === 0) return exitCodes.done;
     if (error instanceof CommanderError && error.code === 'commander.help') return exitCodes.usage;
     const cliError = error instanceof CommanderError ? toUsageError(error) : toCliError(error);
     if (cliError === null) throw error;
-    printProblems(withUsableCommands(await ioOf(host, { output, config }, [])), cliError.problems);
+    printProblems(withUsableCommands(await ioOf(host, { output, config }, integrations)), cliError.problems);
     return cliError.exitCode;
   } finally {
     setLanguage(before);
   }
 }
 
-async function runLine(argv: readonly string[], host: CliHost, integrations: Integrations): Promise<number> {
+async function runLine(
+  argv: readonly string[],
+  host: CliHost,
+  integrations: Integrations,
+  openCache: () => StartCache | null,
+): Promise<number> {
   let exitCode: number = exitCodes.done;
-  const program = createCliProgram(host, async (entry, args, options) => {
-    checkOutputOptions(options, entry.extraFormats);
-    const command = await entry.load();
-    const io = await ioOf(host, options, entry.skipsIntegrations ? [] : await integrations());
-    const run = (each: CliIo) => command(printsVerbatim(entry.name) ? each : withUsableCommands(each), args, options);
-    if (options.watch === undefined && options.every === undefined) exitCode = await run(io);
-    else exitCode = await (await import('./watch.ts')).watchCommandOutput(host, io, options, run);
-  }).on('option:lang', (requested: string) => {
+  const openClient = async () => {
+    const cache = openCache();
+    const { withCachedConfig } = await import('./cached-config.ts');
+    return (io: CliIo) => withCachedConfig(io, cache);
+  };
+  const program = createCliProgram(
+    host,
+    async (entry, args, options) => {
+      checkOutputOptions(options, entry.extraFormats);
+      const prepare = onlyAsksDaemon(entry) ? await openClient() : withIntegrations;
+      const handler = await entry.load();
+      const command = async (io: CliIo) => {
+        const prepared = entry.skipsIntegrations ? io : await prepare(io);
+        return handler(printsVerbatim(entry.name) ? prepared : withUsableCommands(prepared), args, options);
+      };
+      const io = await ioOf(host, options, integrations);
+      if (options.watch === undefined && options.every === undefined) exitCode = await command(io);
+      else exitCode = await (await import('./watch.ts')).watchCommandOutput(host, io, options, command);
+    },
+    argv,
+  ).on('option:lang', (requested: string) => {
     if (!requested.startsWith(currentDisplayLanguage()))
       throw usageError('--lang', t`there is no language "${requested}"`, t`one of ${'en, ko'}`);
   });
@@ -57,15 +78,16 @@ async function runLine(argv: readonly string[], host: CliHost, integrations: Int
   else if (argv.includes('--all') && ['help', '--help', '-h'].includes(argv[argv[0] === '--lang' ? 2 : 0]!))
     printAllCommands(program);
   else if (argv[0] === '__complete') {
+    const prepare = await openClient();
     const { shellCompletions } = await import('./complete.ts');
     host.stdout.write(
-      await shellCompletions(argv.slice(2), async (config) => ioOf(host, { config }, await integrations())),
+      await shellCompletions(argv.slice(2), async (config) => prepare(await ioOf(host, { config }, integrations))),
     );
   } else await program.parseAsync([...argv], { from: 'user' });
   return exitCode;
 }
 
-async function ioOf(host: CliHost, options: CliOptions, integrations: readonly Integration[]): Promise<CliIo> {
+async function ioOf(host: CliHost, options: CliOptions, loadIntegrations: Integrations): Promise<CliIo> {
   const json = isMachineReadable(options);
   const written = await outputFormatterOf(options);
   const canPrompt = options.input !== false && host.stdin.isTTY === true && !json;
@@ -82,11 +104,16 @@ async function ioOf(host: CliHost, options: CliOptions, integrations: readonly I
     workDir: host.cwd(),
     configFile: typeof options.config === 'string' ? options.config : null,
     nowMs: Date.now,
-    integrations,
+    integrations: [],
+    loadIntegrations,
+    parseConfig() {
+      throw new Error('a command that skips the integrations cannot read the configuration');
+    },
   };
 }
 
 async function promptLine(host: CliHost, prompt: string): Promise<string> {
+  const { createInterface } = await import('node:readline/promises');
   const lines = createInterface({ input: host.stdin, output: host.stderr });
   try {
     return (await lines.question(prompt)).trim();

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
-import stringWidth from 'string-width';
 import { parseDurationMs } from '../config/units.ts';
 import { t } from '../model/messages/language.ts';
 import { durationText, formatTimeOfDay } from '../model/text.ts';
+import { stringWidth } from '../views/text-width.ts';
 import { type CliHost, type CliIo, type CliOptions, exitCodes, textOption, usageError } from './io.ts';
 import { outputFormatterOf } from './output.ts';
 import { printProblems, toCliError } from './problems.ts';

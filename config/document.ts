@@ -5,6 +5,7 @@ import { isPlainMap } from '../model/plain-map.ts';
 import type { Problem } from '../model/problem.ts';
 import { closestMatch } from './closest-match.ts';
 import { findDroppedNegations } from './dropped-negations.ts';
+import { formatFieldPath } from './field-path.ts';
 import { knownKeys } from './known-keys.ts';
 import { type PartiallyParsed, parseValidParts } from './partial-parse.ts';
 
@@ -339,14 +340,6 @@ function describeType(expected: string): readonly [kind: string, example?: strin
 
 function amountOf(count: number | bigint, origin: string): string {
   return origin === 'string' ? t`${count} characters` : origin === 'array' ? t`${count} entries` : String(count);
-}
-
-/** Formats a field path, such as `slos[0].entity`. The empty path is shown as `the document`. */
-export function formatFieldPath(path: readonly PropertyKey[]): string {
-  if (path.length === 0) return t`the document`;
-  return path
-    .map((key, index) => (typeof key === 'number' ? `[${key}]` : `${index === 0 ? '' : '.'}${String(key)}`))
-    .join('');
 }
 
 function lowerFirst(text: string): string {

@@ -1,5 +1,6 @@
 import type { Problem } from '../model/problem.ts';
-import { documentLeafPaths, formatFieldPath } from './document.ts';
+import { documentLeafPaths } from './document.ts';
+import { formatFieldPath } from './field-path.ts';
 import { type ConfigContext, readConfig } from './read-config.ts';
 
 /** One value of the configuration and where it came from. */

@@ -28,8 +28,6 @@ export function stateFiles(stateDir: string) {
     pages: join(stateDir, 'pages.json'),
     tokens: join(stateDir, 'tokens.json'),
     mcpToken: join(stateDir, 'mcp-token'),
-    /** A hash of the configuration that the daemon last started with. */
-    checkedConfig: join(stateDir, 'config-hash'),
     address: join(stateDir, 'api-address'),
     /**
      * File with the hash key for redacting secrets in entity names. A stable key gives each secret the same placeholder

@@ -54,7 +54,13 @@ export function formatAction(spec: ActionSpec): string {
  */
 const clockOf = (timeZone: string) =>
   new Intl.DateTimeFormat('sv-SE', { dateStyle: 'short', timeStyle: 'medium', timeZone });
-const utcTime = clockOf('UTC');
+/** The first use of `Intl` takes about 20 ms, which a short command can save. */
+const utcTime = {
+  format(atMs: number): string {
+    const iso = new Date(atMs).toISOString();
+    return /^[1-9]/.test(iso) ? iso.slice(0, 19).replace('T', ' ') : clockOf('UTC').format(atMs);
+  },
+};
 const clocks = new Map([['UTC', utcTime]]);
 let zone = 'UTC';
 

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { currentDisplayLanguage } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
+import type { LightRequest, LightResponse } from './light-fetch.ts';
 
 /*
  * How the CLI, the TUI and the MCP server reach the daemon's API.
@@ -39,11 +40,17 @@ export function commandRequest(frontEnd: 'cli' | 'tui', body: object | undefined
 }
 
 /** Sends one request. Rejects on a network error, a timeout or a redirect, but not on an HTTP error status. */
-export function fetchDaemon(
+export function fetchDaemon(connection: DaemonConnection, path: string, request: DaemonRequest): Promise<Response> {
+  const [url, options] = prepareDaemonRequest(connection, path, request);
+  return fetch(url, { ...options, redirect: 'error' });
+}
+
+/** The arguments for `fetch` or `lightFetch`. */
+export function prepareDaemonRequest(
   connection: DaemonConnection,
   path: string,
   { timeoutMs, signal, ...request }: DaemonRequest,
-): Promise<Response> {
+): [url: string, options: LightRequest] {
   const url = connection.address() + path;
   const token = connection.token();
   const headers = {
@@ -56,7 +63,7 @@ export function fetchDaemon(
   };
   const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
   const abort = signal && timeout ? AbortSignal.any([signal, timeout]) : (signal ?? timeout ?? null);
-  return fetch(url, { ...request, headers, signal: abort, redirect: 'error' });
+  return [url, { ...request, headers, signal: abort }];
 }
 
 /**
@@ -78,7 +85,7 @@ export async function repeatWhilePending<Reply extends { readonly status: number
  * Returns null for an empty body.
  * @throws SyntaxError if the body is not JSON
  */
-export async function readJsonBody(response: Response): Promise<unknown> {
+export async function readJsonBody(response: LightResponse): Promise<unknown> {
   const text = await response.text();
   return text === '' ? null : JSON.parse(text);
 }

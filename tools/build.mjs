@@ -1,6 +1,6 @@
 // Compiles to dist/ from a clean folder. Runs as `prepare`, so `npm ci` leaves a working bin/homeostat.
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, realpathSync, rmSync, unlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, realpathSync, rmSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packOnlyTrackedFiles } from './pack-tracked.mjs';
@@ -8,8 +8,8 @@ import { packOnlyTrackedFiles } from './pack-tracked.mjs';
 const root = realpathSync(fileURLToPath(new URL('..', import.meta.url)));
 const { env } = process;
 
-function run(script, ...args) {
-  const { status } = spawnSync(process.execPath, [script, ...args], { stdio: 'inherit', cwd: root });
+function run(node, ...args) {
+  const { status } = spawnSync(node, args, { stdio: 'inherit', cwd: root });
   if (status !== 0) process.exit(status ?? 1);
 }
 
@@ -24,15 +24,12 @@ function repairGlobalGitInstall() {
   unlinkSync(target);
   mkdirSync(target);
   const local = ['--global=false', '--location=project', `--prefix=${root}`];
-  run(env.npm_execpath, 'ci', ...local, '--include=dev', '--include=optional', '--ignore-scripts');
+  run(process.execPath, env.npm_execpath, 'ci', ...local, '--include=dev', '--include=optional', '--ignore-scripts');
 }
 
 // npm sets this only while it prepares a git dependency.
 if (env._PACOTE_NO_PREPARE_) repairGlobalGitInstall();
 packOnlyTrackedFiles(root);
 rmSync(join(root, 'dist'), { recursive: true, force: true });
-// What runs in the browser is sent as it is written.
-cpSync(join(root, 'web/browser'), join(root, 'dist/web/browser'), { recursive: true });
-cpSync(join(root, 'engines/hosts/packages/host'), join(root, 'dist/engines/hosts/packages/host'), { recursive: true });
-cpSync(join(root, 'api/response-schemas.json'), join(root, 'dist/api/response-schemas.json'));
-run(join(root, 'node_modules/typescript/bin/tsc'), '--project', 'tsconfig.build.json');
+// An older host cannot run TypeScript, but the Node.js that npm has installed by now can.
+run(process.features.typescript ? process.execPath : join(root, 'node_modules/.bin/node'), 'tools/bundle.ts');

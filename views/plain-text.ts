@@ -1,5 +1,5 @@
-import stringWidth from 'string-width';
 import { translated } from '../model/messages/language.ts';
+import { stringWidth } from './text-width.ts';
 
 /** Wraps at spaces, and indents the further lines to the end of the prefix. A long word stays whole. */
 export function hanging(prefix: string, text: string, width: number): string[] {

@@ -1,5 +1,6 @@
+import { permissiveness } from '../agent/guard/what-if/effect-bound.ts';
 import { t, term } from '../model/messages/language.ts';
-import { isCellChanged, type PolicyMatrixCell, type PolicyMatrixView, permitsMore } from './policy-matrix.ts';
+import type { PolicyMatrixCell, PolicyMatrixView } from './policy-matrix.ts';
 
 /** Targets whose cells are all equal. */
 export interface FoldedPolicyRow {
@@ -131,3 +132,17 @@ export function cellRuleLines(cell: PolicyMatrixCell): string[] {
 
 export const policyLegendText = (): string =>
   t`* only under a condition; - not available. The strictest matching rule wins, and without one the action is denied.`;
+
+const isCellChanged = ({ was, wasCondition }: PolicyMatrixCell): boolean => was !== null || wasCondition !== undefined;
+
+const permitsMore = ({ was, effect }: PolicyMatrixCell): boolean =>
+  was !== null && permissiveness(effect) > permissiveness(was);
+
+/** Keeps the cells whose target or action contains the text. */
+export function filterPolicyMatrix(view: PolicyMatrixView, text: string): PolicyMatrixView {
+  const wanted = text.toLowerCase();
+  return {
+    ...view,
+    cells: view.cells.filter(({ target, action }) => `${target} ${action}`.toLowerCase().includes(wanted)),
+  };
+}

@@ -1,7 +1,7 @@
-import stringWidth from 'string-width';
 import { term } from '../model/messages/language.ts';
 import type { PolicyMatrixCell } from './policy-matrix.ts';
 import { cellEffectText, type PolicySheet, type PolicyTable, policyLegendText } from './policy-matrix-sheet.ts';
+import { stringWidth } from './text-width.ts';
 
 /** The sheet as lines for a terminal. A table that is too wide continues below. */
 export function policySheetLines(sheet: PolicySheet, columns: number): string[] {

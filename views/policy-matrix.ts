@@ -1,4 +1,3 @@
-import { permissiveness } from '../agent/guard/what-if/effect-bound.ts';
 import { type PolicyCell, type PolicyScope, policyCells } from '../agent/guard/what-if/matrix.ts';
 import { changedPolicySettings, type PolicySettingChange } from '../agent/guard/what-if/setting-changes.ts';
 import { unknownClusterNames } from '../agent/policy/lint/cluster-names.ts';
@@ -67,19 +66,4 @@ function notesOf({ policy, mode }: PolicyScope, nowMs: number): string[] {
     ...windows,
     t`A cell is the most that the policy permits. Limits, windows and holds can still refuse an action.`,
   ];
-}
-
-export const isCellChanged = ({ was, wasCondition }: PolicyMatrixCell): boolean =>
-  was !== null || wasCondition !== undefined;
-
-export const permitsMore = ({ was, effect }: PolicyMatrixCell): boolean =>
-  was !== null && permissiveness(effect) > permissiveness(was);
-
-/** Keeps the cells whose target or action contains the text. */
-export function filterPolicyMatrix(view: PolicyMatrixView, text: string): PolicyMatrixView {
-  const wanted = text.toLowerCase();
-  return {
-    ...view,
-    cells: view.cells.filter(({ target, action }) => `${target} ${action}`.toLowerCase().includes(wanted)),
-  };
 }

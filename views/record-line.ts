@@ -1,4 +1,3 @@
-import stringWidth from 'string-width';
 import type { Action } from '../model/action.ts';
 import type { FiredAlert } from '../model/alert.ts';
 import { noIncident } from '../model/entity.ts';
@@ -28,6 +27,7 @@ import { upcomingFailureSentence } from './breaks-next/text.ts';
 import { outcomeReason } from './outcome-reason.ts';
 import { rehearsalShowsNoDifference } from './plan-reason.ts';
 import { proposalView } from './proposal.ts';
+import { stringWidth } from './text-width.ts';
 
 /** Maximum length of a progress line's text. */
 const lineLengthMax = 300;

@@ -1,5 +1,5 @@
 import { terms } from '../locales/ko/terms.ts';
-import { ko } from '../locales/ko.ts';
+import { koreanTexts } from '../locales/korean-texts.ts';
 
 export type Language = 'en' | 'ko';
 
@@ -63,8 +63,8 @@ export const phrase = <Text extends string>(text: Text): Text => text;
 
 /** Translates a `phrase` into the current language. Text that is not in the catalogue is returned unchanged. */
 export function translated(text: string): string {
-  if (currentLanguage === 'en' || !Object.hasOwn(ko, text)) return text;
-  return currentLanguage === 'ko' ? ko[text]! : `⟦${text}⟧`;
+  if (currentLanguage === 'en' || !Object.hasOwn(koreanTexts(), text)) return text;
+  return currentLanguage === 'ko' ? (koreanTexts()[text] ?? text) : `⟦${text}⟧`;
 }
 
 /**

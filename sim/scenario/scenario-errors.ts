@@ -1,5 +1,6 @@
 import { closestMatch, sortBySimilarity } from '../../config/closest-match.ts';
-import { formatFieldPath, type ValidationError } from '../../config/document.ts';
+import type { ValidationError } from '../../config/document.ts';
+import { formatFieldPath } from '../../config/field-path.ts';
 import type { EntityKind } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { findEntityOfAnyKind, type KnownClusterEntities } from './cluster-outline.ts';

@@ -1,4 +1,5 @@
 import type { CliIo } from '../../cli/io.ts';
+import { parseConfig } from '../../config/config.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
 
 /**
@@ -16,6 +17,8 @@ export function createTestIo(workDir: string, out: string[], json = true): CliIo
     workDir,
     configFile: null,
     integrations: builtInIntegrations,
+    loadIntegrations: async () => builtInIntegrations,
+    parseConfig: ({ text, path, overrides }) => parseConfig(text, path, { kinds: builtInIntegrations, overrides }),
     nowMs: () => 0,
   };
 }

@@ -3,9 +3,7 @@ import type { RuleViolation } from './failure.ts';
 import type { ParsedSourceFile } from './source-file.ts';
 
 /** Unused exports that are allowed to stay, each with its reason. */
-const allowedDeadExports: Readonly<Record<string, string>> = {
-  'cli/quick-status.ts#quickStatus': 'bin/homeostat imports it',
-};
+const allowedDeadExports: Readonly<Record<string, string>> = {};
 
 const why =
   'code that the program cannot reach costs reading and tests, and an export that nobody imports promises for nothing';

@@ -7,8 +7,9 @@ import type { ParsedSourceFile } from './source-file.ts';
  * would make two runs with the same seed differ.
  */
 
-/** The files in twin/, sim/ and chaos/ that may do I/O, each with its reason. No file in agent/ may. */
+/** The files that may do I/O, each with its reason. No file in agent/ may. */
 const impureFiles: Readonly<Record<string, string>> = {
+  'views/text-width.ts': 'loads constant tables on first use',
   'twin/threaded-twin.ts': 'adapter of the port Twin to a thread',
   'twin/worker.ts': 'the thread of that twin',
   'chaos/suite/worker-pool.ts': 'spreads whole runs over the machine’s cores',

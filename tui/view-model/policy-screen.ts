@@ -1,6 +1,6 @@
 import { t, term } from '../../model/messages/language.ts';
-import { filterPolicyMatrix, type PolicyMatrixView } from '../../views/policy-matrix.ts';
-import { cellRuleLines, type PolicySheet, policySheet } from '../../views/policy-matrix-sheet.ts';
+import type { PolicyMatrixView } from '../../views/policy-matrix.ts';
+import { cellRuleLines, filterPolicyMatrix, type PolicySheet, policySheet } from '../../views/policy-matrix-sheet.ts';
 import { policySheetLines } from '../../views/policy-matrix-text.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { type ScreenLine, type SpanStyle, screenLine, styledSpan } from './text.ts';

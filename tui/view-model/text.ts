@@ -1,4 +1,4 @@
-import stringWidth from 'string-width';
+import { stringWidth } from '../../views/text-width.ts';
 
 /** The semantic style of a span, which the theme maps to a colour. No state is conveyed by colour alone. */
 export type SpanStyle =
@@ -26,7 +26,12 @@ export type ScreenLine = readonly TextSpan[];
 
 /** ASCII, box drawing and blocks. Segmenting the rules and charts would take most of a frame's time. */
 const oneCellEach = /^[\x20-\x7e\u2500-\u259f]*$/;
-const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
+let segmenter: Intl.Segmenter | undefined;
+
+function graphemesOf(text: string): Intl.Segments {
+  segmenter ??= new Intl.Segmenter('en', { granularity: 'grapheme' });
+  return segmenter.segment(text);
+}
 
 export function styledSpan(text: string, style: SpanStyle = 'plain'): TextSpan {
   return { text, style };
@@ -47,7 +52,7 @@ function cut(text: string, width: number): string {
   if (oneCellEach.test(text)) return text.slice(0, Math.max(0, width));
   let taken = '';
   let used = 0;
-  for (const { segment } of graphemes.segment(text)) {
+  for (const { segment } of graphemesOf(text)) {
     used += displayWidth(segment);
     if (used > width) break;
     taken += segment;
@@ -59,7 +64,7 @@ function cut(text: string, width: number): string {
 export function suffixThatFits(text: string, width: number): string {
   let taken = '';
   let used = 0;
-  for (const { segment } of [...graphemes.segment(text)].toReversed()) {
+  for (const { segment } of [...graphemesOf(text)].toReversed()) {
     used += displayWidth(segment);
     if (used > width) break;
     taken = segment + taken;
@@ -155,7 +160,7 @@ export function wrapScreenLine(row: ScreenLine, width: number): ScreenLine[] {
 
 /** Applies one key press to the text being typed. */
 export function applyEditKey(text: string, key: string): string {
-  if (key === 'backspace') return text.slice(0, [...graphemes.segment(text)].at(-1)?.index);
+  if (key === 'backspace') return text.slice(0, [...graphemesOf(text)].at(-1)?.index);
   if (key === 'ctrl-u') return '';
   if (key === 'space') return `${text} `;
   return [...key].length === 1 ? text + key : text;

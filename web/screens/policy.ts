@@ -1,9 +1,10 @@
 import { t, term } from '../../model/messages/language.ts';
 import { type Html, html } from '../../views/html/html.ts';
-import { filterPolicyMatrix, type PolicyMatrixCell } from '../../views/policy-matrix.ts';
+import type { PolicyMatrixCell } from '../../views/policy-matrix.ts';
 import {
   cellEffectText,
   cellRuleLines,
+  filterPolicyMatrix,
   type PolicySheet,
   type PolicyTable,
   policyLegendText,

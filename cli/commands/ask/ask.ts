@@ -14,8 +14,6 @@ import {
   newAnswerParts,
   toolCallProgressText,
 } from '../../../views/ask/answer-parts.ts';
-import { mergeValidatedLlmReply } from '../../../views/ask/check-reply.ts';
-import { finalAnswer } from '../../../views/ask/combine-answers.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow, streamFromDaemon } from '../../daemon-client.ts';
 import { withLocalInvestigator } from '../../investigations.ts';
@@ -121,6 +119,8 @@ export async function replayLlmTranscriptCommand(io: CliIo, [id = '']: readonly 
       t`there is no ${id}`,
       t`each answer shows its id, such as Q-7; transcripts are kept for 30 days`,
     );
+  const { mergeValidatedLlmReply } = await import('../../../views/ask/check-reply.ts');
+  const { finalAnswer } = await import('../../../views/ask/combine-answers.ts');
   const { question, looks, ruled, direct, exchange, answer } = transcript;
   const today = {
     ...finalAnswer(

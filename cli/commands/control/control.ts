@@ -36,7 +36,7 @@ import {
   textOption,
   usageError,
 } from '../../io.ts';
-import { findEmergencyStopTarget } from './stop-target.ts';
+import { withIntegrations } from '../../with-integrations.ts';
 
 /**
  * `homeostat pause`. With `--now`, it first writes the emergency stop file, which works without a daemon and on a full
@@ -47,7 +47,8 @@ export async function pauseCommand(io: CliIo, args: readonly string[], options: 
   const stateDir = textOption(options, 'stateDir');
   if (options.now !== true && stateDir !== null) throw usageError('--state-dir', t`--now is missing`, t`add --now`);
   if (options.now !== true) return submit(io, { type: 'pause', why, now: false });
-  const { config, knowsAddress, missesStore } = findEmergencyStopTarget(io, stateDir);
+  const { findEmergencyStopTarget } = await import('./stop-target.ts');
+  const { config, knowsAddress, missesStore } = findEmergencyStopTarget(await withIntegrations(io), stateDir);
   const problem = engageStop(config, why);
   const isAccepted = knowsAddress && (await tryPauseDaemon(io, config, { why, now: true }));
   if (config.store) return stopAllReplicas(io, config, why, problem, isAccepted);

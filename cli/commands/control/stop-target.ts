@@ -5,8 +5,8 @@ import { closestMatch } from '../../../config/closest-match.ts';
 import { type Config, parseConfig } from '../../../config/config.ts';
 import { stateFiles } from '../../../config/state-files.ts';
 import { t } from '../../../model/messages/language.ts';
-import { type ConfigFile, findConfigFile, loadConfig } from '../../config-file.ts';
-import { CliError, type CliIo, exitCodes } from '../../io.ts';
+import { findConfigFile, loadConfig } from '../../config-file.ts';
+import { CliError, type CliIo, type ConfigFile, exitCodes } from '../../io.ts';
 import { printWarnings, toCliError } from '../../problems.ts';
 
 /** Where `pause --now` records the emergency stop. */

@@ -1,5 +1,4 @@
 import type { Config } from '../../../config/config.ts';
-import { readPendingPackageUpdates } from '../../../daemon/read-packages.ts';
 import { inLinesOfNames } from '../../../model/host-services.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
@@ -54,7 +53,9 @@ async function reportOf(io: CliIo, config: Config, { cached, refresh }: CliOptio
   if (cached && refresh) throw usageError('--cached', t`--cached and --refresh exclude each other`);
   const direct = cached
     ? { hosts: [], unread: [] }
-    : await readPendingPackageUpdates(config, io.integrations, refresh === true).catch(failed);
+    : await (await import('../../../daemon/read-packages.ts'))
+        .readPendingPackageUpdates(config, await io.loadIntegrations(), refresh === true)
+        .catch(failed);
   if (direct === null)
     throw usageError(
       config.file,

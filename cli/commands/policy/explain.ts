@@ -1,6 +1,6 @@
-import { explainPolicyForAction, type PolicyExplanation } from '../../../agent/guard/what-if/explain.ts';
+import type { PolicyExplanation } from '../../../agent/guard/what-if/explain.ts';
 import type { LivePolicyExplanation } from '../../../agent/guard/what-if/explain-live.ts';
-import { defaultExplainTime, type PolicyTestFacts } from '../../../agent/policy/fact-overrides.ts';
+import type { PolicyTestFacts } from '../../../agent/policy/fact-overrides.ts';
 import { workloadRoles } from '../../../model/inventory.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../../model/messages/render.ts';
@@ -8,20 +8,23 @@ import { loadConfigIfPresent } from '../../config-file.ts';
 import { type DaemonResponse, postToDaemon, responseBodyOrThrow } from '../../daemon-client.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textOption, usageError } from '../../io.ts';
 import { padToWidth } from '../../table.ts';
-import { loadNamedPolicy } from './policy.ts';
+import { loadPolicyLazily } from './lazy-policy.ts';
 
 /** `homeostat policy explain`. Exits with 0 even if the verdict is deny. */
 export async function explainPolicy(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const [action, target] = args as readonly [string, string];
   const file = textOption(options, 'policy');
-  const candidate = file === null ? null : loadNamedPolicy(io, file);
+  const candidate = file === null ? null : await loadPolicyLazily(io, file);
   const set = factsOf(options.set);
   const live = options.simulated ? null : await askAgent(io, { action, target, set, policy: candidate?.text });
   if (live !== null) {
     printResult(io, live, () => `${explanationText(live.subject, live, options.all === true)}\n${live.basis}`);
     return exitCodes.done;
   }
-  const policy = candidate ?? loadNamedPolicy(io, null);
+  // The guard is loaded only if no daemon has answered.
+  const { explainPolicyForAction } = await import('../../../agent/guard/what-if/explain.ts');
+  const { defaultExplainTime } = await import('../../../agent/policy/fact-overrides.ts');
+  const policy = candidate ?? (await loadPolicyLazily(io, null));
   const explained = explainPolicyForAction(action, target, policy, { ...roleInName(io, target, set), ...set });
   if (!explained.ok) throw new CliError(exitCodes.usage, explained.problems);
   const timeNote =

@@ -1,11 +1,11 @@
 import { t } from '../../../model/messages/language.ts';
-import { filterPolicyMatrix, type PolicyMatrixView, policyMatrixView } from '../../../views/policy-matrix.ts';
-import { policySheet } from '../../../views/policy-matrix-sheet.ts';
+import type { PolicyMatrixView } from '../../../views/policy-matrix.ts';
+import { filterPolicyMatrix, policySheet } from '../../../views/policy-matrix-sheet.ts';
 import { policySheetLines, policySheetMarkdown } from '../../../views/policy-matrix-text.ts';
 import { loadConfig, loadConfigIfPresent } from '../../config-file.ts';
 import { getFromDaemon, postToDaemon, responseBodyOrThrow } from '../../daemon-client.ts';
 import { type CliIo, type CliOptions, exitCodes, notFoundError, printResult, textOption } from '../../io.ts';
-import { loadNamedPolicy } from './policy.ts';
+import { loadPolicyLazily } from './lazy-policy.ts';
 
 /** `homeostat policy matrix`. Exits with 0 whatever the policy permits or changes. */
 export async function policyMatrixCommand(
@@ -29,7 +29,7 @@ export async function policyMatrixCommand(
 }
 
 async function readMatrix(io: CliIo, file: string | null, baseFile: string | null): Promise<PolicyMatrixView> {
-  const candidate = file === null && baseFile === null ? null : loadNamedPolicy(io, file);
+  const candidate = file === null && baseFile === null ? null : await loadPolicyLazily(io, file);
   const config = baseFile === null ? (candidate === null ? loadConfig : loadConfigIfPresent)(io) : null;
   if (config !== null) {
     const answer = await (candidate === null
@@ -37,7 +37,9 @@ async function readMatrix(io: CliIo, file: string | null, baseFile: string | nul
       : postToDaemon(config, '/v1/policy/compare', { policy: candidate.text }));
     if (answer !== null) return responseBodyOrThrow(answer) as PolicyMatrixView;
   }
+  // The guard is loaded only if no daemon has answered.
+  const { policyMatrixView } = await import('../../../views/policy-matrix.ts');
   const base = baseFile ?? config?.policy;
-  const policy = base === undefined ? candidate! : loadNamedPolicy(io, base);
+  const policy = base === undefined ? candidate! : await loadPolicyLazily(io, base);
   return policyMatrixView({ policy, mode: policy.mode, platformLimits: '', cluster: null }, candidate, io.nowMs());
 }

@@ -10,19 +10,18 @@ import type { RereadConfig } from '../../../daemon/reload.ts';
 import { currentDisplayLanguage, setLanguage, t, translated } from '../../../model/messages/language.ts';
 import type { Problem } from '../../../model/problem.ts';
 import { toStateDirDiskError } from '../../../stores/journal-error.ts';
-import { loadConfigFile } from '../../config-file.ts';
+import { loadConfig } from '../../config-file.ts';
 import { policyDeprecations } from '../../deprecations.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, wholeNumberOption } from '../../io.ts';
 import { journalCliError } from '../../journal.ts';
 import { printProblems, printWarnings, toCliError } from '../../problems.ts';
-import { markConfigChecked } from '../../quick-status.ts';
 import { integrationSelectedByFlag, printIncidentsLive, writeStandaloneConfig } from './run-alone.ts';
 
 /** `homeostat run`: runs the daemon until SIGINT or SIGTERM. SIGHUP reloads. */
 export async function runDaemonCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
   const standalone = integrationSelectedByFlag(io, options);
   const configFile = standalone === null ? io.configFile : writeStandaloneConfig(io, standalone);
-  const { config: written, text, hasWarnings } = loadConfigFile({ ...io, configFile }, flagOverrides(options));
+  const written = loadConfig({ ...io, configFile }, flagOverrides(options));
   const shadows = options.shadow === true;
   const config = shadows ? shadowConfigOf(written) : written;
   const { integrations } = io;
@@ -36,7 +35,6 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   reloadOnHangup(starting, () => rereadConfig({ ...io, configFile }, options));
   const daemon = await starting;
   exitOnUncaughtException(io, config);
-  if (!hasWarnings) markConfigChecked(written.file, text, io.env, written.stateDir);
   const stopPrinting = standalone === null ? () => {} : printIncidentsLive(io, config, userLanguage);
   await stopSignal();
   stopPrinting();
@@ -138,7 +136,7 @@ function reloadOnHangup(starting: Promise<Daemon>, reread: () => RereadConfig): 
 
 function rereadConfig(io: CliIo, options: CliOptions): RereadConfig {
   try {
-    const { config } = loadConfigFile(io, flagOverrides(options));
+    const config = loadConfig(io, flagOverrides(options));
     return options.shadow === true ? shadowConfigOf(config) : config;
   } catch (error) {
     const rejected = toCliError(error);
