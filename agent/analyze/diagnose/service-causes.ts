@@ -117,8 +117,8 @@ function explain(context: DiagnosisContext, service: ServiceState, visited: Set<
   return [withUnmeasuredCallees(context, service, itself)];
 }
 
-function calleeStates(context: DiagnosisContext, { id, onsetMs }: ServiceState): ServiceState[] {
-  return calleesOf(context.topology, id).map((callee) => serviceStateOf(context, callee, onsetMs));
+function calleeStates(context: DiagnosisContext, caller: ServiceState): ServiceState[] {
+  return calleesOf(context.topology, caller.id).map((id) => serviceStateOf(context, id, caller.onsetMs, caller));
 }
 
 function withUnmeasuredCallees(context: DiagnosisContext, service: ServiceState, cause: HypothesisBuilder) {

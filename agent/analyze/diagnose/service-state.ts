@@ -55,8 +55,16 @@ export function firstSymptomOf(context: DiagnosisContext, workloadId: string): S
     .sort((a, b) => isBurn(a) - isBurn(b) || a.sinceMs - b.sinceMs)[0];
 }
 
-/** @param sinceMs when the trouble began, if the service has no symptom of its own */
-export function serviceStateOf(context: DiagnosisContext, id: string, sinceMs: number): ServiceState {
+/**
+ * @param sinceMs when the trouble began, if the service has no symptom of its own
+ * @param caller a service that may be waiting for this one
+ */
+export function serviceStateOf(
+  context: DiagnosisContext,
+  id: string,
+  sinceMs: number,
+  caller?: ServiceState,
+): ServiceState {
   const { topology, all, incident, nowMs } = context;
   const onsetMs = firstSymptomOf(context, id)?.sinceMs ?? sinceMs;
   const [now, usual] = [
@@ -87,7 +95,7 @@ export function serviceStateOf(context: DiagnosisContext, id: string, sinceMs: n
     impairment:
       members.some(isInstanceReady) && isUnreachedByExporter(context, id)
         ? { kind: 'unresponsive', text: statement('exporter-unanswered', { service: id }) }
-        : impairmentOf(id, now, usual, isBehind),
+        : impairmentOf(id, now, usual, isBehind, caller),
   };
 }
 
@@ -99,7 +107,20 @@ export function isClearlyAbove(perS: number, usualPerS: number): boolean {
   return perS - usualPerS > Math.max(0.3 * usualPerS, 4 * Math.sqrt(usualPerS / measuredS));
 }
 
-function impairmentOf(service: string, now: Vitals, usual: Vitals, isBehind: boolean): Impairment | null {
+/** A few milliseconds are noise, unless they hold back a queue, or make up most of what slows a caller. */
+function noticeableDelayMs(now: Vitals, usual: Vitals, isBehind: boolean, caller?: ServiceState): number {
+  if (isBehind && !isClearlyAbove(now.donePerS, usual.donePerS)) return 0;
+  const addedMs = caller?.impairment?.kind === 'slow' ? caller.now.durationMs - caller.usual.durationMs : 0;
+  return addedMs > 0 ? Math.min(slowerMsMin, addedMs / 2) : slowerMsMin;
+}
+
+function impairmentOf(
+  service: string,
+  now: Vitals,
+  usual: Vitals,
+  isBehind: boolean,
+  caller?: ServiceState,
+): Impairment | null {
   if (now.blocked >= 1 + 2 * (usual.blocked || 0))
     return { kind: 'blocked', text: statement('service-blocked', { service, now: now.blocked }) };
   if (now.failedRatio > failingAbove(usual.failedRatio))
@@ -111,8 +132,9 @@ function impairmentOf(service: string, now: Vitals, usual: Vitals, isBehind: boo
   const expectedPerS = usual.donePerS || now.demandPerS || 0;
   const doesLess = statement('service-does-less', { service, now: now.donePerS, usual: expectedPerS });
   if (hasWork && now.donePerS <= doneRatio.stalled * expectedPerS) return { kind: 'stalled', text: doesLess };
+  const delayMs = noticeableDelayMs(now, usual, isBehind, caller);
   const slower = (['durationMs', 'tailMs'] as const).find(
-    (key) => now[key] > Math.max(slowerFactor * usual[key], usual[key] + slowerMsMin),
+    (key) => now[key] > Math.max(slowerFactor * usual[key], usual[key] + delayMs),
   );
   if (slower !== undefined)
     return { kind: 'slow', text: statement('service-slow', { service, now: now[slower], usual: usual[slower] }) };
