@@ -1,4 +1,4 @@
-import { entityKey, isSameEntity } from '../../../model/entity.ts';
+import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { type Diagnosis, diagnosisConfidenceMin, type RankedCause } from '../../../model/incident.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { consumersOf, producersOf, queuesReadBy, type Topology } from '../../monitor/topology.ts';
@@ -34,7 +34,9 @@ export function incidentExplaining(
   return cases.values().find((one) => {
     if (isLateBacklogOf(one, group, topology)) return true;
     const cause = diagnosedCause(one);
-    const isCurrent = isPushed(one.incident) === isPushedGroup(group) && one.incident.pendingRecovery === undefined;
+    const isAsTrusted = isPushed(one.incident) === isPushedGroup(group);
+    if (cause && isAsTrusted && group.signals.every((signal) => lacksOnly(signal, cause.entity, topology))) return true;
+    const isCurrent = isAsTrusted && one.incident.pendingRecovery === undefined;
     if (!isCurrent || cause === undefined || hasSecondFault(one)) return false;
     if (own.length > 0 && own.every((signal) => explains(cause, signal, topology))) return true;
     const rest = group.signals.filter((signal) => isConsequence(signal) || isFault(signal));
@@ -45,6 +47,13 @@ export function incidentExplaining(
       rest.every((signal) => followsReplacement(one, signal, topology))
     );
   });
+}
+
+/** A member's restart may begin, and clear its own signal, before its replica group is seen to lack it. */
+function lacksOnly({ kind, entity, severity }: Signal, member: EntityRef, { groups, instances }: Topology): boolean {
+  if (kind !== 'quorum-at-risk' || severity === 'critical' || member.kind !== 'instance') return false;
+  const lacking = groups.get(entity.id)?.members.filter(({ online, inSync }) => !online || !inSync) ?? [];
+  return lacking.length === 1 && lacking[0]?.instanceId === member.id && instances.get(member.id)?.state === 'starting';
 }
 
 /** A program's fault may be repaired before the backlog that it caused shows in the metrics. */
