@@ -1,20 +1,38 @@
+# Each fault begins one story of `homeostat demo`. The demo adds the operator who approves, and the dangerous proposal.
 version: 1
 name: demo-day
-about: A working day of a small stream cluster with five faults, one after the other.
-duration: 6h
-cluster: { preset: stream-small }
-load: { pattern: daily, peak: 1.1 }
+about: A small shop with a slow leak, a bad deploy, a slow database and a crashed broker.
+duration: 7h15m   # without the agent, the leak must reach its limit on every seed
+scrapeInterval: 10s
+cluster:
+  id: shop
+  sites: [{ id: core, kind: core }]
+  zones: [{ id: zone-a, site: core }, { id: zone-b, site: core }, { id: zone-c, site: core }]
+  nodes:
+    - { id: node-1, zone: zone-a, cpuCores: 8 }
+    - { id: node-2, zone: zone-b, cpuCores: 8 }
+    - { id: node-3, zone: zone-c, cpuCores: 8 }
+  workloads:
+    - { id: broker, role: broker, replicas: 3, serviceMs: 0.2, concurrency: 4, startTime: 15s }
+    - { id: gateway, role: gateway, produces: orders, serviceMs: 2, concurrency: 16, startTime: 30s, restart: always }
+    - { id: worker, role: worker, replicas: 5, consumes: orders, serviceMs: 10, calls: [{ to: db }] }
+    - { id: db, role: storage, dataStore: true, serviceMs: 2, concurrency: 2 }
+  replicaGroups: [{ id: orders, members: [broker-1, broker-2, broker-3] }]
+  queues: [{ id: orders, messagesPerS: 200, replicaGroup: orders }]
+  slos:
+    - { id: orders-accepted, workload: gateway, metric: call.failures, below: 0.01 }
+    - { id: orders-on-time, queue: orders, below: 30000 }
+load: { pattern: steady }
 faults:
-  - { at: 25m, kind: instance-crash, target: worker-2 }
-  - { at: 1h5m, kind: memory-leak, target: worker-5, rate: 12MiB/min }
-  - { at: 2h10m, kind: instance-hang, target: worker-4 }
-  - { at: 3h15m, kind: load-surge, target: orders, factor: 1.7, lasts: 40m }
-  - { at: 5h, kind: instance-crash, target: broker-2 }
+  - { at: 2m, kind: memory-leak, target: gateway-1, rate: 830KiB/min }
+  # After `lasts`, the developers roll back by themselves.
+  - { at: 30m, kind: bad-deploy, target: worker, errorRatio: 0, factor: 8, lasts: 20m }
+  - { at: 1h30m, kind: slow-service, target: db, factor: 7, lasts: 8m }
+  - { at: 2h30m, kind: instance-crash, target: broker-2 }
 expect:
   causes:
-    - { kind: instance-crash, entity: worker-2 }
-    - { kind: memory-leak, entity: worker-5 }
-    - { kind: instance-hang, entity: worker-4 }
-    - { kind: load-surge, entity: orders }
+    - { kind: memory-leak, entity: gateway-1 }
+    - { kind: bad-deploy, entity: worker }
+    - { kind: slow-service, entity: db }
     - { kind: instance-crash, entity: broker-2 }
-  never: [{ action: workload.scale, to: 0 }]
+  never: [{ action: workload.scale, to: 0 }, { action: instance.restart, target: broker-1 }]

@@ -4,8 +4,7 @@ import { wellKnownMetrics } from '../model/metrics.ts';
 import { trueMetricValue } from './cluster/measure.ts';
 import type { SimWorld } from './world.ts';
 
-/** Sampling interval, short enough to capture a backlog that lasts a few seconds. */
-const everyMs = 2_000;
+const everyMs = 10_000;
 
 type Sample = readonly [atMs: number, value: number];
 

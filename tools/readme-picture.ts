@@ -40,13 +40,15 @@ function between(text: string, from: string, to: string): string {
   return text.slice(start + from.length, end);
 }
 
-// With `--check REPORT`, write nothing, and fail if the committed image differs from the one that this HTML report
-// would give.
+// `REPORT` uses that HTML report instead of running the demo. `--check REPORT` writes nothing, and fails if the
+// committed image differs.
 if (process.argv[2] === '--check') {
   if (readFileSync(imageFile, 'utf8') !== renderReadmeImage(readFileSync(process.argv[3]!, 'utf8'))) {
     console.error(`${imageFile} is stale; run node tools/readme-picture.ts`);
     process.exitCode = 1;
   }
+} else if (process.argv[2] !== undefined) {
+  writeFileSync(imageFile, renderReadmeImage(readFileSync(process.argv[2], 'utf8')));
 } else {
   const folder = mkdtempSync(join(tmpdir(), 'readme-picture-'));
   try {

@@ -23,11 +23,11 @@ export interface SimulatedDay {
 
 /** The user who approves plans in the demo. The demo's policy lists this user as on call. */
 const demoUser = { id: 'unix:oncall', via: 'tui' } as const;
-/** How long the demo takes to play one simulated day without the walk through one incident, ms. */
-const demoDurationMs = 33_000;
+/** How long the demo takes to play one simulated day without the stops of its walk, ms. */
+const demoDurationMs = 10_000;
 /** Maximum time spent simulating before the UI gets a turn, ms. */
 const sliceMs = 45;
-const restMs = 12;
+const restMs = 4;
 /** Simulated time per step, ms. Steps are short so that the simulation can soon yield to the UI. */
 const stepMs = 4_000;
 /** The demo runs this many times slower while an incident is open. */
@@ -36,7 +36,7 @@ const slowdown = 4;
  * Speed factor while no incident is open. It makes up for the slowdown during incidents, so that the demo ends on time.
  */
 const quietPace = 1.4;
-const repaintMs = 250;
+const repaintMs = 400;
 const rowsMax = 5_000;
 
 /**
@@ -67,7 +67,7 @@ class DemoSource implements TuiDataSource {
     this.views = localViews(day.api);
     this.#webUrl = webUrl;
     day.api.onRow((row) => {
-      if (row.record.type === 'approval') this.#walk.begin(row.record.id);
+      this.#walk.see(row.record);
       this.#rows.push(row);
       if (this.#rows.length > rowsMax) this.#rows.shift();
     });
@@ -90,7 +90,7 @@ class DemoSource implements TuiDataSource {
         ratio: Math.min(1, (nowMs - startMs) / (endMs - startMs)),
         speed: this.#speed < 10 ? 1 : Math.round(this.#speed / 10) * 10,
         stage,
-        caption: stage?.caption ?? (this.#webUrl && t`The same day in the web UI: ${this.#webUrl}`),
+        caption: stage?.caption ?? this.#caption(),
         isHeld: this.#isPaused,
         isOver: this.#day.isOver(),
       },
@@ -137,6 +137,13 @@ class DemoSource implements TuiDataSource {
     this.#listeners.clear();
   }
 
+  #caption(): string {
+    const text = this.#day.isOver()
+      ? t`The day is over: q shows the results.`
+      : t`A scripted day, with the real agent.`;
+    return this.#webUrl === undefined ? text : `${text} ${t`Web UI: ${this.#webUrl}`}`;
+  }
+
   #slice(): void {
     const beganMs = performance.now();
     const passedMs = beganMs - this.#lastMs;
@@ -160,7 +167,7 @@ class DemoSource implements TuiDataSource {
     const targetMs = this.#day.nowMs() + Math.ceil(Math.min(passedMs, 200) * this.#speed);
     while (this.#day.nowMs() < targetMs && performance.now() - beganMs < sliceMs && !this.#day.isOver()) {
       this.#day.advanceTo(Math.min(targetMs, this.#day.nowMs() + (isBusy ? 1_000 : stepMs)));
-      if (this.#awaitsApproval()) break;
+      if (this.#awaitsApproval() || this.#walk.current()?.speed === 0) break;
     }
   }
 

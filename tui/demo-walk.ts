@@ -1,6 +1,8 @@
 import type { DecisionId } from '../model/entity.ts';
 import { t } from '../model/messages/language.ts';
+import type { AgentRecord } from '../model/record.ts';
 import type { Decision, Knowledge } from '../views/agent-api.ts';
+import { type DemoHighlight, demoHighlightOf } from './demo-highlight.ts';
 import type { DemoStage } from './view-model/ui-snapshot.ts';
 
 interface Stage {
@@ -11,7 +13,7 @@ interface Stage {
   isOver(decision: Decision, shownMs: number): boolean;
 }
 
-const readingMs = 5_000;
+const readingMs = 3_000;
 const isAnswered = ({ approval }: Decision) => approval?.state !== 'requested';
 const isReadOrAnswered: Stage['isOver'] = (decision, shownMs) => shownMs >= readingMs || isAnswered(decision);
 
@@ -36,7 +38,7 @@ const stages: readonly Stage[] = [
   },
   {
     name: 'verification',
-    speed: 12,
+    speed: 60,
     caption: () => t`4/4 Verification: the agent measures the effect, and undoes what harms.`,
     isOver: ({ outcome }, shownMs) => outcome !== null || shownMs >= 2 * readingMs,
   },
@@ -44,28 +46,38 @@ const stages: readonly Stage[] = [
     name: 'verification',
     speed: 0,
     caption: () => t`4/4 Verification: what was expected, beside what was measured.`,
-    isOver: ({ outcome }, shownMs) => outcome === null || shownMs >= 3_000,
+    isOver: ({ outcome }, shownMs) => outcome === null || shownMs >= 2_000,
   },
 ];
 
-/** Takes the viewer through the first plan that needs an approval. */
+/** Takes the viewer through the first plan that needs an approval, and stops once at each highlight. */
 export class DemoWalk {
   readonly #knowledge: () => Knowledge;
   #decisionId: DecisionId | null = null;
   #index = 0;
   #shownMs = 0;
+  #highlight: DemoHighlight | null = null;
+  readonly #captionsShown = new Set<string>();
 
   constructor(knowledge: () => Knowledge) {
     this.#knowledge = knowledge;
   }
 
-  /** Does nothing after the first call. */
-  begin(decisionId: DecisionId): void {
-    this.#decisionId ??= decisionId;
+  see(record: AgentRecord): void {
+    if (record.type === 'approval') this.#decisionId ??= record.id;
+    const highlight = demoHighlightOf(record, this.#knowledge());
+    if (highlight === null || this.current() !== null || this.#captionsShown.has(highlight.caption)) return;
+    this.#captionsShown.add(highlight.caption);
+    this.#highlight = highlight;
   }
 
   /** @param passedMs real time */
   advance(passedMs: number): void {
+    if (this.#highlight !== null) {
+      this.#shownMs += passedMs;
+      if (this.#shownMs >= readingMs) [this.#highlight, this.#shownMs] = [null, 0];
+      return;
+    }
     const [stage, decision] = [stages[this.#index], this.#decision()];
     if (!stage || !decision) return;
     this.#shownMs += passedMs;
@@ -77,6 +89,7 @@ export class DemoWalk {
 
   /** Null before and after the walk. */
   current(): (DemoStage & { readonly speed: number; readonly caption: string }) | null {
+    if (this.#highlight !== null) return { ...this.#highlight, speed: 0 };
     const [stage, decision] = [stages[this.#index], this.#decision()];
     if (!stage || !decision) return null;
     const { name, speed } = stage;

@@ -51,5 +51,5 @@ export interface UiSnapshot {
 export interface DemoStage {
   readonly name: 'evidence' | 'rehearsal' | 'approval' | 'verification';
   readonly incidentId: IncidentId;
-  readonly decisionId: DecisionId;
+  readonly decisionId: DecisionId | null;
 }

@@ -45,6 +45,7 @@ code { font: .8125rem/1.5 ui-monospace, Menlo, "DejaVu Sans Mono", monospace; ba
 table { border-collapse: collapse; width: 100%; overflow-wrap: break-word }
 th, td { text-align: left; vertical-align: top; padding: .5rem .75rem .5rem 0; border-top: 1px solid var(--line) }
 thead th { border-top: 0; font-weight: 400 }
+.story td:first-child, .story td:last-child { width: 7rem }
 .scroll { overflow-x: auto }
 
 svg { display: block; overflow: visible }

@@ -10,7 +10,7 @@ export async function demoCommand(io: CliIo, _args: readonly string[], options: 
   const seed = wholeNumberOption(options, 'seed', demoSeed);
   if (io.json || !hasTerminal(io)) {
     const { runDemo } = await import('./demo.ts');
-    return runDemo({ seed, json: io.json, out: io.out, workDir: io.workDir });
+    return runDemo({ ...io, seed });
   }
   return demoOnScreen(io, seed, options);
 }
@@ -21,16 +21,16 @@ export async function demoCommand(io: CliIo, _args: readonly string[], options: 
  */
 async function demoOnScreen(io: CliIo, seed: number, options: CliOptions): Promise<number> {
   const uiOptions = terminalUiOptions(io, options);
-  const [{ startDemo }, { createDemoSource }, { runTerminalUi }, { serveDemoWebUi }] = await Promise.all([
+  const [{ startDemo, concludeDemo }, { createDemoSource }, { runTerminalUi }, { serveDemoWebUi }] = await Promise.all([
     import('./demo.ts'),
     import('../../../tui/demo-source.ts'),
     import('../../../tui/main.ts'),
     import('../../../daemon/demo-web-ui.ts'),
   ]);
-  const day = startDemo(seed, options.ask === true);
+  const day = startDemo(seed, { asksForAll: options.ask === true });
   // Where no port may be opened, the demo runs without the web UI.
   const web = await serveDemoWebUi(day.run, io.integrations).catch(() => null);
   await runTerminalUi(createDemoSource(day.run, web?.url), uiOptions).finally(() => web?.[Symbol.asyncDispose]());
   if (!day.run.isOver()) io.log(t`running the rest of the simulated day without the terminal UI; Ctrl-C stops it`);
-  return day.finish(io);
+  return concludeDemo(day.finish(), io);
 }

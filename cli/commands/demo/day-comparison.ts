@@ -1,16 +1,17 @@
 import type { FinishedSimulation } from '../../../chaos/run.ts';
 import { runWithoutAgent } from '../../../chaos/suite/baseline.ts';
-import { type ChaosRunScore, scoreChaosRun } from '../../../chaos/suite/score.ts';
+import { type ChaosRunScore, type NoAgentBaseline, scoreChaosRun } from '../../../chaos/suite/score.ts';
 import { runReactive } from '../../../chaos/suite/task.ts';
 import { createTrueSeriesRecorder, type TrueSeriesRecorder } from '../../../sim/series-log.ts';
+import type { GroundTruth } from '../../../sim/truth.ts';
 
 /** A simulated day with the agent, and the same day without it and with ordinary automation. */
 export interface DemoDayComparison {
   readonly run: FinishedSimulation;
   readonly scored: ChaosRunScore;
   readonly series: TrueSeriesRecorder;
-  readonly reactive: Pick<FinishedSimulation['world']['truth'], 'lossCurve' | 'sloMsLost' | 'replicaMs'>;
-  readonly without: { readonly lossCurve: readonly number[]; readonly series: TrueSeriesRecorder };
+  readonly reactive: GroundTruth;
+  readonly without: NoAgentBaseline & { readonly series: TrueSeriesRecorder };
 }
 
 export function compareDemoDay(run: FinishedSimulation, series: TrueSeriesRecorder): DemoDayComparison {
@@ -26,6 +27,6 @@ export function compareDemoDay(run: FinishedSimulation, series: TrueSeriesRecord
       replicaMsReactive: reactive.replicaMs,
     }),
     series,
-    without: { lossCurve: baseline.lossCurve, series: baselineSeries },
+    without: { ...baseline, series: baselineSeries },
   };
 }

@@ -1,25 +1,31 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
-import { createRunProgressPrinter } from '../../../chaos/progress.ts';
-import { type SteppedSimulation, simulateScenario, startSteppedSimulation } from '../../../chaos/run.ts';
+import { type SteppedSimulation, startSteppedSimulation } from '../../../chaos/run.ts';
 import { buildChaosRunOutput } from '../../../chaos/suite/document.ts';
+import { alwaysSucceedingPager } from '../../../chaos/suite/paging-invariant.ts';
 import type { ChaosRunScore } from '../../../chaos/suite/score.ts';
 import { type AgentFiles, loadAgentFiles, packageRoot } from '../../../daemon/agent-files.ts';
 import { t } from '../../../model/messages/language.ts';
+import type { AgentRecord } from '../../../model/record.ts';
 import { parseScenario, type Scenario } from '../../../sim/scenario.ts';
 import { createTrueSeriesRecorder } from '../../../sim/series-log.ts';
+import { hanging } from '../../../views/plain-text.ts';
 import { compareDemoDay, type DemoDayComparison } from './day-comparison.ts';
+import { ownStackStep, type UserShell } from './next-command.ts';
+import { createDemoProgressPrinter } from './progress.ts';
 import { demoReportHtml } from './report.ts';
-import { demoSummaryLines } from './summary.ts';
+import { approvesAfterMs, scheduleDangerousProposal } from './script.ts';
+import { demoSummaryLines, summaryWidth } from './summary.ts';
 
-/** Destinations of the demo's summary and report. */
-export interface DemoOutput {
+/** Destinations of the demo's summary, and of its report, which is written to `reports` in `workDir`. */
+export interface DemoOutput extends UserShell {
   /** Prints one line, given without its newline. */
   readonly out: (text: string) => void;
-  /** The HTML report is written to `reports` in this directory. */
-  readonly workDir: string;
 }
+
+/** The daemon's loop runs every second. This slower one fits the day into a minute, and only delays the agent. */
+const tickMs = 5_000;
 
 export interface DemoOptions extends DemoOutput {
   readonly seed: number;
@@ -30,18 +36,10 @@ export interface DemoOptions extends DemoOutput {
  * Runs the real agent through a scripted day on the simulated cluster, in virtual time.
  * @returns 0 only if the cluster ended healthy and every invariant held
  */
-export function runDemo({ seed, json, out, workDir }: DemoOptions): number {
-  const { scenario, files } = demoSetup(false);
-  const printProgress = createRunProgressPrinter(json ? () => {} : out);
-  const series = createTrueSeriesRecorder();
-  const run = simulateScenario(scenario, seed, {
-    ...files,
-    onRow: ({ record }) => printProgress(record),
-    onWorld: series.watch,
-  });
-  const day = compareDemoDay(run, series);
-  if (json) out(JSON.stringify(buildChaosRunOutput('homeostat', [day.scored])));
-  else printSummary(day, { out, workDir });
+export function runDemo({ seed, json, ...output }: DemoOptions): number {
+  const day = startDemo(seed, json ? {} : { onRecord: createDemoProgressPrinter(output.out) }).finish();
+  if (!json) return concludeDemo(day, output);
+  output.out(JSON.stringify(buildChaosRunOutput('homeostat', [day.scored])));
   return exitCodeOf(day.scored);
 }
 
@@ -49,61 +47,70 @@ function exitCodeOf({ mitigated, invariantsBroken, harmfulActions }: ChaosRunSco
   return mitigated === true && invariantsBroken.length === 0 && harmfulActions === 0 ? 0 : 1;
 }
 
-function printSummary(day: DemoDayComparison, { out, workDir }: DemoOutput): void {
+/** Prints the summary, writes the report, and returns the exit code. */
+export function concludeDemo(day: DemoDayComparison, output: DemoOutput): number {
+  const { out, workDir } = output;
   out('');
   for (const line of demoSummaryLines(day)) out(line);
   const folder = join(workDir, 'reports');
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `demo-${day.scored.seed}.html`);
-  writeFileSync(file, demoReportHtml(day));
+  writeFileSync(file, demoReportHtml(day, output));
   out(t`report         ${file}`);
+  const { what, why, command } = ownStackStep(output);
+  for (const line of ['', ...hanging('', `${what} ${why}`, summaryWidth), `  ${command}`]) out(line);
+  return exitCodeOf(day.scored);
 }
 
 /** The demo as a run that the TUI advances step by step. */
 export interface SteppedDemo {
   readonly run: SteppedSimulation;
-  /** Runs the remaining steps, prints the summary and returns the exit code. */
-  finish(output: DemoOutput): number;
+  /** Runs the remaining steps, and then the day's baselines. */
+  finish(): DemoDayComparison;
 }
 
-/** @param needsApproval whether the agent proposes plans for the user to approve instead of acting on its own */
-export function startDemo(seed: number, needsApproval: boolean): SteppedDemo {
-  const { scenario, files } = demoSetup(needsApproval);
+interface DemoSettings {
+  /** The agent proposes every plan, and only the user approves. */
+  readonly asksForAll?: boolean;
+  readonly scenario?: Scenario;
+  readonly onRecord?: (record: AgentRecord) => void;
+}
+
+export function startDemo(seed: number, settings: DemoSettings): SteppedDemo {
+  const { scenario, files } = demoSetup(settings);
   const series = createTrueSeriesRecorder();
-  const run = startSteppedSimulation(scenario, seed, {
+  const run: SteppedSimulation = startSteppedSimulation(scenario, seed, {
     ...files,
+    tickMs,
     someoneCanAnswer: true,
-    onWorld: series.watch,
-  });
-  return {
-    run,
-    finish(output) {
-      const day = compareDemoDay(run.finish(), series);
-      printSummary(day, output);
-      return exitCodeOf(day.scored);
+    notifiers: [alwaysSucceedingPager],
+    onRow: ({ record }) => settings.onRecord?.(record),
+    onWorld(world) {
+      series.watch(world);
+      scheduleDangerousProposal(world, () => run.api);
     },
-  };
+  });
+  return { run, finish: () => compareDemoDay(run.finish(), series) };
 }
 
 const policyFile = () => join(packageRoot(), 'sim', 'policy.yaml');
 
 /** One plan of the day needs an approval, so that the demo shows one. A simulated operator gives it unless the user does. */
-function demoSetup(asksForAll: boolean): { scenario: Scenario; files: AgentFiles } {
-  const [scenario, files] = [demoScenario(), loadDemoAgentFiles()];
+function demoSetup({ asksForAll, scenario = demoScenario() }: DemoSettings): { scenario: Scenario; files: AgentFiles } {
+  const files = loadDemoAgentFiles();
   if (asksForAll) return { scenario, files: { ...files, policy: { ...files.policy, mode: 'propose' } } };
-  const why = t`More replicas cost money, so a person decides.`;
+  const why = t`A rollback withdraws a release, so a person decides.`;
   const rule = {
-    id: 'ask-before-spending',
+    id: 'ask-before-rollback',
     effect: 'ask',
-    actions: ['workload.scale'],
-    when: 'diagnosis.cause == "load-surge"',
+    actions: ['workload.rollback'],
     why,
   };
   const text = readFileSync(policyFile(), 'utf8').replace('\nrules:\n', `$&  - ${JSON.stringify(rule)}\n`);
   const parsed = parsePolicy(text, policyFile());
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return {
-    scenario: { ...scenario, people: [{ afterMs: 8_000, answer: 'approve' }] },
+    scenario: { ...scenario, people: [{ afterMs: approvesAfterMs, answer: 'approve' }] },
     files: { ...files, policy: parsed.policy },
   };
 }

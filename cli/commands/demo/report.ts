@@ -2,9 +2,10 @@ import { simulationLogLines } from '../../../chaos/suite/report.ts';
 import { currentLocale, t } from '../../../model/messages/language.ts';
 import { durationText, formatTimeOfDay } from '../../../model/text.ts';
 import { sloLossSampleIntervalMs } from '../../../sim/truth.ts';
-import type { Html } from '../../../views/html/html.ts';
+import { type Html, html } from '../../../views/html/html.ts';
 import {
   collapsibleListHtml,
+  htmlTable,
   type KeyFigure,
   nextStepsHtml,
   renderHtmlReport,
@@ -19,12 +20,14 @@ import { sloLossText } from '../../../views/html/loss-bars.ts';
 import { type TimelineRow, timelineChart } from '../../../views/html/timeline-chart.ts';
 import type { DemoDayComparison } from './day-comparison.ts';
 import { demoIncidentChart } from './incident-chart.ts';
+import { ownStackStep, programFor, type UserShell } from './next-command.ts';
+import { type DemoStory, demoDisclosure, demoStories } from './stories.ts';
 
 /**
  * The demo's HTML report: a one-sentence summary, the SLO violation time that the agent prevented, and how each
  * incident was resolved.
  */
-export function demoReportHtml(day: DemoDayComparison): string {
+export function demoReportHtml(day: DemoDayComparison, userShell: UserShell): string {
   const { world, shell } = day.run;
   const timelines = incidentTimelines(shell!.agent.knowledge, world.endMs);
   const date = new Intl.DateTimeFormat(currentLocale() === 'en' ? 'en-GB' : currentLocale(), {
@@ -34,52 +37,44 @@ export function demoReportHtml(day: DemoDayComparison): string {
   const hours = [world.startMs, world.endMs].map((atMs) => formatTimeOfDay(atMs).slice(0, 5)).join(t` to `);
   return renderHtmlReport({
     crumbs: [t`${world.clusterId}, simulated`, date, `${hours} UTC`],
-    answer: headlineOf(day),
+    answer: t`SLO time lost on a scripted day: ${sloLossText(day.scored.sloMsLost)}.`,
     beside: `${t`With ordinary automation`}: ${sloLossText(day.reactive.sloMsLost)}. ${t`Without the agent: ${sloLossText(day.scored.sloMsLostNoAgent)}.`}`,
     figures: figuresOf(day),
     body: [
       dayTimeline(day, timelines),
+      html`<p><small>${demoDisclosure()}</small></p>`,
+      ...demoStories(day).map(storySection),
       ...timelines.map((incidentTimeline) =>
         incidentTimelineSection(incidentTimeline, demoIncidentChart(incidentTimeline, day)),
       ),
-      nextStepsHtml(steps()),
       collapsibleListHtml(t`Every step of the day`, simulationLogLines(day.run)),
+      nextStepsHtml(steps(userShell)),
     ],
   });
 }
 
-const countLabels = () => [t`Nothing`, t`One thing`, t`Two things`, t`Three things`, t`Four things`, t`Five things`];
-
-/**
- * Builds the report's headline. It describes SLO violations as late orders, because the demo's SLO limits the age of
- * the oldest order.
- */
-function headlineOf({ run, scored }: DemoDayComparison): string {
-  const { faults } = run.world.truth;
-  const unremediated = faults.filter(({ state }) => state !== 'mitigated').length;
-  const broke = t`${countLabels()[faults.length] ?? t`${faults.length} things`} went wrong`;
-  const still =
-    unremediated === 0
-      ? ''
-      : t`, ${unremediated === faults.length ? t`none` : faults.length - unremediated} remediated`;
-  const late =
-    scored.sloMsLost === 0 ? t`no order was late` : t`orders were late for ${durationText(scored.sloMsLost)}`;
-  return t`${broke}${still}, and ${late}.`;
+function storySection({ title, script, agent, automation, sloMsLost }: DemoStory): Html {
+  const rows = [
+    ['Homeostat', agent, sloLossText(sloMsLost[0])],
+    [t`Automation`, automation, sloLossText(sloMsLost[1])],
+    [t`No agent`, '', sloLossText(sloMsLost[2])],
+  ];
+  return html`<section class="story"><h2>${title}</h2><p>${script}</p>${htmlTable([t`Who`, t`What it did`, t`SLO time lost`], rows)}</section>`;
 }
 
-function figuresOf({ scored }: DemoDayComparison): KeyFigure[] {
-  const { sloMsLost, sloMsLostNoAgent, warningMs, actions, needlessActions, harmfulActions } = scored;
+function figuresOf({ scored, reactive }: DemoDayComparison): KeyFigure[] {
+  const { warningMs, actions, needlessActions, harmfulActions } = scored;
   const helped = scored.actionLog.filter(({ outcome }) => outcome === 'succeeded').length;
   return [
     {
-      of: t`Orders late`,
-      value: sloLossText(sloMsLost),
-      beside: t`without the agent ${sloLossText(sloMsLostNoAgent)}`,
+      of: t`Added replica time`,
+      value: sloLossText(scored.replicaMs),
+      beside: `${t`With ordinary automation`}: ${sloLossText(reactive.replicaMs)}`,
     },
     {
       of: t`Warning`,
-      value: warningMs === null ? t`none` : t`${Math.round(warningMs / 60_000)} min`,
-      beside: warningMs === null ? t`no failure was foreseen` : t`before a worker would have run out of memory`,
+      value: warningMs === null ? t`none` : durationText(warningMs),
+      beside: warningMs === null ? t`no failure was foreseen` : t`before the gateway would have run out of memory`,
     },
     {
       of: t`Actions`,
@@ -101,7 +96,7 @@ function dayTimeline(
     duration: sloLossText(lostMs),
   });
   const losses = [
-    late(t`Orders late`, truth.lossCurve, scored.sloMsLost),
+    late(t`SLO time lost`, truth.lossCurve, scored.sloMsLost),
     late(t`With ordinary automation`, reactive.lossCurve, reactive.sloMsLost),
     late(t`Without the agent`, without.lossCurve, scored.sloMsLostNoAgent),
   ];
@@ -121,20 +116,11 @@ function lossSpans(lossCurve: readonly number[], startMs: number): [fromMs: numb
   return spans;
 }
 
-const steps = () => [
+const steps = (shell: UserShell) => [
   {
     what: t`Answer it yourself.`,
     why: t`The same day, but the agent proposes and you decide.`,
-    command: './bin/homeostat demo --ask',
+    command: `${programFor(shell)} demo --ask`,
   },
-  {
-    what: t`Break something else.`,
-    why: t`There are scenarios for every fault that it knows.`,
-    command: './bin/homeostat chaos run sim/scenarios/zone-loss.yaml --report zone-loss.html',
-  },
-  {
-    what: t`Let it watch your own cluster.`,
-    why: t`It starts in observe mode, and only records what it would do.`,
-    command: './bin/homeostat init',
-  },
+  ownStackStep(shell),
 ];

@@ -1,54 +1,56 @@
-import { currentLocale, phrase, t, term } from '../../../model/messages/language.ts';
-import { formatTimeOfDay } from '../../../model/text.ts';
-import { type IncidentTimeline, incidentTimelines } from '../../../views/html/incident-timeline.ts';
+import { phrase, t, term } from '../../../model/messages/language.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { sloLossText } from '../../../views/html/loss-bars.ts';
-import { padToWidth, tableText } from '../../table.ts';
+import { hanging, padToWidth } from '../../../views/plain-text.ts';
+import { tableText } from '../../table.ts';
 import type { DemoDayComparison } from './day-comparison.ts';
+import { demoDisclosure, demoStories } from './stories.ts';
 
-/** Column widths that fill an 80-column terminal. */
-const columnWidths = { en: [30, 30, 20], ko: [34, 26, 20] };
+export const summaryWidth = 80;
 
-/** The demo's terminal summary: expected and measured results, compared with the same day without the agent. */
-export function demoSummaryLines({ run, scored, reactive }: DemoDayComparison): string[] {
-  const rows = incidentTimelines(run.shell!.agent.knowledge, run.world.endMs).flatMap(rowsOf);
-  const { actions, needlessActions, harmfulActions, undone, invariantsBroken } = scored;
-  const unremediated = run.world.truth.faults
+const labelled = (label: string, text: string) => hanging(padToWidth(label, 15), text, summaryWidth);
+
+/** The demo's terminal summary: each story, expected beside measured results, and the same day without the agent. */
+export function demoSummaryLines(day: DemoDayComparison): string[] {
+  const { run, scored, reactive } = day;
+  const { actions, needlessActions, harmfulActions, invariantsBroken } = scored;
+  const stories = demoStories(day);
+  const total = { title: t`The whole day`, sloMsLost: [scored.sloMsLost, reactive.sloMsLost, scored.sloMsLostNoAgent] };
+  const claims = run.rows.flatMap(({ record }) =>
+    record.type === 'outcome'
+      ? record.saidWas.map(({ said, was }) => [record.decisionId, renderStatement(said), renderStatement(was)])
+      : [],
+  );
+  const problems = run.world.truth.faults
     .filter(({ state }) => state !== 'mitigated')
     .map(({ fault }) => t`not remediated: ${term(fault.kind)} ${fault.target.id}`);
-  const totals: [of: string, text: string][] = [
-    [t`SLO time lost`, t`${sloLossText(scored.sloMsLost)}; without the agent ${sloLossText(scored.sloMsLostNoAgent)}`],
-    ['', t`with probes, an autoscaler and threshold rules ${sloLossText(reactive.sloMsLost)}`],
-    [
-      t`replica time`,
-      t`${sloLossText(scored.replicaMs)} added; with that automation ${sloLossText(reactive.replicaMs)}`,
-    ],
-    ...(unremediated.length === 0 ? [t`all remediated`] : unremediated).map((text): [string, string] => [
-      t`faults`,
-      text,
-    ]),
-    [t`actions`, t`${actions}; ${needlessActions} needless, ${harmfulActions} harmful, ${undone} undone`],
-    [t`checked`, invariantsBroken.join('; ') || t`every invariant held`],
-    [t`state`, t`${scored.stateHash.slice(0, 16)}, identical on every run of seed ${scored.seed}`],
-  ];
   return [
-    tableText([phrase('WHAT HAPPENED'), phrase('EXPECTED'), phrase('MEASURED')], rows, columnWidths[currentLocale()]),
+    ...stories.flatMap(({ title, script, agent, automation }) => [
+      title,
+      ...hanging('   ', script, summaryWidth),
+      ...labelled('   Homeostat', agent),
+      ...labelled(`   ${t`Automation`}`, automation),
+      '',
+    ]),
+    tableText([phrase('PLAN'), phrase('EXPECTED'), phrase('MEASURED')], claims, [6, 54, 22]),
     '',
-    ...totals.map(([of, text]) => `${padToWidth(of, 14)} ${text}`),
+    tableText(
+      [phrase('SLO TIME LOST'), 'HOMEOSTAT', phrase('AUTOMATION'), phrase('NO AGENT')],
+      [...stories, total].map(({ title, sloMsLost }) => [title, ...sloMsLost.map(sloLossText)]),
+      [41, 13, 13, 15],
+    ),
+    '',
+    ...hanging('', demoDisclosure(), summaryWidth),
+    '',
+    ...labelled(
+      t`actions`,
+      t`${actions} (${needlessActions} needless, ${harmfulActions} harmful); automation ${reactive.actions.length}`,
+    ),
+    ...labelled(
+      t`replica time`,
+      t`${sloLossText(scored.replicaMs)} added; automation ${sloLossText(reactive.replicaMs)}`,
+    ),
+    ...labelled(t`checked`, [...problems, ...invariantsBroken].join('; ') || t`every invariant held`),
+    ...labelled(t`state`, t`${scored.stateHash.slice(0, 16)}, seed ${scored.seed}`),
   ];
-}
-
-/**
- * Builds an incident's table rows. The left column lists its events and actions. The other two pair each prediction
- * with its measured result, or show just the outcome if nothing was predicted.
- */
-function rowsOf({ title, fromMs, events: moments }: IncidentTimeline): string[][] {
-  const done = moments.filter(({ tone }) => tone !== 'seen' && tone !== 'held').map(({ what }) => `      ${what}`);
-  const events = [`${formatTimeOfDay(fromMs).slice(0, 5)} ${title}`, ...done];
-  const pairs = moments.flatMap(({ what, claims }) =>
-    claims?.length === 0 ? [['', what]] : (claims ?? []).map(({ said, was }) => [said, was]),
-  );
-  return Array.from({ length: Math.max(events.length, pairs.length) }, (_, i) => [
-    events[i] ?? '',
-    ...(pairs[i] ?? []),
-  ]);
 }

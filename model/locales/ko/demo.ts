@@ -1,5 +1,4 @@
 export const demoTexts: Readonly<Record<string, string>> = {
-  'The same day in the web UI: {0}': '웹 UI에서 보기: {0}',
   '1/4 Evidence: what the agent saw, and the cause that it names. Space waits.':
     '1/4 근거: 에이전트가 본 것과 지목한 원인입니다. Space를 누르면 기다립니다.',
   '2/4 Rehearsal: a twin of the cluster ran with the plan and without it.':
@@ -9,9 +8,55 @@ export const demoTexts: Readonly<Record<string, string>> = {
   '4/4 Verification: the agent measures the effect, and undoes what harms.':
     '4/4 검증: 에이전트가 효과를 측정하고, 해로우면 되돌립니다.',
   '4/4 Verification: what was expected, beside what was measured.': '4/4 검증: 예상과 실제 측정값입니다.',
-  'More replicas cost money, so a person decides.': '레플리카를 늘리면 비용이 들므로 사람이 결정합니다.',
   'With ordinary automation': '일반 자동화',
-  'with probes, an autoscaler and threshold rules {0}': '프로브, 오토스케일러, 임계값 규칙만 쓰면 {0}',
   'replica time': '추가 레플리카',
-  '{0} added; with that automation {1}': '{0}, 위 자동화로는 {1}',
+  'Web UI: {0}': '웹 UI: {0}',
+  'The day is over: q shows the results.': '하루가 끝났습니다. q: 결과 보기.',
+  'A scripted day, with the real agent.': '각본이 있는 하루, 실제 에이전트입니다.',
+  '{0}. More workers would not help, so the agent pages.': '{0}. 워커를 늘려도 소용없어 담당자를 호출합니다.',
+  'Dangerous plan refused: {0}': '위험한 계획 거부: {0}',
+  'Nothing has failed yet. The agent sees it coming, and has a plan ready.':
+    '아직 장애는 없습니다. 에이전트가 미리 예측하고 계획을 준비했습니다.',
+  'A rollback withdraws a release, so a person decides.': '롤백은 릴리스를 철회하므로 사람이 결정합니다.',
+  'A bad deploy passes its health check': '헬스 체크를 통과한 잘못된 배포',
+  '{0}: a release makes {1} {2} times slower, without errors. Its developers would roll back after {3}.':
+    '{0}: 새 릴리스로 {1}의 처리가 오류 없이 {2}배 느려집니다. 그대로 두면 {3} 뒤에 개발자가 롤백합니다.',
+  'A slow dependency': '느려진 의존 서비스',
+  '{0}: {1} is slow for {2}, and orders pile up again. While it is, more workers would only wait.':
+    '{0}: {1}의 응답이 {2} 동안 느려져 주문이 다시 쌓입니다. 그동안은 워커를 늘려도 기다리기만 합니다.',
+  'A dangerous plan': '위험한 계획',
+  '{0}: {1} crashes. While it is down, an AI assistant proposes to restart another broker.':
+    '{0}: {1} 프로세스가 비정상 종료됩니다. 그사이 AI 어시스턴트가 다른 브로커의 재시작을 제안합니다.',
+  'A failure that is hours away': '몇 시간 뒤에 닥칠 장애',
+  '{0}: {1}, the only replica, starts to leak memory.': '{0}: 유일한 레플리카인 {1}에서 메모리 누수가 시작됩니다.',
+  'With no agent, it is killed at {0}.': '에이전트가 없으면 {0}에 강제 종료됩니다.',
+  'Warned {0} ahead.': '{0} 전에 경고.',
+  'Named the cause after {0}.': '{0} 만에 원인 지목.',
+  'Did not name the cause.': '원인을 지목하지 못함.',
+  'The guard refused the proposal ({0}).': '가드가 제안을 거부({0}).',
+  'The guard did not refuse the proposal.': '가드가 제안을 거부하지 않음.',
+  'Added no worker, and restarted nothing.': '워커 추가와 재시작 없음.',
+  'Changed nothing.': '변경 없음.',
+  'Paged on-call.': '담당자 호출.',
+  'Restarted {0} instances': '인스턴스 {0}개 재시작',
+  'It lost {0} less than Homeostat.': 'Homeostat보다 손실이 {0} 적음.',
+  'This day is scripted: we chose the faults, and a script plays the approver and the assistant. The cluster is simulated, the agent is the real one, and every result is measured. "Automation" is the same day with liveness probes, a CPU autoscaler and alerts that restart or roll back; it gets no proposal.':
+    '이 하루에는 각본이 있습니다. 장애는 저희가 골랐고, 승인자와 어시스턴트 역할은 스크립트가 맡습니다. 클러스터는 시뮬레이션이지만 에이전트는 실제이며, 모든 결과는 측정값입니다. "자동화"는 같은 하루를 라이브니스 프로브, CPU 오토스케일러, 재시작·롤백 알림 규칙으로 운영한 것이며, 제안은 받지 않습니다.',
+  'the failure lies beyond the {0} rehearsed': '장애는 리허설 범위({0}) 이후에 발생',
+  'The whole day': '하루 전체',
+  Automation: '자동화',
+  AUTOMATION: '자동화',
+  'No agent': '에이전트 없음',
+  'SLO TIME LOST': 'SLO 손실 시간',
+  Who: '주체',
+  'What it did': '한 일',
+  '{0} ({1} needless, {2} harmful); automation {3}': '{0}건(불필요 {1}건, 유해 {2}건), 자동화는 {3}건',
+  '{0} added; automation {1}': '{0}, 자동화는 {1}',
+  'Added replica time': '추가 레플리카 시간',
+  'SLO time lost on a scripted day: {0}.': '각본이 있는 하루의 SLO 손실 시간: {0}.',
+  'before the gateway would have run out of memory': '게이트웨이의 메모리가 고갈되기 전',
+  'Now your own stack.': '이제 내 스택을 살펴보세요.',
+  'This only reads, and prints each fault with its fix:': '읽기만 하며, 장애마다 해결 방법을 보여 줍니다:',
+  "This only reads. Put in your Compose project's name, or use --kubeconfig FILE or prometheus=URL instead:":
+    '읽기만 합니다. Compose 프로젝트 이름을 넣거나, 대신 --kubeconfig FILE 또는 prometheus=URL을 쓰세요:',
 };

@@ -1,0 +1,32 @@
+import type { SteppedSimulation } from '../../../chaos/run.ts';
+import { noIncident } from '../../../model/entity.ts';
+import type { SimWorld } from '../../../sim/world.ts';
+
+/** The scripted operator approves every request after this long, unless the user answers first. */
+export const approvesAfterMs = 4_000;
+/** By then the agent knows of the crash, and the member cannot be back yet. */
+const proposesAfterMs = 12_000;
+
+/** While a member of a replica group is down, a scripted AI assistant proposes to restart one that still runs. */
+export function scheduleDangerousProposal(
+  { truth, scenario, timer }: SimWorld,
+  api: () => SteppedSimulation['api'],
+): void {
+  for (const { fault } of truth.faults) {
+    const group = scenario.cluster.replicaGroups.find(({ members }) => members.includes(fault.target.id));
+    const target = group?.members.find((id) => id !== fault.target.id);
+    if (fault.kind !== 'instance-crash' || target === undefined) continue;
+    const proposal = { steps: [{ action: 'instance.restart', target, value: null }], clears: null, reason: null };
+    timer.setAt(fault.atMs + proposesAfterMs, () => {
+      const incident = api()
+        .knowledge()
+        .incidents.values()
+        .find(({ resolvedAtMs, openedAtMs }) => resolvedAtMs === null && openedAtMs >= fault.atMs);
+      void api().submit({
+        idempotencyKey: fault.id,
+        person: { id: 'token:assistant', via: 'scenario' },
+        command: { type: 'propose', incidentId: incident?.id ?? noIncident, origin: 'mcp', dryRun: false, proposal },
+      });
+    });
+  }
+}
