@@ -4,4 +4,4 @@
 export const scorerVersion = 2;
 
 /** Raise it when a seed gives another scenario. */
-export const generatorVersion = 2;
+export const generatorVersion = 3;

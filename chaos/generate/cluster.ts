@@ -118,3 +118,38 @@ export function withEdgeSite(cluster: GeneratedCluster, random: RandomStream): G
     workloads: cluster.workloads.map((workload) => ({ ...workload, site: workload === gateway ? 'edge' : 'site' })),
   };
 }
+
+/** Adds an API with a latency SLO, the store that it calls, and a node to make room. Only requests show a slow service. */
+export function withRequestChain(cluster: GeneratedCluster, random: RandomStream): GeneratedCluster {
+  const api: GeneratedWorkload = {
+    id: 'api',
+    role: 'gateway',
+    site: 'site',
+    replicas: randomIntegerBetween(random, 2, 3),
+    requestsPerS: randomIntegerBetween(random, 20, 60),
+    serviceMs: randomIntegerBetween(random, 5, 15),
+    concurrency: 32,
+    calls: [{ to: 'store', timeout: pickRandom(random, ['1s', '2s', '5s']) }],
+  };
+  const store: GeneratedWorkload = {
+    id: 'store',
+    role: 'storage',
+    site: 'site',
+    replicas: randomIntegerBetween(random, 1, 2),
+    dataStore: true,
+    serviceMs: randomIntegerBetween(random, 2, 8),
+    concurrency: 100,
+  };
+  const slo = {
+    id: 'api-fast',
+    workload: api.id,
+    metric: 'work.latency',
+    below: pickRandom(random, [200, 300, 500]),
+  } as const;
+  return {
+    ...cluster,
+    nodes: [...cluster.nodes, { id: 'node-api', zone: 'zone-1', cpuCores: 8 }],
+    workloads: [...cluster.workloads, api, store],
+    slos: [...(cluster.slos ?? []), slo],
+  };
+}

@@ -1,14 +1,11 @@
 import type { FaultName } from '../../model/incident.ts';
 import type { RandomStream } from '../../twin/kernel/random.ts';
-import { type GeneratedCluster, withBatchJob, withEdgeSite } from './cluster.ts';
+import { type GeneratedCluster, withBatchJob, withEdgeSite, withRequestChain } from './cluster.ts';
 import { pickRandom, randomIntegerBetween, roundToDigits } from './random-values.ts';
-
-/** Generated clusters have no request metrics, by which a slow service is known. */
-export type GeneratedKind = Exclude<FaultName, 'slow-service'>;
 
 export type GeneratedFault = { readonly at: string; readonly kind: FaultName; readonly target: string } & Params;
 type Params = Readonly<Record<string, string | number | boolean>>;
-type TargetKind = 'instance' | 'worker' | 'workers' | 'node' | 'zone' | 'queue' | 'group' | 'job' | 'edge';
+type TargetKind = 'instance' | 'worker' | 'workers' | 'node' | 'zone' | 'queue' | 'group' | 'job' | 'edge' | 'callee';
 
 interface FaultRecipe {
   readonly on: TargetKind;
@@ -26,7 +23,7 @@ const percent = (random: RandomStream, least: number, most: number): string =>
   `${randomIntegerBetween(random, least, most)}%`;
 
 /** How to generate each kind of fault. The type ensures that none is missing. */
-const recipes: Readonly<Record<GeneratedKind, FaultRecipe>> = {
+const recipes: Readonly<Record<FaultName, FaultRecipe>> = {
   'instance-crash': { on: 'instance', endsRatio: 0 },
   'instance-hang': { on: 'instance', endsRatio: 0 },
   'instance-removed': { on: 'workers', endsRatio: 0 },
@@ -76,16 +73,30 @@ const recipes: Readonly<Record<GeneratedKind, FaultRecipe>> = {
   'edge-link-loss': { on: 'edge', endsRatio: 0.7 },
   'job-failed': { on: 'job', endsRatio: 0, params: (random) => ({ attempts: pickRandom(random, [1, 1, 2, 3]) }) },
   'job-late': { on: 'job', endsRatio: 0, params: (random) => ({ factor: factor(random, 4, 20) }) },
+  'slow-service': {
+    on: 'callee',
+    endsRatio: 0.5,
+    params: (random) => ({ factor: 1, delay: `${randomIntegerBetween(random, 200, 1_500)}ms` }),
+  },
 };
 
+const allKinds = Object.keys(recipes) as FaultName[];
+/** These replace their share of the other kinds' draws, so that adding one leaves most seeds' scenarios as they are. */
+const laterKinds: readonly FaultName[] = ['slow-service'];
+const firstKinds = allKinds.filter((kind) => !laterKinds.includes(kind));
+
 /** One to three faults on different targets, in the order in which they begin, and the cluster with what they need. */
-export function generateFaults(random: RandomStream, base: GeneratedCluster) {
-  const drawKind = () => pickRandom(random, Object.keys(recipes) as GeneratedKind[]);
+export function generateFaults(random: RandomStream, laterRandom: RandomStream, base: GeneratedCluster) {
+  const drawKind = () => {
+    const replacement = pickRandom(laterRandom, allKinds);
+    return laterKinds.includes(replacement) ? replacement : pickRandom(random, firstKinds);
+  };
   const kinds = Array.from({ length: pickRandom(random, [1, 1, 1, 2, 2, 3]) }, drawKind);
   const needs = (target: TargetKind) => kinds.some((kind) => recipes[kind].on === target);
   let cluster = base;
   if (needs('job')) cluster = withBatchJob(cluster, random);
   if (needs('edge')) cluster = withEdgeSite(cluster, random);
+  if (needs('callee')) cluster = withRequestChain(cluster, random);
   const faults: GeneratedFault[] = [];
   let atS = randomIntegerBetween(random, 5 * 60, 10 * 60);
   for (const kind of kinds) {
@@ -101,7 +112,7 @@ export function generateFaults(random: RandomStream, base: GeneratedCluster) {
 export function generateFault(
   random: RandomStream,
   cluster: GeneratedCluster,
-  kind: GeneratedKind,
+  kind: FaultName,
   atS: number,
   others: readonly GeneratedFault[],
 ): GeneratedFault | null {
@@ -146,6 +157,8 @@ function targetsOf(
       return idsOf(jobs);
     case 'edge':
       return idsOf(sites.filter((site) => site.kind === 'edge'));
+    case 'callee':
+      return workloads.flatMap(({ calls = [] }) => calls.map(({ to }) => to));
     case 'group':
       return idsOf(replicaGroups);
   }

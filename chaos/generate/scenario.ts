@@ -28,7 +28,9 @@ export function generateScenario(seed: number, metrics?: Scenario['metrics']): G
   const random = streams.of('generate');
   const base = generateCluster(random);
   const { cluster, faults: drawn } =
-    seed % controlEvery === 0 ? { cluster: base, faults: [] } : generateFaults(random, base);
+    seed % controlEvery === 0
+      ? { cluster: base, faults: [] }
+      : generateFaults(random, streams.of('generate/later-kinds'), base);
   const {
     kind: timeline,
     duration,

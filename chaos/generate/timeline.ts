@@ -1,6 +1,7 @@
+import type { FaultName } from '../../model/incident.ts';
 import type { RandomStream } from '../../twin/kernel/random.ts';
 import type { GeneratedCluster } from './cluster.ts';
-import { type GeneratedFault, type GeneratedKind, generateFault } from './faults.ts';
+import { type GeneratedFault, generateFault } from './faults.ts';
 import { pickRandom, randomIntegerBetween } from './random-values.ts';
 
 /** What happens in a generated scenario. In a `passing` one and in a `day`, all faults end an hour before the run does. */
@@ -17,7 +18,7 @@ const longRuns = { day: { instancesMax: 11, ratio: 0.1 }, passing: { instancesMa
 const deployRatio = 0.5;
 
 /** Faults that tend to be answered with a cordon, added replicas or load shedding. */
-const passingKinds: readonly GeneratedKind[] = [
+const passingKinds: readonly FaultName[] = [
   'slow-node',
   'disk-errors',
   'packet-loss',

@@ -21,7 +21,7 @@ test('a seed always gives the same file, and another seed gives another', () => 
 test('the scenarios change only together with the version of the generator', () => {
   const files = Array.from({ length: 200 }, (_, index) => generateScenario(index + 1).yaml);
   expect(`${generatorVersion}: ${hash('sha256', files.join('')).slice(0, 12)}`).toMatchInlineSnapshot(
-    `"2: 3bb051811272"`,
+    `"3: eef69f33f4eb"`,
   );
 });
 
@@ -41,7 +41,7 @@ test('generated scenarios are valid, have capacity for their load, and vary', ()
   expect(scenarios.flatMap(({ cluster }) => overloadWarnings(cluster))).toEqual([]);
   expect(new Set(scenarios.map(({ faults }) => faults.length))).toEqual(new Set([0, 1, 2, 3, 7]));
   expect(new Set(scenarios.flatMap(({ expect: expected }) => expected.causes.map(({ kind }) => kind)))).toEqual(
-    new Set(simulatedFaultNames.filter((name) => name !== 'slow-service')),
+    new Set(simulatedFaultNames),
   );
   expect(scenarios.flatMap(({ cluster }) => cluster.jobs.map(({ state }) => state))).toContain('in-memory');
   expect(Math.max(...scenarios.map(({ scrapeIntervalMs }) => scrapeIntervalMs!))).toBe(30_000);
@@ -70,4 +70,13 @@ test('some seeds have harmless deploys, and some have faults that end an hour be
       .map(({ atMs, lastsMs }) => atMs + (lastsMs ?? Infinity));
     expect(durationMs - Math.max(...ends)).toBeGreaterThanOrEqual(3_600_000);
   }
+});
+
+test('a slow service comes with an SLO that holds until the fault begins', () => {
+  const world = createSimWorld({ scenario: scenarioOf(88), seed: 1 });
+  expect(world.scenario.faults).toMatchObject([{ kind: 'slow-service', atMs: 330_000 }]);
+  world.runUntilMs(world.startMs + 325_000);
+  expect(world.truth.sloMsLost).toBe(0);
+  world.runUntilMs(world.startMs + 400_000);
+  expect(world.truth.sloMsLost).toBeGreaterThan(60_000);
 });
