@@ -56,7 +56,7 @@ export const formatFigure = (value: number | null) =>
 const rounding = 0.001;
 
 /** States whether the goal is reached. Flags overfitting if held out trails fitted by over 5 % and over one case. */
-export function formatGoalStatus({ heldOut, fitted, goal, lowerIsBetter, oneCase = 0 }: AccuracyFigure): string {
+function formatGoalStatus({ heldOut, fitted, goal, lowerIsBetter, oneCase = 0 }: AccuracyFigure): string {
   if (goal === undefined || heldOut === null || fitted === null) return '';
   const behind = (other: number) => (lowerIsBetter ? heldOut - other : other - heldOut);
   const reach = behind(goal) > 0 ? `missed by ${Number(behind(goal).toPrecision(2))}` : 'reached';

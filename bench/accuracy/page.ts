@@ -6,23 +6,24 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { accuracyChapters } from './chapters/all.ts';
 import type { AccuracyChapter } from './chapters/chapter.ts';
-import { type AccuracyFigure, formatFigure, formatGoalStatus, type HeldOutComparison } from './comparison.ts';
+import { formatFigure, type HeldOutComparison } from './comparison.ts';
 
-const docFile = path.join(import.meta.dirname, '..', '..', 'docs/measurements/accuracy.md');
+const root = path.join(import.meta.dirname, '..', '..');
+const docFile = path.join(root, 'docs/measurements/accuracy.md');
+const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as { version: string };
 const preface = `# Accuracy on labelled public data
 
 **Expect lower scores on your own data.** The algorithms were developed on the files below, and several sets are small. On files that
 were never used in development, root cause analysis, alerting and log parsing all scored clearly lower than they do here.
 
-The table gives a cautious figure for each task that [the command](#reproducing-the-figures) reproduces. The sections have the
-other measures, the source of the data and the limits of each figure.`;
+The table is from version ${version}. The trials of other settings, in the sections below it, are from before 0.3.0.`;
 const method = `## Method
 
 - **Held out**: each file (machine, log system or fault type) is scored with settings that were chosen on the others.
 - **Fitted**: the shipped settings, on the files on which they were chosen.
 - Only numeric settings can be held out. Rules and constants that were written with all files in view inflate both columns; each
   section names them ([ADR 42](../adr/0042-held-out-accuracy.md)).
-- Published results were measured under their authors' conditions. [Feedback](../reference/rules/feedback.md) covers the calibration of stated probabilities.
+- Published results were measured under their authors' conditions.
 
 | Measure | Meaning |
 | --- | --- |
@@ -52,38 +53,27 @@ function wrapped(text = ''): string {
   return text.replace(/(.{1,120})(?: |$)/g, '$1\n').trimEnd();
 }
 
-function section(chapter: AccuracyChapter, comparison: HeldOutComparison | undefined): string[] {
-  const heading = [`## ${chapter.title}`, wrapped(chapter.protocol)];
-  if (comparison === undefined) return [...heading, 'Not measured.'];
-  const rows = comparison.figures.map((one) => [
-    one.name,
-    formatFigure(one.heldOut),
-    formatFigure(one.fitted),
-    formatGoalStatus(one),
-    one.peers,
-  ]);
-  const folds = wrapped(comparison.chosen.join(' '));
-  return [
-    ...heading,
-    table(['Measure', 'Held out', 'Fitted', 'Goal', 'Published or baseline'], rows),
-    wrapped(chapter.heldOut),
-    wrapped(chapter.shortfall),
-    folds && `<details><summary>Settings and results of the folds</summary>\n\n${folds}\n\n</details>`,
-  ];
+function section({ title, protocol, heldOut, shortfall }: AccuracyChapter): string[] {
+  return [`## ${title}`, wrapped(protocol), wrapped(heldOut), wrapped(shortfall)];
 }
 
-function summaryRows({ title, headline }: AccuracyChapter, figures: readonly AccuracyFigure[] = []): string[][] {
-  const figure = figures.find(({ name }) => name === headline?.measure);
-  if (headline === undefined || figure === undefined) return [];
-  const value = figure.heldOut === null ? `${formatFigure(figure.fitted)} (fitted)` : formatFigure(figure.heldOut);
-  return [[headline.task, title.split(':')[0]!, headline.cases, figure.name.split(':')[0]!, value]];
+function figureRows({ title }: AccuracyChapter, comparison: HeldOutComparison | undefined): string[][] {
+  const data = title.replace(/:.*/, '');
+  if (comparison === undefined) return [[data, 'not measured', '', '', '']];
+  return comparison.figures.map(({ name, heldOut, fitted, peers }, index) => [
+    index === 0 ? data : '',
+    name,
+    formatFigure(heldOut),
+    formatFigure(fitted),
+    peers,
+  ]);
 }
 
 function page(comparisons: readonly HeldOutComparison[]): string {
   const byTitle = new Map(comparisons.map((comparison) => [comparison.title, comparison]));
-  const summary = accuracyChapters.flatMap((chapter) => summaryRows(chapter, byTitle.get(chapter.title)?.figures));
-  const sections = accuracyChapters.flatMap((chapter) => section(chapter, byTitle.get(chapter.title)));
-  const parts = [preface, table(['Task', 'Data', 'Cases', 'Measure', 'Result'], summary), method, ...sections];
+  const rows = accuracyChapters.flatMap((chapter) => figureRows(chapter, byTitle.get(chapter.title)));
+  const head = ['Data', 'Measure', 'Held out', 'Fitted', 'Published or baseline'];
+  const parts = [preface, table(head, rows), method, ...accuracyChapters.flatMap(section)];
   return `${parts.filter(Boolean).join('\n\n')}\n`;
 }
 

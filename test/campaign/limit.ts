@@ -1,17 +1,20 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { ChaosAgentKind } from '../../chaos/suite/document.ts';
 import { type ChaosTask, type ChaosTaskResult, chaosWorkerUrl } from '../../chaos/suite/task.ts';
 import { runOnWorkerPool } from '../../chaos/suite/worker-pool.ts';
-import { oraclePage, oracleToleranceMs } from './oracle-page.ts';
+import { recordOracleResults } from './oracle-results.ts';
 import { reportCampaign } from './report.ts';
 
 /*
  * `npm run campaign -- limit [--count N] [--seed S] [--write]` runs the built-in suite at N seeds, with the oracle
  * and with the agent. It fails if any strategy loses less SLO time than the oracle. With --write, it regenerates
- * docs/measurements/oracle.md from the first seed.
+ * oracle-results.json from the first seed.
  */
+
+/** SLO time in ms by which a strategy may beat the oracle, which skips actions that save no more than this. */
+const oracleToleranceMs = 3_000;
 
 const { values } = parseArgs({
   options: {
@@ -41,10 +44,7 @@ const failures = limits.flatMap(
     ];
   },
 );
-if (values.write) {
-  const isFirst = ({ scored }: ChaosTaskResult) => scored.seed === first;
-  writeFileSync(join(root, 'docs/measurements/oracle.md'), oraclePage(limits.filter(isFirst)));
-}
+if (values.write) recordOracleResults(first, limits);
 for (const [i, { scored, log }] of limits.entries()) {
   const lost = [scored.sloMsLostNoAgent, scored.sloMsLostReactive!, agents[i]!.scored.sloMsLost, scored.sloMsLost];
   console.log(`| ${[scored.scenario, ...lost.map((ms) => Math.round(ms / 1000)), log.join('; ')].join(' | ')} |`);

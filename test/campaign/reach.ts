@@ -4,20 +4,19 @@
  * The oracle is slow, so its actions are read from docs/measurements/oracle.md, which `campaign:limit --write` records
  * from the same seed.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+
 import { parseArgs } from 'node:util';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { runWithoutAgent } from '../../chaos/suite/baseline.ts';
 import { brokenInvariants } from '../../chaos/suite/invariants.ts';
 import { parseDurationMs } from '../../config/units.ts';
-import { packageRoot } from '../../daemon/agent-files.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { CandidateAction } from '../../model/proposal.ts';
 import { signalTraits } from '../../model/signal.ts';
 import { sloLossSampleIntervalMs } from '../../sim/truth.ts';
 import { builtInScenario } from '../investigations/simulated.ts';
+import { readOracleResults } from './oracle-results.ts';
 import { approver, ProposalRun, proposer } from './proposal-run.ts';
 
 const goal = 0.9;
@@ -41,19 +40,16 @@ interface OracleAction {
   hasSucceeded: boolean;
 }
 
-const page = readFileSync(join(packageRoot(), 'docs/measurements/oracle.md'), 'utf8');
-const seed = Number(/Seed (\d+)\./.exec(page)![1]);
+const { seed, results: oracleResults } = readOracleResults();
 /** The scenarios in which the oracle acts and then loses no SLO time. */
 const fixable = new Map(
-  page
-    .split('\n')
-    .map((line) => line.split('|').map((cell) => cell.trim()))
-    .filter((cells) => cells.length === 7 && cells[4] === 'none')
-    .map((cells) => [cells[1]!, cells[5]!] as const),
+  Object.entries(oracleResults)
+    .filter(([, { sloMsLost }]) => sloMsLost === 0)
+    .map(([scenario, { log }]) => [scenario, log] as const),
 );
 
-function actionsIn(actionLog: string): OracleAction[] {
-  return actionLog.split('<br>').map((line) => {
+function actionsIn(actionLog: readonly string[]): OracleAction[] {
+  return actionLog.map((line) => {
     const [action = '', target = '', param, value] = line.split(': ')[1]!.split(' ');
     // Playbooks start a stopped instance by restarting it.
     const named = action === 'instance.start' ? 'instance.restart' : action;

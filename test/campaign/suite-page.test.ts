@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ChaosRunOutput } from '../../chaos/suite/document.ts';
+import { readOracleResults } from './oracle-results.ts';
 import { suitePage } from './suite-page.ts';
 
 const docs = join(import.meta.dirname, '..', '..', 'docs', 'measurements');
@@ -29,8 +30,8 @@ test('docs/measurements/chaos.md explains every scenario in which the agent fall
 
 test('regenerating the table preserves the rest of the document', () => {
   const nothing = { agent: 'homeostat', runs: [], summary: {} } as unknown as ChaosRunOutput;
-  const written = suitePage(page, [nothing], read('oracle.md'));
+  const written = suitePage(page, [nothing], readOracleResults());
   expect(written.startsWith(page.slice(0, page.indexOf('<!-- Written by')))).toBe(true);
   expect(written.endsWith(reasons)).toBe(true);
-  expect(() => suitePage('# Lost', [], '')).toThrow('has no lines');
+  expect(() => suitePage('# Lost', [], readOracleResults())).toThrow('has no lines');
 });

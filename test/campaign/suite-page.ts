@@ -3,6 +3,7 @@ import { scoreVersionsText } from '../../chaos/suite/report.ts';
 import type { ChaosRunScore } from '../../chaos/suite/score.ts';
 import { markdownTable } from '../../tools/reference/markdown.ts';
 import { sloLossText } from '../../views/html/loss-bars.ts';
+import type { OracleResults } from './oracle-results.ts';
 
 /** The part of docs/measurements/chaos.md between these markers is generated; the explanations around it are not. */
 const marks = ['<!-- Written by npm run campaign -- suite. -->', '<!-- Until here. -->'] as const;
@@ -11,23 +12,16 @@ const marks = ['<!-- Written by npm run campaign -- suite. -->', '<!-- Until her
  * Returns docs/measurements/chaos.md with the measured results of the suite.
  * @param documents the output of `chaos run -o json`, in one or more parts; the last run of each scenario and seed
  * counts
- * @param oraclePage docs/measurements/oracle.md, which gives the best achievable results
  * @throws if the markers are missing
  */
-export function suitePage(page: string, documents: readonly ChaosRunOutput[], oraclePage: string): string {
+export function suitePage(page: string, documents: readonly ChaosRunOutput[], oracle: OracleResults): string {
   const [from, to] = marks.map((mark) => page.indexOf(mark)) as [number, number];
   if (from < 0 || to < from)
     throw new Error(`docs/measurements/chaos.md has no lines "${marks.join('" and "')}" any more`);
   const latest = new Map(documents.flatMap(({ runs }) => runs.map((run) => [`${run.scenario} ${run.seed}`, run])));
   const runs = [...latest.values()].toSorted((a, b) => (a.scenario < b.scenario ? -1 : 1));
-  const written = [marks[0], summary(runs), suiteTable(runs, limitsIn(oraclePage)), ''].join('\n\n');
+  const written = [marks[0], summary(runs), suiteTable(runs, oracle), ''].join('\n\n');
   return `${page.slice(0, from)}${written}${page.slice(to)}`;
-}
-
-/** The SLO time that the oracle lost, as formatted text, by scenario. */
-function limitsIn(oraclePage: string): ReadonlyMap<string, string> {
-  const rows = oraclePage.split('\n').map((line) => line.split(' | '));
-  return new Map(rows.flatMap((cells) => (cells.length === 5 ? [[cells[0]!.replace('| ', ''), cells[3]!]] : [])));
 }
 
 function summary(runs: readonly ChaosRunScore[]): string {
@@ -49,21 +43,22 @@ function summary(runs: readonly ChaosRunScore[]): string {
   ].join('\n')}`;
 }
 
-function suiteTable(runs: readonly ChaosRunScore[], limits: ReadonlyMap<string, string>): string {
+/** Lists the scenarios in which the agent lost time, named inexact causes or left the fault. */
+function suiteTable(runs: readonly ChaosRunScore[], oracle: OracleResults): string {
   const rows = [...Map.groupBy(runs, (run) => run.scenario)].flatMap(([scenario, own]) => {
     if (own[0]!.mitigated === null) return [];
+    if (own.every((run) => run.sloMsLost === 0 && run.causesExact && run.mitigated)) return [];
     const mean = (of: (run: ChaosRunScore) => number | null) =>
       sloLossText(Math.round(own.reduce((total, run) => total + (of(run) ?? 0), 0) / own.length));
-    const noAgent = mean((run) => run.sloMsLostNoAgent);
+    const best = oracle.results[scenario];
     const all = (of: (run: ChaosRunScore) => boolean | null) => (own.every(of) ? 'yes' : 'no');
     return [
       [
         scenario,
-        noAgent,
+        mean((run) => run.sloMsLostNoAgent),
         mean((run) => run.sloMsLostReactive),
         mean((run) => run.sloMsLost),
-        // If the oracle takes no action, its loss equals that with no agent.
-        limits.get(scenario) ?? noAgent,
+        best === undefined ? '-' : sloLossText(best.sloMsLost),
         all((run) => run.causesExact),
         all((run) => run.mitigated),
       ],

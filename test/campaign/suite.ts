@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChaosRunOutput } from '../../chaos/suite/document.ts';
+import { readOracleResults } from './oracle-results.ts';
 import { suitePage } from './suite-page.ts';
 
 /*
@@ -16,5 +17,5 @@ if (files.length === 0) {
 const docs = join(import.meta.dirname, '..', '..', 'docs', 'measurements');
 const page = join(docs, 'chaos.md');
 const documents = files.map((file) => JSON.parse(readFileSync(file, 'utf8')) as ChaosRunOutput);
-writeFileSync(page, suitePage(readFileSync(page, 'utf8'), documents, readFileSync(join(docs, 'oracle.md'), 'utf8')));
+writeFileSync(page, suitePage(readFileSync(page, 'utf8'), documents, readOracleResults()));
 console.log(`wrote ${page}`);

@@ -18,8 +18,6 @@ export interface AccuracyChapter {
   /** Name of the data set, as given to `--only`. */
   readonly task: string;
   readonly title: string;
-  /** Row in the summary table. Set on the chapter that has the most conservative figure for its task. */
-  readonly headline?: { readonly task: string; readonly measure: string; readonly cases: string };
   /** Where the data comes from, and how it is scored. */
   readonly protocol: string;
   readonly scorer: string;
