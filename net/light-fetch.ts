@@ -25,7 +25,8 @@ export async function lightFetch(url: string, { body, signal, ...options }: Ligh
     throw new TypeError('fetch failed', { cause: isClosed ? new Error('other side closed') : error });
   };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const request = send(url, { ...options, signal: signal ?? undefined, timeout: silenceMsMax }, resolve);
+    // No pool: an event stream answers `keep-alive` even to a request that closes the connection.
+    const request = send(url, { ...options, agent: false, signal: signal ?? undefined, timeout: silenceMsMax }, resolve);
     request.on('timeout', () => request.destroy(new Error('timed out')));
     request.on('error', reject).end(body);
   }).catch(fail);
