@@ -1,3 +1,4 @@
+import { outcomeReason } from './outcome-reason.ts';
 import { t, term } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { DecisionView } from './decision.ts';
@@ -29,13 +30,13 @@ export function requestProgressOf({
   if (outcome !== null)
     return progress(
       'ended',
-      outcomeText(outcome),
+      outcome.undone === 'not-needed' ? outcomeReason(outcome) : outcomeText(outcome),
       ...said
         .slice(0, 3)
         .map((check) => t`expected ${check.said}; measured ${check.was}${expectationMetSuffix(check.hit)}`),
     );
   if (state === 'acting' || state === 'verifying') return progress('running', t`The measured result follows here.`);
-  if (approval?.state === 'requested') return progress('waiting');
+  if (approval?.state === 'requested') return { ...progress('waiting'), title: t`${id} waits for approval: ${card?.title ?? ''}` };
   if (approval?.state === 'approved')
     return verdict?.effect === 'deny' ? progress('held', verdict.why) : progress('waiting');
   const refusal = approval?.answers.find(({ answer }) => answer === 'deny');

@@ -110,6 +110,15 @@ test('an order after which the cluster gets worse is undone, and the thread is t
   expect(thread.text()).toMatch(/D-1 failed.*undone/s);
 });
 
+test('a spare replica joins the incident of its workload, and is kept although the fault lasts', async () => {
+  await start(askPolicy, '[{ at: 20s, kind: instance-crash, target: worker-3 }]');
+  await chat.untilApprovalRequested();
+  const thread = await order('scale worker to 7');
+  await thread.say('approve');
+  await chat.runForMs(60_000);
+  expect(knowledge().decisions.get('D-2')?.outcome).toMatchObject({ incidentId: 'INC-0001', result: 'succeeded' });
+});
+
 test('a reply survives a rate limit, and a failed group look-up is not taken for a missing right', async () => {
   await start();
   chat.slack.tooFast.set('chat.postMessage', 2);

@@ -1,3 +1,4 @@
+import { scaledValueOf } from '../../model/actions/workload.ts';
 import { allEntities, findEntities } from '../../agent/monitor/find-entities.ts';
 import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import { closestMatch } from '../../config/closest-match.ts';
@@ -56,8 +57,9 @@ function builtInStep(
     return refuseLine('usage', why, owner ? [renamed(read, owner)] : []);
   }
   const { replicas: value = null } = read.args;
-  const { desired = 0, previousVersion } = workloads.get(target.id) ?? {};
-  if (action === 'workload.rollback' && previousVersion == null)
+  const workload = workloads.get(target.id);
+  const desired = workload ? scaledValueOf(workload) : 0;
+  if (action === 'workload.rollback' && workload?.previousVersion == null)
     return refuseLine('no-effect', t`The agent knows no earlier version of ${target.id}.`);
   // Scaling to the declared count does replace an instance that was removed.
   const isComplete = (instancesOfWorkload.get(target.id)?.length ?? 0) >= desired;
@@ -115,6 +117,8 @@ function declaredStep(read: ReadArguments, { status }: CommandContext): Proposed
     .replace(/^custom\./, '')
     .slice(0, 80);
   const action = declared.find((known) => known.name === typed);
+  // Offering the line without its loose words would offer the defaults instead of what was meant.
+  if (action?.params.length && read.loose.length > 0) return refuseLine('usage', t`Usage: ${declaredActionUsage(action)}.`);
   if (action) return { action: `custom.${typed}`, target: on ?? action.workload, value: values.join(',') || null };
   const near = closestMatch(
     typed,

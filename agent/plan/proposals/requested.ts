@@ -26,12 +26,16 @@ export function restartsInTurn(
 
 const allReady = 'workload.ready(target.workload) >= workload.desired(target.workload)';
 
-function effectConditionsOf(action: ActionSpec): string[] {
+function effectConditionsOf({ topology }: ProposalContext, action: ActionSpec): string[] {
   switch (action.name) {
     case 'instance.restart':
       return ['instance.ready(target)'];
-    case 'workload.scale':
-      return [`workload.desired(target.workload) == ${action.params.to}.0`, allReady];
+    case 'workload.scale': {
+      const { to } = action.params;
+      // Scaling does not repair the replicas that are down already.
+      const down = topology.instancesOfWorkload.get(action.target.id)?.filter((member) => !isInstanceReady(member)).length ?? 0;
+      return [`workload.scaledTo(target.workload) == ${to}.0`, `workload.ready(target.workload) >= ${Math.max(to - down, Math.sign(to))}.0`];
+    }
     case 'workload.restart':
     case 'workload.rollback':
       return ['workload.rollout(target.workload) == "done"', allReady];
@@ -43,7 +47,7 @@ function effectConditionsOf(action: ActionSpec): string[] {
 }
 
 /** Verifies a step by its own effect. A playbook's expectations and prediction are about a fault. */
-export function verifiedByEffect(candidate: CandidatePlanStep): CandidatePlanStep {
-  const expect = effectConditionsOf(candidate.step.action);
+export function verifiedByEffect(context: ProposalContext, candidate: CandidatePlanStep): CandidatePlanStep {
+  const expect = effectConditionsOf(context, candidate.step.action);
   return expect.length === 0 ? candidate : { ...candidate, step: { ...candidate.step, expect, predict: null } };
 }
