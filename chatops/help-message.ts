@@ -1,3 +1,4 @@
+import { orderExamples } from '../views/commands/order-wording.ts';
 import { t, term, translated } from '../model/messages/language.ts';
 import type { AgentStatus } from '../views/agent-api.ts';
 import { declaredActionUsage } from '../views/commands/order.ts';
@@ -21,7 +22,7 @@ export function chatHelpMessage(about: string, { declaredActions = [] }: AgentSt
       .join(', ');
   return {
     ...textChatMessage(t`Homeostat commands`, [
-      t`Say what you want done: ${['restart api', 'scale worker to 6', 'roll back api', 'drain node-2', ...declared.slice(0, 3)].join(' | ')}`,
+      t`Say what you want done: ${[...orderExamples(), ...declared.slice(0, 3)].join(', ')}`,
       t`Examples: approve D-12 | ack 42 | hold broker-2 for 2h because disk swap | help hold`,
       t`and any question, in English or Korean: why is orders late?`,
     ]),

@@ -1,8 +1,8 @@
-import { outcomeReason } from './outcome-reason.ts';
 import { t, term } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { DecisionView } from './decision.ts';
 import { expectationMetSuffix } from './format-amounts.ts';
+import { outcomeReason } from './outcome-reason.ts';
 import { outcomeText } from './record-line.ts';
 
 /** What to tell the person who asked for a plan. It is told once for each stage. */
@@ -36,7 +36,8 @@ export function requestProgressOf({
         .map((check) => t`expected ${check.said}; measured ${check.was}${expectationMetSuffix(check.hit)}`),
     );
   if (state === 'acting' || state === 'verifying') return progress('running', t`The measured result follows here.`);
-  if (approval?.state === 'requested') return { ...progress('waiting'), title: t`${id} waits for approval: ${card?.title ?? ''}` };
+  if (approval?.state === 'requested')
+    return { ...progress('waiting'), title: t`${id} waits for approval: ${card?.title ?? ''}` };
   if (approval?.state === 'approved')
     return verdict?.effect === 'deny' ? progress('held', verdict.why) : progress('waiting');
   const refusal = approval?.answers.find(({ answer }) => answer === 'deny');

@@ -1,3 +1,4 @@
+import { orderExamples } from '../../views/commands/order-wording.ts';
 import { phrase, t, translated } from '../../model/messages/language.ts';
 import { type DetailBlock, detailBlockLines, detailBlockRow } from './blocks.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
@@ -44,8 +45,8 @@ function keyBlock(title: string, entries: readonly KeyBinding[]): DetailBlock {
 
 const ordersBlock = (): DetailBlock => ({
   title: t`PROPOSE A CHANGE`,
-  rows: [':restart api', ':scale worker to 6', ':roll back api', ':drain node-2', ':run ACTION'].map((order) =>
-    detailBlockRow(0, styledSpan(order, 'accent')),
+  rows: orderExamples().map((order) =>
+    detailBlockRow(0, styledSpan(`:${order}`, 'accent')),
   ),
 });
 

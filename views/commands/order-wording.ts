@@ -1,3 +1,4 @@
+import { t } from '../../model/messages/language.ts';
 import type { CommandContext } from './resolve.ts';
 import { commandNamed, isOrder } from './table.ts';
 
@@ -38,6 +39,10 @@ export function inOrderGrammar(text: string, context: CommandContext): string {
   const entry = commandNamed(firstWordOf(line));
   return entry && isOrder(entry) ? line + reason.join('') : text;
 }
+
+/** For help texts. The translations are orders too. */
+export const orderExamples = (): string[] =>
+  t`restart api, scale worker to 6, roll back api, drain node-2, run ACTION`.split(', ');
 
 const firstWordOf = (line: string) => line.replace(/ .*/, '').toLowerCase();
 

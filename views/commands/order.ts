@@ -1,7 +1,7 @@
-import { scaledValueOf } from '../../model/actions/workload.ts';
 import { allEntities, findEntities } from '../../agent/monitor/find-entities.ts';
 import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import { closestMatch } from '../../config/closest-match.ts';
+import { scaledValueOf } from '../../model/actions/workload.ts';
 import type { ActionName } from '../../model/actions.ts';
 import type { AgentCommand } from '../../model/command.ts';
 import { type EntityKind, type EntityRef, entityKey, noIncident } from '../../model/entity.ts';
@@ -118,7 +118,8 @@ function declaredStep(read: ReadArguments, { status }: CommandContext): Proposed
     .slice(0, 80);
   const action = declared.find((known) => known.name === typed);
   // Offering the line without its loose words would offer the defaults instead of what was meant.
-  if (action?.params.length && read.loose.length > 0) return refuseLine('usage', t`Usage: ${declaredActionUsage(action)}.`);
+  if (action?.params.length && read.loose.length > 0)
+    return refuseLine('usage', t`Usage: ${declaredActionUsage(action)}.`);
   if (action) return { action: `custom.${typed}`, target: on ?? action.workload, value: values.join(',') || null };
   const near = closestMatch(
     typed,

@@ -1,3 +1,4 @@
+import { orderExamples } from '../../views/commands/order-wording.ts';
 import type { InvestigationAnswer } from '../../model/investigation.ts';
 import { t } from '../../model/messages/language.ts';
 import { type AnswerRow, answerParts } from '../../views/ask/answer-parts.ts';
@@ -16,7 +17,7 @@ function inquiryForm(name: 'ask' | 'logs', fields: Html, label: string): Html {
 export function askScreen({ about, status }: WebScreenProps): Html {
   const fields = html`<input name="text" value="${about}" required maxlength="500" aria-keyshortcuts="/" aria-label="${t`Your question`}" placeholder="${t`What is wrong?`}">
 <label><input type="checkbox" name="follows"> ${t`Follow up`}</label>`;
-  return html`${headlineHtml(t`Ask about the cluster`)}<p class="lead">${t`Why, what if, who, where, how much, what is allowed, what to do. A question changes nothing.`}<br>${t`Say what you want done: ${'restart api, scale worker to 6, roll back api, drain node-2'}`}</p>${inquiryForm('ask', fields, t`Ask`)}${commandListHtml(status)}`;
+  return html`${headlineHtml(t`Ask about the cluster`)}<p class="lead">${t`Why, what if, who, where, how much, what is allowed, what to do. A question changes nothing.`}<br>${t`Say what you want done: ${orderExamples().join(', ')}`}</p>${inquiryForm('ask', fields, t`Ask`)}${commandListHtml(status)}`;
 }
 
 export function logsScreen({ about }: WebScreenProps): Html {

@@ -75,7 +75,12 @@ export function compileProposal(
     all.every(({ step }) => step.action.name === 'workload.scale' || step.action.name === 'node.drain') &&
     !joined.signals.some(isServiceSymptom);
   return isPrecaution || joined.signals.length === 0
-    ? planOfCandidates({ ...joined, signals: [] }, all.map((step) => verifiedByEffect(context, step)), proposal, proposer)
+    ? planOfCandidates(
+        { ...joined, signals: [] },
+        all.map((step) => verifiedByEffect(context, step)),
+        proposal,
+        proposer,
+      )
     : planOfCandidates(joined, all, proposal, proposer);
 }
 

@@ -33,8 +33,12 @@ function effectConditionsOf({ topology }: ProposalContext, action: ActionSpec): 
     case 'workload.scale': {
       const { to } = action.params;
       // Scaling does not repair the replicas that are down already.
-      const down = topology.instancesOfWorkload.get(action.target.id)?.filter((member) => !isInstanceReady(member)).length ?? 0;
-      return [`workload.scaledTo(target.workload) == ${to}.0`, `workload.ready(target.workload) >= ${Math.max(to - down, Math.sign(to))}.0`];
+      const down =
+        topology.instancesOfWorkload.get(action.target.id)?.filter((member) => !isInstanceReady(member)).length ?? 0;
+      return [
+        `workload.scaledTo(target.workload) == ${to}.0`,
+        `workload.ready(target.workload) >= ${Math.max(to - down, Math.sign(to))}.0`,
+      ];
     }
     case 'workload.restart':
     case 'workload.rollback':
