@@ -41,8 +41,13 @@ export function inOrderGrammar(text: string, context: CommandContext): string {
 }
 
 /** For help texts. The translations are orders too. */
-export const orderExamples = (): string[] =>
-  t`restart api, scale worker to 6, roll back api, drain node-2, run ACTION`.split(', ');
+export const orderExamples = (): string[] => [
+  t`restart api`,
+  t`scale worker to 6`,
+  t`roll back api`,
+  t`drain node-2`,
+  t`run ACTION`,
+];
 
 const firstWordOf = (line: string) => line.replace(/ .*/, '').toLowerCase();
 

@@ -6,8 +6,11 @@ export const orderTexts = {
   '{0} waits for approval: {1}': '{0} 승인 대기: {1}',
   'Nothing has changed yet: {0}.': '아직 아무것도 바뀌지 않았습니다. {0}.',
   '{0} is still open; see: homeostat why {1}': '{0} 계획은 아직 끝나지 않았습니다. 확인: homeostat why {1}',
-  'restart api, scale worker to 6, roll back api, drain node-2, run ACTION':
-    'api 재시작, worker 6개로 늘려줘, api 롤백, node-2 드레인, ACTION 실행',
+  'restart api': 'api 재시작',
+  'scale worker to 6': 'worker 6개로 늘려줘',
+  'roll back api': 'api 롤백',
+  'drain node-2': 'node-2 드레인',
+  'run ACTION': 'ACTION 실행',
   'PROPOSE A CHANGE': '변경 제안',
   'To act on the cluster, use restart, scale, rollback, drain or run, or propose a step from "{0}".':
     '클러스터에 조치하려면 restart, scale, rollback, drain, run 명령을 쓰거나 "{0}"에서 단계를 골라 제안하세요.',

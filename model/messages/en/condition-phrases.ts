@@ -61,6 +61,7 @@ export const valuePhrases: Readonly<Record<string, readonly [text: string, unit?
   'group.spare': [phrase('the quorum has {0} to spare')],
   'node.carries': [phrase('it has {0} left to move')],
   'workload.desired': [phrase('it is scaled to {0}')],
+  'workload.scaledTo': [phrase('it is scaled to {0}')],
   'pool.desired': [phrase('it is scaled to {0}')],
   'workload.ready': [phrase('it has {0} ready')],
   'pool.ready': [phrase('it has {0} ready')],
