@@ -26,7 +26,8 @@ export async function lightFetch(url: string, { body, signal, ...options }: Ligh
   };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     // No pool: an event stream answers `keep-alive` even to a request that closes the connection.
-    const request = send(url, { ...options, agent: false, signal: signal ?? undefined, timeout: silenceMsMax }, resolve);
+    const connection = { agent: false, signal: signal ?? undefined, timeout: silenceMsMax };
+    const request = send(url, { ...options, ...connection }, resolve);
     request.on('timeout', () => request.destroy(new Error('timed out')));
     request.on('error', reject).end(body);
   }).catch(fail);
