@@ -1,4 +1,3 @@
-import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Evidence, RankedCause } from '../model/incident.ts';
 import { t } from '../model/messages/language.ts';
@@ -6,6 +5,7 @@ import { renderStatement } from '../model/messages/render-statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { Knowledge } from '../views/agent-api.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../views/feedback.ts';
+import { datedDiagnosis } from '../views/incident.ts';
 import type { ChatMessageField } from './message.ts';
 
 /** The evidence for and against the leading cause. */

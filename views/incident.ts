@@ -236,3 +236,5 @@ function decisionEntries(decision: Decision): TimelineEntry[] {
     entries.push({ atMs: outcome.atMs, text: `${id} ${term(outcome.result)}: ${outcomeReason(outcome)}` });
   return entries;
 }
+
+export { datedDiagnosis };

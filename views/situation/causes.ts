@@ -36,9 +36,7 @@ export function causesOf(sources: SituationSources, incidents: readonly Incident
 function leadingCause(sources: SituationSources, incident: Incident): SituationCause {
   const { id, severity, state, pendingRecovery } = incident;
   const cause = titleCauseOf(sources.knowledge, incident);
-  const detail = cause
-    ? evidenceLines(sources, cause, incident.id).slice(0, 2).join('; ')
-    : undiagnosedText(sources, incident);
+  const detail = cause ? firstTwo(evidenceLines(sources, cause, incident.id)) : undiagnosedText(sources, incident);
   return {
     incidentId: id,
     incidentIds: [id],
@@ -51,6 +49,12 @@ function leadingCause(sources: SituationSources, incident: Incident): SituationC
     sinceMs: incident.openedAtMs,
     ...(['will-run-out', 'will-expire'].includes(incident.title.code) && { isPrediction: true }),
   };
+}
+
+/** Two facts of the same time give it once, at the end. */
+function firstTwo([first = '', second]: readonly string[]): string {
+  if (second === undefined) return first;
+  return `${first.replace(/ \([^()]*\)$/, (time) => (second.endsWith(time) ? '' : time))}; ${second}`;
 }
 
 /** A fault that joined the incident of another is younger than that incident. */

@@ -1,4 +1,3 @@
-import { datedDiagnosis } from '../../agent/knowledge/dated-figures.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
 import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/feedback-labels.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
@@ -9,7 +8,7 @@ import { recallAll } from '../../views/agent-api.ts';
 import { recallWithSimilar } from '../../views/ask/similar-incidents.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
-import { appendIncidentResolution } from '../../views/incident.ts';
+import { appendIncidentResolution, datedDiagnosis } from '../../views/incident.ts';
 import { incidentHtmlReport } from '../../views/reporting/incident-sheet.ts';
 import { reportSheetHtml } from '../../views/reporting/sheet.ts';
 import { weeklyReport } from '../../views/reporting/week.ts';
