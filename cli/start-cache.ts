@@ -21,7 +21,7 @@ export function openStartCache(env: CliIo['env'], programFile: string): StartCac
 
 /** Null unless only this user can use the folder, because its content is run as code. */
 export function privateCacheFolder(env: CliIo['env'], userId = process.getuid?.()): string | null {
-  const folder = join(env.XDG_CACHE_HOME || join(env.HOME ?? '', '.cache'), 'homeostat');
+  const folder = join(env.XDG_CACHE_HOME || join(env.HOME ?? '', '.cache'), 'homeostat-cli');
   if (!isAbsolute(folder)) return null;
   try {
     let existing = folder;

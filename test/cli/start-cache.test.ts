@@ -46,7 +46,7 @@ test('a damaged entry is not used, and a file that became invalid is refused', a
 });
 
 test('only a folder that is private to this user serves as the cache', () => {
-  const [env, folder] = [{ HOME: bench.folder }, join(bench.folder, '.cache/homeostat')];
+  const [env, folder] = [{ HOME: bench.folder }, join(bench.folder, '.cache/homeostat-cli')];
   expect(privateCacheFolder(env, -1)).toBeNull();
   expect(existsSync(folder)).toBe(false);
   expect(privateCacheFolder(env)).toBe(folder);
