@@ -134,3 +134,11 @@ test('the journal alone says who rejected a plan, but not what is safe now', asy
   expect((await stopped.ask(request('who rejected the restart?'))).answer).toMatch(/^token local .*heap dump/);
   expect((await stopped.ask(request('is it safe to restart worker-1?'))).answer).toMatch(/^I cannot tell/);
 });
+
+test.each([
+  ['show the logs of worker 3', 'show the logs of worker-3'],
+  ['why is broker2 down?', 'why is broker-2 down?'],
+  ['게이트웨이 로그 보여줘', 'gateway 로그 보여줘'],
+])('an investigation reads the name in "%s" as a direct answer does', async (loose, exact) => {
+  expect((await ask(loose)).answer).toBe((await ask(exact)).answer);
+});

@@ -6,7 +6,6 @@ import { isHealthyInstance } from './cluster-tools.ts';
 import { type QuestionSlots, readSlots } from './direct/slots.ts';
 import { isInNamespace, isNamespace } from './names.ts';
 import type { QueryContext } from './query-context.ts';
-import { entitiesNamed, nameToken } from './question-names.ts';
 import { isCommonWord, questionSubject } from './question-subject.ts';
 import { incidentEntities, relatedIncidents } from './record-tools.ts';
 import { findIncidentByReference } from './run-tool.ts';
@@ -44,8 +43,6 @@ const intentPatterns: readonly (readonly [ToolName | null, RegExp])[] = [
   ['series', /how (much|high|full)|metric|memory|\bcpu\b|지표|메모리|사용량/],
 ];
 
-const namesMax = 60;
-
 /**
  * Works out what a question is about, using keyword rules.
  * @param before the result for the previous question, reused if this one names no entity or incident
@@ -66,8 +63,7 @@ function focusOf(
   before: QuestionFocus | null,
 ): QuestionFocus {
   const language = answerLanguage(question);
-  const names = (question.match(nameToken) ?? []).slice(0, namesMax);
-  const named = namedIn(question, names, context, slots.namespace);
+  const named = namedIn(question, slots, context);
   const rest = question.replace(named?.name ?? '', '').toLowerCase();
   const wants = intentPatterns.find(([, pattern]) => pattern.test(rest))?.[0] ?? null;
   const nothing = { language, wants, entity: null, incidentId: null, unclear: null } as const;
@@ -140,22 +136,20 @@ interface Named {
  * Finds the entity that a question names. A word that looks like a name (`worker-3`) wins over an ordinary word that
  * happens to match an entity.
  */
-function namedIn(
-  question: string,
-  names: readonly string[],
-  context: QueryContext,
-  explicitNamespace: string | null,
-): Named | null {
-  const { inventory } = context;
+function namedIn(question: string, slots: QuestionSlots, { inventory }: QueryContext): Named | null {
+  const names = [...slots.names.keys()];
   const isPlainlyName = (name: string) => /^[a-z].*-\d+$/i.test(name) || question.includes(`\`${name}\``);
   const subject = questionSubject(question, names);
   const namespaces = names.filter((name) => inventory !== null && isNamespace(inventory, name));
-  const candidates = names
-    .filter((name) => name !== explicitNamespace)
-    .map((name): Named => {
-      const found = entitiesNamed(name, context, explicitNamespace);
-      return { name, found, ...(found.length === 0 && namespaces.includes(name) && { isNamespace: true }) };
-    });
+  const candidates = [...slots.names]
+    .filter(([name]) => name !== slots.namespace)
+    .map(
+      ([name, found]): Named => ({
+        name,
+        found,
+        ...(found.length === 0 && namespaces.includes(name) && { isNamespace: true }),
+      }),
+    );
   const preferences: readonly ((one: Named) => boolean)[] = [
     ({ name }) => isPlainlyName(name),
     ({ name, found }) => name === subject && found.length > 0,
@@ -167,5 +161,5 @@ function namedIn(
     ({ name, isNamespace }) => isNamespace === true && !isCommonWord(name),
   ];
   const [best] = preferences.flatMap((prefers) => candidates.find(prefers) ?? []);
-  return best ?? (explicitNamespace === null ? null : { name: explicitNamespace, found: [], isNamespace: true });
+  return best ?? (slots.namespace === null ? null : { name: slots.namespace, found: [], isNamespace: true });
 }

@@ -1,10 +1,10 @@
 import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
 import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
 import { wellKnownMetric } from '../../../model/metrics.ts';
-import { isNamespace, similarEntityIds } from '../names.ts';
+import { isInNamespace, isNamespace, similarEntityIds } from '../names.ts';
 import type { QueryContext } from '../query-context.ts';
-import { entitiesNamed, namespaceNamedIn, nameToken } from '../question-names.ts';
 import { isCommonWord } from '../question-subject.ts';
+import { resolveEntityName } from '../run-tool.ts';
 import { correctedWord, isQuestionWord, unknownKoreanSubject } from './question-words.ts';
 import { actionWords, kindWords, loanWords, meaningOf, metricWords, paraphrases } from './vocabulary.ts';
 
@@ -13,6 +13,8 @@ export interface QuestionSlots {
   /** In lower case, without courtesies and contractions, and with `@` for each name. */
   readonly text: string;
   readonly entities: readonly EntityRef[];
+  /** Every word that could be a name, with the entities that have it. */
+  readonly names: ReadonlyMap<string, readonly EntityRef[]>;
   readonly namespace: string | null;
   /** An incident's or a decision's id. */
   readonly reference: string | null;
@@ -60,6 +62,7 @@ function readClause(question: string, context: QueryContext, before: EntityRef |
     (typed, name, number) => (!exists(typed) && exists(`${name}-${number}`) ? `${name}-${number}` : typed),
   );
   const namespace = namespaceNamedIn(plain, context);
+  const names = new Map(plain.match(nameToken)?.map((name) => [name, entitiesNamed(name, context, namespace)]));
   const entities = new Map<string, EntityRef>();
   const [references, exact, unknownWords]: [string[], string[], string[]] = [[], [], []];
   const unclear: NonNullable<QuestionSlots['unclear']>[] = [];
@@ -71,7 +74,7 @@ function readClause(question: string, context: QueryContext, before: EntityRef |
     if (word.includes('.') && (wellKnownMetric(word) || Object.hasOwn(actionCatalogue, word))) exact.push(word);
     if (exact.includes(word) || /^\d+\w{0,3}$/.test(word)) return word;
     if (name === namespace && /\b(in|the|namespace|n) '?$/.test(plain.slice(0, at))) return 'namespace';
-    const found = entitiesNamed(name, context, namespace);
+    const found = names.get(name) ?? [];
     // A workload named `events` or `version` must not capture every question with that word.
     const isName =
       !isQuestionWord(word) ||
@@ -102,6 +105,7 @@ function readClause(question: string, context: QueryContext, before: EntityRef |
   return {
     text: refersBack ? text.replace(/^(where \w+) (it|they)\b/, '$1 @') : text,
     entities: refersBack ? [before] : [...entities.values()],
+    names,
     namespace,
     reference: references[0] ?? null,
     actions: actions.length > 0 ? (actions as ActionName[]) : meaningOf(actionWords, text),
@@ -165,4 +169,28 @@ function periodOf(text: string): number | null {
     return (Number(amount) || Number(amounts[amount]) || 1) * minutesOfUnit[unit![0]!]! * 60_000;
   if (/\byesterday\b|어제/.test(text)) return 48 * 3_600_000;
   return /\b(today|tonight|overnight|last night|this morning)\b|오늘|밤사이/.test(text) ? 24 * 3_600_000 : null;
+}
+
+/** Names are told by their Latin letters and digits, because Korean attaches particles to them without a space. */
+const nameToken = /[A-Za-z0-9](?:[\w./:#-]*\w)?/g;
+
+/** The namespace that bounds a question. One that is called a namespace does so even if the agent sees nothing in it. */
+function namespaceNamedIn(question: string, { inventory }: QueryContext): string | null {
+  if (inventory === null) return null;
+  const tokens = (question.match(nameToken) ?? []).filter((token) => token !== 'the');
+  const beside = (offset: number, words: readonly string[]) =>
+    tokens.filter((_, index) => words.includes(tokens[index + offset]?.toLowerCase() ?? ''));
+  const placed = beside(-1, ['in', 'n']);
+  const called = [...beside(1, ['namespace']).filter((name) => placed.includes(name)), ...beside(-1, ['namespace'])];
+  return (
+    [...called, ...placed].find((name) => isNamespace(inventory, name)) ??
+    called.find((name) => !isCommonWord(name) && !isQuestionWord(name.toLowerCase())) ??
+    null
+  );
+}
+
+function entitiesNamed(name: string, context: QueryContext, namespace: string | null): EntityRef[] {
+  const forms = [...new Set([name, name.toLowerCase(), name.toLowerCase().replace(/s$/, '')])];
+  const all = forms.map((form) => resolveEntityName(context, form)).find(({ length }) => length > 0) ?? [];
+  return all.filter((entity) => namespace === null || entity.kind === 'node' || isInNamespace(entity, namespace));
 }
