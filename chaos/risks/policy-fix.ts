@@ -1,9 +1,9 @@
 import { parse } from 'yaml';
+import { workloadNeedingDowntime } from '../../agent/guard/limits/rollouts.ts';
 import type { AgentFiles } from '../../daemon/agent-files.ts';
 import { compileAgentFiles } from '../../daemon/portable-agent-files.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { t } from '../../model/messages/language.ts';
-import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { GuardCheck, Verdict } from '../../model/verdict.ts';
 import type { ClusterSpec } from '../../sim/cluster/spec.ts';
 import type { Fix } from './cluster-fix.ts';
@@ -48,11 +48,13 @@ function lift(
     policy.mode = 'propose';
     return t`set ${'mode: propose'}`;
   }
-  const owner = (target.kind === 'instance' && workloadsOf(cluster, target)[0]?.id) || target.id;
-  if (renderStatement(check.why).includes('limits.allowDowntime') && !policy.limits?.allowDowntime?.includes(owner)) {
-    policy.limits = { ...policy.limits, allowDowntime: [...(policy.limits?.allowDowntime ?? []), owner] };
-    return t`add ${owner} to limits.allowDowntime`;
+  const needsDowntime = workloadNeedingDowntime(check.why);
+  const allowed = policy.limits?.allowDowntime ?? [];
+  if (needsDowntime !== null && !allowed.includes(needsDowntime)) {
+    policy.limits = { ...policy.limits, allowDowntime: [...allowed, needsDowntime] };
+    return t`add ${needsDowntime} to limits.allowDowntime`;
   }
+  const owner = (target.kind === 'instance' && workloadsOf(cluster, target)[0]?.id) || target.id;
   const rule = policy.rules?.find(({ id }) => check.name === `rule.${id}`);
   if (!rule) return null;
   const exception = `action.name != "${name}" || target.${owner === target.id ? 'id' : 'workload'} != ${JSON.stringify(owner)}`;

@@ -65,6 +65,11 @@ export function withDowntimeSetting(why: Statement, loss: WorkloadLoss, context:
   return wouldHelp ? templated(texts.allowDowntime, why, loss.workload.id) : why;
 }
 
+/** The workload that a denial of `withDowntimeSetting` names; null for any other reason. */
+export function workloadNeedingDowntime(why: Statement): string | null {
+  return why.code === 'templated' && why.values.template === texts.allowDowntime ? String(why.values.detail[1]) : null;
+}
+
 /** Adds to a denial the setting that makes a rollout take so many instances. */
 export function withPaceSetting(numbers: Statement, { workload, rollout }: WorkloadLoss): Statement {
   if (!rollout?.pace.setting || rollout.lost === 0) return numbers;

@@ -171,17 +171,15 @@ export function answerChanges(query: RecordQuery): DirectAnswer {
         nowMs - atMs <= (query.backMs ?? dayMs) && isAsked(entity) && (!isDeploy || kind === 'deploy'),
     )
     .map(({ atMs, entity, what, from, to, by, trust }) => {
-      const author = by
-        ? !renderStatement(what).includes(by) && t`by ${by}`
-        : /\bwho|누[가구]/.test(text) && t`author not recorded`;
+      // A reported change is in its sender's words, which may name either already.
+      const names = (name: string) =>
+        what.code === 'quoted' ? String(what.values.text).includes(name) : Object.values(what.values).includes(name);
+      const author = by ? !names(by) && t`by ${by}` : /\bwho|누[가구]/.test(text) && t`author not recorded`;
       const more = [to && `${from ?? '?'} -> ${to}`, author, trust && t`unverified`].filter(Boolean);
       return {
         atMs,
         id: `change:${entityKey(entity)}`,
-        text: [
-          renderStatement(what).includes(entity.id) ? renderStatement(what) : `${entity.id}: ${renderStatement(what)}`,
-          ...more,
-        ].join(', '),
+        text: [names(entity.id) ? renderStatement(what) : `${entity.id}: ${renderStatement(what)}`, ...more].join(', '),
       };
     });
   const own = askedDecisions(query)

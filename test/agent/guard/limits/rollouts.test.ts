@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../../agent/guard/decide.ts';
+import { workloadNeedingDowntime } from '../../../../agent/guard/limits/rollouts.ts';
 import type { Workload } from '../../../../model/inventory.ts';
 import { renderStatement } from '../../../../model/messages/render-statement.ts';
 import type { WorkloadPace } from '../../../../model/rollout-pace.ts';
@@ -116,6 +117,8 @@ test('the only replica is rolled back after an approval, if the policy allows it
   expect(effectOf({ actions: [actionOn('instance.restart', 'gateway-1')] })).toBe('ask');
   const { checks } = decideVerdict(guardInputFor({ actions: [rollback], policy: withLimits() }));
   expect(checks.map(({ why }) => renderStatement(why)).join()).toContain('limits.allowDowntime: [gateway]');
+  expect(checks.map(({ why }) => workloadNeedingDowntime(why))).toContain('gateway');
+  expect(workloadNeedingDowntime({ code: 'quoted', values: { text: 'never set limits.allowDowntime' } })).toBeNull();
 });
 
 test('restarts in turn run after an approval if each step holds the limits', () => {
