@@ -64,9 +64,14 @@ export interface RiskReport {
   readonly horizonMs: number;
 }
 
+/** How much slower a service is played, unless a question says. */
+export const slowdownFactor = 10;
+
 export type WhatIfQuestion =
   /** The load that reaches the entities, or all load if there are none. */
   | { readonly type: 'load'; readonly factor: number; readonly entities: readonly EntityRef[] }
+  /** The workloads take `factor` times as long to answer. */
+  | { readonly type: 'slowdown'; readonly factor: number; readonly entities: readonly EntityRef[] }
   /** The entities are lost together. */
   | { readonly type: 'loss'; readonly entities: readonly EntityRef[] }
   | { readonly type: 'each'; readonly kind: 'instance' | 'node' | 'zone' };

@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { FaultName } from '../../model/incident.ts';
-import type { PlayedFault } from '../../model/risk.ts';
+import { type PlayedFault, slowdownFactor } from '../../model/risk.ts';
 import type { ClusterSpec } from '../../sim/cluster/spec.ts';
 import { workloadsOf } from './cluster-graph.ts';
 
@@ -16,8 +16,6 @@ export interface Experiment extends InjectedFault {
   readonly alike?: readonly string[];
   readonly horizonMs?: number;
 }
-
-const slowdownFactor = 10;
 
 export const faultsOf = (experiment: Experiment): InjectedFault[] => [experiment, ...(experiment.together ?? [])];
 export const targetsOf = (experiment: Experiment): EntityRef[] => faultsOf(experiment).map(({ target }) => target);

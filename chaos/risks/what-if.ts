@@ -43,6 +43,12 @@ function experimentsFor({ scenario: { cluster }, files, graph }: Player, questio
     return faults.some(({ length }) => length === 0) ? [] : atOnce(faults.flat());
   }
   const { entities, factor } = question;
+  if (question.type === 'slowdown') {
+    const isModelled = entities.every(
+      (entity) => entity.kind === 'workload' && workloadsOf(cluster, entity).length > 0,
+    );
+    return isModelled ? atOnce(entities.map((target) => ({ kind: 'slow-service', target, params: { factor } }))) : [];
+  }
   const all = loadSources(cluster);
   const named = all.filter((source) => entities.some(({ kind, id }) => kind === source.kind && id === source.id));
   if (named.length > 0 && named.length === entities.length)

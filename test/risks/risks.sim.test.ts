@@ -217,3 +217,11 @@ test('added replicas are spread as the simulator spreads them, not piled on the 
   const [scheduled] = playerOf(shop.replace('replicas: 3', 'replicas: 6')).scenario.cluster.workloads;
   expect(worker?.instances?.map(({ node }) => node)).toEqual(scheduled?.instances?.map(({ node }) => node));
 });
+
+test('a slower dependency is played with the factor of the question', () => {
+  const slower = (id: string, factor: number) =>
+    answerWhatIf(player, { type: 'slowdown', factor, entities: [{ kind: 'workload', id }] });
+  expect(slower('auth', 2)).toMatchObject({ report: { risks: [], holds: [{ factor: 2 }] } });
+  expect(slower('auth', 200)).toMatchObject({ report: { risks: [{ fault: 'slow-service', factor: 200 }] } });
+  expect(slower('gone', 2).ok).toBe(false);
+});

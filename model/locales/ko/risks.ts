@@ -46,6 +46,8 @@ export const riskTexts: Readonly<Record<string, string>> = {
     '다른 부하, 또는 엔터티나 각 노드의 손실을 시뮬레이션합니다',
   Simulated: '시뮬레이션 결과',
   'See every risk': '모든 위험 보기',
+  'Name a workload, and a factor up to {0}: what if NAME gets 3x slower?':
+    '워크로드와 {0} 이하의 배수를 지정하세요: NAME이 3배 느려지면?',
   'Ask about one change, with a factor: what if the load is 1.5x?':
     '배수를 넣어 한 가지 변화만 질문하세요. 예: 부하가 1.5배가 되면?',
   'No fault that was played breaks an SLO.': '실행한 장애 중 SLO를 위반하는 것은 없습니다.',

@@ -5,7 +5,7 @@ import { anyOf, type Intent } from './intent.ts';
 import * as measurements from './measurements.ts';
 import * as outlook from './outlook.ts';
 import { unknownAnswer } from './query.ts';
-import { answerLoadChange, answerSimulatedLoss } from './simulated.ts';
+import { answerLoadChange, answerSimulatedLoss, answerSlowdown } from './simulated.ts';
 import type { QuestionSlots } from './slots.ts';
 import * as state from './state.ts';
 import { healthyWords, unhealthyWords } from './vocabulary.ts';
@@ -29,6 +29,11 @@ export const aboutTheCluster: readonly Intent[] = [
       /^(what is the )?root cause$|^where is the (problem|issue|fault|trouble)$|^(지금 )?(무슨 일|원인이 ?(뭐|뭔|무엇))/,
     needs: (slots) => !named(slots) && slots.reference === null,
     live: outlook.answerCauses,
+  },
+  {
+    name: 'slowdown',
+    pattern: /^what (\w+ ){0,2}if\b.*(\bslow|\blatency\b.*\b(doubl|tripl))|느려지면|느려진다면/,
+    live: answerSlowdown,
   },
   {
     name: 'load',

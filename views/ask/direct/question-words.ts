@@ -38,7 +38,7 @@ const stems = new Set(
   grow rise increase climb shrink fall decrease trend stable normal usual improve recover clear catch empty end eta forecast expect predict
   log line print accept serve exist cause reason root due tomorrow ignore skip avoid
   way mitigate auto progress underway finish complete share publish enqueue dequeue producers expand enlarge resize extend
-  overloaded sort different fault crashloop crashloopbackoff pick inside`.split(/\s+/),
+  overloaded sort different fault crashloop crashloopbackoff pick inside become became`.split(/\s+/),
 );
 
 /** Only terms with no ordinary word one edit away, so that a correction cannot change the question. */

@@ -1,5 +1,5 @@
 import { t } from '../../../model/messages/language.ts';
-import type { WhatIfQuestion } from '../../../model/risk.ts';
+import { slowdownFactor, type WhatIfQuestion } from '../../../model/risk.ts';
 import { whatIfTexts } from '../../risks/sentences.ts';
 import { askedOfKind, type DirectAnswer, type LiveQuery, unknownAnswer } from './query.ts';
 import { answerLoss } from './what-if.ts';
@@ -7,6 +7,7 @@ import { answerLoss } from './what-if.ts';
 /* What-if questions that the engine of `chaos risks` answers. */
 
 const answerCharsMax = 380;
+const slowdownFactorMax = 1_000;
 
 function simulatedAnswer({ simulated }: LiveQuery, question: WhatIfQuestion): DirectAnswer {
   if (!simulated) return unknownAnswer(t`I cannot tell: that needs a running agent that sees the cluster.`);
@@ -29,7 +30,7 @@ function simulatedAnswer({ simulated }: LiveQuery, question: WhatIfQuestion): Di
 }
 
 /** Null unless the text names one factor beyond doubt. */
-function loadFactorIn(text: string): number | null {
+function factorIn(text: string): number | null {
   if (/\b(drop|fall|fell|decreas|shrink|less|lower|down)|줄|감소/.test(text)) return null;
   const [, to, amount, unit] = /(to )?(?<![\d.,-])(\d+(?:\.\d+)?) ?(x\b|times|배|%|percent)/.exec(text) ?? [];
   if (unit === '%' || unit === 'percent') return (Number(amount) + (to || / of\b/.test(text) ? 0 : 100)) / 100;
@@ -39,7 +40,7 @@ function loadFactorIn(text: string): number | null {
 }
 
 export function answerLoadChange(query: LiveQuery): DirectAnswer {
-  const factor = loadFactorIn(query.text);
+  const factor = factorIn(query.text);
   if (!factor || query.actions !== null || /\b(and|while|without)\b(?! @$)/.test(query.text))
     return unknownAnswer(t`Ask about one change, with a factor: what if the load is 1.5x?`);
   const isNamespace = query.entities.length === 0 && query.namespace !== null;
@@ -48,6 +49,18 @@ export function answerLoadChange(query: LiveQuery): DirectAnswer {
     factor,
     entities: isNamespace ? askedOfKind(query, 'workload') : query.entities,
   });
+}
+
+export function answerSlowdown(query: LiveQuery): DirectAnswer {
+  const { entities } = query;
+  const text = query.text.replace(/\bslow\w*( down)?/, '');
+  const factor = /\d|\b(times|half|twice|doubl|tripl)|배/.test(text) ? factorIn(text) : slowdownFactor;
+  const isSingle =
+    query.actions === null && !/\b(and|while|without|not|less|traffic|load)\b/.test(text.replaceAll('@ and @', '@'));
+  const namesWorkloads = entities.length > 0 && entities.every(({ kind }) => kind === 'workload');
+  return factor !== null && factor > 1 && factor <= slowdownFactorMax && isSingle && namesWorkloads
+    ? simulatedAnswer(query, { type: 'slowdown', factor, entities })
+    : unknownAnswer(t`Name a workload, and a factor up to ${slowdownFactorMax}: what if NAME gets 3x slower?`);
 }
 
 /** What stops is a fact of the inventory. Whether an SLO then breaks is simulated. */
