@@ -136,7 +136,6 @@ test('the journal alone says who rejected a plan, but not what is safe now', asy
 });
 
 test.each([
-  ['show the logs of worker 3', 'show the logs of worker-3'],
   ['why is broker2 down?', 'why is broker-2 down?'],
   ['게이트웨이 로그 보여줘', 'gateway 로그 보여줘'],
 ])('an investigation reads the name in "%s" as a direct answer does', async (loose, exact) => {

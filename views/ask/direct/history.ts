@@ -171,9 +171,9 @@ export function answerChanges(query: RecordQuery): DirectAnswer {
         nowMs - atMs <= (query.backMs ?? dayMs) && isAsked(entity) && (!isDeploy || kind === 'deploy'),
     )
     .map(({ atMs, entity, what, from, to, by, trust }) => {
-      // A reported change is in its sender's words, which may name either already.
-      const names = (name: string) =>
-        what.code === 'quoted' ? String(what.values.text).includes(name) : Object.values(what.values).includes(name);
+      // A reported change is free text, which may name either already. So is any change in an old journal.
+      const isFreeText = typeof what === 'string' || what.code === 'quoted';
+      const names = (name: string) => (isFreeText ? renderStatement(what) : Object.values(what.values)).includes(name);
       const author = by ? !names(by) && t`by ${by}` : /\bwho|누[가구]/.test(text) && t`author not recorded`;
       const more = [to && `${from ?? '?'} -> ${to}`, author, trust && t`unverified`].filter(Boolean);
       return {
