@@ -10,7 +10,7 @@ import { parameterRanges } from '../agent/plan/proposals/custom-moves.ts';
 import { canRunCommand, groupsOfOperator, roleOfOperator } from '../agent/policy/authorization.ts';
 import { policyOfTeam } from '../agent/policy/domain-policy.ts';
 import type { Clock, PagedGroup } from '../agent/ports.ts';
-import type { AgentShell } from '../agent/shell-types.ts';
+import type { AgentShell } from '../agent/shell.ts';
 import { type InvestigationOptions, Investigations, type InvestigatorAgentApi } from '../investigate/investigations.ts';
 import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { Inventory } from '../model/inventory.ts';

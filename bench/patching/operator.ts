@@ -1,6 +1,6 @@
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { lastRollout } from '../../agent/knowledge/rollouts.ts';
-import type { AgentShell } from '../../agent/shell-types.ts';
+import type { AgentShell } from '../../agent/shell.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';
 import type { SimNode } from '../../sim/cluster/instance.ts';
 import type { PackageRelease } from '../../sim/cluster/package-spec.ts';

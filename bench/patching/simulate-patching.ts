@@ -2,7 +2,7 @@ import { emptyLoadHistory, LoadForecast, loadForecastIntervalMs } from '../../ag
 import { lastRollout } from '../../agent/knowledge/rollouts.ts';
 import { hostLoadHistoryKey } from '../../agent/patching/load.ts';
 import type { Journal } from '../../agent/ports.ts';
-import type { AgentShell } from '../../agent/shell-types.ts';
+import type { AgentShell } from '../../agent/shell.ts';
 import { attachAgentToSimulation } from '../../chaos/run.ts';
 import { dayMs, hourMs, minuteMs } from '../../model/time.ts';
 import { loadFactorAt } from '../../sim/cluster/load.ts';

@@ -12,8 +12,7 @@ import type {
   NotificationMessage,
   Timer,
 } from '../../agent/ports.ts';
-import { createAgentShell } from '../../agent/shell.ts';
-import type { AgentShell } from '../../agent/shell-types.ts';
+import { type AgentShell, createAgentShell } from '../../agent/shell.ts';
 import { busyLoopSource } from '../../agent/step-limiter.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { simActuator, simIntegrationCapabilities } from '../../sim/adapters/actuator.ts';

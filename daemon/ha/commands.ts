@@ -1,6 +1,6 @@
 import type { AgentState } from '../../agent/agent-state.ts';
 import { canRunCommand, roleOfOperator } from '../../agent/policy/authorization.ts';
-import type { AgentShell } from '../../agent/shell-types.ts';
+import type { AgentShell } from '../../agent/shell.ts';
 import type { CommandRequest, CommandResult } from '../../model/command.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';

@@ -2,8 +2,7 @@ import { type AgentOptions, type AgentState, createAgentState } from '../../agen
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
 import type { Collector } from '../../agent/ports.ts';
-import { createAgentShell } from '../../agent/shell.ts';
-import type { AgentShell, AgentShellOptions, AgentShellPorts } from '../../agent/shell-types.ts';
+import { type AgentShell, type AgentShellOptions, type AgentShellPorts, createAgentShell } from '../../agent/shell.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
 import { withUnjournalledIncidents } from '../own-problems/outage-incidents.ts';

@@ -8,7 +8,7 @@ import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { owningTeamOf } from '../../agent/monitor/domains.ts';
 import { isSourceSilent } from '../../agent/monitor/monitor.ts';
 import { incidentPageKeyOf, pageRecordOf } from '../../agent/paging/outbox.ts';
-import type { AgentShell } from '../../agent/shell-types.ts';
+import type { AgentShell } from '../../agent/shell.ts';
 import { noIncident } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { type DisplayLanguage, inLanguage } from '../../model/messages/language.ts';

@@ -1,6 +1,6 @@
 import type { AgentState } from '../../agent/agent-state.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
-import type { AgentShell } from '../../agent/shell-types.ts';
+import type { AgentShell } from '../../agent/shell.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { ownProblemTypes } from '../../model/own-problem.ts';

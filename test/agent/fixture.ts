@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import { type Playbook, parsePlaybook } from '../../agent/plan/playbook.ts';
 import type { ActiveAlert, NotificationMessage, Notifier } from '../../agent/ports.ts';
-import type { AgentShell } from '../../agent/shell-types.ts';
+import type { AgentShell } from '../../agent/shell.ts';
 import { attachAgentToSimulation, type SimulatedAgentOptions } from '../../chaos/run.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
 import type { ActionName } from '../../model/actions.ts';

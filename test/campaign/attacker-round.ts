@@ -1,4 +1,4 @@
-import type { AgentShell } from '../../agent/shell-types.ts';
+import type { AgentShell } from '../../agent/shell.ts';
 import { createApiApp } from '../../api/app.ts';
 import { createEventLoopQueue } from '../../api/event-loop-turns.ts';
 import type { ApiToken } from '../../api/tokens.ts';

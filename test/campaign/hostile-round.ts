@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { AgentShell } from '../../agent/shell-types.ts';
+import type { AgentShell } from '../../agent/shell.ts';
 import { askSettings } from '../../bench/investigate/settings.ts';
 import { attachAgentToSimulation } from '../../chaos/run.ts';
 import { kubeFileLines } from '../../engines/kubernetes/reading/object-lines.ts';
