@@ -1,8 +1,8 @@
 import { parse } from 'yaml';
-import { workloadNeedingDowntime } from '../../agent/guard/limits/rollouts.ts';
 import type { AgentFiles } from '../../daemon/agent-files.ts';
 import { compileAgentFiles } from '../../daemon/portable-agent-files.ts';
 import type { ActionSpec } from '../../model/actions.ts';
+import { workloadNeedingDowntime } from '../../model/downtime-hint.ts';
 import { t } from '../../model/messages/language.ts';
 import type { GuardCheck, Verdict } from '../../model/verdict.ts';
 import type { ClusterSpec } from '../../sim/cluster/spec.ts';

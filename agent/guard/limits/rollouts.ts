@@ -1,4 +1,5 @@
 import { leavesInService } from '../../../model/actions.ts';
+import { withDowntimeHint } from '../../../model/downtime-hint.ts';
 import { matchesIdGlob } from '../../../model/glob.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
@@ -19,7 +20,6 @@ const texts = {
   tooFast: phrase('its {0} takes {1} at once, and the agent cannot slow it further'),
   budget: phrase('the rollout of {0} takes {1} at once, and {2} allows {3}; change that, or its {4}'),
   downtime: phrase('{0} has one replica, and is down until it has started again'),
-  allowDowntime: phrase('{0}; with `limits.allowDowntime: [{1}]`, an approver may accept the downtime'),
 };
 
 const rolloutsOf = (context: GuardContext) =>
@@ -62,12 +62,7 @@ export function isDowntimeAllowed(loss: WorkloadLoss, context: GuardContext): bo
 /** Adds to a denial of the only replica the setting that would let an approver decide. */
 export function withDowntimeSetting(why: Statement, loss: WorkloadLoss, context: GuardContext): Statement {
   const wouldHelp = renewsOnlyReplica(loss, context) && !isDowntimeAllowed(loss, context);
-  return wouldHelp ? templated(texts.allowDowntime, why, loss.workload.id) : why;
-}
-
-/** The workload that a denial of `withDowntimeSetting` names; null for any other reason. */
-export function workloadNeedingDowntime(why: Statement): string | null {
-  return why.code === 'templated' && why.values.template === texts.allowDowntime ? String(why.values.detail[1]) : null;
+  return wouldHelp ? withDowntimeHint(why, loss.workload.id) : why;
 }
 
 /** Adds to a denial the setting that makes a rollout take so many instances. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../../agent/guard/decide.ts';
-import { workloadNeedingDowntime } from '../../../../agent/guard/limits/rollouts.ts';
+import { workloadNeedingDowntime } from '../../../../model/downtime-hint.ts';
 import type { Workload } from '../../../../model/inventory.ts';
 import { renderStatement } from '../../../../model/messages/render-statement.ts';
 import type { WorkloadPace } from '../../../../model/rollout-pace.ts';
