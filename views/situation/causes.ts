@@ -5,6 +5,7 @@ import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
+import type { Statement } from '../../model/statement.ts';
 import { upcomingFailureOf } from '../breaks-next/breaks-next.ts';
 import { causeText } from '../short-descriptions.ts';
 import { raisedSignalsOf } from './impacts.ts';
@@ -131,8 +132,11 @@ export function evidenceLines(sources: SituationSources, cause: RankedCause, id:
   const quoted = condition ? [{ signalId: evidenceFor[0]?.signalId ?? null, text: condition.summary }] : evidenceFor;
   const short = (text: string) => (text.startsWith(prefix) ? text.slice(prefix.length) : text);
   const facts = quoted.map(({ text }) => short(renderStatement(text)));
+  // A signal and the diagnosis can both state it.
+  const repeatsExitCode = (fact: Statement) =>
+    fact.code === 'exit-code' && quoted.some(({ text }) => exitCodeIn(text) === fact.values.exitCode);
   const lines = quoted
-    .filter((_, index) => !repeatsOneOf(facts.slice(0, index), facts[index] ?? ''))
+    .filter(({ text }, index) => facts.indexOf(facts[index] ?? '') === index && !repeatsExitCode(text))
     .flatMap(
       (evidence) =>
         (condition ? null : currentReasons(sources, evidence.signalId)) ??
@@ -141,6 +145,8 @@ export function evidenceLines(sources: SituationSources, cause: RankedCause, id:
   return [...new Set(lines.map(short))];
 }
 
-/** A signal and the diagnosis can state the same fact, such as an exit code. */
-const repeatsOneOf = (earlier: readonly string[], text: string) =>
-  earlier.some((one) => one.split('; ').includes(text.replace(/^it /, '')));
+function exitCodeIn(signal: Statement | string): number | null {
+  if (typeof signal === 'string') return null;
+  if (signal.code === 'about') return exitCodeIn(signal.values.why);
+  return signal.code === 'stopped' ? signal.values.exitCode : null;
+}
