@@ -2,7 +2,7 @@
  * Goal INGEST: the whole daemon, detection included, needs at most 1.5 times the CPU per scraped sample of a real
  * Prometheus that scrapes the same 100,000 series at the same time (4 times at 10,000), and no more memory.
  */
-import { mkdtempDisposableSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,6 +10,7 @@ import { startPrometheus } from '../../test/servers/prometheus.ts';
 import { type BenchRow, goalRow, rowOfPairs } from '../pair.ts';
 import { type ProcessUsage, processUsageOf, type ScrapingDaemon, startScrapingDaemon } from './daemon.ts';
 import { type BenchExporters, serveExporters } from './exporters.ts';
+import { idleCoresMax, type MachineReading, otherCoresBetween } from './machine-load.ts';
 import { benchScrapeIntervalMs, type MetricsEndpoint, metricsEndpointsOf } from './metrics-endpoints.ts';
 
 /** A baseline needs 20 samples and a minute. Until then, only peer comparison can detect anomalies. */
@@ -19,7 +20,8 @@ const pairs = 11;
 /** The largest series count that the default `ownLimits` are sized for. */
 const seriesByDefault = 250_000;
 
-type Reading = Readonly<Record<'daemon' | 'prometheus', ProcessUsage & { readonly samples: number }>>;
+type Scraper = 'daemon' | 'prometheus';
+type Reading = MachineReading & Readonly<Record<Scraper, ProcessUsage & { readonly samples: number }>>;
 
 /** @param rounds scrapes of every endpoint; the second half is measured. The default takes 13 minutes. */
 export async function benchScrape(series = 100_000, rounds = 48): Promise<BenchRow[]> {
@@ -39,6 +41,9 @@ export async function benchScrape(series = 100_000, rounds = 48): Promise<BenchR
   for (let round = 0; round <= rounds; round += 1) {
     await exporters.nextRound(daemon.exited).catch(() => daemon.exited.throwIfAborted());
     readings.push({
+      atMs: performance.now(),
+      stat: readFileSync('/proc/stat', 'utf8'),
+      ownCpuMs: [process, daemon, prometheus].reduce((sum, { pid }) => sum + processUsageOf(pid).cpuMs, 0),
       daemon: { ...processUsageOf(daemon.pid), samples: exporters.served.daemon },
       prometheus: { ...processUsageOf(prometheus.pid), samples: exporters.served.prometheus },
     });
@@ -52,12 +57,13 @@ export async function benchScrape(series = 100_000, rounds = 48): Promise<BenchR
 }
 
 function costRows(series: number, readings: readonly Reading[]): BenchRow[] {
-  const name = `INGEST ${series} series,`;
   const [first, last] = [readings[0]!, readings.at(-1)!];
-  const cpuUs = (who: keyof Reading, from: Reading, to: Reading) =>
+  const otherCores = otherCoresBetween(first, last);
+  const name = `INGEST ${series} series,${otherCores <= idleCoresMax ? '' : ' NOT IDLE,'}`;
+  const cpuUs = (who: Scraper, from: Reading, to: Reading) =>
     (1_000 * (to[who].cpuMs - from[who].cpuMs)) / (to[who].samples - from[who].samples);
-  const cpu = (who: keyof Reading) => readings.slice(1).map((to, i) => cpuUs(who, readings[i]!, to));
-  const resident = (who: keyof Reading) => readings.slice(1).map((one) => one[who].residentMiB);
+  const cpu = (who: Scraper) => readings.slice(1).map((to, i) => cpuUs(who, readings[i]!, to));
+  const resident = (who: Scraper) => readings.slice(1).map((one) => one[who].residentMiB);
   const [daemonUs, prometheusUs] = [cpuUs('daemon', first, last), cpuUs('prometheus', first, last)];
   return [
     rowOfPairs(`${name} CPU per scraped sample, beside Prometheus`, 'us', cpu('daemon'), cpu('prometheus')),
@@ -65,6 +71,7 @@ function costRows(series: number, readings: readonly Reading[]): BenchRow[] {
     rowOfPairs(`${name} the same over all pairs together`, 'us', [daemonUs], [prometheusUs]),
     rowOfPairs(`${name} resident memory, beside Prometheus`, 'MiB', resident('daemon'), resident('prometheus')),
     rowOfPairs(`${name} peak of the same`, 'MiB', [last.daemon.peakMiB], [last.prometheus.peakMiB]),
+    goalRow('INGEST other work, beside the most on an idle machine', 'cores', otherCores, idleCoresMax, 1),
   ];
 }
 
