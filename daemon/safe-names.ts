@@ -4,10 +4,12 @@ import type { ActionCall, Actuator, Collector } from '../agent/ports.ts';
 import { stateFiles } from '../config/state-files.ts';
 import { refusedActionResponse, unknownActionResponse } from '../model/action-answer.ts';
 import type { InventoryPart } from '../model/inventory.ts';
+import { listChanges } from '../model/list-changes.ts';
 import { memoizeWeak } from '../model/memoize.ts';
 import type { Observation } from '../model/observation.ts';
 import { withoutSecrets } from '../model/secret-patterns.ts';
 import { redactName } from '../model/secrets/in-names.ts';
+import { SequenceSet } from '../model/sequence-set.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 
 /**
@@ -110,14 +112,17 @@ const partsHiddenBy = memoizeWeak((names: SecretPseudonymizer) => {
     if (hidden === item) harmless.add(item);
     return hidden;
   };
-  const hideList = (list: readonly unknown[]) => {
-    const hidden = list.map(hideItem);
-    return hidden.every((item, index) => item === list[index]) ? list : hidden;
+  const lastHarmless = new Map<string, readonly unknown[]>();
+  const hideList = (key: string, list: readonly unknown[]) => {
+    const { added } = listChanges(lastHarmless.get(key) ?? [], list);
+    if (added.some((item) => hideItem(item) !== item)) return list.map(hideItem);
+    lastHarmless.set(key, [...list]);
+    return list;
   };
   return memoizeWeak((part: InventoryPart) => {
     const fields = Object.entries(part).map(([key, value]) => [
       key,
-      Array.isArray(value) ? hideList(value) : names.hide(value),
+      Array.isArray(value) ? hideList(key, value) : names.hide(value),
     ]);
     return fields.every(([key, value]) => value === part[key as keyof InventoryPart])
       ? part
@@ -125,16 +130,27 @@ const partsHiddenBy = memoizeWeak((names: SecretPseudonymizer) => {
   });
 });
 
+const harmlessIdsOf = memoizeWeak((names: SecretPseudonymizer) => {
+  const known = new SequenceSet();
+  return (id: string): boolean => {
+    if (known.has(id)) return true;
+    if (names.hide(id) !== id) return false;
+    known.add(id);
+    return true;
+  };
+});
+
 /**
  * Replaces secrets in observations. For high-volume metrics and logs, only the entity name is scanned; log text is
  * redacted later.
  */
 function hideIn(names: SecretPseudonymizer, observations: readonly Observation[]): readonly Observation[] {
+  const isHarmless = harmlessIdsOf(names);
   return observations.map((observation) => {
     if (observation.kind === 'inventory') return { ...observation, part: partsHiddenBy(names)(observation.part) };
     if (!('entity' in observation)) return names.hide(observation);
-    if (observation.kind === 'metric' && names.hide(observation.entity.id) === observation.entity.id)
-      return observation;
+    const isFrequent = observation.kind === 'metric' || observation.kind === 'resource';
+    if (isFrequent && isHarmless(observation.entity.id)) return observation;
     const entity = names.hide(observation.entity);
     if (observation.kind === 'span') return { ...observation, entity, calls: names.hide(observation.calls) };
     return entity === observation.entity ? observation : { ...observation, entity };

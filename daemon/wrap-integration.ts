@@ -33,12 +33,18 @@ export interface IntegrationWrapperOptions {
  */
 function intake({ name, ids, scope }: IntegrationWrapperOptions, onInvalidCondition: () => void) {
   const [clean, inScope] = [createInvalidConditionFilter(onInvalidCondition), createConditionScopeFilter(scope)];
-  return (batch: readonly Observation[]): Observation[] =>
-    batch
-      .map(clean)
-      .filter(isValidObservation)
-      .map((observation) => inScope(ids?.observed(observation) ?? observation))
-      .map((observation) => (observation.source === name ? observation : { ...observation, source: name }));
+  return (batch: readonly Observation[]): Observation[] => {
+    const valid = new Array<Observation>(batch.length);
+    let count = 0;
+    for (const given of batch) {
+      const cleaned = clean(given);
+      if (!isValidObservation(cleaned)) continue;
+      const observation = inScope(ids?.observed(cleaned) ?? cleaned);
+      valid[count++] = observation.source === name ? observation : { ...observation, source: name };
+    }
+    valid.length = count;
+    return valid;
+  };
 }
 
 export function wrapCollector(inner: Collector, binding: IntegrationWrapperOptions): Collector {

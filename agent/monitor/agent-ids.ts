@@ -2,7 +2,6 @@ import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { idNamed, measuredEntity } from '../../model/entity-alias.ts';
 import type { Observation, TrustLevel } from '../../model/observation.ts';
 import { toAgentIds } from './aliases.ts';
-import { isInInventory } from './inventory-index.ts';
 import type { Monitor } from './monitor.ts';
 import { mapObservationIds } from './rename.ts';
 import { withMeasuredEntity } from './resource-owner.ts';
@@ -14,27 +13,35 @@ import { entityScopeOf } from './sources.ts';
  */
 export function withAgentIds(monitor: Monitor, raw: Observation, trust: TrustLevel = 'engine'): Observation {
   if (raw.kind === 'inventory' || raw.kind === 'alerts' || raw.kind === 'change' || raw.kind === 'slo') return raw;
-  const { aliases, observedInventory: inventory, integrations } = monitor;
+  const { aliases, observedInventory: inventory } = monitor;
   const own = aliases.get(raw.source);
   const mapped = own === undefined ? raw : (mapObservationIds(raw, toAgentIds(own)) as typeof raw);
   if (trust === 'engine' || inventory === null || raw.kind === 'security') return mapped;
   if (mapped.kind === 'resource') return withMeasuredEntity(inventory, mapped);
-  const resolve = (sent: EntityRef): EntityRef => {
-    const id = isInInventory(sent, inventory) ? undefined : idNamed([inventory], sent.kind, sent.id);
-    const named = id === undefined ? sent : { kind: sent.kind, id };
-    const entity = raw.kind === 'metric' ? measuredEntity(inventory.edges, named, raw.name) : named;
-    if (entity === sent || trust !== 'pushed') return entity;
-    // An alias takes no sender beyond its scope.
-    const scope = integrations.find(({ name }) => name === raw.source)?.scope;
-    return scope === undefined || entityScopeOf(scope)(entityKey(entity)) ? entity : sent;
-  };
-  const entity = resolve(mapped.entity);
+  const entity = resolveEntity(monitor, raw, trust, mapped.entity);
   if (mapped.kind !== 'span') return entity === mapped.entity ? mapped : { ...mapped, entity };
   const { calls, place } = mapped;
   return {
     ...mapped,
     entity,
-    calls: calls && resolve(calls),
-    ...(place?.service && { place: { ...place, service: resolve({ kind: 'workload', id: place.service }).id } }),
+    calls: calls && resolveEntity(monitor, raw, trust, calls),
+    ...(place?.service && {
+      place: { ...place, service: resolveEntity(monitor, raw, trust, { kind: 'workload', id: place.service }).id },
+    }),
   };
+}
+
+function resolveEntity(monitor: Monitor, raw: Observation, trust: TrustLevel, sent: EntityRef): EntityRef {
+  const { observedInventory: inventory } = monitor;
+  if (inventory === null) return sent;
+  const id = monitor.observedEntities.has(sent, inventory) ? undefined : idNamed([inventory], sent.kind, sent.id);
+  const named = id === undefined ? sent : { kind: sent.kind, id };
+  const entity = raw.kind === 'metric' ? measuredEntity(inventory.edges, named, raw.name) : named;
+  return entity === sent || trust !== 'pushed' || isInScopeOf(monitor, raw.source, entity) ? entity : sent;
+}
+
+/** An alias takes no sender beyond its scope. */
+function isInScopeOf({ integrations }: Monitor, source: string, entity: EntityRef): boolean {
+  const scope = integrations.find(({ name }) => name === source)?.scope;
+  return scope === undefined || entityScopeOf(scope)(entityKey(entity));
 }

@@ -14,7 +14,6 @@ import { withAgentIds } from './agent-ids.ts';
 import { callMetricSamples } from './calls/call-metrics.ts';
 import { addClusterEvent, queueSecurityEvent } from './event-queues.ts';
 import { withQueriedTopology } from './evidence.ts';
-import { isInInventory } from './inventory-index.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
 import { isSameInventoryVersion, mergeInventory } from './merge-inventory.ts';
 import {
@@ -174,7 +173,7 @@ function rejectionReasonFor(
   if (kind !== 'metric') return null;
   if (
     trust === 'queried' &&
-    !(monitor.observedInventory !== null && isInInventory(observation.entity, monitor.observedInventory))
+    !(monitor.observedInventory !== null && monitor.observedEntities.has(observation.entity, monitor.observedInventory))
   )
     return 'unknown-entity';
   const isKnownBetter =

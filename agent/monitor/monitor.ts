@@ -17,6 +17,7 @@ import type { EntityAliases } from './aliases.ts';
 import { CallMap } from './calls/call-map.ts';
 import { FatalLogLines } from './fatal-log-lines.ts';
 import { InstanceCountBaseline } from './instance-count-baseline.ts';
+import { ListedEntities } from './listed-entities.ts';
 import { LogWindow } from './log-window.ts';
 import { ProgramLogs } from './logs/program-logs.ts';
 import { isInstanceListExpectedEmpty } from './match-members.ts';
@@ -88,6 +89,7 @@ export interface Monitor extends TelemetryStore {
    * The inventory including entities that only queried servers report. Used for display, detection and notifications.
    */
   observedInventory: Inventory | null;
+  readonly observedEntities: ListedEntities;
   /** Pushed telemetry may be forged, so it is kept apart from `series` and `logs`, which hold all the rest. */
   readonly pushed: TelemetryStore;
   /** The call graph from pushed traces. */
@@ -153,6 +155,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     engineInventory: null,
     inventory: null,
     observedInventory: null,
+    observedEntities: new ListedEntities(),
     series: createSeriesStore({ maxSeries, queriedMax, samplesPerSeries }),
     sloEvents: new Map(),
     logs: new LogWindow(),

@@ -26,9 +26,13 @@ const empty = 0;
  */
 export class SeriesIndex {
   readonly #owners = new Dictionary<Owner>();
+  /** Each entity's id and kind by its number, which `find` can compare without loading an object. */
+  readonly #ownerIds: string[] = [];
+  readonly #ownerKinds: EntityKind[] = [];
   /** Maps entity kind and id to the entity's number. Nested maps avoid building a key string for every sample. */
   readonly #ownersByKind: Partial<Record<EntityKind, Map<string, number>>> = {};
   readonly #metrics = new Dictionary<string>();
+  readonly #lastAdded: number[] = [];
   readonly #kinds = new Dictionary<Pick<SeriesLabels, 'unit' | 'type'>>();
   /** For each series id, the number of its entity. The next two arrays do the same for its metric and its unit. */
   #ownerOf = new Uint32Array(0);
@@ -41,6 +45,8 @@ export class SeriesIndex {
   #count = 0;
   /** Incremented whenever a series is added or removed. */
   version = 0;
+  /** Incremented whenever series are removed, after which an id may mean another series. */
+  removals = 0;
 
   grow(series: number): void {
     this.#ownerOf = growTypedArray(this.#ownerOf, series);
@@ -54,8 +60,8 @@ export class SeriesIndex {
     // cache.
     const next = this.#foundLast + 1;
     if (this.#isUsed[next] === 1 && this.metricOf(next) === metric) {
-      const { kind, id } = this.entityOf(next);
-      if (id === entity.id && kind === entity.kind) return ++this.#foundLast;
+      const known = this.#ownerOf[next] ?? 0;
+      if (this.#ownerIds[known] === entity.id && this.#ownerKinds[known] === entity.kind) return ++this.#foundLast;
     }
     const owner = this.#ownersByKind[entity.kind]?.get(entity.id);
     const name = this.#metrics.find(metric);
@@ -70,13 +76,17 @@ export class SeriesIndex {
     const owner = this.#owners.take(entityKey(entity), () => ({ entity, ids: [] }));
     this.#ownersByKind[entity.kind] ??= new Map();
     this.#ownersByKind[entity.kind]!.set(entity.id, owner);
+    this.#ownerIds[owner] = entity.id;
+    this.#ownerKinds[owner] = entity.kind;
     this.#ownerOf[id] = owner;
     this.#isUsed[id] = 1;
     this.#owners.at(owner).ids.push(id);
-    this.#metricOf[id] = this.#metrics.take(metric, () => metric);
+    const name = this.#metrics.take(metric, () => metric);
+    this.#metricOf[id] = name;
     this.#kindOf[id] = this.#kinds.take(`${type} ${unit}`, () => ({ unit, type }));
     this.#count += 1;
     this.version += 1;
+    this.#lastAdded[name] = this.version;
     // Keep at least a third of the slots free.
     if (3 * this.#count > 2 * this.#table.length) this.#rebuild(2 * this.#table.length);
     else this.#enter(id);
@@ -90,6 +100,11 @@ export class SeriesIndex {
 
   hasMetric(metric: string): boolean {
     return this.#metrics.find(metric) !== undefined;
+  }
+
+  /** The `version` in which a metric last got a new series; 0 if it has none. */
+  lastAddedTo(metric: string): number {
+    return this.#lastAdded[this.#metrics.find(metric) ?? -1] ?? 0;
   }
 
   entityOf(id: SeriesId): EntityRef {
@@ -138,6 +153,7 @@ export class SeriesIndex {
       this.#ownersByKind[entity.kind]!.delete(entity.id);
     }
     this.#count -= gone.size;
+    this.removals += 1;
     this.version += 1;
     const ids = this.ids();
     this.#metrics.keep(new Set(ids.map((id) => this.#metricOf[id]!)));

@@ -30,6 +30,8 @@ const blockSizes = [
 const bucketsMin = 8;
 /** Growth counts from this share of the limit, or of the headroom if that is less. */
 const riseMin = { ofLimit: 0.02, ofHeadroom: 0.25 };
+const riseMinOf = (used: number, limit: number): number =>
+  Math.min(riseMin.ofLimit * limit, riseMin.ofHeadroom * Math.max(0.01 * limit, limit - used));
 /** Each block must add this share of the mean, so that a single step is no trend. */
 const evenRatio = 0.25;
 
@@ -39,12 +41,17 @@ const evenRatio = 0.25;
  */
 export function findGrowth(history: UsageHistory, used: number, limit: number): Growth[] {
   const found: Growth[] = [];
-  for (const tier of tiers)
+  for (const tier of tiers) {
+    // No window ends higher than its newest bucket, or begins below the lowest usage.
+    const newest = history.newestBucket(tier);
+    const end = history.buckets(tier, newest, newest);
+    if (end !== null && 4 * ((end.low - history.lowest) / 3) <= riseMinOf(used, limit)) continue;
     for (const size of blockSizes[tier.index] ?? []) {
       if (history.lastAtMs - history.firstAtMs < 3 * size * tier.bucketMs) break;
       const growth = growthIn(history, tier, size, used, limit);
       if (growth !== null) found.push(growth);
     }
+  }
   // One window may miss a slowdown through noise, or because the rise also began slowly. Its shorter neighbours vote.
   return found.map((growth, index) => {
     const spanMs = history.lastAtMs - growth.sinceMs;
@@ -65,8 +72,7 @@ function growthIn(history: UsageHistory, tier: Tier, size: number, used: number,
   const first = last && block(3);
   if (last === null || first === null) return null;
   const mean = (last.low - first.low) / 3;
-  if (!(4 * mean > Math.min(riseMin.ofLimit * limit, riseMin.ofHeadroom * Math.max(0.01 * limit, limit - used))))
-    return null;
+  if (!(4 * mean > riseMinOf(used, limit))) return null;
   const second = block(2);
   const third = block(1);
   if (second === null || third === null) return null;

@@ -88,6 +88,7 @@ export class ExhaustionPredictor {
     const { history, used, outlook: before } = this;
     const atMs = history.lastAtMs;
     const candidates = this.#candidates(type, limit, circumstancesOf);
+    if (before === null && candidates.length === 0 && !this.#isFull(type, limit)) return null;
     const stands = before !== null && before.state !== 'possible' && !this.#isGivenBack(before, limit);
     const isDue = ({ strength, growth }: Candidate) =>
       stands ? strength >= 0.5 && growth.leftMs <= 2 * type.noticeMs : strength >= 1 && growth.leftMs <= type.noticeMs;
@@ -107,6 +108,7 @@ export class ExhaustionPredictor {
 
   #candidates(type: ResourceType, limit: number, circumstancesOf: (growth: Growth) => Circumstances): Candidate[] {
     const all = findGrowth(this.history, this.used, limit).filter(({ levelsOff }) => !levelsOff);
+    if (all.length === 0) return [];
     const judged = new Map<Growth, ReturnType<typeof precedentsOf>>();
     return all.flatMap((growth, index) => {
       const headroom = Math.max(0.005 * limit, limit - growth.peak);

@@ -43,6 +43,8 @@ export class UsageHistory {
   readonly #newest = tiers.map(() => 0);
   firstAtMs = Number.POSITIVE_INFINITY;
   lastAtMs = Number.NEGATIVE_INFINITY;
+  /** No bucket has ever been lower. */
+  lowest = Number.POSITIVE_INFINITY;
 
   /** @param overMs the period that the extremes cover, around `atMs`; finer tiers learn nothing from it */
   add(atMs: number, low: number, high = low, overMs = 0): void {
@@ -61,6 +63,7 @@ export class UsageHistory {
     const cell = offset + 2 * (bucket % size);
     const knownLow = cells[cell] ?? Number.NaN;
     const isEmpty = Number.isNaN(knownLow);
+    this.lowest = Math.min(this.lowest, Math.fround(low));
     cells[cell] = isEmpty ? low : Math.min(knownLow, low);
     cells[cell + 1] = isEmpty ? high : Math.max(cells[cell + 1] ?? high, high);
   }
@@ -116,7 +119,8 @@ export class UsageHistory {
   inherit(earlier: UsageHistory): void {
     for (const tier of tiers) {
       const last = Math.min(earlier.newestBucket(tier), Math.floor(this.firstAtMs / tier.bucketMs));
-      for (let bucket = last - tier.size + 1; bucket <= last; bucket += 1) {
+      const first = Math.max(last - tier.size + 1, Math.floor(earlier.firstAtMs / tier.bucketMs));
+      for (let bucket = first; bucket <= last; bucket += 1) {
         const range = earlier.buckets(tier, bucket, bucket);
         if (range !== null) this.#put(tier, bucket, range.low, range.high);
       }

@@ -1,4 +1,5 @@
 import type { Instance } from '../../../model/inventory.ts';
+import { listChanges } from '../../../model/list-changes.ts';
 import { statement } from '../../../model/statement.ts';
 import { startTimeOf } from '../../monitor/start-time.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
@@ -36,9 +37,13 @@ const settledTimes = 2;
  */
 export function findCrashLoops(context: AnalysisContext, history: RestartHistory): Finding[] {
   const { instances } = context.inventory;
-  const isNew = instances !== history.listed;
-  if (isNew) for (const id of history.keys()) if (!context.topology.instances.has(id)) history.delete(id);
-  history.unsettled = (isNew ? instances : history.unsettled).filter((instance) => {
+  let due = history.unsettled;
+  if (instances !== history.listed) {
+    const { added, removed } = listChanges(history.listed, instances);
+    for (const { id } of removed) if (!context.topology.instances.has(id)) history.delete(id);
+    due = due.length === 0 ? added : instances;
+  }
+  history.unsettled = due.filter((instance) => {
     const { looping, atMs, livedMs } = recordRestarts(context, history, instance);
     return looping || atMs.length > 0 || livedMs > 0;
   });

@@ -6,6 +6,7 @@ import {
   type ProcessExit,
   type Workload,
 } from '../../../model/inventory.ts';
+import { listChanges } from '../../../model/list-changes.ts';
 import { memoizeWeak } from '../../../model/memoize.ts';
 import type { EventName } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -21,6 +22,8 @@ export class KnownInstances extends Map<string, KnownInstance> {
   /** The instance list from the previous check. While the list is unchanged, the map needs no update. */
   listed: readonly Instance[] = [];
   listedAtMs = 0;
+  /** The entries that are no longer listed. */
+  readonly gone = new Map<string, KnownInstance>();
 }
 
 interface KnownInstance {
@@ -61,11 +64,20 @@ const unhealthyOf = memoizeWeak((instances: readonly Instance[]) =>
 );
 
 function relist(known: KnownInstances, { inventory, topology }: AnalysisContext): void {
-  known.forEach((last, id) => {
-    if (known.listedAtMs - last.lastSeenMs > forgetAfterMs) known.delete(id);
-    else if (last.lastSeenMs === stillListed && !topology.instances.has(id)) last.lastSeenMs = known.listedAtMs;
-  });
-  for (const { id, workloadId } of onlyRuntimeManaged(inventory.instances)) {
+  for (const [id, { lastSeenMs }] of known.gone) {
+    if (known.listedAtMs - lastSeenMs <= forgetAfterMs) continue;
+    known.delete(id);
+    known.gone.delete(id);
+  }
+  const { added, removed } = listChanges(known.listed, inventory.instances);
+  for (const { id } of removed) {
+    const last = known.get(id);
+    if (last?.lastSeenMs !== stillListed || topology.instances.has(id)) continue;
+    last.lastSeenMs = known.listedAtMs;
+    known.gone.set(id, last);
+  }
+  for (const { id, workloadId } of onlyRuntimeManaged(added)) {
+    known.gone.delete(id);
     const last = known.get(id);
     if (last === undefined) known.set(id, { workloadId, lastSeenMs: stillListed, unknownAtMs: 0 });
     else {

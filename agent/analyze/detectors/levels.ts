@@ -48,10 +48,26 @@ export interface LevelDetectorContext {
   readonly models: ModelsBySeries;
 }
 
-export class LevelDetectorState extends Map<SeriesId, SeriesBaseline> {
+export class LevelDetectorState {
+  /** By series id. Samples arrive roughly in that order, so an array is far kinder to the CPU cache than a map. */
+  readonly #baselines: (SeriesBaseline | undefined)[] = [];
   /** Series that may have a finding, so that a tick need not scan all of them. */
   readonly found = new Set<SeriesId>();
   added = 0;
+
+  get(id: SeriesId): SeriesBaseline | undefined {
+    return this.#baselines[id];
+  }
+
+  set(id: SeriesId, baseline: SeriesBaseline | undefined): void {
+    // V8 turns an array with a wide gap into a hash table.
+    while (this.#baselines.length < id) this.#baselines.push(undefined);
+    this.#baselines[id] = baseline;
+  }
+
+  delete(id: SeriesId): void {
+    this.set(id, undefined);
+  }
 
   /** The baseline of a series as of its last refresh, which is computed now if it was put off. */
   recentOf(context: AnalysisContext | null, id: SeriesId): RobustBaseline | undefined {

@@ -45,7 +45,8 @@ export function findPeerOutliers(
 ): Finding[] {
   const seen = new Set<string>();
   state.groups = currentPeerGroups(context, state.groups);
-  const findings = flatMap(state.groups.groups, (group) => compare({ context, state, levels, seen }, group));
+  const uneven = state.groups.groups.filter((group) => !areAlike(context, levels, group));
+  const findings = flatMap(uneven, (group) => compare({ context, state, levels, seen }, group));
   for (const key of state.since.keys()) if (!seen.has(key)) state.since.delete(key);
   state.findings = findings;
   return findings;
@@ -68,7 +69,7 @@ function compare({ context, state, levels: current, seen }: Comparison, { kind, 
     members.push(id);
     all.push(level);
   }
-  if (all.length < peersMin + 1 || areAlike(all, compared)) return [];
+  if (all.length < peersMin + 1) return [];
   const mayBeOutlier = outlierPrefilter(all, compared);
   if (!all.some(mayBeOutlier)) return [];
   const scoreAmong =
@@ -124,10 +125,13 @@ function isLevelOfPredecessor(
 }
 
 /** True if even the lowest and the highest level are too close for either to be an outlier. */
-function areAlike(levels: readonly number[], { floor, floorRatio }: ComparedMetric): boolean {
+function areAlike(context: AnalysisContext, levels: SmoothedSeriesValues, { ids, compared }: PeerGroup): boolean {
+  const { floor, floorRatio } = compared;
   let low = Number.POSITIVE_INFINITY;
   let high = Number.NEGATIVE_INFINITY;
-  for (const level of levels) {
+  for (const id of ids) {
+    const level = levels.values[id] ?? Number.NaN;
+    if (Number.isNaN(level) || !isSeriesFresh(context, id)) continue;
     low = Math.min(low, level);
     high = Math.max(high, level);
   }

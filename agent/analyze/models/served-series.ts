@@ -36,13 +36,18 @@ export function selectSeriesToForecast(context: AnalysisContext): Map<string, Se
   };
   for (const { entity, metric } of context.slos) add(entity, metric);
   const { queues, nodes, instances } = context.inventory;
-  const running = instances.filter(({ state }) => state === 'running');
   for (const { metric, kind } of inOrder) {
     if (served.size === servedMax) break;
+    if (kind !== 'node' && !context.monitor.series.names.hasMetric(metric)) continue;
     if (kind === 'node')
       for (const node of nodes)
         for (const name of seriesNamesWithVolumes(node, metric)) add({ kind, id: node.id }, name);
-    else for (const { id } of kind === 'queue' ? queues : running) add({ kind, id }, metric);
+    else if (kind === 'queue') for (const { id } of queues) add({ kind, id }, metric);
+    else
+      for (const { id, state } of instances) {
+        if (served.size === servedMax) break;
+        if (state === 'running') add({ kind, id }, metric);
+      }
   }
   return served;
 }

@@ -55,6 +55,12 @@ export function feedResources(
 const workloadOf = ({ topology }: AnalysisContext, { kind, id }: EntityRef): string | null =>
   kind === 'instance' ? (topology.instances.get(id)?.workloadId ?? null) : kind === 'workload' ? id : null;
 
+function workloadOfReading(context: AnalysisContext, { entity, role, workloadId }: ResourceReading): string | null {
+  // A ceiling or a load may be measured by a target that is only named after its program.
+  const isNamed = (role === 'ceiling' || role === 'load') && context.topology.workloads.has(workloadId ?? '');
+  return (isNamed ? null : workloadOf(context, entity)) ?? workloadId ?? null;
+}
+
 function feedReading(
   context: AnalysisContext,
   state: ResourceState,
@@ -65,10 +71,7 @@ function feedReading(
   const identity = { entity, role, isQueried, metric: role === 'load' ? 'load' : resourceMetric(type.name, part) };
   const known = state.tracks.get(trackKey(identity));
   if (known === undefined && state.tracks.size >= tracksMax) return null;
-  // A ceiling or a load may be measured by a target that is only named after its program.
-  const isNamed = (role === 'ceiling' || role === 'load') && context.topology.workloads.has(reading.workloadId ?? '');
-  const workloadId = (isNamed ? null : workloadOf(context, entity)) ?? reading.workloadId ?? null;
-  const track = known ?? addTrack(state, { ...identity, part, type, workloadId });
+  const track = known ?? addTrack(state, { ...identity, part, type, workloadId: workloadOfReading(context, reading) });
   // The series may have counted more, such as the page cache.
   if (known?.isRead === false && isQueried)
     Object.assign(track, { predictor: new ExhaustionPredictor(), sampledAtMs: -Infinity });

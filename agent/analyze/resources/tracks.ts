@@ -142,8 +142,16 @@ export function addTrack(
   state: ResourceState,
   fields: TrackIdentity & Pick<ResourceTrack, 'part' | 'workloadId' | 'type'>,
 ): ResourceTrack {
+  // Not spread: V8 would store the fields that follow outside the object.
+  const { entity, metric, role, isQueried, part, workloadId, type } = fields;
   const track: ResourceTrack = {
-    ...fields,
+    entity,
+    metric,
+    role,
+    isQueried,
+    part,
+    workloadId,
+    type,
     key: trackKey(fields),
     predictor: new ExhaustionPredictor(),
     expiry: fields.role === 'expiry' ? new ExpiryTracker() : null,

@@ -50,12 +50,17 @@ export function readChunkHeader(pool: BlockPool, block: BlockId): ChunkHeader {
   return {
     atMs: chunkFirstAtMs(pool, block),
     count: (shape >>> 10) & 1_023,
-    scale: { digits: (shape >>> 20) & 15, unit: (shape >>> 24) & 15 },
+    scale: chunkScale(pool, block),
     predictor: ((shape >>> 28) & 3) as CompressionPredictor,
     size: shape >>> 30,
     times: { runRate: rates & 63, sizeRate: (rates >>> 6) & 127 },
     values: { runRate: (rates >>> 13) & 63, sizeRate: (rates >>> 19) & 127 },
   };
+}
+
+export function chunkScale(pool: BlockPool, block: BlockId): DecimalScale {
+  const shape = pool.pageOf(block)[blockOffsetInPage(block) + 2] ?? 0;
+  return { digits: (shape >>> 20) & 15, unit: (shape >>> 24) & 15 };
 }
 
 export function chunkFirstAtMs(pool: BlockPool, block: BlockId): number {

@@ -7,6 +7,7 @@ import {
   chunkHeaderWords,
   chunkSampleCount,
   chunkSamplesMax,
+  chunkScale,
   nextChunk,
   readChunkHeader,
   writeChunkHeader,
@@ -225,9 +226,10 @@ export class ChunkStore {
    * precision for their chunk.
    */
   lastValue(id: number): number {
-    const { scale, size } = readChunkHeader(this.#pool, this.#open[id]!);
+    const open = this.#open[id] ?? 0;
+    const scale = chunkScale(this.#pool, open);
     if (scale.digits !== rawFloatDigitsMarker) return fromScaledInteger(this.#states.last(2 * id + 1), scale);
-    this.#attachWriters(this.#open[id]!, size);
+    this.#attachWriters(open, readChunkHeader(this.#pool, open).size);
     const { region } = this.#valueWriter;
     region.at = rawFloatBits * (chunkSampleCount(this.#pool, this.#open[id]!) - 1);
     return floatFromWords(region.take(32), region.take(32));

@@ -39,10 +39,12 @@ export function chooseDecimalScale(values: Float64Array): DecimalScale {
   let digits = 0;
   for (const one of values)
     while (digits <= digitsMax && Number.isNaN(toScaledInteger(one, { digits, unit: 0 }))) digits += 1;
+  if (digits > digitsMax) return { digits: rawFloatDigitsMarker, unit: 0 };
   const wholes = new Set(Array.from(values, (one) => toScaledInteger(one, { digits, unit: 0 })));
   // A large value that fitted with fewer digits may overflow with those that a later value needs.
-  if (digits > digitsMax || wholes.has(Number.NaN)) return { digits: rawFloatDigitsMarker, unit: 0 };
+  if (wholes.has(Number.NaN)) return { digits: rawFloatDigitsMarker, unit: 0 };
   if (wholes.size < distinctValuesMin) return { digits, unit: 0 };
-  const isMultiple = (unit: number) => [...wholes].every((whole) => whole % unit === 0);
+  const distinct = [...wholes];
+  const isMultiple = (unit: number) => distinct.every((whole) => whole % unit === 0);
   return { digits, unit: units.findLastIndex(isMultiple) };
 }
