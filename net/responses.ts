@@ -1,3 +1,6 @@
+import type { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+
 /** Parses JSON; undefined if the text is invalid. */
 export function tryParseJson(text: string): unknown {
   try {
@@ -23,17 +26,25 @@ export function retryAfterMsOf(headers: { get(name: string): string | null }): n
  * buffered.
  */
 export async function readBodyBytes(
-  body: AsyncIterable<Buffer>,
+  body: Readable,
   bytesMax: number,
   onChunk?: (chunk: Buffer) => void,
 ): Promise<Buffer<ArrayBuffer> | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of body) {
+  // An async iterator would copy the chunks that are waiting into one, and take a promise for each.
+  body.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
-    if (bytes > bytesMax) return null;
-    if (onChunk === undefined) chunks.push(chunk);
-    else onChunk(chunk);
-  }
-  return Buffer.concat(chunks);
+    try {
+      if (bytes > bytesMax) body.destroy();
+      else if (onChunk === undefined) chunks.push(chunk);
+      else onChunk(chunk);
+    } catch (error) {
+      body.destroy(error as Error);
+    }
+  });
+  await finished(body).catch((error) => {
+    if (bytes <= bytesMax) throw error;
+  });
+  return bytes > bytesMax ? null : Buffer.concat(chunks);
 }

@@ -171,7 +171,7 @@ function observer(
       ...polled,
       snapshot,
       newest: consumers.isActive
-        ? new Map(consumers.withOwnSamples(polled.newest.values()).map((one) => [sampleSeriesKey(one), one]))
+        ? new Map(consumers.withOwnSamples([...polled.newest.values()]).map((one) => [sampleSeriesKey(one), one]))
         : polled.newest,
       problems: series?.ok === false ? [...polled.problems, formatHttpFailure(series)] : polled.problems,
     };

@@ -45,16 +45,10 @@ export function groupSeriesByMetric(
 ): Map<string, MetricGroup> {
   const all = new Map<string, MetricGroup>();
   for (const { labels, points } of series) {
-    const rule = mappingRuleForMetric(labels.__name__);
-    if (rule === undefined) continue;
-    const subject = subjectOf(rule, labels, names);
-    if (subject === null) continue;
-    // Skip the series of a pod's individual containers: they are sampled at different times, so they cannot be summed.
-    // Keep them for network errors, which one container reports for the whole pod.
-    if (!subject.isWhole && rule.metric !== 'network.errors') continue;
-    const mount = rule.volume === undefined ? '/' : (labels[rule.volume] ?? '/');
-    const key = `${entityKey(subject.entity)} ${rule.metric} ${mount}`;
-    const one = all.get(key) ?? { rule, subject, volume: mount === '/' ? null : mount, byReplica: new Map() };
+    const place = metricPlaceOf(labels, names);
+    if (place === null) continue;
+    const { key, rule, subject, volume } = place;
+    const one = all.get(key) ?? { rule, subject, volume, byReplica: new Map() };
     all.set(key, one);
     const replicaKey = replicaKeyOf(labels);
     const totalsByName = one.byReplica.get(replicaKey) ?? new Map();
@@ -62,6 +56,26 @@ export function groupSeriesByMetric(
     add(totalsByName, labels.__name__!, points);
   }
   return all;
+}
+
+/** The entity and metric that a series counts towards; null if there is none. */
+export function metricPlaceOf(
+  labels: PrometheusLabels,
+  names: SeriesEntityLookups,
+): (Omit<MetricGroup, 'byReplica'> & { readonly key: string }) | null {
+  const rule = mappingRuleForMetric(labels.__name__);
+  const subject = rule && subjectOf(rule, labels, names);
+  if (!rule || !subject) return null;
+  // Skip the series of a pod's individual containers: they are sampled at different times, so they cannot be summed.
+  // Keep them for network errors, which one container reports for the whole pod.
+  if (!subject.isWhole && rule.metric !== 'network.errors') return null;
+  const mount = rule.volume === undefined ? '/' : (labels[rule.volume] ?? '/');
+  return {
+    key: `${entityKey(subject.entity)} ${rule.metric} ${mount}`,
+    rule,
+    subject,
+    volume: mount === '/' ? null : mount,
+  };
 }
 
 /** Series that differ only in these labels are parts of one total, such as the CPUs of a host, and are summed. */
@@ -74,7 +88,7 @@ const partLabels = new Set([
  * Builds a key that tells duplicates of a series apart, such as those from the two servers of a Prometheus HA pair. It
  * uses every label outside `partLabels`, because the name of the HA label varies.
  */
-function replicaKeyOf(labels: PrometheusLabels): string {
+export function replicaKeyOf(labels: PrometheusLabels): string {
   let replicaKey = '';
   for (const label of Object.keys(labels).sort())
     if (!partLabels.has(label)) replicaKey += `${label}=${labels[label]} `;

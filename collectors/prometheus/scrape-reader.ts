@@ -1,6 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ApiCallBudget, Clock } from '../../agent/ports.ts';
-import { flatMap } from '../../model/flat-map.ts';
 import { t } from '../../model/messages/language.ts';
 import { fetchHttpText, type HttpAccess, type HttpFailure } from '../../net/fetch-text.ts';
 import { isBrokerHealthGauge } from './broker-conditions.ts';
@@ -25,7 +24,7 @@ import { ScrapedMetrics } from './scrape/scraped-metrics.ts';
 import type { ScrapedSeries } from './scrape/scraped-series.ts';
 import { SeriesChangeDetector } from './scrape/series-change-detector.ts';
 import type { PrometheusLabels, PrometheusSeries } from './series.ts';
-import { seriesSnapshotAt } from './series-snapshot.ts';
+import { type LabeledPoint, seriesSnapshotAt } from './series-snapshot.ts';
 import type { PrometheusMetricsReader, PrometheusResult } from './server-reader.ts';
 import { buildPrometheusSnapshot, type PrometheusSnapshot } from './snapshot.ts';
 import { type PrometheusSource, profilesOf } from './source.ts';
@@ -233,9 +232,7 @@ function snapshotCache(
   let last: PrometheusSnapshot | null = null;
   return (nowMs) => {
     const lists = scraped.named((name) => facts.has(name) || isBrokerHealthGauge(name));
-    const known = flatMap(lists, (list) =>
-      states.has(list[0]!.name) ? list.filter((one) => one.value() === 1) : list,
-    );
+    const known = lists.map((list) => (states.has(list[0]!.name) ? list.filter((one) => one.value() === 1) : list));
     const areUp = targets.every(({ succeededAtMs }) => succeededAtMs !== null && nowMs - succeededAtMs < downAfterMs);
     const snapshot = changes.hasChanged(known) || !areUp || last === null ? buildSnapshot(targets, known, nowMs) : last;
     last = areUp ? snapshot : null;
@@ -246,7 +243,7 @@ function snapshotCache(
 /** Synthesizes the series that a Prometheus server would add, such as `up`, and builds the snapshot. */
 function buildSnapshot(
   targets: readonly ScrapeState[],
-  known: readonly ScrapedSeries[],
+  known: readonly (readonly ScrapedSeries[])[],
   nowMs: number,
 ): PrometheusSnapshot {
   const syntheticSeries = (name: string, labels: PrometheusLabels, value: number): PrometheusSeries => {
@@ -257,10 +254,20 @@ function buildSnapshot(
     const isUp = nowMs - succeededAtMs < downAfterMs;
     return [syntheticSeries('up', labels, isUp ? 1 : 0), syntheticSeries('scrape_duration_seconds', labels, tookS)];
   });
-  const cpus = known.filter(({ name }) => name === 'node_cpu_seconds_total');
+  const cpus = known.filter(([first]) => first?.name === 'node_cpu_seconds_total').flat();
   const cores = [...Map.groupBy(cpus, ({ labels }) => labels.instance)].map(([, own]) => {
     const { job = '', instance = '' } = own[0]!.labels;
     return syntheticSeries(hostCoresMetric, { job, instance }, own.length);
   });
-  return buildPrometheusSnapshot(seriesSnapshotAt([...ups, ...known, ...cores], null));
+  const byName = new Map(seriesSnapshotAt(ups, null));
+  const append = (name: string, ...lists: (readonly LabeledPoint[])[]) =>
+    byName.set(name, (byName.get(name) ?? []).concat(...lists));
+  for (const [name, lists] of Map.groupBy(known, ([first]) => first?.name))
+    if (name !== undefined) append(name, ...lists.map((list) => list.map(newestPointOf)));
+  for (const [name, points] of seriesSnapshotAt(cores, null)) append(name, points);
+  return buildPrometheusSnapshot(byName);
+}
+
+function newestPointOf(series: ScrapedSeries): LabeledPoint {
+  return { labels: series.labels, atMs: series.atMs(), value: series.value() };
 }

@@ -9,6 +9,7 @@ import type {
 } from '../../model/inventory.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { memoizeWeak } from '../../model/memoize.ts';
+import { hasSameItems } from '../../model/same-data.ts';
 import { brokerConditionsFromSeries } from './broker-conditions.ts';
 import { defaultZoneId, hostsByInstanceLabel, nodeAliasesFromSeries, nodesFromSeries } from './hosts.ts';
 import { desiredReplicasFromSeries, podsFromSeries } from './pods.ts';
@@ -66,7 +67,12 @@ export function buildPrometheusSnapshot(series: SeriesSnapshot): PrometheusSnaps
   const instances = new Map(pods.map((pod) => [pod.id, pod]));
   for (const { instance } of found) if (!instances.has(instance.id)) instances.set(instance.id, instance);
   const zones = new Set(nodes.map(({ zoneId }) => zoneId));
-  const identities = [...hosts.values(), ...podIdentities(series), ...found.map(({ thing: identity }) => identity)];
+  const listed = [...instances.values()];
+  const others = [...hosts.values(), ...podIdentities(series)];
+  const ofFound = found.map(({ thing }) => thing);
+  // Without pods, and with an instance for each, no two of them are the same entity.
+  const areDistinct = others.length === hosts.size && pods.length === 0 && listed.length === found.length;
+  const identities = areDistinct ? mergeIdentities(others).concat(ofFound) : mergeIdentities(others.concat(ofFound));
   const conditions = brokerConditionsFromSeries(series, names);
   return {
     part: {
@@ -74,9 +80,9 @@ export function buildPrometheusSnapshot(series: SeriesSnapshot): PrometheusSnaps
       sites: [{ id: defaultZoneId, kind: 'core' }],
       zones: [...zones].map((id) => ({ id, siteId: defaultZoneId })),
       nodes,
-      workloads: workloadsOf([...instances.values()], desiredReplicasFromSeries(series)),
-      instances: [...instances.values()],
-      identities: [...mergeIdentities(identities), ...nodeAliasesFromSeries(series, hosts)],
+      workloads: workloadsOf(listed, desiredReplicasFromSeries(series)),
+      instances: listed,
+      identities: identities.concat(nodeAliasesFromSeries(series, hosts)),
       replicaGroups: replicaGroupsFromSeries(series, names, instances),
       queues: queuesFromSeries(series),
       jobs: jobsFromSeries(series, names, instances),
@@ -151,7 +157,9 @@ function mergeIdentities(identities: readonly EntityIdentity[]): EntityIdentity[
   return [...known.values()];
 }
 
-const instanceDefaults: Omit<Instance, 'id' | 'name' | 'workloadId' | 'nodeId' | 'generation'> = {
+/** It has every field, because V8 stores those that a copy adds outside the object. */
+const instanceDefaults: Instance = {
+  id: '',
   state: 'running',
   ready: null,
   startedAtMs: null,
@@ -162,7 +170,15 @@ const instanceDefaults: Omit<Instance, 'id' | 'name' | 'workloadId' | 'nodeId' |
   memoryLimitBytes: null,
   version: null,
   labels: {},
+  name: '',
+  workloadId: '',
+  nodeId: null,
+  generation: '',
 };
+
+const limitsById = memoizeWeak(
+  (limits: readonly LabeledPoint[]) => new Map(limits.map(({ labels, value }) => [labels.id, value])),
+);
 
 /** Builds an instance for each container that cAdvisor reports. cAdvisor reports only running containers. */
 function containersIn(
@@ -170,13 +186,14 @@ function containersIn(
   names: SeriesEntityLookups,
   locateNode: NodeLocator,
 ): DiscoveredInstance[] {
-  const limits = new Map<string | undefined, number>();
-  for (const { labels, value } of series.get('container_spec_memory_limit_bytes') ?? []) limits.set(labels.id, value);
   const started = series.get('container_start_time_seconds') ?? [];
-  const containers = started.map(({ labels, value }): DiscoveredInstance | null => {
-    const limit = limits.get(labels.id) ?? 0;
+  const limits = series.get('container_spec_memory_limit_bytes') ?? [];
+  const containers = started.map(({ labels, value }, index): DiscoveredInstance | null => {
+    // Both metrics nearly always list the containers in the same order.
+    const beside = limits[index];
+    const limit = beside && beside.labels.id === labels.id ? beside.value : (limitsById(limits).get(labels.id) ?? 0);
     const nodeId = locateNode(labels)?.id ?? null;
-    const isShared = names.shared.has(labels.name ?? '');
+    const isShared = names.shared.size > 0 && names.shared.has(labels.name ?? '');
     const last = containerCache.get(labels);
     if (
       last?.startedS === value &&
@@ -190,8 +207,8 @@ function containersIn(
     const { entity, attributes } = identity;
     const { id } = entity;
     const instance = {
-      id,
       ...instanceDefaults,
+      id,
       name: labels.name || id,
       workloadId: workloadOfContainer(labels, id),
       nodeId,
@@ -257,6 +274,7 @@ export function createNodeLocator(hosts: SeriesEntityLookups['hosts'], nodes: re
 // cAdvisor exports container labels with this prefix, and replaces invalid characters with `_`.
 const containerLabelPrefix = 'container_label_';
 const homeostatLabelPrefix = `${containerLabelPrefix}homeostat_`;
+const workloadLabel = `${homeostatLabelPrefix}workload`;
 
 function homeostatLabels(labels: PrometheusLabels): PrometheusLabels {
   const own = Object.entries(labels).filter(([name]) => name.startsWith(homeostatLabelPrefix));
@@ -271,12 +289,14 @@ function homeostatLabels(labels: PrometheusLabels): PrometheusLabels {
  */
 export function workloadOfContainer(labels: PrometheusLabels, id: string): string {
   if (podIdOf(labels) === id) return workloadOfPod(id);
+  const labelled = labels[workloadLabel];
+  if (labelled) return labelled;
   const composed = (what: string) =>
     Object.entries(labels).find(
       ([name]) => name.startsWith(containerLabelPrefix) && name.endsWith(`_compose_${what}`),
     )?.[1];
   const [project, service] = [composed('project'), composed('service')];
-  return labels[`${homeostatLabelPrefix}workload`] || (project && service ? `${project}-${service}` : id);
+  return project && service ? `${project}-${service}` : id;
 }
 
 /**
@@ -287,14 +307,28 @@ export function workloadOfPod(id: string): string {
   return id.replace(/(-[a-z0-9]{6,10})?-[a-z0-9]{5}$|-\d+$/, '');
 }
 
+/** The workload that was last built from a list of instances, by the first of them. */
+const workloadCache = new WeakMap<
+  Instance,
+  { readonly members: readonly Instance[]; readonly declared: number | undefined; readonly workload: Workload }
+>();
+
 function workloadsOf(instances: readonly Instance[], declared: ReadonlyMap<string, number>): Workload[] {
   const byWorkload = Map.groupBy(instances, ({ workloadId }) => workloadId);
-  return [...new Set([...declared.keys(), ...byWorkload.keys()])].map((id) => {
-    const own = byWorkload.get(id) ?? [];
-    const roleLabel = own.find(({ labels }) => labels['homeostat.role'])?.labels['homeostat.role'];
-    const role = workloadRoles.find((one): one is WorkloadRole => one === roleLabel) ?? 'worker';
-    const wanted = Number(own.find(({ labels }) => labels['homeostat.desired'])?.labels['homeostat.desired']);
-    const desired = declared.get(id) ?? (Number.isInteger(wanted) ? wanted : own.length);
-    return { id, role, desired, version: null, previousVersion: null, labels: {} };
-  });
+  const ids = new Set([...declared.keys(), ...byWorkload.keys()]);
+  return [...ids].map((id) => workloadOf(id, byWorkload.get(id) ?? [], declared.get(id)));
+}
+
+function workloadOf(id: string, members: readonly Instance[], declared: number | undefined): Workload {
+  const [first] = members;
+  const last = first && workloadCache.get(first);
+  if (last !== undefined && last.declared === declared && hasSameItems(last.members, members)) return last.workload;
+  const labelOf = (name: string) => members.find(({ labels }) => labels[name])?.labels[name];
+  const roleLabel = labelOf('homeostat.role');
+  const role = workloadRoles.find((known): known is WorkloadRole => known === roleLabel) ?? 'worker';
+  const wanted = Number(labelOf('homeostat.desired'));
+  const desired = declared ?? (Number.isInteger(wanted) ? wanted : members.length);
+  const workload = { id, role, desired, version: null, previousVersion: null, labels: {} };
+  if (first !== undefined) workloadCache.set(first, { members, declared, workload });
+  return workload;
 }

@@ -76,8 +76,9 @@ export class ExportedConsumers {
   }
 
   /** Replaces an exporter's own lag, which includes expired records and topics that a group has left. */
-  withOwnSamples(mapped: Iterable<MetricSample>): MetricSample[] {
+  withOwnSamples(mapped: readonly MetricSample[]): readonly MetricSample[] {
+    if (this.#analyzed.size + this.#samples.length === 0) return mapped;
     const isReplaced = ({ name, entity }: MetricSample) => name === 'queue.depth' && this.#analyzed.has(entity.id);
-    return [...mapped].filter((one) => !isReplaced(one)).concat(this.#samples);
+    return mapped.filter((one) => !isReplaced(one)).concat(this.#samples);
   }
 }

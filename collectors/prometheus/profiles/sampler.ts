@@ -91,7 +91,7 @@ export class ProfileSampler {
   #ownerFinder({ scrapes, atMs }: ProfileSeries, snapshot: PrometheusSnapshot): ProfilePoll['ownerOf'] {
     const { part, names } = snapshot;
     const byInstance = Map.groupBy(scrapes, ({ labels }) => scrapeTargetEntityOf(labels, names)?.entity.id);
-    for (const { id, workloadId } of part.instances ?? [])
+    for (const { id, workloadId } of part.instances?.filter(({ id }) => byInstance.has(id)) ?? [])
       for (const { labels } of byInstance.get(id) ?? [])
         this.#targets.set(scrapeTargetKey(labels), { owner: { workloadId, instanceId: id, key: id }, atMs });
     const scrapedJobs = new Set(scrapes.map(({ labels }) => labels.job));

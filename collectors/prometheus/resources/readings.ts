@@ -33,7 +33,7 @@ function workloadOf({ role, workloadId }: UsageRow, { instances }: InventoryPart
 function readingOf(row: UsageRow, part: InventoryPart, step: number, observedAtMs: number): ResourceReading {
   const { entity, type, role, version, isExported } = row;
   const workloadId = workloadOf(row, part);
-  return {
+  const reading: { -readonly [Key in keyof ResourceReading]: ResourceReading[Key] } = {
     kind: 'resource',
     source: 'prometheus',
     isScraped: true,
@@ -44,10 +44,11 @@ function readingOf(row: UsageRow, part: InventoryPart, step: number, observedAtM
     role,
     used: row.highs[step] ?? Number.NaN,
     limit: row.limits?.[step] ?? null,
-    ...(workloadId !== undefined && { workloadId }),
-    ...(version !== undefined && { version }),
-    ...(isExported && { isExported }),
   };
+  if (workloadId !== undefined) reading.workloadId = workloadId;
+  if (version !== undefined) reading.version = version;
+  if (isExported) reading.isExported = isExported;
+  return reading;
 }
 
 /** An exporter gives 0 for a certificate that has not been issued. */

@@ -1,4 +1,5 @@
 import type { Profile } from '../../../config/profile.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import type { ResourceReading } from '../../../model/observation.ts';
 import type { ScrapeParser } from '../scrape/scrape-parser.ts';
 import type { PrometheusSnapshot } from '../snapshot.ts';
@@ -13,7 +14,7 @@ export function scrapedResources(
   nowMs: number,
 ): ResourceReading[] {
   const stepsOf = (metric: string) =>
-    readers.flatMap(({ byName }) =>
+    flatMap(readers, ({ byName }) =>
       (byName.get(metric) ?? []).map((series) => {
         const values = [series.value()];
         return { labels: series.labels, lows: values, highs: values };

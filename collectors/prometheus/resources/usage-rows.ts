@@ -2,6 +2,7 @@ import { matchesAnyLabel, type Profile } from '../../../config/profile.ts';
 import type { ProfileResource, ResourceTerm } from '../../../config/profile-resources.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { type ResourceType, resourceMetric, resourceType } from '../../../model/exhaustion/resource.ts';
+import { flatMap } from '../../../model/flat-map.ts';
 import { memoizeWeak } from '../../../model/memoize.ts';
 import type { ResourceReading } from '../../../model/observation.ts';
 import type { PrometheusLabels } from '../series.ts';
@@ -24,8 +25,11 @@ export interface SeriesSteps {
 
 /** One resource over the same steps. */
 export interface UsageRow
-  extends Pick<ResourceReading, 'entity' | 'type' | 'part' | 'role' | 'workloadId' | 'version' | 'isExported'>,
+  extends Pick<ResourceReading, 'entity' | 'type' | 'part' | 'role'>,
     Omit<SeriesSteps, 'labels'> {
+  readonly workloadId?: string | undefined;
+  readonly version?: string | undefined;
+  readonly isExported?: true | undefined;
   /** Equal for the copies of a resource, such as those of two Prometheus replicas. */
   readonly key: string;
   /** Null if the inventory has it. */
@@ -93,8 +97,8 @@ export function usageRowsOfProfiles(
   names: SeriesEntityLookups,
 ): UsageRow[] {
   const taken = new Set<string>();
-  return profiles.flatMap((profile) =>
-    profile.resources.flatMap((resource) => {
+  return flatMap(profiles, (profile) =>
+    flatMap(profile.resources, (resource) => {
       const rows = usageRowsOf(profile, resource, seriesOf, names).filter(({ key }) => !taken.has(key));
       for (const { key } of rows) taken.add(key);
       return rows;
@@ -110,6 +114,7 @@ function usageRowsOf(
 ): UsageRow[] {
   const select = ({ from, where }: ResourceTerm) => {
     const patterns = Object.entries(where);
+    if (patterns.length + profile.ignore.length === 0) return seriesOf(from);
     return seriesOf(from).filter(
       ({ labels }) =>
         patterns.every(([label, pattern]) => pattern.test(labels[label] ?? '')) &&
@@ -127,40 +132,65 @@ function usageRowsOf(
       return [term, term === first ? (anchor: SeriesSteps) => [anchor] : joiner(anchors, select(term), told)];
     }),
   );
-  return anchors.flatMap((anchor): UsageRow | [] => {
-    const subject = subjectOf(resource, anchor.labels, names);
-    const parts = (terms: readonly ResourceTerm[]) =>
-      terms.map((term) => [term, joins.get(term)?.(anchor) ?? []] as const);
-    const steps = anchor.lows.length;
-    const limits = resource.limit.length === 0 ? null : total(parts(resource.limit), steps, 'highs');
-    const holds = resource.while.map((term) => total(parts([term]), steps, 'highs').map((value) => value === term.is));
-    const leastLimits = limits && total(parts(resource.limit), steps, 'lows');
-    // Exporters report "no limit" as 0 or -1. Across a resize, the new size minus the old free space is no usage.
-    const hasLimit = (step: number) => (leastLimits?.[step] ?? 1) > Math.max(0, 0.98 * (limits?.[step] ?? 0));
-    const isValid = (step: number) => hasLimit(step) && holds.every((all) => all[step]);
-    const usedParts = parts(resource.used);
-    const used = (side: 'lows' | 'highs') =>
-      total(usedParts, steps, side).map((value, step) => (isValid(step) ? value : Number.NaN));
-    const lows = used('lows');
-    if (subject === null || lows.every(Number.isNaN)) return [];
-    const isInstant = usedParts.every(([, rows]) => rows.every((row) => row.lows === row.highs));
-    const part =
-      resource.part
-        .map((label) => anchor.labels[label] ?? '')
-        .join(' ')
-        .trim() || null;
-    return {
-      ...subject,
-      ...(profile.up !== undefined && { isExported: true }),
-      key: `${resource.role} ${subject.entity.kind}/${subject.entity.id} ${resourceMetric(resource.name, part)}`,
-      type: typeOf(resource),
-      part,
-      role: resource.role,
-      lows,
-      highs: isInstant ? lows : used('highs'),
-      limits,
-    };
-  });
+  const isPlain = termsOf(resource).length === 1 && resource.limit.length === 0 && first.times === 1 && !first.optional;
+  const [type, isExported] = [typeOf(resource), profile.up !== undefined || undefined];
+  const rows: UsageRow[] = [];
+  for (const anchor of anchors) {
+    const place = placeOf(resource, anchor.labels, names);
+    if (place === null) continue;
+    const { lows, highs, limits = null }: Usage = isPlain ? anchor : usageOf(resource, anchor, joins);
+    if (lows.every(Number.isNaN)) continue;
+    const { entity, workloadId, version, key, part } = place;
+    rows.push({ entity, workloadId, version, isExported, key, type, part, role: resource.role, lows, highs, limits });
+  }
+  return rows;
+}
+
+type Usage = Pick<UsageRow, 'lows' | 'highs'> & Partial<Pick<UsageRow, 'limits'>>;
+
+function usageOf(
+  resource: ProfileResource,
+  anchor: SeriesSteps,
+  joins: ReadonlyMap<ResourceTerm, ReturnType<typeof joiner>>,
+): Usage {
+  const parts = (terms: readonly ResourceTerm[]) =>
+    terms.map((term) => [term, joins.get(term)?.(anchor) ?? []] as const);
+  const steps = anchor.lows.length;
+  const limits = resource.limit.length === 0 ? null : total(parts(resource.limit), steps, 'highs');
+  const holds = resource.while.map((term) => total(parts([term]), steps, 'highs').map((value) => value === term.is));
+  const leastLimits = limits && total(parts(resource.limit), steps, 'lows');
+  // Exporters report "no limit" as 0 or -1. Across a resize, the new size minus the old free space is no usage.
+  const hasLimit = (step: number) => (leastLimits?.[step] ?? 1) > Math.max(0, 0.98 * (limits?.[step] ?? 0));
+  const isValid = (step: number) => hasLimit(step) && holds.every((all) => all[step]);
+  const usedParts = parts(resource.used);
+  const used = (side: 'lows' | 'highs') =>
+    total(usedParts, steps, side).map((value, step) => (isValid(step) ? value : Number.NaN));
+  const lows = used('lows');
+  const isInstant = usedParts.every(([, rows]) => rows.every((row) => row.lows === row.highs));
+  return { lows, highs: isInstant ? lows : used('highs'), limits };
+}
+
+type Place = Subject & Pick<UsageRow, 'key' | 'part'>;
+
+/** A scraped series keeps its labels object, and nothing else decides the place of a container with a unique name. */
+const containerPlaces = memoizeWeak((_: ProfileResource) => new WeakMap<PrometheusLabels, Place>());
+
+function placeOf(resource: ProfileResource, labels: PrometheusLabels, names: SeriesEntityLookups): Place | null {
+  const cache = resource.of === 'container' && !names.shared.has(labels.name ?? '') ? containerPlaces(resource) : null;
+  const known = cache?.get(labels);
+  if (known !== undefined) return known;
+  const subject = subjectOf(resource, labels, names);
+  if (subject === null) return null;
+  const { entity, workloadId, version } = subject;
+  const part =
+    resource.part
+      .map((label) => labels[label] ?? '')
+      .join(' ')
+      .trim() || null;
+  const key = `${resource.role} ${entity.kind}/${entity.id} ${resourceMetric(resource.name, part)}`;
+  const place = { entity, workloadId, version, part, key };
+  cache?.set(labels, place);
+  return place;
 }
 
 /** A file system that is mounted several times counts once, under its shortest mount point. */

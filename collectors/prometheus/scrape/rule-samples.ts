@@ -3,7 +3,7 @@ import type { EntityRef } from '../../../model/entity.ts';
 import { wellKnownMetrics } from '../../../model/metrics.ts';
 import type { MetricSample } from '../../../model/observation.ts';
 import { cpuPeriodMetric, cpuQuotaMetric, type MetricMappingRule } from '../rules.ts';
-import { groupSeriesByMetric, seriesToSamples } from '../samples.ts';
+import { groupSeriesByMetric, metricPlaceOf, replicaKeyOf, seriesToSamples } from '../samples.ts';
 import type { SeriesEntityLookups } from '../series-entities.ts';
 import { ScrapedSeriesGrouper, seriesInGroup } from './grouping.ts';
 import type { ScrapedSeries, SeriesGroup } from './scraped-series.ts';
@@ -60,11 +60,12 @@ export class ScrapedSeriesToSamples {
     preferred: readonly ScrapedSeriesToSamples[],
     out: MetricSample[],
   ): void {
+    const isProvided = (key: string) => preferred.some((other) => other.#grouping.find(key)?.state.hasSample);
     for (const group of this.#groups(lists, names)) {
       const { state, key } = group;
       const sample = this.#sampleOf(group, names);
       state.hasSample = sample !== null;
-      if (sample === null || preferred.some((other) => other.#grouping.find(key)?.state.hasSample)) continue;
+      if (sample === null || (preferred.length > 0 && isProvided(key))) continue;
       if (sample.observedAtMs > state.reportedAtMs) out.push(sample);
       state.reportedAtMs = sample.observedAtMs;
     }
@@ -92,19 +93,19 @@ export class ScrapedSeriesToSamples {
     // Free the labels of container series to save memory. Other series keep theirs, because the inventory and
     // regrouping read them on every scrape.
     if (this.#rule.by === 'container') series.dropLabels();
-    for (const [key, { subject, volume, byReplica }] of groupSeriesByMetric([{ labels, points: [] }], names)) {
-      const replicaKey = byReplica.keys().next().value!;
-      const container = labels.name ?? '';
-      const group = this.#grouping.groupOf(key, series, () => {
-        replicaKeys.set(key, replicaKey);
-        const attributes = volume === null ? undefined : { volume };
-        return { entity: subject.entity, attributes, isSingle: true, container, reportedAtMs: 0, hasSample: false };
-      });
-      if (replicaKeys.get(key) !== replicaKey) group.state.isSingle = false;
-      if (group.state.container !== container) group.state.container = null;
-      return group;
-    }
-    return null;
+    const place = metricPlaceOf(labels, names);
+    if (place === null) return null;
+    const { key, subject, volume } = place;
+    const replicaKey = replicaKeyOf(labels);
+    const container = labels.name ?? '';
+    const group = this.#grouping.groupOf(key, series, () => {
+      replicaKeys.set(key, replicaKey);
+      const attributes = volume === null ? undefined : { volume };
+      return { entity: subject.entity, attributes, isSingle: true, container, reportedAtMs: 0, hasSample: false };
+    });
+    if (replicaKeys.get(key) !== replicaKey) group.state.isSingle = false;
+    if (group.state.container !== container) group.state.container = null;
+    return group;
   }
 
   #sampleOf(group: SeriesGroup<Metric>, names: SeriesEntityLookups): MetricSample | null {

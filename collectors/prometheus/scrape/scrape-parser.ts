@@ -27,6 +27,11 @@ export interface ScrapeParserOptions {
   readonly budget: ScrapeMemoryBudget;
 }
 
+interface SeriesList {
+  readonly series: ScrapedSeries[];
+  count: number;
+}
+
 /**
  * Memory that each target may use even when the shared budget is exhausted, so that one exporter cannot starve the
  * others. Enough for about 20,000 series.
@@ -41,11 +46,12 @@ const noBytes = Buffer.alloc(0);
  * each line from the order of the previous scrape, and just compares bytes (docs/adr/0062).
  */
 export class ScrapeParser {
-  /** The series of the last complete scrape, in response order. */
+  /** The series of the last complete scrape, in response order. The next scrape overwrites the lists. */
   byName: ReadonlyMap<string, readonly ScrapedSeries[]> = new Map();
   /** Number of lines in the last scrape that were dropped for exceeding the memory budget. */
   overBudget = 0;
   readonly #options: ScrapeParserOptions;
+  #lists = new Map<string, SeriesList>();
   readonly #keys = new SeriesKeyTable();
   readonly #points = new ScrapedPoints();
   readonly #store = { points: this.#points, labelsOf: (slot: number) => this.#labelsOf(this.#keys.keyOf(slot))! };
@@ -54,6 +60,8 @@ export class ScrapeParser {
    * is filtered out, and undefined an unused slot.
    */
   readonly #series: (ScrapedSeries | null | undefined)[] = [];
+  /** Their metric names, so that a scrape need not load each series from memory. */
+  readonly #names: string[] = [];
   /**
    * The order of the series in the previous scrape, used to predict the next line. Element 0 is the index of the first
    * series, and element `i + 1` is the index of the series after series `i`.
@@ -106,23 +114,25 @@ export class ScrapeParser {
    */
   commit(nowMs: number, toMs: number): void {
     this.#readRest();
-    const byName = new Map<string, ScrapedSeries[]>();
-    let list: ScrapedSeries[] = [];
+    const before = this.#lists;
+    this.#lists = new Map();
+    let list: SeriesList = { series: [], count: 0 };
     let name = '';
     for (let i = 0; i < this.#seenCount; i += 1) {
       const slot = this.#order[i]!;
       const series = this.#series[slot];
-      if (!series) continue;
+      if (series === null || series === undefined) continue;
       const time = this.#staged[2 * slot + 1]!;
       this.#points.push(slot, time === noTimestamp ? nowMs : Math.round(toMs * time), this.#staged[2 * slot]!);
-      if (series.name !== name) {
+      if (this.#names[slot] !== name) {
         name = series.name;
-        list = byName.get(name) ?? [];
-        byName.set(name, list);
+        list = this.#lists.get(name) ?? { series: before.get(name)?.series ?? [], count: 0 };
+        this.#lists.set(name, list);
       }
-      list.push(series);
+      list.series[list.count++] = series;
     }
-    this.byName = byName;
+    for (const { series, count } of this.#lists.values()) series.length = count;
+    this.byName = new Map(Array.from(this.#lists, ([key, { series }]) => [key, series]));
     this.#release((slot) => this.#isSeen[slot] === 0);
   }
 
@@ -203,6 +213,7 @@ export class ScrapeParser {
     const slot = this.#keys.add(key);
     if (slot >= this.#order.length) this.#grow(Math.ceil(1.25 * slot) + 16);
     this.#points.clear(slot);
+    this.#names[slot] = this.#canonicalName;
     this.#series[slot] = passesLabelFilters(labels) ? new ScrapedSeries(labels, this.#store, slot) : null;
     return slot;
   }
@@ -218,9 +229,12 @@ export class ScrapeParser {
   }
 
   readonly #intern = (text: string): string => {
-    const known = this.#texts.get(text);
-    if (known === undefined) this.#texts.set(text, text);
-    return known ?? text;
+    let known = this.#texts.get(text);
+    if (known === undefined) {
+      known = internalized(text);
+      this.#texts.set(known, known);
+    }
+    return known;
   };
 
   #grow(slots: number): void {
@@ -248,7 +262,7 @@ export class ScrapeParser {
 }
 
 /** Returns V8's interned copy of a string, which compares by pointer. */
-const internalized = (text: string): string => Object.keys({ [text]: 0 })[0]!;
+const internalized = (text: string): string => Object.keys({ __proto__: null, [text]: 0 })[0]!;
 
 const noTimestamp = Number.NEGATIVE_INFINITY;
 const numbers = new Float64Array(2);

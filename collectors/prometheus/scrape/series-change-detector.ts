@@ -3,21 +3,27 @@ import type { ScrapedSeries } from './scraped-series.ts';
 /** Detects changes in the series that the inventory is built from. Most scrapes change none. */
 export class SeriesChangeDetector {
   readonly #isPresenceOnly: (name: string) => boolean;
-  #series: readonly ScrapedSeries[] = [];
-  #values = new Float64Array(0);
+  readonly #series: ScrapedSeries[] = [];
+  readonly #values: number[] = [];
 
   /** @param isPresenceOnly whether only the presence of a metric's series matters, not its value */
   constructor(isPresenceOnly: (name: string) => boolean) {
     this.#isPresenceOnly = isPresenceOnly;
   }
 
-  hasChanged(series: readonly ScrapedSeries[]): boolean {
-    const isSame = (one: ScrapedSeries, i: number) =>
-      one === this.#series[i] && (one.value() === this.#values[i] || this.#isPresenceOnly(one.name));
-    if (series.length === this.#series.length && series.every(isSame)) return false;
-    this.#series = series;
-    this.#values = new Float64Array(series.length);
-    for (let i = 0; i < series.length; i += 1) this.#values[i] = series[i]!.value();
-    return true;
+  hasChanged(lists: readonly (readonly ScrapedSeries[])[]): boolean {
+    let isSame = true;
+    let count = 0;
+    for (const list of lists)
+      for (const series of list) {
+        const value = series.value();
+        isSame &&=
+          series === this.#series[count] && (value === this.#values[count] || this.#isPresenceOnly(series.name));
+        this.#series[count] = series;
+        this.#values[count++] = value;
+      }
+    isSame &&= count === this.#series.length;
+    this.#series.length = count;
+    return !isSame;
   }
 }

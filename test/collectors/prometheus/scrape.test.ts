@@ -129,7 +129,7 @@ test('reports a sample once, and prefers the first of two rules for the same met
 test('detects a change when a series appears, disappears or changes a relevant value', () => {
   const [reader, watch] = [readerOf(), new SeriesChangeDetector((name) => name === 'counted')];
   const texts = ['a 1\ncounted 1', 'a 1\ncounted 2', 'a 2\ncounted 2', 'a 2\ncounted 3', 'b 2\ncounted 3', 'b 2'];
-  expect(texts.map((text, i) => watch.hasChanged(read(reader, text, i)))).toEqual([
+  expect(texts.map((text, i) => watch.hasChanged([read(reader, text, i)]))).toEqual([
     true,
     false,
     true,
