@@ -1,7 +1,7 @@
-import { orderExamples } from '../views/commands/order-wording.ts';
 import { t, term, translated } from '../model/messages/language.ts';
 import type { AgentStatus } from '../views/agent-api.ts';
 import { declaredActionUsage } from '../views/commands/order.ts';
+import { orderExamples } from '../views/commands/order-wording.ts';
 import { type CommandEntry, commandNamed, commandsOf, isWrite, roleOf, usageOf } from '../views/commands/table.ts';
 import { fact } from './card-parts.ts';
 import { type ChatMessage, textChatMessage } from './message.ts';

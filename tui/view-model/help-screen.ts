@@ -1,5 +1,5 @@
-import { orderExamples } from '../../views/commands/order-wording.ts';
 import { phrase, t, translated } from '../../model/messages/language.ts';
+import { orderExamples } from '../../views/commands/order-wording.ts';
 import { type DetailBlock, detailBlockLines, detailBlockRow } from './blocks.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { availableKeyBindings, type KeyBinding, keyLabelsOfAction, primaryKeyLabel } from './keymap.ts';
@@ -45,9 +45,7 @@ function keyBlock(title: string, entries: readonly KeyBinding[]): DetailBlock {
 
 const ordersBlock = (): DetailBlock => ({
   title: t`PROPOSE A CHANGE`,
-  rows: orderExamples().map((order) =>
-    detailBlockRow(0, styledSpan(`:${order}`, 'accent')),
-  ),
+  rows: orderExamples().map((order) => detailBlockRow(0, styledSpan(`:${order}`, 'accent'))),
 });
 
 const statesBlock = (): DetailBlock => ({
