@@ -2,11 +2,9 @@ import type { LiveGroups } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
 import type { ChatBotOptions } from './bot-options.ts';
 
-/** A look-up that fails is tried once more. If that fails too, the group is left out, and grants nothing. */
+/** A group that cannot be read is left out, and grants nothing. */
 export async function fetchChatGroupMembers({ port, userGroups }: ChatBotOptions): Promise<LiveGroups> {
-  const read = await Promise.all(
-    userGroups().map(async (id) => [id, (await port.membersOf(id)) ?? (await port.membersOf(id))] as const),
-  );
+  const read = await Promise.all(userGroups().map(async (id) => [id, await port.membersOf(id)] as const));
   return new Map(read.flatMap(([id, members]) => (members === null ? [] : [[id, members] as const])));
 }
 

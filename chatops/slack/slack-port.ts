@@ -44,21 +44,17 @@ export function createSlackChatPort(
     reply: (location, message) =>
       delivered(client.chat.postMessage({ ...here(location), ...renderSlackMessage(message), ...noUnfurl })),
     // Slack shows a private message in a thread only if the thread already has a reply.
-    replyPrivately: (location, user, message) =>
-      delivered(
-        client.chat
-          .postEphemeral({
-            ...here(location.isNewThread ? { ...location, threadId: null } : location),
-            user,
-            ...renderSlackMessage(message),
-          })
-          .then(() => ({})),
-      ),
+    replyPrivately(location, user, message) {
+      const place = here(location.isNewThread ? { ...location, threadId: null } : location);
+      const sent = client.chat.postEphemeral({ ...place, user, ...renderSlackMessage(message) });
+      return delivered(sent.then(() => ({})));
+    },
     openForm: (triggerId, form) =>
       quietly('views.open', client.views.open({ trigger_id: triggerId, view: renderSlackForm(form) })),
     async membersOf(usergroup) {
+      const list = () => client.usergroups.users.list({ usergroup });
       try {
-        const { users = [] } = await client.usergroups.users.list({ usergroup });
+        const { users = [] } = await list().catch(list);
         return new Set(users);
       } catch (error) {
         onProblem(`usergroups.users.list ${usergroup}: ${slackErrorText(error)}`);
