@@ -2,7 +2,7 @@
 version: 1
 name: demo-day
 about: A small shop with a slow leak, a bad deploy, a slow database and a crashed broker.
-duration: 7h15m   # without the agent, the leak must reach its limit on every seed
+duration: 7h   # without the agent, the leak must reach its limit on every seed
 scrapeInterval: 10s
 cluster:
   id: shop
