@@ -1,6 +1,5 @@
-import type { SteppedSimulation } from '../../../chaos/run.ts';
+import type { FinishedSimulation, SteppedSimulation } from '../../../chaos/run.ts';
 import { noIncident } from '../../../model/entity.ts';
-import type { SimWorld } from '../../../sim/world.ts';
 
 /** The scripted operator approves every request after this long, unless the user answers first. */
 export const approvesAfterMs = 4_000;
@@ -9,7 +8,7 @@ const proposesAfterMs = 12_000;
 
 /** While a member of a replica group is down, a scripted AI assistant proposes to restart one that still runs. */
 export function scheduleDangerousProposal(
-  { truth, scenario, timer }: SimWorld,
+  { truth, scenario, timer }: FinishedSimulation['world'],
   api: () => SteppedSimulation['api'],
 ): void {
   for (const { fault } of truth.faults) {
