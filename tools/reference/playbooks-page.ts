@@ -63,7 +63,9 @@ function valuesAt(documents: Record<string, unknown>[], key: string): unknown[] 
 
 function commandOf({ name, drill, tests, trigger }: Playbook): string {
   if (drill !== null) return `homeostat playbook run ${name} --dry-run`;
-  return tests.length > 0
-    ? `homeostat playbook test ${name}`
-    : `homeostat playbook new --cause ${trigger.causes[0]} --like ${name}`;
+  if (tests.length > 0) return `homeostat playbook test ${name}`;
+  const [cause] = trigger.causes;
+  return cause === undefined
+    ? `homeostat playbook lint playbooks/${name}`
+    : `homeostat playbook new --cause ${cause} --like ${name}`;
 }
