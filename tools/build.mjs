@@ -13,6 +13,11 @@ function run(node, ...args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
+function installDependencies(node, ...command) {
+  const local = ['--global=false', '--location=project', `--prefix=${root}`];
+  run(node, env.npm_execpath, ...command, ...local, '--include=dev', '--include=optional', '--ignore-scripts');
+}
+
 /**
  * `npm install --global GIT_URL` passes --global on to the install that prepares its temporary clone. That one installs no
  * dependencies, and replaces the target folder with a link to the clone. Both are repaired here. `bundleDependencies` in
@@ -23,8 +28,7 @@ function repairGlobalGitInstall() {
   if (!existsSync(target) || realpathSync(target) !== root) return;
   unlinkSync(target);
   mkdirSync(target);
-  const local = ['--global=false', '--location=project', `--prefix=${root}`];
-  run(process.execPath, env.npm_execpath, 'ci', ...local, '--include=dev', '--include=optional', '--ignore-scripts');
+  installDependencies(process.execPath, 'ci');
 }
 
 // npm sets this only while it prepares a git dependency.
@@ -32,4 +36,8 @@ if (env._PACOTE_NO_PREPARE_) repairGlobalGitInstall();
 packOnlyTrackedFiles(root);
 rmSync(join(root, 'dist'), { recursive: true, force: true });
 // An older host cannot run TypeScript, but the Node.js that npm has installed by now can.
-run(process.features.typescript ? process.execPath : join(root, 'node_modules/.bin/node'), 'tools/bundle.ts');
+const node = process.features.typescript ? process.execPath : join(root, 'node_modules/.bin/node');
+// Below Node.js 20.19 and 22.12, npm silently leaves out the bundler's native package.
+const hasBundler = spawnSync(node, ['--eval', "import('rolldown')"], { cwd: root }).status === 0;
+if (!hasBundler && env.npm_execpath) installDependencies(node, 'install', '--no-save');
+run(node, 'tools/bundle.ts');
