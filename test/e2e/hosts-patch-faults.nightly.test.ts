@@ -84,6 +84,12 @@ test('an installation outlives a lost connection, and its result is read back', 
     host,
     "nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }; add rule inet cut in tcp dport 22 reject with tcp reset'",
   );
+  // The rule resets the connection at the agent's next packet. Until then, the host's answer would still arrive.
+  await agent.untilRecord(
+    'action',
+    60_000,
+    ({ spec, state, detail }) => spec.name === 'node.patch' && state === 'unknown' && detail !== null,
+  );
   await onAll('rm /run/slow');
   await until(
     'dpkg ends',
@@ -91,11 +97,6 @@ test('an installation outlives a lost connection, and its result is read back', 
     async () => (await hosts.exec(host, 'systemctl list-units -q "homeostat-packages-*"')) === '',
     agent.timeline,
     2_000,
-  );
-  await agent.untilRecord(
-    'action',
-    60_000,
-    ({ spec, state, detail }) => spec.name === 'node.patch' && state === 'unknown' && detail !== null,
   );
   await hosts.exec(host, 'nft delete table inet cut');
   await expectInstalledOnce(id);
