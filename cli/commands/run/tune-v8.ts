@@ -12,10 +12,6 @@ export function tuneV8ForDaemon(): void {
   // Most functions run too rarely to repay the slowest compiler, and minor collections are too short to repay threads.
   setFlagsFromString('--invocation-count-for-turbofan=30000');
   setFlagsFromString('--no-parallel-scavenge');
-  // The large loops wait for memory, so deep inlining only lengthens their compilation.
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=300');
-  // Samples live until the next tick. V8 would take them for long-lived, and allocate them all in the old generation.
-  setFlagsFromString('--no-allocation-site-pretenuring');
   // The young generation shrinks while the process is idle. It must grow back, or each scrape's samples are promoted.
   // Not during startup, though: it is one long task, in which no observer could stop the growth.
   let factor = 1;
