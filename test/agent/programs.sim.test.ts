@@ -186,6 +186,19 @@ it('a failing release that also logs a missing column asks once', () => {
   expect(result(330)).toMatchObject({ incidents: ['recovered'], approvals: 1, outcomes: ['succeeded'] });
 });
 
+it('a repaired release keeps its incident, although the proxy logs errors for longer', () => {
+  const { watched, stack, repeat, result, knowledge } = watch({ approvesAfterMs: 120_000 });
+  stack.deploy('api', 'failing');
+  let lastLines = 20;
+  repeat('api-1', recorded('postgresql/schema-mismatch.client'), () => watched.actions.length === 0);
+  repeat('nginx-1', 'ERROR the upstream answered 500', () => watched.actions.length === 0 || lastLines-- > 0);
+  expect(result(480).incidents).toEqual(['recovered']);
+  expect(knowledge.incidents.get('INC-0001')).toMatchObject({
+    entity: { id: 'api' },
+    signalIds: expect.arrayContaining([expect.stringContaining('errors-logged')]),
+  });
+});
+
 it('redeliveries join the incident of the consumer that causes them', () => {
   const { repeat, measure, result } = watch();
   repeat('worker-1', recorded('mysql/schema-mismatch.client'));

@@ -5,6 +5,7 @@ import type { Incident } from '../../../model/incident.ts';
 import { isConditionSignal, mostSevereSignal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { lossTitleOf } from '../pipeline/losses.ts';
+import { programSource } from '../programs/signals.ts';
 import { isOutageSignalGroup } from './by-condition.ts';
 import { isPushedGroup } from './by-trust.ts';
 import type { SignalGroup } from './group-signals.ts';
@@ -17,6 +18,7 @@ export function subjectOf(
   groups: readonly SignalGroup[],
 ): Pick<Incident, 'entity' | 'title'> {
   const old = one.incident;
+  if (isLeftoverFinding(old, group)) return old;
   if (group.lead !== undefined) {
     const title = lossTitleOf(one) ?? conditionTitle(group.lead);
     return JSON.stringify(title) === JSON.stringify(old.title) ? old : { entity: group.anchor, title };
@@ -34,6 +36,14 @@ export function subjectOf(
   const isBacklog = old.title.code === 'stage-cause' && group.anchor.kind === 'queue';
   if (((stays || isBacklog) && !wasSymptom) || entityKey(old.entity) === entityKey(group.anchor)) return old;
   return { entity: group.anchor, title: titleOf(group.anchor, group) };
+}
+
+/** Whether another program's finding only leads because the incident's own has ended first, as after a rollback. */
+function isLeftoverFinding({ entity, title, signalIds }: Incident, { lead, signals }: SignalGroup): boolean {
+  if (lead?.source !== programSource || title.code !== 'condition-title') return false;
+  return signals
+    .filter(isConditionSignal)
+    .every((signal) => signalIds.includes(signal.id) && entityKey(signal.entity) !== entityKey(entity));
 }
 
 /** A title gives way to a broader fault, or to an outage once nothing points at its own entity any more. */
