@@ -55,7 +55,7 @@ rules:
     effect: auto
     actions: [workload.scale]
     when: target.role == "gateway" && plan.to == 2.0
-    why: A workload that runs only on a failing node gets an instance elsewhere.
+    why: A second instance serves while the only one is moved or restarted.
 
   - id: replace-removed
     effect: auto

@@ -1,5 +1,7 @@
 /** Playbooks, policies and fixes said this in earlier releases. Journals, and copies of those files, still quote it. */
 export const earlierQuotes = {
+  'A workload that runs only on a failing node gets an instance elsewhere.':
+    '고장 징후가 있는 노드에만 있던 워크로드가 옮겨 갈 곳을 얻습니다.',
   'Add an instance elsewhere where all of a workload sits on what is failing':
     '워크로드 전체가 장애 지점에 있을 때 다른 곳에 인스턴스 추가',
   'Add workers, four at most, while those that a fault has left or slowed down do not keep up':

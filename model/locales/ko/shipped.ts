@@ -112,8 +112,8 @@ export const shipped = {
   'A member that is down does not count toward the quorum; starting it only helps.':
     '다운된 멤버는 정족수에 기여하지 않으므로 시작해서 나쁠 것이 없습니다.',
   'Bounded, cheap and easy to undo.': '범위와 비용이 작고 쉽게 되돌릴 수 있습니다.',
-  'A workload that runs only on a failing node gets an instance elsewhere.':
-    '고장 징후가 있는 노드에만 있던 워크로드가 옮겨 갈 곳을 얻습니다.',
+  'A second instance serves while the only one is moved or restarted.':
+    '유일한 인스턴스를 옮기거나 재시작하는 동안 두 번째 인스턴스가 처리합니다.',
   'Restores the declared replica count after instances were removed.': '삭제된 인스턴스를 선언된 수만큼만 복구합니다.',
   'A planned leader change pauses writes briefly; an unplanned one takes longer.':
     '계획된 리더 교체는 잠깐이지만, 갑작스러운 교체는 더 오래 멈춥니다.',
