@@ -19,7 +19,7 @@ export function applyEditToManifest(
     one.get('kind') === object.kind &&
     one.getIn(['metadata', 'name']) === object.metadata.name &&
     (one.getIn(['metadata', 'namespace']) ?? object.metadata.namespace) === object.metadata.namespace;
-  const document = parseAllDocuments(text).find(isIt);
+  const document = parseAllDocuments(text, { logLevel: 'error' }).find(isIt);
   if (document?.contents == null) return null;
   const declared = document.toJS();
   const agrees = ({ at }: DesiredField) =>
@@ -54,7 +54,7 @@ function isSame(declared: unknown, live: unknown): boolean {
 
 /** A plain scalar is replaced in place, so that the diff is one line. */
 function withField(text: string, { at, to }: DesiredField): string {
-  const document = parseDocument(text);
+  const document = parseDocument(text, { logLevel: 'error' });
   const keys = resolvePathKeys(document.toJS(), at)!;
   const node = document.getIn(keys, true);
   const isWord = typeof to === 'number' || (typeof to === 'string' && /^[\w./:@-]+$/.test(to));

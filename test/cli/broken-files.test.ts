@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ensureApiTokenFile } from '../../api/tokens.ts';
 import { openSqliteLease } from '../../stores/lease-sqlite.ts';
 import { recordsAfterApproval, recordsUntilApproval } from '../views/records.ts';
@@ -15,6 +15,11 @@ import { type CliTestBench, createCliTestBench } from './fixture.ts';
  */
 
 let bench: CliTestBench;
+// `run` logs to the process's own stderr before it prints its error.
+beforeEach(() => {
+  const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  return () => log.mockRestore();
+});
 beforeEach(() => {
   bench = createCliTestBench();
   bench.journal([...recordsUntilApproval, ...recordsAfterApproval]);

@@ -51,13 +51,15 @@ async function start(options: Omit<DaemonOptions, 'logger'>, level: 'info' | 'fa
     import('../../../daemon/logger.ts'),
   ]);
   // If the log cannot be written, such as on a full disk, the agent keeps running without it.
-  process.stderr.on('error', () => {});
+  const ignore = () => {};
+  process.stderr.on('error', ignore);
   // The journal and log are always in English, regardless of the user's locale.
   const userLanguage = currentDisplayLanguage();
   setLanguage('en');
   try {
     return await startDaemon({ ...options, logger: createLogger(level, process.stderr) });
   } catch (error) {
+    process.stderr.off('error', ignore);
     setLanguage(userLanguage);
     throw toStartupError(options.config, error);
   }
@@ -126,12 +128,14 @@ function stopSignal(): Promise<void> {
 /** SIGHUP also means that the terminal was closed, and an agent must not go on acting unseen after that. */
 function reloadOnHangup(starting: Promise<Daemon>, reread: () => RereadConfig): void {
   const terminals = [0, 1, 2].filter(isatty);
-  process.on('SIGHUP', async () => {
+  const onHangup = async () => {
     // The command reports a failed start.
     const daemon = await starting.catch(() => null);
     if (terminals.every(isatty)) daemon?.reload(reread());
     else process.kill(process.pid, 'SIGTERM');
-  });
+  };
+  process.on('SIGHUP', onHangup);
+  starting.catch(() => process.off('SIGHUP', onHangup));
 }
 
 function rereadConfig(io: CliIo, options: CliOptions): RereadConfig {
