@@ -24,6 +24,11 @@ export class KnownInstances extends Map<string, KnownInstance> {
   listedAtMs = 0;
   /** The entries that are no longer listed. */
   readonly gone = new Map<string, KnownInstance>();
+
+  override delete(id: string): boolean {
+    this.gone.delete(id);
+    return super.delete(id);
+  }
 }
 
 interface KnownInstance {
@@ -64,11 +69,7 @@ const unhealthyOf = memoizeWeak((instances: readonly Instance[]) =>
 );
 
 function relist(known: KnownInstances, { inventory, topology }: AnalysisContext): void {
-  for (const [id, { lastSeenMs }] of known.gone) {
-    if (known.listedAtMs - lastSeenMs <= forgetAfterMs) continue;
-    known.delete(id);
-    known.gone.delete(id);
-  }
+  for (const [id, { lastSeenMs }] of known.gone) if (known.listedAtMs - lastSeenMs > forgetAfterMs) known.delete(id);
   const { added, removed } = listChanges(known.listed, inventory.instances);
   for (const { id } of removed) {
     const last = known.get(id);
