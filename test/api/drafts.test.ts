@@ -2,6 +2,7 @@ import { afterEach, expect, test } from 'vitest';
 import { postToDaemonAndWait } from '../../cli/daemon-client.ts';
 import type { CommandResult } from '../../model/command.ts';
 import { sendCommandToDaemon } from '../../tui/api-client.ts';
+import { lossyProxy } from '../servers/lossy-proxy.ts';
 import { fakeAgent, type ServedApi, serveApi } from './fixture.ts';
 
 let api: ServedApi;
@@ -43,21 +44,20 @@ test('a draft that fails after a 202 is reported with its code', async () => {
 
 test.each(['cli', 'tui'])('the %s polls until the draft is ready', async (client) => {
   const finish = await serveSlowModel();
-  const [real, statuses] = [globalThis.fetch, [] as number[]];
+  const statuses: number[] = [];
+  const proxy = await lossyProxy(api.url);
   // Sends the real request, but disables the daemon's long poll.
-  globalThis.fetch = async (url, sent) => {
-    const answer = await real(url, { ...sent, headers: { ...sent?.headers, prefer: 'wait=0' } });
+  proxy.meddle = async (_, forward) => {
+    const answer = await forward({ prefer: 'wait=0' });
     if (statuses.push(answer.status) === 2) finish(drafted);
     return answer;
   };
-  const config = { ...api.config, api: { ...api.config.api, port: Number(new URL(api.url).port) } };
-  const connection = { address: () => api.url, token: () => api.token.secret };
+  const config = { ...api.config, api: { ...api.config.api, port: Number(new URL(proxy.url).port) } };
+  const connection = { address: () => proxy.url, token: () => api.token.secret };
   const result = await (client === 'cli'
     ? postToDaemonAndWait(config, '/v1/incidents/INC-0001/drafts', {})
     : sendCommandToDaemon(connection, { type: 'draft-plan', incidentId: 'INC-0001' })
-  ).finally(() => {
-    globalThis.fetch = real;
-  });
+  ).finally(proxy.close);
   expect(statuses).toEqual([202, 202, 200]);
   expect(result).toMatchObject({ message: expect.stringContaining('D-1 is waiting') });
   expect(api.agent.submitted).toHaveLength(1);

@@ -18,7 +18,7 @@ export interface ProxiedResponse {
 /** Decides the response to the client; null resets the connection. `forward` calls the upstream server. */
 export type ProxyInterceptor = (
   request: ProxiedRequest,
-  forward: () => Promise<ProxiedResponse>,
+  forward: (addedHeaders?: Record<string, string>) => Promise<ProxiedResponse>,
 ) => Promise<ProxiedResponse | null> | ProxiedResponse | null;
 
 /** An HTTP proxy on loopback that can drop, replace or delay responses. */
@@ -26,9 +26,13 @@ export async function lossyProxy(target = '') {
   const server = createServer(async (request, response) => {
     const seen = { method: request.method!, path: request.url!, body: await text(request) };
     proxy.seen.push(seen);
-    const forward = async (): Promise<ProxiedResponse> => {
+    const forward = async (addedHeaders = {}): Promise<ProxiedResponse> => {
       const { host: _host, connection: _connection, ...headers } = request.headers as Record<string, string>;
-      const answer = await fetch(target + seen.path, { method: seen.method, headers, body: seen.body || null });
+      const answer = await fetch(target + seen.path, {
+        method: seen.method,
+        headers: { ...headers, ...addedHeaders },
+        body: seen.body || null,
+      });
       return { status: answer.status, body: await answer.text() };
     };
     const reply = await Promise.try(() => proxy.meddle(seen, forward)).catch(() => null);
