@@ -65,8 +65,8 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   budgeted('tue', 5, 'lying sensors', 'sensors', 5_000),
   budgeted('tue', 5, 'a stolen ingest token', 'attacker', 20_000),
 
-  e2e('wed', 60, 'hosts', 'hosts'),
-  e2e('wed', 15, 'OpenStack', 'cloud-openstack'),
+  e2e('wed', 50, 'hosts', 'hosts'),
+  e2e('wed', 8, 'OpenStack', 'cloud-openstack'),
   budgeted('wed', 2, 'falsified journals', 'tamper', 100_000),
   budgeted('wed', 2, 'falsified databases', 'tamper --postgres', 5_000),
   budgeted('wed', 3, 'killed agents', 'crash', 10_000),
