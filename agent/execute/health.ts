@@ -1,7 +1,9 @@
+import type { DecisionId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { signalTraits } from '../../model/signal.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
+import { disruptionOf } from '../guard/disruption.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { PlaybookConditionFacts } from '../plan/condition-facts.ts';
 import { type SloTrend, sloTrend } from '../plan/generic/slo-trend.ts';
@@ -16,6 +18,8 @@ export interface ClusterHealth {
    * healthy in one snapshot.
    */
   readonly affected: ReadonlySet<string>;
+  /** Instances that were healthy until another proposal took them down. That plan answers for them. */
+  readonly takenByOthers: ReadonlySet<string>;
   /**
    * SLO trends by SLO id. Metrics pushed to the agent are excluded, because anyone could forge them to get a plan
    * undone.
@@ -26,7 +30,7 @@ export interface ClusterHealth {
 export function clusterHealthOf(
   facts: PlaybookConditionFacts,
   knowledge: Knowledge,
-  { incidentId }: Plan,
+  { incidentId, decisionId }: Plan,
 ): ClusterHealth | null {
   const { inventory, signals, analysis, nowMs } = facts;
   if (inventory === null) return null;
@@ -42,9 +46,22 @@ export function clusterHealthOf(
     atMs: nowMs,
     inventory,
     affected: new Set(affected),
+    takenByOthers: takenByOtherProposals(knowledge, decisionId, inventory),
     unhealthy: unhealthyInstances(inventory, signals),
     slos: new Map(slos),
   };
+}
+
+export function takenByOtherProposals({ decisions }: Knowledge, ownId: DecisionId, inventory: Inventory): Set<string> {
+  const [first] = decisions.get(ownId)?.actions.values() ?? [];
+  const taken = decisions.values().flatMap(({ id, plan, actions, outcome }) => {
+    const overlaps = outcome === null || (outcome.result !== 'succeeded' && first && outcome.atMs >= first.atMs);
+    if (id === ownId || !plan.proposal || !overlaps) return [];
+    return [...actions.values()]
+      .flatMap(({ spec, state }) => (state === 'refused' ? [] : disruptionOf(spec, inventory).instanceIds))
+      .filter((instanceId) => plan.blastRadius.healthyInstances.includes(instanceId));
+  });
+  return new Set(taken);
 }
 
 /** Whether a signal has cleared. Null if the signal is gone but its incident still awaits a measured recovery. */

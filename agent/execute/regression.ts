@@ -1,6 +1,8 @@
-import { settingsOf } from '../../model/actions.ts';
+import { isCustomAction, settingsOf } from '../../model/actions.ts';
+import type { Instance } from '../../model/inventory.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { disruptionOf } from '../guard/disruption.ts';
+import { indexInventory } from '../monitor/inventory-index.ts';
 import { type Execution, type ExecutionTransitionContext, reasonWithDetail } from './execution.ts';
 import type { ClusterHealth } from './health.ts';
 import { failExecution } from './undo.ts';
@@ -52,15 +54,25 @@ export function awaitObservationPeriod({ execution, context }: ExecutionTransiti
 function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: ClusterHealth): Statement | null {
   const actions = applied.map((index) => plan.steps[index]!.action);
   const taken = new Set(actions.flatMap((action) => disruptionOf(action, before.inventory).instanceIds));
-  const existed = new Set(before.inventory.instances.map(({ id }) => id));
+  const existing = indexInventory(before.inventory).instances;
+  // A fresh replacement is someone else's deploy, unless the plan can start a rollout that it does not name.
+  const mayDeploy = actions.some(
+    (action) => isCustomAction(action) || action.target.kind === 'resource' || settingsOf(action).fields,
+  );
+  const isNew = ({ id, version, generation, state, restarts }: Instance) => {
+    const old = existing.get(id);
+    if (old === undefined) return true;
+    const isFresh = restarts === 0 && (state === 'starting' || state === 'running');
+    return !mayDeploy && isFresh && (old.version !== version || old.generation !== generation);
+  };
   // A patch is watched for minutes, in which some instance elsewhere in a large cluster always fails.
   const namespace = settingsOf(actions[0]!).fields?.patch.object.namespace;
   const isNear = (id: string) => !namespace || (id.split('/').at(-2) ?? namespace) === namespace;
   // Instances that the plan restarts or adds are unready for a while, so they count as harmed only in a crash loop.
   const harmed = now.inventory.instances
-    .filter(({ id }) => isNear(id))
+    .filter(({ id }) => isNear(id) && (taken.has(id) || !now.takenByOthers.has(id)))
     .filter(({ id }) => now.unhealthy.has(id) && !before.unhealthy.has(id) && !before.affected.has(id))
-    .filter(({ id, state }) => state === 'crash-looping' || (existed.has(id) && !taken.has(id)));
+    .filter((instance) => instance.state === 'crash-looping' || (!isNew(instance) && !taken.has(instance.id)));
   if (harmed.length > [...before.unhealthy.difference(now.unhealthy)].filter(isNear).length)
     return statement('more-unhealthy', {
       instances: harmed.slice(0, 5).map(({ id }) => id),

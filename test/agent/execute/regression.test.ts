@@ -12,6 +12,7 @@ const shows = (health: Health) => ({
     inventory: testCluster(),
     unhealthy: new Set(),
     affected: new Set(),
+    takenByOthers: new Set(),
     slos: new Map(),
     ...health,
   }),
@@ -21,9 +22,9 @@ const slo = (level: number, slopePerMs = 0, afterMs = 0): Health => ({
   atMs: startMs + afterMs,
   slos: new Map([['lag', { level, slopePerMs, fromMs: 0 }]]),
 });
-const only = (id: string, state: Instance['state']): Health => ({
+const only = (id: string, state: Instance['state'], more: Partial<Instance> = {}): Health => ({
   ...down(id),
-  inventory: testCluster({ instances: [testInstance(id, 'worker', 'node-1', { state })] }),
+  inventory: testCluster({ instances: [testInstance(id, 'worker', 'node-1', { state, ...more })] }),
 });
 const restart = { action: actionOn('instance.restart', 'worker-1'), undo: null };
 const harm = down('worker-2');
@@ -45,6 +46,8 @@ const five = [2, 3, 4, 5, 6].map((n) => `worker-${n}`);
 test.each<[string, Health, Health, Statement]>([
   ['another instance fails', {}, harm, worse(['worker-2'])],
   ['more fail than recover', down('worker-1'), down(...five, 'broker-1'), worse(five, 1, 6)],
+  ['a new version crash-loops', {}, only('worker-2', 'crash-looping', { version: 'next' }), worse(['worker-2'])],
+  ['a replacement finds no node', {}, only('worker-2', 'pending', { generation: 'next' }), worse(['worker-2'])],
   ['its target crash-loops', {}, only('worker-1', 'crash-looping'), worse(['worker-1'])],
   [
     'an SLO is over twice as bad as its trend',
@@ -63,6 +66,9 @@ test.each<[string, Health, Health, Statement]>([
 test.each<[string, Health, Health]>([
   ['its target is starting', {}, down('worker-1')],
   ['a new instance is starting', {}, only('worker-7', 'running')],
+  ['someone deploys a new version', {}, only('worker-2', 'running', { version: 'next' })],
+  ['another proposal took an instance down', {}, { ...harm, takenByOthers: new Set(['worker-2']) }],
+  ['someone recreates a container', {}, only('worker-2', 'starting', { generation: 'next' })],
   ['an instance was down before', harm, harm],
   ['an instance was flapping before', { affected: new Set(['worker-2']) }, harm],
   ['as many recover as fail', down('worker-3'), harm],
