@@ -166,17 +166,18 @@ function headLine({ status: agent }: Overview): string {
     term(agent.mode).toUpperCase(),
     t`policy ${agent.policyHash.slice(0, 12)}`,
     ages.join(', ') || t`no data`,
-    ...Object.entries(agent.refused).map(([source, counts]) => t`dropped from ${source}: ${countsText(counts)}`),
+    ...Object.entries(agent.refused).flatMap(([source, counts]) => droppedText(source, counts) ?? []),
     ...(agent.stop === null && agent.paused === null ? [agent.holdsLease ? t`acting` : t`standing by`] : []),
     ...(agent.own === null ? [] : [resourceUseText(agent.own)]),
   ].join(' | ');
 }
 
-/** Formats the number of dropped telemetry items for each reason, as a comma-separated list. */
-function countsText(counts: Readonly<Record<string, number>>): string {
-  return Object.entries(counts)
-    .map(([reason, count]) => `${count} ${reason}`)
-    .join(', ');
+/** The telemetry lost from a source, by reason. A duplicate of a more trusted source's series is no loss. */
+function droppedText(source: string, counts: Readonly<Record<string, number>>): string | null {
+  const lost = Object.entries(counts).flatMap(([reason, count]) =>
+    reason === 'known-better' ? [] : `${count} ${reason}`,
+  );
+  return lost.length === 0 ? null : t`dropped from ${source}: ${lost.join(', ')}`;
 }
 
 /** Warns that the policy file was rejected, and shows the policy and mode that apply instead. */

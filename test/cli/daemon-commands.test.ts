@@ -208,9 +208,10 @@ test('a command that needs the daemon explains how to start it', async () => {
 
 test('status shows the overview, and map --impact shows the blast radius', async () => {
   const agent = await bench.serve();
-  agent.setStatus({ refused: { otlp: { 'known-better': 12 } } });
+  agent.setStatus({ refused: { otlp: { 'known-better': 3, 'too-late': 12 }, prometheus: { 'known-better': 28 } } });
   const status = await bench.run('status');
-  expect(status.stdout).toContain('| dropped from otlp: 12 known-better |');
+  expect(status.stdout).toContain('| dropped from otlp: 12 too-late |');
+  expect(status.stdout).not.toContain('dropped from prometheus');
   expect(status.stdout).toContain('NEEDS YOU (1)');
   expect(status.stdout).toMatch(/Restart worker-3.*homeostat approve D-1 --plan 9c1e44/s);
   expect((await bench.run('map')).stdout).toContain('group orders: leader broker-1, 3 of 3 in sync, quorum 2');
