@@ -69,6 +69,7 @@ import { offerRememberedRepairs } from './plan/proposals/offer-remembered.ts';
 import { applyPatchPreviews } from './plan/proposals/patch-proposal.ts';
 import { closeRequestIncidents } from './plan/proposals/request-incident.ts';
 import { trackOpenProposals } from './plan/proposals/track-proposals.ts';
+import { withdrawDuplicates } from './plan/proposals/withdraw-duplicates.ts';
 import { storeTwinAnswer } from './plan/twin-requests.ts';
 import { StepLog } from './step-log.ts';
 
@@ -327,6 +328,7 @@ function addExecutorResult(agent: AgentState, log: StepLog, result: StepResult, 
     if (record.type === 'outcome') withdrawUnusedApproval(agent, log, record);
     if (record.type !== 'action') continue;
     recordPlanPage(agent, log, record);
+    withdrawDuplicates(agent.knowledge, log, record);
     log.requests.push(...blockNotices(record));
   }
   for (const request of result.requests) {

@@ -1,3 +1,4 @@
+import type { Decision } from '../agent/knowledge/knowledge.ts';
 import type { AgentCommand } from '../model/command.ts';
 import type { DecisionId } from '../model/entity.ts';
 import { t } from '../model/messages/language.ts';
@@ -52,6 +53,7 @@ function orderCard(
     .map((line) => commandReplyText(line, 'chat'));
   if (approval === null)
     return textChatMessage(t`${id} is denied: ${card.title}`, [
+      ...runningPlansHint(api, decision),
       ...blocks,
       ...deniedRestartHint(decision),
       t`Nothing has changed.`,
@@ -75,4 +77,13 @@ function orderCard(
     ],
     buttons: approval.lacksApprover ? [] : answerButtons(plan, options, true),
   };
+}
+
+/** The limit on targets also counts running plans, so waiting may do where the guard advises a higher limit. */
+function runningPlansHint(api: AgentApi, { verdict }: Decision): string[] {
+  if (!verdict?.checks.some(({ code }) => code === 'GUARD_TARGETS_AT_ONCE')) return [];
+  const ids = [...api.knowledge().decisions.values()].flatMap(({ id, actions, outcome }) =>
+    actions.size > 0 && outcome === null ? id : [],
+  );
+  return ids.length === 0 ? [] : [t`Running plans count toward the limit. Ask again after ${ids.join(', ')}.`];
 }

@@ -41,6 +41,7 @@ export function outstandingView(knowledge: Knowledge, nowMs: number): Outstandin
     const { block } = settingsOf(spec);
     const expiresAtMs = block === undefined ? null : change.changedAtMs + block.forMs;
     if (expiresAtMs !== null && expiresAtMs <= nowMs) return [];
+    const isRequested = change.planKind === 'proposal' && cause.kind === 'undiagnosed';
     const unreviewed: ChangeEnding = change.predatesLedger ? 'approval' : 'plan';
     return renderForDisplay({
       id: `${decisionId}:${spec.target.id}`,
@@ -59,7 +60,7 @@ export function outstandingView(knowledge: Knowledge, nowMs: number): Outstandin
         restore !== null &&
         !['manual', 'containment'].includes(change.class) &&
         ['give-back', 'approval', 'operator'].includes(review?.endsBy ?? unreviewed),
-      reason: `${term(cause.kind)} ${cause.entity.id}`,
+      reason: isRequested ? t`a request` : `${term(cause.kind)} ${cause.entity.id}`,
       waitsFor: review?.why ?? t`not compared with the cluster yet`,
     });
   });

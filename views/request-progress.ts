@@ -1,5 +1,5 @@
 import { t, term } from '../model/messages/language.ts';
-import { escapeForDisplay } from '../model/text.ts';
+import { escapeForDisplay, formatAction } from '../model/text.ts';
 import type { DecisionView } from './decision.ts';
 import { expectationMetSuffix } from './format-amounts.ts';
 import { outcomeReason } from './outcome-reason.ts';
@@ -21,25 +21,44 @@ export function requestProgressOf({
   verdict,
   outcome,
   said,
+  plan,
+  actions,
 }: DecisionView): RequestProgress {
   const progress = (stage: RequestProgress['stage'], ...lines: (string | null | undefined)[]) => ({
     stage,
     title: `${id} ${stage === 'held' ? t`is approved, but cannot start yet` : term(state)}: ${card?.title ?? ''}`,
     lines: lines.flatMap((line) => (line ? escapeForDisplay(line, 900) : [])),
   });
+  const left = plan.steps.filter(
+    (step) => !actions.some(({ stepId, state }) => stepId === step.id && state !== 'refused'),
+  );
   if (outcome !== null)
     return progress(
       'ended',
       outcome.undone === 'not-needed' ? outcomeReason(outcome) : outcomeText(outcome),
+      left.length > 0 ? t`Not carried out: ${left.map(({ action }) => formatAction(action)).join(', ')}` : null,
+      outcome.undone === 'undo-failed'
+        ? t`The change may be partly made, or still running. Check its target, which stays on hold until released; see "holds".`
+        : null,
       ...said
+        .filter(({ hit }) => hit !== null)
         .slice(0, 3)
         .map((check) => t`expected ${check.said}; measured ${check.was}${expectationMetSuffix(check.hit)}`),
     );
   if (state === 'acting' || state === 'verifying') return progress('running', t`The measured result follows here.`);
   if (approval?.state === 'requested')
     return { ...progress('waiting'), title: t`${id} waits for approval: ${card?.title ?? ''}` };
-  if (approval?.state === 'approved')
-    return verdict?.effect === 'deny' ? progress('held', verdict.why) : progress('waiting');
+  if (approval?.state === 'approved') {
+    // A new consequence withdraws the approval in the next cycle, and is reported then.
+    const isHeld = verdict?.effect === 'deny' && !verdict.checks.some(({ code }) => code === 'GUARD_NEW_CONSEQUENCE');
+    return isHeld ? progress('held', verdict.why) : progress('waiting');
+  }
+  if (approval?.state === 'withdrawn' || approval?.state === 'expired')
+    return progress(
+      'ended',
+      approval.why,
+      t`${id} has changed nothing. Check "status", and ask again if it is still needed.`,
+    );
   const refusal = approval?.answers.find(({ answer }) => answer === 'deny');
   const why = refusal ? [t`deny by ` + refusal.person.id, refusal.reason ?? []].flat().join(': ') : approval?.why;
   return progress('ended', why, t`Nothing has changed.`);

@@ -190,8 +190,10 @@ function readConditions({ plan, readings, moves }: Execution, context: Execution
   }
   for (const id of plan.verification.clears ?? []) {
     const value = context.hasCleared?.(plan, id) ?? null;
+    const signal = plan.proposal?.clears.find((known) => known.id === id);
+    const named = { id, ...(signal && { kind: signal.kind, entity: signal.entity.id }) };
     if (value === null) readings.delete(id);
-    else readings.set(id, { value, why: statement(value ? 'signal-cleared' : 'signal-still-raised', { id }) });
+    else readings.set(id, { value, why: statement(value ? 'signal-cleared' : 'signal-still-raised', named) });
     holds &&= value === true;
   }
   return holds;

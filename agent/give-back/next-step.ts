@@ -1,5 +1,6 @@
 import { settingsOf, withReplicas } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
+import { formatOperatorId } from '../../model/messages/en/format.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { ChangeEnding, OutstandingChange } from '../../model/outstanding-change.ts';
 import { isCapacityPlan, isPatchPlan, type Plan } from '../../model/plan.ts';
@@ -124,7 +125,7 @@ function outlookOfOrder({ agent }: GiveBackContext, change: OutstandingChange): 
   const proposal = agent.knowledge.decisions.get(change.decisionIds.at(-1) ?? 'D-0')?.plan.proposal;
   if (proposal?.source !== 'person' || !proposal.by || proposal.clears.length > 0) return null;
   const template = phrase('{0} asked for it, so it stays until someone adopts it or gives it back');
-  return { endsBy: 'operator', why: templated(template, proposal.by.id) };
+  return { endsBy: 'operator', why: templated(template, formatOperatorId(proposal.by.id)) };
 }
 
 /** Remediation comes first: nothing is given back while a plan acts, or a fault is too new to have its plan. */

@@ -103,7 +103,7 @@ export function canOverrideIncident(knowledge: Knowledge, id: Incident['id']): b
 
 /** What blocks a plan that has not started, according to the guard's latest verdict. */
 export function remediationBlocksOfDecision(
-  { verdict, approval, outcome, actions }: Decision,
+  { plan, verdict, approval, outcome, actions }: Decision,
   nowMs?: number,
 ): RemediationBlock[] {
   if (verdict === null || verdict.effect === 'auto' || outcome !== null || actions.size > 0) return [];
@@ -113,7 +113,12 @@ export function remediationBlocksOfDecision(
   const blocks = lastingBlocksFirst(checks.filter(({ ok, code }) => !ok && code !== null)).map((check) =>
     remediationBlockFromGuardCheck({ ...check, why: aged(check, (nowMs ?? atMs) - atMs) }, atMs, approval),
   );
-  return blocks.toSorted((a, b) => Number(b.rule === rule) - Number(a.rule === rule));
+  // The guard judges a proposal again only once it is approved.
+  const hasLapsed = ({ endsAtMs }: RemediationBlock) =>
+    endsAtMs !== null && endsAtMs <= (nowMs ?? atMs) && approval?.state === 'requested' && plan.proposal !== undefined;
+  return blocks
+    .filter((block) => !hasLapsed(block))
+    .toSorted((a, b) => Number(b.rule === rule) - Number(a.rule === rule));
 }
 
 /** The values of the guard's messages that count the time since a fixed moment. */

@@ -75,7 +75,7 @@ test.each([
   ['1번 승인해줘', 'unknown-command', 'approve 1'],
   ['1번 승인하지 마', 'unknown-command', 'reject 1'],
   ['승인 2 하지 마', 'doubtful', 'approve 2'],
-  ['worker 롤아웃 멈춰', 'unknown-command', 'moves INCIDENT'],
+  ['worker 롤아웃 멈춰', 'unknown-command', 'moves INC-0003'],
 ])('%j is refused, and a yes after it changes nothing', async (text, code, meant) => {
   const parsed = parse(text);
   expect(parsed.kind === 'refused' && [parsed.code, parsed.meant[0]]).toEqual([code, meant]);

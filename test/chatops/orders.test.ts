@@ -1,8 +1,16 @@
 import { readFileSync } from 'node:fs';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, assert, expect, test } from 'vitest';
+import { takenByOtherProposals } from '../../agent/execute/health.ts';
+import { currentRehearsals } from '../../agent/knowledge/current-rehearsals.ts';
 import { textChatMessage } from '../../chatops/message.ts';
 import { renderSlackMessage } from '../../chatops/slack/render.ts';
+import { noIncident } from '../../model/entity.ts';
+import type { CauseKind } from '../../model/incident.ts';
+import { approvalCardOf, buildApprovalCard } from '../../views/approval-card/approval-card.ts';
+import { decisionView } from '../../views/decision.ts';
 import { outstandingView } from '../../views/outstanding.ts';
+import { requestProgressOf } from '../../views/request-progress.ts';
+import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { type ChatHarness, startChat } from './fixture.ts';
 
 const askPolicy = readFileSync('examples/policies/ask.yaml', 'utf8')
@@ -70,6 +78,9 @@ test('an order runs once however often it is delivered, and is given back only o
   await thread.deliver({ edited: { user: 'U0MARIA' } });
   expect([thread.text(), knowledge().decisions.size]).toEqual([told, 1]);
   expect(outstandingView(knowledge(), chat.nowMs)).toMatchObject([{ endsBy: 'operator', canGiveBack: true }]);
+  expect((await order('undo worker')).text()).toContain('give-back worker');
+  await order('give-back worker', 'U0IVO');
+  expect(chat.slack.ephemerals.at(-1)?.text).toContain('is an operator');
   await thread.say('give-back worker');
   await chat.runForMs(60_000);
   expect(outstandingView(knowledge(), chat.nowMs)).toMatchObject([{ endsBy: 'approval' }]);
@@ -88,7 +99,7 @@ test('a viewer cannot order, and the order of an operator expires even where the
   const thread = await order('restart worker-1', 'U0IVO');
   await thread.say('approve D-1');
   await chat.runForMs(70_000);
-  expect([thread.text(), chat.effects()]).toEqual([expect.stringContaining('D-1 expired'), []]);
+  expect([thread.text(), chat.effects()]).toEqual([expect.stringMatching(/D-1 expired.*ask again/s), []]);
 });
 
 test('a denial names its limit in the thread', async () => {
@@ -108,6 +119,10 @@ test('an order after which the cluster gets worse is undone, and the thread is t
   await thread.say('approve');
   await chat.runForMs(60_000);
   expect(thread.text()).toMatch(/D-1 failed.*undone/s);
+  const view = decisionView(knowledge(), 'D-1');
+  assert(view?.outcome);
+  const { lines } = requestProgressOf({ ...view, outcome: { ...view.outcome, undone: 'undo-failed' } });
+  expect([thread.text(), lines.join()].map((text) => text.includes('stays on hold'))).toEqual([false, true]);
 });
 
 test('a spare replica joins the incident of its workload, and is kept although the fault lasts', async () => {
@@ -117,6 +132,130 @@ test('a spare replica joins the incident of its workload, and is kept although t
   await thread.say('approve');
   await chat.runForMs(60_000);
   expect(knowledge().decisions.get('D-2')?.outcome).toMatchObject({ incidentId: 'INC-0001', result: 'succeeded' });
+});
+
+const crash = '[{ at: 20s, kind: instance-crash, target: worker-3 }]';
+
+test('a change that a token ordered is listed as its request', async () => {
+  await start(askPolicy.replace('slack:U0IVO', 'token:local'));
+  const steps = [{ action: 'workload.scale', target: 'workload/worker', value: '7' }];
+  const proposal = { steps, clears: null, reason: null };
+  await chat.parts.agentApi.submit({
+    idempotencyKey: 'order',
+    person: { id: 'token:local', via: 'cli' },
+    command: { type: 'propose', incidentId: noIncident, proposal, origin: 'person', dryRun: false },
+  });
+  await order('approve D-1');
+  await chat.runForMs(90_000);
+  expect(outstandingView(knowledge(), chat.nowMs)).toMatchObject([
+    { reason: 'a request', waitsFor: expect.stringContaining('token local asked') },
+  ]);
+});
+
+test.each([
+  ['D-1', 'D-2'],
+  ['D-2', 'D-1'],
+])("an order equal to the agent's plan runs once if %s and then %s is approved", async (first, second) => {
+  await start(askPolicy, '[{ at: 20s, kind: instance-hang, target: worker-3 }]');
+  await chat.untilApprovalRequested();
+  const thread = await order('restart worker-3');
+  await thread.say(`approve ${first}`);
+  await thread.say(`approve ${second}`);
+  await chat.runForMs(120_000);
+  expect(chat.effects()).toEqual(['instance.restart worker-3']);
+  expect(thread.text()).toMatch(
+    first === 'D-1' ? /D-2 withdrawn.*D-1 has made the same change/s : /the signal "[a-z ]+" of worker-3 has cleared/,
+  );
+});
+
+test('the block of a waiting order goes when it has lapsed', async () => {
+  await start(askPolicy.replace('limits:', 'limits:\n  holdDown: { worker: 1m }'), crash);
+  await chat.runForMs(10_000);
+  expect((await order('restart worker-3')).text()).toMatch(/D-2 waits.*blocked by limits.holdDown/s);
+  await chat.runForMs(45_000);
+  expect(approvalCardOf(chat.parts.agentApi, 'D-2')).toMatchObject({ blocks: [], expiresAtMs: expect.any(Number) });
+});
+
+test('the card of an order drops a withdrawn cause and its rehearsal', async () => {
+  await start(askPolicy, crash);
+  await chat.untilApprovalRequested();
+  await order('scale worker to 7');
+  const sources = situationSourcesOf(chat.parts.agentApi);
+  const [id, diagnosis] = [[...knowledge().decisions.keys()].at(-1), knowledge().diagnoses.get('INC-0001')];
+  assert(id && diagnosis?.causes[0]);
+  const plan = knowledge().decisions.get(id)?.plan;
+  assert(plan);
+  // The twin needs more history than this test runs for.
+  const loss = [60_000, 60_000, 60_000] as const;
+  const figures = { doNothing: loss, withPlan: loss, spared: [0, 0, 0], recoversAlone: 0, horizonMs: 60_000 } as const;
+  currentRehearsals.set(plan, {
+    atMs: plan.atMs,
+    rehearsal: { status: 'rehearsed', ...figures, checkpoints: [], assumptions: [] },
+  });
+  const shown = (kind: CauseKind) => {
+    const causes = diagnosis.causes.map((cause) => ({ ...cause, kind }));
+    const diagnoses = new Map(knowledge().diagnoses).set('INC-0001', { ...diagnosis, atMs: chat.nowMs, causes });
+    return JSON.stringify(buildApprovalCard({ ...sources, knowledge: { ...knowledge(), diagnoses } }, id)?.rows);
+  };
+  expect(shown(diagnosis.causes[0].kind)).toMatch(/crashed.*this alone does not/);
+  expect(shown('bad-deploy')).toMatch(/diagnosis has changed.*rehearsal no longer matches/);
+  expect(shown('bad-deploy')).not.toMatch(/crashed|this alone does not/);
+});
+
+test('an approval that is about to be withdrawn is not first reported as held', async () => {
+  await start();
+  await order('restart worker-1');
+  const view = decisionView(knowledge(), 'D-1');
+  assert(view?.approval && view.verdict);
+  const { approval, verdict } = view;
+  const stages = (['GUARD_PAUSED', 'GUARD_NEW_CONSEQUENCE'] as const).map(
+    (code) =>
+      requestProgressOf({
+        ...view,
+        approval: { ...approval, state: 'approved' },
+        verdict: { ...verdict, effect: 'deny', checks: verdict.checks.map((check) => ({ ...check, code })) },
+      }).stage,
+  );
+  expect(stages).toEqual(['held', 'waiting']);
+});
+
+test('a restart that stops halfway names what it has left out', async () => {
+  await start(askPolicy, '[{ at: 34s, kind: instance-crash, target: worker-3 }]');
+  const thread = await order('restart worker');
+  await thread.say('approve');
+  await chat.runForMs(60_000);
+  expect(thread.text()).toMatch(/Not carried out: instance.restart worker-2.*worker-6/);
+});
+
+test('an order names the running plan that is in its way, and the recent one that it repeats', async () => {
+  await start(askPolicy.replace(/targetsAtOnce: \d+/, 'targetsAtOnce: 1'));
+  await (await order('restart worker-1')).say('approve');
+  await chat.runForMs(3_000);
+  expect((await order('restart worker-2')).text()).toContain('Ask again after D-1');
+  const { inventory } = situationSourcesOf(chat.parts.agentApi);
+  assert(inventory);
+  const taken = (['D-1', 'D-2'] as const).map((id) => [...takenByOtherProposals(knowledge(), id, inventory)]);
+  expect(taken).toEqual([[], ['worker-1']]);
+  await chat.runForMs(60_000);
+  await order('restart worker-1');
+  expect(approvalCardOf(chat.parts.agentApi, 'D-3')?.rows[0]?.lines.join()).toContain('D-1 made the same change');
+});
+
+test('the card of a scale-in does not guess which replicas go', async () => {
+  await start();
+  expect((await order('scale worker to 5')).text()).toContain('1 of the replicas of worker, chosen by the engine');
+});
+
+test('a second rollback warns that it brings the bad version back', async () => {
+  await start(askPolicy, '[{ at: 20s, kind: bad-deploy, target: worker }]');
+  await chat.runForMs(60_000);
+  const thread = await order('roll back worker');
+  await thread.say('approve');
+  await chat.runForMs(60_000);
+  await order('roll back worker');
+  const card = approvalCardOf(chat.parts.agentApi, `D-${knowledge().lastDecisionNumber}`);
+  expect(thread.text()).not.toContain('brings back');
+  expect(card?.rows[0]?.lines.join(), thread.text()).toContain('brings back');
 });
 
 test('a reply survives a rate limit, and a failed group look-up is not taken for a missing right', async () => {

@@ -155,3 +155,17 @@ test('an order in the web UI only opens the dialog that proposes it', async () =
   expect(reply).toContain(encodeURIComponent(JSON.stringify([scale])));
   expect(site.knowledge.decisions.size).toBe(before);
 });
+
+test('the console reports the end of an order once, and names the order that it leaves open', async () => {
+  const lines = ['reject D-4 because not now', 'restart worker-2', 'reject D-5 because not now', 'restart worker-4'];
+  const { exitCode, stdout, stderr } = await bench.run('chat -o json', {}, lines.join('\n'));
+  const replies = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  expect(replies.filter(({ message }) => message === 'restart worker-2').map(({ reply }) => reply)).toEqual([
+    expect.stringContaining('D-5 waits for approval'),
+    expect.stringMatching(/^D-5 rejected.*not now/s),
+  ]);
+  expect([exitCode, stderr.trim()]).toEqual([0, 'D-6 is still open; see: homeostat why D-6']);
+});

@@ -1,21 +1,22 @@
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { recall } from '../../agent/knowledge/recall.ts';
-import { actionEntryOf, isCustomAction } from '../../model/actions.ts';
+import { type ActionSpec, actionEntryOf, isCustomAction } from '../../model/actions.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isStateAfterCheck } from '../../model/state-after.ts';
-import { entityDisplayName, percentText } from '../../model/text.ts';
+import { entityDisplayName, formatAction, percentText } from '../../model/text.ts';
 import { rolloutOfApproval } from '../approvals.ts';
 import { consequencesOf } from '../consequences.ts';
 import { patchLinesOf } from '../patch.ts';
 import { proposalApprovalWarnings, proposalReasonLines, proposalView } from '../proposal.ts';
 import { rolloutApprovalTerminalLines } from '../rollout-text.ts';
 import { causeText } from '../short-descriptions.ts';
-import { diagnosedCauseOf, hasFault } from '../situation/benefit.ts';
+import { diagnosedCauseOf, hasFault, laterDiagnosisOf, withoutOutdatedRehearsal } from '../situation/benefit.ts';
 import { evidenceLines } from '../situation/causes.ts';
+import { roughDuration } from '../situation/chart.ts';
 import { impactsOfIncident } from '../situation/impacts.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from '../situation/sources.ts';
 import { stepOfDecision } from '../situation/steps.ts';
@@ -33,7 +34,8 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
   const { knowledge } = present;
   const decision = knowledge.decisions.get(id);
   if (decision === undefined) return null;
-  const { plan, verdict, actions, outcome } = decision;
+  const { verdict, actions, outcome } = decision;
+  const plan = withoutOutdatedRehearsal(present, decision);
   const incident = knowledge.incidents.get(plan.incidentId);
   const isAhead = actions.size === 0 && outcome === null && incident?.resolvedAtMs == null;
   // Once a plan has started, the cluster no longer shows the state before it.
@@ -44,8 +46,11 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
   const proposal = proposalView(plan);
   const consequences = renderForDisplay(consequencesOf(verdict, plan));
   const rows = [
-    row('warning', t`Caution`, proposalApprovalWarnings(proposal)),
-    row('why', t`Why`, whyLines(sources, plan)),
+    row('warning', t`Caution`, [
+      ...proposalApprovalWarnings(proposal),
+      ...(isAhead ? [...repeatLines(sources, plan), ...returnLines(sources, plan)] : []),
+    ]),
+    row('why', t`Why`, whyLines(sources, decision)),
     row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, plan)),
     row('affects', t`Affects`, [...(rollout ? [] : affectsLines(plan)), ...consequences]),
     row('undo', t`Undo`, rollout ? [] : undoLines(plan)),
@@ -79,7 +84,51 @@ function row(key: CardRow['key'], label: string, lines: readonly string[]): Card
   };
 }
 
-function whyLines(sources: SituationSources, plan: Plan): string[] {
+const recentMs = 15 * 60_000;
+
+/** A fault that follows an order may be its late effect, which a repeat would not cure. */
+function repeatLines({ knowledge, nowMs }: SituationSources, { steps }: Plan): string[] {
+  const does = steps.map(({ action }) => formatAction(action));
+  return [...knowledge.decisions.values()]
+    .flatMap(({ id, plan, actions, outcome }) => {
+      if (!plan.proposal || outcome?.result !== 'succeeded' || nowMs - outcome.atMs > recentMs) return [];
+      const same = actions.values().find(({ spec }) => does.includes(formatAction(spec)));
+      return same ? t`${id} made the same change ${roughDuration(nowMs - same.atMs)} ago` : [];
+    })
+    .slice(-1);
+}
+
+/** After a rollback, the previous version is the one that was given up. */
+function returnLines({ knowledge, inventory }: SituationSources, { steps }: Plan): string[] {
+  return steps.flatMap(({ action: { name, target } }) => {
+    if (name !== 'workload.rollback') return [];
+    const { version, previousVersion } = inventory?.workloads.find(({ id }) => id === target.id) ?? {};
+    const earlier = knowledge.decisions
+      .values()
+      .flatMap(({ actions }) => actions.values())
+      .find(
+        ({ spec, undo, ok, purpose }) =>
+          ok &&
+          purpose === 'apply' &&
+          spec.target.id === target.id &&
+          versionSetBy(spec) === version &&
+          versionSetBy(undo) === previousVersion,
+      );
+    return earlier && previousVersion
+      ? t`this brings back ${previousVersion}, which ${earlier.decisionId} rolled back`
+      : [];
+  });
+}
+
+const versionSetBy = (spec: ActionSpec | null) => (spec?.name === 'workload.rollback' ? spec.params.toVersion : null);
+
+function whyLines(sources: SituationSources, decision: Decision): string[] {
+  const { plan } = decision;
+  const later = laterDiagnosisOf(sources, decision);
+  if (later) {
+    const current = later.causes.find(({ suspected }) => !suspected);
+    return [current ? t`the diagnosis has changed to: ${causeText(current)}` : '', renderStatement(plan.summary)];
+  }
   const cause = diagnosedCauseOf(sources, plan);
   if (cause)
     return [
@@ -93,6 +142,13 @@ function affectsLines({ steps, blastRadius: { instances, healthyInstances, capac
   // Killing a job or shedding load takes no instance away, and is far from harmless.
   if (instances.length === 0)
     return [someNames([...new Set(steps.map(({ action }) => entityDisplayName(action.target)))])];
+  // The guard assumes the worst choice of replicas; the real one is up to the engine.
+  if (steps.every(({ action }) => action.name === 'workload.scale')) {
+    const workloads = someNames(steps.map(({ action }) => action.target.id));
+    return [
+      t`${instances.length} of the replicas of ${workloads}, chosen by the engine; ${percentText(capacityRatio)} of capacity`,
+    ];
+  }
   return healthyInstances.length === 0
     ? [t`${someNames(instances)}; no healthy instance`]
     : [t`${someNames(instances)}; ${healthyInstances.length} healthy, ${percentText(capacityRatio)} of capacity`];

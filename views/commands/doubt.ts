@@ -1,4 +1,5 @@
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { outstandingChanges } from '../../agent/knowledge/outstanding.ts';
 import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { closestMatch } from '../../config/closest-match.ts';
 import { t } from '../../model/messages/language.ts';
@@ -115,13 +116,18 @@ export function refuseOrder(text: string, context: CommandContext): RefusedLine 
   if (named && (isWrite(named) || korean)) {
     const words = korean ? (text.match(/\w[\w./-]*(시간|분)?/g) ?? []) : rest;
     const isNegated = /\b(don['’]?t|not?|never)\b|지\s?마|말[고아]/i.test(text);
-    if (!isNegated) return notOne([completed(named, words)]);
+    const meant = completed(named, words);
+    if (!isNegated) return notOne([named.name === 'moves' && meant === usageOf(named) ? movesUsage(context) : meant]);
     return notOne(named.name === 'approve' ? [completed(commandNamed('reject')!, words)] : []);
   }
   // "describe broker-2" and "cluster is slow" are for the investigator.
   const isTopic =
     (word === 'describe' && rest.length > 0) || /^(is|are|was|has|of|at|looks|seems|health)$/.test(rest[0] ?? '');
   if (cliOnlyCommands.includes(word) && !(isAsked || isTopic)) return refuseLine('not-here', onlyInCli(word));
+  const left =
+    /^(uncordon|undrain|undo)$/.test(word) &&
+    outstandingChanges(context.knowledge).find(({ spec }) => rest.includes(spec.target.id));
+  if (left) return notOne([`give-back ${left.spec.target.id}`]);
   if (clusterVerb.test(word))
     return refuseLine('unknown-command', `${t`There is no command "${word}".`} ${actionsHint(context)}`);
   if (asking.test(word) || namesEntity(word, context)) return null;

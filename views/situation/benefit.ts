@@ -1,8 +1,10 @@
 import { twinResolutionMs } from '../../agent/guard/rehearsed.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
+import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isGenericMitigation, type Plan } from '../../model/plan.ts';
+import { statement } from '../../model/statement.ts';
 import { causeText } from '../short-descriptions.ts';
 import { roughDuration } from './chart.ts';
 import type { SituationSources } from './sources.ts';
@@ -40,6 +42,21 @@ export function diagnosedCauseOf({ knowledge }: SituationSources, { incidentId, 
   return knowledge.diagnoses
     .get(incidentId)
     ?.causes.find(({ kind, entity }) => kind === cause.kind && entity.id === cause.entity.id);
+}
+
+/** The diagnosis that has dropped the cause of a proposal before it ran. The planner replaces its own plans instead. */
+export function laterDiagnosisOf(sources: SituationSources, { plan, actions }: Decision) {
+  if (!plan.proposal || actions.size > 0 || !hasFault(plan) || diagnosedCauseOf(sources, plan)) return undefined;
+  return sources.knowledge.diagnoses.get(plan.incidentId);
+}
+
+/** The plan to show: a rehearsal made under a withdrawn cause says nothing about the present. */
+export function withoutOutdatedRehearsal(sources: SituationSources, decision: Decision): Plan {
+  const { plan } = decision;
+  const { atMs, rehearsal } = currentRehearsalOf(plan);
+  const later = laterDiagnosisOf(sources, decision);
+  if (!later || atMs > later.atMs || rehearsal.status !== 'rehearsed') return plan;
+  return { ...plan, rehearsal: { status: 'cannot-rehearse', why: statement('rehearsal-outdated') } };
 }
 
 /** What a plan is good for, in a few words. */

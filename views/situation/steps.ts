@@ -16,7 +16,7 @@ import { shellQuote } from '../../model/shell-quote.ts';
 import { rolloutOfApproval } from '../approvals.ts';
 import { decisionState } from '../decision.ts';
 import { rolloutApprovalSummary } from '../rollout-text.ts';
-import { helpsText, restoredGroups, sparedMsOf } from './benefit.ts';
+import { helpsText, restoredGroups, sparedMsOf, withoutOutdatedRehearsal } from './benefit.ts';
 import { faultKey } from './causes.ts';
 import { roughDuration } from './chart.ts';
 import { headlineRank } from './headline-rank.ts';
@@ -126,7 +126,7 @@ export function stepOfDecision(sources: SituationSources, decision: Decision): N
       (isStuck &&
         needsPerson(sources, incident, sparedMsOf(plan) > 0 || blocks.some(({ ruleToAdd }) => ruleToAdd !== null))),
     title: rollout ? rolloutApprovalSummary(rollout) : planTitle(plan),
-    helps: helpsText(sources, plan),
+    helps: helpsText(sources, withoutOutdatedRehearsal(sources, decision)),
     blocks,
     commands: [...usableCommands(sources, commandsFor(sources, decision, blocks)), showCommand(`homeostat why ${id}`)],
   };

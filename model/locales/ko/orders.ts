@@ -33,4 +33,18 @@ export const orderTexts = {
     '다음 화면에 카드가 표시됩니다. 승인 전에는 아무것도 바뀌지 않습니다.',
   '{0} asked for it, so it stays until someone adopts it or gives it back':
     '{0}의 요청이므로 누군가 인수하거나 되돌릴 때까지 유지됩니다',
+  '{0} has made the same change': '{0} 계획이 같은 변경을 이미 수행했습니다',
+  'a request': '요청',
+  'the diagnosis has changed to: {0}': '진단이 바뀌었습니다: {0}',
+  '{0} has changed nothing. Check "status", and ask again if it is still needed.':
+    '{0} 계획은 아무것도 바꾸지 않았습니다. "status"로 확인하고, 여전히 필요하면 다시 요청하세요.',
+  'Not carried out: {0}': '수행하지 않은 단계: {0}',
+  'the signal "{0}" of {1}': '{1}의 "{0}" 신호',
+  'Running plans count toward the limit. Ask again after {0}.':
+    '실행 중인 계획도 한도에 포함됩니다. {0} 종료 후 다시 요청하세요.',
+  '{0} made the same change {1} ago': '{0} 계획이 {1} 전에 같은 변경을 수행했습니다',
+  '{0} of the replicas of {1}, chosen by the engine; {2} of capacity': '{1}의 레플리카 {0}개(엔진이 선택), 용량의 {2}',
+  'this brings back {0}, which {1} rolled back': '{1} 계획이 롤백한 {0} 버전으로 되돌아갑니다',
+  'The change may be partly made, or still running. Check its target, which stays on hold until released; see "holds".':
+    '변경이 일부만 적용되었거나 아직 실행 중일 수 있습니다. 대상을 확인하세요. 해제할 때까지 보류됩니다. "holds"를 참고하세요.',
 };

@@ -73,7 +73,9 @@ const approvalResults = {
 /** Reasons why a command was refused. */
 const refusals = {
   'may-not-command': ({ person, role, command }: { person: string; role: string; command: string }) =>
-    t`${person} is a ${term(role)} and may not ${command}`,
+    /^[aeiou]/.test(role)
+      ? t`${person} is an ${term(role)} and may not ${command}`
+      : t`${person} is a ${term(role)} and may not ${command}`,
   'see-people': () => t`roles are set in the people section of the policy`,
   'not-open': ({ incident }: { incident: string }) => t`${incident} is not open`,
   'no-such-command': () => t`no such command`,

@@ -106,7 +106,7 @@ const targets = {
   'other-cluster': ({ cluster, planned }: { cluster: string; planned: string }) =>
     t`cluster is ${cluster}, the plan is for ${planned}`,
   'target-changed': ({ target, before, now }: { target: string; before: string; now: string }) =>
-    t`${target} was ${before}, is ${now}`,
+    t`${target} has changed meanwhile: it was ${before}, is ${now}`,
   'members-changed': ({ gone, come }: { gone: readonly string[]; come: readonly string[] }) =>
     t`members changed: ${[...gone.map((id) => `-${id}`), ...come.map((id) => `+${id}`)].join(' ')}`,
   'not-in-footprint': ({ target }: { target: string }) => t`${target} is not among the resources that the plan affects`,

@@ -1,7 +1,13 @@
 import { durationText, formatDateTimeWithZone } from '../../text.ts';
-import { t } from '../language.ts';
+import { t, term } from '../language.ts';
 
 const listed = (items: readonly string[]) => items.join(', ');
+
+/** Older journals have only the id. */
+type NamedSignal = { id: string; kind?: string; entity?: string };
+
+const signalName = ({ id, kind, entity }: NamedSignal) =>
+  kind && entity ? t`the signal "${term(kind).replaceAll('-', ' ')}" of ${entity}` : id;
 
 const invalidInput = {
   'proposal-step': ({ number, step, why }: { number: number; step: string; why: string }) =>
@@ -75,8 +81,8 @@ const plans = {
   'machine-unrehearsed': ({ action, why }: { action: string; why: string }) =>
     t`${action} is high-risk or irreversible and was not rehearsed (${why}); only an operator may propose it`,
   'approval-unused': ({ why }: { why: string }) => t`the plan could not start with this approval: ${why}`,
-  'signal-cleared': ({ id }: { id: string }) => t`${id} has cleared`,
-  'signal-still-raised': ({ id }: { id: string }) => t`${id} is still raised`,
+  'signal-cleared': (signal: NamedSignal) => t`${signalName(signal)} has cleared`,
+  'signal-still-raised': (signal: NamedSignal) => t`${signalName(signal)} is still raised`,
   'more-unhealthy': ({ instances, before, now }: { instances: readonly string[]; before: number; now: number }) =>
     t`${listed(instances)} became unhealthy; unhealthy instances went from ${before} to ${now}`,
   'slo-regressed': ({ slo, level, expected }: { slo: string; level: number; expected: number }) =>

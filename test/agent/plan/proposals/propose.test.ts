@@ -240,7 +240,9 @@ test('a plan whose signal does not clear fails and is undone', () => {
   run.answer(decisionId);
   const { result, undone, why } = outcomeOf(run, decisionId);
   expect([result, undone]).toEqual(['failed', 'undone']);
-  expect(statementsIn(why)).toContainEqual(statement('signal-still-raised', { id: 'missing:instance/worker-3' }));
+  expect(statementsIn(why)).toContainEqual(
+    statement('signal-still-raised', { id: 'missing:instance/worker-3', kind: 'missing', entity: 'worker-3' }),
+  );
 });
 
 test('during the hold-down a proposal is put to approvers, and the rules remediate without waiting for it', () => {
