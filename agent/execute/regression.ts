@@ -65,14 +65,22 @@ function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: 
     const isFresh = restarts === 0 && (state === 'starting' || state === 'running');
     return !mayDeploy && isFresh && (old.version !== version || old.generation !== generation);
   };
+  const hasExited = ({ id, state, startedAtMs }: Instance) =>
+    state === 'stopped' &&
+    startedAtMs !== null &&
+    startedAtMs !== existing.get(id)?.startedAtMs &&
+    actions.some(({ name, target }) => name === 'instance.restart' && target.id === id);
   // A patch is watched for minutes, in which some instance elsewhere in a large cluster always fails.
   const namespace = settingsOf(actions[0]!).fields?.patch.object.namespace;
   const isNear = (id: string) => !namespace || (id.split('/').at(-2) ?? namespace) === namespace;
-  // Instances that the plan restarts or adds are unready for a while, so they count as harmed only in a crash loop.
+  // Instances that the plan restarts or adds are unready for a while, so they count as harmed only if they crash.
   const harmed = now.inventory.instances
     .filter(({ id }) => isNear(id) && (taken.has(id) || !now.takenByOthers.has(id)))
     .filter(({ id }) => now.unhealthy.has(id) && !before.unhealthy.has(id) && !before.affected.has(id))
-    .filter((instance) => instance.state === 'crash-looping' || (!isNew(instance) && !taken.has(instance.id)));
+    .filter(
+      (instance) =>
+        instance.state === 'crash-looping' || hasExited(instance) || (!isNew(instance) && !taken.has(instance.id)),
+    );
   if (harmed.length > [...before.unhealthy.difference(now.unhealthy)].filter(isNear).length)
     return statement('more-unhealthy', {
       instances: harmed.slice(0, 5).map(({ id }) => id),

@@ -110,6 +110,7 @@ test('a denial names its limit in the thread', async () => {
     'scale worker to 0': 'keepHealthy',
   }))
     expect((await order(text)).text()).toContain(`limits.${limit}`);
+  expect((await order('restart broker')).text()).toContain('homeostat restart broker --why');
   expect(knowledge().incidents.size).toBe(0);
 });
 
@@ -256,6 +257,13 @@ test('a second rollback warns that it brings the bad version back', async () => 
   const card = approvalCardOf(chat.parts.agentApi, `D-${knowledge().lastDecisionNumber}`);
   expect(thread.text()).not.toContain('brings back');
   expect(card?.rows[0]?.lines.join(), thread.text()).toContain('brings back');
+});
+
+test("an order warns that the agent's running plan has just made its change", async () => {
+  await start(askPolicy, '[{ at: 20s, kind: instance-hang, target: worker-3 }]');
+  await chat.untilApprovalRequested();
+  await order('approve D-1');
+  expect((await order('restart worker-3')).text()).toContain('D-1 made the same change');
 });
 
 test('a reply survives a rate limit, and a failed group look-up is not taken for a missing right', async () => {

@@ -86,13 +86,14 @@ function row(key: CardRow['key'], label: string, lines: readonly string[]): Card
 
 const recentMs = 15 * 60_000;
 
-/** A fault that follows an order may be its late effect, which a repeat would not cure. */
-function repeatLines({ knowledge, nowMs }: SituationSources, { steps }: Plan): string[] {
+/** An order may repeat what was just done, and a fault that follows an order may be its late effect. */
+function repeatLines({ knowledge, nowMs }: SituationSources, { steps, proposal }: Plan): string[] {
   const does = steps.map(({ action }) => formatAction(action));
   return [...knowledge.decisions.values()]
     .flatMap(({ id, plan, actions, outcome }) => {
-      if (!plan.proposal || outcome?.result !== 'succeeded' || nowMs - outcome.atMs > recentMs) return [];
-      const same = actions.values().find(({ spec }) => does.includes(formatAction(spec)));
+      const isRecent = outcome === null || (outcome.result === 'succeeded' && nowMs - outcome.atMs <= recentMs);
+      if (!isRecent || !(plan.proposal || proposal)) return [];
+      const same = actions.values().find(({ spec, ok }) => ok && does.includes(formatAction(spec)));
       return same ? t`${id} made the same change ${roughDuration(nowMs - same.atMs)} ago` : [];
     })
     .slice(-1);

@@ -65,7 +65,10 @@ export function deniedRestartHint({ plan: { steps, blastRadius, proposal }, appr
   );
   const isRestart = steps.length > 1 && steps.every(({ action }) => action.name === 'instance.restart');
   if (!proposal || approval !== null || !isTooWide || !isRestart) return [];
-  const [single, all] = [`restart ${steps[0]?.action.target.id}`, `homeostat restart ${blastRadius.workloads[0]}`];
+  const [single, all] = [
+    `restart ${steps[0]?.action.target.id}`,
+    `homeostat restart ${blastRadius.workloads[0]} --why maintenance`,
+  ];
   return [
     escapeForDisplay(t`For one instance, send "${single}". In a shell, an approver's "${all}" makes a plan for each.`),
   ];

@@ -48,6 +48,12 @@ test.each<[string, Health, Health, Statement]>([
   ['more fail than recover', down('worker-1'), down(...five, 'broker-1'), worse(five, 1, 6)],
   ['a new version crash-loops', {}, only('worker-2', 'crash-looping', { version: 'next' }), worse(['worker-2'])],
   ['a replacement finds no node', {}, only('worker-2', 'pending', { generation: 'next' }), worse(['worker-2'])],
+  [
+    'its target has started and exited',
+    {},
+    only('worker-1', 'stopped', { startedAtMs: startMs + 1 }),
+    worse(['worker-1']),
+  ],
   ['its target crash-loops', {}, only('worker-1', 'crash-looping'), worse(['worker-1'])],
   [
     'an SLO is over twice as bad as its trend',
@@ -69,6 +75,7 @@ test.each<[string, Health, Health]>([
   ['someone deploys a new version', {}, only('worker-2', 'running', { version: 'next' })],
   ['another proposal took an instance down', {}, { ...harm, takenByOthers: new Set(['worker-2']) }],
   ['someone recreates a container', {}, only('worker-2', 'starting', { generation: 'next' })],
+  ['its target has not started yet', {}, only('worker-1', 'stopped')],
   ['an instance was down before', harm, harm],
   ['an instance was flapping before', { affected: new Set(['worker-2']) }, harm],
   ['as many recover as fail', down('worker-3'), harm],

@@ -55,6 +55,7 @@ test.each([
     inventory: testCluster(),
     unhealthy: new Set(),
     affected: new Set(),
+    takenByOthers: new Set(),
     slos,
   });
   const plan = planOf([{ undo: null }], more);
