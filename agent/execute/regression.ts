@@ -1,4 +1,4 @@
-import { isCustomAction, settingsOf } from '../../model/actions.ts';
+import { isCustomAction, leavesInService, settingsOf } from '../../model/actions.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { disruptionOf } from '../guard/disruption.ts';
@@ -69,7 +69,7 @@ function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: 
     state === 'stopped' &&
     startedAtMs !== null &&
     startedAtMs !== existing.get(id)?.startedAtMs &&
-    actions.some(({ name, target }) => name === 'instance.restart' && target.id === id);
+    actions.some((action) => leavesInService(action) && action.target.id === id);
   // A patch is watched for minutes, in which some instance elsewhere in a large cluster always fails.
   const namespace = settingsOf(actions[0]!).fields?.patch.object.namespace;
   const isNear = (id: string) => !namespace || (id.split('/').at(-2) ?? namespace) === namespace;

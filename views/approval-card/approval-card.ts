@@ -93,7 +93,9 @@ function repeatLines({ knowledge, nowMs }: SituationSources, { steps, proposal }
     .flatMap(({ id, plan, actions, outcome }) => {
       const isRecent = outcome === null || (outcome.result === 'succeeded' && nowMs - outcome.atMs <= recentMs);
       if (!isRecent || !(plan.proposal || proposal)) return [];
-      const same = actions.values().find(({ spec, ok }) => ok && does.includes(formatAction(spec)));
+      const same = actions
+        .values()
+        .find(({ spec, ok, state }) => (ok || state === 'intended') && does.includes(formatAction(spec)));
       return same ? t`${id} made the same change ${roughDuration(nowMs - same.atMs)} ago` : [];
     })
     .slice(-1);
