@@ -1,3 +1,4 @@
+import { isSameEntity } from '../../model/entity.ts';
 import type { FailurePrediction, Forecast } from '../../model/forecast.ts';
 import type { ModelCard, ModelChange } from '../../model/model-card.ts';
 import type { TrustLevel } from '../../model/observation.ts';
@@ -140,8 +141,17 @@ function findInTelemetry(analysis: AnalysisState, { context, touched, statuses }
     ...findBacklogs(context, analysis.baselineDepths, numbersOf),
     ...findSloBurn(context, analysis.slo, statuses, numbersOf),
   ];
-  const exhausted = findExhaustions(context, analysis.resources, touched, numbersOf);
+  const exhausted = withoutImplausible(findExhaustions(context, analysis.resources, touched, numbersOf), analysis);
   return [...exhausted, ...withTrustOfSeries(context, measured), ...findLogAnomalies(context, analysis.logs)];
+}
+
+/** Samples that are known to be wrong predict nothing. */
+function withoutImplausible(findings: Finding[], { tracks }: AnalysisState): Finding[] {
+  if (findings.length === 0) return findings;
+  const wrong = raisedSignals(tracks).filter(({ model }) => model === 'plausibility');
+  return findings.filter(
+    ({ entity, metric }) => !wrong.some((signal) => signal.metric === metric && isSameEntity(signal.entity, entity)),
+  );
 }
 
 function findConditionsForTrust(

@@ -10,7 +10,7 @@ const loaded = loadAgentFiles({ policy: new URL('../../sim/policy.yaml', import.
 if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
 const { files } = loaded;
 
-function run(faults: object[], more: object = {}, playbooks = files.playbooks) {
+function run(faults: object[], more: object = {}, playbooks = files.playbooks, seed = 1) {
   const file = { version: 1, name: 'test', duration: '7m', cluster: { preset: 'stream-small' }, ...more };
   const load = { pattern: 'steady', peak: 0.8 };
   const parsed = parseScenario(
@@ -18,7 +18,7 @@ function run(faults: object[], more: object = {}, playbooks = files.playbooks) {
     'test',
   );
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
-  const { rows, shell } = simulateScenario(parsed.scenario, 1, {
+  const { rows, shell } = simulateScenario(parsed.scenario, seed, {
     ...files,
     playbooks,
     notifiers: [alwaysSucceedingPager],
@@ -122,4 +122,14 @@ test.each([
   const { causes, incidents } = run([{ at: '1m', kind: 'node-crash', target: 'node-2' }, fault], {}, []);
   expect(causes).toEqual([cause, 'node-crash node/node-2']);
   expect(incidents).toHaveLength(2);
+});
+
+test.each([
+  [{ kind: 'telemetry-lying', factor: 3 }, false],
+  [{ kind: 'memory-leak', rate: '60MiB/min' }, true],
+])('memory is predicted to run out only from credible samples: %o', (fault, isPredicted) => {
+  const timed = { at: '6m', target: 'worker-4', ...fault };
+  const { incidents } = run([timed], { duration: '10m', load: { pattern: 'steady', peak: 1.1 } }, [], 6401);
+  const signalIds = incidents.flatMap((incident) => incident.signalIds);
+  expect(signalIds.some((id) => id.startsWith('trend-to-limit:'))).toBe(isPredicted);
 });
