@@ -118,6 +118,8 @@ export interface Verification {
   /** Ids of the signals that must clear for the plan to succeed. Set only for proposed (non-playbook) plans. */
   readonly clears?: readonly string[];
   readonly repairs?: RepairExpectation;
+  /** How long the conditions must hold, with no exit of an instance that the plan started. If absent, once is enough. */
+  readonly steadyMs?: number;
   /** On an inconclusive result, hold the targets until an operator releases them. If absent, the agent only pages. */
   readonly inconclusive?: 'hold';
   /** The changes are temporary, and are undone once verification succeeds. If absent, they stay. */
@@ -199,6 +201,8 @@ export interface Proposer {
   readonly evidence?: readonly Statement[];
   /** Set if the agent offers this earlier decision's repair again. `source` is that decision's, so the same limits bind. */
   readonly remembered?: DecisionId;
+  /** The healthy instances that an ordered restart leaves out, because the guard denies the whole. */
+  readonly leftOut?: readonly string[];
 }
 
 export interface PlanProposal extends Proposer {

@@ -17,6 +17,7 @@ import { finishExecution } from './record-outcome.ts';
 import { failExecution, undoTemporaryChanges } from './undo.ts';
 import { readEffects } from './verify-effects.ts';
 import { readRepair } from './verify-repair.ts';
+import { readSteadiness } from './verify-steady.ts';
 import { readScaleOut, scaleOutWarmUpMs } from './verify-throughput.ts';
 
 /** Interval between verification readings, in ms. */
@@ -77,9 +78,11 @@ export function takeVerificationReading(turn: ExecutionTransitionContext): void 
   }
   measureEffects(execution, context);
   const holds = readConditions(execution, context);
+  const isSteady = checkSteadiness(turn, holds);
+  if (isSteady === 'ended') return;
   const helped = execution.plan.verification.repairs ? checkRepair(turn) : checkScaleOut(turn, holds);
   if (helped === 'ended') return;
-  if (holds && helped && execution.readings.size > 0) {
+  if (holds && isSteady && helped && execution.readings.size > 0) {
     const found = describeReadings(execution);
     const isTemporary = execution.plan.verification.afterwards === 'undo' && execution.stopWhy === null;
     if (isTemporary) undoTemporaryChanges(turn, found);
@@ -133,6 +136,34 @@ function checkRepair(turn: ExecutionTransitionContext): boolean | 'ended' {
   return 'ended';
 }
 
+/** Whether the effect has lasted for as long as the plan asks. */
+function checkSteadiness(turn: ExecutionTransitionContext, holds: boolean): boolean | 'ended' {
+  const { execution, context } = turn;
+  const { plan, readings, steadyRepair: earlier } = execution;
+  const { steadyMs, withinMs } = plan.verification;
+  if (steadyMs === undefined) return true;
+  if (!context.inventory) return false;
+  const { steady, exited } = readSteadiness(execution, context.inventory, holds, context.nowMs);
+  execution.steadyRepair = steady;
+  if (steady === null) {
+    if (earlier === null) return false;
+    const why = exited
+      ? templated(phrase('{0} was ready, but then exited'), exited.id)
+      : templated(phrase('the effect did not hold for {0} s'), steadyMs / 1_000);
+    readings.set(steadyKey, { value: false, why });
+    // One exit is too little to undo a rollback or a scale-out, so these have until the deadline.
+    if (!exited || plan.steps.some(({ undo }) => undo !== null)) return false;
+    failVerification(turn, why);
+    return 'ended';
+  }
+  // The first attempt, or one that began in time, may prove itself past the deadline.
+  if (!readings.has(steadyKey) || steady.sinceMs <= execution.lastEffectAtMs + withinMs)
+    execution.verifyUntilMs = Math.max(execution.verifyUntilMs, steady.sinceMs + steadyMs + catchUpMs);
+  if (context.nowMs - steady.sinceMs < steadyMs) return false;
+  readings.set(steadyKey, { value: true, why: templated(phrase('the effect held for {0} s'), steadyMs / 1_000) });
+  return true;
+}
+
 /** A merged pull request is not undone, because that would need another one. */
 function failVerification(turn: ExecutionTransitionContext, detail: Statement): void {
   const why = reasonWithDetail('VERIFY_NOT_MET', detail);
@@ -173,6 +204,7 @@ export function waitForPullRequestMerge(turn: ExecutionTransitionContext, { url,
 /** Prefix of the readings that follow from a plan's effects. No expression or signal id starts with it. */
 const effectKey = '#effect ';
 const throughputKey = `${effectKey}throughput`;
+const steadyKey = `${effectKey}steady`;
 const repairKey = `${effectKey}repair`;
 
 /** Whether every condition for success was measured in this reading and holds. */

@@ -62,9 +62,33 @@ test('a sole approver restarts a workload in turn, and the result reaches the th
   expect([thread.text(), chat.effects()]).toEqual([expect.stringContaining('[ Approve D-1... ]'), []]);
   await thread.say('approve');
   await chat.startBot();
-  await chat.runForMs(150_000);
+  await chat.runForMs(195_000);
   expect(chat.effects()).toEqual([1, 2, 3, 4, 5, 6].map((number) => `instance.restart worker-${number}`));
   expect(thread.text().match(/D-1 succeeded/g)).toHaveLength(1);
+  expect(thread.text()).toContain('held for 45 s');
+});
+
+test('a restart fails if its instance exits soon after it was ready', async () => {
+  await start(askPolicy, '[{ at: 70s, kind: instance-crash, target: worker-1 }]');
+  const thread = await order('restart worker-1');
+  await thread.say('approve');
+  await chat.runForMs(60_000);
+  expect(thread.text()).toMatch(/D-1 failed.*worker-1 was ready, but then exited/s);
+});
+
+test.each([
+  [5, 1],
+  [4, 6],
+])('with one of 6 replicas hung and %i to keep healthy, a restart takes %i', async (keep, steps) => {
+  await start(
+    askPolicy.replace('limits:', `limits:\n  keepHealthy: { worker: ${keep} }`),
+    '[{ at: 20s, kind: instance-hang, target: worker-3 }]',
+  );
+  await chat.untilApprovalRequested();
+  const text = (await order('restart worker')).text();
+  expect(text).toContain('D-2 waits');
+  expect(text.includes('leaves out worker-1')).toBe(steps === 1);
+  expect(knowledge().decisions.get('D-2')?.plan.steps).toHaveLength(steps);
 });
 
 test('an order runs once however often it is delivered, and is given back only on request', async () => {
@@ -131,7 +155,7 @@ test('a spare replica joins the incident of its workload, and is kept although t
   await chat.untilApprovalRequested();
   const thread = await order('scale worker to 7');
   await thread.say('approve');
-  await chat.runForMs(60_000);
+  await chat.runForMs(105_000);
   expect(knowledge().decisions.get('D-2')?.outcome).toMatchObject({ incidentId: 'INC-0001', result: 'succeeded' });
 });
 

@@ -1,4 +1,4 @@
-import { chmodSync, readFileSync } from 'node:fs';
+import { chmodSync, readFileSync, utimesSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -52,6 +52,13 @@ test('names the files of the state directory that others may read', async () => 
   expect(await finding('files')).toMatchObject({ result: 'WARN', fix: `chmod 600 ${journal}` });
   chmodSync(bench.folder, 0o777);
   expect(await finding('files')).toMatchObject({ result: 'WARN', fix: `chmod o-w ${bench.folder}` });
+});
+
+test('asks for a restart if the configuration is newer than the running daemon', async () => {
+  await bench.serve();
+  expect(await finding('config')).toMatchObject({ result: 'ok' });
+  utimesSync(join(bench.folder, 'api-address'), 1, 1);
+  expect(await finding('config')).toMatchObject({ result: 'WARN', fix: 'restart the agent' });
 });
 
 test('a check keeps its released id in the JSON, whatever its label on screen', async () => {

@@ -48,6 +48,9 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
   const rows = [
     row('warning', t`Caution`, [
       ...proposalApprovalWarnings(proposal),
+      plan.proposal?.leftOut
+        ? t`leaves out ${someNames(plan.proposal.leftOut)}, since too few healthy instances would remain; ask again once all are healthy`
+        : '',
       ...(isAhead ? [...repeatLines(sources, plan), ...returnLines(sources, plan)] : []),
     ]),
     row('why', t`Why`, whyLines(sources, decision)),

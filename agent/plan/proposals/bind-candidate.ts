@@ -19,6 +19,8 @@ import type { AllowedActionValues } from './values.ts';
 
 /** An action that could be proposed, with its target and value filled in. */
 export interface CandidatePlanStep {
+  /** Its effect must last for a while before the plan succeeds. */
+  readonly mustLast?: true;
   readonly step: PlanStep;
   readonly value: string | null;
   /** The playbook whose preconditions, timeouts and success criteria apply; null if no playbook covers the action. */

@@ -22,7 +22,7 @@ import { contextOfTargets, type ProposalContext } from './context.ts';
 import { resolveCustomStep } from './custom-moves.ts';
 import { liftContainmentCandidate } from './lift-containment.ts';
 import { echoedInputLengthMax, isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
-import { restartsInTurn, verifiedByEffect } from './requested.ts';
+import { isRestart, leavesTooFewHealthy, restartsInTurn, verifiedByEffect, watchedAfterStart } from './requested.ts';
 import { allowedActionValues } from './values.ts';
 
 const reasonMax = 2_000;
@@ -74,14 +74,20 @@ export function compileProposal(
     proposal.clears === null &&
     all.every(({ step }) => step.action.name === 'workload.scale' || step.action.name === 'node.drain') &&
     !joined.signals.some(isServiceSymptom);
-  return isPrecaution || joined.signals.length === 0
-    ? planOfCandidates(
-        { ...joined, signals: [] },
-        all.map((step) => verifiedByEffect(context, step)),
-        proposal,
-        proposer,
-      )
-    : planOfCandidates(joined, all, proposal, proposer);
+  const isByEffect = isPrecaution || joined.signals.length === 0;
+  const verified = all.map((step) => {
+    if (isByEffect) return watchedAfterStart(context, verifiedByEffect(context, step));
+    return context.incident.id === noIncident && isRestart(step) ? watchedAfterStart(context, step) : step;
+  });
+  const scope = isByEffect ? { ...joined, signals: [] } : joined;
+  const whole = planOfCandidates(scope, verified, proposal, proposer);
+  if (restarts.length === 0 || isProposalRefusal(whole)) return whole;
+  // The guard does not count on a restart to heal, so the healthy instances may have to wait for a second order.
+  const leftOut = whole.blastRadius.healthyInstances;
+  const unhealthy = verified.filter(({ step }) => !leftOut.includes(step.action.target.id));
+  if (unhealthy.length === 0 || !leavesTooFewHealthy(context, whole)) return whole;
+  const part = planOfCandidates(scope, unhealthy, proposal, { ...proposer, leftOut });
+  return isProposalRefusal(part) || leavesTooFewHealthy(context, part) ? whole : part;
 }
 
 /** Builds the plan of resolved steps, with the proposer's own words reduced to plain quotations. */

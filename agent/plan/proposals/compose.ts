@@ -22,6 +22,7 @@ import { isFaultSignal, type ProposalContext } from './context.ts';
 /** Minimum delay before a proposal is verified. A playbook may set a longer one. */
 const afterMsMin = 10_000;
 const withinMsMin = 5 * 60_000;
+const steadyMs = 45_000;
 const plainPause = { cooldownMs: 10 * 60_000, backOffMs: 60_000 };
 
 /** Builds a plan from candidate actions. It gets its decision id when it is journaled. */
@@ -103,7 +104,7 @@ export function causeOf(
 }
 
 /** The summary shown to approvers. It excludes the proposer's reason, which is untrusted text. */
-function summaryOf(candidates: readonly CandidatePlanStep[], { source, by, remembered }: Proposer): Statement {
+function summaryOf(candidates: readonly CandidatePlanStep[], { source, by, remembered, leftOut }: Proposer): Statement {
   const does = candidates.map(({ step }) => statement('action', { spec: step.action }));
   const those = (which: (candidate: CandidatePlanStep) => boolean) =>
     does.filter((_, index) => which(candidates[index]!));
@@ -119,6 +120,7 @@ function summaryOf(candidates: readonly CandidatePlanStep[], { source, by, remem
       remembered
         ? statement('remembered-repair', { decision: remembered, does })
         : statement('proposed-by', { source, person: by?.id ?? null, does }),
+      ...(leftOut ? [templated(phrase('not restarted: {0}'), leftOut.join(', '))] : []),
       ...(unchecked.length === 0 ? [] : [statement('no-playbook-covers', { does: unchecked })]),
       ...candidates
         .map(({ step }) => step.action)
@@ -175,6 +177,7 @@ function verificationOf(candidates: readonly CandidatePlanStep[], clears: readon
     withinMs: Math.max(withinMsMin, ...own.map(({ withinMs }) => withinMs)),
     expect: [],
     clears: clears.map(({ id }) => id),
+    ...(candidates.some(({ mustLast }) => mustLast) && { steadyMs }),
     ...(own.some(({ inconclusive }) => inconclusive === 'hold') && { inconclusive: 'hold' as const }),
     ...(candidates.some(isTemporary) && { afterwards: 'undo' as const }),
   };

@@ -1,6 +1,8 @@
 import type { ActionSpec } from '../../../model/actions.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
+import type { Plan } from '../../../model/plan.ts';
 import type { ProposedStep } from '../../../model/proposal.ts';
+import { evaluatePlan } from '../../guard/guard.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
 import type { ProposalContext } from './context.ts';
@@ -48,6 +50,25 @@ function effectConditionsOf({ topology }: ProposalContext, action: ActionSpec): 
     default:
       return [];
   }
+}
+
+/** Marks a step that starts instances, since one that is ready may still exit moments later. */
+export function watchedAfterStart({ topology }: ProposalContext, candidate: CandidatePlanStep): CandidatePlanStep {
+  const { action } = candidate.step;
+  const starts =
+    action.name === 'workload.scale'
+      ? action.params.to > (topology.instancesOfWorkload.get(action.target.id)?.length ?? 0)
+      : isRestart(candidate) || action.name === 'workload.rollback';
+  return starts ? { ...candidate, mustLast: true } : candidate;
+}
+
+export const isRestart = ({ step: { action } }: CandidatePlanStep) =>
+  action.name === 'instance.restart' || action.name === 'workload.restart';
+
+/** Whether the guard denies a plan because too few healthy instances would remain. */
+export function leavesTooFewHealthy({ agent, nowMs }: ProposalContext, plan: Plan): boolean {
+  const checks = evaluatePlan(agent, plan, 'apply', nowMs)?.checks ?? [];
+  return checks.some(({ name, ok, effect }) => name === 'limits.keepHealthy' && !ok && effect === 'deny');
 }
 
 /** Verifies a step by its own effect. A playbook's expectations and prediction are about a fault. */

@@ -7,8 +7,8 @@ import { getFromDaemon, responseBodyOrThrow } from '../../daemon-client.ts';
 import { CliError } from '../../io.ts';
 
 const pollMs = 1_000;
-/** How many polls a pipe stays for a plan that is approved. */
-const lastPollsMax = 120;
+/** How many polls a pipe stays for a plan that is approved, and for one that has started. */
+const lastPollsMax = { approved: 120, running: 600 };
 
 /** Reports on the plans that a console session has asked for. It polls, and so outlives a restart of the agent. */
 export function followRequests(config: Config, print: (message: string, reply: string) => void) {
@@ -38,9 +38,10 @@ export function followRequests(config: Config, print: (message: string, reply: s
     async end(awaitsResults: boolean): Promise<string[]> {
       clearInterval(timer);
       await polling;
-      for (let left = awaitsResults ? lastPollsMax : 0; left > 0; left--) {
+      for (let polls = 0; awaitsResults && polls < lastPollsMax.running; polls++) {
         await poll();
-        if (!open.values().some(({ isApproved }) => isApproved)) break;
+        const mayStart = polls < lastPollsMax.approved;
+        if (!open.values().some(({ isApproved, stage }) => isApproved && (mayStart || stage === 'running'))) break;
         await delay(pollMs);
       }
       return [...open.keys()].map((id) => t`${id} is still open; see: homeostat why ${id}`);

@@ -32,6 +32,15 @@ export function checkStateDirectory(config: Config): IntegrationCheckFinding[] {
   ];
 }
 
+/** A daemon reads its configuration only at its start, when it also writes its address. */
+export function checkConfigInForce({ file, stateDir }: Config, isDaemonReady: boolean): IntegrationCheckFinding {
+  const what = phrase('config');
+  const writtenAtMs = (path: string) => statSync(path, { throwIfNoEntry: false })?.mtimeMs;
+  return isDaemonReady && (writtenAtMs(file) ?? 0) > (writtenAtMs(stateFiles(stateDir).address) ?? Infinity)
+    ? { result: 'WARN', what, says: t`${file} was modified after the agent started`, fix: t`restart the agent` }
+    : { result: 'ok', what, says: file, fix: null };
+}
+
 /** State files must be private: the journal reveals enough about a cluster to attack it. */
 function checkFilePermissions(config: Config): IntegrationCheckFinding {
   const { stateDir } = config;

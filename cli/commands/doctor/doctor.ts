@@ -31,7 +31,7 @@ import { checkDatabase } from '../../database.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textOption, usageError } from '../../io.ts';
 import { padToWidth } from '../../table.ts';
 import { checkAgentFiles } from './check-files.ts';
-import { checkStateDirectory } from './check-state.ts';
+import { checkConfigInForce, checkStateDirectory } from './check-state.ts';
 
 /**
  * `homeostat doctor`. Exit code 8 if any check is not ok. Creates the state directory, and sends a page only with
@@ -44,7 +44,7 @@ export async function doctorCommand(io: CliIo, _args: readonly string[], options
   const policy = checkPolicy(io, config);
   const isDaemonReady = checkDaemon(config, daemon).result === 'ok';
   const findings = [
-    { result: 'ok' as const, what: phrase('config'), says: config.file, fix: null },
+    checkConfigInForce(config, isDaemonReady),
     policy.finding,
     ...checkAgentFiles(io, config, policy.loaded),
     ...(await checkProfiles(config.profiles)).findings,

@@ -119,6 +119,33 @@ test('an instance that is killed again ends verification at once, without a page
   });
 });
 
+describe('an effect that must last', () => {
+  const cluster = testCluster();
+  const { id = '', workloadId = '' } = cluster.instances[0] ?? {};
+  const restarted = (restarts: number) => ({
+    inventory: { ...cluster, instances: cluster.instances.map((instance) => ({ ...instance, restarts })) },
+  });
+  const restart = planOf([{ action: actionOn('instance.restart', id), undo: null }]);
+  const watching = (plan = restart) =>
+    verifying(restarted(0), { ...plan, verification: { ...plan.verification, steadyMs: 45_000 } }).poll(10_000);
+
+  test('starts again after a break, and may end past the deadline', () => {
+    const run = watching().given(reads(false)).poll(30_000).given(reads(true)).poll(40_000);
+    expect([run.poll(82_000).phase, run.poll(85_000).outcome?.result]).toEqual(['verifying', 'succeeded']);
+  });
+
+  test('fails a restart whose instance came back between two readings', () => {
+    expect(watching().given(restarted(1)).poll(35_000).outcome?.result).toBe('failed');
+  });
+
+  test('keeps a rollback after one exit, and undoes it if they go on', () => {
+    const rollback = planOf([{ action: actionOn('workload.rollback', workloadId, { toVersion: 'v0' }) }]);
+    const run = () => watching(rollback).given(restarted(1)).poll(35_000).poll(40_000);
+    expect(run().poll(85_000).outcome?.result).toBe('succeeded');
+    expect(run().given(restarted(2)).poll(65_000).poll(70_000).poll(100_000).phase).toBe('checking');
+  });
+});
+
 describe('a change that is made by pull request', () => {
   const url = 'https://git.example/pull/1';
   const pull = (state: PullRequest['state']) => ({ pullRequest: { actionId: 'D-1.1', url, state } }) as const;
