@@ -43,7 +43,9 @@ export function runChangeCommand(
     type === 'give-back'
       ? ([
           'give-back-asked',
-          phrase('{0} will be given back once its cause has passed and the guard allows it'),
+          phrase(
+            '{0} will be given back once its cause has passed and the guard allows it; "outstanding" says what it waits for',
+          ),
         ] as const)
       : (['change-adopted', phrase('{0} is adopted; the agent will not give it back')] as const);
   for (const one of found) {

@@ -203,6 +203,7 @@ const statements: readonly Statement[] = [
   statement('starts-again', { times: 0, overMs: 0, exits: [{ atMs: 1_767_600_180_000, code: 1, reason: 'exited' }] }),
   statement('stopped-after-steps', { done: 1, steps: 2, why: '<why>' }),
   statement('target-changed', { target: 'instance/worker-1', before: '1', now: '2' }),
+  statement('target-changed', { target: 'workload/worker', before: '6@v1', now: '7@v1' }),
   statement('target-invalid', { detail: '<detail>' }),
   statement('target-of-other-kind', { action: 'instance.restart', takes: 'instance', given: 'node' }),
   statement('trouble', { entity: 'node-3', kind: 'level-high', metric: 'temperature', trust: 'pushed' }),

@@ -52,6 +52,7 @@ export const orderTexts = {
   '{0} made the same change {1} ago': '{0} 계획이 {1} 전에 같은 변경을 수행했습니다',
   '{0} of the replicas of {1}, chosen by the engine; {2} of capacity': '{1}의 레플리카 {0}개(엔진이 선택), 용량의 {2}',
   'this brings back {0}, which {1} rolled back': '{1} 계획이 롤백한 {0} 버전으로 되돌아갑니다',
+  '{0} scaled to {1}': '{0} 레플리카 {1}개',
   'The change may be partly made, or still running. Check its target, which stays on hold until released; see "holds".':
     '변경이 일부만 적용되었거나 아직 실행 중일 수 있습니다. 대상을 확인하세요. 해제할 때까지 보류됩니다. "holds"를 참고하세요.',
 };

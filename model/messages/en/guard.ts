@@ -3,6 +3,12 @@ import { durationText, formatTimeOfDay } from '../../text.ts';
 import { t, term, translated } from '../language.ts';
 import { formatOperatorId, formatRatio, formatWholeUnitDuration } from './format.ts';
 
+/** A workload without a generation of its own has `REPLICAS@VERSION` for one. */
+function generationText(generation: string): string {
+  const [, replicas, version] = /^(\d+)@(.+)$/.exec(generation) ?? [];
+  return replicas && version ? t`${version} scaled to ${replicas}` : generation;
+}
+
 /**
  * Messages of the checks that can stop all actions: kill switch, pause, lease, stale data, and too many unhealthy
  * instances at once.
@@ -106,7 +112,7 @@ const targets = {
   'other-cluster': ({ cluster, planned }: { cluster: string; planned: string }) =>
     t`cluster is ${cluster}, the plan is for ${planned}`,
   'target-changed': ({ target, before, now }: { target: string; before: string; now: string }) =>
-    t`${target} has changed meanwhile: it was ${before}, is ${now}`,
+    t`${target} has changed meanwhile: it was ${generationText(before)}, is ${generationText(now)}`,
   'members-changed': ({ gone, come }: { gone: readonly string[]; come: readonly string[] }) =>
     t`members changed: ${[...gone.map((id) => `-${id}`), ...come.map((id) => `+${id}`)].join(' ')}`,
   'not-in-footprint': ({ target }: { target: string }) => t`${target} is not among the resources that the plan affects`,
