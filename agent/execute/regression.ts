@@ -1,5 +1,6 @@
 import { isCustomAction, leavesInService, settingsOf } from '../../model/actions.ts';
-import type { Instance } from '../../model/inventory.ts';
+import type { Instance, Inventory } from '../../model/inventory.ts';
+import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { disruptionOf } from '../guard/disruption.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
@@ -51,6 +52,21 @@ export function awaitObservationPeriod({ execution, context }: ExecutionTransiti
   return true;
 }
 
+/**
+ * The targets of a person's rollback and their direct neighbors; null for any other plan. Its undo would deploy the
+ * rejected release again, which a fault elsewhere does not justify.
+ */
+function workloadsNearOrderedRollback({ proposal, steps }: Plan, inventory: Inventory): Set<string> | null {
+  if (proposal?.source !== 'person' || steps.some(({ action }) => settingsOf(action).version === undefined))
+    return null;
+  const { instances } = indexInventory(inventory);
+  const targets = steps.map(({ action }) => action.target.id);
+  const links = inventory.edges.map(({ from, to }) =>
+    [from, to].map(({ kind, id }) => (kind === 'instance' ? (instances.get(id)?.workloadId ?? id) : id)),
+  );
+  return new Set([...targets, ...links.filter((ends) => ends.some((id) => targets.includes(id))).flat()]);
+}
+
 function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: ClusterHealth): Statement | null {
   const actions = applied.map((index) => plan.steps[index]!.action);
   const taken = new Set(actions.flatMap((action) => disruptionOf(action, before.inventory).instanceIds));
@@ -73,8 +89,10 @@ function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: 
   // A patch is watched for minutes, in which some instance elsewhere in a large cluster always fails.
   const namespace = settingsOf(actions[0]!).fields?.patch.object.namespace;
   const isNear = (id: string) => !namespace || (id.split('/').at(-2) ?? namespace) === namespace;
+  const watched = workloadsNearOrderedRollback(plan, before.inventory);
   // Instances that the plan restarts or adds are unready for a while, so they count as harmed only if they crash.
   const harmed = now.inventory.instances
+    .filter(({ workloadId }) => watched?.has(workloadId) ?? true)
     .filter(({ id }) => isNear(id) && (taken.has(id) || !now.takenByOthers.has(id)))
     .filter(({ id }) => now.unhealthy.has(id) && !before.unhealthy.has(id) && !before.affected.has(id))
     .filter(

@@ -127,3 +127,18 @@ describe('between the steps of a proposal', () => {
     expect(new SteppedExecution(plan).facts().answer('partial', { resumable: true }).facts().asks).toEqual(['act']);
   });
 });
+
+test.each([
+  ['person', 'mail-1', false],
+  ['person', 'web-1', true],
+  ['model', 'mail-1', true],
+] as const)('a rollback (source: %s) answers for a fault of %s: %s', (source, id, fails) => {
+  const inventory = testCluster({
+    instances: ['worker', 'web', 'mail'].map((workload) => testInstance(`${workload}-1`, workload, 'node-1')),
+    edges: [{ kind: 'depends-on', from: { kind: 'instance', id: 'web-1' }, to: { kind: 'workload', id: 'worker' } }],
+  });
+  const action = actionOn('workload.rollback', 'worker', { toVersion: 'v1' });
+  const plan = planOf([{ action, undo: null }], { proposal: { ...proposal, source } });
+  const { outcome } = afterRestart({ inventory }, { inventory, ...down(id) }, plan).tick(10_000);
+  expect(outcome?.result).toBe(fails ? 'failed' : undefined);
+});
