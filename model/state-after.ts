@@ -37,6 +37,8 @@ export interface NodeStateFacts {
 export interface WorkloadStateFacts {
   /** Absent if the engine replaces one instance at a time. */
   readonly pace?: WorkloadPace;
+  /** Absent if the engine takes any replica count. */
+  readonly scaleRange?: ScaleRange;
   /** The persistent volumes that its instances can write to, also while none runs. Absent if the engine does not say. */
   readonly dataVolumes?: readonly string[];
   /** The volumes that the engine deletes together with a replica that a scale-in removes. */
@@ -49,6 +51,12 @@ export interface WorkloadStateFacts {
   readonly afterRollback?: ReferencesAfter;
   /** Who would revert each action on it. */
   readonly sources?: readonly ActionSource[];
+}
+
+/** The engine refuses to scale a workload to a count outside this range. */
+export interface ScaleRange {
+  readonly min: number;
+  readonly max: number | null;
 }
 
 export interface InstanceStateFacts {

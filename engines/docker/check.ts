@@ -82,7 +82,10 @@ function containersFinding(count: number, label: string, projects: readonly stri
  * container.
  */
 function undeclaredFindings(listed: readonly Docker.ContainerInfo[]): IntegrationCheckFinding[] {
-  const workloads = Map.groupBy(listed, ({ Id, Labels }) => Labels[ownLabels.workload] ?? Id);
+  const workloads = Map.groupBy(
+    listed.filter(({ Labels }) => Labels[dockerComposeLabels.oneOff] !== 'True'),
+    ({ Id, Labels }) => Labels[ownLabels.workload] ?? Id,
+  );
   const undeclared = [...workloads].filter(
     ([, own]) => !own.some(({ Labels }) => ownLabels.desired in Labels || composeServiceOf(Labels) !== null),
   );

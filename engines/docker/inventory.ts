@@ -17,6 +17,7 @@ import {
 } from './container.ts';
 import type { ContainerHistory } from './history.ts';
 import { dockerHostAddressesOf, toContainerProfile } from './profile.ts';
+import { dockerScaleRangeOf } from './scale-range.ts';
 import { containerAliases, containerEdges } from './services.ts';
 import { sourcesOfContainer } from './sources.ts';
 import { type SwarmRole, swarmRoleOf } from './swarm.ts';
@@ -172,6 +173,7 @@ function toWorkloads(containers: readonly ContainerSettings[], missed: readonly 
       previousVersion: null,
       sources: sourcesOfContainer(newest),
       pace: { ...oneAtATime, resizesInPlace: true },
+      scaleRange: dockerScaleRangeOf(own, gone),
       ...storedDataOfContainers([...own, ...gone]),
       labels: {},
     };

@@ -67,7 +67,10 @@ export async function rollBackContainers(
     if (!hasTime || (before !== null && !isHealthy(before)))
       return { status: 'partial', detail: `in progress: ${progress}`, resumable: true };
     const replaced = await replace(call, container, versions.templateOf(container, toVersion)!, desiredReplicasOf(own));
-    if (isEngineActionResponse(replaced)) return replaced;
+    if (isEngineActionResponse(replaced))
+      return done > 0 && replaced.status === 'refused'
+        ? partialActionResponse(`${replaced.detail}; ${progress}`)
+        : replaced;
     last = replaced.id;
   }
   return okActionResponse(`all ${own.length} containers of ${call.spec.target.id} are at ${toVersion}`);
@@ -114,8 +117,10 @@ async function replace(
   template: ContainerInspectInfo,
   desired: number,
 ): Promise<{ readonly id: string } | EngineActionResponse> {
-  // Throws before anything is stopped if the image has been pruned.
-  await call.docker.getImage(template.Image).inspect();
+  if ((await call.docker.getImage(template.Image).inspect().catch(nullIfNotFound)) === null)
+    return refusedActionResponse(
+      `the earlier image of ${template.Config.Image} is no longer on this host; pull or build it, and deploy it yourself`,
+    );
   const old = call.docker.getContainer(current.Id);
   const t = Math.ceil(graceMsOf(current) / 1_000);
   await sendDockerMutation(call, () => old.stop({ t, abortSignal: call.signal })).catch(ignoreDockerNotModified);

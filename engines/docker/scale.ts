@@ -20,6 +20,7 @@ import {
   homeostatContainerLabels,
 } from './container.ts';
 import { desiredReplicasOf } from './inventory.ts';
+import { isAddedByAgent } from './scale-range.ts';
 
 type ScaleCall = DockerActionCall<Extract<ActionSpec, { name: 'workload.scale' }>>;
 
@@ -96,9 +97,7 @@ async function shrink(
   to: number,
 ): Promise<EngineActionResponse> {
   const surplus = own.length - to;
-  const removable = own
-    .filter((container) => homeostatContainerLabels.createdBy in container.Config.Labels)
-    .slice(-surplus);
+  const removable = own.filter(isAddedByAgent).slice(-surplus);
   if (removable.length < surplus)
     return refusedActionResponse(
       `only ${removable.length} of the ${surplus} surplus instances were added by a scale-out and may be removed`,

@@ -23,6 +23,7 @@ import { resolveCustomStep } from './custom-moves.ts';
 import { liftContainmentCandidate } from './lift-containment.ts';
 import { echoedInputLengthMax, isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { isRestart, leavesTooFewHealthy, restartsInTurn, verifiedByEffect, watchedAfterStart } from './requested.ts';
+import { scaleRangeRefusal } from './scale-range.ts';
 import { allowedActionValues } from './values.ts';
 
 const reasonMax = 2_000;
@@ -216,7 +217,7 @@ function resolveValue(
   const offered = variants.find((one) => one.value === value || isPlain(one));
   const candidate =
     offered ?? (variants[0] === undefined ? plain : candidateWithValue(context, variants[0], value ?? '', space));
-  if (candidate !== null) return candidate;
+  if (candidate !== null) return scaleRangeRefusal(context, candidate.step.action) ?? candidate;
   const examples = variants.length > 0 ? variants.flatMap((one) => one.value ?? []) : space.defaults;
   const hint = statement('valid-values', { ranges: space.ranges, examples });
   return proposalRefusal(

@@ -52,6 +52,14 @@ export const orderTexts = {
   '{0} made the same change {1} ago': '{0} 계획이 {1} 전에 같은 변경을 수행했습니다',
   '{0} of the replicas of {1}, chosen by the engine; {2} of capacity': '{1}의 레플리카 {0}개(엔진이 선택), 용량의 {2}',
   'this brings back {0}, which {1} rolled back': '{1} 계획이 롤백한 {0} 버전으로 되돌아갑니다',
+  'the agent removes only containers that it added, so {0} cannot go below {1}':
+    '에이전트는 직접 추가한 컨테이너만 제거하므로 {0}의 최소 개수는 {1}개입니다',
+  'lower the count where you set it, such as in the Compose file': 'Compose 파일 등 개수를 설정한 곳에서 줄이세요',
+  '{0} cannot go above {1}, because a copy would share a host port or a volume':
+    '복제본이 호스트 포트나 볼륨을 공유하게 되므로 {0}의 최대 개수는 {1}개입니다',
+  'give each replica its own, and raise the count where you set it':
+    '레플리카마다 따로 지정한 뒤 개수를 설정한 곳에서 늘리세요',
+  'brings back {0} of the instances of {1}': '{1}의 인스턴스 {0}개를 복구합니다',
   '{0} scaled to {1}': '{0} 레플리카 {1}개',
   'The change may be partly made, or still running. Check its target, which stays on hold until released; see "holds".':
     '변경이 일부만 적용되었거나 아직 실행 중일 수 있습니다. 대상을 확인하세요. 해제할 때까지 보류됩니다. "holds"를 참고하세요.',

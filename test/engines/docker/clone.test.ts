@@ -1,11 +1,15 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import { expect, test } from 'vitest';
+import type { ProposalContext } from '../../../agent/plan/proposals/context.ts';
+import { scaleRangeRefusal } from '../../../agent/plan/proposals/scale-range.ts';
 import {
   cloneCreateOptions,
   extraNetworksOf,
   nextContainerName,
   whyContainerNotClonable,
 } from '../../../engines/docker/clone.ts';
+import { homeostatContainerLabels } from '../../../engines/docker/container.ts';
+import { dockerScaleRangeOf } from '../../../engines/docker/scale-range.ts';
 
 test.each([
   ['worker-2', ['worker-1', 'worker-2'], 'worker-3'],
@@ -124,4 +128,22 @@ test('refuses to clone a container with a published port or a writable volume', 
   );
   const volume = { Type: 'volume', Name: 'orders-data', RW: true };
   expect(whyContainerNotClonable({ ...template, Mounts: [volume] } as ContainerInspectInfo)).toMatch(/orders-data/);
+});
+
+test('a proposal may remove only clones, and add only what is missing or can be cloned', () => {
+  const labelled = (Labels: object) =>
+    ({ ...template, Config: { ...template.Config, Labels } }) as ContainerInspectInfo;
+  const [own, clone] = [labelled({}), labelled({ [homeostatContainerLabels.createdBy]: 'D-1.1' })];
+  const bound = { ...own, HostConfig: { PortBindings: { '80/tcp': [{ HostPort: '8080' }] } } };
+  const accepted = (...containers: Parameters<typeof dockerScaleRangeOf>) => {
+    const workloads = new Map([['web', { scaleRange: dockerScaleRangeOf(...containers) }]]);
+    const context = { topology: { workloads } } as unknown as ProposalContext;
+    const target = { kind: 'workload', id: 'web' } as const;
+    return [0, 1, 2, 3, 4].filter(
+      (to) => !scaleRangeRefusal(context, { name: 'workload.scale', target, params: { to } }),
+    );
+  };
+  expect(accepted([own, own, clone], [])).toEqual([2, 3, 4]);
+  expect(accepted([bound], [])).toEqual([1]);
+  expect(accepted([bound], [bound])).toEqual([1, 2]);
 });

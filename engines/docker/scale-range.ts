@@ -1,0 +1,18 @@
+import type { ScaleRange } from '../../model/state-after.ts';
+import { whyContainerNotClonable } from './clone.ts';
+import { type ContainerSettings, homeostatContainerLabels } from './container.ts';
+
+export const isAddedByAgent = ({ Config }: ContainerSettings): boolean =>
+  homeostatContainerLabels.createdBy in Config.Labels;
+
+/** The agent removes only containers that it added, and adds only those that are missing or that it can clone. */
+export function dockerScaleRangeOf(
+  own: readonly ContainerSettings[],
+  missed: readonly ContainerSettings[],
+): ScaleRange {
+  const all = [...own, ...missed];
+  return {
+    min: own.filter((container) => !isAddedByAgent(container)).length,
+    max: all.some((container) => whyContainerNotClonable(container) === null) ? null : all.length,
+  };
+}
