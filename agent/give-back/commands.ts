@@ -5,6 +5,7 @@ import { phrase } from '../../model/messages/language.ts';
 import type { OutstandingChange } from '../../model/outstanding-change.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
 import { outstandingChanges } from '../knowledge/outstanding.ts';
+import { findEntities } from '../monitor/find-entities.ts';
 import { hasInventory } from '../monitor/monitor.ts';
 import { topologyOf } from '../monitor/topology.ts';
 import type { StepLog } from '../step-log.ts';
@@ -22,7 +23,9 @@ export function runChangeCommand(
   person: Operator,
   nowMs: number,
 ): CommandResult<Statement> {
-  const found = outstandingChanges(agent.knowledge).filter((one) => isNamed(one, name));
+  const { inventory } = agent.monitor;
+  const names = [name, ...(inventory ? findEntities(inventory, name) : []).map(entityKey)];
+  const found = outstandingChanges(agent.knowledge).filter((change) => names.some((known) => isNamed(change, known)));
   const hint = statement('command', { command: 'homeostat outstanding ls' });
   const [change] = found;
   if (change === undefined)
@@ -44,7 +47,7 @@ export function runChangeCommand(
       ? ([
           'give-back-asked',
           phrase(
-            '{0} will be given back once its cause has passed and the guard allows it; "outstanding" says what it waits for',
+            '{0} will be given back once its cause has passed and the guard allows it; "outstanding" says what it waits for, such as an approval',
           ),
         ] as const)
       : (['change-adopted', phrase('{0} is adopted; the agent will not give it back')] as const);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
+import { runChangeCommand } from '../../agent/give-back/commands.ts';
 import { mcpStatusSummary } from '../../api/mcp/briefs.ts';
 import { attachAgentToSimulation } from '../../chaos/run.ts';
 import { wrongGiveBacks } from '../../chaos/suite/give-back-invariant.ts';
@@ -64,6 +65,7 @@ function restartedAfter(done: Done[], { policy = files.policy, faults = [] as ob
   const { knowledge } = shell.agent;
   return {
     world,
+    agent: shell.agent,
     knowledge,
     pass,
     act,
@@ -291,4 +293,23 @@ test("the raised floor of an autoscaler is outstanding, and returns to the owner
   expect(run.listed()).toHaveLength(1);
   run.pass(15);
   expect([run.given(), run.listed(), run.world.state.workloads.get('worker')?.desired]).toEqual([[scale(2)], [], 2]);
+});
+
+test('a change is found by an alias of its target', () => {
+  const { agent, pass, world } = restartedAfter([out]);
+  pass(0.5);
+  const aliases = [{ name: 'till', entity: out.spec.target }];
+  const aliased = {
+    ...agent,
+    monitor: { ...agent.monitor, inventory: agent.monitor.inventory && { ...agent.monitor.inventory, aliases } },
+  };
+  const adopts = (change: string) =>
+    runChangeCommand(
+      aliased,
+      { note() {} } as never,
+      { type: 'adopt-change', change, why: 'test' },
+      { id: 'unix:oncall', via: 'scenario' },
+      world.clock.nowMs(),
+    ).ok;
+  expect([adopts('gateway'), adopts('till')]).toEqual([false, true]);
 });

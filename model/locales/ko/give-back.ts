@@ -49,8 +49,8 @@ export const giveBackTexts: Readonly<Record<string, string>> = {
   'the request is out of date': '요청이 더 이상 유효하지 않음',
   'no outstanding change matches {0}': '{0}에 해당하는 미반환 변경이 없음',
   '{0} matches several changes; name one of {1}': '{0}에 해당하는 변경이 여러 개입니다. {1} 중 하나를 지정하세요',
-  '{0} will be given back once its cause has passed and the guard allows it; "outstanding" says what it waits for':
-    '{0}: 원인이 사라지고 가드가 허용하면 반환됩니다. 대기 이유는 "outstanding"을 참고하세요',
+  '{0} will be given back once its cause has passed and the guard allows it; "outstanding" says what it waits for, such as an approval':
+    '{0}: 원인이 사라지고 가드가 허용하면 반환됩니다. 승인 등 대기 이유는 "outstanding"을 참고하세요',
   '{0} is adopted; the agent will not give it back': '{0}: 인수되었습니다. 에이전트가 반환하지 않습니다',
   'I14: {0} {1} gave back what the agent had not taken': 'I14: {0} {1}: 에이전트가 하지 않은 변경을 반환함',
   'A change of * was due to be given back': '*의 변경을 반환할 시점이 됨',
