@@ -1,4 +1,3 @@
-import type { Decision } from '../agent/knowledge/knowledge.ts';
 import type { AgentCommand } from '../model/command.ts';
 import type { DecisionId } from '../model/entity.ts';
 import { t } from '../model/messages/language.ts';
@@ -6,7 +5,7 @@ import { escapeForDisplay } from '../model/text.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { approvalCardOf } from '../views/approval-card/approval-card.ts';
 import { type RequiredApprover, requiredApproverOf } from '../views/approver.ts';
-import { commandReplyText, deniedRestartHint } from '../views/commands/reply.ts';
+import { commandReplyText, deniedOrderHints } from '../views/commands/reply.ts';
 import { hasFault } from '../views/situation/benefit.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { blockLines } from '../views/situation/text.ts';
@@ -53,9 +52,8 @@ function orderCard(
     .map((line) => commandReplyText(line, 'chat'));
   if (approval === null)
     return textChatMessage(t`${id} is denied: ${card.title}`, [
-      ...runningPlansHint(api, decision),
       ...blocks,
-      ...deniedRestartHint(decision),
+      ...deniedOrderHints(api.knowledge(), decision),
       t`Nothing has changed.`,
     ]);
   if (approver === null) return textChatMessage(t`${id} is already approved: ${card.title}`, blocks);
@@ -77,13 +75,4 @@ function orderCard(
     ],
     buttons: approval.lacksApprover ? [] : answerButtons(plan, options, true),
   };
-}
-
-/** The limit on targets also counts running plans, so waiting may do where the guard advises a higher limit. */
-function runningPlansHint(api: AgentApi, { verdict }: Decision): string[] {
-  if (!verdict?.checks.some(({ code }) => code === 'GUARD_TARGETS_AT_ONCE')) return [];
-  const ids = [...api.knowledge().decisions.values()].flatMap(({ id, actions, outcome }) =>
-    actions.size > 0 && outcome === null ? id : [],
-  );
-  return ids.length === 0 ? [] : [t`Running plans count toward the limit. Ask again after ${ids.join(', ')}.`];
 }

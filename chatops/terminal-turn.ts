@@ -38,8 +38,17 @@ export function terminalTurn(
     liveGroups: async () => liveGroups,
     reader: async () => api.readAccessOf(person, liveGroups),
     writeRefusal: () => null,
-    submit: (command) =>
-      inLanguage(language, () => api.submit({ idempotencyKey: randomUUID(), person, liveGroups, command })),
+    async submit(command) {
+      const result = await inLanguage(language, () =>
+        api.submit({ idempotencyKey: randomUUID(), person, liveGroups, command }),
+      );
+      // An order may be approved in another session than the one that gave it.
+      if (result.ok && command.type === 'answer' && command.answer === 'approve') {
+        const { plan } = api.knowledge().decisions.get(command.decisionId) ?? {};
+        if (plan?.proposal?.source === 'person') follows = command.decisionId;
+      }
+      return result;
+    },
     follow(decisionId) {
       follows = decisionId;
     },

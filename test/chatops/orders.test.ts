@@ -4,12 +4,16 @@ import { takenByOtherProposals } from '../../agent/execute/health.ts';
 import { currentRehearsals } from '../../agent/knowledge/current-rehearsals.ts';
 import { textChatMessage } from '../../chatops/message.ts';
 import { renderSlackMessage } from '../../chatops/slack/render.ts';
+import { terminalTurn } from '../../chatops/terminal-turn.ts';
 import { noIncident } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
+import { statement } from '../../model/statement.ts';
 import { approvalCardOf, buildApprovalCard } from '../../views/approval-card/approval-card.ts';
 import { decisionView } from '../../views/decision.ts';
 import { outstandingView } from '../../views/outstanding.ts';
 import { requestProgressOf } from '../../views/request-progress.ts';
+import { helpsText } from '../../views/situation/benefit.ts';
+import { situationOf } from '../../views/situation/situation.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { type ChatHarness, startChat } from './fixture.ts';
 
@@ -308,4 +312,49 @@ test('a reply survives a rate limit, and a failed group look-up is not taken for
 
 test.each(['가', '&'])('a long text of %s fits in the bytes that Slack takes in an edit', (letter) => {
   expect(Buffer.byteLength(renderSlackMessage(textChatMessage(letter.repeat(3_000))).text)).toBeLessThanOrEqual(4_000);
+});
+
+test("a waiting restart of a healthy workload is in the headline, and quotes no fault's playbook", async () => {
+  await start();
+  expect((await order('restart worker')).text()).not.toMatch(/queue redelivers|was hung/);
+  expect(situationOf(chat.parts.agentApi).headline).toBe('No open incident besides requested changes');
+});
+
+test.each([
+  ['slack:U0MARIA', 'D-1'],
+  ['slack:U0IVO', undefined],
+])("a console in which %s approves another session's order follows %s", async (id, follows) => {
+  await start();
+  await order('scale worker by 2', 'U0IVO');
+  const plan = knowledge().decisions.get('D-1')?.plan;
+  assert(plan?.proposal?.by);
+  const followed: unknown[] = [];
+  const session = { person: { ...plan.proposal.by, id }, conversation: 'a', language: 'en' } as const;
+  const turn = terminalTurn(chat.parts.agentApi, session, async (reply) => void followed.push(reply.follows));
+  const answered = turn.submit({
+    type: 'answer',
+    answer: 'approve',
+    decisionId: 'D-1',
+    planHash: plan.planHash,
+    reason: null,
+  });
+  await chat.runForMs(1_000);
+  await answered;
+  await turn.toAll(textChatMessage('done'));
+  expect(followed).toEqual([follows]);
+});
+
+test("a waiting plan's totals are dropped once its workload is scaled", async () => {
+  await start(askPolicy, '[{ at: 20s, kind: instance-crash, target: worker-3 }]');
+  await chat.untilApprovalRequested();
+  const sources = situationSourcesOf(chat.parts.agentApi);
+  const { inventory } = sources;
+  const plan = knowledge().decisions.get('D-1')?.plan;
+  assert(plan && inventory);
+  const unrehearsed = { ...plan, rehearsal: { status: 'cannot-rehearse', why: statement('unrehearsed') } } as const;
+  const workloads = inventory.workloads.map((workload) => ({ ...workload, desired: 8 }));
+  expect(helpsText(sources, unrehearsed)).toBe('6 of 6 instances of worker healthy, up from 5');
+  expect(helpsText({ ...sources, inventory: { ...inventory, workloads } }, unrehearsed)).toBe(
+    'brings back 1 of the instances of worker',
+  );
 });

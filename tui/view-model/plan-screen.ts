@@ -2,7 +2,7 @@ import type { DecisionId } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { buildApprovalCard } from '../../views/approval-card/approval-card.ts';
 import type { ApprovalCard } from '../../views/approval-card/types.ts';
-import { deniedRestartHint } from '../../views/commands/reply.ts';
+import { deniedOrderHints } from '../../views/commands/reply.ts';
 import { waitingDecisions } from '../../views/current-decisions.ts';
 import { decisionState, decisionView } from '../../views/decision.ts';
 import { incidentView } from '../../views/incident.ts';
@@ -48,7 +48,7 @@ export function planScreenLines(snapshot: UiSnapshot, ui: UiState, view: TuiDisp
   const outcome = outcomeBlock(decisionView(knowledge, id));
   const blocks = card.blocks.flatMap((block) => blockLines(block, '', Number.POSITIVE_INFINITY));
   const rows = [
-    ...[...blocks, ...deniedRestartHint(decision)].map((line) => detailBlockRow(2, styledSpan(line, 'warn'))),
+    ...[...blocks, ...deniedOrderHints(knowledge, decision)].map((line) => detailBlockRow(2, styledSpan(line, 'warn'))),
     ...cardRows(card, view.rows < compactBelowRows && !view.isPlain),
     // The proposer's words must not stand beside the dialog's buttons.
     ...(ui.dialog === null ? card.unverified : []).map((line) => detailBlockRow(2, styledSpan(line, 'dim'))),

@@ -58,13 +58,24 @@ export function roleRefusalText(person: Operator, role: OperatorRole, { type }: 
   return `${refusal}. ${t`Nothing has changed.`}`;
 }
 
+/** What to do about a denied order. The limit on targets also counts running plans, so waiting may be enough. */
+export function deniedOrderHints({ decisions }: Knowledge, decision: Decision): string[] {
+  const { plan, approval, verdict } = decision;
+  if (!plan.proposal || approval !== null) return [];
+  const running = verdict?.checks.some(({ code }) => code === 'GUARD_TARGETS_AT_ONCE')
+    ? [...decisions.values()].flatMap(({ id, actions, outcome }) => (actions.size > 0 && outcome === null ? id : []))
+    : [];
+  if (running.length === 0) return deniedRestartHint(decision);
+  return [t`Running plans count toward the limit. Ask again after ${running.join(', ')}.`];
+}
+
 /** The ways left to restart a workload whose instances the guard does not take in one plan. */
-export function deniedRestartHint({ plan: { steps, blastRadius, proposal }, approval, verdict }: Decision): string[] {
+function deniedRestartHint({ plan: { steps, blastRadius }, verdict }: Decision): string[] {
   const isTooWide = verdict?.checks.some(
     ({ name, effect }) => effect === 'deny' && /keepQuorum|keepHealthy|AtOnce/.test(name),
   );
   const isRestart = steps.length > 1 && steps.every(({ action }) => action.name === 'instance.restart');
-  if (!proposal || approval !== null || !isTooWide || !isRestart) return [];
+  if (!isTooWide || !isRestart) return [];
   const [single, all] = [
     `restart ${steps[0]?.action.target.id}`,
     `homeostat restart ${blastRadius.workloads[0]} --why maintenance`,

@@ -1,10 +1,10 @@
 import { twinResolutionMs } from '../../agent/guard/rehearsed.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
-import { t } from '../../model/messages/language.ts';
+import { phrase, t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isGenericMitigation, type Plan } from '../../model/plan.ts';
-import { statement } from '../../model/statement.ts';
+import { type Statement, statement, templated } from '../../model/statement.ts';
 import { causeText } from '../short-descriptions.ts';
 import { roughDuration } from './chart.ts';
 import type { SituationSources } from './sources.ts';
@@ -59,6 +59,19 @@ export function withoutOutdatedRehearsal(sources: SituationSources, decision: De
   return { ...plan, rehearsal: { status: 'cannot-rehearse', why: statement('rehearsal-outdated') } };
 }
 
+/** The totals in a plan's gain are those of its planning, so they go once the workload has been scaled. */
+function currentGain(sources: SituationSources, gain: Statement): Statement {
+  if (gain.code === 'each')
+    return statement('each', {
+      all: gain.values.all.map((part) => (typeof part === 'string' ? part : currentGain(sources, part))),
+    });
+  if (gain.code !== 'instances-back') return gain;
+  const { id, desired, now, then } = gain.values;
+  const workload = sources.inventory?.workloads.find((candidate) => candidate.id === id);
+  if (workload === undefined || workload.desired === desired) return gain;
+  return templated(phrase('brings back {0} of the instances of {1}'), then - now, id);
+}
+
 /** What a plan is good for, in a few words. */
 export function helpsText(sources: SituationSources, plan: Plan): string {
   const groups = restoredGroups(sources, plan);
@@ -68,7 +81,7 @@ export function helpsText(sources: SituationSources, plan: Plan): string {
   const spared = sparedText(plan);
   if (spared) return spared;
   if (group) return t`brings ${group.id} to ${group.after} of ${group.all} in sync`;
-  if (plan.gain) return renderStatement(plan.gain);
+  if (plan.gain) return renderStatement(currentGain(sources, plan.gain));
   if (isGenericMitigation(plan)) return t`an attempt without a diagnosis`;
   // Nothing shows that a proposal has to do with the cause.
   if (plan.proposal || !hasFault(plan)) return '';

@@ -22,7 +22,8 @@ const staleAfterMs = 3 * minuteMs;
 export const situationOf = (api: SituationApi): Situation => buildSituation(situationSourcesOf(api));
 
 export function buildSituation(sources: SituationSources): Situation {
-  const incidents = openIncidents(sources.knowledge)
+  const open = openIncidents(sources.knowledge);
+  const incidents = open
     .filter((one) => !isRequestIncident(one))
     .sort((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs);
   const impacts = impactsOf(sources, incidents, acceptedOutages(sources));
@@ -36,10 +37,11 @@ export function buildSituation(sources: SituationSources): Situation {
     incidents.filter((one) => one.severity === incidents[0]!.severity),
   );
   const worst = ofWorst || !isHighSeverity(incidents[0]) ? (impacts[0] ?? causes[0]) : causes[0];
+  const calm = open.length > incidents.length ? t`No open incident besides requested changes` : t`No open incident`;
   return renderForDisplay<Situation>({
     atMs: sources.nowMs,
     level: isCritical ? 'critical' : worst ? 'warning' : isBlind ? 'unknown' : 'ok',
-    headline: worst?.title ?? (isBlind ? t`The state of the cluster is not known` : t`No open incident`),
+    headline: worst?.title ?? (isBlind ? t`The state of the cluster is not known` : calm),
     severity: incidents[0]?.severity ?? null,
     impacts,
     causes,

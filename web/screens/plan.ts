@@ -2,7 +2,7 @@ import type { DecisionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { recall } from '../../views/agent-api.ts';
 import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
-import { deniedRestartHint } from '../../views/commands/reply.ts';
+import { deniedOrderHints } from '../../views/commands/reply.ts';
 import { decisionView } from '../../views/decision.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { requestProgressOf } from '../../views/request-progress.ts';
@@ -29,6 +29,6 @@ export function planScreen(props: WebScreenProps): Html | null {
     stage === 'ended'
       ? html`<article class="ask">${blocks}${approvalDetails(card, null)}</article>`
       : stepCards(props, [stepOfDecision(situationSourcesOf(props.agent), decision)]);
-  return html`${headlineHtml(title)}${[...lines, ...deniedRestartHint(decision)].map((line) => html`<p class="lead">${line}</p>`)}
+  return html`${headlineHtml(title)}${[...lines, ...deniedOrderHints(knowledge, decision)].map((line) => html`<p class="lead">${line}</p>`)}
 <h2 class="unseen">${t`Plan`}</h2>${body}${incident ? html`<p class="pager">${incidentLink(knowledge, incident)}</p>` : null}`;
 }

@@ -4,6 +4,7 @@ import type { Plan } from '../../../model/plan.ts';
 import type { ProposedStep } from '../../../model/proposal.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
+import { inverseActionOf } from '../bind-action.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
 import type { ProposalContext } from './context.ts';
 
@@ -71,8 +72,11 @@ export function leavesTooFewHealthy({ agent, nowMs }: ProposalContext, plan: Pla
   return checks.some(({ name, ok, effect }) => name === 'limits.keepHealthy' && !ok && effect === 'deny');
 }
 
-/** Verifies a step by its own effect. A playbook's expectations and prediction are about a fault. */
+/** Verifies a step by its own effect. A playbook's expectations, prediction and reason for having no undo are about a fault. */
 export function verifiedByEffect(context: ProposalContext, candidate: CandidatePlanStep): CandidatePlanStep {
   const expect = effectConditionsOf(context, candidate.step.action);
-  return expect.length === 0 ? candidate : { ...candidate, step: { ...candidate.step, expect, predict: null } };
+  if (expect.length === 0) return candidate;
+  const { action, undo } = candidate.step;
+  const undoReason = (undo === null && inverseActionOf(action, context.topology).reason) || candidate.step.undoReason;
+  return { ...candidate, step: { ...candidate.step, expect, predict: null, undoReason } };
 }

@@ -25,6 +25,7 @@ export const situationTexts = {
   'NOT WAITING FOR YOU': '개입 불필요',
   'No data from {0} for {1}': '{0} 데이터가 {1} 동안 없습니다',
   'No data from {0} yet': '{0} 데이터가 아직 없습니다',
+  'No open incident besides requested changes': '요청된 변경 외에 진행 중인 장애가 없습니다',
   'No open incident': '진행 중인 장애가 없습니다',
   'Partitions of {0} are under-replicated': '{0} 파티션 복제본 부족',
   'Partitions of {0} reject writes': '{0} 파티션 쓰기 거부 중',
