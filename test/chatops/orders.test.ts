@@ -285,6 +285,7 @@ test('a second rollback warns that it brings the bad version back', async () => 
   const card = approvalCardOf(chat.parts.agentApi, `D-${knowledge().lastDecisionNumber}`);
   expect(thread.text()).not.toContain('brings back');
   expect(card?.rows[0]?.lines.join(), thread.text()).toContain('brings back');
+  expect(card?.rows[0]?.lines.join()).not.toContain('the same change');
 });
 
 test("an order warns that the agent's running plan has just made its change", async () => {

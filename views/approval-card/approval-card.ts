@@ -1,6 +1,6 @@
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { recall } from '../../agent/knowledge/recall.ts';
-import { type ActionSpec, actionEntryOf, isCustomAction } from '../../model/actions.ts';
+import { type ActionSpec, actionEntryOf, isCustomAction, settingsOf } from '../../model/actions.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -91,14 +91,15 @@ const recentMs = 15 * 60_000;
 
 /** An order may repeat what was just done, and a fault that follows an order may be its late effect. */
 function repeatLines({ knowledge, nowMs }: SituationSources, { steps, proposal }: Plan): string[] {
-  const does = steps.map(({ action }) => formatAction(action));
+  const changeOf = (spec: ActionSpec) => `${formatAction(spec)} ${settingsOf(spec).version}`;
+  const does = steps.map(({ action }) => changeOf(action));
   return [...knowledge.decisions.values()]
     .flatMap(({ id, plan, actions, outcome }) => {
       const isRecent = outcome === null || (outcome.result === 'succeeded' && nowMs - outcome.atMs <= recentMs);
       if (!isRecent || !(plan.proposal || proposal)) return [];
       const same = actions
         .values()
-        .find(({ spec, ok, state }) => (ok || state === 'intended') && does.includes(formatAction(spec)));
+        .find(({ spec, ok, state }) => (ok || state === 'intended') && does.includes(changeOf(spec)));
       return same ? t`${id} made the same change ${roughDuration(nowMs - same.atMs)} ago` : [];
     })
     .slice(-1);
