@@ -65,12 +65,14 @@ describe.runIf(canRun('openstack'))('real Keystone, Nova, Placement and Glance',
       userDataFile: import.meta.filename,
       metadata: { a: 'b' },
     });
-    await run('grow', { to: 1 });
+    const first = await run('grow', { to: 1 });
     const growth = await run('grow', { to: 2 });
     expect(growth.status, growth.detail).toBe('ok');
     const group = await reaches('running', 'running');
     expect(group).toMatchObject({ desired: 2, quotaLeft: 48, startMs: expect.any(Number), nodeSize: { cpuCores: 1 } });
-    expect(group.members[0]).toMatchObject({ createdBy: growth.actionId, zone: 'nova' });
+    // Nova stores creation times in whole seconds, so it may list the two servers in either order.
+    const zoneByCreator = Object.fromEntries(group.members.map(({ createdBy, zone }) => [createdBy, zone]));
+    expect(zoneByCreator).toEqual({ [first.actionId]: 'nova', [growth.actionId]: 'nova' });
     const [member, other] = group.members.map(({ id }) => id) as [string, string];
     expect(await run('park-node', { member })).toMatchObject({ status: 'ok' });
     const status = async () => (await project.member('GET', `${nova}/servers/${member}`)).server.status;
