@@ -3,11 +3,14 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { EngineActionResponse } from '../../agent/ports.ts';
 import { openIntegrationState } from '../../daemon/integration-state.ts';
+import { checkDocker } from '../../engines/docker/check.ts';
 import { dockerActuator } from '../../engines/docker/docker-actuator.ts';
 import { dockerCollector } from '../../engines/docker/docker-collector.ts';
+import { ContainerVersionHistory } from '../../engines/docker/versions.ts';
+import type { ActionSpec } from '../../model/actions.ts';
 import { canRun } from '../servers/availability.ts';
 import { docker, systemClock, systemTimer } from './docker-cluster.ts';
 import { awaitCallback, lastPart, watchCollector } from './watch-collector.ts';
@@ -32,35 +35,43 @@ const toStop: (() => void)[] = [];
 /** Creates the collector and actuator of a freshly started agent process. */
 function startAgentProcess() {
   const store = openIntegrationState(join(stateDir, 'kept.json'), 'docker', (problem) => expect.unreachable(problem));
+  const versions = new ContainerVersionHistory();
   const collector = dockerCollector({
     label: clusterLabel,
     clock: systemClock,
     timer: systemTimer,
     intervalMs: 500,
     store,
+    versions,
   });
-  const actuator = dockerActuator({ label: clusterLabel, ...collector });
+  const actuator = dockerActuator({ label: clusterLabel, ...collector, versions });
   const watched = watchCollector(collector, null);
   toStop.push(() => collector.stop());
   const listed = () => lastPart(watched.observations)?.instances?.map(({ id }) => id.slice(cluster.length + 1)) ?? null;
+  const workload = (workloadId: string) =>
+    lastPart(watched.observations)?.workloads?.find(({ id }) => id === workloadId);
+  /** Calls the actuator as the guard would: with the generation from the latest inventory. */
+  function apply(spec: ActionSpec) {
+    last += 1;
+    const target = workload(spec.target.id);
+    const about = { actionId: `D-4.${last}`, incidentId: 'INC-0004', epoch: 1, timeoutMs: 30_000 } as const;
+    const call = { ...about, spec, generation: `${target?.desired}@${target?.version}` };
+    return awaitCallback<EngineActionResponse>(null, (done) => actuator.apply(call, done));
+  }
   return {
     ...watched,
     end: () => collector.stop(),
     untilListed: (...shortNames: string[]) => watched.until(() => listed()?.sort().join() === shortNames.join()),
-    desired: (id: string) => lastPart(watched.observations)?.workloads?.find((one) => one.id === id)?.desired ?? null,
+    desired: (id: string) => workload(id)?.desired ?? null,
     removals: () =>
       watched.observations
         .flatMap((one) => (one.kind === 'event' && one.name === 'instance.removed' ? [one.entity.id] : []))
         .sort(),
-    /** Scales the workload as the guard would: with the generation from the latest inventory. */
-    scale(id: string, to: number) {
-      last += 1;
-      const { desired, version } = lastPart(watched.observations)!.workloads!.find((one) => one.id === id)!;
-      const spec = { name: 'workload.scale', target: { kind: 'workload', id }, params: { to } } as const;
-      const about = { actionId: `D-4.${last}`, incidentId: 'INC-0004', epoch: 1, timeoutMs: 30_000 } as const;
-      const call = { ...about, spec, generation: `${desired}@${version}` };
-      return awaitCallback<EngineActionResponse>(null, (done) => actuator.apply(call, done));
-    },
+    scale: (id: string, to: number) =>
+      apply({ name: 'workload.scale', target: { kind: 'workload', id }, params: { to } }),
+    rollBack: (id: string, toVersion: string) =>
+      apply({ name: 'workload.rollback', target: { kind: 'workload', id }, params: { toVersion } }),
+    workload,
   };
 }
 
@@ -163,5 +174,45 @@ describe.runIf(canRun('docker', 'example-image'))('containers removed externally
     docker('rm', nameOf('shop-api-3'));
     await agent.untilListed('gateway-1', 'shop-api-1', 'shop-api-2');
     expect(agent.desired('shop-api')).toBe(2);
+  });
+
+  test.each([
+    ['kept', { status: 'ok' }, 'v1'],
+    ['pruned', { status: 'refused', detail: expect.stringContaining('is no longer on this host') }, 'v2'],
+  ])('a rollback to an image that was %s', async (id, response, runningVersion) => {
+    const earlierImage = docker('commit', '--change', `LABEL release=${id}`, nameOf('gateway-1'));
+    onTestFinished(() => {
+      docker('rm', '-f', nameOf(id));
+      if (id === 'kept') docker('rmi', earlierImage);
+    });
+    const agent = startAgentProcess();
+    const deploy = (version: string, from: string) => {
+      const labels = [
+        clusterLabel,
+        `homeostat.workload=${id}`,
+        'homeostat.desired=1',
+        'homeostat.role=worker',
+        `homeostat.version=${version}`,
+      ];
+      const flags = ['--name', nameOf(id), '--network', front, '--stop-timeout', '1', '--env', `RELEASE=${version}`];
+      docker('run', '-d', ...flags, ...labels.flatMap((label) => ['--label', label]), from, 'sleep', '600');
+      return agent.until(() => agent.workload(id)?.version === version);
+    };
+    await deploy('v1', earlierImage);
+    docker('rm', '-f', nameOf(id));
+    await deploy('v2', image);
+    if (id === 'pruned') docker('rmi', earlierImage);
+    expect(await agent.rollBack(id, 'v1')).toMatchObject(response);
+    expect(settingsOf(id)).toMatchObject({
+      state: 'running',
+      env: expect.arrayContaining([`RELEASE=${runningVersion}`]),
+    });
+  });
+
+  test('doctor asks for the replica count of a service, but not of a one-off container', async () => {
+    run('mailer', { 'homeostat.workload': 'mailer' });
+    run('migration', { 'homeostat.workload': 'migration', 'com.docker.compose.oneoff': 'True' });
+    const findings = await checkDocker('/var/run/docker.sock', clusterLabel, AbortSignal.timeout(30_000));
+    expect(findings.map(({ says }) => says)).toContain('no desired replica count is declared for mailer');
   });
 });
