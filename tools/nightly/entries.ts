@@ -91,7 +91,6 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   budgeted('sat', 2, 'failing steps and undo', 'undo', 50),
   budgeted('sat', 2, 'hostile texts for the investigator', 'hostile', 2_000),
   fixed('sat', 10, 'every reply of the adviser', `${campaign} advice --all`),
-  fixed('sat', 10, 'reach of the offered moves', `${campaign} reach --all`),
   fixed('sat', 5, 'incidents that need no token', `${campaign} tokens`),
 
   e2e('sun', 8, 'leaks on Docker', 'leaks'),
@@ -108,6 +107,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   // Benchmarks and scores are not tests.
   byName('mutants of guard, lease and journal', 'npm run -s mutation'),
   byName('stated probabilities', `${campaign} calibration`),
+  byName('reach of the offered moves', `${campaign} reach --all`),
   byName('baselines of drafts', 'npm run -s draft -- --model none'),
   byName('a year of history', `${bench} ageing --rounds 11`),
   byName('50 agents in one database', `${bench} fleet`),
