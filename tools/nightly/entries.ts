@@ -76,8 +76,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   budgeted('wed', 2, 'power cuts', 'replay', 1_000_000),
 
   e2e('thu', 55, 'data engines: Kafka and its clients', 'data-engines-kafka', 'data-engines-con'),
-  fixed('thu', 20, 'thirty days of running', `${campaign} long-run --days 30`),
-  fixed('thu', 8, 'replay of a month', `${campaign} past --days 30`),
+  fixed('thu', 37, 'thirty days of running', `${campaign} long-run --days 30`),
   fixed('thu', 15, 'known bugs are found', `${campaign} bugs`),
 
   e2e('fri', 50, 'controllers', 'controllers'),
@@ -91,6 +90,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   budgeted('sat', 2, 'failing steps and undo', 'undo', 50),
   budgeted('sat', 2, 'hostile texts for the investigator', 'hostile', 2_000),
   fixed('sat', 10, 'every reply of the adviser', `${campaign} advice --all`),
+  fixed('sat', 8, 'replay of a month', `${campaign} past --days 30`),
   fixed('sat', 5, 'incidents that need no token', `${campaign} tokens`),
 
   e2e('sun', 8, 'leaks on Docker', 'leaks'),
