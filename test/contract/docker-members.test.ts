@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, afterEach, assert, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { EngineActionResponse } from '../../agent/ports.ts';
 import { openIntegrationState } from '../../daemon/integration-state.ts';
 import { checkDocker } from '../../engines/docker/check.ts';
@@ -21,10 +21,15 @@ const [front, back] = [`${cluster}-front`, `${cluster}-back`];
 const nameOf = (shortName: string) => `${cluster}-${shortName}`;
 
 /** Starts an idle container in the cluster, with a secret in its environment. */
-function run(shortName: string, labels: Readonly<Record<string, string>>, ...flags: readonly string[]): void {
+function run(
+  shortName: string,
+  labels: Readonly<Record<string, string>>,
+  flags: readonly string[] = [],
+  from = image,
+): void {
   const all = Object.entries(labels).flatMap(([key, value]) => ['--label', `${key}=${value}`]);
   const own = ['--name', nameOf(shortName), '--network', front, '--env', 'TOKEN=hunter2-hunter2', ...flags];
-  docker('run', '-d', '--label', clusterLabel, ...own, ...all, image, 'sleep', '600');
+  docker('run', '-d', '--label', clusterLabel, ...own, ...all, from, 'sleep', '600');
 }
 
 let image: string;
@@ -54,8 +59,9 @@ function startAgentProcess() {
   function apply(spec: ActionSpec) {
     last += 1;
     const target = workload(spec.target.id);
+    assert(target, `${spec.target.id} is not in the inventory`);
     const about = { actionId: `D-4.${last}`, incidentId: 'INC-0004', epoch: 1, timeoutMs: 30_000 } as const;
-    const call = { ...about, spec, generation: `${target?.desired}@${target?.version}` };
+    const call = { ...about, spec, generation: `${target.desired}@${target.version}` };
     return awaitCallback<EngineActionResponse>(null, (done) => actuator.apply(call, done));
   }
   return {
@@ -112,7 +118,7 @@ describe.runIf(canRun('docker', 'example-image'))('containers removed externally
     const workers = ['worker-1', 'worker-2', 'worker-3'];
     for (const worker of workers) {
       const flags = ['--memory', '32m', '--stop-signal', 'SIGINT', '--network-alias', 'workers'];
-      run(worker, { 'homeostat.workload': 'worker', 'homeostat.desired': '3' }, ...flags);
+      run(worker, { 'homeostat.workload': 'worker', 'homeostat.desired': '3' }, flags);
     }
     const originalSettings = workers.map(settingsOf);
     const removeAll = () => docker('rm', '-f', ...workers.map(nameOf));
@@ -155,7 +161,7 @@ describe.runIf(canRun('docker', 'example-image'))('containers removed externally
     });
     const names = ['shop-api-1', 'shop-api-2', 'shop-api-3'];
     for (const [index, name] of names.entries()) {
-      run(name, labelsOf(index + 1), '--network-alias', 'api', '--network-alias', nameOf(name));
+      run(name, labelsOf(index + 1), ['--network-alias', 'api', '--network-alias', nameOf(name)]);
       docker('network', 'connect', '--alias', 'api-inside', back, nameOf(name));
     }
     const originalSettings = names.map(settingsOf);
@@ -187,15 +193,13 @@ describe.runIf(canRun('docker', 'example-image'))('containers removed externally
     });
     const agent = startAgentProcess();
     const deploy = (version: string, from: string) => {
-      const labels = [
-        clusterLabel,
-        `homeostat.workload=${id}`,
-        'homeostat.desired=1',
-        'homeostat.role=worker',
-        `homeostat.version=${version}`,
-      ];
-      const flags = ['--name', nameOf(id), '--network', front, '--stop-timeout', '1', '--env', `RELEASE=${version}`];
-      docker('run', '-d', ...flags, ...labels.flatMap((label) => ['--label', label]), from, 'sleep', '600');
+      const labels = { 'homeostat.workload': id, 'homeostat.desired': '1', 'homeostat.role': 'worker' };
+      run(
+        id,
+        { ...labels, 'homeostat.version': version },
+        ['--stop-timeout', '1', '--env', `RELEASE=${version}`],
+        from,
+      );
       return agent.until(() => agent.workload(id)?.version === version);
     };
     await deploy('v1', earlierImage);
