@@ -1,5 +1,5 @@
 import { isPlainMap } from '../plain-map.ts';
-import { withoutConfigSecrets } from '../secret-patterns.ts';
+import { withoutConfigSecrets, withoutSecrets } from '../secret-patterns.ts';
 import { isSecretSetting } from './names.ts';
 
 const hidden = '[secret]';
@@ -9,13 +9,18 @@ const referenceFields: ReadonlySet<string> = new Set(['key', 'secretName', 'topo
 
 /** The value with every secret in it replaced. `name` is the key or variable that holds it. */
 export function redactObjectSecrets(value: unknown, name: string): unknown {
-  if (Array.isArray(value))
-    return value.map((item, index) => redactObjectSecrets(item, flagOf(value[index - 1]) ?? name));
+  if (Array.isArray(value)) {
+    const items = value.map((item, index) => redactObjectSecrets(item, flagOf(value[index - 1]) ?? name));
+    return isWordList(items) ? withoutCommandSecrets(items) : items;
+  }
   if (isPlainMap(value)) {
     const nameOf = (key: string) => (key === 'value' && typeof value.name === 'string' ? value.name : key);
-    return Object.fromEntries(
+    const fields = Object.fromEntries(
       Object.entries(value).map(([key, inner]) => [key, redactObjectSecrets(inner, nameOf(key))]),
     );
+    const { command, args } = fields;
+    if (!isWordList(command) || !isWordList(args)) return fields;
+    return { ...fields, args: withoutCommandSecrets([...command, ...args]).slice(command.length) };
   }
   if (typeof value !== 'string' || value === '' || name === 'image') return value;
   if (isSecretSetting(name) && !referenceFields.has(name)) return hidden;
@@ -28,3 +33,19 @@ export function redactObjectSecrets(value: unknown, name: string): unknown {
  */
 const flagOf = (argument: unknown): string | undefined =>
   typeof argument === 'string' && /^-[\w.-]{2,}$/.test(argument) ? argument : undefined;
+
+const isWordList = (value: unknown): value is string[] =>
+  Array.isArray(value) && value.every((item) => typeof item === 'string');
+
+/** Hides the arguments that only the whole command shows to be secrets, as in `redis-cli -a PASSWORD`. */
+function withoutCommandSecrets(command: readonly string[]): readonly string[] {
+  // No shell reads these arguments, so each must stay one word of the joined line.
+  const words = command.map((argument) => argument.replace(/[\s"'`|;&]/g, '_'));
+  const judged = withoutSecrets(words.join(' ')).split(' ');
+  return command.map((argument, index) => {
+    const [word = '', inContext = ''] = [words[index], judged[index]];
+    if (inContext === word || inContext === withoutSecrets(word)) return argument;
+    const lead = inContext.slice(0, Math.max(0, inContext.indexOf(hidden)));
+    return `${argument.startsWith(lead) ? lead : ''}${hidden}`;
+  });
+}

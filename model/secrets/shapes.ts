@@ -68,7 +68,10 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
   [
     / -[-a-zA-Z]|rabbitmqctl/,
     ...passwordOptions.map(([programs, option]) => ({
-      find: new RegExp(`(\\b(?:${programs})\\w{0,12}(?: [^\\n|;&]{0,200}?)?? ${option})${argument}`, 'g'),
+      find: new RegExp(
+        `(\\b(?:${programs})\\w{0,12}(?:-(?:admin|dump|check))?(?: [^\\n|;&]{0,200}?)?? ${option})${argument}`,
+        'g',
+      ),
     })),
     { find: /( (?:-u|--(?:proxy-)?user)[ =]?['"]?(?!\d+:|system:)[\w.@-]{1,64}:)(?!\/\/)[^\s`'"]+/g },
   ],
