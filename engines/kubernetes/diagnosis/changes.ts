@@ -10,6 +10,9 @@ import { type DiagnosedWorkload, kubeObjectCreatedAtMs } from './workloads.ts';
 
 /** Changes older than this are not offered as the reason for a fault. */
 const relevantMs = 6 * 3_600_000;
+const cancelsWithinMs = 2 * 60_000;
+
+const isOfExistence = ({ fields }: ObjectChange): boolean => fields[0]?.path === 'metadata.name';
 
 /** The last change to the faulty object or a related one. A change to the faulty field takes precedence. */
 export function changePrecedingFault(
@@ -27,10 +30,11 @@ export function changePrecedingFault(
   const isRelevant = (change: ObjectChange) =>
     graph.nowMs - change.atMs < relevantMs &&
     !isCreation(change) &&
+    !isStart(change) &&
     (isAboutCount || change.fields.some(({ path }) => path !== 'spec.replicas'));
   const isOfPods = workload !== undefined && /quota|volume/.test(cause.type);
   const all = [cause.object, ...(cause.related ?? []), ...(isOfPods ? [workload.ref] : [])]
-    .flatMap((ref) => graph.snapshot.changesOf(ref))
+    .flatMap((ref) => withoutCancelled(graph.snapshot.changesOf(ref)))
     .filter(isRelevant)
     .sort((a, b) => b.atMs - a.atMs);
   const path = cause.field?.path;
@@ -38,6 +42,37 @@ export function changePrecedingFault(
     path && all.find(({ fields }) => fields.some((one) => one.path.startsWith(path) || path.startsWith(one.path)));
   const isOwn = workload?.ref.name === cause.object.name && workload.ref.kind === cause.object.kind;
   return ofField || all[0] || (isOwn ? lastRollout(graph, workload) : undefined);
+}
+
+/** Starting a workload only uncovers a fault, and going back to no replicas would hide it. */
+const isStart = ({ fields }: ObjectChange): boolean =>
+  fields.length > 0 && fields.every(({ path, before }) => path === 'spec.replicas' && before === '0');
+
+const isTakenBackBy = (earlier: ObjectChange, later: ObjectChange): boolean =>
+  earlier.fields.length === later.fields.length &&
+  later.fields.every(
+    ({ path, before, after }) =>
+      before !== after &&
+      earlier.fields.some((field) => field.path === path && field.before === after && field.after === before),
+  );
+
+/**
+ * Drops the pairs of changes to one object that cancel out, as scaling from 2 to 1 and back does. A value that has been
+ * in use for a while is a state of its own, and leaving it is a change.
+ */
+function withoutCancelled(changes: readonly ObjectChange[]): ObjectChange[] {
+  const left = new Set(changes);
+  const unpaired: ObjectChange[] = [];
+  for (const change of changes.toSorted((a, b) => a.atMs - b.atMs)) {
+    const index = isOfExistence(change) ? -1 : unpaired.findLastIndex((earlier) => isTakenBackBy(earlier, change));
+    const [earlier] = index < 0 ? [] : unpaired.splice(index, 1);
+    if (earlier === undefined) unpaired.push(change);
+    else {
+      left.delete(earlier);
+      if (change.atMs - earlier.atMs < cancelsWithinMs) left.delete(change);
+    }
+  }
+  return [...left];
 }
 
 /**
