@@ -11,6 +11,7 @@ import { planCapacity } from './capacity/plan-capacity.ts';
 import { answerDeferredCommands, handleOperatorCommand } from './commands.ts';
 import type { CoreInput, StepResult } from './core.ts';
 import { blockNotices } from './execute/block-notice.ts';
+import { clusterHealthOf } from './execute/cluster-snapshot.ts';
 import { sendActionAfterJournalCommit } from './execute/durable-intent.ts';
 import type { ExecutionContext } from './execute/executor.ts';
 import {
@@ -22,7 +23,6 @@ import {
   resumeExecutionWithFacts,
   stopAfterStep,
 } from './execute/executor.ts';
-import { clusterHealthOf, hasSignalCleared } from './execute/health.ts';
 import { pageAfterAction, pageOnCall, recordPage } from './execute/paging.ts';
 import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
 import { expireEntities } from './expire-entities.ts';
@@ -314,7 +314,8 @@ function executionContext(agent: AgentState, decision: Decision | null, nowMs: n
     killedSince: (plan) =>
       monitor.inventory ? instancesKilledSince(plan, indexInventory(monitor.inventory).instances) : [],
     health: (plan) => clusterHealthOf(facts(), agent.knowledge, plan),
-    hasCleared: (plan, signalId) => hasSignalCleared(agent.knowledge, plan, signalId),
+    telemetry: agent,
+    knowledge: agent.knowledge,
     addressOf: (action) => actionRoutingOf(monitor, action),
     sloLost: decision === null ? null : sloLostSince(agent, decision.plan, nowMs),
     pullRequest: decision && pullRequestOf(decision.id, monitor.inventory),

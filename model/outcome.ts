@@ -23,3 +23,11 @@ export interface Outcome {
   readonly saidWas: readonly PredictionCheck[];
   readonly why: Statement;
 }
+
+/** Whether a plan did its part and was kept, while the backlog needs a further one. */
+export function wasNotEnough(outcome: Pick<Outcome, 'why'> | null): boolean {
+  return typeof outcome?.why === 'object' && outcome.why.code === 'not-enough';
+}
+
+/** How long a recovery must last. A process without a health check is ready until it crashes. */
+export const steadyMsMin = 30_000;

@@ -44,6 +44,7 @@ export const reasonCodes = {
   GUARD_STORM: phrase('too much is unhealthy at once: monitoring or shared infrastructure has failed'),
   GUARD_NEEDS: phrase('a required dependency is down and must recover first'),
   GUARD_ELSEWHERE: phrase('the first instances that were started did not recover, so the cause is elsewhere'),
+  GUARD_BAD_VERSION: phrase('the plan would deploy a version that was rolled back'),
   GUARD_FUTILE_RESTART: phrase('the target has a fault that a restart cannot cure'),
   GUARD_SHARED_CAUSE: phrase('replicas are unready together, and a restart does not reach their shared cause'),
   GUARD_GIVE_BACK: phrase('the agent may not give this change back by itself'),

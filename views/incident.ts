@@ -2,6 +2,7 @@ import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge
 import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import { recall } from '../agent/knowledge/recall.ts';
+import { type Trial, trialsOf } from '../agent/knowledge/trials.ts';
 import type { ObjectRef } from '../model/condition.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Incident, IncidentResolution, RankedCause } from '../model/incident.ts';
@@ -93,6 +94,8 @@ export interface IncidentView extends IncidentSummary, IncidentBackground {
   /** Signals that are still raised. */
   readonly signals: readonly Rendered<Signal>[];
   readonly decisions: readonly DecisionSummary[];
+  /** What the agent or a person changed for it, and what followed. Absent in the answers of earlier releases. */
+  readonly trials?: readonly (Omit<Trial, 'target'> & { readonly target: string })[];
   readonly timeline: readonly TimelineEntry[];
   /** Evidence saved before each containment action; absent if there is none. */
   readonly savedEvidence?: readonly SavedEvidence[];
@@ -170,6 +173,7 @@ export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): 
     chances: incidentProbabilities(knowledge, id),
     signals: incident.signalIds.flatMap((signalId) => knowledge.signals.get(signalId) ?? []),
     decisions: decisions.map(decisionSummary),
+    trials: trialsOf(knowledge, incident).map((trial) => ({ ...trial, target: entityDisplayName(trial.target) })),
     ...savedEvidenceOf(decisions),
     timeline: timelineOf(summary, diagnosis, decisions, operatorActivity(knowledge, incident)),
   });

@@ -20,12 +20,12 @@ import { type ExternalReportState, ingestExternalReports } from './external/inge
 import { diskModelCard } from './failure/disk-model-card.ts';
 import type { FailureModel } from './failure/failure-model.ts';
 import { scoreFailurePredictions } from './failure/score-predictions.ts';
+import { recoveryInIncident } from './health/health.ts';
 import { signalsDismissedByFeedback } from './incidents/apply-feedback.ts';
 import { buildBaselineExclusions } from './incidents/exclusions.ts';
 import { updateIncidents } from './incidents/incidents.ts';
 import { withoutMaintenanceSignals } from './incidents/maintenance.ts';
 import { acceptedSignalFilter, endRecoveredAcceptances } from './recovery/accepted-levels.ts';
-import { checkSignalRecoveryInIncident } from './recovery/recovery.ts';
 import { acceptSteadyShifts } from './recovery/steady-shift.ts';
 import { recalibrate } from './resources/tracks.ts';
 import { type AnalysisResult, activeSignals, analyze, analyzePushedTelemetry } from './run-detectors.ts';
@@ -109,7 +109,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
       nowMs,
     ),
     isAccepted: covered,
-    recoveryOf: (signal, incident) => checkSignalRecoveryInIncident(agent, signal, incident),
+    recoveryOf: (signal, incident) => recoveryInIncident(agent, signal, incident),
     feedback,
     excused: signalsDismissedByFeedback(analyses, feedback, nowMs),
     monitor: agent.monitor,

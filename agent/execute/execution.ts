@@ -10,11 +10,12 @@ import type { ExpectedMove } from '../../model/state-after.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
 import type { Throughput } from '../../model/throughput.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import type { Telemetry } from '../analyze/health/reading.ts';
 import type { ActionCallResult, CoreRequest } from '../core.ts';
 import type { ActionRouting } from '../monitor/action-address.ts';
 import type { ThroughputQuery } from '../monitor/throughput.ts';
-import type { ClusterHealth } from './health.ts';
-import type { SteadyRepair } from './verify-repair.ts';
+import type { ClusterHealth } from './cluster-snapshot.ts';
+import type { TrialGoal, TrialKnowledge } from './trial-goal.ts';
 
 /** The executor's view of the cluster's current facts, provided by the agent loop. */
 export interface ExecutionContext {
@@ -38,7 +39,8 @@ export interface ExecutionContext {
    * unknown.
    */
   health?(plan: Plan): ClusterHealth | null;
-  hasCleared?(plan: Plan, signalId: string): boolean | null;
+  readonly telemetry?: Telemetry;
+  readonly knowledge?: TrialKnowledge;
   /** The integration that executes an action, and what that integration reported about the target. */
   addressOf(action: ActionSpec): ActionRouting;
   /**
@@ -73,6 +75,19 @@ export interface EffectMeasurement {
   before: number | null;
   after: { readonly value: number; readonly atMs: number } | null;
   hit: boolean;
+}
+
+/** What verification remembers between its readings. */
+interface TrialWatch {
+  /** Since when the plan's own conditions have held, and since when health has been good as well. */
+  heldSinceMs: number | null;
+  goodSinceMs: number | null;
+  /** The last reading in which a condition did not hold, or replicas were unready. */
+  unsteadyAtMs: number | null;
+  hasRecovered: boolean;
+  wasInPlace: boolean;
+  /** The restart count of each started instance that was ready at the last reading. */
+  restarts: ReadonlyMap<string, number>;
 }
 
 /** The state of one running plan. Only the executor changes it. */
@@ -133,7 +148,8 @@ export interface Execution {
    */
   healthBefore: ClusterHealth | null;
   regressedAtMs: number | null;
-  steadyRepair: SteadyRepair | null;
+  goal: TrialGoal | null;
+  readonly watch: TrialWatch;
   /** Since when all the capacity that the plan added has been measured at work. */
   scaledOutAtMs: number | null;
 }
@@ -157,6 +173,8 @@ export interface Executions {
   has(id: DecisionId): boolean;
   /** Whether a plan is in verification and none of its calls is still in flight. */
   isVerifying(id: DecisionId): boolean;
+  /** Whether a playbook's plan has had its effect, has nothing to undo, and only waits to see that the effect lasts. */
+  isOnlyWatching(id: DecisionId): boolean;
   plans(): readonly Plan[];
 }
 
@@ -174,6 +192,12 @@ export function createExecutions(): Executions {
     isVerifying: (id) =>
       running.get(id)?.phase === 'verifying' &&
       ![...awaited].some((call) => call.startsWith(`${id}.`) && unanswered.get(call)?.state !== 'unknown'),
+    isOnlyWatching(id) {
+      const { plan, watch } = running.get(id) ?? {};
+      return (
+        watch?.heldSinceMs != null && plan?.kind === 'remediation' && plan.steps.every(({ undo }) => undo === null)
+      );
+    },
     plans: () => [...running.values()].map(({ plan }) => plan),
   };
 }
@@ -208,7 +232,15 @@ export function createExecution(plan: Plan, nowMs: number): Execution {
     remindAtMs: 0,
     healthBefore: null,
     regressedAtMs: null,
-    steadyRepair: null,
+    goal: null,
+    watch: {
+      heldSinceMs: null,
+      goodSinceMs: null,
+      unsteadyAtMs: null,
+      hasRecovered: false,
+      wasInPlace: false,
+      restarts: new Map(),
+    },
     scaledOutAtMs: null,
   };
 }

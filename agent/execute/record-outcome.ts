@@ -1,5 +1,5 @@
 import { isPagingAction } from '../../model/actions.ts';
-import type { Outcome, OutcomeResult } from '../../model/outcome.ts';
+import { type Outcome, type OutcomeResult, wasNotEnough } from '../../model/outcome.ts';
 import { isPatchPlan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { wasVerificationInterrupted } from '../knowledge/exits.ts';
@@ -59,6 +59,8 @@ export function finishExecution(
     why,
   });
   if (result === 'succeeded' || execution.actionsSent === 0 || wasVerificationInterrupted({ why })) return;
+  // The next plan follows at once, and the incident pages if there is none.
+  if (wasNotEnough({ why })) return;
   // Do not quarantine or page for a failed patch. The patch rollout handles its own retries, rollbacks and pages.
   if (isPatchPlan(execution.plan)) return;
   // The change is still outstanding, as it was before, and the ledger reminds of it.

@@ -1,11 +1,15 @@
-import { isCustomAction, leavesInService, settingsOf } from '../../model/actions.ts';
+import { bringsInstanceUp, isCustomAction, leavesInService, settingsOf } from '../../model/actions.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { disruptionOf } from '../guard/disruption.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
+import type { ClusterHealth } from './cluster-snapshot.ts';
 import { type Execution, type ExecutionTransitionContext, reasonWithDetail } from './execution.ts';
-import type { ClusterHealth } from './health.ts';
+import { healthScopeOf } from './judge-trial.ts';
+import { finishExecution } from './record-outcome.ts';
+import { secondFaultOf } from './trial-evidence.ts';
+import { isRollback } from './trial-goal.ts';
 import { failExecution } from './undo.ts';
 
 /*
@@ -34,8 +38,13 @@ export function undoProposalIfRegressed(turn: ExecutionTransitionContext): void 
   if (now === null || applied.length === 0) return;
   const why = regressionOf(execution, execution.healthBefore!, now);
   execution.regressedAtMs = why === null ? null : (execution.regressedAtMs ?? context.nowMs);
-  if (why !== null && context.nowMs - execution.regressedAtMs! >= confirmMs)
-    failExecution(turn, { result: 'failed', why: reasonWithDetail('STEP_REGRESSED', why) });
+  if (why === null || context.nowMs - (execution.regressedAtMs ?? context.nowMs) < confirmMs) return;
+  // Other changes can overload a dependency, and are undone. A rollback or a restart brings only what ran before.
+  const bringsNothingNew = plan.steps.every(({ action }) => isRollback(action) || bringsInstanceUp(action.name));
+  const scope = bringsNothingNew ? healthScopeOf(context) : null;
+  const secondFault = scope && execution.goal && secondFaultOf(plan, execution.goal, scope);
+  if (secondFault) finishExecution(turn, 'inconclusive', 'not-needed', secondFault);
+  else failExecution(turn, { result: 'failed', why: reasonWithDetail('STEP_REGRESSED', why) });
 }
 
 /**
@@ -57,8 +66,7 @@ export function awaitObservationPeriod({ execution, context }: ExecutionTransiti
  * rejected release again, which a fault elsewhere does not justify.
  */
 function workloadsNearOrderedRollback({ proposal, steps }: Plan, inventory: Inventory): Set<string> | null {
-  if (proposal?.source !== 'person' || steps.some(({ action }) => settingsOf(action).version === undefined))
-    return null;
+  if (proposal?.source !== 'person' || steps.some(({ action }) => !isRollback(action))) return null;
   const { instances } = indexInventory(inventory);
   const targets = steps.map(({ action }) => action.target.id);
   const links = inventory.edges.map(({ from, to }) =>

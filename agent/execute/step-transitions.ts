@@ -14,6 +14,7 @@ import {
   planConditionsWithTargets,
   reasonWithDetail,
 } from './execution.ts';
+import { goalOf } from './judge-trial.ts';
 import { trackUnansweredCall } from './late-responses.ts';
 import { finishAfterUndo, finishExecution, finishStoppedExecution } from './record-outcome.ts';
 import { awaitObservationPeriod } from './regression.ts';
@@ -143,6 +144,7 @@ function requestAction(
   const step = currentPlanStep(execution);
   if (spec === null) throw new Error(`step ${step.id} has nothing to ${execution.purpose}`);
   if (execution.purpose === 'apply') recordEffectBaselines(execution, context);
+  goalOf(execution, context);
   const moves = context.inventory ? expectedMovesOf(spec, context.inventory) : [];
   execution.moves.push(...moves);
   const throughput = execution.purpose === 'apply' && throughputBaselineOf(execution.plan, spec, context);

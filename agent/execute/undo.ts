@@ -1,5 +1,7 @@
 import { halfDoneActionAndUndo } from '../../model/actions.ts';
-import type { Statement } from '../../model/statement.ts';
+import { phrase } from '../../model/messages/language.ts';
+import { type Statement, statement, templated } from '../../model/statement.ts';
+import { leavesBadVersion } from '../knowledge/rejected-versions.ts';
 import {
   currentPlanStep,
   type Execution,
@@ -25,6 +27,14 @@ export function failExecution(turn: ExecutionTransitionContext, failure: Executi
     finishAfterUndo(turn, 'not-needed', null);
     return;
   }
+  if (
+    execution.plan.steps.some(
+      (step, index) => execution.applied.includes(index) && leavesBadVersion(execution.plan, step),
+    )
+  ) {
+    const kept = templated(phrase('the rollback is kept, because its undo would deploy the bad version again'));
+    execution.failure = { ...failure, why: statement('each', { all: [failure.why, kept] }) };
+  }
   execution.purpose = 'undo';
   undoNextStep(turn);
 }
@@ -46,8 +56,8 @@ export function undoNextStep(turn: ExecutionTransitionContext): void {
     return;
   }
   execution.stepIndex = last;
-  const { undo, stays } = currentPlanStep(execution);
-  if (undo === null || (stays && execution.achieved !== null)) {
+  const step = currentPlanStep(execution);
+  if (step.undo === null || (step.stays && execution.achieved !== null) || leavesBadVersion(execution.plan, step)) {
     execution.applied.pop();
     undoNextStep(turn);
     return;

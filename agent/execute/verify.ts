@@ -1,8 +1,7 @@
 import type { PullRequest } from '../../model/field-source.ts';
-import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan, isPreparationStep } from '../../model/plan.ts';
-import { type Statement, statement, templated } from '../../model/statement.ts';
-import { isSloRecovering } from '../plan/generic/slo-trend.ts';
+import { type Statement, statement } from '../../model/statement.ts';
+import { isSloRecovering } from '../analyze/health/slo-trend.ts';
 import {
   type Execution,
   type ExecutionContext,
@@ -12,12 +11,11 @@ import {
   planTargets,
   reasonWithDetail,
 } from './execution.ts';
+import { type Judgement, judgeTrial } from './judge-trial.ts';
 import { isPredictedEffectMet } from './prediction-checks.ts';
 import { finishExecution } from './record-outcome.ts';
 import { failExecution, undoTemporaryChanges } from './undo.ts';
 import { readEffects } from './verify-effects.ts';
-import { readRepair } from './verify-repair.ts';
-import { readSteadiness } from './verify-steady.ts';
 import { readScaleOut, scaleOutWarmUpMs } from './verify-throughput.ts';
 
 /** Interval between verification readings, in ms. */
@@ -78,18 +76,21 @@ export function takeVerificationReading(turn: ExecutionTransitionContext): void 
   }
   measureEffects(execution, context);
   const holds = readConditions(execution, context);
-  const isSteady = checkSteadiness(turn, holds);
-  if (isSteady === 'ended') return;
-  const helped = execution.plan.verification.repairs ? checkRepair(turn) : checkScaleOut(turn, holds);
+  const helped = checkScaleOut(turn, holds);
   if (helped === 'ended') return;
-  if (holds && isSteady && helped && execution.readings.size > 0) {
+  const judgement = judgeTrial(execution, context, holds && helped);
+  const { result, why, isFinal, needsUntilMs = 0 } = judgement;
+  if (why === null || result === 'inconclusive') execution.readings.delete(healthKey);
+  else execution.readings.set(healthKey, { value: result === 'succeeded', why });
+  execution.verifyUntilMs = Math.max(execution.verifyUntilMs, needsUntilMs + catchUpMs);
+  if (holds && helped && result === 'succeeded' && execution.readings.size > 0) {
     const found = describeReadings(execution);
     const isTemporary = execution.plan.verification.afterwards === 'undo' && execution.stopWhy === null;
     if (isTemporary) undoTemporaryChanges(turn, found);
     else finishExecution(turn, 'succeeded', 'not-needed', found);
-    return;
-  }
-  continueOrConclude(turn);
+  } else if (!isFinal || why === null) continueOrConclude(turn, judgement);
+  else if (result === 'failed') failVerification(turn, why);
+  else finishExecution(turn, 'inconclusive', 'not-needed', why);
 }
 
 /**
@@ -113,57 +114,6 @@ function checkScaleOut(turn: ExecutionTransitionContext, holds: boolean): boolea
   return 'ended';
 }
 
-/** Whether a patch has repaired its workloads. One under which they keep crashing is undone before the deadline. */
-function checkRepair(turn: ExecutionTransitionContext): boolean | 'ended' {
-  const { execution, context } = turn;
-  const expected = execution.plan.verification.repairs!;
-  if (!context.inventory) return false;
-  const isFirst = !execution.readings.has(repairKey);
-  const { state, why, steady } = readRepair(expected, context.inventory, execution.steadyRepair, context.nowMs);
-  execution.steadyRepair = steady;
-  execution.readings.set(repairKey, { value: state === 'met', why });
-  // A recovery that began in time, or that a restarted agent finds, may prove itself past the deadline.
-  if (steady && (isFirst || steady.sinceMs <= execution.lastEffectAtMs + execution.plan.verification.withinMs))
-    execution.verifyUntilMs = Math.max(execution.verifyUntilMs, steady.sinceMs + expected.steadyMs + catchUpMs);
-  if (state === 'broken') failVerification(turn, why);
-  // The first reading may come before the engine's watch has seen the write.
-  else if (state === 'moot' && context.nowMs >= execution.lastEffectAtMs + expected.steadyMs)
-    finishExecution(turn, 'inconclusive', 'not-needed', why);
-  else if (state === 'unmet' && expected.isDeferred && context.nowMs >= execution.verifyUntilMs) {
-    const kept = phrase('the patch is kept, but reaches the instances only when they are replaced or next run; {0}');
-    finishExecution(turn, 'inconclusive', 'not-needed', templated(kept, why));
-  } else return state === 'met';
-  return 'ended';
-}
-
-/** Whether the effect has lasted for as long as the plan asks. */
-function checkSteadiness(turn: ExecutionTransitionContext, holds: boolean): boolean | 'ended' {
-  const { execution, context } = turn;
-  const { plan, readings, steadyRepair: earlier } = execution;
-  const { steadyMs, withinMs } = plan.verification;
-  if (steadyMs === undefined) return true;
-  if (!context.inventory) return false;
-  const { steady, exited } = readSteadiness(execution, context.inventory, holds, context.nowMs);
-  execution.steadyRepair = steady;
-  if (steady === null) {
-    if (earlier === null) return false;
-    const why = exited
-      ? templated(phrase('{0} was ready, but then exited'), exited.id)
-      : templated(phrase('the effect did not hold for {0} s'), steadyMs / 1_000);
-    readings.set(steadyKey, { value: false, why });
-    // One exit is too little to undo a rollback or a scale-out, so these have until the deadline.
-    if (!exited || plan.steps.some(({ undo }) => undo !== null)) return false;
-    failVerification(turn, why);
-    return 'ended';
-  }
-  // The first attempt, or one that began in time, may prove itself past the deadline.
-  if (!readings.has(steadyKey) || steady.sinceMs <= execution.lastEffectAtMs + withinMs)
-    execution.verifyUntilMs = Math.max(execution.verifyUntilMs, steady.sinceMs + steadyMs + catchUpMs);
-  if (context.nowMs - steady.sinceMs < steadyMs) return false;
-  readings.set(steadyKey, { value: true, why: templated(phrase('the effect held for {0} s'), steadyMs / 1_000) });
-  return true;
-}
-
 /** A merged pull request is not undone, because that would need another one. */
 function failVerification(turn: ExecutionTransitionContext, detail: Statement): void {
   const why = reasonWithDetail('VERIFY_NOT_MET', detail);
@@ -174,6 +124,8 @@ function failVerification(turn: ExecutionTransitionContext, detail: Statement): 
 /** Handles a verification reading that could not be taken. */
 export function handleMissedVerificationReading(turn: ExecutionTransitionContext): void {
   turn.execution.waitsUntilMs = null;
+  // A recovery that could not be watched to its end has not failed.
+  if (turn.execution.watch.goodSinceMs !== null) turn.execution.readings.delete(healthKey);
   if (turn.context.pullRequest == null) continueOrConclude(turn);
 }
 
@@ -204,8 +156,7 @@ export function waitForPullRequestMerge(turn: ExecutionTransitionContext, { url,
 /** Prefix of the readings that follow from a plan's effects. No expression or signal id starts with it. */
 const effectKey = '#effect ';
 const throughputKey = `${effectKey}throughput`;
-const steadyKey = `${effectKey}steady`;
-const repairKey = `${effectKey}repair`;
+const healthKey = `${effectKey}health`;
 
 /** Whether every condition for success was measured in this reading and holds. */
 function readConditions({ plan, readings, moves }: Execution, context: ExecutionContext): boolean {
@@ -218,14 +169,6 @@ function readConditions({ plan, readings, moves }: Execution, context: Execution
       const found = { value, why: statement('about', { what: target.id, why }) };
       readings.set(`${expression} ${target.kind}/${target.id}`, found);
     }
-    holds &&= value === true;
-  }
-  for (const id of plan.verification.clears ?? []) {
-    const value = context.hasCleared?.(plan, id) ?? null;
-    const signal = plan.proposal?.clears.find((known) => known.id === id);
-    const named = { id, ...(signal && { kind: signal.kind, entity: signal.entity.id }) };
-    if (value === null) readings.delete(id);
-    else readings.set(id, { value, why: statement(value ? 'signal-cleared' : 'signal-still-raised', named) });
     holds &&= value === true;
   }
   return holds;
@@ -248,7 +191,7 @@ function measureEffects({ plan, measured, lastEffectAtMs }: Execution, context: 
  * not met, the plan fails and is undone. If a condition could not be measured, the plan is inconclusive and an operator
  * is notified.
  */
-function continueOrConclude(turn: ExecutionTransitionContext): void {
+function continueOrConclude(turn: ExecutionTransitionContext, judgement?: Judgement): void {
   const { execution, context } = turn;
   const mayExtend = context.nowMs - execution.lastEffectAtMs < progressWaitMsMax;
   if (mayExtend && (planTargets(execution.plan).some(context.isCatchingUp) || isDrainingBacklog(turn)))
@@ -259,7 +202,7 @@ function continueOrConclude(turn: ExecutionTransitionContext): void {
     return;
   }
   const unmet = [...execution.readings].filter(([, reading]) => !reading.value);
-  if (unmet.length > 0) {
+  if (unmet.length > 0 && !judgement?.excuses) {
     const all = unmet.map(([, { why }]) => why);
     failVerification(turn, statement('each', { all }));
     return;
@@ -269,7 +212,13 @@ function continueOrConclude(turn: ExecutionTransitionContext): void {
     finishExecution(turn, 'succeeded', 'not-needed', statement('call-taken'));
     return;
   }
-  finishExecution(turn, 'inconclusive', 'not-needed', reasonWithDetail('VERIFY_NO_DATA', describeReadings(execution)));
+  const why = judgement?.result === 'inconclusive' ? judgement.why : null;
+  finishExecution(
+    turn,
+    'inconclusive',
+    'not-needed',
+    why ?? reasonWithDetail('VERIFY_NO_DATA', describeReadings(execution)),
+  );
 }
 
 /**
@@ -288,8 +237,7 @@ function isDrainingBacklog({ execution, context }: ExecutionTransitionContext): 
 
 function describeReadings({ plan, readings }: Execution): Statement {
   const effects = [...readings.keys()].filter((key) => key.startsWith(effectKey));
-  const wanted =
-    effects.length + planConditionsWithTargets(plan, 'expect').length + (plan.verification.clears?.length ?? 0);
+  const wanted = effects.length + planConditionsWithTargets(plan, 'expect').length;
   const found = [...readings].filter(([, { value }]) => value).map(([, { why }]) => why);
   return statement('conditions-met', { met: found.length, wanted, found });
 }

@@ -4,12 +4,12 @@ import { exponentialBackoffMs } from '../../model/backoff.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { wellKnownMetric } from '../../model/metrics.ts';
 import type { OutstandingChange } from '../../model/outstanding-change.ts';
-import { type Signal, signalTraits } from '../../model/signal.ts';
+import type { Signal } from '../../model/signal.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';
-import { awaitedForRecovery } from '../analyze/recovery/fault-over.ts';
+import { awaitedForRecovery } from '../analyze/health/health.ts';
+import { showsFault } from '../analyze/health/symptoms.ts';
 import { outstandingChanges } from '../knowledge/outstanding.ts';
 import { standingNodePredictions } from '../knowledge/predictions.ts';
 import { isInInventory } from '../monitor/inventory-index.ts';
@@ -75,27 +75,23 @@ export function whyStillNeeded(context: GiveBackContext, change: OutstandingChan
   if (change.class === 'pause' && target.kind === 'queue') return null;
   const entities = [...watchedEntities(context, change), ...escapedNode(context, change)];
   const watched = new Set(entities.map(entityKey));
-  const isOfFault = (signal: Signal) => watched.has(entityKey(signal.entity)) && showsFault(signal);
+  // Pending instances may wait for the very capacity that is held.
+  const isOfFault = (signal: Signal) =>
+    watched.has(entityKey(signal.entity)) && signal.kind !== 'pending' && showsFault(signal);
   const signal = agent.knowledge.signals.values().find(isOfFault);
   if (signal === undefined) {
     // A signal also clears when its samples stop.
     const signals = [...agent.knowledge.clearedSignals.values().filter(isOfFault)];
     const sampled = entities.filter(({ kind }) => kind === 'node' || kind === 'queue');
-    return awaitedForRecovery(agent, { signals, sampled })[0] ?? null;
+    // Shed load may itself count as failed requests.
+    const workingIds = target.kind === 'workload' && change.class !== 'shed-load' ? [target.id] : [];
+    return awaitedForRecovery(agent, { signals, sampled, workingIds })[0] ?? null;
   }
   return templated(
     phrase('{0} still shows {1}'),
     signal.entity.id,
     signal.condition?.type ?? signal.metric ?? signal.kind,
   );
-}
-
-/** Log text, hints and pushed telemetry keep nothing, nor do instances that wait for the very capacity that is held. */
-function showsFault({ kind, metric, severity, trust, condition }: Signal): boolean {
-  const { alone, from } = signalTraits[kind];
-  if (severity === 'info' || trust === 'pushed' || condition?.advisory || kind === 'pending') return false;
-  if (from === 'text') return kind === 'alert';
-  return alone === 'by-metric' ? wellKnownMetric(metric)?.alone === 'trouble' : alone === undefined;
 }
 
 /** A node that has been down this long is not merely rebooting. */

@@ -9,6 +9,7 @@ import type { RolloutHost } from '../../model/rollout.ts';
 import type { SloStatus } from '../../model/slo-status.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { Hold } from '../knowledge/knowledge.ts';
+import type { RejectedVersion } from '../knowledge/rejected-versions.ts';
 import type { ActionHistoryEntry } from '../knowledge/track-record.ts';
 import type { UnmatchedMembers } from '../monitor/unmatched-members.ts';
 import type { UnreachableIntegration } from '../monitor/unreachable-integrations.ts';
@@ -108,6 +109,7 @@ export interface ClusterFacts {
   readonly underInvestigation?: ReadonlySet<EntityKey>;
   /** The conditions of raised signals, including those that the agent derives itself. */
   readonly raisedConditions?: readonly Condition[];
+  readonly rejectionOf?: (action: ActionSpec) => RejectedVersion | undefined;
   readonly openSev1s?: readonly { readonly id: IncidentId; readonly entities: readonly EntityRef[] }[];
   /** Open circuit breakers by target, with the reason. A breaker stays open until an operator resets it. */
   readonly openBreakers?: ReadonlyMap<EntityKey, Statement>;

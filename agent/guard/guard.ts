@@ -20,6 +20,7 @@ import type { CoreInput } from '../core.ts';
 import { actionHistory, refusalHistory } from '../knowledge/action-history.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { unresolvedPolicyRejection } from '../knowledge/policy-rejection.ts';
+import { rejectionOf } from '../knowledge/rejected-versions.ts';
 import { hostsBeingPatched } from '../knowledge/rollouts.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import { withAliasedHolds } from '../monitor/find-entities.ts';
@@ -89,7 +90,12 @@ export interface AgentStateForGuard {
   readonly analysis: AnalysisState;
   readonly knowledge: Knowledge;
   /** Plans that are acting or being verified now. */
-  readonly executions: { has(id: DecisionId): boolean; isVerifying(id: DecisionId): boolean; plans(): readonly Plan[] };
+  readonly executions: {
+    has(id: DecisionId): boolean;
+    isVerifying(id: DecisionId): boolean;
+    isOnlyWatching?(id: DecisionId): boolean;
+    plans(): readonly Plan[];
+  };
   readonly options: {
     /** Whether an approver could answer a request, because a front end such as the CLI, web UI or chat is connected. */
     readonly someoneCanAnswer: boolean;
@@ -139,6 +145,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
   // A plan that waits for its pull request to be merged must not block other plans, because it may wait for hours.
   const isActive = (other: Plan) =>
     pullRequestOf(other.decisionId, inventory) === null &&
+    !agent.executions.isOnlyWatching?.(other.decisionId) &&
     !onlyAwaitsNodes(other, agent, inventory, nowMs) &&
     !(other.verification.nonBlocking && agent.executions.isVerifying(other.decisionId));
   const inFlight = agent.executions.plans().filter((other) => other.decisionId !== plan.decisionId && isActive(other));
@@ -174,6 +181,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     unmatched: unmatchedMembers(monitor),
     severity: knowledge.incidents.get(plan.incidentId)?.severity ?? severityWithoutIncident,
     engineSeverity: engineSeverityOf(agent.analysis.incidents, plan.incidentId),
+    rejectionOf: (action) => rejectionOf(knowledge, action),
     openSev1s: openSev1s(knowledge),
     ...(isContainmentPlan(plan) && { containment: containmentFacts(agent, raised, plan.incidentId) }),
     ownerLogins: agent.analysis.security.ownerLogins,

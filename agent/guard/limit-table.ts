@@ -3,6 +3,7 @@ import type { GuardCheck } from '../../model/verdict.ts';
 import type { OverridableLimit } from '../policy/policy-schema.ts';
 import type { GuardContext } from './guard-input.ts';
 import { checkDataSourcesAgree } from './limits/agreement.ts';
+import { checkBadVersion } from './limits/bad-version.ts';
 import { checkPlannedCapacity } from './limits/capacity-policy.ts';
 import { checkContainment, checkEvidencePreserved } from './limits/containment.ts';
 import { checkCustomProposal, checkDeclarations, checkUnknownResults } from './limits/custom-actions.ts';
@@ -95,6 +96,7 @@ export const limitTable: readonly Limit[] = [
     override: 'storm',
     waivers: ['startingStopped', 'returningNode'],
   },
+  { name: 'badVersion', check: checkBadVersion, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
   { name: 'limits.keepQuorum', check: checkQuorum, binds: everything },
   { name: 'objections', check: checkVetoes, binds: everything },
   {

@@ -4,11 +4,12 @@ import type { Rehearsal } from '../../model/plan.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { wasVerificationInterrupted } from './exits.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
-import { decidingPolicyRuleOf, decisionAppliedManually, outcomeOfManualChange } from './manual-remediation.ts';
+import { decidingPolicyRuleOf, decisionAppliedManually } from './manual-remediation.ts';
 import { hasRelapsedOn } from './relapse.ts';
 import { knowledgeRetentionMs, manualChangeKey } from './summaries.ts';
 import type { ActionHistoryEntry } from './track-record.ts';
 import { isFailedAction } from './track-record.ts';
+import { resultOfManualChange } from './trials.ts';
 
 /**
  * A fault counts as self-healing if it recovers without any action in at least this share of the rehearsal's simulation
@@ -132,7 +133,7 @@ export function manualChangeEntry(knowledge: Knowledge, control: ControlRecord):
     cause: proposal?.plan.cause.kind ?? null,
     rule: proposal === null ? null : decidingPolicyRuleOf(proposal),
     purpose: 'apply',
-    outcome: proposal === null ? null : outcomeOfManualChange(proposal, atMs, knowledge),
+    outcome: proposal === null ? null : resultOfManualChange(knowledge.incidents.get(proposal.plan.incidentId), atMs),
     counts: proposal !== null && neededHelp(proposal.plan.rehearsal),
     ineffective: false,
   };

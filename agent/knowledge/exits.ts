@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../model/entity.ts';
-import type { Instance } from '../../model/inventory.ts';
+import type { Instance, ProcessExit } from '../../model/inventory.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import type { LastExit, Plan } from '../../model/plan.ts';
 
@@ -12,6 +12,9 @@ const loopExits = 5;
  * count only if each start is killed almost at once.
  */
 const loopWithinMs = { killed: 3 * 60_000, exited: 30 * 60_000 };
+
+export const wasKilledFromOutside = ({ code, reason }: ProcessExit): boolean =>
+  code === killedCode && reason !== 'out-of-memory';
 
 /** How a stopped instance exited. Null if it is running or its engine does not report exits. */
 function classifyExit(instance: Instance | undefined): LastExit | null {

@@ -1,6 +1,5 @@
 import type { ActionName } from '../../model/actions.ts';
 import { entityKey } from '../../model/entity.ts';
-import type { OutcomeResult } from '../../model/outcome.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
@@ -16,9 +15,6 @@ const manualEquivalents: Readonly<Partial<Record<ActionName, readonly ManualChan
   'workload.set-resources': ['settings'],
   'workload.rollback': ['version'],
 };
-
-/** An incident that resolves this soon after a manual change counts as fixed by it, in ms. */
-const helpsWithinMs = 15 * 60_000;
 
 /**
  * Finds the decision whose plan an operator carried out by hand, while the agent was waiting for approval or was
@@ -39,18 +35,6 @@ export function decisionAppliedManually(
       ({ action }) => entityKey(action.target) === entityKey(entity) && manualEquivalents[action.name]?.includes(did),
     );
   return [...decisions.values()].findLast(matches) ?? null;
-}
-
-/** Whether a manual change resolved the incident; null while the incident is open. */
-export function outcomeOfManualChange(
-  { plan }: Decision,
-  atMs: number,
-  { incidents }: Knowledge,
-): OutcomeResult | null {
-  const { resolvedAtMs = null, resolution } = incidents.get(plan.incidentId) ?? {};
-  // Closing an unrecovered incident says nothing about whether the change helped.
-  if (resolvedAtMs === null || resolution === 'accepted' || resolution === 'removed') return null;
-  return resolvedAtMs - atMs <= helpsWithinMs ? 'succeeded' : 'failed';
 }
 
 /** The policy rule that governs a decision. A rule that did not pass takes precedence over one that did. */

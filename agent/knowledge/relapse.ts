@@ -1,7 +1,7 @@
 import { settingsOf } from '../../model/actions.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
-import type { Outcome } from '../../model/outcome.ts';
+import { type Outcome, steadyMsMin } from '../../model/outcome.ts';
 import { isCapacityPlan, isPageOnlyPlan, isPatchPlan, type LastExit, type Plan } from '../../model/plan.ts';
 import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
 import type { DecisionSummary } from './summaries.ts';
@@ -16,12 +16,13 @@ const stableMs = 90_000;
 /** A prevention only buys time, since the growth goes on. It was useless if it bought less than this. */
 const renewalMs = 5 * 60_000;
 /** External faults, which remediating the instance cannot prevent. */
-const external: ReadonlySet<CauseKind> = new Set(['instance-removed', 'partition']);
+export const externalCauses: ReadonlySet<CauseKind> = new Set(['instance-removed', 'partition']);
 
 /** The fields of a decision that show whether it helped. */
 interface FinishedDecision {
   readonly plan: Plan;
   readonly outcome: Outcome | null;
+  readonly intendedAtMs?: ReadonlyMap<string, number>;
   relapsed: boolean;
   readonly givenBack?: true;
   relapsedOn?: readonly string[];
@@ -58,7 +59,10 @@ export function mayShowRelapse({ endedAtMs, actions }: DecisionSummary, { atMs, 
 }
 
 /** Ids of an earlier decision's targets on which, according to a new plan, the fault recurred. */
-function relapsedTargets({ outcome, plan: earlier }: Pick<FinishedDecision, 'outcome' | 'plan'>, plan: Plan): string[] {
+function relapsedTargets(
+  { outcome, plan: earlier, intendedAtMs }: Omit<FinishedDecision, 'relapsed'>,
+  plan: Plan,
+): string[] {
   // Only a successful fix can relapse, not a plan that merely paged. Telemetry pushed to the agent can be forged, so it
   // never proves a relapse.
   if (outcome?.result !== 'succeeded' || isPageOnlyPlan(earlier) || plan.trust === 'pushed') return [];
@@ -70,13 +74,16 @@ function relapsedTargets({ outcome, plan: earlier }: Pick<FinishedDecision, 'out
   if (isCapacityPlan(plan) || isPatchPlan(plan) || earlier.cause.kind !== plan.cause.kind) return [];
   if (rollsBackAnotherVersion(earlier, plan) || extendsAnotherLimit(earlier, plan)) return [];
   const sinceMs = plan.atMs - outcome.atMs;
-  if (sinceMs <= 0 || sinceMs > (external.has(plan.cause.kind) ? stableMs : relapseMs)) return [];
+  if (sinceMs <= 0 || sinceMs > (externalCauses.has(plan.cause.kind) ? stableMs : relapseMs)) return [];
   if (continuesScaleOut(earlier, outcome, plan)) return [];
   // A plan that is not due yet says nothing about how long the last one has lasted.
   if (plan.waits !== undefined || (earlier.prevents && plan.prevents && sinceMs > renewalMs)) return [];
   const targets = earlier.steps.map(({ action }) => action.target.id);
   const exits = new Map(Object.entries(plan.exits ?? {}));
-  const recurred = (id: string) => exits.has(id) && showsFailedStart(exits.get(id)!, outcome.atMs);
+  // Verification has already watched it run for a while.
+  const startedAtMs = [...(intendedAtMs?.values() ?? [])].at(-1) ?? outcome.atMs;
+  const readyAtMs = Math.max(startedAtMs, outcome.atMs - steadyMsMin);
+  const recurred = (id: string) => exits.has(id) && showsFailedStart(exits.get(id)!, readyAtMs);
   // Check each restarted instance separately, by its own next exit. One instance in a crash loop does not mean that the
   // others relapsed.
   if (targets.some((id) => exits.has(id) || Object.hasOwn(earlier.exits ?? {}, id))) return targets.filter(recurred);
@@ -120,8 +127,8 @@ function extendsAnotherLimit(earlier: Plan, later: Plan): boolean {
   return first !== null && second !== null && first !== second;
 }
 
-/** True if an instance's latest exit shows that the earlier restart, verified at `verifiedAtMs`, did not fix it. */
-function showsFailedStart({ kind, atMs, previousAtMs }: LastExit, verifiedAtMs: number): boolean {
-  if (kind === 'killed' || verifiedAtMs < (previousAtMs ?? Number.NEGATIVE_INFINITY)) return false;
-  return kind === 'recurring' || atMs - verifiedAtMs < stableMs;
+/** True if an instance's latest exit shows that the earlier restart, ready at `readyAtMs`, did not fix it. */
+function showsFailedStart({ kind, atMs, previousAtMs }: LastExit, readyAtMs: number): boolean {
+  if (kind === 'killed' || readyAtMs < (previousAtMs ?? Number.NEGATIVE_INFINITY)) return false;
+  return kind === 'recurring' || atMs - readyAtMs < stableMs;
 }

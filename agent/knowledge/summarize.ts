@@ -108,7 +108,7 @@ function summaryOf(decision: Decision): DecisionSummary {
 }
 
 /** The rollbacks that would undo a decision that did not fail, as canonical JSON. */
-export function rollbackUndosOf({ plan, outcome }: Decision): string[] {
+function rollbackUndosOf({ plan, outcome }: Decision): string[] {
   if (outcome?.result !== 'succeeded' && outcome?.result !== 'inconclusive') return [];
   return plan.steps.flatMap(({ undo }) => (undo?.name === 'workload.rollback' ? canonicalJson(undo) : []));
 }

@@ -12,6 +12,8 @@ import { defaultCustomValues } from '../../model/custom-action.ts';
 import { isInDeclaredScope } from '../../model/custom-action-scope.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import type { Knowledge } from '../knowledge/knowledge.ts';
+import { lastGoodVersionOf } from '../knowledge/rejected-versions.ts';
 import type { Topology } from '../monitor/topology.ts';
 
 /** Builds an action for a target, filling in parameters from the inventory; null if one is unknown, or if the target is not the declared one. */
@@ -20,6 +22,7 @@ export function buildActionForTarget(
   target: EntityRef,
   params: Readonly<Record<string, unknown>>,
   topology: Topology,
+  knowledge?: Knowledge,
 ): ActionSpec | null {
   const { name, definition } = actionTypeOf(action);
   if (!isBuiltInActionName(name)) {
@@ -28,7 +31,11 @@ export function buildActionForTarget(
   }
   const { fromCluster } = actionEntryOf(name);
   const facts = fromCluster === undefined ? {} : fromCluster(target.id, topology);
-  return facts === null ? null : ({ name, target, params: { ...facts, ...params } } as ActionSpec);
+  if (facts === null) return null;
+  // Without a good version the previous one stays, so that the guard can say what is wrong with it.
+  const workload = 'toVersion' in facts ? topology.workloads.get(target.id) : undefined;
+  const toVersion = workload && knowledge && lastGoodVersionOf(knowledge, workload);
+  return { name, target, params: { ...facts, ...(toVersion && { toVersion }), ...params } } as ActionSpec;
 }
 
 /** The action that restores the current state after `spec`, or the reason why there is none. */

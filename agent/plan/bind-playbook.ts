@@ -12,7 +12,7 @@ import { blastRadiusOf } from '../guard/blast-radius.ts';
 import { planFootprintOf } from '../guard/footprint.ts';
 import { lastExitsOfStoppedInstances } from '../knowledge/exits.ts';
 import { canonicalJson } from '../knowledge/hash-chain.ts';
-import type { Hold } from '../knowledge/knowledge.ts';
+import type { Hold, Knowledge } from '../knowledge/knowledge.ts';
 import { isInInventory } from '../monitor/inventory-index.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { executingIntegrationOf } from '../monitor/owners.ts';
@@ -42,6 +42,7 @@ export interface PlanDraftingInput {
   readonly monitor: Monitor;
   readonly analysis: AnalysisState;
   readonly signals?: readonly Signal[];
+  readonly knowledge?: Knowledge;
   readonly playbooks: readonly Playbook[];
   readonly holds: readonly Hold[];
   readonly nowMs: number;
@@ -321,7 +322,13 @@ export function bindPlaybookStep(
   const action =
     params === null
       ? null
-      : buildActionForTarget({ name: step.action, definition: step.definition }, target, params, topology);
+      : buildActionForTarget(
+          { name: step.action, definition: step.definition },
+          target,
+          params,
+          topology,
+          facts.knowledge,
+        );
   if (action === null) return null;
   const { noUndoReason, until } = step;
   const inverse =

@@ -4,7 +4,7 @@ import type { Signal } from '../../model/signal.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { AnalysisState } from '../analyze/analysis-state.ts';
 import { activeSignals } from '../analyze/run-detectors.ts';
-import type { Decision, Hold } from '../knowledge/knowledge.ts';
+import type { Decision, Hold, Knowledge } from '../knowledge/knowledge.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import type { Topology } from '../monitor/topology.ts';
 import { consumersOf, topologyOf } from '../monitor/topology.ts';
@@ -20,6 +20,8 @@ export interface PlaybookConditionFacts {
   readonly nowMs: number;
   /** The decision that is being executed, if any. */
   readonly decision?: Decision | null;
+  /** Says which versions are bad. A playbook's own tests have none. */
+  readonly knowledge?: Knowledge;
 }
 
 export function conditionFacts(input: {
@@ -28,6 +30,7 @@ export function conditionFacts(input: {
   readonly holds: readonly Hold[];
   readonly nowMs: number;
   readonly decision?: Decision | null;
+  readonly knowledge?: Knowledge;
   /** By default, all engine-reported and queried signals. */
   readonly signals?: readonly Signal[];
 }): PlaybookConditionFacts {

@@ -104,7 +104,7 @@ function draftsOn(
   const { atFirst } = agent.guard.policy.limits.recovery;
   const atOnce = recoveryBatchSize(actionHistory(knowledge, nowMs), atFirst, nowMs);
   const containment = { policy: agent.guard.policy, knowledge };
-  const about = { ...evidence, incident, holds, nowMs, atOnce, containment };
+  const about = { knowledge, ...evidence, incident, holds, nowMs, atOnce, containment };
   const diagnosed = proposePlans({ ...about, playbooks }).drafts.map((draft) => {
     const own = playbooks.filter(({ name }) => name === draft.playbook);
     const isOwn = ({ cause }: PlanDraft) => entityKey(cause.entity) === entityKey(draft.cause.entity);

@@ -1,11 +1,11 @@
 import { entityKey } from '../../model/entity.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
+import { wasNotEnough } from '../../model/outcome.ts';
 import { isGenericMitigation, isPageOnlyPlan } from '../../model/plan.ts';
 import { wasVerificationInterrupted } from '../knowledge/exits.ts';
-import { canonicalJson } from '../knowledge/hash-chain.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { rejectionOf } from '../knowledge/rejected-versions.ts';
 import { hasRelapsedOn } from '../knowledge/relapse.ts';
-import { rollbackUndosOf } from '../knowledge/summarize.ts';
 import type { PlanDraft } from './bind-playbook.ts';
 import { hasNodeOpenedSince, wasPartialDrain } from './recent-failures.ts';
 
@@ -29,6 +29,11 @@ export function withoutRepeatedlyFailedPlans(
       .filter((earlier) => isSameAttempt(draft, earlier))
       // A drain that found no room may succeed now that a node has opened.
       .filter((earlier) => !(wasPartialDrain(earlier) && hasNodeOpenedSince(earlier, events)))
+      // The guard must see the start that follows a failed one, to open the breaker and ask.
+      .filter(
+        (earlier, index, all) =>
+          !(startsStopped(draft) && index === all.length - 1 && earlier.outcome?.result === 'failed'),
+      )
       .reduce((sum, earlier) => sum + weightOf(earlier), 0);
   return drafts
     .filter((draft) => triesOf(draft) < triesMax || isPageOnlyPlan(draft) || isLeftToBreaker(knowledge, draft))
@@ -41,18 +46,12 @@ export function withoutRepeatedlyFailedPlans(
  */
 function weightOf({ actions, plan, outcome }: Decision): number {
   if (actions.size === 0) return triesMax / unstartedMax;
-  return isGenericMitigation(plan) && outcome?.result !== 'succeeded' ? triesMax : 1;
+  return isGenericMitigation(plan) && outcome?.result !== 'succeeded' && !wasNotEnough(outcome) ? triesMax : 1;
 }
 
-/** Whether a draft would roll back an earlier rollback, and so release the bad version again. */
-function undoesRollback({ decisions, oldDecisions }: Knowledge, { steps }: PlanDraft): boolean {
-  const rollbacks = steps.filter(({ action }) => action.name === 'workload.rollback');
-  if (rollbacks.length === 0) return false;
-  const undos = [
-    ...decisions.values().flatMap(rollbackUndosOf),
-    ...oldDecisions.values().flatMap(({ rollbackUndos = [] }) => rollbackUndos),
-  ];
-  return rollbacks.some(({ action }) => undos.includes(canonicalJson(action)));
+/** Whether a draft would deploy a version that was rolled back. If that rollback failed, an approver may want it back. */
+function undoesRollback(knowledge: Knowledge, { steps }: PlanDraft): boolean {
+  return steps.some(({ action }) => (rejectionOf(knowledge, action)?.standing ?? 'doubted') !== 'doubted');
 }
 
 function isSameAttempt(draft: PlanDraft, earlier: Decision): boolean {

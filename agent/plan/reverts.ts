@@ -3,7 +3,6 @@ import type { ActionSpec } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { isInstanceReady } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type RevertibleChange, revertibleChangesOf } from '../../model/revertible-change.ts';
 import { containmentKindAppliedBy } from '../../model/security/containment-kinds.ts';
@@ -16,6 +15,7 @@ import {
   type PlaybookConditionFacts,
   requireTopology,
 } from './condition-facts.ts';
+import { isHealthy } from './service-functions.ts';
 
 /**
  * False if the plan reverts a change, raises an engine's limit or contains an intrusion although no policy rule allows
@@ -69,9 +69,6 @@ function lastTried(facts: PlaybookConditionFacts, target: EntityRef): Revertible
   return last;
 }
 
-/** Share of replicas that must be ready after a revert; the same as after a rollback. */
-const availableShareMin = 0.9;
-
 export const revertConditionFunctions: ConditionFunction[] = [
   {
     signature: 'change.faultLasts(Entity): bool',
@@ -80,14 +77,15 @@ export const revertConditionFunctions: ConditionFunction[] = [
   },
   {
     signature: 'change.workloadsAvailable(Entity): bool',
-    means: 'each workload affected by that change has 90 % of its instances ready, and no unfinished rollout',
+    means:
+      'each workload affected by that change has 90 % of its instances ready, and no unfinished rollout; false if all are scaled to zero',
     call(facts, target) {
-      const { workloads, instancesOfWorkload } = requireTopology(facts);
-      return lastTried(facts, target).affectedIds.every((id) => {
-        const { desired = 0, rollout = 'done' } = workloads.get(id) ?? {};
-        const ready = instancesOfWorkload.get(id)?.filter(isInstanceReady).length ?? 0;
-        return rollout === 'done' && ready >= availableShareMin * desired;
-      });
+      const { affectedIds } = lastTried(facts, target);
+      const running = affectedIds.filter((id) => requireTopology(facts).workloads.get(id)?.desired !== 0);
+      const completeIds = (running.length > 0 ? running : affectedIds).filter((id) =>
+        requireTopology(facts).workloads.has(id),
+      );
+      return isHealthy(facts, { completeIds });
     },
   },
 ];

@@ -1,15 +1,8 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { Signal } from '../../model/signal.ts';
 import { statement } from '../../model/statement.ts';
-import {
-  answersRequests,
-  levelsOf,
-  type ServiceScope,
-  seriesFor,
-  serviceDetectorName,
-  vitalsAt,
-  vitalsBefore,
-} from '../analyze/services/readings.ts';
+import { type HealthSubject, healthOf } from '../analyze/health/health.ts';
+import { levelsOf, type ServiceScope, seriesFor, vitalsAt, vitalsBefore } from '../analyze/services/readings.ts';
 import { callersOf, servicesBehind, taskQueuesOf } from '../analyze/services/service-graph.ts';
 import { isServiceSymptom, isTaskQueueBehind, rolloutSeenWithinMs, rolloutsOf } from '../analyze/services/symptoms.ts';
 import {
@@ -19,7 +12,6 @@ import {
   requireInstance,
   requireTopology,
 } from './condition-facts.ts';
-import { isSloRecovering, sloTrend } from './generic/slo-trend.ts';
 
 const scopeOf = (facts: PlaybookConditionFacts): ServiceScope => ({ ...facts, topology: requireTopology(facts) });
 const unknown = (metric: string, entity: string) => new NoDataError(statement('metric-unknown', { metric, entity }));
@@ -36,7 +28,7 @@ export const serviceConditionFunctions: ConditionFunction[] = [
     signature: 'service.healthy(string): bool',
     means:
       'the workload’s requests or tasks neither fail nor are slow; unknown without traffic or while its task queue grows; true if it has neither request metrics nor a task queue',
-    call: isServiceHealthy,
+    call: (facts, id) => isHealthy(facts, { workingIds: [id], signals: symptomsOf(facts, id) }),
   },
   {
     signature: 'service.catchesUp(string): bool',
@@ -80,42 +72,16 @@ export function isTaskQueueDraining(facts: PlaybookConditionFacts, queue: Entity
   return !isBehind;
 }
 
-/** Until then, a signal may rest on samples of the version before. */
-const signalsClearWithinMs = 120_000;
-
-/** What may be a second fault is unknown, not false: a failed verification would deploy the bad version again. */
-export function isServiceHealthy(facts: PlaybookConditionFacts, workloadId: string): boolean {
-  const scope = scopeOf(facts);
-  const symptoms = symptomsOf(facts, workloadId);
-
-  const { donePerS, failedRatio, durationMs, tailMs } = vitalsAt(scope, workloadId);
-  const isServing = donePerS !== 0 && [donePerS, failedRatio, durationMs, tailMs].some(Number.isFinite);
-  const isUsuallyIdle = vitalsBefore(scope, workloadId, facts.nowMs).demandPerS === 0;
-  if (
-    answersRequests(scope, workloadId) &&
-    !isUsuallyIdle &&
-    (!isServing || symptoms.some(({ kind }) => kind === 'traffic-lost'))
-  )
-    throw unknown('call.failures', workloadId);
-  const isSettling = facts.nowMs - (rolloutsOf(facts, workloadId).at(-1)?.observedAtMs ?? 0) < signalsClearWithinMs;
-  if (symptoms.some(({ kind, model }) => kind === 'level-high' && model === serviceDetectorName)) {
-    if (isSettling) throw new NoDataError(statement('few-samples'));
-    return false;
-  }
-  if (!catchesUp(facts, workloadId)) throw new NoDataError(statement('loses-ground'));
-  // An SLO may be stricter than the detector, or the only measure.
-  const burning = (facts.analysis.context?.slos ?? []).filter(
-    ({ entity, metric }) =>
-      entity.kind === 'workload' &&
-      symptoms.some(
-        (signal) => signal.kind === 'slo-burn' && signal.entity.id === entity.id && signal.metric === metric,
-      ),
-  );
-  return burning.every((slo) => {
-    const trend = sloTrend(facts, slo);
-    if (trend === null) throw unknown(slo.metric, workloadId);
-    return isSloRecovering(trend);
-  });
+/** Health as a playbook's condition. A growing backlog may have a cause of its own, so it is unknown, not false. */
+export function isHealthy(facts: PlaybookConditionFacts, subject: HealthSubject): boolean {
+  const { analysis, nowMs } = facts;
+  // Conditions never read pushed telemetry.
+  const scope = { topology: requireTopology(facts), nowMs, telemetry: { analysis, pushed: analysis } };
+  const onsetMs = Math.min(nowMs, ...(subject.signals ?? []).map(({ sinceMs }) => sinceMs));
+  const { state, evidence } = healthOf(scope, { ...subject, onsetMs, mayDrain: true });
+  if (state === 'unknown' || (state === 'bad' && evidence.every(({ of }) => of === 'backlog')))
+    throw new NoDataError(statement('each', { all: evidence.map(({ why }) => why) }));
+  return state === 'good';
 }
 
 function neededReplicas(facts: PlaybookConditionFacts, workloadId: string): number {

@@ -1,4 +1,5 @@
 import { entityKey } from '../../model/entity.ts';
+import { wasNotEnough } from '../../model/outcome.ts';
 import { isGenericMitigation, isPageOnlyPlan } from '../../model/plan.ts';
 import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
 import { causeOnsetMs } from '../guard/guard.ts';
@@ -22,6 +23,8 @@ export function isIncidentPlanUnderWay(
 ): boolean {
   const decision = currentDecision(agent.knowledge, planning);
   if (decision === null) return false;
+  // An instance that has exited again has a back-off of its own.
+  if (decision.outcome?.result === 'failed' && decision.plan.exits !== undefined) return false;
   if (decision.outcome !== null)
     return (
       decision.outcome.result !== 'succeeded' && !isPageOnlyPlan(decision.plan) && isAwaitingPlanEffect(decision, nowMs)
@@ -30,7 +33,7 @@ export function isIncidentPlanUnderWay(
 }
 
 export function isAwaitingPlanEffect({ outcome, actions }: Decision, nowMs: number): boolean {
-  if (wasVerificationInterrupted(outcome)) return false;
+  if (wasVerificationInterrupted(outcome) || wasNotEnough(outcome)) return false;
   const changedNothing = actions.values().every(({ state }) => state === 'refused');
   const waitMs = changedNothing ? replanAfterMs : settleAfterOutcomeMs;
   // The absolute difference avoids waiting for an outcome dated in the future after the clock is set back.

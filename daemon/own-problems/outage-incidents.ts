@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { AgentState } from '../../agent/agent-state.ts';
-import type { FaultEvidence } from '../../agent/analyze/recovery/fault-over.ts';
+import type { FaultEvidence } from '../../agent/analyze/health/health.ts';
 import { describeCauseForPage } from '../../agent/execute/page-details.ts';
 import { impactAndCauseOf } from '../../agent/execute/page-impact.ts';
 import { pageRecipientsOf } from '../../agent/guard/escalation.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { AgentState } from '../../agent/agent-state.ts';
-import { awaitedForRecovery } from '../../agent/analyze/recovery/fault-over.ts';
+import { awaitedForRecovery } from '../../agent/analyze/health/health.ts';
 import { isMutedOrSilenced } from '../../agent/execute/paging.ts';
 import { acknowledgementsOf } from '../../agent/knowledge/acknowledgements.ts';
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';

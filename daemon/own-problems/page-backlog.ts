@@ -1,6 +1,6 @@
 import { closeSync, constants, fdatasyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import type { FaultEvidence } from '../../agent/analyze/recovery/fault-over.ts';
+import type { FaultEvidence } from '../../agent/analyze/health/health.ts';
 import type { TeamDomain } from '../../model/domain.ts';
 import type { Notification } from '../../model/paging.ts';
 import { MemoryAlert, type MemoryAlertPorts } from './memory-alert.ts';

@@ -2,13 +2,13 @@ import type { ContainerInspectInfo } from 'dockerode';
 import { containerInstanceIdOf, containerRoleOf, containerVersionOf, containerWorkloadIdOf } from './container.ts';
 import { isAnonymousVolume } from './volumes.ts';
 
-/** Number of versions remembered per workload: the current one and the previous one. */
-const retainedVersions = 2;
+/** Number of versions remembered per workload: several bad releases may follow the last good one. */
+const retainedVersions = 5;
 
 type ByInstance = Map<string, ContainerInspectInfo>;
 
 /**
- * The container settings of each workload's last two versions, which the engine forgets when a container is replaced.
+ * The container settings of each workload's last few versions, which the engine forgets when a container is replaced.
  * They are held in memory only, so a restarted agent cannot roll back a rollout that finished before it started.
  */
 export class ContainerVersionHistory {
@@ -41,7 +41,7 @@ export class ContainerVersionHistory {
    */
   previousOf(workloadId: string): string | null {
     const versions = [...(this.#known.get(workloadId) ?? [])];
-    const containers = versions.flatMap(([, seen]) => [...seen.values()]);
+    const containers = versions.slice(-2).flatMap(([, seen]) => [...seen.values()]);
     return containers.every(isContainerReplaceable) ? (versions.at(-2)?.[0] ?? null) : null;
   }
 

@@ -40,6 +40,7 @@ import { sparkScanTexts } from './ko/engines/spark-scan.ts';
 import { entityTexts } from './ko/entities.ts';
 import { exhaustionTexts } from './ko/exhaustion.ts';
 import { giveBackTexts } from './ko/give-back.ts';
+import { healthTexts } from './ko/health.ts';
 import { historyTexts } from './ko/history.ts';
 import { investigateTexts } from './ko/investigate.ts';
 import { investigationToolTexts } from './ko/investigation-tools.ts';
@@ -141,6 +142,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...nodeBudgetTexts,
   ...policyLintTexts,
   ...captureTexts,
+  ...healthTexts,
   ...repairTexts,
   ...proposalTexts,
   ...simTexts,

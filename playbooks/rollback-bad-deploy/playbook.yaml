@@ -31,7 +31,7 @@ verify:
   after: 60s
   within: 10m
   expect:
-    # A node that is down is no reason to deploy the bad version again.
+    # A node that is down says nothing about the version.
     - workload.healthyShareOnLiveNodes(target.workload) >= 0.9
     - workload.rollout(target.workload) == "done"
     - service.healthy(target.workload)

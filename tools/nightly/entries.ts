@@ -101,6 +101,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   e2e('sun', 5, 'llama.cpp', 'llama-cpp'),
   e2e('sun', 8, 'global install', 'install'),
   fixed('sun', 10, 'a sample of guard and executor mutants', 'npm run -s mutation -- --sample 300'),
+  fixed('tue', 4, 'verdicts', 'npx vitest run test/agent/execute/verdicts.sim.test.ts'),
   fixed('tue', 3, 'forged evidence', 'npx vitest run test/agent/evidence.sim.test.ts'),
   fixed('sun', 5, 'policy matrix', 'npx vitest run test/views/policy-matrix-properties.test.ts'),
 

@@ -51,7 +51,7 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
       plan.proposal?.leftOut
         ? t`leaves out ${someNames(plan.proposal.leftOut)}, since too few healthy instances would remain; ask again once all are healthy`
         : '',
-      ...(isAhead ? [...repeatLines(sources, plan), ...returnLines(sources, plan)] : []),
+      ...(isAhead ? repeatLines(sources, plan) : []),
     ]),
     row('why', t`Why`, whyLines(sources, decision)),
     row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, plan)),
@@ -104,30 +104,6 @@ function repeatLines({ knowledge, nowMs }: SituationSources, { steps, proposal }
     })
     .slice(-1);
 }
-
-/** After a rollback, the previous version is the one that was given up. */
-function returnLines({ knowledge, inventory }: SituationSources, { steps }: Plan): string[] {
-  return steps.flatMap(({ action: { name, target } }) => {
-    if (name !== 'workload.rollback') return [];
-    const { version, previousVersion } = inventory?.workloads.find(({ id }) => id === target.id) ?? {};
-    const earlier = knowledge.decisions
-      .values()
-      .flatMap(({ actions }) => actions.values())
-      .find(
-        ({ spec, undo, ok, purpose }) =>
-          ok &&
-          purpose === 'apply' &&
-          spec.target.id === target.id &&
-          versionSetBy(spec) === version &&
-          versionSetBy(undo) === previousVersion,
-      );
-    return earlier && previousVersion
-      ? t`this brings back ${previousVersion}, which ${earlier.decisionId} rolled back`
-      : [];
-  });
-}
-
-const versionSetBy = (spec: ActionSpec | null) => (spec?.name === 'workload.rollback' ? spec.params.toVersion : null);
 
 function whyLines(sources: SituationSources, decision: Decision): string[] {
   const { plan } = decision;

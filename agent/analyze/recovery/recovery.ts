@@ -1,6 +1,5 @@
 import type { ReportedCondition } from '../../../model/condition.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
-import type { Incident } from '../../../model/incident.ts';
 import { type InventoryPart, isInstanceReady, onlyRuntimeManaged } from '../../../model/inventory.ts';
 import { memberDownType } from '../../../model/member-down.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
@@ -69,17 +68,6 @@ export function checkSignalRecovery(
   const needsHistory = historyBasedKinds.has(signal.kind) || signal.explanation.code === 'complaint';
   const isWarmingUp = signal.sinceMs < (beganAtMs ?? 0) && Math.abs(context.nowMs - (beganAtMs ?? 0)) < warmUpMs;
   return needsHistory && isWarmingUp ? statement('awaits-warm-up', { forMs: warmUpMs }) : 'recovered';
-}
-
-/** Like `checkSignalRecovery`, but an incident about a whole workload also needs all of its replicas to be ready. */
-export function checkSignalRecoveryInIncident(
-  all: RecoveryMeasurementsBySource,
-  signal: Signal,
-  { entity, workloadIds = [] }: Incident,
-): RecoveryStatus {
-  const own = checkSignalRecovery(all, signal, workloadIds);
-  if (own !== 'recovered' || entity.kind !== 'workload' || signal.entity.kind !== 'instance') return own;
-  return workloadsRecovery(analysisContextFor(all, signal)!, [entity.id]);
 }
 
 /**
@@ -169,7 +157,10 @@ function subjectRecovery(
   return wasListed && !monitor.parts.values().some(({ part }) => mentions(part, entity)) ? 'removed' : null;
 }
 
-function workloadsRecovery({ topology, monitor, nowMs }: AnalysisContext, ids: readonly string[]): RecoveryStatus {
+export function workloadsRecovery(
+  { topology, monitor, nowMs }: AnalysisContext,
+  ids: readonly string[],
+): RecoveryStatus {
   const all = ids.map((id) => readyAndDesiredReplicas(topology, id));
   const short = all.find(({ ready, desired }) => ready < desired);
   if (short !== undefined) return statement('awaits-replicas', short);

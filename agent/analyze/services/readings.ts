@@ -101,11 +101,17 @@ export function recentLevels(scope: ServiceScope, id: SeriesId, toMs = scope.now
   return levelsOf(scope, id, toMs - Math.max(30_000, 2.7 * (scope.monitor.series.cadenceMs[id] ?? 0)), toMs);
 }
 
-export function vitalsAt(scope: ServiceScope, workloadId: string, atMs = scope.nowMs): Vitals {
+/** @param sinceMs samples up to this time are left out */
+export function vitalsAt(scope: ServiceScope, workloadId: string, atMs = scope.nowMs, sinceMs = -Infinity): Vitals {
   return vitalsOf(scope, workloadId, (id) => {
-    const values = valuesOf(recentLevels(scope, id, atMs));
+    const values = valuesOf(recentLevels(scope, id, atMs).filter((level) => level.atMs > sinceMs));
     return sum(values) / values.length;
   });
+}
+
+/** A service by its newest samples alone, in which a fault that has just begun is not averaged away. */
+export function newestVitals(scope: ServiceScope, workloadId: string): Vitals {
+  return vitalsOf(scope, workloadId, (id) => recentLevels(scope, id).at(-1)?.value ?? Number.NaN);
 }
 
 export const historyMs = 20 * minuteMs;

@@ -26,6 +26,9 @@ export function isServiceSymptom(scope: Pick<ServiceScope, 'monitor' | 'topology
 /** The error ratio above which a service fails. Failing every second request is never normal. */
 export const failingAbove = (usualRatio: number): number => Math.min(0.5, 2 * (usualRatio || 0) + 0.05);
 
+/** The latency above which a service is slow. */
+export const slowAbove = (usualMs: number): number => Math.max(2 * usualMs, usualMs + 100);
+
 /** The newest levels for which a test holds without a break. */
 export function trailingRun(levels: readonly Level[], holds: (value: number) => boolean): Level[] {
   return levels.slice(levels.findLastIndex(({ value }) => !holds(value)) + 1);

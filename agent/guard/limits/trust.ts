@@ -211,7 +211,11 @@ export function checkCircuitBreaker({ plan, facts, policy, actions, nowMs }: Gua
       attempts,
       (one) => (one.outcome === 'failed' && !one.background) || one.outcome === 'error',
     );
-    const useless = countDecisions(attempts, (one) => one.ineffective);
+    // An instance may exit again during verification or just after it, which is the same fault.
+    const useless = countDecisions(
+      attempts,
+      ({ ineffective, wasStopped = false, outcome }) => ineffective || (wasStopped && outcome === 'failed'),
+    );
     if (failures < failed && useless < ineffective) continue;
     const counts = { failed: failures, failedMax: failed, useless, uselessMax: ineffective };
     return failedCheck(

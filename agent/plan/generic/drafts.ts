@@ -2,13 +2,13 @@ import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan, isPreparationStep } from '../../../model/plan.ts';
 import type { Slo } from '../../../model/slo.ts';
+import { isSloAtRisk, type SloTrend, sloTrend } from '../../analyze/health/slo-trend.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import type { RedraftWithFewerTargets } from '../allowed-part.ts';
 import { type PlanDraft, type PlanDraftingInput, proposePlans } from '../bind-playbook.ts';
 import { conditionFacts, type PlaybookConditionFacts, requireTopology } from '../condition-facts.ts';
 import { isRuledOut } from './ruled-out.ts';
-import { isSloAtRisk, type SloTrend, sloTrend } from './slo-trend.ts';
 import { mitigationSuspects } from './suspects.ts';
 
 interface SloAtRisk {

@@ -1,6 +1,7 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
 import { median } from '../../analyze/detectors/statistics.ts';
+import { isSloRecovering, sloTrend } from '../../analyze/health/slo-trend.ts';
 import { consumersOf, queuesReadBy, queuesWrittenBy } from '../../monitor/topology.ts';
 import {
   type ConditionFunction,
@@ -10,7 +11,6 @@ import {
 } from '../condition-facts.ts';
 import { scaleOutCeiling } from '../needed-instances.ts';
 import { workloadInstances } from '../workload-functions.ts';
-import { isSloRecovering, sloTrend } from './slo-trend.ts';
 import { cpuSaturationRatio, itemCostRatioSinceRollout, replicaCpuRatios } from './workload-load.ts';
 
 export const mitigationConditionFunctions: ConditionFunction[] = [

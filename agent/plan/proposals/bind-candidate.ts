@@ -143,12 +143,12 @@ function defaultsOf({ agent, topology, facts }: ProposalContext, action: ActionN
 }
 
 function stepOf(
-  { topology }: ProposalContext,
+  { topology, facts }: ProposalContext,
   name: ActionName,
   target: EntityRef,
   params: Readonly<Record<string, unknown>>,
 ): PlanStep | null {
-  const action = buildActionForTarget(name, target, params, topology);
+  const action = buildActionForTarget(name, target, params, topology, facts.knowledge);
   if (action === null || actionValidationError(action) !== null) return null;
   const { undo, reason } = inverseActionOf(action, topology);
   return { id: name, action, timeoutMs: plainTimeoutMs, predict: null, undo, undoReason: reason };

@@ -49,7 +49,7 @@ export function proposalContext(
     signals: incident.signalIds.flatMap((id) => knowledge.signals.get(id) ?? []),
     topology: topologyOf(monitor.inventory!),
     // Leave operator holds to the guard, because its denial says who set the hold and for how long.
-    facts: conditionFacts({ monitor, analysis, holds: [], nowMs }),
+    facts: conditionFacts({ monitor, analysis, knowledge: agent.knowledge, holds: [], nowMs }),
     nowMs,
   };
 }

@@ -121,6 +121,7 @@ export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINIT
     ...(view.investigation ? ['', ...investigationLines(view.investigation, width)] : []),
     ...nextStepLines(view, width),
     ...wrap(backgroundLines(view)),
+    ...wrap(trialLines(view)),
     ...evidenceLines(view),
     '',
     t`TIMELINE (UTC)`,
@@ -129,6 +130,14 @@ export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINIT
       ? []
       : ['', t`next: homeostat why ${situation?.steps[0]?.decisionId ?? view.decisions.at(-1)!.id}`]),
   ].join('\n');
+}
+
+function trialLines({ trials = [] }: IncidentView): string[] {
+  const lines = trials.map(
+    ({ atMs, action, target, decisionId, result }) =>
+      `  ${formatTimeOfDay(atMs)}  ${action} ${target} (${decisionId ?? t`by an operator`}): ${result === null ? t`no result yet` : term(result)}`,
+  );
+  return lines.length === 0 ? [] : ['', t`TRIED`, ...lines];
 }
 
 function blockedLines({ blockedBy }: IncidentView): string[] {

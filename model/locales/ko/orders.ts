@@ -6,7 +6,6 @@ export const orderTexts = {
   '{0} waits for approval: {1}': '{0} 승인 대기: {1}',
   'Nothing has changed yet: {0}.': '아직 아무것도 바뀌지 않았습니다. {0}.',
   '{0} is still open; see: homeostat why {1}': '{0} 계획은 아직 끝나지 않았습니다. 확인: homeostat why {1}',
-  '{0} was ready, but then exited': '{0} 인스턴스가 준비된 뒤 종료되었습니다',
   'the effect did not hold for {0} s': '효과가 {0}초 동안 유지되지 않았습니다',
   'the effect held for {0} s': '효과가 {0}초 동안 유지되었습니다',
   'not restarted: {0}': '재시작 제외: {0}',

@@ -101,11 +101,7 @@ export const repairTexts = {
   'A probe of {0} names the port {1}, which its container does not declare':
     '{0}의 프로브가 컨테이너에 선언되지 않은 포트 {1}을(를) 가리킵니다',
   'Apply the suggested fix to {0}': '{0}에 제안된 수정 적용',
-  '{0} has restarted {1} times since the patch': '패치 후 {0}이(가) {1}번 재시작했습니다',
-  'no finding is left, and the workloads stay ready': '남은 문제가 없고 워크로드가 준비 상태를 유지합니다',
-  'the workloads have not stayed ready for long enough': '워크로드가 준비 상태를 충분히 오래 유지하지 못했습니다',
   'still reported: {0}': '여전히 보고됨: {0}',
-  '{0} has {1} of {2} instances ready': '{0}의 인스턴스 {2}개 중 {1}개가 준비되었습니다',
   'the rollout of {0} has not finished': '{0}의 롤아웃이 끝나지 않았습니다',
   'the patch is kept, but reaches the instances only when they are replaced or next run; {0}':
     '패치는 유지되지만 인스턴스가 교체되거나 다음에 실행될 때에만 반영됩니다. {0}',

@@ -166,6 +166,7 @@ const rateLimits = {
 /** Recovery from an outage. */
 const recovery = {
   'set-aside': ({ why }: { why: string }) => t`${why}; waived, because the plan only starts what is down`,
+  'not-enough': ({ why }: { why: string }) => t`the change is kept, but was not enough: ${why}`,
   'killed-while-verifying': ({ instances }: { instances: readonly string[] }) =>
     t`${instances.join(', ')} was started, then killed again (SIGKILL) during verification; this counts as a new fault`,
   'lifted-by': ({ why, person, untilMs }: { why: string; person: string; untilMs: number }) =>

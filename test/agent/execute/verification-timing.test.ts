@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { ClusterHealth } from '../../../agent/execute/cluster-snapshot.ts';
 import type { ExecutionContext } from '../../../agent/execute/execution.ts';
-import type { ClusterHealth } from '../../../agent/execute/health.ts';
 import type { PullRequest } from '../../../model/field-source.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { actionOn, testCluster } from '../guard/fixture.ts';
@@ -79,34 +79,6 @@ test('a page succeeds unmeasured, also after a preparation', () => {
     result: 'succeeded',
     undone: 'not-needed',
     why: statement('call-taken'),
-  });
-});
-
-test.each([
-  [
-    true,
-    'succeeded',
-    statement('conditions-met', {
-      met: 2,
-      wanted: 2,
-      found: [about('w1'), statement('signal-cleared', { id: 'lag' })],
-    }),
-  ],
-  [false, 'failed', notMet(statement('signal-still-raised', { id: 'lag' }))],
-  [
-    null,
-    'inconclusive',
-    reason('VERIFY_NO_DATA', statement('conditions-met', { met: 1, wanted: 2, found: [about('w1')] })),
-  ],
-])('a signal that must clear and finally reads %s makes the plan %s', (value, result, why) => {
-  const run = verifying({}, planOf([{ undo: null }], {}, { clears: ['lag'] }))
-    .poll(10_000)
-    .given({ hasCleared: () => false })
-    .poll(20_000);
-  expect(run.given({ hasCleared: () => value }).poll(60_000).outcome).toMatchObject({
-    result,
-    undone: 'not-needed',
-    why,
   });
 });
 

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { readRepair } from '../../../agent/execute/verify-repair.ts';
 import type { Condition } from '../../../model/condition.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { RepairExpectation } from '../../../model/plan.ts';
@@ -20,7 +19,9 @@ const reporting = (id: string, more: Partial<Condition> = {}) =>
   testCluster({ conditions: [testCondition('test', { kind: 'workload', id }, more)] });
 const crashing = (restarts: number, version = 'v1') => clusterWith({ 'worker-1': { ready: false, restarts, version } });
 
-test.each([
+const outcomes = { settling: 'succeeded not-needed early', unmet: 'failed undone late', broken: 'failed undone early' };
+
+test.each<[string, Inventory, keyof typeof outcomes]>([
   ['all is well', testCluster(), 'settling'],
   ['the finding lasts', reporting('gateway', { key: 'own', suspected: true }), 'unmet'],
   ['the restarted workload has another finding', reporting('worker'), 'unmet'],
@@ -30,39 +31,39 @@ test.each([
   ['the rollout goes on', clusterWith({ worker: { rollout: 'rolling' } }), 'unmet'],
   ['the rollout is stuck', clusterWith({ worker: { rollout: 'stuck' } }), 'unmet'],
   ['a standby is unready', clusterWith({ 'worker-1': { ready: false, unreadyByDesign: true } }), 'settling'],
-  ['the workload is gone', testCluster({ workloads: [], instances: [] }), 'unmet'],
+  ['the workload is gone', testCluster({ workloads: [], instances: [] }), 'broken'],
   ['a patched instance restarted three times', crashing(3), 'unmet'],
   ['a patched instance restarted four times', crashing(4), 'broken'],
   ['it is ready after that', clusterWith({ 'worker-1': { restarts: 4 } }), 'settling'],
   ['an older instance still crashes', crashing(9, 'older'), 'unmet'],
 ])('the state of a repair when %s', (_, inventory, state) => {
-  expect(readRepair(expected, inventory, null, 0).state).toBe(state);
+  expect(outcomeOf(() => inventory)).toBe(outcomes[state]);
 });
 
 test.each([{}, { worker: 'v1' }])(
   'the restarts from before a patch do not count against it: %j',
   (replacedVersions) => {
-    expect(readRepair({ ...expected, replacedVersions } as RepairExpectation, crashing(9), null, 0).state).toBe(
-      'unmet',
-    );
+    expect(outcomeOf(() => crashing(9), { replacedVersions } as RepairExpectation)).toBe(outcomes.unmet);
   },
 );
 
 test.each([
   [6, 6, 'settling'],
-  [6, 3, 'unmet'],
-  [6, 0, 'unmet'],
-  [0, 0, 'unmet'],
-])('with %i instances expected from before, a patch that leaves %i, all ready, is %s', (worker, desired, state) => {
-  const inventory = { ...clusterWith({ worker: { desired } }), instances: testCluster().instances.slice(0, desired) };
-  expect(readRepair({ ...expected, findingKeys: [], readyBefore: { worker } }, inventory, null, 0).state).toBe(state);
-});
+  [6, 3, 'broken'],
+  [6, 0, 'broken'],
+  [0, 0, 'broken'],
+] as const)(
+  'with %i instances expected from before, a patch that leaves %i, all ready, is %s',
+  (worker, desired, state) => {
+    const inventory = { ...clusterWith({ worker: { desired } }), instances: testCluster().instances.slice(0, desired) };
+    expect(outcomeOf(() => inventory, { findingKeys: [], readyBefore: { worker } })).toBe(outcomes[state]);
+  },
+);
 
 test('recovery must last, and a restart begins the wait again', () => {
   const restarted = (restarts: number) => clusterWith({ 'worker-1': { generation: 'own', restarts } });
-  const { steady } = readRepair(expected, restarted(1), null, 1_000);
-  const stateAt = (nowMs: number, restarts = 1) => readRepair(expected, restarted(restarts), steady, nowMs).state;
-  expect([stateAt(30_999), stateAt(31_000), stateAt(31_000, 2)]).toEqual(['settling', 'met', 'settling']);
+  const withRestartsEvery = (everyMs: number) => outcomeOf((ms) => restarted(Math.floor(ms / everyMs)));
+  expect([withRestartsEvery(45_000), withRestartsEvery(25_000)]).toEqual([outcomes.settling, outcomes.unmet]);
 });
 
 const healthy = { findingKeys: [], knownKeys: [] };

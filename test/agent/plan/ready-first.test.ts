@@ -19,7 +19,7 @@ test('starts down instances in growing batches, including one that crashed again
 test('stops and pages if part of the first batch crashes again', () => {
   const faults = `[${[...crash('2m', 1, 2, 3, 4, 5), ...crash('2m16s', 1), ...crash('2m26s', 2)]}]`;
   const agent = startAgent({ limits, faults });
-  agent.runForMs(6 * 60_000);
+  agent.runForMs(5 * 60_000);
   expect(agent.effects()).toEqual(restarted(1, 2, 3));
   expect(agent.ofType('call')).toHaveLength(1);
   expect(agent.ofType('verdict').at(-1)).toMatchObject({ effect: 'ask', rule: 'limits.recovery' });
@@ -53,7 +53,7 @@ test('runs the unblocked part of a plan with several targets', () => {
   const faults = `[${[...crash('2m', 1), ...crash('2m30s', 1, 2, 3, 4)]}]`;
   const agent = startAgent({ limits, faults, playbook: startTogether });
   agent.runForMs(4 * 60_000);
-  expect(agent.effects()).toEqual(restarted(1, 1, 2, 3, 4));
+  expect(agent.effects()).toEqual(restarted(1, 2, 3, 4, 1));
   const plan = agent.ofType('plan').find(({ steps }) => steps.length > 1);
   expect(plan?.steps.map(({ action }) => action.target.id)).toContain('worker-4');
 });

@@ -1,9 +1,10 @@
 import type { Slo } from '../../../model/slo.ts';
-import type { EventSloReading } from '../../analyze/detectors/event-slo.ts';
-import { theilSen } from '../../analyze/detectors/statistics.ts';
+import type { Monitor } from '../../monitor/monitor.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { maxSampleGapMs, newestSampleAgeMs, readSeriesWindow, windowStartMs } from '../../monitor/series-window.ts';
-import type { PlaybookConditionFacts } from '../condition-facts.ts';
+import type { AnalysisState } from '../analysis-state.ts';
+import type { EventSloReading } from '../detectors/event-slo.ts';
+import { theilSen } from '../detectors/statistics.ts';
 
 /** An SLO indicator's current level and slope, scaled so that a level above 1 is a violation. */
 export interface SloTrend {
@@ -12,6 +13,12 @@ export interface SloTrend {
   readonly slopePerMs: number;
   /** Time of the oldest sample used for the slope. */
   readonly fromMs: number;
+}
+
+interface SloScope {
+  readonly monitor: Monitor;
+  readonly analysis: AnalysisState;
+  readonly nowMs: number;
 }
 
 const windowMsMin = 30_000;
@@ -25,7 +32,7 @@ const levelMin = 0.25;
 const recoversWithinMs = 2 * 60_000;
 
 /** Estimates an SLO's trend from its newest samples (Theil-Sen slope); null if they are too few or stale. */
-export function sloTrend({ monitor: { series }, analysis, nowMs }: PlaybookConditionFacts, slo: Slo): SloTrend | null {
+export function sloTrend({ monitor: { series }, analysis, nowMs }: SloScope, slo: Slo): SloTrend | null {
   if (slo.events) return burnTrend(analysis.slo.byId.get(slo.id)?.events, slo, nowMs);
   const id = findSeries(series, slo.entity, slo.metric);
   if (id === null) return null;

@@ -1,15 +1,13 @@
 import { expect, test } from 'vitest';
 import { createAnalysis } from '../../../agent/analyze/analysis-state.ts';
 import type { AnalysisContext } from '../../../agent/analyze/signals/finding.ts';
-import { clusterHealthOf, hasSignalCleared } from '../../../agent/execute/health.ts';
+import { clusterHealthOf } from '../../../agent/execute/cluster-snapshot.ts';
 import { createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
 import type { PlaybookConditionFacts } from '../../../agent/plan/condition-facts.ts';
-import type { Incident } from '../../../model/incident.ts';
 import { wellKnownMetrics } from '../../../model/metrics.ts';
 import type { Slo } from '../../../model/slo.ts';
-import { verbatimStatement } from '../../../model/statement.ts';
 import { incident, plan, signal } from '../../views/records.ts';
 import { noonMs, testCluster } from '../guard/fixture.ts';
 
@@ -73,18 +71,4 @@ test.each([
   expect([...clusterHealthOf(facts, createKnowledge(), plan)!.slos]).toMatchObject(
     levels.map((level) => ['depth', { level }]),
   );
-});
-
-test('a signal that is gone has cleared, unless its open incident awaits a measured recovery', () => {
-  const knowledge = createKnowledge();
-  const cleared = (more?: Partial<Incident>) => {
-    if (more) knowledge.incidents.set(incident.id, { ...incident, ...more });
-    return hasSignalCleared(knowledge, plan, signal.id);
-  };
-  const pendingRecovery = verbatimStatement('not measured');
-  expect([cleared(), cleared({}), cleared({ pendingRecovery }), cleared({ pendingRecovery, resolvedAtMs: 1 })]).toEqual(
-    [true, true, null, true],
-  );
-  knowledge.signals.set(signal.id, signal);
-  expect(cleared()).toBe(false);
 });

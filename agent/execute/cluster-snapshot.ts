@@ -2,11 +2,11 @@ import type { DecisionId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { signalTraits } from '../../model/signal.ts';
+import { type SloTrend, sloTrend } from '../analyze/health/slo-trend.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { disruptionOf } from '../guard/disruption.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { PlaybookConditionFacts } from '../plan/condition-facts.ts';
-import { type SloTrend, sloTrend } from '../plan/generic/slo-trend.ts';
 
 /** A snapshot of the cluster's health. A proposed (non-playbook) plan is undone if it makes this worse. */
 export interface ClusterHealth {
@@ -62,15 +62,4 @@ export function takenByOtherProposals({ decisions }: Knowledge, ownId: DecisionI
       .filter((instanceId) => plan.blastRadius.healthyInstances.includes(instanceId));
   });
   return new Set(taken);
-}
-
-/** Whether a signal has cleared. Null if the signal is gone but its incident still awaits a measured recovery. */
-export function hasSignalCleared(
-  { signals, incidents }: Knowledge,
-  { incidentId }: Plan,
-  signalId: string,
-): boolean | null {
-  if (signals.has(signalId)) return false;
-  const incident = incidents.get(incidentId);
-  return incident?.resolvedAtMs === null && incident.pendingRecovery !== undefined ? null : true;
 }

@@ -1,0 +1,28 @@
+import type { Statement } from '../../../model/statement.ts';
+import type { Topology } from '../../monitor/topology.ts';
+import type { AnalysisState } from '../analysis-state.ts';
+
+/** What health is read from. Without telemetry, only the engines' inventory is judged. */
+export interface HealthScope {
+  readonly topology: Topology;
+  readonly nowMs: number;
+  readonly telemetry?: Telemetry | undefined;
+}
+
+export interface Telemetry {
+  readonly analysis: AnalysisState;
+  readonly pushed: AnalysisState;
+}
+
+/** One piece of evidence about health. */
+export interface HealthReading {
+  readonly state: 'good' | 'bad' | 'unknown';
+  readonly of: 'existence' | 'replicas' | 'work' | 'backlog' | 'symptom';
+  readonly why: Statement;
+  /** Since when it has been good, if the data says. */
+  readonly sinceMs?: number;
+  /** It is bad, and waiting will not change that. */
+  readonly isFinal?: boolean;
+  /** The symptom has ended because its subject no longer exists. */
+  readonly isRemoved?: boolean;
+}

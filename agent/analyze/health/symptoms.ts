@@ -1,0 +1,78 @@
+import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { wellKnownMetric } from '../../../model/metrics.ts';
+import { type Signal, signalTraits } from '../../../model/signal.ts';
+import { statement, templated } from '../../../model/statement.ts';
+import { theilSen } from '../detectors/statistics.ts';
+import { recoveryMeasurementsFor } from '../recovery/measurements.ts';
+import { checkSignalRecovery } from '../recovery/recovery.ts';
+import { recentLevels, type ServiceScope, seriesFor, valuesOf } from '../services/readings.ts';
+import { taskBacklogMin } from '../services/symptoms.ts';
+import type { HealthReading, Telemetry } from './reading.ts';
+import { isSloRecovering, sloTrend } from './slo-trend.ts';
+
+/** Whether a signal is trusted evidence that something is wrong now. Log text, hints and pushed telemetry are not. */
+export function showsFault({ kind, metric, severity, trust, condition }: Signal): boolean {
+  const { alone, from } = signalTraits[kind];
+  if (severity === 'info' || trust === 'pushed' || condition?.advisory) return false;
+  if (from === 'text') return kind === 'alert';
+  return alone === 'by-metric' ? wellKnownMetric(metric)?.alone === 'trouble' : alone === undefined;
+}
+
+/** Work that has piled up outlasts its cause. */
+export function isBacklogSymptom({ kind, entity, metric }: Signal): boolean {
+  return entity.kind === 'queue' && (kind === 'backlog-growing' || (metric?.startsWith('queue.') ?? false));
+}
+
+const unmeasured: readonly string[] = ['awaits-inventory', 'awaits-source', 'awaits-samples', 'awaits-warm-up'];
+
+/** Whether a symptom has ended. A signal also clears when its samples stop, so its subject is measured. */
+export function readSymptom(telemetry: Telemetry, signal: Signal, workloadIds: readonly string[]): HealthReading {
+  const of = isBacklogSymptom(signal) ? 'backlog' : 'symptom';
+  const status = checkSignalRecovery(telemetry, signal, workloadIds);
+  const named = { id: signal.id, kind: signal.kind, entity: signal.entity.id };
+  if (typeof status === 'string')
+    return {
+      state: 'good',
+      of,
+      why: statement('signal-cleared', named),
+      isRemoved: status === 'removed',
+      sinceMs: signal.clearedAtMs ?? 0,
+    };
+  if (unmeasured.includes(status.code)) return { state: 'unknown', of, why: status };
+  const isRaised = recoveryMeasurementsFor(telemetry, signal)[0].tracks.get(signal.id)?.signal != null;
+  // Without requests, a service cannot show how it would answer them.
+  return {
+    state: signal.kind === 'traffic-lost' ? 'unknown' : 'bad',
+    of,
+    why: isRaised ? statement('signal-still-raised', named) : status,
+  };
+}
+
+/** Whether what is left of a symptom is going away by itself. */
+export function readDraining({ analysis, pushed }: Telemetry, signal: Signal, sinceMs: number): HealthReading | null {
+  const { entity, metric, kind, trust } = signal;
+  const source = trust === 'pushed' ? pushed : analysis;
+  const { context } = source;
+  if (context === null) return null;
+  const slo = context.slos.find((objective) => objective.metric === metric && isSameEntity(objective.entity, entity));
+  const trend = slo && kind !== 'level-high' ? sloTrend({ ...context, analysis: source }, slo) : null;
+  // Errors and latency do not drain: where they still miss an SLO, a falling trend may be noise.
+  const isOnTheMend =
+    trend !== null && isSloRecovering(trend) && (trend.level <= 1 || slo?.events || entity.kind !== 'workload');
+  if (!isOnTheMend && !(isBacklogSymptom(signal) && isQueueDraining(context, entity, sinceMs))) return null;
+  return { state: 'good', of: 'backlog', why: templated(phrase('{0} is recovering'), entity.id), sinceMs };
+}
+
+function isQueueDraining(scope: ServiceScope, queue: EntityRef, sinceMs: number): boolean {
+  return seriesFor(scope, queue, 'queue.depth').some((id) => {
+    const levels = recentLevels(scope, id).filter(({ atMs }) => atMs >= sinceMs);
+    const depths = valuesOf(levels);
+    const line = theilSen(
+      levels.map(({ atMs }) => atMs),
+      depths,
+      2,
+    );
+    return line !== null && (line.slope < 0 || (depths.includes(0) && Math.max(...depths) < taskBacklogMin));
+  });
+}

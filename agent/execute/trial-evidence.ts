@@ -1,0 +1,164 @@
+import { bringsInstanceUp, settingsOf } from '../../model/actions.ts';
+import { type Instance, type Inventory, isInstanceReady } from '../../model/inventory.ts';
+import { phrase } from '../../model/messages/language.ts';
+import { lastingChangeOf } from '../../model/outstanding-change.ts';
+import type { Plan, RepairExpectation } from '../../model/plan.ts';
+import { signalTraits } from '../../model/signal.ts';
+import { type Statement, statement, templated } from '../../model/statement.ts';
+import { minuteMs } from '../../model/time.ts';
+import { healthOf } from '../analyze/health/health.ts';
+import type { HealthReading, HealthScope } from '../analyze/health/reading.ts';
+import { readInstance, readyShareMin } from '../analyze/health/replicas.ts';
+import { servicesBehind, withAllCallees, withAllCallers } from '../analyze/services/service-graph.ts';
+import { entitiesRequiredBy } from '../monitor/required-entities.ts';
+import type { Topology } from '../monitor/topology.ts';
+import type { Execution } from './execution.ts';
+import { isScaling, type TrialGoal, type TrialKnowledge } from './trial-goal.ts';
+
+/* What a trial's result depends on besides health: is the change still there, what did it break, and what else broke? */
+
+/** Why a plan's change is not in place; null if it is, or if the inventory cannot say. */
+export function whyNotInPlace({ plan, applied, wasProposed }: Execution, topology: Topology): Statement | null {
+  const patchedId = plan.verification.repairs?.targetId;
+  if (topology.inventory.patchTargets?.some(({ entity, isOverwritten }) => isOverwritten && entity.id === patchedId))
+    return templated(phrase('the object no longer has the patched values'));
+  const actions = applied.flatMap((index) => plan.steps[index]?.action ?? []);
+  const spec = [...new Map(actions.map((action) => [action.target.id, action])).values()].find((action) => {
+    const workload = action.target.kind === 'workload' ? topology.workloads.get(action.target.id) : undefined;
+    // An autoscaler sets the count, and a reconciler may give the same release another name.
+    if (workload === undefined || wasProposed || (isScaling(action) && (workload.autoscaler || workload.serverless)))
+      return false;
+    const { version = workload.version } = settingsOf(action);
+    return (
+      version !== workload.version ||
+      lastingChangeOf(action)?.isInForce?.(workload.id, topology, action.params) === false
+    );
+  });
+  return spec === undefined
+    ? null
+    : templated(phrase('the change is not in place: {0}'), statement('action', { spec }));
+}
+
+/** The instances that a plan has restarted, replaced or added. A replacement may have another id. */
+export function startedInstances(
+  { steps }: Plan,
+  { before, completeIds = [] }: TrialGoal,
+  topology: Topology,
+): Instance[] {
+  const membersOf = (workloadId = '') => topology.instancesOfWorkload.get(workloadId) ?? [];
+  const addedTo = (workloadId?: string) => membersOf(workloadId).filter(({ id }) => !before.instances.has(id));
+  const ofSteps = steps.flatMap(({ action }) => {
+    const { kind, id } = action.target;
+    if (bringsInstanceUp(action.name))
+      return topology.instances.get(id) ?? addedTo(before.instances.get(id)?.workloadId);
+    if (kind !== 'workload') return [];
+    return isScaling(action) ? addedTo(id) : membersOf(id);
+  });
+  return [...new Set([...ofSteps, ...completeIds.flatMap((id) => membersOf(id))])];
+}
+
+/** With the usual back-off this takes over a minute, so a program may crash while its dependencies start. */
+const restartsMax = 4;
+
+/** An instance that keeps crashing with the change. */
+export function readCrashes(
+  { verification }: Plan,
+  { before }: TrialGoal,
+  started: readonly Instance[],
+  scope: HealthScope,
+): HealthReading[] {
+  const { workloads } = scope.topology;
+  return started.flatMap((instance): HealthReading[] => {
+    const { id, workloadId, version, generation, restarts } = instance;
+    const old = before.instances.get(id);
+    const oldVersion = verification.repairs?.replacedVersions[workloadId] ?? old?.version;
+    const isSame = old?.generation === generation && oldVersion === version && restarts >= old.restarts;
+    const count = restarts - (isSame ? old.restarts : 0);
+    if (
+      count < restartsMax ||
+      readInstance(scope, instance).state === 'good' ||
+      version !== workloads.get(workloadId)?.version
+    )
+      return [];
+    const why = templated(phrase('{0} has restarted {1} times since the change'), id, count);
+    return [{ state: 'bad', of: 'replicas', why, isFinal: true }];
+  });
+}
+
+/** What a patch may have broken: a certain finding on a workload that it restarted, a new one on its object, or lost replicas. */
+export function readSideEffects(expected: RepairExpectation, { inventory, workloads }: Topology): HealthReading[] {
+  const lost = Object.entries(expected.readyBefore ?? {}).flatMap(([workload, wanted]): HealthReading[] => {
+    // The patch itself may have lowered the desired count, as that of a DaemonSet.
+    const desired = workloads.get(workload)?.desired ?? 0;
+    const why = statement('awaits-replicas', { workload, ready: desired, desired: wanted });
+    return desired < readyShareMin * wanted ? [{ state: 'bad', of: 'existence', why }] : [];
+  });
+  return [...readNewFindings(expected, inventory), ...lost];
+}
+
+function readNewFindings(
+  { targetId, knownKeys, findingKeys, replacedVersions }: RepairExpectation,
+  { conditions = [] }: Inventory,
+): HealthReading[] {
+  // The instances of a faulty workload may pass through other findings while they are replaced.
+  const wasWell = knownKeys.length === 0 || Object.keys(replacedVersions).length === 0;
+  return conditions.flatMap(({ key, entity: { id }, suspected, advisory, summary }): HealthReading[] => {
+    const isNew = wasWell && !knownKeys.includes(key);
+    if (
+      advisory ||
+      findingKeys.includes(key) ||
+      !(Object.hasOwn(replacedVersions, id) ? !suspected : isNew && id === targetId)
+    )
+      return [];
+    const why = templated(isNew ? phrase('reported since the patch: {0}') : phrase('still reported: {0}'), summary);
+    return [{ state: 'bad', of: 'symptom', why, isFinal: isNew }];
+  });
+}
+
+/** A fault of a dependency that the plan was not for. Only trusted evidence counts, so a forger cannot keep a bad change. */
+export function secondFaultOf({ cause }: Plan, goal: TrialGoal, scope: HealthScope): Statement | null {
+  const topology = scope.telemetry?.analysis.context?.topology ?? scope.topology;
+  const { changedIds, workingIds = [], before, onsetMs = scope.nowMs } = goal;
+  const explained = withAllCallers(topology, [...changedIds, ...servicesBehind(topology, cause.entity)]);
+  for (const id of withAllCallees(topology, [...changedIds, ...workingIds]).difference(explained)) {
+    // What was down while the service worked is not what it needs.
+    const hadReplicas = before.instancesOfWorkload.get(id)?.some((member) => goal.isRepair || isInstanceReady(member));
+    const { readings } = healthOf(scope, { runningIds: hadReplicas ? [id] : [], workingIds: [id], onsetMs });
+    // A dependency gets no requests because its caller is broken, not the other way round.
+    const fault = readings.find(
+      ({ state, why }) => state === 'bad' || (state === 'unknown' && why.code !== 'service-does-less'),
+    );
+    if (fault !== undefined)
+      return templated(phrase('a second fault hides the result, so the change is kept: {0}'), fault.why);
+  }
+  return null;
+}
+
+/** An instance that was down this long before a fault began is not waiting for its turn. */
+const oneOutageMs = 5 * minuteMs;
+
+/** Whether a plan brings back some instances while others that the same work needs are still down, and await their turn. */
+export function isPartOfRecovery(
+  plan: Plan,
+  { instanceIds = [], changedIds, onsetMs = 0 }: TrialGoal,
+  topology: Topology,
+  knowledge?: TrialKnowledge,
+): boolean {
+  if (knowledge === undefined || instanceIds.length === 0 || plan.proposal !== undefined) return false;
+  const related = withAllCallees(topology, [...withAllCallers(topology, changedIds)]);
+  const ownIds = knowledge.incidents.get(plan.incidentId)?.signalIds ?? [];
+  const withNeeds = (id: string) =>
+    [`instance/${id}`, ...entitiesRequiredBy(topology, { kind: 'instance', id })].filter((key) =>
+      key.startsWith('instance/'),
+    );
+  const needed = new Set(instanceIds.flatMap(withNeeds));
+  return knowledge.signals.values().some(({ id, kind, entity, trust, sinceMs }) => {
+    if (signalTraits[kind].instance !== 'down' || trust !== undefined || instanceIds.includes(entity.id)) return false;
+    if (sinceMs < onsetMs - oneOutageMs) return false;
+    return (
+      ownIds.includes(id) ||
+      servicesBehind(topology, entity).some((workloadId) => related.has(workloadId)) ||
+      withNeeds(entity.id).some((key) => needed.has(key))
+    );
+  });
+}

@@ -1,0 +1,124 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
+import { rejectedVersionsOf } from '../../../agent/knowledge/rejected-versions.ts';
+import { noIncident } from '../../../model/entity.ts';
+import type { Workload } from '../../../model/inventory.ts';
+import type { Slo } from '../../../model/slo.ts';
+import { incidentView } from '../../../views/incident.ts';
+import { type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
+
+const ask = readFileSync('examples/policies/ask.yaml', 'utf8');
+const objective = { direction: 'below', target: 0.99, windowMs: 604_800_000 } as const;
+const slos: Slo[] = [
+  { id: 'errors', entity: { kind: 'workload', id: 'api' }, metric: 'call.failures', bound: 0.05, ...objective },
+];
+
+const watch = (setup: StackSetup = {}) => new WatchedStack({ policy: ask, ...setup }).run(140);
+const api = ({ stack }: WatchedStack) => stack.workloads.get('api')!;
+
+function mark({ stack }: WatchedStack, id: string, change: Partial<Workload>): void {
+  stack.workloads.set(id, { ...stack.workloads.get(id)!, ...change });
+}
+
+function runUntilAction(watched: WatchedStack): void {
+  for (let seconds = 0; seconds < 300 && watched.actions.length === 0; seconds += 1) watched.run(1);
+  expect(watched.actions).toHaveLength(1);
+}
+
+function order({ shell }: WatchedStack, action: string, target: string): void {
+  const proposal = { steps: [{ action, target, value: null }], clears: null, reason: null };
+  const command = { type: 'propose', incidentId: noIncident, origin: 'person', dryRun: false, proposal } as const;
+  shell.submit({ idempotencyKey: action, person: { id: 'token:local', via: 'cli' }, command }, () => {});
+}
+
+describe('a release that fails every request', () => {
+  test.each([
+    ['control: nothing else happens', false],
+    ['Redis freezes for 11 minutes after the rollback', true],
+  ])('stays rolled back (%s)', (_, freezes) => {
+    const watched = watch({ slos });
+    watched.stack.deploy('api', 'failing');
+    runUntilAction(watched);
+    watched.run(20);
+    if (freezes) watched.stack.frozen.add('redis');
+    watched.run(660).stack.frozen.clear();
+    expect(api(watched.run(600)).version, JSON.stringify(watched.summary())).toBe('v1');
+  });
+
+  test('is not deployed again by "roll back api"', () => {
+    const watched = watch();
+    watched.stack.deploy('api', 'failing');
+    expect(api(watched.run(420)).version).toBe('v1');
+    order(watched, 'workload.rollback', 'workload/api');
+    const deployed = api(watched.run(30)).version;
+    expect(deployed, JSON.stringify({ ...watched.run(600).summary(), atEnd: api(watched).version })).toBe('v1');
+  });
+
+  test('is not deployed again when the rollback fails', () => {
+    const watched = watch();
+    watched.stack.deploy('api', 'failing');
+    runUntilAction(watched);
+    watched.stack.isApiBroken = true;
+    expect(watched.run(180).summary().outcomes).toEqual(['failed']);
+    expect(api(watched.run(600)).version).toBe('v1');
+  });
+
+  test('is passed over by "roll back api" after a second bad release', () => {
+    const watched = watch({ approvesAfterMs: 1e9 });
+    watched.stack.deploy('api', 'failing');
+    watched.run(120).stack.deploy('api', 'slow');
+    order(watched.run(20), 'workload.rollback', 'workload/api');
+    const { plan } = [...watched.run(6).shell.agent.knowledge.decisions.values()].findLast(
+      ({ plan }) => plan.proposal,
+    )!;
+    expect(plan.steps[0]?.action.params).toEqual({ toVersion: 'v1' });
+  });
+
+  test('is forgiven once it has run well', () => {
+    const watched = watch();
+    const rejected = () => [...rejectedVersionsOf(watched.shell.agent.knowledge, 'api').keys()];
+    watched.stack.deploy('api', 'v2');
+    watched.stack.isApiBroken = true;
+    runUntilAction(watched);
+    watched.stack.isApiBroken = false;
+    watched.run(420).stack.deploy('api', 'v2');
+    expect([watched.run(300).summary().outcomes, rejected()]).toEqual([['succeeded'], ['v2']]);
+    watched.stack.deploy('api', 'v3');
+    order(watched.run(660), 'workload.rollback', 'workload/api');
+    expect([api(watched.run(30)).version, rejected()]).toEqual(['v2', ['v3']]);
+  });
+
+  test.each([
+    ['the agent', 3_000, { action: 'workload.rollback', by: 'agent' }],
+    ['an operator', 1e9, { action: 'deploy', by: 'person' }],
+  ])('is a trial on record, and a bad version, when %s takes it back', (_, approvesAfterMs, trial) => {
+    const watched = watch({ approvesAfterMs });
+    watched.stack.deploy('api', 'failing');
+    if (api(watched.run(150)).version !== 'v1') watched.stack.deploy('api', 'v1');
+    const knowledge = createKnowledge();
+    for (const record of watched.run(420).records) applyRecordToKnowledge(knowledge, record);
+    const trials = [...knowledge.incidents.keys()].flatMap(
+      (id) => incidentView(knowledge, id, watched.kernel.nowMs())?.trials,
+    );
+    expect(trials).toMatchObject([{ ...trial, target: expect.stringContaining('api'), result: 'succeeded' }]);
+    expect(rejectedVersionsOf(knowledge, 'api').get('failing')).toMatchObject({ standing: 'bad', fallback: 'v1' });
+  });
+});
+
+test.each([
+  ['control: its metrics go on', false],
+  ['its metrics stop', true],
+])('an action after which the API still fails every request has not succeeded (%s)', (_, stops) => {
+  let isSilent = false;
+  const watched = watch({
+    policy: ask.replace('actions: ["*"]', 'actions: ["*", custom.reload]'),
+    actions: [{ name: 'reload', workload: 'api', signal: 'SIGHUP', effects: [] }],
+    tamper: (_source, sent) => sent.filter((seen) => !(isSilent && seen.kind === 'metric' && seen.entity.id === 'api')),
+  });
+  mark(watched, 'api', { version: 'failing' });
+  order(watched.run(150), 'custom.reload', 'api');
+  runUntilAction(watched);
+  isSilent = stops;
+  expect(watched.run(420).summary().outcomes).toEqual([expect.stringMatching(/failed|inconclusive/)]);
+});
