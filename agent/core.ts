@@ -1,4 +1,5 @@
 import type { Action } from '../model/action.ts';
+import type { PreflightResult } from '../model/action-answer.ts';
 import type { ClusterSnapshot } from '../model/cluster-snapshot.ts';
 import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';
@@ -59,6 +60,7 @@ export type CoreInput =
    */
   | { readonly type: 'intent-kept'; readonly action: Action; readonly timeoutMs: number }
   | { readonly type: 'rehearsed'; readonly requestId: string; readonly rehearsals: readonly Rehearsal[] }
+  | { readonly type: 'preflighted'; readonly key: string; readonly result: PreflightResult }
   | { readonly type: 'patch-previewed'; readonly requestId: string; readonly preview: PatchPreview }
   | { readonly type: 'advised'; readonly decisionId: DecisionId; readonly answer: LanguageModelResponse }
   | { readonly type: 'drafted'; readonly requestId: string; readonly answer: LanguageModelResponse }
@@ -88,6 +90,12 @@ export interface PolicyReload extends Pick<ControlRecord, 'rejectedFile'> {
   readonly problem: string | null;
 }
 
+/** What it takes to call an actuator. */
+export type AddressedAction = Pick<
+  Action,
+  'id' | 'incidentId' | 'spec' | 'epoch' | 'integration' | 'knownAs' | 'generation' | 'startedAtMs' | 'unavailableMax'
+>;
+
 /** I/O that the control loop asks for. `AgentShell` performs it and passes the result back as a `CoreInput`. */
 export type CoreRequest =
   | {
@@ -105,6 +113,7 @@ export type CoreRequest =
    */
   | { readonly type: 'send'; readonly action: Action; readonly timeoutMs: number }
   | { readonly type: 'read-back'; readonly action: Action; readonly timeoutMs: number }
+  | { readonly type: 'preflight'; readonly key: string; readonly action: AddressedAction; readonly timeoutMs: number }
   /** Candidate plans for one decision, and the snapshot from which the twin is built. */
   | {
       readonly type: 'rehearse';

@@ -28,6 +28,7 @@ import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
 import { expireEntities } from './expire-entities.ts';
 import { planGiveBacks } from './give-back/plan-give-backs.ts';
 import { requestApproval, withdrawApproval } from './guard/approvals.ts';
+import { awaitPreflight, hasFaultEnded, refreshApproval } from './guard/asking.ts';
 import { decideVerdictWithoutHints } from './guard/decide.ts';
 import {
   applyEmergencyStop,
@@ -37,7 +38,6 @@ import {
   failedChecksOfPlan,
   hasVerdictChanged,
   newlyOpenedBreakerRecords,
-  refreshApproval,
 } from './guard/guard.ts';
 import { detectManualChanges } from './guard/manual-changes.ts';
 import { recordIncidentStates } from './incident-states.ts';
@@ -123,6 +123,9 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
       case 'rehearsed':
         storeTwinAnswer(agent, input);
         break;
+      case 'preflighted':
+        agent.guard.preflights.receive(input.key, input.result);
+        break;
       case 'inferred':
         agent.analysis.own.receive(input);
         break;
@@ -149,6 +152,7 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
         input satisfies never;
     }
   }
+  agent.guard.preflights.refresh(agent.monitor, agent.knowledge, log, nowMs);
   ingestCallMetrics(agent.monitor, nowMs);
   log.note(
     ...patchExposureRecords(
@@ -221,6 +225,8 @@ function evaluateDecision(agent: AgentState, log: StepLog, decision: Decision, n
   refreshApproval(agent, log, decision, nowMs);
   const bare = evaluatePlan(agent, decision.plan, 'apply', nowMs, undefined, decideVerdictWithoutHints);
   if (bare === null) return;
+  const wouldAsk = bare.effect === 'ask' && decision.approval === null && !agent.options.shadows;
+  if (wouldAsk && awaitPreflight(agent, log, decision.plan, nowMs)) return;
   if (!decision.plan.proposal) agent.planner.byIncident.get(decision.plan.incidentId)?.pace.wakeFor(bare, decision);
   // The hints cost several more evaluations, and are only read from the journal.
   const hasChanged = hasVerdictChanged(decision, bare);
@@ -233,7 +239,7 @@ function evaluateDecision(agent: AgentState, log: StepLog, decision: Decision, n
     const context = executionContext(agent, decision, nowMs);
     addExecutorResult(agent, log, beginExecution(agent.executions, plan, verdict, context), nowMs);
   } else if (approval === null) {
-    if (verdict.effect === 'ask') log.note(requestApproval(plan, verdict, nowMs));
+    if (wouldAsk && !hasFaultEnded(agent, plan)) log.note(requestApproval(plan, verdict, nowMs));
   } else if (approval.state === 'approved' && actions.size === 0) {
     // If the guard asks again, the policy has changed and this approval no longer satisfies it.
     if (verdict.effect === 'ask' || nowMs - approval.atMs >= approval.need.expiresMs)

@@ -1,4 +1,4 @@
-import type { EngineActionResponse } from '../model/action-answer.ts';
+import type { EngineActionResponse, PreflightResult } from '../model/action-answer.ts';
 import type { ActionName, ActionSpec } from '../model/actions.ts';
 import type { ClusterSnapshot } from '../model/cluster-snapshot.ts';
 import type { InstanceCommand } from '../model/custom-action.ts';
@@ -169,6 +169,8 @@ export interface Actuator {
    * when the call was journalled, just before it was sent.
    */
   readBack(call: ActionCall, intendedAtMs: number, done: (answer: EngineActionResponse) => void): void;
+  /** Runs the checks of `apply`, and changes nothing. */
+  readonly preflight?: ((call: ActionCall, done: (result: PreflightResult) => void) => void) | undefined;
   /** Removes temporary settings that finished calls have left, also a predecessor's. Called on every tick. */
   readonly cleanUp?: ((report: (problem: string) => void) => void) | undefined;
   /** Dry-runs a patch and changes nothing. Its target is in the collector's inventory before `done` is called. */

@@ -8,7 +8,7 @@ import { type Statement, statement } from '../model/statement.ts';
 import type { AgentState } from './agent-state.ts';
 import { commandIdempotencyKey } from './commands.ts';
 import type { ActiveAlertNotification, AgentNotification, CoreInput, CoreRequest } from './core.ts';
-import { cleanUpAfterActions, performAction, readBackAction, sendAction } from './execute/act.ts';
+import { cleanUpAfterActions, performAction, preflightAction, readBackAction, sendAction } from './execute/act.ts';
 import { trustLevelOfIntegration } from './integration.ts';
 import { applyRecordToKnowledge } from './knowledge/knowledge.ts';
 import { redactText } from './knowledge/redact.ts';
@@ -135,6 +135,7 @@ class PortShell implements AgentShell {
     this.agent = agent;
     this.#ports = ports;
     this.#options = options;
+    agent.guard.preflights.engines = ports.actuators.filter(({ preflight }) => preflight);
     this.#outbox = agent.options.shadows
       ? null
       : new NotificationOutbox({
@@ -302,6 +303,11 @@ class PortShell implements AgentShell {
         return;
       case 'read-back':
         readBackAction(request.action, request.timeoutMs, this.#actionPorts(), this.#answerTo(request.action.id));
+        return;
+      case 'preflight':
+        preflightAction(request.action, request.timeoutMs, ports.actuators, (result) =>
+          this.push({ type: 'preflighted', key: request.key, result }),
+        );
         return;
       case 'rehearse': {
         const { requestId, plans, picture } = request;

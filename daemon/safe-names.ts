@@ -210,6 +210,13 @@ function safeActuator(names: SecretPseudonymizer, inner: Actuator): Actuator {
       if (revealed !== null) inner.apply(revealed, done);
       else queueMicrotask(() => done(refusedActionResponse(unknownTargetDetail)));
     },
+    preflight:
+      inner.preflight &&
+      ((call, done) => {
+        const revealed = revealCall(call);
+        if (revealed !== null) inner.preflight?.(revealed, (result) => done(names.hide(result)));
+        else queueMicrotask(() => done({ status: 'unknown', detail: unknownTargetDetail }));
+      }),
     // Only the object's name is revealed: a pseudonym in a value must not write its secret into the cluster.
     previewPatch:
       inner.previewPatch &&

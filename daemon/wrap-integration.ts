@@ -120,6 +120,7 @@ export function wrapActuator(
     actions: new Set(actions),
     // Do not catch exceptions from `apply`. The request may already have been sent, so the executor must handle them.
     apply: (call, done) => inner.apply(ids?.called(call) ?? call, done),
+    preflight: inner.preflight && ((call, done) => inner.preflight?.(ids?.called(call) ?? call, done)),
     cleanUp: inner.cleanUp,
     previewPatch:
       inner.previewPatch &&
@@ -151,12 +152,13 @@ export function exceptionCatchingTimer(timer: Timer, onProblem: (problem: string
 
 /** Passes each call to whichever instance of an integration is open at the time. */
 export function replaceableActuator(current: () => Actuator): Actuator {
-  const { name, actions, previewPatch, cleanUp } = current();
+  const { name, actions, preflight, previewPatch, cleanUp } = current();
   return {
     name,
     actions,
     apply: (...given) => current().apply(...given),
     readBack: (...given) => current().readBack(...given),
+    preflight: preflight && ((...given) => current().preflight?.(...given)),
     cleanUp: cleanUp && ((report) => current().cleanUp?.(report)),
     previewPatch: previewPatch && ((...given) => current().previewPatch!(...given)),
   };

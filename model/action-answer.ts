@@ -22,6 +22,11 @@ export type EngineActionResponse<Detail = string> =
   /** The action may or may not have taken effect. */
   | { readonly status: 'unknown'; readonly detail: Detail; readonly evidence?: readonly string[] };
 
+/** An engine's answer to whether it would take an action now. `unknown`: it could not tell. */
+export type PreflightResult =
+  | { readonly status: 'possible' }
+  | { readonly status: 'refused' | 'unknown'; readonly detail: string };
+
 export const okActionResponse = (detail: string): EngineActionResponse => ({ status: 'ok', detail });
 export const refusedActionResponse = (detail: string): EngineActionResponse => ({ status: 'refused', detail });
 export const partialActionResponse = (detail: string): EngineActionResponse => ({ status: 'partial', detail });

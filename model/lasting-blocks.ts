@@ -9,6 +9,7 @@ const fundamental: ReadonlySet<ReasonCode | null> = new Set([
   'GUARD_INVENTORY_COLLAPSED',
   'GUARD_UNKNOWN_TARGET',
   'GUARD_UNSUPPORTED_ACTION',
+  'GUARD_PREFLIGHT',
 ] as const);
 
 type FailedCheck = Pick<GuardCheck, 'name' | 'code' | 'effect' | 'retryAfterMs'>;

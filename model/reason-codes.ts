@@ -12,6 +12,7 @@ export const reasonCodes = {
   GUARD_EMPTY_TARGETS: phrase('the plan names no target, or the same one twice'),
   GUARD_UNKNOWN_TARGET: phrase('the target is not in the inventory'),
   GUARD_UNSUPPORTED_ACTION: phrase('no integration supports this action on its target'),
+  GUARD_PREFLIGHT: phrase('the engine would refuse a step'),
   GUARD_INVALID_PARAMETERS: phrase('the parameters are outside the limits of the action catalogue'),
   GUARD_INVENTORY_COLLAPSED: phrase('the inventory is empty or has shrunk too much to be trusted'),
   GUARD_DATA_STALE: phrase('the data is too old'),

@@ -1,8 +1,9 @@
 import type { Action } from '../../model/action.ts';
+import type { PreflightResult } from '../../model/action-answer.ts';
 import type { ReasonCode } from '../../model/reason-codes.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
-import type { ActionCallResult } from '../core.ts';
+import type { ActionCallResult, AddressedAction } from '../core.ts';
 import { toSourceIds } from '../monitor/aliases.ts';
 import { mapActionCallIds } from '../monitor/rename.ts';
 import type { ActionCall, Actuator, Clock, Journal, KillSwitch, Lease } from '../ports.ts';
@@ -84,6 +85,20 @@ export function readBackAction(
   actuator.readBack({ ...callOf(action, timeoutMs), mayWithdraw: mayWrite(ports) }, action.atMs, done);
 }
 
+/** Asks the engine whether it would take an action. That changes nothing, so it needs no lease. */
+export function preflightAction(
+  action: AddressedAction,
+  timeoutMs: number,
+  actuators: readonly Actuator[],
+  done: (result: PreflightResult) => void,
+): void {
+  try {
+    actuatorFor(action, actuators)?.preflight?.(callOf(action, timeoutMs), done);
+  } catch (error) {
+    done({ status: 'unknown', detail: (error as Error).message });
+  }
+}
+
 /** Lets the actuators remove the temporary settings of finished calls. That completes those calls, in any epoch. */
 export function cleanUpAfterActions(ports: ActionPorts, onProblem: (source: string, problem: string) => void): void {
   for (const { name, cleanUp } of ports.actuators)
@@ -108,7 +123,7 @@ function callActuator(
   }
 }
 
-function callOf(action: Action, timeoutMs: number): ActionCall {
+function callOf(action: AddressedAction, timeoutMs: number): ActionCall {
   const { id, incidentId, spec, epoch, generation, startedAtMs, knownAs, unavailableMax } = action;
   const pace = unavailableMax !== undefined && { unavailableMax };
   const call = { actionId: id, incidentId, spec, epoch, generation, startedAtMs, timeoutMs, ...pace };
@@ -119,7 +134,7 @@ function callOf(action: Action, timeoutMs: number): ActionCall {
  * Finds the actuator of the action's integration. Actions in older journals name no integration, so they match on
  * action type alone.
  */
-function actuatorFor({ integration, spec }: Action, actuators: readonly Actuator[]): Actuator | undefined {
+function actuatorFor({ integration, spec }: AddressedAction, actuators: readonly Actuator[]): Actuator | undefined {
   return actuators.find(
     ({ name, actions }) => actions.has(spec.name) && (integration === undefined || name === integration),
   );

@@ -3,6 +3,7 @@ import type { OutstandingChange } from '../../model/outstanding-change.ts';
 import { templated } from '../../model/statement.ts';
 import { hourMs } from '../../model/time.ts';
 import { withdrawApproval } from '../guard/approvals.ts';
+import { awaitPreflight } from '../guard/asking.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 import { changeKeyOf, outstandingChanges } from '../knowledge/outstanding.ts';
 import { hasInventory } from '../monitor/monitor.ts';
@@ -50,6 +51,7 @@ export function* planGiveBacks(agent: AgentStateForGiveBack, log: StepLog, nowMs
         log.note(changeControlRecord('change-reviewed', change, nowMs, next.why, { endsBy: next.endsBy }));
       continue;
     }
+    if (awaitPreflight(agent, log, next, nowMs)) continue;
     log.note(next);
     const decision = knowledge.decisions.get(next.decisionId)!;
     yield decision;

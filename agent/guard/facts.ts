@@ -1,3 +1,4 @@
+import type { PreflightResult } from '../../model/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { Approval } from '../../model/approval.ts';
 import type { Condition } from '../../model/condition.ts';
@@ -88,6 +89,8 @@ export interface ClusterFacts {
   readonly someoneCanAnswer: boolean;
   /** Whether some integration can perform the action on its target. */
   readonly canBeDone: (action: ActionSpec) => boolean;
+  /** What its engine has said about an action; undefined if it was not asked, or the plan has started. */
+  readonly preflightOf?: (action: ActionSpec) => PreflightResult | undefined;
   /** Unreachable integrations that might veto a plan; absent if all are reachable. */
   readonly silences?: readonly UnreachableIntegration[];
   /**

@@ -26,7 +26,7 @@ import { teamDeclaredSlos } from '../monitor/domains.ts';
 import { withAliasedHolds } from '../monitor/find-entities.ts';
 import { pullRequestOf } from '../monitor/inventory-index.ts';
 import { isInstanceListExpectedEmpty } from '../monitor/match-members.ts';
-import { hasInventory, isSourceSilent, type Monitor } from '../monitor/monitor.ts';
+import { isSourceSilent, type Monitor } from '../monitor/monitor.ts';
 import { executingIntegrationOf } from '../monitor/owners.ts';
 import { unmatchedMembers } from '../monitor/unmatched-members.ts';
 import { findUnreachableIntegrations } from '../monitor/unreachable-integrations.ts';
@@ -37,16 +37,15 @@ import { policyHashOf } from '../policy/policy-reader.ts';
 import { severityWithoutIncident } from '../policy/selector.ts';
 import type { LeaseGrant } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
-import { expireApproval, withdrawApproval } from './approvals.ts';
 import { decideVerdict, decideVerdictWithoutHints } from './decide.ts';
 import type { ClusterFacts } from './facts.ts';
 import { suspectNodesOf } from './faulty-nodes.ts';
-import { describeFootprintChange } from './footprint.ts';
 import { nodeSourceFacts, onlyAwaitsNodes } from './limits/nodes.ts';
 import { rolloutFacts } from './limits/patching.ts';
 import { openSev1s } from './limits/rolling-restart.ts';
 import { lessAutonomousMode } from './limits/trust.ts';
 import { activeLimitOverrides } from './overrides.ts';
+import { Preflights } from './preflights.ts';
 import type { ReplicaHistory } from './replica-history.ts';
 import { containmentFacts, entitiesUnderInvestigation } from './security-facts.ts';
 import { onlyRestoresCapacity } from './waivers.ts';
@@ -69,6 +68,7 @@ export interface Guard {
   /** Events that were already checked for manual changes. */
   readonly eventsChecked: WeakSet<ClusterEvent>;
   readonly replicas: ReplicaHistory;
+  readonly preflights: Preflights;
 }
 
 export function createGuard(policy: Policy): Guard {
@@ -79,6 +79,7 @@ export function createGuard(policy: Policy): Guard {
     factsRead: new Map(),
     eventsChecked: new WeakSet(),
     replicas: { ranSeveral: new Set<string>(), seen: null },
+    preflights: new Preflights(),
   };
   return { policy, mode: policy.mode, platformLimits: '', ...nothingYet };
 }
@@ -188,6 +189,8 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     underInvestigation: entitiesUnderInvestigation(raised, inventory),
     raisedConditions: raised.flatMap(({ condition }) => condition ?? []),
     canBeDone: (action) => executingIntegrationOf(monitor, action) !== null,
+    preflightOf: (action) =>
+      agent.executions.has(plan.decisionId) ? undefined : agent.guard.preflights.resultOf(monitor, action),
     ...breakers(agent),
     ...rolloutFacts(knowledge, plan),
     ...(inventory.nodeGroups && nodeSourceFacts(monitor, unreachableSourceNames(agent, plan, nowMs))),
@@ -318,19 +321,6 @@ export function newlyOpenedBreakerRecords(
     const about = { entity, decisionId: plan.decisionId, incidentId: plan.incidentId };
     return [{ ...createControlRecord('breaker-opened', nowMs, check.why), ...about }];
   });
-}
-
-/**
- * Expires an unanswered approval request, or withdraws it if the cluster state that the plan depends on has changed.
- */
-export function refreshApproval(agent: AgentStateForGuard, log: StepLog, decision: Decision, nowMs: number): void {
-  const { approval } = decision;
-  const { inventory } = agent.monitor;
-  if (approval === null || inventory === null) return;
-  const change = hasInventory(agent.monitor) ? describeFootprintChange(decision.plan.footprint, inventory) : null;
-  const why = change ?? decision.verdict?.checks.find(({ code }) => code === 'GUARD_NEW_CONSEQUENCE')?.why;
-  const next = why === undefined ? expireApproval(approval, nowMs) : withdrawApproval(approval, nowMs, why);
-  if (next !== approval) log.note(next);
 }
 
 /**

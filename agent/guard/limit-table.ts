@@ -17,6 +17,7 @@ import { checkNodeClaims } from './limits/node-claims.ts';
 import { checkNodeGroups } from './limits/nodes.ts';
 import { checkManualChange, checkOperatorHolds } from './limits/operator-activity.ts';
 import { checkPatching } from './limits/patching.ts';
+import { checkPreflights } from './limits/preflight.ts';
 import { checkDue, checkSecondReplica, checkVolumeMax } from './limits/prevention.ts';
 import { checkAutomatedProposal, checkGraphRehearsal } from './limits/proposals.ts';
 import { checkQuorum } from './limits/quorum.ts';
@@ -86,6 +87,7 @@ export const limitTable: readonly Limit[] = [
   { name: 'declaration', check: checkDeclarations, binds: everything, ownPolicyOnly: true },
   { name: 'unknownResult', check: checkUnknownResults, binds: newChanges, ownPolicyOnly: true },
   { name: 'supportedActions', check: checkActionsSupported, binds: everything },
+  { name: 'preflight', check: checkPreflights, binds: newChanges, ownPolicyOnly: true },
   { name: 'freshFacts', check: checkFreshFacts, binds: everything },
   { name: 'limits.dataAge', check: checkDataAge, binds: everything },
   { name: 'agreement', check: checkDataSourcesAgree, binds: everything },

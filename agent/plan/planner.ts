@@ -4,7 +4,9 @@ import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { CoreInput } from '../core.ts';
 import { supersedeApproval } from '../guard/approvals.ts';
+import { awaitPreflight, engineRefusalOf, hasFaultEnded } from '../guard/asking.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
+import { isEngineRefusal } from '../guard/limits/preflight.ts';
 import { rememberReplicaCounts } from '../guard/replica-history.ts';
 import { actionHistory } from '../knowledge/action-history.ts';
 import { urgentExhaustionsOf } from '../knowledge/exhaustions.ts';
@@ -114,6 +116,7 @@ function proposeFor(
   const diagnosis = agent.knowledge.diagnoses.get(incident.id);
   if (diagnosis === undefined || !hasInventory(agent.monitor)) return;
   const last = currentDecision(agent.knowledge, planning);
+  if (last?.approval?.state === 'withdrawn' && last.outcome === null && hasFaultEnded(agent, last.plan)) return;
   // Plan nothing while the incident has no active signal, because its diagnosis is stale.
   const all = incident.pendingRecovery ? [] : draftsFor(agent, incident, diagnosis, nowMs);
   const drafts = draftsAllowedAfterLastPlan(agent, viableDrafts(agent, all, nowMs), last, nowMs);
@@ -170,13 +173,13 @@ function plansOf(
 }
 
 /**
- * Whether a decision can still be executed. An approval request that has expired, did not name a consequence or
- * no longer suffices is repeated as a new decision.
+ * Whether a decision can still be executed. An approval request that has expired, did not name a consequence, no
+ * longer suffices or had become pointless is repeated as a new decision.
  */
 function isPending(decision: Decision | null): decision is Decision {
   if (decision === null || decision.outcome !== null) return false;
   const { state, why } = decision.approval ?? {};
-  return state !== 'expired' && why?.code !== 'new-consequence' && why?.code !== 'approval-unused';
+  return state !== 'expired' && !['new-consequence', 'approval-unused', 'request-pointless'].includes(why?.code ?? '');
 }
 
 /**
@@ -213,15 +216,23 @@ function adopt(
   const incident = agent.knowledge.incidents.get(planning.incidentId)!;
   const canPage = canPlanPage(agent, incident, nowMs);
   const refused = unapprovedPlans(agent, planning, nowMs);
-  const whole = candidatesOf(agent, all, refused, canPage).slice(0, rehearses ? undefined : 1);
-  const smaller = rehearses ? whole.flatMap((plan) => smallerSizesOf(agent, plan)) : [];
+  // The current plan stays until the engine's reason is in the journal. Without an alternative, it stays on the screen.
+  const isFeasible = (plan: Plan) =>
+    (plan === current?.plan && !current.verdict?.checks.some(isEngineRefusal)) || !engineRefusalOf(agent, plan, nowMs);
+  const feasible = candidatesOf(agent, all.filter(isFeasible), refused, canPage);
+  const candidatePlans = feasible.length > 0 ? feasible : candidatesOf(agent, all, refused, canPage);
+  const whole = candidatePlans.slice(0, rehearses ? undefined : 1);
+  const smaller = rehearses ? whole.flatMap((plan) => smallerSizesOf(agent, plan)).filter(isFeasible) : [];
   const plans = [
     ...whole,
     ...smaller.filter((plan) => !correctsScaleOut(agent, plan, nowMs) && !hasLoadJustJumped(agent, plan, nowMs)),
   ];
+  const isAsking = current?.approval?.state === 'requested';
   if (plans.length === 0) {
     if (!canPage && isPending(current) && isPageOnlyPlan(current.plan))
       dropCurrent(agent, log, planning, nowMs, statement('people-know'));
+    else if (isAsking && !isRequestAwaitingWarmUp(current, agent.monitor.beganAtMs, nowMs))
+      dropCurrent(agent, log, planning, nowMs, statement('no-playbook-fits'));
     return;
   }
   const considered = plans.map((plan) => plan.planHash).join(' ');
@@ -229,6 +240,9 @@ function adopt(
   const isUnchanged = planning.considered === considered || current?.plan.origin === 'model';
   const keepsCurrent = shouldKeepApprovalRequest(current, plans[0], nowMs) || (isUnchanged && plans.some(isCurrent));
   if (keepsCurrent && planning.preferred === null) return;
+  // An open request must not give way to a plan that turns out to be impossible.
+  if (isAsking && whole.filter((plan) => !isCurrent(plan) && awaitPreflight(agent, log, plan, nowMs)).length > 0)
+    return;
   const rehearsals = rehearses ? requestRehearsals(agent, log, planning, plans, considered, nowMs) : [];
   if (rehearsals === null) return;
   planning.pending = null;

@@ -59,6 +59,7 @@ export function surroundingsOf(agent: AgentStateForGuard, nowMs: number): unknow
     guard.mode,
     guard.stop,
     guard.platformLimits,
+    guard.preflights.answers,
     guard.lease?.epoch,
     knowledge.changes,
     monitor.inventory,

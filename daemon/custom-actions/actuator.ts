@@ -4,6 +4,8 @@ import { customActionDefinition } from '../../config/custom-action-definitions.t
 import { type CustomActionDeclaration, fillParameters } from '../../config/custom-actions.ts';
 import { withResolvedPaths } from '../../config/outbound.ts';
 import { actionDeduplicator } from '../../engines/shared/action-deduplicator.ts';
+import { type Preflight, preflightOf } from '../../engines/shared/preflight.ts';
+import type { PreflightResult } from '../../model/action-answer.ts';
 import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
 import { isCustomAction } from '../../model/actions.ts';
 import { sendDeclaredRequest } from './request.ts';
@@ -13,7 +15,7 @@ export interface CustomActuatorOptions {
   readonly name: string;
   readonly declarations: readonly CustomActionDeclaration[];
   /** Its own actuator, if that runs commands in instances. Without one, only requests are offered. */
-  readonly engine: Pick<Actuator, 'apply'> | undefined;
+  readonly engine: Pick<Actuator, 'apply' | 'preflight'> | undefined;
   readonly pathOf: (written: string) => string;
 }
 
@@ -29,6 +31,7 @@ export function customActuator(options: CustomActuatorOptions): Actuator {
       const run = () => perform(call, options).catch((error: Error) => unknownActionResponse(error.message));
       void once.run(call.actionId, run).then(done);
     },
+    preflight: preflightOf((call, preflight) => perform(call, options, preflight)),
     // A command leaves nothing to read back, so only the process that sent it can know its result.
     readBack({ actionId }, _intendedAtMs, done) {
       if (once.isInFlight(actionId))
@@ -41,6 +44,7 @@ export function customActuator(options: CustomActuatorOptions): Actuator {
 async function perform(
   call: ActionCall,
   { declarations, engine, pathOf }: CustomActuatorOptions,
+  preflight?: Preflight,
 ): Promise<EngineActionResponse> {
   const { spec } = call;
   const declaration = declarations.find(({ name }) => `custom.${name}` === spec.name);
@@ -52,10 +56,14 @@ async function perform(
   const { instances, timeoutMs } = definition;
   if (http !== undefined) {
     const body = fillParameters(http.body, (name) => spec.params.values[name]);
+    await preflight?.stopBeforeWrite();
     return sendDeclaredRequest({ ...withResolvedPaths(http, pathOf), body }, timeoutMs);
   }
   if (engine === undefined) return refusedActionResponse('the integration cannot run commands');
   const args = exec.map((word) => (typeof word === 'string' ? word : String(spec.params.values[word.param])));
   const command = { run: signal ? { signal } : { exec: args }, container, user, workdir, instances, timeoutMs };
-  return new Promise((resolve) => engine.apply({ ...call, command }, resolve));
+  if (!preflight) return new Promise((resolve) => engine.apply({ ...call, command }, resolve));
+  const check = engine.preflight ?? preflight.stopBeforeWrite;
+  const result = await new Promise<PreflightResult>((resolve) => check({ ...call, command }, resolve));
+  return result.status === 'possible' ? preflight.stopBeforeWrite() : result;
 }

@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { ActionCall, EngineActionResponse } from '../../agent/ports.ts';
 import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import type { Preflight } from '../shared/preflight.ts';
 import { dockerErrorMessage, dockerErrorStatus } from './client.ts';
 import {
   containerGenerationOf,
@@ -35,6 +36,8 @@ export interface DockerActionCall<Spec extends ActionCall['spec'] = ActionCall['
    * too.
    */
   readonly signal: AbortSignal;
+  /** Set if the call must change nothing, not even what the integration remembers. */
+  readonly preflight?: Preflight | undefined;
   /** Number of mutating requests sent so far. */
   readonly sent: { count: number };
 }

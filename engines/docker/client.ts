@@ -3,6 +3,7 @@ import type { DockerOptions } from 'dockerode';
 import type { ApiCallBudget } from '../../agent/ports.ts';
 import { t } from '../../model/messages/language.ts';
 import { callBudgetUsedUpMessage } from '../../net/rest-client.ts';
+import type { Preflight } from '../shared/preflight.ts';
 
 /** Where the Docker Engine listens. If absent, the client library uses `DOCKER_HOST` or `/var/run/docker.sock`. */
 export type DockerAddress = { readonly socketPath: string } | { readonly host: string; readonly port: number };
@@ -35,14 +36,34 @@ function exclusiveOptions(address: DockerAddress | undefined): DockerOptions | u
   return address && ({ ...unset, ca: undefined, cert: undefined, key: undefined, ...address } as DockerOptions);
 }
 
+interface Modem {
+  dial(options: { readonly method?: string }, done: (error: Error | null, body?: unknown) => void): void;
+}
+
 /** Makes a Docker client respect the API call limit, by wrapping `dial`, through which it sends every request. */
 function withBudget(docker: Docker, calls: ApiCallBudget | null): Docker {
   if (calls === null) return docker;
-  const modem = docker.modem as { dial: (options: unknown, done: (error: Error | null) => void) => void };
+  const modem = docker.modem as Modem;
   const dial = modem.dial.bind(modem);
   modem.dial = (options, done) => {
     if (calls.take(1)) dial(options, done);
     else queueMicrotask(() => done(new Error(callBudgetUsedUpMessage())));
+  };
+  return docker;
+}
+
+/** A client that sends only GET requests. Any other request ends the preflight. */
+export async function readOnlyDockerClient(address: DockerAddress | undefined, preflight: Preflight): Promise<Docker> {
+  const docker = await createLazyDockerClient(address)();
+  const modem = docker.modem as Modem;
+  const dial = modem.dial.bind(modem);
+  modem.dial = (options, done) => {
+    if (options.method !== 'GET') void preflight.stopBeforeWrite();
+    else
+      dial(options, (error, body) => {
+        if (error) preflight.noteFailure(dockerErrorStatus(error));
+        done(error, body);
+      });
   };
   return docker;
 }

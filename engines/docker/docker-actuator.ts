@@ -2,9 +2,10 @@ import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/por
 import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
+import { type Preflight, preflightOf } from '../shared/preflight.ts';
 import { type DockerActionCall, dockerErrorToActionResponse } from './action-call.ts';
 import { dockerActions } from './actions.ts';
-import { createLazyDockerClient, type DockerAddress, dockerErrorMessage } from './client.ts';
+import { createLazyDockerClient, type DockerAddress, dockerErrorMessage, readOnlyDockerClient } from './client.ts';
 import {
   readBackContainerNetwork,
   readBackContainerRestart,
@@ -51,8 +52,14 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
   const actions: ReadonlySet<ActionName> = new Set(dockerActions);
   const lastAddressOf = options.lastAddressOf ?? (() => null);
 
-  const open = async (call: ActionCall, notAfterMs: number, signal: AbortSignal): Promise<DockerActionCall> => ({
-    docker: await docker(),
+  const open = async (
+    call: ActionCall,
+    notAfterMs: number,
+    signal: AbortSignal,
+    preflight?: Preflight,
+  ): Promise<DockerActionCall> => ({
+    docker: await (preflight ? readOnlyDockerClient(options.address, preflight) : docker()),
+    preflight,
     label: options.label,
     actionId: call.actionId,
     spec: call.spec,
@@ -65,8 +72,8 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
     sent: { count: 0 },
   });
 
-  const execute = async (call: ActionCall): Promise<EngineActionResponse> => {
-    const opened = await open(call, Date.now() + call.timeoutMs, AbortSignal.timeout(call.timeoutMs));
+  const execute = async (call: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> => {
+    const opened = await open(call, Date.now() + call.timeoutMs, AbortSignal.timeout(call.timeoutMs), preflight);
     if (call.command)
       return runInContainers(opened, call.command).catch((error) => dockerErrorToActionResponse(error, opened));
     if (!isSupported(call.spec))
@@ -100,6 +107,7 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
     name: 'docker',
     actions,
     apply: (call, done) => void once.run(call.actionId, () => execute(call)).then(done),
+    preflight: preflightOf(execute),
     readBack: (call, intendedAtMs, done) => void readBackEffect(call, intendedAtMs).then(done),
   };
 }

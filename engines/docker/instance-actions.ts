@@ -57,6 +57,7 @@ export async function restartContainer(
   const isNew = call.startedAtMs !== undefined && call.startedAtMs !== parseDockerTimeMs(found.State.StartedAt);
   if (isNew && found.State.Status === 'running')
     return okActionResponse(`${containerInstanceIdOf(found)} already ${describe(found)}`);
+  await call.preflight?.stopBeforeWrite();
   if (was === 'stopped')
     await sendDockerMutation(call, () => container.start({ abortSignal: call.signal })).catch(ignoreDockerNotModified);
   else await call.lifecycles.whileRestarting(found, () => stopAndStart(call, found));

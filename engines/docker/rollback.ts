@@ -50,7 +50,9 @@ export async function rollBackContainers(
   if (isEngineActionResponse(own)) return own;
   const { toVersion } = call.spec.params;
   const outdated = own.filter((container) => containerVersionOf(container) !== toVersion);
-  const why = outdated.map((one) => whyNotReplaced(call, one, versions)).find((one) => one !== null);
+  const why = (await Promise.all(outdated.map((container) => whyNotReplaced(call, container, versions)))).find(
+    (reason) => reason !== null,
+  );
   const refusal = why === undefined ? refuseIfContainerTerminating(call, outdated) : refusedActionResponse(why);
   if (refusal !== null) return refusal;
   let last = own.findLast((container) => containerVersionOf(container) === toVersion)?.Id;
@@ -67,10 +69,7 @@ export async function rollBackContainers(
     if (!hasTime || (before !== null && !isHealthy(before)))
       return { status: 'partial', detail: `in progress: ${progress}`, resumable: true };
     const replaced = await replace(call, container, versions.templateOf(container, toVersion)!, desiredReplicasOf(own));
-    if (isEngineActionResponse(replaced))
-      return done > 0 && replaced.status === 'refused'
-        ? partialActionResponse(`${replaced.detail}; ${progress}`)
-        : replaced;
+    if (isEngineActionResponse(replaced)) return replaced;
     last = replaced.id;
   }
   return okActionResponse(`all ${own.length} containers of ${call.spec.target.id} are at ${toVersion}`);
@@ -81,11 +80,11 @@ export async function rollBackContainers(
  */
 const graceMsMax = 12_000;
 
-function whyNotReplaced(
+async function whyNotReplaced(
   call: RollbackCall,
   container: ContainerInspectInfo,
   versions: ContainerVersionHistory,
-): string | null {
+): Promise<string | null> {
   const id = containerInstanceIdOf(container);
   const template = versions.templateOf(container, call.spec.params.toVersion);
   if (template === undefined)
@@ -93,6 +92,8 @@ function whyNotReplaced(
   if (!isContainerReplaceable(container)) return `${id} has a stateful role or an anonymous volume`;
   if (container.HostConfig.AutoRemove) return `${id} is removed by the engine when it stops (--rm)`;
   if (graceMsOf(container) > graceMsMax) return `the stop timeout of ${id} is over ${graceMsMax / 1_000} s`;
+  if ((await call.docker.getImage(template.Image).inspect().catch(nullIfNotFound)) === null)
+    return `the earlier image of ${template.Config.Image} is no longer on this host; pull or build it, and deploy it yourself`;
   const why = containerInstanceIdOf(template) === id ? null : whyContainerNotClonable(template);
   return why === null ? null : `${id} cannot be cloned from ${containerInstanceIdOf(template)}: ${why}`;
 }
@@ -117,10 +118,6 @@ async function replace(
   template: ContainerInspectInfo,
   desired: number,
 ): Promise<{ readonly id: string } | EngineActionResponse> {
-  if ((await call.docker.getImage(template.Image).inspect().catch(nullIfNotFound)) === null)
-    return refusedActionResponse(
-      `the earlier image of ${template.Config.Image} is no longer on this host; pull or build it, and deploy it yourself`,
-    );
   const old = call.docker.getContainer(current.Id);
   const t = Math.ceil(graceMsOf(current) / 1_000);
   await sendDockerMutation(call, () => old.stop({ t, abortSignal: call.signal })).catch(ignoreDockerNotModified);

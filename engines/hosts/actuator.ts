@@ -1,7 +1,9 @@
 import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/ports.ts';
 import type { ActionName } from '../../model/actions.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
+import { preflightOf } from '../shared/preflight.ts';
 import type { HostActionHandler, RunningHostFeature } from './feature.ts';
+import { HostFailure } from './feature.ts';
 import { hostsSourceName } from './source.ts';
 
 const resultFromError =
@@ -34,6 +36,11 @@ export function hostsActuator(features: readonly RunningHostFeature[]): Actuator
     name: hostsSourceName,
     actions: new Set(handlers.keys()),
     apply: (call, done) => void once.run(call.actionId, () => apply(call)).then(done),
+    preflight: preflightOf((call, { stopBeforeWrite }) =>
+      prepare(call).then(stopBeforeWrite, (error) =>
+        resultFromError(error instanceof HostFailure ? 'unknown' : 'refused')(error),
+      ),
+    ),
     readBack: (call, intendedAtMs, done) =>
       void readBack(call, intendedAtMs).catch(resultFromError('unknown')).then(done),
   };

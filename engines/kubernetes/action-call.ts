@@ -1,6 +1,7 @@
 import type { ActionCall, EngineActionResponse } from '../../agent/ports.ts';
 import { partialActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
 import { KubeApiError, type KubeRequest, type KubernetesApi } from '../shared/kube-api.ts';
+import type { Preflight } from '../shared/preflight.ts';
 import { agentKubeFieldManagerName } from './field-authors.ts';
 import type { KubernetesObject } from './objects.ts';
 import type { KubeDriftTracker } from './sources/drift-tracker.ts';
@@ -11,6 +12,8 @@ export interface KubeActionCall<Spec extends ActionCall['spec'] = ActionCall['sp
   readonly api: KubernetesApi;
   readonly spec: Spec;
   readonly drifts?: KubeDriftTracker | undefined;
+  /** Set if the call must change nothing, not even what the integration remembers. */
+  readonly preflight?: Preflight | undefined;
   /** Deadline for sending requests, in Unix ms. After it, another agent process may have taken over as leader. */
   readonly notAfterMs: number;
   readonly signal: AbortSignal;

@@ -79,7 +79,9 @@ async function readWorkload(call: KubeActionCall): Promise<FetchedWorkload> {
     throw new ActionRefusedError(
       `${call.spec.target.id} is a StrimziPodSet, which only Strimzi changes: edit its Kafka, KafkaNodePool or KafkaConnect, and check that the Cluster Operator runs`,
     );
-  throw new ActionRefusedError(`no Deployment or StatefulSet ${call.spec.target.id} exists`);
+  throw new ActionRefusedError(
+    `no Deployment or StatefulSet ${call.spec.target.id} exists, and ${call.spec.name} supports no other kind`,
+  );
 }
 
 function asFound(autoscaler: HorizontalPodAutoscaler): FetchedKubeObject<HorizontalPodAutoscaler> {

@@ -1,6 +1,7 @@
 import { type OutboundSettings, pickOutboundSettings } from '../../config/outbound.ts';
 import { readSecretFile } from '../../net/files.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
+import type { Preflight } from '../shared/preflight.ts';
 
 export interface GitRepository extends OutboundSettings {
   /** Names of the Argo CD applications and Flux objects that sync from this repository. */
@@ -57,7 +58,7 @@ export class GitHostRejected extends Error {
 
 type Ask = <Answer>(method: string, path: string, body?: object) => Promise<Answer>;
 
-export function gitHostOf(repository: GitRepository, signal: AbortSignal): GitHost {
+export function gitHostOf(repository: GitRepository, signal: AbortSignal, preflight?: Preflight): GitHost {
   const { host, apiUrl, project, tokenFile } = repository;
   const root =
     host === 'github'
@@ -79,7 +80,17 @@ export function gitHostOf(repository: GitRepository, signal: AbortSignal): GitHo
     const detail = `${project} answered ${answer.status}: ${text.slice(0, 200)}`;
     throw answer.status < 500 ? new GitHostRejected(detail, answer.status) : new Error(detail);
   };
-  return (host === 'github' ? github : gitlab)(repository, ask);
+  return (host === 'github' ? github : gitlab)(repository, preflight ? readOnly(ask, preflight) : ask);
+}
+
+function readOnly(ask: Ask, preflight: Preflight): Ask {
+  return <Answer>(method: string, path: string) => {
+    if (method !== 'GET') return preflight.stopBeforeWrite();
+    return ask<Answer>(method, path).catch((error) => {
+      preflight.noteFailure(error instanceof GitHostRejected ? error.status : null);
+      throw error;
+    });
+  };
 }
 
 const query = (values: Readonly<Record<string, string>>): string => `?${new URLSearchParams(values)}`;

@@ -5,6 +5,7 @@ import type { AcceptedPatchPreview, PatchPreview, PatchRequest } from '../../mod
 import type { ResourceScope } from '../../model/revertible-change.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
+import { type Preflight, preflightOf } from '../shared/preflight.ts';
 import { type KubeActionCall, type KubeActionCallOf, kubeErrorToActionResponse } from './action-call.ts';
 import { applyKubeObjectEdit, readBackKubeObjectEdit } from './apply-edit.ts';
 import type { KubeClusterWatch } from './cluster-watch.ts';
@@ -17,6 +18,7 @@ import type { Pod } from './objects.ts';
 import { applyKubePatch, readBackKubePatch } from './patch/apply-patch.ts';
 import { patchRefusalOfError, previewKubePatch } from './patch/preview.ts';
 import { type KubernetesAction, kubernetesActions } from './permissions.ts';
+import { readOnlyKubeApi } from './read-only-api.ts';
 import { strategyRestorer } from './rollout/restore-strategies.ts';
 import { runInPods } from './run-command.ts';
 
@@ -37,25 +39,27 @@ type SupportedSpec = Extract<ActionSpec, { name: KubernetesAction }>;
 export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator {
   const once = actionDeduplicator();
 
-  const begin = async (call: ActionCall): Promise<KubeActionCall> => ({
+  const begin = async (call: ActionCall, preflight?: Preflight): Promise<KubeActionCall> => ({
     ...call,
-    api: await options.open(),
-    drifts: options.drifts,
+    api: preflight ? readOnlyKubeApi(await options.open(), preflight) : await options.open(),
+    drifts: preflight ? undefined : options.drifts,
+    preflight,
     notAfterMs: Date.now() + call.timeoutMs,
     signal: AbortSignal.timeout(call.timeoutMs),
     sent: { count: 0, isOpen: false },
   });
 
-  const apply = async (given: ActionCall): Promise<EngineActionResponse> => {
+  const apply = async (given: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> => {
     if (!given.command && !isSupported(given.spec))
       return refusedActionResponse(`the Kubernetes integration does not support ${given.spec.name}`);
     try {
-      const call = await begin(given);
+      const call = await begin(given, preflight);
       if (given.command) return await runInPods(call, given.command, options.watch?.()?.members() ?? []);
       return await perform(call as KubeActionCall<SupportedSpec>, options).catch((error) =>
         kubeErrorToActionResponse(error, call),
       );
     } catch (error) {
+      preflight?.noteFailure(null);
       return refusedActionResponse((error as Error).message);
     }
   };
@@ -75,6 +79,7 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
     name: 'kubernetes',
     actions: new Set(kubernetesActions),
     apply: (call, done) => void once.run(call.actionId, () => apply(call)).then(done),
+    preflight: preflightOf(apply),
     readBack: (call, intendedAtMs, done) => void readBack(call, intendedAtMs).then(done),
     cleanUp: strategyRestorer(() => options.watch?.()?.objects(), begin, options.pullRequests),
     previewPatch: (request, done) => void preview(request, options).catch(patchRefusalOfError).then(done),
@@ -108,7 +113,8 @@ function scopeOf({ target, patch }: Pick<AcceptedPatchPreview, 'target' | 'patch
 /** The values are noted first, so that an agent that restarts during the write can still verify them. */
 function patchObject(call: KubeActionCallOf<'resource.patch'>, options: KubernetesActuatorOptions) {
   const [{ target }, { patch }, known] = [call.spec, call.spec.params, knownCluster(options)];
-  options.watch?.()?.addPatchTarget(scopeOf({ target, patch }), { object: patch.object, diff: patch.diff });
+  if (!call.preflight)
+    options.watch?.()?.addPatchTarget(scopeOf({ target, patch }), { object: patch.object, diff: patch.diff });
   return applyKubePatch({ ...call, ...known }, options.pullRequests);
 }
 

@@ -59,7 +59,7 @@ export class PullRequestTracker {
    * @throws Error with the reason why it cannot be proposed
    */
   async open(call: KubeActionCall, edit: KubeObjectEdit, owner: ReconcilingOwner): Promise<string> {
-    const gitHost = this.#requiredForgeOf(owner, call.signal);
+    const gitHost = this.#requiredForgeOf(owner, call);
     const known = await this.find(call, edit, owner);
     if (known !== null) return known;
     const file = await editedFile(gitHost, edit);
@@ -77,7 +77,7 @@ export class PullRequestTracker {
   /** Why an edit could not be proposed; null if it could. It only reads the repository. */
   async whyNotProposable(edit: ManifestEdit, owner: ReconcilingOwner, signal: AbortSignal): Promise<string | null> {
     try {
-      await editedFile(this.#requiredForgeOf(owner, signal), edit);
+      await editedFile(this.#requiredForgeOf(owner, { signal }), edit);
       return null;
     } catch (error) {
       return (error as Error).message;
@@ -86,8 +86,9 @@ export class PullRequestTracker {
 
   /** The URL of the pull request for this edit, if there is one. */
   async find(call: KubeActionCall, edit: KubeObjectEdit, owner: ReconcilingOwner): Promise<string | null> {
-    const request = await this.#forgeOf(owner.name, call.signal)?.requestOf(branchOf(edit));
-    return request === undefined ? null : this.#await(call, edit, owner, request);
+    const request = await this.#forgeOf(owner.name, call)?.requestOf(branchOf(edit));
+    if (request === undefined) return null;
+    return call.preflight ? request.url : this.#await(call, edit, owner, request);
   }
 
   /**
@@ -107,7 +108,7 @@ export class PullRequestTracker {
     const signal = AbortSignal.timeout(10_000);
     const { object } = await fetchKubeObject({ api, signal }, one.path);
     if (fieldsNotAtDesiredValue(object, one.fields).length === 0) return this.#replace(one.actionId, null);
-    const { state = 'closed' } = (await this.#forgeOf(one.owner, signal)?.requestOf(one.branch)) ?? {};
+    const { state = 'closed' } = (await this.#forgeOf(one.owner, { signal })?.requestOf(one.branch)) ?? {};
     if (state !== one.state) this.#replace(one.actionId, { ...one, state });
   }
 
@@ -144,16 +145,16 @@ export class PullRequestTracker {
     this.#ports.store.write(this.#awaited);
   }
 
-  #requiredForgeOf({ kind, name }: ReconcilingOwner, signal: AbortSignal): GitHost {
+  #requiredForgeOf({ kind, name }: ReconcilingOwner, access: GitAccess): GitHost {
     if (kind === 'operator') throw new Error('the matching field of its custom resource is unknown');
-    const gitHost = this.#forgeOf(name, signal);
+    const gitHost = this.#forgeOf(name, access);
     if (gitHost === null) throw new Error('no repository is configured for it');
     return gitHost;
   }
 
-  #forgeOf(owner: string, signal: AbortSignal): GitHost | null {
+  #forgeOf(owner: string, { signal, preflight }: GitAccess): GitHost | null {
     const repository = this.#repositories.find(({ owns }) => owns.includes(owner));
-    return repository === undefined ? null : gitHostOf(repository, signal);
+    return repository === undefined ? null : gitHostOf(repository, signal, preflight);
   }
 }
 
@@ -165,6 +166,7 @@ function branchOf({ object: { metadata, spec }, fields }: KubeObjectEdit): strin
   return `homeostat/${metadata.name}-${hash('sha256', what).slice(0, 10)}`;
 }
 
+type GitAccess = Pick<KubeActionCall, 'signal' | 'preflight'>;
 type ManifestEdit = Pick<KubeObjectEdit, 'object' | 'fields'>;
 
 async function editedFile(gitHost: GitHost, edit: ManifestEdit): Promise<RepositoryFile> {

@@ -3,6 +3,7 @@ import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/por
 import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
+import { type Preflight, preflightOf } from '../shared/preflight.ts';
 import { createNatsBrokerPoller } from './brokers.ts';
 import type { NatsBrokerAddress, NatsBrokerView } from './monitoring.ts';
 import { type NatsLeaderStepDownRequest, requestLeaderStepDown } from './step-down.ts';
@@ -36,14 +37,15 @@ export function natsActuator(options: NatsActuatorOptions): Actuator {
       : { ok: false, why: `no stream matches the replica group ${groupId}` };
   };
 
-  const execute = async (call: ActionCall): Promise<EngineActionResponse> => {
+  const execute = async (call: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> => {
     const startedAtMs = performance.now();
     if (call.spec.name !== 'replica.transfer-leader')
       return refusedActionResponse(`the NATS integration does not support ${call.spec.name}`);
     const seen = await readStream(call.spec.target.id, call.timeoutMs);
-    if (!seen.ok) return refusedActionResponse(seen.why);
+    if (!seen.ok) return (preflight ? unknownActionResponse : refusedActionResponse)(seen.why);
     const plan = planStepDown(call, call.spec, seen);
     if ('status' in plan) return plan;
+    await preflight?.stopBeforeWrite();
     const leftMs = (): number => call.timeoutMs - (performance.now() - startedAtMs);
     if (leftMs() <= 0) return refusedActionResponse(`not started within ${call.timeoutMs} ms`);
     const answer = await requestLeaderStepDown(plan, leftMs());
@@ -77,6 +79,7 @@ export function natsActuator(options: NatsActuatorOptions): Actuator {
     name: 'nats',
     actions: new Set(['replica.transfer-leader']),
     apply: (call, done) => void once.run(call.actionId, () => execute(call)).then(done),
+    preflight: preflightOf(execute),
     readBack: (call, _intendedAtMs, done) => void readBackTransfer(call).then(done),
   };
 }

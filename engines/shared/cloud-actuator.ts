@@ -6,6 +6,7 @@ import { t } from '../../model/messages/language.ts';
 import { type LaunchCause, type NodeGroup, type NodeGroupMember, nodeGroupGeneration } from '../../model/node-group.ts';
 import { actionDeduplicator } from './action-deduplicator.ts';
 import type { CloudProvider, NodeGroupControls } from './cloud-provider.ts';
+import { type Preflight, preflightOf } from './preflight.ts';
 
 /** A request had no effect: it was not sent, or the cloud rejected it. */
 export class CloudRequestRejected extends Error {
@@ -42,7 +43,8 @@ class CloudActions {
     this.#openedAtMs = clock.nowMs();
   }
 
-  async perform(call: ActionCall): Promise<EngineActionResponse> {
+  async perform(call: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> {
+    if (preflight) return this.#send(call, preflight);
     const { actionId, spec } = call;
     const earlier = this.#inDoubt.get(spec.target.id);
     if (earlier && this.#clock.nowMs() < earlier.untilMs)
@@ -56,17 +58,18 @@ class CloudActions {
     return answer;
   }
 
-  async #send(call: ActionCall): Promise<EngineActionResponse> {
+  async #send(call: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> {
     const { spec, generation, timeoutMs } = call;
     const endsAtMs = this.#clock.nowMs() + timeoutMs;
     const controls = await this.#cloud.control(spec.target.id, AbortSignal.timeout(timeoutMs)).catch(messageOf);
-    if (typeof controls === 'string') return refusedActionResponse(controls);
+    if (typeof controls === 'string') return (preflight ? unknownActionResponse : refusedActionResponse)(controls);
     const { group } = controls;
     if (generation !== null && generation !== nodeGroupGeneration(group))
       return refusedActionResponse(t`${group.id} has changed since the plan was made`);
     const refusal = refusalReason(spec, controls);
     if (refusal !== null) return refusedActionResponse(refusal);
     if (isInTargetState(spec, group)) return okActionResponse(t`${group.id} is in that state already`);
+    await preflight?.stopBeforeWrite();
     if (spec.name === 'node-group.grow') return this.#grow(controls, spec.params.to, call.actionId, endsAtMs);
     return change(spec, controls).then(
       () => okActionResponse(t`the cloud has accepted the change of ${group.id}`),
@@ -188,14 +191,15 @@ export function cloudActuator(
   clock: Clock,
 ): Actuator {
   const [actions, once, cloudActions] = [new Set(offered), actionDeduplicator(), new CloudActions(cloud, clock)];
-  const perform = async (call: ActionCall) =>
+  const perform = async (call: ActionCall, preflight?: Preflight) =>
     actions.has(call.spec.name)
-      ? cloudActions.perform(call)
+      ? cloudActions.perform(call, preflight)
       : refusedActionResponse(t`${name} does not support ${call.spec.name}`);
   return {
     name,
     actions,
     apply: (call, done) => void once.run(call.actionId, () => perform(call)).then(done),
+    preflight: preflightOf(perform),
     readBack: (call, intendedAtMs, done) =>
       void cloudActions
         .readBack(call, intendedAtMs)

@@ -8,7 +8,7 @@ import type {
   OpenIntegrationResult,
 } from '../../agent/integration.ts';
 import type { ActionCall, Actuator, Collector, EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
 import type { ActionName, ActionParams, ActionSpec } from '../../model/actions.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { phrase, type Translate, t } from '../../model/messages/language.ts';
@@ -17,6 +17,7 @@ import { type RepeatingTask, startRepeatingTask } from '../../net/repeat.ts';
 import { RequestRejected } from '../../net/rest-client.ts';
 import { actionDeduplicator } from './action-deduplicator.ts';
 import { PollTimes } from './poll-times.ts';
+import { preflightOf } from './preflight.ts';
 
 /**
  * An engine, such as Spark, that the agent polls for its state. Its processes are started and stopped by something
@@ -149,6 +150,14 @@ function polledActuator(name: string, { actions }: PolledEngine, { clock }: Inte
     name,
     actions: new Set(Object.keys(actions) as ActionName[]),
     apply: (call, done) => void once.run(call.actionId, () => apply(call)).then(done),
+    preflight: preflightOf(async (call, { stopBeforeWrite }) => {
+      const [handler, request] = begin(call);
+      return handler.prepare(request).then(stopBeforeWrite, async ({ message }: Error) => {
+        // A refusal and a failed read are both exceptions. This throws too if the engine does not answer.
+        await handler.isDone(request);
+        return refusedActionResponse(message);
+      });
+    }),
     readBack: (call, intendedAtMs, done) => void readBack(call, intendedAtMs).catch(unknownFromError).then(done),
   };
 }

@@ -6,6 +6,7 @@ import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
 import { withMissingApprover, withOwnUnblock } from '../../guard/approval-need.ts';
 import { requestApproval } from '../../guard/approvals.ts';
+import { awaitPreflight } from '../../guard/asking.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
@@ -48,12 +49,13 @@ const busy = () => proposalRefusal('PROPOSAL_BUSY', statement('twin-busy'), stat
  */
 export function processProposalQueue(agent: AgentStateForProposals, log: StepLog, nowMs: number): void {
   const { queue } = agent.proposals;
-  while (queue[0] !== undefined) {
-    const { plan, dryRun, caller } = queue[0];
-    const rehearsal = rehearsalOf(agent, log, queue[0], nowMs);
+  for (const submission of [...queue]) {
+    const { plan, dryRun, caller, submittedAtMs } = submission;
+    const rehearsal = rehearsalOf(agent, log, submission, nowMs);
     if (rehearsal === null) return;
-    queue.shift();
     const rehearsed = rehearsal === 'busy' ? null : withRehearsal(agent, plan, rehearsal, nowMs);
+    if (rehearsed !== null && awaitPreflight(agent, log, rehearsed, nowMs, submittedAtMs)) continue;
+    queue.splice(queue.indexOf(submission), 1);
     if (rehearsed !== null && isUntimelyOffer(agent, rehearsed, nowMs)) continue;
     const result = rehearsed === null ? busy() : decide(agent, log, rehearsed, dryRun, nowMs);
     queueProposalAnswer(agent, caller, result, !dryRun && result.ok);

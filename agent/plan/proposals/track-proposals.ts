@@ -1,5 +1,5 @@
 import { withdrawApproval } from '../../guard/approvals.ts';
-import { refreshApproval } from '../../guard/guard.ts';
+import { refreshApproval } from '../../guard/asking.ts';
 import type { Decision } from '../../knowledge/knowledge.ts';
 import type { StepLog } from '../../step-log.ts';
 import { whyClosedToProposals } from './admit.ts';

@@ -66,7 +66,7 @@ export async function revertKubeChange(
   // Dry-run the restarts first, so that a refusal is known before the configuration is changed.
   for (const { path, object, fields } of restarts)
     await sendKubeDryRun(call, { method: 'PATCH', path, body: toJsonPatch(object, fields) });
-  reverts.noteAttempt(recorded, blame);
+  if (!call.preflight) reverts.noteAttempt(recorded, blame);
   const answer = await applyKubeObjectEdit(call, edit, pullRequests).catch((error) =>
     Promise.reject(isSecret ? withoutValues(error) : error),
   );

@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { createAnalysis } from '../../../agent/analyze/analysis-state.ts';
+import { refreshApproval } from '../../../agent/guard/asking.ts';
 import { failedCheck, passedCheck } from '../../../agent/guard/check.ts';
 import { decideVerdict } from '../../../agent/guard/decide.ts';
 import {
@@ -15,7 +16,6 @@ import {
   hasVerdictChanged,
   isRecoveryPlan,
   newlyOpenedBreakerRecords,
-  refreshApproval,
 } from '../../../agent/guard/guard.ts';
 import type { GuardInput } from '../../../agent/guard/guard-input.ts';
 import { createKnowledge, type Decision } from '../../../agent/knowledge/knowledge.ts';

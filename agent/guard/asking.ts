@@ -1,0 +1,72 @@
+import { phrase } from '../../model/messages/language.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
+import { type Statement, statement, templated } from '../../model/statement.ts';
+import { isIncidentStillUnhealthy } from '../knowledge/incident-queries.ts';
+import type { Decision } from '../knowledge/knowledge.ts';
+import { hasInventory } from '../monitor/monitor.ts';
+import type { StepLog } from '../step-log.ts';
+import { expireApproval, withdrawApproval } from './approvals.ts';
+import { decideVerdictWithoutHints } from './decide.ts';
+import { describeFootprintChange } from './footprint.ts';
+import { type AgentStateForGuard, evaluatePlan, failedChecksOfPlan } from './guard.ts';
+import { isEngineRefusal } from './limits/preflight.ts';
+
+/* An approver is asked only for what is possible, and only for as long as it is needed. */
+
+/**
+ * Has the engines check a plan that needs an approval. A plan that runs unattended meets the same checks when it acts.
+ * @param sinceMs earlier answers do not count
+ * @returns whether to wait for their answers
+ */
+export function awaitPreflight(
+  agent: AgentStateForGuard,
+  log: StepLog,
+  plan: Plan,
+  nowMs: number,
+  sinceMs = 0,
+): boolean {
+  const { preflights } = agent.guard;
+  if (preflights.engines.length === 0) return false;
+  const verdict = evaluatePlan(agent, plan, 'apply', nowMs, undefined, decideVerdictWithoutHints);
+  if (verdict === null || (verdict.effect !== 'ask' && !verdict.checks.some(isEngineRefusal))) return false;
+  return preflights.ask(agent.monitor, log, plan, verdict, sinceMs);
+}
+
+/** Why an engine would refuse the plan, as far as it was asked. */
+export function engineRefusalOf(agent: AgentStateForGuard, plan: Plan, nowMs: number): Statement | undefined {
+  const { guard, monitor } = agent;
+  const hasRefusal = plan.steps.some(({ action }) => guard.preflights.resultOf(monitor, action)?.status === 'refused');
+  return hasRefusal ? failedChecksOfPlan(agent, plan, nowMs).find(isEngineRefusal)?.why : undefined;
+}
+
+/** Whether the plan repairs an incident whose signals have all cleared. An intruder who has fallen silent is still there. */
+export function hasFaultEnded({ knowledge }: AgentStateForGuard, plan: Plan): boolean {
+  const isRepair = plan.kind === 'remediation' || Boolean(plan.verification.clears?.length);
+  const incident = isRepair && !isContainmentPlan(plan) ? knowledge.incidents.get(plan.incidentId) : undefined;
+  return incident !== undefined && incident.signalIds.length > 0 && !isIncidentStillUnhealthy(knowledge, incident);
+}
+
+function whyPointless(agent: AgentStateForGuard, { plan, approval }: Decision, nowMs: number): Statement | undefined {
+  if (approval?.state !== 'requested') return undefined;
+  const why = hasFaultEnded(agent, plan)
+    ? templated(phrase('every signal of {0} has cleared'), plan.incidentId)
+    : engineRefusalOf(agent, plan, nowMs);
+  return why && statement('request-pointless', { why });
+}
+
+/**
+ * Expires an unanswered approval request, or withdraws it if the cluster state that the plan depends on has changed.
+ */
+export function refreshApproval(agent: AgentStateForGuard, log: StepLog, decision: Decision, nowMs: number): void {
+  const { approval } = decision;
+  const { inventory } = agent.monitor;
+  if (approval === null || inventory === null) return;
+  const change = hasInventory(agent.monitor) ? describeFootprintChange(decision.plan.footprint, inventory) : null;
+  const why =
+    change ??
+    decision.verdict?.checks.find(({ code }) => code === 'GUARD_NEW_CONSEQUENCE')?.why ??
+    whyPointless(agent, decision, nowMs);
+  const next = why === undefined ? expireApproval(approval, nowMs) : withdrawApproval(approval, nowMs, why);
+  if (next !== approval) log.note(next);
+}
