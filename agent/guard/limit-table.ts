@@ -25,6 +25,7 @@ import { checkChangeBudgetPerCluster, checkChangeBudgetPerTarget, checkCooldown 
 import { checkDeliberateShutdown, checkDependenciesUp, checkRecoveryPace } from './limits/recovery.ts';
 import { checkResourcePatch } from './limits/resource-patch.ts';
 import { checkReverts } from './limits/reverts.ts';
+import { checkRunOnce } from './limits/run-once.ts';
 import {
   checkAgentPaused,
   checkDataAge,
@@ -143,6 +144,7 @@ export const limitTable: readonly Limit[] = [
   { name: 'limits.resourcePatch', check: checkResourcePatch, binds: newChanges },
   { name: 'limits.volumeMax', check: checkVolumeMax, binds: newChanges },
   { name: 'limits.allowSurge', check: checkSecondReplica, binds: ['remediation'], ownPolicyOnly: true },
+  { name: 'runOnce', check: checkRunOnce, binds: newChanges, ownPolicyOnly: true },
   { name: 'stateAfter', check: checkStateAfter, binds: [...newChanges, 'undo'], ownPolicyOnly: true },
   { name: 'containment', check: checkContainment, binds: newChanges, ownPolicyOnly: true },
   { name: 'containment.keepEvidence', check: checkEvidencePreserved, binds: newChanges, ownPolicyOnly: true },

@@ -9,6 +9,7 @@ import { rolloutPaceOf } from './disruption.ts';
 import { buildGuardContext, type GuardContext } from './guard-input.ts';
 import { replicasAddedBeforeDrain } from './limits/surge.ts';
 import { onlyIsolatesNonServingWorkload } from './limits/unserved.ts';
+import { mustRunOnce } from './run-once.ts';
 import { hasRoomForAnother } from './state-after/stranded.ts';
 
 export interface WorkloadLoss {
@@ -100,7 +101,9 @@ function lossOf(id: string, context: GuardContext): WorkloadLoss {
     Math.min(allowed, ...policiesFor(id, context).map((policy) => roomUnder(policy, loss, facts.inventory))),
   );
   let { atOnce } = pace;
-  while (atOnce > pace.slowest && lostAt(atOnce) > room) atOnce -= 1;
+  // At 0 the old replica keeps its volume or its lock until the new one is ready, which then may never be.
+  const slowest = Math.max(pace.slowest, mustRunOnce(workload, facts) ? 1 : 0);
+  while (atOnce > slowest && lostAt(atOnce) > room) atOnce -= 1;
   // A rollout that may take no instance never ends if the first new one finds no room.
   const lacksRoom =
     atOnce === 0 &&

@@ -77,9 +77,7 @@ function withDataHolders({ target, patch }: AcceptedPatchPreview, inventory: Inv
   const isSetting = patch.diff.some(({ field }) =>
     /^data\b|\.(env|envFrom|image|command|args|volumes|volumeMounts)\b/.test(field),
   );
-  const dataHolderIds = patch.workloadIds.filter(
-    (id) => isSetting && (workloadHoldsData(workloads.get(id)) || workloads.get(id)?.isDataStore),
-  );
+  const dataHolderIds = patch.workloadIds.filter((id) => isSetting && workloadHoldsData(workloads.get(id)));
   return { target, patch: dataHolderIds.length === 0 ? patch : { ...patch, dataHolderIds } };
 }
 

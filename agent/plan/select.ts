@@ -2,6 +2,7 @@ import type { EntityKey, EntityKind, EntityRef } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
 import { type Instance, isInstanceReady, type WorkloadRole } from '../../model/inventory.ts';
 import { leavesCordonedNode } from '../../model/state-after.ts';
+import { workloadHoldsData } from '../../model/stored-data.ts';
 import { findMissingDependency, inSyncCountOf } from '../monitor/dependencies.ts';
 import { nodesOfLostFailureDomain } from '../monitor/lost-domain.ts';
 import { concurrentRestartsMax } from '../monitor/shared-cause.ts';
@@ -258,7 +259,9 @@ function aloneIn(location: EntityRef, topology: Topology): EntityRef[] {
 
 function movableOn(nodeId: string, { topology, playbook, maxItems, passesChecks }: PlaybookSelectorInput): EntityRef[] {
   const hasData = ({ id, workloadId, volumes }: Instance) =>
-    topology.groupsOfInstance.has(id) || (volumes ?? topology.workloads.get(workloadId)?.dataVolumes ?? []).length > 0;
+    topology.groupsOfInstance.has(id) ||
+    Boolean(volumes?.length) ||
+    workloadHoldsData(topology.workloads.get(workloadId));
   return (topology.instancesOfNode.get(nodeId) ?? [])
     .filter((one) => isInstanceReady(one) && leavesCordonedNode(one) && !hasData(one))
     .map(({ id }): EntityRef => ({ kind: 'instance', id }))

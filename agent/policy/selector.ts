@@ -33,7 +33,9 @@ export const selectorSchema = z
     holdsData: z
       .boolean()
       .optional()
-      .describe('it can write to a persistent volume, or its role is broker, coordinator or storage'),
+      .describe(
+        'it can write to a persistent volume, runs a known data store, or its role is broker, coordinator or storage',
+      ),
     severity: oneOrMore(z.literal([1, 2, 3, 4]))
       .optional()
       .describe('severity of the incident, where 1 is the worst; 4 for a plan without an incident'),

@@ -1,4 +1,5 @@
 import { t } from '../../model/messages/language.ts';
+import { workloadHoldsData } from '../../model/stored-data.ts';
 import type { ClusterSpec, WorkloadSpec } from '../../sim/cluster/spec.ts';
 import { decisiveAssumptions, scopeOf } from './blind-spots.ts';
 import { type Amounts, formsQuorum, withMoreReplicas, withMovedInstances } from './cluster-changes.ts';
@@ -23,7 +24,11 @@ interface Remedy {
 const searchBudget = 4_000;
 
 const holdsData = ({ dataStore, role, volume }: WorkloadSpec) =>
-  dataStore || volume !== undefined || role === 'storage' || role === 'broker';
+  workloadHoldsData({
+    role,
+    dataVolumes: volume === undefined ? [] : ['data'],
+    ...(dataStore && { isDataStore: true }),
+  });
 
 /** The cheapest first: a setting, another placement, more replicas. */
 function remediesFor(player: Player, experiment: Experiment, cluster: ClusterSpec): Remedy[] {

@@ -63,5 +63,5 @@ function mayRollBack({ entity, sets }: Effect, change: Statement, { policy, fact
   if (!policy.limits.rollbackAfterDeploy || sets.version === undefined) return false;
   const workload = indexInventory(facts.inventory).workloads.get(entity.id);
   const isDeploy = change.code === 'changed-by-person' && change.values.did === 'version';
-  return isDeploy && workload !== undefined && !workloadHoldsData(workload) && !workload.isDataStore;
+  return isDeploy && !workloadHoldsData(workload);
 }

@@ -10,13 +10,13 @@ import type { GuardCheck } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
+import { declaredSurgeOf, mustRunOnce, surgeLabelFor } from '../run-once.ts';
 
 const texts = {
   waits: phrase('it runs as late as is safe, because the growth may still level off'),
   unproven: phrase(
     '{0} is not known to tolerate a second replica; declare that with the label {1} or `limits.allowSurge: [{0}]`',
   ),
-  refused: phrase('the owner of {0} has declared that it must not run a second replica'),
   holdsData: phrase('{0} holds data, so a second replica cannot stand in for it'),
   declared: phrase('{0} is declared to tolerate a second replica'),
   proven: phrase('{0} has run several replicas before'),
@@ -59,26 +59,20 @@ export function surgedWorkloadOf({ steps, verification }: Plan, inventory: Inven
   return addsSecond && isOwn && restarts ? workloads.get(target.id) : undefined;
 }
 
-/** On a container, and on a Kubernetes workload or pod. */
-const surgeLabels = ['homeostat.surge', 'homeostat.dev/surge'];
-
 /** A program that has only ever run alone may be a scheduler or a lock holder, of which two do harm. */
 export function checkSecondReplica({ plan, facts, policy }: GuardContext): GuardCheck[] {
   const name = 'limits.allowSurge';
   const workload = surgedWorkloadOf(plan, facts.inventory);
   if (workload === undefined) return [];
-  const { id, autoscaler, domainId } = workload;
+  const { id } = workload;
   const fail = (effect: 'deny' | 'ask', text: string, ...more: string[]) => [
     failedCheck(name, effect, 'GUARD_SECOND_REPLICA', templated(text, id, ...more)),
   ];
   if (workloadHoldsData(workload)) return fail('deny', texts.holdsData);
-  const marks = [workload, ...(indexInventory(facts.inventory).instancesOfWorkload.get(id) ?? [])].flatMap(
-    ({ labels }) => surgeLabels.map((label) => labels[label]),
-  );
-  if (marks.includes('false')) return fail('deny', texts.refused);
+  const once = mustRunOnce(workload, facts);
+  if (once !== null) return [failedCheck(name, 'deny', 'GUARD_SECOND_REPLICA', once.why)];
   const isListed = policy.limits.allowSurge?.some((pattern) => matchesIdGlob(id, pattern));
-  if (isListed || marks.includes('true') || (autoscaler?.ceiling ?? 0) > 1)
-    return [passedCheck(name, templated(texts.declared, id))];
+  if (isListed || declaredSurgeOf(workload, facts.inventory)) return [passedCheck(name, templated(texts.declared, id))];
   if (facts.ranSeveral?.has(id)) return [passedCheck(name, templated(texts.proven, id))];
-  return fail('ask', texts.unproven, `${surgeLabels[domainId === undefined ? 0 : 1]}=true`);
+  return fail('ask', texts.unproven, surgeLabelFor(workload));
 }

@@ -49,8 +49,7 @@ export function patchKeepsReplicas({ workload, rollout }: WorkloadLoss, { target
 function renewsOnlyReplica({ workload, lost }: WorkloadLoss, { plan, targets }: GuardContext): boolean {
   const renews = ({ action, sets }: Effect) => sets.version !== undefined || leavesInService(action);
   const isRepair = plan.kind === 'remediation' || plan.kind === 'proposal';
-  const holdsData = workloadHoldsData(workload) || workload.isDataStore;
-  return isRepair && lost > 0 && workload.desired === 1 && !holdsData && targets.every(renews);
+  return isRepair && lost > 0 && workload.desired === 1 && !workloadHoldsData(workload) && targets.every(renews);
 }
 
 /** A share of one replica is all or nothing, so the limits alone would leave its bad release in place for good. */

@@ -74,7 +74,7 @@ const noCluster: Inventory = { clusterId: '', version: 0, observedAtMs: {}, ...n
 /** @param role null for any target of the action's kind */
 export function caseOnAnyTarget(action: ActionSpec, role: WorkloadRole | null): ActionCase {
   const read = valuesOf(action, noCluster);
-  const holdsData = role !== null && workloadHoldsData({ role } as Workload);
+  const holdsData = role !== null && workloadHoldsData({ role });
   const values = {
     action: read.action,
     plan: read.plan,

@@ -1,0 +1,42 @@
+import type { Inventory, Workload } from '../../model/inventory.ts';
+import { phrase } from '../../model/messages/language.ts';
+import { type Statement, templated } from '../../model/statement.ts';
+import { workloadHoldsData } from '../../model/stored-data.ts';
+import { indexInventory } from '../monitor/inventory-index.ts';
+import type { ClusterFacts } from './facts.ts';
+
+const surgeLabels = { container: 'homeostat.surge', kubernetes: 'homeostat.dev/surge' };
+
+const texts = {
+  declared: phrase('the owner of {0} has declared that it must not run a second replica'),
+  data: phrase('{0} holds data, which a second replica would share or lack; if it can run several, label it {1}'),
+};
+
+/** The label by which an owner allows a second replica. */
+export const surgeLabelFor = ({ domainId }: Workload): string =>
+  `${surgeLabels[domainId === undefined ? 'container' : 'kubernetes']}=true`;
+
+/** Whether the owner allows a second replica, by a label or an autoscaler; undefined if they have not said. */
+export function declaredSurgeOf(workload: Workload, inventory: Inventory): boolean | undefined {
+  const marks = [workload, ...(indexInventory(inventory).instancesOfWorkload.get(workload.id) ?? [])].flatMap(
+    ({ labels }) => Object.values(surgeLabels).map((label) => labels[label]),
+  );
+  if (marks.includes('false')) return false;
+  return marks.includes('true') || (workload.autoscaler?.ceiling ?? 0) > 1 ? true : undefined;
+}
+
+export interface RunOnce {
+  /** The owner has said so. Otherwise it follows from the workload's data. */
+  readonly isDeclared: boolean;
+  readonly why: Statement;
+}
+
+/** Why two replicas of a workload must not run at the same time; null if they may, or already do. */
+export function mustRunOnce(workload: Workload, { inventory, ranSeveral }: ClusterFacts): RunOnce | null {
+  const { id, desired } = workload;
+  if (desired > 1) return null;
+  const declared = declaredSurgeOf(workload, inventory);
+  if (declared === false) return { isDeclared: true, why: templated(texts.declared, id) };
+  if (declared || ranSeveral?.has(id) || !workloadHoldsData(workload)) return null;
+  return { isDeclared: false, why: templated(texts.data, id, surgeLabelFor(workload)) };
+}
