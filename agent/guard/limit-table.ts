@@ -69,6 +69,8 @@ export interface Limit {
   readonly override?: OverridableLimit;
   /** It bounds what happens at once, so steps that run in turn are also judged one by one. */
   readonly inTurn?: true;
+  /** It describes the moment rather than the plan, though it cannot say when that ends. */
+  readonly momentary?: true;
   readonly waivers?: readonly WaiverName[];
 }
 
@@ -90,12 +92,13 @@ export const limitTable: readonly Limit[] = [
   { name: 'supportedActions', check: checkActionsSupported, binds: everything },
   { name: 'preflight', check: checkPreflights, binds: newChanges, ownPolicyOnly: true },
   { name: 'freshFacts', check: checkFreshFacts, binds: everything },
-  { name: 'limits.dataAge', check: checkDataAge, binds: everything },
+  { name: 'limits.dataAge', check: checkDataAge, binds: everything, momentary: true },
   { name: 'agreement', check: checkDataSourcesAgree, binds: everything },
   {
     name: 'limits.storm',
     check: checkFailureStorm,
     binds: everything,
+    momentary: true,
     override: 'storm',
     waivers: ['startingStopped', 'returningNode'],
   },
@@ -153,7 +156,7 @@ export const limitTable: readonly Limit[] = [
   { name: 'proposal', check: checkAutomatedProposal, binds: ['proposal'], ownPolicyOnly: true },
   { name: 'giveBack', check: checkGiveBack, binds: ['give-back'], ownPolicyOnly: true },
   { name: 'personChange', check: checkManualChange, binds: newChanges, override: 'personQuiet' },
-  { name: 'paused', check: checkAgentPaused, binds: planKinds },
+  { name: 'paused', check: checkAgentPaused, binds: planKinds, momentary: true },
   { name: 'footprint', check: checkFootprint, binds: newChanges },
   { name: 'inFlight', check: checkNoOverlappingPlan, binds: planKinds },
   {

@@ -8,6 +8,7 @@ import { withMissingApprover, withOwnUnblock } from '../../guard/approval-need.t
 import { requestApproval } from '../../guard/approvals.ts';
 import { awaitPreflight } from '../../guard/asking.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
+import { onlyHasToWait } from '../../guard/waiting.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
@@ -15,7 +16,6 @@ import type { StepLog } from '../../step-log.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
 import { discardUnreliableRehearsal } from '../stale-rehearsal.ts';
 import { askTwin, twinAnswerTo, twinTimeoutMs } from '../twin-requests.ts';
-import { isPassingDenial } from './passing-denial.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { changeKeyOf } from './repair-memory.ts';
 import { openRequestIncident, requestIncidentOf } from './request-incident.ts';
@@ -71,8 +71,7 @@ function isUntimelyOffer(agent: AgentStateForProposals, plan: Plan, nowMs: numbe
   if (id === undefined) return false;
   const earlier = agent.knowledge.decisions.get(id)?.plan;
   if (earlier === undefined || changeKeyOf(earlier) !== changeKeyOf(plan)) return true;
-  const { effect, retryAfterMs } = evaluatePlan(agent, plan, 'apply', nowMs)!;
-  return effect === 'deny' && retryAfterMs !== null;
+  return onlyHasToWait(agent, plan, evaluatePlan(agent, plan, 'apply', nowMs)!);
 }
 
 /**
@@ -145,14 +144,14 @@ export function whyClosedToProposals(
 }
 
 function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, dryRun: boolean, nowMs: number): Result {
-  if (dryRun) return resultOf(unnumbered, evaluatePlan(agent, unnumbered, 'apply', nowMs)!, null);
+  if (dryRun) return resultOf(agent, unnumbered, evaluatePlan(agent, unnumbered, 'apply', nowMs)!, null);
   const { knowledge, proposals } = agent;
   const open = openBeside(agent, unnumbered);
   const same = open.find(({ plan }) => actionsOf(plan) === actionsOf(unnumbered) && isSameProposer(plan, unnumbered));
   const closed = whyClosedToProposals(agent, unnumbered.incidentId, nowMs);
   // If the same proposal is already open, return it. This makes retries safe after a restart, which loses idempotency
   // keys.
-  if (closed === null && same?.verdict) return resultOf(same.plan, same.verdict, same.id);
+  if (closed === null && same?.verdict) return resultOf(agent, same.plan, same.verdict, same.id);
   const refused = closed ?? whyTooManyOrRejected(agent, unnumbered);
   if (refused !== null) return refused;
   const numbered: Plan = { ...unnumbered, decisionId: `D-${knowledge.lastDecisionNumber + 1}` };
@@ -172,7 +171,7 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
     proposals.open.add(plan.decisionId);
     agent.planner.sloLostAtPlanMs.set(plan.decisionId, agent.analysis.slo.lostMs);
   }
-  return resultOf(plan, verdict, plan.decisionId);
+  return resultOf(agent, plan, verdict, plan.decisionId);
 }
 
 /** What a plan changes, for comparison. A patch is the same whichever version of its object it was previewed on. */
@@ -215,7 +214,8 @@ function whyTooManyOrRejected(agent: AgentStateForProposals, plan: Plan): Propos
     : proposalRefusal('PROPOSAL_REJECTED', statement('rejected-before', { decision: rejected.id }));
 }
 
-function resultOf(plan: Plan, { effect, checks, rule, why }: Verdict, decisionId: DecisionId | null): Result {
+function resultOf(agent: AgentStateForProposals, plan: Plan, verdict: Verdict, decisionId: DecisionId | null): Result {
+  const { effect, checks, rule, why } = verdict;
   const { proposal, rehearsal, summary } = plan;
   const failed = checks
     .filter(({ ok }) => !ok)
@@ -231,7 +231,7 @@ function resultOf(plan: Plan, { effect, checks, rule, why }: Verdict, decisionId
     rehearsal,
     reasons: failed.map(describe),
     deniedBecause: failed.filter(denies).map(describe),
-    ...(effect === 'deny' && isPassingDenial(checks) && { mustWait: true as const }),
+    ...(onlyHasToWait(agent, plan, verdict) && { mustWait: true as const }),
     asksBecause: failed.filter((check) => !denies(check)).map(describe),
   };
   const message = statement('proposal-verdict', { decision: decisionId, effect, rule, why });

@@ -1,14 +1,16 @@
 import type { Plan } from '../../../model/plan.ts';
+import type { GuardCheck } from '../../../model/verdict.ts';
 import { decideVerdictWithoutHints } from '../../guard/decide.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { isShortLivedDenial } from '../../guard/limits/proposals.ts';
+import { lastingDenialsOf } from '../../guard/waiting.ts';
 import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
 import { compileProposal } from './compile.ts';
 import type { ProposalContext } from './context.ts';
 import type { DraftForm } from './draft-form.ts';
 import { buildLlmDraftQuery, type PreparedLlmDraftQuery } from './draft-query.ts';
 import { buildLlmDraftRequest, evaluateDraftReply, proposalFromDraft, validateDraftReply } from './draft-reply.ts';
-import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
+import { isProposalRefusal, proposalRefusal } from './refusal.ts';
 
 /** The draft without `llm.investigate`: the model sees no text from the cluster. Null if it could choose nothing. */
 export function anonymisedDraftForm(context: ProposalContext, options: LlmOptions): DraftForm | null {
@@ -26,9 +28,13 @@ function formOf(asked: PreparedLlmDraftQuery, options: LlmOptions): DraftForm {
       if ('error' in reply) return { ...proposalRefusal(reply.error, why), isOfReply: true };
       if (reply.steps.length === 0) return { ...proposalRefusal('DRAFT_EMPTY', why), isOfReply: true };
       const raised = context.signals.map(({ id }) => id);
-      const compiled = compileProposal(context, proposalFromDraft(reply, asked, raised), proposer);
-      const plan = isProposalRefusal(compiled) ? compiled : (certainDenialOf(context, compiled) ?? compiled);
-      return isProposalRefusal(plan) ? { ...plan, steps: reply.steps } : { plan, why };
+      const proposal = proposalFromDraft(reply, asked, raised);
+      const plan = compileProposal(context, proposal, proposer);
+      if (isProposalRefusal(plan)) return { ...plan, steps: reply.steps };
+      if (!isDeniedNow(context, plan)) return { plan, why };
+      const denial = lastingDenialsOf(context.agent, plan, context.nowMs).find(isCertain);
+      // A proposal is kept, and compiled again until its dry run passes.
+      return denial ? { ...proposalRefusal(denial.code ?? 'GUARD_ERROR', denial.why), steps: reply.steps } : proposal;
     },
     corrected({ code, steps }) {
       const errors = [...(query.errors ?? []), { code, ...(steps && { steps }) }];
@@ -37,10 +43,11 @@ function formOf(asked: PreparedLlmDraftQuery, options: LlmOptions): DraftForm {
   };
 }
 
-function certainDenialOf({ agent, nowMs }: ProposalContext, plan: Plan): ProposalRefusal | null {
+/** The plan is not rehearsed yet. */
+const isCertain = (check: GuardCheck): boolean =>
+  check.effect === 'deny' && check.code !== 'GUARD_UNREHEARSED' && !isShortLivedDenial(check);
+
+function isDeniedNow({ agent, nowMs }: ProposalContext, plan: Plan): boolean {
   const verdict = evaluatePlan(agent, plan, 'apply', nowMs, undefined, decideVerdictWithoutHints);
-  const denial = verdict?.checks.find(
-    (check) => check.effect === 'deny' && check.code !== 'GUARD_UNREHEARSED' && !isShortLivedDenial(check),
-  );
-  return verdict?.effect === 'deny' && denial ? proposalRefusal(denial.code ?? 'GUARD_ERROR', denial.why) : null;
+  return verdict?.effect === 'deny' && verdict.checks.some(isCertain);
 }

@@ -1,6 +1,6 @@
 import { type ActionName, actionEntryOf } from '../../../model/actions.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
-import type { Proposer } from '../../../model/plan.ts';
+import type { Plan, Proposer } from '../../../model/plan.ts';
 import { type CandidateAction, candidateActionsMax } from '../../../model/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Verdict } from '../../../model/verdict.ts';
@@ -15,6 +15,8 @@ import { allowedActionValues } from './values.ts';
 
 /** An action on a target that an operator or the LLM could propose, with suggested values such as replica counts. */
 export interface CandidateActionOffer {
+  /** The plan of the first variant. */
+  readonly plan: Plan;
   /** The action with each suggested value, the default first. */
   readonly variants: readonly [CandidatePlanStep, ...CandidatePlanStep[]];
   /** The guard's verdict on the first variant alone, before any rehearsal. */
@@ -111,12 +113,17 @@ export function candidateOfferOf(
     const plan = composeProposalPlan(context, [candidate], anyone);
     return {
       move: candidate,
+      plan,
       verdict: evaluatePlan(context.agent, plan, 'apply', context.nowMs, undefined, decideVerdictWithoutHints)!,
     };
   });
   const allowed = evaluated.filter(({ verdict }) => !isDenied(verdict));
   const [first, ...others] = allowed.length > 0 ? allowed : evaluated;
-  return { variants: [first!.move, ...others.map(({ move: candidate }) => candidate)], verdict: first!.verdict };
+  return {
+    variants: [first!.move, ...others.map(({ move: candidate }) => candidate)],
+    plan: first!.plan,
+    verdict: first!.verdict,
+  };
 }
 
 export function describeCandidate(

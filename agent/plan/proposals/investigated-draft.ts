@@ -4,6 +4,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import type { ProposedStep } from '../../../model/proposal.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { effectiveMode } from '../../guard/guard.ts';
+import { onlyHasToWait } from '../../guard/waiting.ts';
 import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
 import { type CandidateActionOffer, candidateOffersFor } from './candidate-actions.ts';
 import type { ProposalContext } from './context.ts';
@@ -11,7 +12,6 @@ import type { DraftForm } from './draft-form.ts';
 import { mayBeDrafted, triedFor } from './draft-query.ts';
 import { proposalOfInvestigation } from './investigated-draft-reply.ts';
 import { investigatedDraftSchema, parseInvestigatedDraft } from './investigated-draft-schema.ts';
-import { isPassingDenial } from './passing-denial.ts';
 import { isProposalRefusal, proposalRefusal } from './refusal.ts';
 
 const valuesMax = 3;
@@ -53,7 +53,7 @@ function whyNoPatchIn({ agent: { guard } }: ProposalContext, mayDraft: boolean):
 function offeredSteps(context: ProposalContext, isAlways: boolean): Map<string, ProposedStep> {
   // An investigation that starts at once is usually within the hold-down, which is over when the model answers.
   const afterWaiting = (offer: CandidateActionOffer): CandidateActionOffer =>
-    isAlways && isPassingDenial(offer.verdict.checks)
+    isAlways && onlyHasToWait(context.agent, offer.plan, offer.verdict)
       ? { ...offer, verdict: { ...offer.verdict, effect: 'ask' } }
       : offer;
   const steps = candidateOffersFor(context)

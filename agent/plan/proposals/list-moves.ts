@@ -67,7 +67,7 @@ function judgeMoves(
     const rehearsal = isLate ? 'busy' : rehearsalOf(agent, log, move, nowMs);
     if (rehearsal === null) return false;
     const plan = rehearsal === 'busy' ? move.plan : withRehearsal(agent, move.plan, rehearsal, nowMs);
-    const offer = { variants: move.variants, verdict: evaluatePlan(agent, plan, 'apply', nowMs)! };
+    const offer = { variants: move.variants, plan, verdict: evaluatePlan(agent, plan, 'apply', nowMs)! };
     moves.push({ ...describeCandidate(offer, moves.length), ...(rehearsal === 'busy' && { provisional: true }) });
   }
   return true;
