@@ -19,6 +19,8 @@ export interface CommandArguments {
   readonly steps?: readonly string[];
   /** As a proposal takes it: `6`, `+2` or `-1`. */
   readonly replicas?: string;
+  /** The direction that was named with the count, as in `up to 6`. */
+  readonly direction?: 'up' | 'down';
   /** Where a declared action runs, and with which values. */
   readonly on?: string;
   readonly values?: readonly string[];
@@ -69,11 +71,20 @@ const replicaWordings = [
   ['-', /^(?:(?:down|in) by |(?:by )?-)(\d{1,9})/],
 ] as const;
 
+const directions = new Map<string, 'up' | 'down'>([
+  ['up', 'up'],
+  ['out', 'up'],
+  ['down', 'down'],
+  ['in', 'down'],
+]);
+
 const replicas: Reader = (words) => {
   const text = words.join(' ').toLowerCase();
+  const direction = directions.get(text.replace(/ .*/, ''));
   for (const [sign, { source }] of replicaWordings) {
     const [all, count] = new RegExp(`${source}(?: (?:replica|instance|pod)s?)?(?= |$)`).exec(text) ?? [];
-    if (all !== undefined) return [{ replicas: sign + count }, all.split(' ').length];
+    if (all !== undefined)
+      return [{ replicas: sign + count, ...(direction && sign === '' && { direction }) }, all.split(' ').length];
   }
   return null;
 };

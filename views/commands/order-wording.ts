@@ -20,7 +20,9 @@ const rewrites: readonly (readonly [RegExp, string])[] = [
   [new RegExp(String.raw`^scale ${kindWord} (?!(?:to|by|up|down|out|in) )(?=\S+ )`, 'i'), 'scale '],
   [new RegExp(String.raw`^(restart|rollback|drain|scale) (\S+) ${kindWord}s?(?= |$)`, 'i'), '$1 $2'],
   [new RegExp(`${koreanObject}(재시작|롤백|드레인|실행)${koreanEnding}`), '$2 $1'],
-  [new RegExp(String.raw`${koreanObject}(\d+)[개대]?으?로 (?:늘려|줄여|스케일|조정)${koreanEnding}`), 'scale $1 to $2'],
+  [new RegExp(String.raw`${koreanObject}(\d+)[개대]?으?로 (?:스케일|조정)${koreanEnding}`), 'scale $1 to $2'],
+  [new RegExp(String.raw`${koreanObject}(\d+)[개대]?으?로 늘려${koreanEnding}`), 'scale $1 up to $2'],
+  [new RegExp(String.raw`${koreanObject}(\d+)[개대]?으?로 줄여${koreanEnding}`), 'scale $1 down to $2'],
   [new RegExp(String.raw`${koreanObject}(\d+)[개대] (?:더 )?늘려${koreanEnding}`), 'scale $1 up by $2'],
   [new RegExp(String.raw`${koreanObject}(\d+)[개대] 줄여${koreanEnding}`), 'scale $1 down by $2'],
 ];

@@ -56,7 +56,7 @@ function builtInStep(
     const why = t`This command takes a ${kinds.join(t` or `)}, not the ${term(target.kind)} ${target.id}.`;
     return refuseLine('usage', why, owner ? [renamed(read, owner)] : []);
   }
-  const { replicas: value = null } = read.args;
+  const { replicas: value = null, direction } = read.args;
   const workload = workloads.get(target.id);
   const desired = workload ? scaledValueOf(workload) : 0;
   if (action === 'workload.rollback' && workload?.previousVersion == null)
@@ -65,6 +65,14 @@ function builtInStep(
   const isComplete = (instancesOfWorkload.get(target.id)?.length ?? 0) >= desired;
   if (value !== null && isComplete && Number(value) === (/^\d/.test(value) ? desired : 0))
     return refuseLine('no-effect', t`${target.id} is already scaled to ${desired}.`);
+  if (direction && (direction === 'up' ? Number(value) < desired : Number(value) > desired))
+    return refuseLine(
+      'usage',
+      direction === 'up'
+        ? t`${target.id} is scaled to ${desired}, so ${value} would scale it down.`
+        : t`${target.id} is scaled to ${desired}, so ${value} would scale it up.`,
+      [`scale ${target.id} to ${value}`],
+    );
   return { action, target: entityKey(target), value };
 }
 
