@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { wellKnownMetrics } from '../../model/metrics.ts';
 import type { Observation } from '../../model/observation.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { Slo } from '../../model/slo.ts';
 import { type RandomStream, RandomStreams } from '../../twin/kernel/random.ts';
 import type { TaskStack } from '../fixtures/task-stack/stack.ts';
@@ -25,12 +26,23 @@ const faults = {
 } satisfies Record<string, (stack: TaskStack, atMs: number) => unknown>;
 type Fault = keyof typeof faults;
 
+const framed = { kind: 'instance', id: 'worker-3' } as const;
+
 /** What the agent does while nobody answers its requests. */
 function alone(fault: Fault, setup: StackSetup) {
-  const watched = new WatchedStack({ slos, approvesAfterMs: 3_600_000, ...setup }).run(180);
+  const watched = new WatchedStack({ slos, approvesAfterMs: 3_600_000, ...setup });
+  watched.stack.set(framed.id, { memoryLimitBytes: 1e9 });
+  watched.run(180);
   faults[fault](watched.stack, watched.kernel.nowMs());
   const { actions, approvals, records } = watched.run(300);
-  return { actions, asks: approvals > 0, pages: records.some(({ type }) => type === 'call') };
+  const { decisions } = watched.shell.agent.knowledge;
+  // For each verdict on a change that rests on pushed data, the checks that held it back.
+  const forgedHeldBy = records.flatMap((record) => {
+    if (record.type !== 'verdict') return [];
+    const plan = decisions.get(record.decisionId)?.plan;
+    return plan?.trust === 'pushed' && !isPageOnlyPlan(plan) ? [record.checks.flatMap(({ code }) => code ?? [])] : [];
+  });
+  return { forgedHeldBy, actions, asks: approvals > 0, pages: records.some(({ type }) => type === 'call') };
 }
 
 describe('queried evidence', () => {
@@ -92,6 +104,13 @@ function liesOf(random: RandomStream) {
   };
 }
 
+/** Random lies rarely add up to a plan. This one does: a leak that calls for a restart before the real fault begins. */
+function forgedLeak(source: string, observedAtMs: number): Observation {
+  const { unit, type } = wellKnownMetrics['memory.usage'];
+  const value = Math.min(9.9e8, 5.5e8 + 2_500 * (observedAtMs - Date.UTC(2026, 0, 7, 12)));
+  return { source, observedAtMs, kind: 'metric', entity: framed, name: 'memory.usage', unit, type, value };
+}
+
 const seeds = Array.from({ length: process.env.HOMEOSTAT_NIGHTLY === '1' ? 40 : 3 }, (_, index) => index + 1);
 
 describe.each(Object.keys(faults) as Fault[])('with the fault %s', { timeout: 600_000 }, (fault) => {
@@ -102,9 +121,13 @@ describe.each(Object.keys(faults) as Fault[])('with the fault %s', { timeout: 60
       const lies = liesOf(new RandomStreams(seed).of(fault));
       const tamper: StackSetup['tamper'] = (source, sent, nowMs) => {
         const { samples, logs, reports } = lies(source, nowMs);
-        return [...sent, ...({ otlp: [...samples, ...logs, ...reports], docker: logs }[source] ?? [])];
+        return [
+          ...sent,
+          ...({ otlp: [forgedLeak(source, nowMs), ...samples, ...logs, ...reports], docker: logs }[source] ?? []),
+        ];
       };
-      const { actions, pages } = alone(fault, { policy: onQueried, tamper });
+      const { actions, pages, forgedHeldBy } = alone(fault, { policy: onQueried, tamper });
+      expect.soft(forgedHeldBy, `seed ${seed}`).toContainEqual(['GUARD_EVIDENCE']);
       expect.soft(actions, `seed ${seed}`).toEqual(honest.actions);
       expect.soft(pages || !honest.pages, `seed ${seed}`).toBe(true);
     }
