@@ -28,7 +28,7 @@ import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
 import { expireEntities } from './expire-entities.ts';
 import { planGiveBacks } from './give-back/plan-give-backs.ts';
 import { requestApproval, withdrawApproval } from './guard/approvals.ts';
-import { awaitPreflight, hasFaultEnded, refreshApproval } from './guard/asking.ts';
+import { awaitPreflight, refreshApproval } from './guard/asking.ts';
 import { decideVerdictWithoutHints } from './guard/decide.ts';
 import {
   applyEmergencyStop,
@@ -239,7 +239,7 @@ function evaluateDecision(agent: AgentState, log: StepLog, decision: Decision, n
     const context = executionContext(agent, decision, nowMs);
     addExecutorResult(agent, log, beginExecution(agent.executions, plan, verdict, context), nowMs);
   } else if (approval === null) {
-    if (wouldAsk && !hasFaultEnded(agent, plan)) log.note(requestApproval(plan, verdict, nowMs));
+    if (wouldAsk) log.note(requestApproval(plan, verdict, nowMs));
   } else if (approval.state === 'approved' && actions.size === 0) {
     // If the guard asks again, the policy has changed and this approval no longer satisfies it.
     if (verdict.effect === 'ask' || nowMs - approval.atMs >= approval.need.expiresMs)

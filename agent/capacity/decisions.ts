@@ -1,6 +1,7 @@
 import { type DecisionId, type EntityKey, entityKey, type IncidentId, noIncident } from '../../model/entity.ts';
 import { isCapacityPlan, type Plan } from '../../model/plan.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import { awaitPreflight } from '../guard/asking.ts';
 import { decideVerdictWithoutHints } from '../guard/decide.ts';
 import { evaluatePlan } from '../guard/guard.ts';
 import { onlyAwaitsNodes } from '../guard/limits/nodes.ts';
@@ -36,7 +37,7 @@ export class CapacityDecisions {
   /**
    * Makes a decision from the first of the alternative changes that the guard does not deny. If all are denied, the
    * first is journaled anyway.
-   * @returns `later` if only other running plans or a cooldown block the change
+   * @returns `later` if only other running plans or a cooldown block the change, or its engine is still checking it
    */
   choose(
     context: CapacityContext,
@@ -56,7 +57,7 @@ export class CapacityDecisions {
     const chosen = evaluated.find(({ verdict }) => verdict.effect !== 'deny') ?? evaluated[0];
     if (chosen === undefined) return null;
     const { plan, verdict } = chosen;
-    if (isTransientDenial(verdict)) return 'later';
+    if (isTransientDenial(verdict) || awaitPreflight(agent, log, plan, nowMs)) return 'later';
     const last = this.#lastOf(context, plan);
     if (last !== undefined && isRepeatedDenial(last, plan, verdict)) return null;
     log.note({

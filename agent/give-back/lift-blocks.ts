@@ -2,6 +2,7 @@ import type { ActionSpec } from '../../model/actions.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';
 import { withdrawApproval } from '../guard/approvals.ts';
+import { awaitPreflight } from '../guard/asking.ts';
 import { decideVerdictWithoutHints } from '../guard/decide.ts';
 import { evaluatePlan } from '../guard/guard.ts';
 import { blockedAddressesOn } from '../guard/limits/containment.ts';
@@ -46,6 +47,7 @@ export function* liftWrongBlocks(context: GiveBackContext, log: StepLog): Genera
       templated(phrase('the address has logged in with a key that was known before the block')),
     );
     if (evaluatePlan(agent, plan, 'apply', nowMs, undefined, decideVerdictWithoutHints)!.effect === 'deny') continue;
+    if (awaitPreflight(agent, log, plan, nowMs)) continue;
     log.note(plan);
     const decision = knowledge.decisions.get(plan.decisionId)!;
     wanted.add(decision.id);

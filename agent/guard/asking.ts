@@ -1,8 +1,5 @@
-import { phrase } from '../../model/messages/language.ts';
 import type { Plan } from '../../model/plan.ts';
-import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
-import { type Statement, statement, templated } from '../../model/statement.ts';
-import { isIncidentStillUnhealthy } from '../knowledge/incident-queries.ts';
+import { type Statement, statement } from '../../model/statement.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 import { hasInventory } from '../monitor/monitor.ts';
 import type { StepLog } from '../step-log.ts';
@@ -11,8 +8,6 @@ import { decideVerdictWithoutHints } from './decide.ts';
 import { describeFootprintChange } from './footprint.ts';
 import { type AgentStateForGuard, evaluatePlan, failedChecksOfPlan } from './guard.ts';
 import { isEngineRefusal } from './limits/preflight.ts';
-
-/* An approver is asked only for what is possible, and only for as long as it is needed. */
 
 /**
  * Has the engines check a plan that needs an approval. A plan that runs unattended meets the same checks when it acts.
@@ -40,19 +35,9 @@ export function engineRefusalOf(agent: AgentStateForGuard, plan: Plan, nowMs: nu
   return hasRefusal ? failedChecksOfPlan(agent, plan, nowMs).find(isEngineRefusal)?.why : undefined;
 }
 
-/** Whether the plan repairs an incident whose signals have all cleared. An intruder who has fallen silent is still there. */
-export function hasFaultEnded({ knowledge }: AgentStateForGuard, plan: Plan): boolean {
-  const isRepair = plan.kind === 'remediation' || Boolean(plan.verification.clears?.length);
-  const incident = isRepair && !isContainmentPlan(plan) ? knowledge.incidents.get(plan.incidentId) : undefined;
-  return incident !== undefined && incident.signalIds.length > 0 && !isIncidentStillUnhealthy(knowledge, incident);
-}
-
-function whyPointless(agent: AgentStateForGuard, { plan, approval }: Decision, nowMs: number): Statement | undefined {
-  if (approval?.state !== 'requested') return undefined;
-  const why = hasFaultEnded(agent, plan)
-    ? templated(phrase('every signal of {0} has cleared'), plan.incidentId)
-    : engineRefusalOf(agent, plan, nowMs);
-  return why && statement('request-pointless', { why });
+function lateRefusalOf(agent: AgentStateForGuard, { plan, approval }: Decision, nowMs: number): Statement | undefined {
+  const why = approval?.state === 'requested' ? engineRefusalOf(agent, plan, nowMs) : undefined;
+  return why && statement('approval-unused', { why });
 }
 
 /**
@@ -66,7 +51,7 @@ export function refreshApproval(agent: AgentStateForGuard, log: StepLog, decisio
   const why =
     change ??
     decision.verdict?.checks.find(({ code }) => code === 'GUARD_NEW_CONSEQUENCE')?.why ??
-    whyPointless(agent, decision, nowMs);
+    lateRefusalOf(agent, decision, nowMs);
   const next = why === undefined ? expireApproval(approval, nowMs) : withdrawApproval(approval, nowMs, why);
   if (next !== approval) log.note(next);
 }

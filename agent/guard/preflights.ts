@@ -1,5 +1,5 @@
 import type { PreflightResult } from '../../model/action-answer.ts';
-import type { ActionSpec } from '../../model/actions.ts';
+import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
 import type { Plan } from '../../model/plan.ts';
 import { minuteMs } from '../../model/time.ts';
@@ -12,7 +12,6 @@ import { actionRoutingOf } from '../monitor/action-address.ts';
 import { entityRevisionOf } from '../monitor/generation.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import type { Monitor } from '../monitor/monitor.ts';
-import type { Actuator } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
 
 /** A request for approval waits this long for the engine. A refusal that comes later withdraws it. */
@@ -33,7 +32,7 @@ interface Question {
 /** What the engines have said about the actions that an approver is to be asked for. */
 export class Preflights {
   /** The actuators that can check an action. */
-  engines: readonly Pick<Actuator, 'name' | 'actions'>[] = [];
+  engines: readonly { readonly name: string; readonly actions: ReadonlySet<ActionName> }[] = [];
   /** Counts the answers, so that a resting incident notices a new one. */
   answers = 0;
   readonly #questions = new Map<string, Question>();

@@ -5,7 +5,7 @@ import { workloadHoldsData } from '../../model/stored-data.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import type { ClusterFacts } from './facts.ts';
 
-const surgeLabels = { container: 'homeostat.surge', kubernetes: 'homeostat.dev/surge' };
+const surgeLabels = { container: 'homeostat.surge', pod: 'homeostat.dev/surge' };
 
 const texts = {
   declared: phrase('the owner of {0} has declared that it must not run a second replica'),
@@ -14,7 +14,7 @@ const texts = {
 
 /** The label by which an owner allows a second replica. */
 export const surgeLabelFor = ({ domainId }: Workload): string =>
-  `${surgeLabels[domainId === undefined ? 'container' : 'kubernetes']}=true`;
+  `${surgeLabels[domainId === undefined ? 'container' : 'pod']}=true`;
 
 /** Whether the owner allows a second replica, by a label or an autoscaler; undefined if they have not said. */
 export function declaredSurgeOf(workload: Workload, inventory: Inventory): boolean | undefined {

@@ -4,7 +4,7 @@ import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { CoreInput } from '../core.ts';
 import { supersedeApproval } from '../guard/approvals.ts';
-import { awaitPreflight, engineRefusalOf, hasFaultEnded } from '../guard/asking.ts';
+import { awaitPreflight, engineRefusalOf } from '../guard/asking.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
 import { isEngineRefusal } from '../guard/limits/preflight.ts';
 import { rememberReplicaCounts } from '../guard/replica-history.ts';
@@ -116,7 +116,6 @@ function proposeFor(
   const diagnosis = agent.knowledge.diagnoses.get(incident.id);
   if (diagnosis === undefined || !hasInventory(agent.monitor)) return;
   const last = currentDecision(agent.knowledge, planning);
-  if (last?.approval?.state === 'withdrawn' && last.outcome === null && hasFaultEnded(agent, last.plan)) return;
   // Plan nothing while the incident has no active signal, because its diagnosis is stale.
   const all = incident.pendingRecovery ? [] : draftsFor(agent, incident, diagnosis, nowMs);
   const drafts = draftsAllowedAfterLastPlan(agent, viableDrafts(agent, all, nowMs), last, nowMs);
@@ -173,13 +172,13 @@ function plansOf(
 }
 
 /**
- * Whether a decision can still be executed. An approval request that has expired, did not name a consequence, no
- * longer suffices or had become pointless is repeated as a new decision.
+ * Whether a decision can still be executed. An approval request that has expired, did not name a consequence or
+ * no longer suffices is repeated as a new decision.
  */
 function isPending(decision: Decision | null): decision is Decision {
   if (decision === null || decision.outcome !== null) return false;
   const { state, why } = decision.approval ?? {};
-  return state !== 'expired' && !['new-consequence', 'approval-unused', 'request-pointless'].includes(why?.code ?? '');
+  return state !== 'expired' && why?.code !== 'new-consequence' && why?.code !== 'approval-unused';
 }
 
 /**

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { parseCommandLine } from '../../views/commands/parse.ts';
 import { proposedStepText } from '../../views/proposal-steps.ts';
+import { testCluster } from '../agent/guard/fixture.ts';
 import { playNight } from '../views/bad-night.ts';
 
 const read = (await playNight('outage', 0.2)).api.inventory();
@@ -36,7 +37,7 @@ test.each(
     ],
     'workload.scale:workload/worker:+2': ['scale worker by 2', 'scale worker +2', 'worker 2개 더 늘려줘'],
     'workload.scale:workload/worker:-2': ['scale down worker by 2', 'worker를 2대 줄여'],
-    'workload.scale:workload/worker:0': ['scale worker to 0'],
+    'workload.scale:workload/worker:0': ['scale worker to 0', 'scale down worker to 0'],
     'workload.rollback:workload/shop/api': ['roll back api', 'rollback api', 'roll api back', 'api 롤백'],
     'node.drain:node/node-2': ['drain node-2', 'drain node node-2, please'],
     'custom.flush-cache:api': [
@@ -76,6 +77,11 @@ test.each([
   ['restart node-2', undefined],
   ['scale worker-1 to 8', 'scale worker to 8'],
   ['scale worker to 6', undefined],
+  ['scale worker out to 4', 'scale worker to 4'],
+  ['Scale down worker to 8', 'scale worker to 8'],
+  ['scale in worker to 8', 'scale worker to 8'],
+  ['worker 4개로 늘려줘', 'scale worker to 4'],
+  ['worker 8개로 줄여줘', 'scale worker to 8'],
   ['scale worker by 0', undefined],
   ['scale worker to 1.5', undefined],
   ['scale worker to -1', undefined],
@@ -99,4 +105,12 @@ test('a declared action does not hide the command of the same name', () => {
 
 test('a typo between two names offers both', () => {
   expect(parse('restart wroker')).toMatchObject({ meant: ['restart broker', 'restart worker'] });
+});
+
+test.each([
+  ['control', 'scale up worker to 8', 'write'],
+  ['against its direction', 'scale up worker to 4', 'refused'],
+])('an order for six workers (%s): "%s"', (_, text, kind) => {
+  const context = { knowledge: createKnowledge(), inventory: testCluster(), status: {}, nowMs: 0 };
+  expect(parseCommandLine(text, { frontEnd: 'chat', ...context }).kind).toBe(kind);
 });

@@ -64,6 +64,9 @@ export function actuatorContract(name: string, open: () => ActuatorFixture): voi
       const intendedAtMs = fixture.clock.nowMs();
       const before = await fixture.mark();
       expect(await readBack(call, intendedAtMs)).toMatchObject({ status: 'refused' });
+      const { preflight } = fixture.actuator;
+      if (preflight)
+        expect(await awaitCallback(fixture.passTime, (done) => preflight(call, done))).toEqual({ status: 'possible' });
       expect(await fixture.mark()).toBe(before);
       const answer = await apply(call);
       expect(answer.status, answer.detail).toBe('ok');

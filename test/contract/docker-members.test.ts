@@ -56,13 +56,20 @@ function startAgentProcess() {
   const workload = (workloadId: string) =>
     lastPart(watched.observations)?.workloads?.find(({ id }) => id === workloadId);
   /** Calls the actuator as the guard would: with the generation from the latest inventory. */
-  function apply(spec: ActionSpec) {
+  async function apply(spec: ActionSpec) {
     last += 1;
     const target = workload(spec.target.id);
     assert(target, `${spec.target.id} is not in the inventory`);
     const about = { actionId: `D-4.${last}`, incidentId: 'INC-0004', epoch: 1, timeoutMs: 30_000 } as const;
     const call = { ...about, spec, generation: `${target.desired}@${target.version}` };
-    return awaitCallback<EngineActionResponse>(null, (done) => actuator.apply(call, done));
+    const containers = () =>
+      docker('ps', '--all', '--filter', `label=${clusterLabel}`, '--format', '{{.ID}} {{.State}}');
+    const before = containers();
+    const foreseen = await awaitCallback(null, (done) => actuator.preflight?.(call, done));
+    expect(containers(), 'after the preflight').toBe(before);
+    const answer = await awaitCallback<EngineActionResponse>(null, (done) => actuator.apply(call, done));
+    expect(foreseen).toEqual(answer.status === 'refused' ? answer : { status: 'possible' });
+    return answer;
   }
   return {
     ...watched,

@@ -10,7 +10,7 @@ import type { GuardContext } from '../guard-input.ts';
 import { mustRunOnce } from '../run-once.ts';
 import { changesRevertedBy } from './reverts.ts';
 
-const overlaps = phrase('its rollout starts the new replica before the old one ends, and {0}');
+const overlaps = phrase('{0}; with its {1}, a rollout does not end the old replica first');
 const consequence = 'stateAfter.runOnce';
 
 /** Checks every way in which a plan could give a second replica to a workload that must run once. */
@@ -37,11 +37,16 @@ function mostReplicasAfter({ action, entity, sets }: Effect, inventory: Inventor
 /** The owner's own strategy overlaps replicas in each of their deploys, so it is not denied. */
 function checkOverlap({ action }: Effect, { actions, facts }: GuardContext): GuardCheck[] {
   const { inventory } = facts;
-  return disruptionOf(action, inventory).rolledIds.flatMap((id) => {
-    const workload = indexInventory(inventory).workloads.get(id);
+  const { instances, workloads } = indexInventory(inventory);
+  const { oneByOne, instanceIds } = disruptionOf(action, inventory);
+  const rolledIds = new Set(oneByOne ? instanceIds.flatMap((id) => instances.get(id)?.workloadId ?? []) : []);
+  return [...rolledIds].flatMap((id) => {
+    const workload = workloads.get(id);
     const once = workload?.desired === 1 && mustRunOnce(workload, facts);
-    if (!once || rolloutPaceOf(id, actions, inventory).atOnce > 0) return [];
-    const why = templated(overlaps, once.why);
+    const { atOnce, setting } = rolloutPaceOf(id, actions, inventory);
+    // A change in place has no setting, and starts no replica.
+    if (!once || atOnce > 0 || setting === '') return [];
+    const why = templated(overlaps, once.why, setting);
     return once.isDeclared
       ? failedCheck(consequence, 'ask', 'GUARD_SECOND_REPLICA', why)
       : passedCheck(consequence, why);

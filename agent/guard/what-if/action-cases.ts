@@ -1,6 +1,6 @@
 import { type ActionRef, type ActionSpec, actionEntryOf, actionSpecOf } from '../../../model/actions.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import type { Inventory, Workload, WorkloadRole } from '../../../model/inventory.ts';
+import type { Inventory, WorkloadRole } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { workloadHoldsData } from '../../../model/stored-data.ts';
 import { emptyTrackRecord } from '../../knowledge/track-record.ts';

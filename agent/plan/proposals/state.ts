@@ -85,6 +85,8 @@ export interface ProposalState {
   readonly recalledAtMs: Map<IncidentId, number>;
   /** Proposals that await approval, or are approved and not finished. */
   readonly open: Set<DecisionId>;
+  /** For an open proposal, since when none of the entities that it is to repair has had a signal. */
+  readonly quietSinceMs: WeakMap<Decision, number>;
   readonly drafting: Map<IncidentId, PendingLlmDraft>;
   /** For each incident, the time since which no playbook plan has been able to act. */
   readonly idleSinceMs: Map<IncidentId, number>;
@@ -111,6 +113,7 @@ export function createProposalState({ decisions }: Knowledge): ProposalState {
     previewing: new Map(),
     recalledAtMs: new Map(),
     open,
+    quietSinceMs: new WeakMap(),
     drafting: new Map(),
     idleSinceMs: new Map(),
     answers: [],

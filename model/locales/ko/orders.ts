@@ -1,4 +1,6 @@
 export const orderTexts = {
+  '{0} is scaled to {1}, so {2} would scale it down.': '{0}의 레플리카는 {1}개이므로 {2}개로 바꾸면 줄어듭니다.',
+  '{0} is scaled to {1}, so {2} would scale it up.': '{0}의 레플리카는 {1}개이므로 {2}개로 바꾸면 늘어납니다.',
   'Say what you want done: {0}': '원하는 작업을 입력하세요: {0}',
   'Slack did not list the members of {0}, so your role is unknown; try again':
     'Slack에서 {0} 구성원을 조회하지 못해 역할을 확인할 수 없습니다. 다시 시도하세요',

@@ -1,4 +1,5 @@
 export const proposalTexts = {
+  'the signals that it was to clear have cleared without it': '해소하려던 신호가 이 계획 없이 해소되었습니다',
   'a patch is tried on a copy of the objects instead': '패치는 대신 오브젝트 사본에서 시험합니다',
   'no playbook has an action whose checks hold for {0} or its neighbours; a wrong field can still be patched':
     '{0} 또는 그 주변에 대해 검사를 통과하는 플레이북 조치가 없습니다. 잘못된 필드는 패치할 수 있습니다',

@@ -1,4 +1,10 @@
 export const stateAfterTexts: Readonly<Record<string, string>> = {
+  'the engine has checked {0} on {1}': '엔진이 {1}에 대한 {0} 작업을 사전 점검했습니다',
+  'the engine would refuse {0} on {1}: {2}': '엔진이 {1}에 대한 {0} 작업을 거부할 것입니다: {2}',
+  'the engine would refuse {0} on {1} now, which may change before that step: {2}':
+    '지금은 엔진이 {1}에 대한 {0} 작업을 거부하지만 해당 단계 전에 달라질 수 있습니다: {2}',
+  'the engine could not check {0} on {1}: {2}': '엔진이 {1}에 대한 {0} 작업을 사전 점검하지 못했습니다: {2}',
+  'the engine would refuse a step': '엔진이 거부할 단계가 있습니다',
   '{0} rolls out with at most {1} unavailable; its {2} is restored afterwards. A deploy meanwhile, even an unchanged one, may restore it early':
     '{0} 롤아웃 중 최대 {1}개만 중단됩니다. {2} 설정은 끝난 뒤 복원됩니다. 그 사이에 배포하면 변경이 없어도 일찍 복원될 수 있습니다',
   '{0}; the nodes or a quota leave no room to start a new instance first':

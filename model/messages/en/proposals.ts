@@ -80,7 +80,6 @@ const plans = {
   'machine-severe': ({ action }: { action: string }) => t`${action} has risk severe; only an operator may propose it`,
   'machine-unrehearsed': ({ action, why }: { action: string; why: string }) =>
     t`${action} is high-risk or irreversible and was not rehearsed (${why}); only an operator may propose it`,
-  'request-pointless': ({ why }: { why: string }) => t`no answer is needed: ${why}`,
   'approval-unused': ({ why }: { why: string }) => t`the plan could not start with this approval: ${why}`,
   'signal-cleared': (signal: NamedSignal) => t`${signalName(signal)} has cleared`,
   'signal-still-raised': (signal: NamedSignal) => t`${signalName(signal)} is still raised`,

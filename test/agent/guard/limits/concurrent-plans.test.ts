@@ -175,3 +175,18 @@ test('instances without a known zone are counted by their node', () => {
     statement('zones-taken-from', { zones: ['node-1', 'node-2'].map((node) => statement('zone-unknown', { node })) }),
   );
 });
+
+test('a ConfigMap counts only in its own namespace, and an unknown object in all', () => {
+  const patchOf = (id: string) =>
+    ({ ...actionOn('resource.patch', id), target: { kind: 'resource', id } }) as ActionSpec;
+  const [known, unknown] = [patchOf('ConfigMap/shop/limits'), patchOf('ConfigMap/shop/other')];
+  const inventory = testCluster({
+    patchTargets: [{ entity: known.target, domainId: 'shop', workloadIds: [], affectedIds: [] }],
+  });
+  const policy = policyWith({ scope: 'namespace' });
+  const meets = (own: ActionSpec, theirs: ActionSpec) =>
+    inFlightPlansInScope(guardContextFor({ policy, actions: [own], facts: { inventory, inFlight: [other(theirs)] } }))
+      .length;
+  const [near, far] = [restart('shop/a'), restart('bank/a')];
+  expect([meets(known, far), meets(far, known), meets(known, near), meets(unknown, far)]).toEqual([0, 0, 1, 1]);
+});

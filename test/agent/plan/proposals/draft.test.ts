@@ -140,3 +140,13 @@ test('the request has no entity names or severe actions, and fits 4,096 tokens a
     properties: { steps: { items: { enum: choices }, maxItems: 3 } },
   });
 });
+
+test('a draft that only has to wait is kept, and the LLM is not asked again', () => {
+  const { run, requests } = drafting([choose('instance.restart')], { draft: 'auto' });
+  run.until(() => requests.length > 0);
+  run.command(approver, { type: 'pause', why: 'maintenance', now: false });
+  expect(run.run(30_000).knowledge.decisions.size).toBe(0);
+  run.command(approver, { type: 'resume', why: 'done' });
+  expect(run.run(30_000).knowledge.decisions.get('D-1')?.approval?.state).toBe('requested');
+  expect(requests).toHaveLength(1);
+});
