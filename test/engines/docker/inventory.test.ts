@@ -83,7 +83,12 @@ test('creates one edge per workload and queue', () => {
 test("records each run's exit, and attributes an OOM kill only to its own run", () => {
   const history = containerHistory();
   expect(history.observe(fakeContainer()).exits).toEqual([]);
-  history.recordEvent({ Type: 'container', Action: 'oom', Actor: { ID: 'worker-1' }, timeNano: 1 });
+  history.recordEvent({
+    Type: 'container',
+    Action: 'oom',
+    Actor: { ID: 'worker-1' },
+    timeNano: 1e6 * Date.parse('2026-01-05T08:30:00Z'),
+  });
   const first = { atMs: Date.parse('2026-01-05T08:30:00Z'), code: 137, reason: 'out-of-memory' };
   expect(history.observe(fakeContainer({ status: 'exited' })).exits).toEqual([first]);
   const again = { startedAt: '2026-01-05T09:00:00Z', finishedAt: '2026-01-05T09:00:02Z' };
