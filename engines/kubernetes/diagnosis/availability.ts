@@ -14,6 +14,7 @@ import { startupAllowancesMs } from '../startup.ts';
 import { podsUnreadyByDesign } from '../unready-by-design.ts';
 import { firstValueAtFieldPath } from './field-paths.ts';
 import type { DiagnosisGraph } from './graph.ts';
+import { mountErrorEndedAtMs } from './mount-errors.ts';
 import { podsAwaitingNodes } from './scale-up/pod-scale-up.ts';
 import {
   compareKubeObjectsNewestFirst,
@@ -114,14 +115,19 @@ function isOverdue(graph: DiagnosisGraph, workload: DiagnosedWorkload, pod: Pod)
   const unreadyMs = graph.ageMs(statusConditionOf(conditions, 'Ready')?.lastTransitionTime) || ageMs;
   if (crashing.length > 0) return unreadyMs > graceMs.crashing || crashing.some((one) => one.restartCount >= 3);
   const started = all.flatMap(({ state }) => state?.running?.startedAt ?? []);
-  // Warnings from the wait for a node say nothing about the start.
-  if (started.length === 0)
-    return (
-      unreadyMs > (graph.events('Pod', pod).some((one) => !isSchedulingEvent(one)) ? graceMs.warned : graceMs.creating)
-    );
+  if (started.length === 0) return isCreationOverdue(graph, workload, pod, unreadyMs);
   if (isBatchWorkload(workload) && pod.status.phase === 'Running') return false;
   const wasReady = pod.status.phase === 'Running' && started.every((at) => graph.ageMs(at) > unreadyMs + 2 * secondMs);
   return unreadyMs > (wasReady ? graceMs.warned : startupGraceMs(graph, workload, pod));
+}
+
+function isCreationOverdue(graph: DiagnosisGraph, workload: DiagnosedWorkload, pod: Pod, unreadyMs: number): boolean {
+  // Warnings from the wait for a node say nothing about the start.
+  const warnings = graph.events('Pod', pod).filter((event) => !isSchedulingEvent(event));
+  if (warnings.length === 0) return unreadyMs > graceMs.creating;
+  const endings = warnings.flatMap((event) => mountErrorEndedAtMs(graph, workload, pod, event) ?? []);
+  if (endings.length < warnings.length) return unreadyMs > graceMs.warned;
+  return graph.nowMs - Math.max(...endings) > graceMs.starting;
 }
 
 /**

@@ -36,6 +36,7 @@ import {
 import { findUpstreamKubeCause } from './dependencies.ts';
 import type { DiagnosisGraph } from './graph.ts';
 import { kubeletKillCause } from './kubelet-kills.ts';
+import { mountErrorEndedAtMs } from './mount-errors.ts';
 import { diagnoseProbeFailure, latestProbeFailureEvent } from './probes.ts';
 import { danglingReferenceCause, missingKeyOrPortCause, missingObjectCause } from './references.ts';
 import { diagnoseUnschedulablePod } from './scheduling.ts';
@@ -55,6 +56,7 @@ function symptomOf(subject: DiagnosisSubject, pod: Pod, status: ContainerStatus 
   const { graph } = subject;
   const events = graph
     .events('Pod', pod)
+    .filter((event) => mountErrorEndedAtMs(graph, subject.workload, pod, event) === null)
     .filter(({ involvedObject: { fieldPath } }) => !status || !fieldPath || fieldPath.includes(`{${status.name}}`));
   if (pod.status.reason !== undefined && pod.status.phase === 'Failed')
     return evictionOrRejectionCause(subject, pod.status.reason, pod.status.message);
