@@ -23,6 +23,7 @@ import {
   toMetricsEndpoint,
 } from './inventory.ts';
 import { ContainerLifecycles } from './lifecycles.ts';
+import { memoryKillConditions } from './memory-kills.ts';
 import { RemovedContainers } from './removed-containers.ts';
 import { SwarmServicePoller } from './swarm.ts';
 import type { ContainerVersionHistory } from './versions.ts';
@@ -55,7 +56,7 @@ export interface DockerClusterReader {
   lastAddressOf(instanceId: string): string | null;
 }
 
-/** How far back to query for `kill` events at startup. The engine keeps at most 256 events, so it may return less. */
+/** How far back to query for events at startup. The engine keeps at most 256 events, so it may return less. */
 const signalsSinceMs = 24 * 3_600_000;
 
 /**
@@ -97,7 +98,9 @@ export function dockerClusterReader(
         const changes = applySnapshot(memory, snapshot, observedAtMs);
         const own = partOf(memory, snapshot, observedAtMs);
         const tasks = snapshot.containers.filter(({ Config }) => swarmTaskLabel in Config.Labels).length;
-        const part = { ...own, ...(await swarm.observe(client, snapshot.info.swarmRole ?? null, tasks, observedAtMs)) };
+        const ofSwarm = await swarm.observe(client, snapshot.info.swarmRole ?? null, tasks, observedAtMs);
+        const conditions = [...(own.conditions ?? []), ...(ofSwarm.conditions ?? [])];
+        const part = { ...own, ...ofSwarm, ...(conditions.length > 0 && { conditions }) };
         return { ok: true, inventory: { kind: 'inventory', source: 'docker', observedAtMs, part }, changes };
       } catch (error) {
         return { ok: false, why: dockerErrorMessage(error) };
@@ -123,18 +126,20 @@ interface ReaderState extends Pick<DockerClusterReader, 'history' | 'removed' | 
 }
 
 /**
- * Replays Docker's event history to learn which containers were removed or sent a stop signal while the agent was not
+ * Replays Docker's event history to learn which containers were removed, signalled or killed while the agent was not
  * running.
  */
 async function replayEventHistory(
-  { removed, lifecycles }: ReaderState,
+  { history, removed, lifecycles }: ReaderState,
   client: Docker,
   nowMs: number,
   signal: AbortSignal,
 ) {
-  const kills = { type: ['container'], event: ['kill'] };
-  for (const event of await readDockerEventHistory(client, kills, nowMs - signalsSinceMs, signal))
+  const ofRuns = { type: ['container'], event: ['kill', 'start', 'die', 'oom', 'update'] };
+  for (const event of await readDockerEventHistory(client, ofRuns, nowMs - signalsSinceMs, signal)) {
     lifecycles.recordEvent(event);
+    history.recordEvent(event);
+  }
   const sinceMs = removed.restore(nowMs);
   if (sinceMs === null) return;
   const filters = { type: ['container'], event: ['start', 'stop', 'destroy'] };
@@ -179,10 +184,14 @@ function partOf(memory: ReaderState, snapshot: DockerSnapshot, nowMs: number): I
   const lastAddressOf = (container: ContainerInspectInfo) => lifecycles.lastAddressOf(container);
   const missed = removed.missed(containers);
   const part = toDockerInventory({ ...snapshot, containers }, history, missed, lastAddressOf);
-  const instances = part.instances!.map((instance, i) => ({
-    ...instance,
-    ...lifecycles.stateOf(containers[i]!, snapshot.containers, nowMs),
-  }));
+  const seen = part.instances!.map((listed, i) => {
+    const container = containers[i]!;
+    const state = history.keepsExiting(container, nowMs) ? 'crash-looping' : listed.state;
+    const instance = { ...listed, state, ...lifecycles.stateOf(container, snapshot.containers, nowMs) };
+    return { instance, killsAtMs: history.survivedKillsAtMs(container, nowMs) };
+  });
+  const instances = seen.map(({ instance }) => instance);
+  const conditions = memoryKillConditions(seen, nowMs);
   // A start by the restart policy follows a crash, and a removed container stays a fault beside a rollout.
   const changing = instances.filter(
     ({ state, restarts, labels }) =>
@@ -199,6 +208,7 @@ function partOf(memory: ReaderState, snapshot: DockerSnapshot, nowMs: number): I
       ...(rolling.has(workload.id) && { rollout: 'rolling' }),
     })),
     instances,
+    ...(conditions.length > 0 && { conditions }),
     restartRisks: lifecycles.risksOf(snapshot.containers),
   };
 }

@@ -67,13 +67,13 @@ function lastWordsOf(lines: readonly LogLine[]): string[] {
 }
 
 function faultOf(
-  { state, ready, restarts, startedAtMs, networkAttached, memoryLimitBytes: limitBytes }: Instance,
-  { OOMKilled, ExitCode }: ContainerInspectInfo['State'],
+  { state, ready, restarts, exits, startedAtMs, networkAttached, memoryLimitBytes: limitBytes }: Instance,
+  { ExitCode }: ContainerInspectInfo['State'],
   nowMs: number,
 ): [type: keyof typeof fixes, summary: Statement] | null {
   // Between two crashes, a container looks healthy.
   const isLooping = state === 'crash-looping' || (restarts >= loopRestarts && nowMs - (startedAtMs ?? 0) < minuteMs);
-  if (OOMKilled && (isLooping || state === 'stopped'))
+  if (exits.at(-1)?.reason === 'out-of-memory' && (isLooping || state === 'stopped'))
     return ['out-of-memory', statement('killed-at-memory-limit', { limitBytes })];
   if (isLooping) return ['crash-loop', templated(phrase('it keeps exiting, and was restarted {0} times'), restarts)];
   if (state === 'stopped')

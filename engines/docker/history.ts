@@ -1,24 +1,16 @@
 import type { ContainerInspectInfo } from 'dockerode';
-import type { ProcessExit } from '../../model/inventory.ts';
-import { type ContainerRunHistory, parseDockerTimeMs } from './container.ts';
+import { isBetweenCrashes } from '../shared/between-crashes.ts';
+import { type ContainerRunHistory, loopRestarts } from './container.ts';
+import { ContainerRuns } from './container-runs.ts';
 import { type DockerEvent, eventContainerId } from './events.ts';
 
-interface Run {
-  startedAtMs: number | null;
-  outOfMemory: boolean;
-  exits: readonly ProcessExit[];
-}
-
-/** Number of exits retained per container. */
-const exitsMax = 5;
-
-/**
- * Remembers two things that Docker does not: how each container's earlier runs ended, and whether any of its processes
- * was OOM-killed. Docker's own OOM flag misses child processes.
- */
+/** Remembers what Docker does not: how each container's earlier runs ended, and when its processes were OOM-killed. */
 export interface ContainerHistory {
   /** Records one inspection and returns the container's run history. */
   observe(container: ContainerInspectInfo): ContainerRunHistory;
+  /** Whether a container runs at the moment, but keeps exiting. */
+  keepsExiting(container: ContainerInspectInfo, nowMs: number): boolean;
+  readonly survivedKillsAtMs: ContainerRuns['survivedKillsAtMs'];
   /**
    * Records one Docker event.
    * @returns `implied` if it is a network event that merely results from the container stopping or starting, and should
@@ -30,30 +22,32 @@ export interface ContainerHistory {
 }
 
 export function containerHistory(): ContainerHistory {
-  const runs = new Map<string, Run>();
+  const runs = new Map<string, ContainerRuns>();
+  const runsOf = (id: string) => {
+    const known = runs.get(id) ?? new ContainerRuns();
+    runs.set(id, known);
+    return known;
+  };
   const up = new Set<string>();
   return {
     observe(container) {
       if (container.State.Running) up.add(container.Id);
       else up.delete(container.Id);
-      const startedAtMs = parseDockerTimeMs(container.State.StartedAt);
-      const run = runs.get(container.Id) ?? { startedAtMs, outOfMemory: false, exits: [] };
-      if (run.startedAtMs !== startedAtMs) {
-        run.startedAtMs = startedAtMs;
-        run.outOfMemory = false;
-      }
-      const exit = exitOf(container, run.outOfMemory);
-      if (exit !== null) run.exits = [...run.exits.filter(({ atMs }) => atMs !== exit.atMs), exit].slice(-exitsMax);
-      runs.set(container.Id, run);
-      return { exits: run.exits };
+      const own = runsOf(container.Id);
+      own.recordInspection(container);
+      return { exits: own.exits() };
     },
+    keepsExiting: ({ Id, State, RestartCount }, nowMs) =>
+      State.Status === 'running' &&
+      RestartCount >= loopRestarts &&
+      isBetweenCrashes(runsOf(Id).previousRunMs(), nowMs - Date.parse(State.StartedAt)),
+    survivedKillsAtMs: (container, nowMs) => runsOf(container.Id).survivedKillsAtMs(container, nowMs),
     recordEvent(event) {
       const containerId = eventContainerId(event);
       if (event.Type === 'network') return up.has(containerId) ? 'told' : 'implied';
       if (event.Action === 'start') up.add(containerId);
       if (event.Action === 'die') up.delete(containerId);
-      const run = runs.get(containerId);
-      if (event.Action === 'oom' && run) run.outOfMemory = true;
+      runsOf(containerId).recordEvent(event);
       return 'told';
     },
     retainOnly(containerIds) {
@@ -61,12 +55,4 @@ export function containerHistory(): ContainerHistory {
       for (const id of up) if (!containerIds.has(id)) up.delete(id);
     },
   };
-}
-
-/** How the last run ended; null if the container is running or has never run. */
-function exitOf({ State }: ContainerInspectInfo, outOfMemory: boolean): ProcessExit | null {
-  const atMs = parseDockerTimeMs(State.FinishedAt);
-  const isDown = State.Status === 'exited' || State.Status === 'dead' || State.Status === 'restarting';
-  if (!isDown || atMs === null) return null;
-  return { atMs, code: State.ExitCode, reason: State.OOMKilled || outOfMemory ? 'out-of-memory' : 'exited' };
 }

@@ -3,6 +3,7 @@ import type { Integration } from '../../agent/integration.ts';
 import { durationMsSchema } from '../../config/units.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { dockerActions } from './actions.ts';
+import { memoryKillType } from './memory-kills.ts';
 import { swarmConditionTypes } from './swarm-conditions.ts';
 
 const settings = z.object({
@@ -38,7 +39,7 @@ export const dockerIntegration: Integration<typeof settings> = {
   runbookCommands: async () => (await import('./runbook-commands.ts')).translateDockerCommand,
   actions: dockerActions,
   runsCommands: ['user', 'workdir'],
-  conditions: swarmConditionTypes,
+  conditions: [...swarmConditionTypes, memoryKillType],
   questions: {
     health: {
       means: phrase('its last health check results'),

@@ -1,5 +1,7 @@
 /** What the shipped playbooks and policies say. Records quote it, and no other quote is translated. */
 export const shipped = {
+  'Raise the memory limit by 50 % where a running container loses processes to the OOM killer':
+    '실행 중인 컨테이너의 프로세스가 OOM으로 종료되면 메모리 한도를 50 % 상향',
   'Returns to what the owner declared. Limits, and replicas with data, still need an approval.':
     '소유자가 선언한 값으로 되돌립니다. 한도와 데이터가 있는 레플리카는 여전히 승인이 필요합니다.',
   'Keep unread records longer while their consumer recovers': '컨슈머가 복구되는 동안 읽지 않은 레코드를 더 오래 보존',
