@@ -20,6 +20,8 @@ export interface ProcessExit {
   readonly atMs: number;
   readonly code: number | null;
   readonly reason: 'exited' | 'out-of-memory' | 'evicted' | 'unknown';
+  /** Set if the instance has several. */
+  readonly container?: string;
 }
 
 /** Counts, by state, of a group's independently replicated partitions, such as those of a Kafka topic. */

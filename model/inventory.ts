@@ -1,5 +1,6 @@
 import type { ActionName } from './actions.ts';
 import type { Condition } from './condition.ts';
+import type { DeclaredContainer, InstanceContainer } from './containers.ts';
 import type { TeamDomain } from './domain.ts';
 import type { EngineCondition } from './engine-condition.ts';
 import type { ClusterId, EntityRef } from './entity.ts';
@@ -132,13 +133,15 @@ export interface Workload extends WorkloadStateFacts, RehearsedRollback {
   /** The share of its incoming load that it rejects; absent if unknown. */
   readonly shedRatio?: number;
   readonly serverless?: Serverless;
+  /** The containers of its pod template, the main one first. */
+  readonly containers?: readonly DeclaredContainer[];
   readonly domainId?: string;
   readonly labels: Readonly<Record<string, string>>;
 }
 
 /**
- * `pending`: desired but not started yet. `crash-looping`: the engine keeps restarting it. `terminating`: asked to stop
- * but still present. `evicted`: evicted from its node.
+ * `pending`: desired but not started yet. `crash-looping`: the engine keeps restarting it, even if it runs at the moment.
+ * `terminating`: asked to stop but still present. `evicted`: evicted from its node.
  */
 export const instanceStates = [
   'pending',
@@ -209,6 +212,8 @@ export interface Instance extends InstanceStateFacts {
   readonly networkAttached: boolean;
   readonly cpuLimitCores: number | null;
   readonly memoryLimitBytes: number | null;
+  /** Set if it runs several containers. The limits above are then their sums, and each is killed at its own. */
+  readonly containers?: readonly InstanceContainer[];
   readonly version: string | null;
   readonly labels: Readonly<Record<string, string>>;
 }

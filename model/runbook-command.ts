@@ -14,7 +14,7 @@ export interface CommandAction {
   /** For a target without a name, the workload that it belongs to, if the command shows it. */
   readonly workload?: string;
   /** The action's parameters. Null for an autoscaler bound means that the bound is left unchanged. */
-  readonly params?: Readonly<Record<string, number | null>>;
+  readonly params?: Readonly<Record<string, number | string | null>>;
   /** How the action differs from the command. */
   readonly note?: string;
 }

@@ -1,4 +1,5 @@
 import type { ActionName, ActionSpec } from '../model/actions.ts';
+import { containerOf } from '../model/containers.ts';
 import type { Plan } from '../model/plan.ts';
 import { oneAtATime } from '../model/rollout-pace.ts';
 import { leavesCordonedNode } from '../model/state-after.ts';
@@ -253,8 +254,13 @@ function rolledBack({ target }: ActionSpec, { model, scenario, atMs }: EffectCon
 
 function resourced(spec: ActionSpec, { model, atMs }: EffectContext): ActionEffect {
   if (spec.name !== 'workload.set-resources') return none;
-  const { cpuCores } = spec.params;
-  const limits = new Map(model.inventory.instances.map((one) => [one.id, one.cpuLimitCores]));
+  const { cpuCores, container = null } = spec.params;
+  const limits = new Map(
+    model.inventory.instances.map((instance) => [
+      instance.id,
+      (containerOf(instance, container) ?? instance).cpuLimitCores,
+    ]),
+  );
   return once(
     atMs,
     (branch) => {

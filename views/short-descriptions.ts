@@ -26,7 +26,12 @@ function saysFull(text: Statement | string): boolean {
 
 /** Describes a completed action: `Scaled worker to 10`. */
 export function completedActionText(spec: ActionSpec): string {
-  const detail = spec.name === 'workload.scale' ? t` to ${spec.params.to}` : '';
+  const detail =
+    spec.name === 'workload.scale'
+      ? t` to ${spec.params.to}`
+      : 'container' in spec.params
+        ? t` (container ${String(spec.params.container)})`
+        : '';
   return actionDoneText(spec, plainName(spec.target)) + detail;
 }
 

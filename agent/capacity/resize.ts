@@ -1,5 +1,8 @@
+import { limitExpression } from '../../model/actions/workload.ts';
+import { containerOf, mainContainerOf, runningLimitsOf } from '../../model/containers.ts';
 import { addCosts, scaleCost } from '../../model/cost.ts';
 import type { EntityRef } from '../../model/entity.ts';
+import { resourceMetric } from '../../model/exhaustion/resource.ts';
 import { statement } from '../../model/statement.ts';
 import { dayMs } from '../../model/time.ts';
 import type { CapacitySettings } from '../policy/capacity-schema.ts';
@@ -19,7 +22,10 @@ const resources = {
   cpu: { field: 'cpuCores', metric: 'cpu.utilization', unit: 'cores', stepsPerUnit: 10, limit: 'cpuLimit' },
 } as const;
 
-/** Records the resource limits of a workload's replicas, and today's peak usage of any replica. */
+/**
+ * Records the resource limits of a workload's replicas, and today's peak usage of any replica. Beside sidecars, that is
+ * the main container's memory, and the whole pod's CPU as an upper bound.
+ */
 export function recordResourceUsage(context: CapacityContext, entity: EntityRef, learned: StoredWorkloadState): void {
   const members = instancesOfEntity(context, entity);
   if (members.length === 0) return;
@@ -28,12 +34,27 @@ export function recordResourceUsage(context: CapacityContext, entity: EntityRef,
   if (cpuCores !== (learned.size.cpuCores ?? cpuCores)) learned.looks = [];
   learned.size = { cpuCores, memoryBytes };
   const day = Math.floor(context.nowMs / dayMs);
-  const today = learned.peaks.find((peak) => peak.day === day) ?? { day, cpuCores: 0, memoryBytes: 0 };
+  const name = mainContainerOf(entity.id, context.topology) ?? null;
+  const container = containerOf(members[0], name)?.name;
+  const today = learned.peaks.find((peak) => peak.day === day && peak.container === container) ?? {
+    day,
+    cpuCores: 0,
+    memoryBytes: 0,
+    ...(container && { container }),
+  };
   const meter = new CapacityMetricReader(context);
-  for (const { id, exits, cpuLimitCores, memoryLimitBytes } of members) {
+  for (const member of members) {
+    const { id, exits, cpuLimitCores } = member;
+    const { memoryLimitBytes } = containerOf(member, name) ?? member;
     const peak = (metric: string) => meter.peak({ kind: 'instance', id }, metric) ?? 0;
-    const wasKilled = exits.some(({ reason, atMs }) => reason === 'out-of-memory' && context.nowMs - atMs < 3_600_000);
-    today.memoryBytes = Math.max(today.memoryBytes, peak('memory.usage'), wasKilled ? (memoryLimitBytes ?? 0) : 0);
+    const wasKilled = exits
+      .filter((exit) => (exit.container ?? name) === name)
+      .some(({ reason, atMs }) => reason === 'out-of-memory' && context.nowMs - atMs < 3_600_000);
+    today.memoryBytes = Math.max(
+      today.memoryBytes,
+      peak(resourceMetric('memory', container ?? null)),
+      wasKilled ? (memoryLimitBytes ?? 0) : 0,
+    );
     today.cpuCores = Math.max(today.cpuCores, peak('cpu.utilization') * (cpuLimitCores ?? 0));
   }
   learned.peaks = [...learned.peaks.filter((peak) => peak !== today && day - peak.day < retainedDays), today];
@@ -43,7 +64,7 @@ export function recordResourceUsage(context: CapacityContext, entity: EntityRef,
 export function resizeChanges(
   context: CapacityContext,
   target: EntityRef,
-  { size, peaks, autoscaler }: StoredWorkloadState,
+  { size: replicaSize, peaks, autoscaler }: StoredWorkloadState,
   { resize }: CapacitySettings,
 ): PlannedCapacityChange[] {
   if (resize.length === 0) return [];
@@ -54,11 +75,15 @@ export function resizeChanges(
   )
     return [];
   const members = instancesOfEntity(context, target);
+  const container = mainContainerOf(target.id, context.topology);
+  const measured = containerOf(members[0], container ?? null)?.name;
+  const [main] = container === undefined ? [] : runningLimitsOf(target.id, context.topology, container);
+  const size = main ? { cpuCores: main.cpuLimitCores, memoryBytes: main.memoryLimitBytes } : replicaSize;
   return resize.flatMap((resource): PlannedCapacityChange[] => {
     const { field, metric, unit, stepsPerUnit, limit: condition } = resources[resource];
     const [limit, days, meter] = [
       size[field],
-      peaks.filter((day) => day[field] > 0),
+      peaks.filter((day) => day[field] > 0 && day.container === measured),
       new CapacityMetricReader(context),
     ];
     if (limit === null || days.length < daysMin || meter.mean(members, metric) === null) return [];
@@ -77,11 +102,15 @@ export function resizeChanges(
       {
         name: 'resize',
         actions: [
-          { name: 'workload.set-resources', target, params: { cpuCores: null, memoryBytes: null, [field]: to } },
+          {
+            name: 'workload.set-resources',
+            target,
+            params: { cpuCores: null, memoryBytes: null, [field]: to, ...(container && { container }) },
+          },
         ],
         why: statement('peak-use', { peak, limit, unit, days: days.length }),
         expect: [
-          `workload.${condition}(target.id) ${isTight ? '>' : '<'} ${limit.toFixed(3)}`,
+          `${limitExpression(condition, container)} ${isTight ? '>' : '<'} ${limit.toFixed(3)}`,
           'workload.rollout(target.id) == "done"',
           'workload.healthyShare(target.id) >= 1.0',
         ],

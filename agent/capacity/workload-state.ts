@@ -28,7 +28,7 @@ const schema = z.object({
   /** Resource limits of one replica, stored so that they are known at zero replicas too. */
   size: z.object({ cpuCores: amount.nullable(), memoryBytes: amount.nullable() }),
   /** For each day, the highest CPU and memory usage of any replica. `day` counts days since the Unix epoch. */
-  peaks: z.array(z.object({ day: z.int(), cpuCores: amount, memoryBytes: amount })),
+  peaks: z.array(z.object({ day: z.int(), cpuCores: amount, memoryBytes: amount, container: z.string().optional() })),
   /** The autoscaler's bounds as last observed (`seen`), and as last set by anyone but the agent (`owners`). */
   autoscaler: z.object({ seen: bounds, owners: bounds, seenAtMs: amount }).nullable(),
 });

@@ -45,7 +45,8 @@ export function changeKeyOf({ name, target, params }: ActionSpec): string | null
   const slot = slots.get(name);
   if (slot === undefined) return null;
   const part = slot.per === undefined ? [] : [(params as Record<string, unknown>)[slot.per]];
-  return [slot.name, entityKey(target), ...part].join(' ');
+  const container = 'container' in params ? [params.container] : [];
+  return [slot.name, entityKey(target), ...container, ...part].join(' ');
 }
 
 /** Updates the ledger with a record of a decision. */
@@ -76,29 +77,37 @@ function goesBeyond(spec: ActionSpec, restore: ActionSpec | null): boolean {
   return leaves !== undefined && (restore === null || (leaves.exceeds?.(spec.params, restore.params) ?? true));
 }
 
+/** An action that also sets the values which it leaves alone and `other` sets. */
+function completedBy(spec: ActionSpec, other: ActionSpec | null | undefined): ActionSpec {
+  const params = other && lastingChangeOf(spec)?.completed?.(spec.params, other.params);
+  return params ? ({ ...spec, params } as ActionSpec) : spec;
+}
+
 function rememberAction({ ledger }: LedgerKnowledge, plan: Plan, action: Action): void {
-  const { spec, atMs, purpose } = action;
-  const key = changeKeyOf(spec);
+  const { atMs, purpose } = action;
+  const key = changeKeyOf(action.spec);
   if (key === null) return void rememberDrift({ ledger }, plan, action);
   const last = ledger.get(key);
   const reopens =
     purpose === 'undo' && last?.endedAtMs === last?.changedAtMs && last?.decisionIds.at(-1) === plan.decisionId;
   const open = last?.endedAtMs === null || reopens ? last : undefined;
+  const spec = completedBy(action.spec, open?.spec);
   // From here on, capacity planning owns the number.
   const isPlannedSize = isCapacityPlan(plan) && lastingChangeOf(spec)?.exceeds !== undefined;
   // A value below the owner's is not given back, so it is a drift like any other repair.
-  const declared = open?.restore ?? action.undo;
+  const restore = open?.restore ? completedBy(open.restore, action.undo) : null;
+  const declared = restore ?? action.undo;
   const isReduction =
     !isPlannedSize && !goesBeyond(spec, declared) && JSON.stringify(spec) !== JSON.stringify(declared);
   if ((isReduction && action.wasInForce === false) || purpose === 'undo') rememberDrift({ ledger }, plan, action);
-  if (open !== undefined && (isPlannedSize || !goesBeyond(spec, open.restore))) {
+  if (open !== undefined && (isPlannedSize || !goesBeyond(spec, restore))) {
     const decisionIds = withDecision(open, plan.decisionId);
     if (action.ok) ledger.set(key, { ...open, decisionIds, changedAtMs: atMs, endedAtMs: atMs });
   } else if (purpose !== 'apply') {
     if (open !== undefined && action.ok) ledger.set(key, { ...open, spec, changedAtMs: atMs, endedAtMs: null });
   } else if (open !== undefined && !wasRaisedByOthers(open, action)) {
-    const { restore, sinceMs, predatesLedger } = open;
-    const kept = { restore, sinceMs, predatesLedger, ...(open.class === 'containment' && { class: open.class }) };
+    const { sinceMs, predatesLedger } = open;
+    const kept = { spec, restore, sinceMs, predatesLedger, ...(open.class === 'containment' && { class: open.class }) };
     ledger.set(key, {
       ...changeBy(key, plan, action, open),
       ...kept,

@@ -3,7 +3,9 @@ import type { PlanStep } from '../../model/plan.ts';
 import { queuesReadBy, type Topology } from '../monitor/topology.ts';
 import { ConditionEntity } from './condition-facts.ts';
 import { evaluateNumericExpression, type PlaybookConditionFacts } from './conditions.ts';
+import { withLimitedContainer } from './limited-container.ts';
 import type { Playbook, PlaybookStep } from './playbook.ts';
+import { predictionsFor } from './prevention/predictions.ts';
 import { volumeClosestToFull } from './volume-functions.ts';
 
 /** Returns null if a number cannot be computed or is outside the playbook's range. */
@@ -25,7 +27,11 @@ export function bindParams(
     if (number === null || number < param.min || number > param.max) return null;
     values[key] = number;
   }
-  return values;
+  if (step.action !== 'workload.set-resources') return values;
+  const params = withLimitedContainer(facts, target.id, values);
+  // The limits of an injected sidecar are not in the workload's template.
+  const declared = facts.topology?.workloads.get(target.id)?.containers ?? [];
+  return params.container === undefined || declared.some(({ name }) => name === params.container) ? params : null;
 }
 
 export function predictedEffect(
@@ -41,7 +47,10 @@ export function predictedEffect(
   const entity = predict.of === 'target' ? target : queueOf(target, topology);
   // No prediction is made if its value or entity is unknown.
   if (value === null || entity === undefined) return null;
-  const { metric, becomes, withinMs, probability } = predict;
+  const { becomes, withinMs, probability } = predict;
+  // In a pod, the memory that is meant is that of the container which runs out.
+  const [filling] = predict.metric === 'memory.usage' ? predictionsFor(facts, entity, 'memory') : [];
+  const metric = filling?.track.metric ?? predict.metric;
   return { entity, metric, becomes, value, withinMs, probability };
 }
 

@@ -1,4 +1,5 @@
 import { scaledValueOf } from '../../model/actions/workload.ts';
+import { type Limits, runningLimitsOf } from '../../model/containers.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 import { statement } from '../../model/statement.ts';
 import { workloadsNeededBy } from '../monitor/dependencies.ts';
@@ -12,6 +13,7 @@ import {
   requireTopology,
 } from './condition-facts.ts';
 import { consumersKeepUp, hotKeyShedRatio, isConsumedEvenly, replicasToIsolateHotKey } from './consumer-load.ts';
+import { limitedContainerOf } from './limited-container.ts';
 import { keepsUpWithQueues, neededConsumerReplicas } from './needed-instances.ts';
 
 export function workloadInstances(facts: PlaybookConditionFacts, workloadId: string) {
@@ -58,17 +60,25 @@ export const workloadConditionFunctions: ConditionFunction[] = [
   },
   {
     signature: 'workload.memoryLimit(string): double',
-    means: 'the largest memory limit of an instance, in bytes',
-    call: (facts, id) => {
-      const limits = workloadInstances(facts, id).flatMap(({ memoryLimitBytes }) => memoryLimitBytes ?? []);
-      if (limits.length === 0) throw new NoDataError(statement('no-memory-limit', { workload: id }));
-      return Math.max(...limits);
-    },
+    means:
+      'the largest memory limit of an instance, in bytes; of several containers, that of the one which is short of memory, or else of the first',
+    call: (facts, id) => memoryLimitOf(facts, id, limitedContainerOf(facts, id, 'memory')),
+  },
+  {
+    signature: 'workload.memoryLimit(string, string): double',
+    means: 'the same for the container of this name',
+    call: memoryLimitOf,
   },
   {
     signature: 'workload.cpuLimit(string): double',
-    means: 'the largest CPU limit of an instance, in cores; 0 if none has one',
-    call: (facts, id) => Math.max(0, ...workloadInstances(facts, id).map(({ cpuLimitCores }) => cpuLimitCores ?? 0)),
+    means:
+      'the largest CPU limit of an instance, in cores, or 0 if none has one; of several containers, that of the throttled one, or else of the first',
+    call: (facts, id) => cpuLimitOf(facts, id, limitedContainerOf(facts, id, 'cpu')),
+  },
+  {
+    signature: 'workload.cpuLimit(string, string): double',
+    means: 'the same for the container of this name',
+    call: cpuLimitOf,
   },
   {
     signature: 'workload.healthyShare(string): double',
@@ -176,6 +186,20 @@ export const workloadConditionFunctions: ConditionFunction[] = [
   },
 ];
 
+function limitsOf(facts: PlaybookConditionFacts, id: string, container: string | undefined) {
+  return runningLimitsOf(requireWorkload(facts, id).id, requireTopology(facts), container);
+}
+
+function memoryLimitOf(facts: PlaybookConditionFacts, id: string, container: string | undefined): number {
+  const limits = limitsOf(facts, id, container).flatMap(({ memoryLimitBytes }) => memoryLimitBytes ?? []);
+  if (limits.length === 0) throw new NoDataError(statement('no-memory-limit', { workload: id }));
+  return Math.max(...limits);
+}
+
+function cpuLimitOf(facts: PlaybookConditionFacts, id: string, container: string | undefined): number {
+  return Math.max(0, ...limitsOf(facts, id, container).map(({ cpuLimitCores }) => cpuLimitCores ?? 0));
+}
+
 function requireAutoscaler(facts: PlaybookConditionFacts, workload: string) {
   const { autoscaler } = requireWorkload(facts, workload);
   if (autoscaler === undefined) throw new NoDataError(statement('no-autoscaler', { workload }));
@@ -188,7 +212,9 @@ function nodesHaveMemoryHeadroom(facts: PlaybookConditionFacts, workloadId: stri
     const node = requireTopology(facts).nodes.get(id);
     if (node === undefined || node.memoryBytes === 0) return true;
     const measured = findSeries(series, { kind: 'node', id }, 'memory.usage');
-    const ownBytes = carried.reduce((sum, { memoryLimitBytes }) => sum + (memoryLimitBytes ?? 0), 0);
+    const ownBytes = carried
+      .flatMap((instance): readonly Limits[] => instance.containers ?? [instance])
+      .reduce((sum, { memoryLimitBytes }) => sum + (memoryLimitBytes ?? 0), 0);
     const usedBytes = Math.max(ownBytes, (measured === null ? null : lastSampleValue(series, measured)) ?? 0);
     return !node.shortOf?.includes('memory') && usedBytes + carried.length * moreBytes <= node.memoryBytes;
   });

@@ -1,3 +1,4 @@
+import { type InstanceContainer, totalLimitsOf } from '../../model/containers.ts';
 import type { Instance, PendingReason, ProcessExit } from '../../model/inventory.ts';
 import type { PrometheusLabels } from './series.ts';
 import { podIdOf } from './series-entities.ts';
@@ -21,6 +22,8 @@ export const kubeNumericMetrics = [
   'kube_pod_container_status_last_terminated_exitcode',
   'kube_pod_container_state_started',
   'kube_pod_container_resource_limits',
+  'kube_pod_init_container_resource_limits',
+  'kube_pod_init_container_status_restarts_total',
   'kube_pod_deletion_timestamp',
   'kube_deployment_spec_replicas',
   'kube_statefulset_replicas',
@@ -34,6 +37,9 @@ export const kubeStatusFlagMetrics = [
   'kube_pod_status_unschedulable',
   'kube_pod_container_status_waiting_reason',
   'kube_pod_container_status_last_terminated_reason',
+  'kube_pod_init_container_status_terminated',
+  'kube_pod_init_container_status_waiting_reason',
+  'kube_pod_init_container_status_last_terminated_reason',
 ];
 
 /** Desired replica count, by workload. */
@@ -90,11 +96,15 @@ class PodFacts {
       const key = `${__name__} ${containerIn(fact.labels)} ${resource ?? reason ?? phase ?? condition}`;
       if (fact.value >= (once.get(key)?.value ?? fact.value)) once.set(key, fact);
     }
-    this.#facts = [...once.values()];
+    const ended = facts.filter(({ labels }) => labels.__name__ === 'kube_pod_init_container_status_terminated');
+    const finished = new Set(ended.flatMap(({ labels }) => containerIn(labels) ?? []));
+    // An init container that has not ended, such as a native sidecar, counts like any other container.
+    this.#facts = [...once.values()].filter(({ labels }) => !finished.has(containerIn(labels) ?? ''));
   }
 
   all(name: string): LabeledPoint[] {
-    return this.#facts.filter(({ labels }) => labels.__name__ === name);
+    const ofInit = name.replace('_container_', '_init_container_');
+    return this.#facts.filter(({ labels }) => labels.__name__ === name || labels.__name__ === ofInit);
   }
 
   is(name: string, label: string, ...values: readonly string[]): boolean {
@@ -105,6 +115,7 @@ class PodFacts {
 function toInstance(id: string, info: PrometheusLabels, pod: PodFacts): Instance {
   const startedS = pod.all('kube_pod_start_time')[0]?.value;
   const restarts = pod.all('kube_pod_container_status_restarts_total');
+  const containers = containersOf(pod);
   return {
     id,
     name: id,
@@ -115,10 +126,10 @@ function toInstance(id: string, info: PrometheusLabels, pod: PodFacts): Instance
     generation: info.uid ?? id,
     startedAtMs: startedS === undefined ? null : 1_000 * startedS,
     restarts: restarts.reduce((sum, { value }) => sum + value, 0),
-    exits: exitsOf(pod),
+    exits: exitsOf(pod, containers.length > 1).sort((a, b) => a.atMs - b.atMs),
     networkAttached: true,
-    cpuLimitCores: limitOf(pod, 'cpu', restarts.length),
-    memoryLimitBytes: limitOf(pod, 'memory', restarts.length),
+    ...totalLimitsOf(containers),
+    ...(containers.length > 1 && { containers }),
     version: null,
     labels: {},
   };
@@ -160,22 +171,37 @@ function stateOf(pod: PodFacts): Pick<Instance, 'state' | 'pending'> {
  * The last exit of each container in a pod. The exit time is approximated by the time at which the container started
  * again.
  */
-function exitsOf(pod: PodFacts): ProcessExit[] {
+function exitsOf(pod: PodFacts, hasSeveral: boolean): ProcessExit[] {
   const of = (name: string, container: string | undefined) =>
     pod.all(name).find(({ labels }) => containerIn(labels) === container)?.value;
-  return pod.all('kube_pod_container_status_last_terminated_reason').map(({ labels, atMs }) => {
-    const container = containerIn(labels);
-    const startedS = of('kube_pod_container_state_started', container);
-    return {
-      atMs: startedS === undefined ? atMs : 1_000 * startedS,
-      code: of('kube_pod_container_status_last_terminated_exitcode', container) ?? null,
-      reason: labels.reason === 'OOMKilled' ? 'out-of-memory' : 'exited',
-    };
-  });
+  // Init containers have no start time, so an old exit of a running one would look new at every poll.
+  const isDated = ({ labels }: LabeledPoint) =>
+    !labels.__name__?.includes('_init_') || of('kube_pod_container_status_waiting_reason', containerIn(labels)) === 1;
+  return pod
+    .all('kube_pod_container_status_last_terminated_reason')
+    .filter(isDated)
+    .map(({ labels, atMs }) => {
+      const container = containerIn(labels);
+      const startedS = of('kube_pod_container_state_started', container);
+      return {
+        atMs: startedS === undefined ? atMs : 1_000 * startedS,
+        code: of('kube_pod_container_status_last_terminated_exitcode', container) ?? null,
+        reason: labels.reason === 'OOMKilled' ? 'out-of-memory' : 'exited',
+        ...(hasSeveral && container && { container }),
+      };
+    });
 }
 
-/** Sum of the limits of all containers; null if any container has no limit. */
-function limitOf(pod: PodFacts, resource: string, containers: number): number | null {
-  const limits = pod.all('kube_pod_container_resource_limits').filter(({ labels }) => labels.resource === resource);
-  return limits.length === 0 || limits.length < containers ? null : limits.reduce((sum, { value }) => sum + value, 0);
+function containersOf(pod: PodFacts): InstanceContainer[] {
+  const started = 'kube_pod_container_state_started';
+  const metrics = ['kube_pod_container_status_restarts_total', 'kube_pod_container_resource_limits', started];
+  const facts = metrics.flatMap((metric) => pod.all(metric));
+  return [...Map.groupBy(facts, ({ labels }) => containerIn(labels) ?? '')]
+    .map(([name, own]) => {
+      const limitOf = (resource: string) => own.find(({ labels }) => labels.resource === resource)?.value ?? null;
+      const startedS = own.find(({ labels }) => labels.__name__ === started)?.value;
+      const startedAtMs = startedS === undefined ? null : 1_000 * startedS;
+      return { name, startedAtMs, cpuLimitCores: limitOf('cpu'), memoryLimitBytes: limitOf('memory') };
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
 }

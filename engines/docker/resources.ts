@@ -24,6 +24,8 @@ type Limits = ResourcesCall['spec']['params'];
  * limit below current usage, the containers already changed get their old limits back.
  */
 export async function setContainerResources(call: ResourcesCall): Promise<EngineActionResponse> {
+  if (call.spec.params.container !== undefined)
+    return refusedActionResponse('on Docker, an instance is one container; leave out `container`');
   const own = await findTargetWorkloadContainers(call);
   if (isEngineActionResponse(own)) return own;
   const changed: ContainerInspectInfo[] = [];

@@ -1,5 +1,6 @@
 import type { ClusterEvent, EventName } from '../../model/observation.ts';
 import type { KubeCollectionName, KubeCollections } from './collections.ts';
+import { activeStatusesOf } from './containers.ts';
 import { interactiveToolPattern } from './field-authors.ts';
 import type { KubeObjectUpdate } from './list-watch.ts';
 import {
@@ -54,15 +55,17 @@ function podTransitions(before: Pod | null, after: Pod | null): Omit<ChangeEvent
   const hasLeft = before !== null && isPodInInventory(before) && (after === null || !isPodInInventory(after));
   const removal = hasLeft ? [eventOf('instance.removed', { name: before.metadata.name })] : [];
   if (after === null) return removal;
-  const was = new Map((before?.status.containerStatuses ?? []).map((one) => [one.name, one]));
-  const ofContainers = (after.status.containerStatuses ?? []).flatMap((now) => {
+  const was = new Map((before ? activeStatusesOf(before) : []).map((one) => [one.name, one]));
+  const statuses = activeStatusesOf(after);
+  const ofContainers = statuses.flatMap((now) => {
+    const where = statuses.length > 1 ? { container: now.name } : {};
     const ended = endedSince(was.get(now.name), now);
     const started = now.state?.running?.startedAt;
     return [
-      ...(ended === undefined ? [] : [eventOf('instance.died', { exitCode: ended.exitCode })]),
-      ...(ended?.reason === 'OOMKilled' ? [eventOf('instance.killed-for-memory')] : []),
+      ...(ended === undefined ? [] : [eventOf('instance.died', { exitCode: ended.exitCode, ...where })]),
+      ...(ended?.reason === 'OOMKilled' ? [eventOf('instance.killed-for-memory', where)] : []),
       ...(started !== undefined && started !== was.get(now.name)?.state?.running?.startedAt
-        ? [eventOf('instance.started')]
+        ? [eventOf('instance.started', where)]
         : []),
     ];
   });

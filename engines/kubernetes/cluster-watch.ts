@@ -177,8 +177,10 @@ export class KubeClusterWatch {
       isDeepStrictEqual(lastInventory?.part.pullRequests, pullRequests()) &&
       isDeepStrictEqual(lastInventory?.part.drifts, drifts?.all() ?? []);
     if (!isSame && ageMs < Math.min(rebuildGapMaxMs, rebuildGapMsPerPod * this.#members.length)) return;
-    const part =
-      lastInventory !== null && isSame && ageMs < rebuildEveryMs ? lastInventory.part : this.#buildInventory(nowMs);
+    // A crash loop ends without any change of the pod.
+    const mayRecover = lastInventory?.part.instances?.some(({ state, ready }) => state === 'crash-looping' && ready);
+    const isCurrent = isSame && ageMs < (mayRecover ? rebuildGapMaxMs : rebuildEveryMs);
+    const part = lastInventory !== null && isCurrent ? lastInventory.part : this.#buildInventory(nowMs);
     emit([
       { kind: 'inventory', source, observedAtMs: nowMs, part },
       ...(lastInventory === null ? this.#rolloutsBefore() : []),

@@ -1,6 +1,6 @@
 import { minuteMs } from '../../model/time.ts';
+import { activeStatusesOf, podContainersOf } from './containers.ts';
 import { kubeIdOf, type Pod } from './objects.ts';
-import { parseQuantity } from './quantity.ts';
 
 /** How hard a container presses against its CPU limit. */
 export interface CpuPressure {
@@ -38,7 +38,7 @@ export class CpuLimitTracker {
   readonly #series = new Map<string, Series>();
 
   recordUse(pod: Pod, use: ContainerCpuUse): void {
-    const limitCores = parseQuantity(pod.spec.containers.find(({ name }) => name === use.name)?.resources?.limits?.cpu);
+    const limitCores = podContainersOf(pod).find(({ name }) => name === use.name)?.cpuLimitCores;
     const key = `${kubeIdOf(pod)}/${use.name}`;
     if (this.#series.get(key)?.limitCores !== limitCores) this.#series.delete(key);
     if (!limitCores || !Number.isFinite(use.cores + use.atMs)) return;
@@ -48,8 +48,8 @@ export class CpuLimitTracker {
       uses: [],
       counters: [],
     };
-    series.containerId = pod.status.containerStatuses
-      ?.find(({ name }) => name === use.name)
+    series.containerId = activeStatusesOf(pod)
+      .find(({ name }) => name === use.name)
       ?.containerID?.split('//')[1];
     if (series.uses.at(-1)?.atMs !== use.atMs) series.uses = [...series.uses, use].slice(-usesMax);
     if (series.uses.some(({ cores }) => cores >= busyRatio * limitCores)) this.#series.set(key, series);

@@ -1,3 +1,4 @@
+import { type DeclaredContainer, findDeclaredContainer } from '../../model/containers.ts';
 import {
   ActionRefusedError,
   type FetchedKubeObject,
@@ -9,6 +10,7 @@ import {
   targetNamespaceAndName,
 } from './action-call.ts';
 import { kubeCollectionPath } from './collections.ts';
+import { declaredContainersOf } from './containers.ts';
 import type { DesiredField } from './fields.ts';
 import { diffKubeFields } from './history/diff.ts';
 import { fieldsToRestore } from './history/restore.ts';
@@ -23,7 +25,6 @@ import {
 } from './objects.ts';
 import { reconcilingOwnerOf } from './owners.ts';
 import { replicaSetVersionOf } from './pod-members.ts';
-import { totalContainerLimitOf } from './pods.ts';
 import { formatQuantity, parseQuantity } from './quantity.ts';
 import { declaredFloorOf } from './raised-floor.ts';
 import { readOwningScaledObject, scaledObjectBoundsEdit, scaledObjectFloorEdit } from './serverless/keda-bounds.ts';
@@ -157,37 +158,43 @@ export async function buildResourceLimitsEdit(
   call: KubeActionCallOf<'workload.set-resources'>,
 ): Promise<KubeObjectEdit> {
   const found = await readWorkload(call);
-  const { cpuCores: cpu, memoryBytes: memory } = call.spec.params;
+  const { cpuCores: cpu, memoryBytes: memory, container: name } = call.spec.params;
+  const declared = declaredContainersOf(found.object.spec.template);
+  const container = findDeclaredContainer(declared, name);
+  if (container === undefined) {
+    const problem =
+      name === undefined
+        ? 'several containers'
+        : `no container ${name} (the limits of an injected sidecar are set by its injector)`;
+    const names = declared.map((known) => known.name).join(', ');
+    throw new ActionRefusedError(`the template of ${call.spec.target.id} has ${problem}; name one of: ${names}`);
+  }
   const wanted = Object.entries({ cpu, memory }).filter((one): one is ['cpu' | 'memory', number] => one[1] !== null);
-  const description = `Limit ${wanted.map(([resource, sum]) => `${resource} to ${formatQuantity(resource, sum)}`).join(' and ')}`;
+  const amounts = wanted.map(([resource, limit]) => `${resource} to ${formatQuantity(resource, limit)}`).join(' and ');
   return {
     ...found,
-    fields: wanted.flatMap(([resource, sum]) => limits(found.object, resource, sum)),
-    words: description,
+    fields: wanted.flatMap(([resource, limit]) => limitFields(found.object, container, resource, limit)),
+    words: `Limit ${amounts}${name === undefined ? '' : ` in container ${name}`}`,
   };
 }
 
-/**
- * The fields that set a pod's total limit for a resource. Only the container with the largest limit is changed; it is
- * assumed to be the main container.
- */
-function limits(controller: WorkloadController, resource: 'cpu' | 'memory', sum: number): DesiredField[] {
-  const { containers } = controller.spec.template.spec;
-  const [largest, ...others] = containers.toSorted(
-    (a, b) => (totalContainerLimitOf([b], resource) ?? 0) - (totalContainerLimitOf([a], resource) ?? 0),
-  );
-  const rest = totalContainerLimitOf(others, resource);
-  if (rest === null || rest >= sum)
-    throw new ActionRefusedError(
-      `cannot divide the ${resource} limit among ${containers.length} containers: one has no limit, or the smaller ones use all of it`,
-    );
-  const at = ['spec', 'template', 'spec', 'containers', { name: largest!.name }, 'resources', 'limits', resource];
-  const isSame = totalContainerLimitOf(containers, resource) === sum;
-  const to = isSame ? largest!.resources?.limits?.[resource] : formatQuantity(resource, sum - rest);
+function limitFields(
+  controller: WorkloadController,
+  { name, isInit }: DeclaredContainer,
+  resource: 'cpu' | 'memory',
+  limit: number,
+): DesiredField[] {
+  const { spec } = controller.spec.template;
+  const list = isInit ? 'initContainers' : 'containers';
+  const { limits, requests } = spec[list]?.find((container) => container.name === name)?.resources ?? {};
+  const at = ['spec', 'template', 'spec', list, { name }, 'resources', 'limits', resource];
+  const isSame = parseQuantity(limits?.[resource]) === limit;
+  const to = isSame ? limits?.[resource] : formatQuantity(resource, limit);
   if (isSame) return [{ at, to }];
   // The API server rejects a request above the limit. It is lowered too, and noted, so that it returns with the limit.
-  const note = `${resource}-request`;
-  const request = largest?.resources?.requests?.[resource];
+  // An annotation's name has at most 63 characters, and ends in a letter or digit.
+  const note = `${resource}-request${name === spec.containers[0]?.name ? '' : `.${name.slice(-48)}`}`;
+  const request = requests?.[resource];
   const [noted, lowered] = homeostatAnnotationOf(controller, note)?.split(' to ') ?? [];
   const declared = lowered !== undefined && parseQuantity(lowered) === parseQuantity(request) ? noted : request;
   const asksMore = (parseQuantity(declared) ?? 0) > (parseQuantity(to) ?? 0);

@@ -21,7 +21,7 @@ import {
   type WorkloadController,
 } from './objects.ts';
 import type { PodWithReplicaSlot } from './pod-members.ts';
-import { podToInstance } from './pods.ts';
+import { isPodBetweenCrashes, podToInstance } from './pods.ts';
 import { toPodInstanceProfile, usesNodeAddress } from './profile.ts';
 import { podProtectionVetoes } from './protection.ts';
 import { parseQuantity } from './quantity.ts';
@@ -58,8 +58,8 @@ export function toKubernetesInventory(
     const { pod, workloadId } = member;
     const lastEvent = lastEvents.get(pod.metadata.uid) ?? null;
     const volumes = volumesOf(cluster, pod, measured);
-    if (lastEvent === null && volumes.length === 0 && isConditionTrue(pod.status.conditions, 'Ready'))
-      return readyInstance(member);
+    const isSteady = isConditionTrue(pod.status.conditions, 'Ready') && !isPodBetweenCrashes(pod, nowMs);
+    if (lastEvent === null && volumes.length === 0 && isSteady) return readyInstance(member);
     const instance = podToInstance(pod, {
       ...member,
       lastEvent,

@@ -54,7 +54,7 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
       return refusedActionResponse(`the Kubernetes integration does not support ${given.spec.name}`);
     try {
       const call = await begin(given, preflight);
-      if (given.command) return await runInPods(call, given.command, options.watch?.()?.members() ?? []);
+      if (given.command) return await runInPods(call, given.command, options.watch?.() ?? null);
       return await perform(call as KubeActionCall<SupportedSpec>, options).catch((error) =>
         kubeErrorToActionResponse(error, call),
       );

@@ -51,6 +51,8 @@ export interface KubeContainer {
   readonly name: string;
   readonly image?: string;
   readonly resources?: { readonly limits?: KubeQuantities; readonly requests?: KubeQuantities };
+  /** `Always` makes an init container a native sidecar. */
+  readonly restartPolicy?: string;
   readonly command?: readonly string[];
   readonly args?: readonly string[];
   readonly env?: readonly { readonly value?: string }[];
@@ -112,6 +114,7 @@ export interface Pod extends KubernetesObject {
   readonly spec: {
     readonly nodeName?: string;
     readonly containers: readonly KubeContainer[];
+    readonly initContainers?: readonly KubeContainer[];
     readonly restartPolicy?: string;
     readonly priority?: number;
     /** Derived by the agent: how long the pod's probes allow it to take to become ready. */
@@ -213,6 +216,7 @@ export interface KubeService extends KubernetesObject {
 
 export interface KubeJob extends KubernetesObject {
   readonly spec: {
+    readonly template?: PodTemplate;
     readonly activeDeadlineSeconds?: number;
     readonly completions?: number;
     readonly suspend?: boolean;

@@ -1,15 +1,16 @@
+import { totalLimitsOf } from '../../model/containers.ts';
 import type { Instance, PendingReason, ProcessExit, Volume } from '../../model/inventory.ts';
+import { isBetweenCrashes } from '../shared/between-crashes.ts';
+import { activeStatusesOf, podContainersOf } from './containers.ts';
 import {
   type ContainerStatus,
   isConditionTrue,
   isIntentionallyPending,
   type KubeCondition,
-  type KubeContainer,
   kubeControllerRefOf,
   type Pod,
   statusConditionOf,
 } from './objects.ts';
-import { parseQuantity } from './quantity.ts';
 import { podPlacementOf } from './state/pod-placement.ts';
 import { isStrimziPod, strimziRollTimeoutMs } from './strimzi/pod-sets.ts';
 
@@ -40,7 +41,9 @@ export interface PodContext {
 export function podToInstance(pod: Pod, context: PodContext): Instance {
   const { id, workloadId, version, volumes } = context;
   const { metadata, spec, status } = pod;
-  const statuses = status.containerStatuses ?? [];
+  const statuses = activeStatusesOf(pod);
+  const containers = podContainersOf(pod);
+  const hasSeveral = containers.length > 1 || statuses.length > 1;
   return {
     id,
     name: metadata.name,
@@ -58,10 +61,10 @@ export function podToInstance(pod: Pod, context: PodContext): Instance {
     generation: metadata.uid,
     startedAtMs: startedAtMs(statuses),
     restarts: statuses.reduce((sum, { restartCount }) => sum + restartCount, 0),
-    exits: statuses.flatMap(exitsOf).sort((a, b) => a.atMs - b.atMs),
+    exits: statuses.flatMap((container) => exitsOf(container, hasSeveral)).sort((a, b) => a.atMs - b.atMs),
     networkAttached: true,
-    cpuLimitCores: totalContainerLimitOf(spec.containers, 'cpu'),
-    memoryLimitBytes: totalContainerLimitOf(spec.containers, 'memory'),
+    ...totalLimitsOf(containers),
+    ...(containers.length > 1 && { containers }),
     version,
     labels: metadata.labels ?? {},
   };
@@ -102,15 +105,14 @@ const startMaxMs = 600_000;
  * The state of a pod in phase `Running`. That phase also covers a pod between container restarts and a pod that has
  * never been ready.
  */
-function whileRunning(
-  { spec, status }: Pod,
-  { startAllowedMs, nowMs }: PodContext,
-): Pick<Instance, 'state' | 'pending'> {
-  const { conditions, containerStatuses = [] } = status;
+function whileRunning(pod: Pod, { startAllowedMs, nowMs }: PodContext): Pick<Instance, 'state' | 'pending'> {
+  const { spec, status } = pod;
+  const containerStatuses = activeStatusesOf(pod);
+  if (isPodBetweenCrashes(pod, nowMs)) return { state: 'crash-looping' };
   const ended = containerStatuses.filter(({ state }) => state?.terminated !== undefined);
   if (ended.length > 0)
     return { state: ended.some(({ restartCount }) => restartCount > 1) ? 'crash-looping' : 'starting' };
-  const ready = statusConditionOf(conditions, 'Ready');
+  const ready = statusConditionOf(status.conditions, 'Ready');
   const sinceMs = startedAtMs(containerStatuses) ?? nowMs;
   // Allow 2 s of slack: the timestamps have second resolution, and the kubelet updates the Ready condition shortly
   // after a restart.
@@ -124,6 +126,18 @@ function whileRunning(
   return nowMs - sinceMs < startMaxMs
     ? { state: 'pending', pending: { reason: 'other', detail } }
     : { state: 'running' };
+}
+
+/** Whether a container runs at the moment, but keeps exiting. */
+export function isPodBetweenCrashes(pod: Pod, nowMs: number): boolean {
+  return activeStatusesOf(pod).some(({ restartCount, state, lastState }) => {
+    if (restartCount < 2 || state?.running === undefined) return false;
+    const { startedAt = '', finishedAt = '' } = lastState?.terminated ?? {};
+    return isBetweenCrashes(
+      Date.parse(finishedAt) - Date.parse(startedAt),
+      nowMs - Date.parse(state.running.startedAt),
+    );
+  });
 }
 
 /** Whether a pod cannot move to another node: a DaemonSet pod, a static pod or a pod without a controller. */
@@ -142,21 +156,11 @@ function startedAtMs(statuses: readonly ContainerStatus[]): number | null {
 }
 
 /** A container's known exits: the previous one, and the current one if the container has not restarted yet. */
-function exitsOf({ state, lastState }: ContainerStatus): ProcessExit[] {
+function exitsOf({ name, state, lastState }: ContainerStatus, isNamed: boolean): ProcessExit[] {
   return [lastState?.terminated, state?.terminated].flatMap((ended) => {
     const atMs = Date.parse(ended?.finishedAt ?? '');
     if (ended === undefined || Number.isNaN(atMs)) return [];
-    return [{ atMs, code: ended.exitCode, reason: ended.reason === 'OOMKilled' ? 'out-of-memory' : 'exited' }];
+    const reason = ended.reason === 'OOMKilled' ? 'out-of-memory' : 'exited';
+    return [{ atMs, code: ended.exitCode, reason, ...(isNamed && { container: name }) }];
   });
-}
-
-/** The sum of the containers' limits; null if any has none. */
-export function totalContainerLimitOf(containers: readonly KubeContainer[], resource: 'cpu' | 'memory'): number | null {
-  let sum = 0;
-  for (const { resources } of containers) {
-    const limit = parseQuantity(resources?.limits?.[resource]);
-    if (limit === null) return null;
-    sum += limit;
-  }
-  return sum;
 }

@@ -10,10 +10,11 @@ import {
   kubeErrorToActionResponse,
   recordKubeEvent,
 } from './action-call.ts';
+import type { KubeClusterWatch } from './cluster-watch.ts';
 import { kubeCollectionPath } from './collections.ts';
+import { podContainersOf, podTemplateOf } from './containers.ts';
 import { execProtocol, readExecStream } from './exec-stream.ts';
 import type { Pod } from './objects.ts';
-import type { PodWithReplicaSlot } from './pod-members.ts';
 
 type PodWithProcesses = Pod & {
   readonly spec: { readonly hostPID?: boolean; readonly shareProcessNamespace?: boolean };
@@ -23,19 +24,28 @@ type PodWithProcesses = Pod & {
 export async function runInPods(
   call: KubeActionCall,
   command: InstanceCommand,
-  members: readonly PodWithReplicaSlot[],
+  watch: Pick<KubeClusterWatch, 'members' | 'objects'> | null,
 ): Promise<EngineActionResponse> {
   if (command.user ?? command.workdir) return refusedActionResponse('Kubernetes cannot set `user` or `workdir`');
+  if (watch === null) return refusedActionResponse('the cluster has not been reached yet');
   const { target } = call.spec;
-  const running = members
+  const running = watch
+    .members()
     .filter(({ id, workloadId }) => target.id === (target.kind === 'instance' ? id : workloadId))
     .filter(({ pod }) => pod.status.phase === 'Running' && pod.metadata.deletionTimestamp === undefined);
   return runInInstances(
     command,
-    running.map(({ pod }) => ({
-      id: pod.metadata.name,
-      run: () => runIn(call, pod, command).catch((error) => kubeErrorToActionResponse(error, call)),
-    })),
+    running.map((member) => {
+      const { pod } = member;
+      // An injector may put its sidecar first in the pod. The annotation for a default container is ignored, because no
+      // annotation may redirect a command.
+      const container = command.container ?? podTemplateOf(watch.objects(), member)?.spec.containers[0]?.name;
+      const isNamed = container !== undefined && podContainersOf(pod).length > 1;
+      return {
+        id: isNamed ? `${pod.metadata.name} (container ${container})` : pod.metadata.name,
+        run: () => runIn(call, pod, { ...command, container }).catch((error) => kubeErrorToActionResponse(error, call)),
+      };
+    }),
   );
 }
 
@@ -48,8 +58,12 @@ async function runIn(call: KubeActionCall, known: Pod, command: InstanceCommand)
   );
   if (pod.metadata.uid !== ((call.spec.target.kind === 'instance' && call.generation) || uid))
     throw new ActionRefusedError('the pod has been replaced');
-  // The annotation for a default container is ignored, because no annotation may redirect a command.
-  const { run, timeoutMs, container = pod.spec.containers[0]?.name ?? '' } = command;
+  const names = pod.spec.containers.map((container) => container.name);
+  if (command.container === undefined && names.length > 1)
+    throw new ActionRefusedError(
+      `no template shows its main container; set \`container\` to one of: ${names.join(', ')}`,
+    );
+  const { run, timeoutMs, container = names[0] ?? '' } = command;
   const exec = (args: readonly string[]) => {
     const query = new URLSearchParams({ container, stdout: 'true', stderr: 'true' });
     for (const argument of args) query.append('command', argument);

@@ -214,9 +214,14 @@ function setResources(rest: readonly string[], args: CommandArguments): CommandT
     ['cpu', 'memory'].includes(key) && /^\d[\d.]*([mkMGT]|[KMGT]i)?$/.test(value);
   if (![...limits].every(isLiteral)) return nonLiteralFlagTranslation('--limits');
   const [cpuCores = null, memoryBytes = null] = ['cpu', 'memory'].map((key) => parseQuantity(limits.get(key)));
-  const dropped = ['--requests', '-c', '--containers'].filter((flag) => args.flags.has(flag));
+  const container = args.flags.get('-c') ?? args.flags.get('--containers');
+  const isNamed = /^[a-z0-9-]+$/.test(container ?? '');
+  const dropped = ['--requests', ...(isNamed ? [] : ['-c', '--containers'])].filter((flag) => args.flags.has(flag));
   const note = dropped.length > 0 && { note: t`${dropped.join(' ')} is ignored in the playbook` };
-  return each('workload.set-resources', rest, args, { params: { cpuCores, memoryBytes }, ...note });
+  return each('workload.set-resources', rest, args, {
+    params: { cpuCores, memoryBytes, ...(isNamed && container && { container }) },
+    ...note,
+  });
 }
 
 /** Translates only patches that set the replica count or an autoscaler's bounds, and nothing else. */

@@ -62,7 +62,7 @@ export function trimKubeObjectForCache(name: KubeCollectionName, object: Kuberne
 function slimTemplate(name: KubeCollectionName, template: PodTemplate) {
   const slimmed = {
     digest: hash('sha256', JSON.stringify(template)).slice(0, 8),
-    spec: { containers: slimContainers(template.spec.containers) },
+    spec: { containers: slimContainers(template.spec.containers), ...slimInitContainers(template.spec) },
   };
   if (name === 'jobs') return slimmed;
   if (name === 'replicasets') return { ...slimmed, facts: summarizePodTemplate(template) };
@@ -76,7 +76,10 @@ function pick<From extends object, Key extends keyof From>(from: From, ...keys: 
 }
 
 const slimContainers = (containers: readonly KubeContainer[]): KubeContainer[] =>
-  containers.map((one) => pick(one, 'name', 'image', 'resources'));
+  containers.map((one) => pick(one, 'name', 'image', 'resources', 'restartPolicy'));
+
+const slimInitContainers = ({ initContainers }: PodTemplate['spec']) =>
+  initContainers && { initContainers: internByValue(slimContainers(initContainers)) };
 
 const slimConditions = (conditions: readonly KubeCondition[]): KubeCondition[] =>
   conditions.map((one) => pick(one, 'type', 'status', 'reason', 'message', 'lastTransitionTime'));
@@ -93,6 +96,7 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
       ...pick(spec, 'nodeName', 'restartPolicy', 'priority'),
       probesAllowMs: probeStartupAllowanceMs(spec.containers),
       containers: internByValue(slimContainers(spec.containers)),
+      ...slimInitContainers(spec),
       volumes: internByValue(spec.volumes?.filter((one) => one.persistentVolumeClaim !== undefined) ?? []),
     },
     status: {

@@ -1,12 +1,13 @@
+import { totalLimitsOf } from '../../model/containers.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';
 import { httpsUrlOf } from '../shared/kube-connect.ts';
 import { kubeApiPath, kubeCollectionPath } from './collections.ts';
+import { podContainersOf } from './containers.ts';
 import { type ContainerCpuUse, CpuLimitTracker } from './cpu-limits.ts';
 import { isConditionTrue, type KubeNode, type KubernetesObject, kubeIdOf } from './objects.ts';
 import type { PodWithReplicaSlot } from './pod-members.ts';
-import { totalContainerLimitOf } from './pods.ts';
 import { parseQuantity } from './quantity.ts';
 import type { ClusterMeasurements } from './warnings.ts';
 
@@ -23,7 +24,7 @@ interface Use {
   readonly atMs: number;
   readonly bytes: number;
   readonly cores: number;
-  readonly containers: readonly ContainerCpuUse[];
+  readonly containers: readonly (ContainerCpuUse & { readonly bytes: number })[];
 }
 
 /** The response of metrics-server: https://github.com/kubernetes/metrics */
@@ -94,7 +95,7 @@ export class KubeUsageReader {
     if (fromMetricsApi === null && summaries.length === 0) return [];
     const known = new Map<string, readonly [EntityRef, cores: number | null]>();
     for (const { id, pod } of members)
-      known.set(kubeIdOf(pod), [{ kind: 'instance', id }, totalContainerLimitOf(pod.spec.containers, 'cpu')]);
+      known.set(kubeIdOf(pod), [{ kind: 'instance', id }, totalLimitsOf(podContainersOf(pod)).cpuLimitCores]);
     for (const node of nodes)
       known.set(kubeIdOf(node), [{ kind: 'node', id: kubeIdOf(node) }, parseQuantity(node.status.capacity?.cpu)]);
     const sample = (
@@ -107,9 +108,12 @@ export class KubeUsageReader {
       return [{ kind: 'metric', source: 'kubernetes', type: 'gauge', entity, observedAtMs, ...more } as const];
     };
     return [
-      ...uses.flatMap(({ id, atMs, bytes, cores }) => [
+      ...uses.flatMap(({ id, atMs, bytes, cores, containers }) => [
         ...sample(id, atMs, { name: 'memory.usage', unit: 'By', value: bytes }),
         ...sample(id, atMs, { name: 'cpu.utilization', unit: '1', value: cores / (known.get(id)?.[1] ?? 0) }),
+        ...(containers.length > 1 ? containers : []).flatMap((use) =>
+          sample(id, use.atMs, { name: 'memory.usage', unit: 'By', value: use.bytes, attributes: { part: use.name } }),
+        ),
       ]),
       ...summaries
         .flatMap(volumesIn)
@@ -207,6 +211,7 @@ function toUse(metrics: Metrics): Use {
     containers: (metrics.containers ?? []).map(({ name, usage }) => ({
       name,
       atMs: Date.parse(metrics.timestamp),
+      bytes: parseQuantity(usage?.memory) ?? Number.NaN,
       cores: parseQuantity(usage?.cpu) ?? Number.NaN,
     })),
   };
@@ -221,6 +226,7 @@ function usesIn({ node, pods = [] }: Summary): Use[] {
     containers: parts.map(({ name = '', cpu, memory }) => ({
       name,
       atMs: Date.parse(memory?.time ?? ''),
+      bytes: memory?.workingSetBytes ?? Number.NaN,
       cores: (cpu?.usageNanoCores ?? Number.NaN) / 1e9,
     })),
   });

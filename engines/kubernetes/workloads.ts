@@ -1,5 +1,6 @@
 import { type Instance, type Workload, type WorkloadRole, workloadRoles } from '../../model/inventory.ts';
 import type { KubeObjects, SyncedKubeObjects } from './cluster-cache.ts';
+import { declaredContainersOf, podTemplateOf } from './containers.ts';
 import {
   type HorizontalPodAutoscaler,
   homeostatAnnotationOf,
@@ -84,7 +85,9 @@ export function kubeWorkloadsOf(
  * terminating. Pods of a Kubernetes operator get the role `storage` by default, because they may hold data.
  */
 function inferredWorkload(cluster: SyncedKubeObjects, id: string, own: readonly PodWithReplicaSlot[]): Workload {
-  const { pod } = own[0]!;
+  const member = own[0]!;
+  const { pod } = member;
+  const template = podTemplateOf(cluster, member);
   const isReplaceable = ['Job', 'ReplicaSet', undefined].includes(kubeControllerRefOf(pod)?.kind);
   return {
     id,
@@ -95,6 +98,7 @@ function inferredWorkload(cluster: SyncedKubeObjects, id: string, own: readonly 
     desired: own.filter((one) => one.pod.metadata.deletionTimestamp === undefined).length,
     version: null,
     previousVersion: null,
+    ...(template && { containers: declaredContainersOf(template) }),
     domainId: pod.metadata.namespace ?? '',
     labels: {},
   };
@@ -152,6 +156,7 @@ function toWorkload(
         ? null
         : replicaSetVersionOf(previous),
     generation: workloadGenerationOf(controller, autoscaler),
+    containers: declaredContainersOf(spec.template),
     ...(rollout && { rollout }),
     ...(pending && { pending }),
     ...(awaitsReadiness && { awaitsReadiness }),

@@ -1,3 +1,4 @@
+import type { DeclaredContainer, InstanceContainer } from '../containers.ts';
 import type { EngineCondition } from '../engine-condition.ts';
 import type { EntityRef } from '../entity.ts';
 import type { NodeGroup } from '../node-group.ts';
@@ -15,10 +16,12 @@ export interface MemberView {
   readonly pinned?: boolean;
   readonly cpuLimitCores: number | null;
   readonly memoryLimitBytes: number | null;
+  readonly containers?: readonly InstanceContainer[];
 }
 
 export interface WorkloadView {
   readonly desired: number;
+  readonly containers?: readonly DeclaredContainer[];
   readonly rollout?: string;
   readonly version: string | null;
   readonly previousVersion: string | null;

@@ -28,6 +28,8 @@ export interface LastingChange<Params> {
   wasSetByOperator?(id: string, cluster: ClusterView): boolean;
   /** For an action that is its own inverse: whether `params` go beyond what the owner declared. */
   exceeds?(params: Params, declared: Params): boolean;
+  /** For an action that may set only some of its values: `params`, with the rest taken from `others`. */
+  completed?(params: Params, others: Params): object;
   /** CEL conditions that hold once it is given back with these parameters. `unready` replicas were so before. */
   givenBack?(params: Params, unready?: number): readonly string[];
 }

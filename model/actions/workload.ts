@@ -1,3 +1,4 @@
+import { findDeclaredContainer, type Limits, runningLimitsOf } from '../containers.ts';
 import { phrase, t } from '../messages/language.ts';
 import type { WorkloadView } from './cluster-view.ts';
 import { restarted } from './effects.ts';
@@ -12,6 +13,7 @@ import {
   nameParam,
   noParams,
   nullableParam,
+  optionalParam,
   positiveParam,
 } from './parameters.ts';
 
@@ -20,6 +22,10 @@ const limitKeys = ['cpuCores', 'memoryBytes'] as const;
 /** Engines round the limits that they are given. */
 const isAbout = (actual: number | null, wanted: number | null) =>
   wanted === null || Math.abs((actual ?? 0) / wanted - 1) < 0.02;
+
+/** CEL for a limit of the target workload, or of one of its containers. */
+export const limitExpression = (limit: 'memoryLimit' | 'cpuLimit', container: string | undefined): string =>
+  `workload.${limit}(target.id${container === undefined ? '' : `, ${JSON.stringify(container)}`})`;
 
 /** The value that `workload.scale` writes: the autoscaler's floor if there is one, since it would undo a count. */
 export const scaledValueOf = ({ autoscaler, desired }: WorkloadView): number => autoscaler?.floor ?? desired;
@@ -65,37 +71,56 @@ export const workloadActions = {
     done: phrase('Changed the limits of *'),
     ...actionUndoneBy('workload.set-resources'),
     idempotency: 'sets absolute limits',
-    params: { cpuCores: nullableParam(positiveParam(1_024)), memoryBytes: nullableParam(memoryBytesParam) },
+    params: {
+      cpuCores: nullableParam(positiveParam(1_024)),
+      memoryBytes: nullableParam(memoryBytesParam),
+      container: optionalParam(nameParam),
+    },
     conflict: (params) => (params.cpuCores === null && params.memoryBytes === null ? 'changes nothing' : null),
     sample: ({ bytes }) => ({ cpuCores: 1, memoryBytes: bytes }),
+    detail: ({ container }) => (container === undefined ? '' : t` (container ${container})`),
     takes: (id, cluster) => ({
       ...rolloutImpact(id, cluster),
       ...(cluster.workloads.get(id)?.pace?.resizesInPlace && { pace: { atOnce: 0, slowest: 0, setting: '' } }),
     }),
-    inverseParams(id, { instancesOfWorkload }, params) {
-      const member = instancesOfWorkload.get(id)?.[0];
-      if (member === undefined) return null;
-      const before = { cpuCores: member.cpuLimitCores, memoryBytes: member.memoryLimitBytes };
+    inverseParams(id, cluster, params) {
+      const declared = findDeclaredContainer(cluster.workloads.get(id)?.containers, params.container);
+      const [running] = runningLimitsOf(id, cluster, params.container);
+      if ((declared ?? running) === undefined) return null;
+      const before = {
+        cpuCores: declared?.cpuLimitCores ?? running?.cpuLimitCores ?? null,
+        memoryBytes: declared?.memoryLimitBytes ?? running?.memoryLimitBytes ?? null,
+      };
+      const written = limitKeys.filter((key) => params[key] !== null);
       const unset = limitKeys.filter((key) => before[key] === null);
       // No action removes a limit, so a second one has no undo. For a first one, the guard denies the empty undo.
-      return unset.length === 1 && unset.some((key) => params[key] !== null) ? null : before;
+      if (unset.length === 1 && unset.some((key) => written.includes(key))) return null;
+      return { ...params, ...Object.fromEntries(written.map((key) => [key, before[key]])) };
     },
     effects: { target: ['changes-spec', 'costs'], instance: restarted },
     leaves: {
       class: 'limit',
-      // Until a rollout ends, which under `OnDelete` may take weeks, the instances do not show the workload's limits.
-      isInForce: (id, { workloads, instancesOfWorkload }, { cpuCores, memoryBytes }) =>
-        workloads.get(id)?.rollout
-          ? null
-          : ifListed(instancesOfWorkload.get(id), (members) =>
-              members.some((one) => isAbout(one.cpuLimitCores, cpuCores) && isAbout(one.memoryLimitBytes, memoryBytes)),
-            ),
+      isInForce(id, cluster, { cpuCores, memoryBytes, container }) {
+        const isSet = (limits: Limits) =>
+          isAbout(limits.cpuLimitCores, cpuCores) && isAbout(limits.memoryLimitBytes, memoryBytes);
+        const workload = cluster.workloads.get(id);
+        const declared = findDeclaredContainer(workload?.containers, container);
+        if (declared !== undefined && !isSet(declared)) return false;
+        // Until a rollout ends, which under `OnDelete` may take weeks, the instances do not show the workload's limits.
+        if (workload?.rollout || !cluster.instancesOfWorkload.has(id)) return null;
+        return runningLimitsOf(id, cluster, container).some(isSet);
+      },
+      completed: (params, others) => ({
+        ...params,
+        cpuCores: params.cpuCores ?? others.cpuCores,
+        memoryBytes: params.memoryBytes ?? others.memoryBytes,
+      }),
       exceeds: (params, declared) =>
         limitKeys.some((key) => (params[key] ?? 0) > (declared[key] ?? Number.POSITIVE_INFINITY)),
-      givenBack: ({ memoryBytes }) => [
+      givenBack: ({ memoryBytes, container }) => [
         'workload.healthyShare(target.id) >= 1.0',
         'workload.rollout(target.id) == "done"',
-        ...(memoryBytes === null ? [] : [`workload.memoryLimit(target.id) <= ${memoryBytes}.0`]),
+        ...(memoryBytes === null ? [] : [`${limitExpression('memoryLimit', container)} <= ${memoryBytes}.0`]),
       ],
     },
   }),

@@ -143,3 +143,7 @@ export function resourceOfMetric(metric: string | null): { name: string; part: s
   const name = base ?? own;
   return name === undefined ? null : { name, part };
 }
+
+/** Whether a metric is the memory of an entity, or of one of its containers. */
+export const isMemoryUsage = (metric: string | null): boolean =>
+  metric === 'memory.usage' || (metric?.startsWith('memory.usage{part=') ?? false);

@@ -5,6 +5,7 @@ import { runInPods } from '../../engines/kubernetes/run-command.ts';
 import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
 import type { InstanceCommand } from '../../model/custom-action.ts';
 import { callOf, declared } from '../custom-actions/fixture.ts';
+import { cacheOfObjects } from '../engines/kubernetes/objects.ts';
 import { until } from './fixture/until.ts';
 import {
   adminShell,
@@ -45,9 +46,11 @@ test('commands and signals reach a real pod with the role of the chart', { timeo
     sent: { count: 0, isOpen: false },
   };
   const run = (what: InstanceCommand['run'], more = {}) =>
-    runInPods(call, { run: what, instances: 'all', timeoutMs: 30_000, ...more }, [
-      { pod, workloadId, id: 'app-0', version: null },
-    ]);
+    runInPods(
+      call,
+      { run: what, instances: 'all', timeoutMs: 30_000, ...more },
+      { members: () => [{ pod, workloadId, id: 'app-0', version: null }], objects: () => cacheOfObjects({}) },
+    );
   expect(await checkExecPermission(access, workloadId, signal)).toMatchObject({ result: 'FAIL' });
   expect(await run({ exec: ['true'] })).toMatchObject({ status: 'refused' });
 

@@ -1,5 +1,7 @@
+import { commandPlaceOf } from '../../agent/monitor/command-place.ts';
 import { type ActionSpec, actionEntryOf, isCustomAction } from '../../model/actions.ts';
 import { customCommandText } from '../../model/custom-action.ts';
+import type { Inventory } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
 import { formatAction } from '../../model/text.ts';
@@ -12,7 +14,7 @@ const groupsMax = 3;
 /** Every step with its values before and after. A stored undo holds the values before. */
 export function changeLines(sources: SituationSources, plan: Plan): string[] {
   return [
-    ...plan.steps.flatMap((step) => [stepLine(sources, step), ...declarationLines(step.action)]),
+    ...plan.steps.flatMap((step) => [stepLine(sources, step), ...declarationLines(step.action, sources.inventory)]),
     ...restoredGroups(sources, plan)
       .slice(0, groupsMax)
       .map(({ id, before, after, all }) => t`${id} in sync: ${before} of ${all} → ${after} of ${all}`),
@@ -20,10 +22,10 @@ export function changeLines(sources: SituationSources, plan: Plan): string[] {
 }
 
 /** What one of the owner's actions runs, and where. */
-export function declarationLines(action: ActionSpec): string[] {
+export function declarationLines(action: ActionSpec, inventory: Inventory | null = null): string[] {
   if (!isCustomAction(action)) return [];
   const { definition, params, target } = action;
-  const { kind, instances, place, effects } = definition;
+  const { kind, instances, effects } = definition;
   const command = customCommandText(definition, params.values);
   const where = instances === 'all' ? t`in every running instance` : t`in one running instance`;
   const declared =
@@ -32,13 +34,18 @@ export function declarationLines(action: ActionSpec): string[] {
       : t`declared effects: ${effects.join(', ') || t`none`}`;
   return [
     kind === 'exec' ? t`runs: ${command}` : t`sends: ${command}`,
-    [...(kind !== 'http' && target.kind === 'workload' ? [where] : []), ...place, declared].join('; '),
+    [
+      ...(kind !== 'http' && target.kind === 'workload' ? [where] : []),
+      ...commandPlaceOf(action, inventory),
+      declared,
+    ].join('; '),
   ];
 }
 
 function stepLine({ inventory }: SituationSources, { action, undo }: PlanStep): string {
   const { name, target } = action;
-  const line = (change: string) => `${name} ${target.id}: ${change}`;
+  const line = (change: string) =>
+    `${'container' in action.params ? formatAction(action) : `${name} ${target.id}`}: ${change}`;
   if (name === 'instance.restart' || name === 'instance.start' || name === 'instance.stop') {
     const instance = inventory?.instances.find(({ id }) => id === target.id);
     if (instance === undefined) return formatAction(action);
@@ -63,7 +70,7 @@ function valuesOf(action: ActionSpec | null): Map<string, string> {
   const labels: Record<string, string> = { to: t`replicas`, toVersion: term('version'), memoryBytes: term('memory') };
   return new Map(
     Object.entries(action?.params ?? {})
-      .filter(([, value]) => typeof value !== 'object')
+      .filter(([key, value]) => typeof value !== 'object' && key !== 'container')
       .map(([key, value]) => [
         (action?.target.kind === 'workload' && labels[key]) || key,
         /bytes$/i.test(key) ? amountText(Number(value), 'By') : String(value),

@@ -80,6 +80,9 @@ function factsOf({ inventory, knowledge }: EntitySources, entity: EntityRef): En
   const [instance, workload, node] = [of('instance', instances), of('workload', workloads), of('node', nodes)];
   const [exit, pending] = [instance?.exits.at(-1), (instance ?? workload)?.pending];
   const memoryBytes = instance?.memoryLimitBytes ?? node?.memoryBytes;
+  const containerLimits = instance?.containers?.map(
+    ({ name, memoryLimitBytes: bytes }) => `${name} ${bytes === null ? t`none` : compactMetricValueText(bytes, 'By')}`,
+  );
   const signals = [...knowledge.signals.values()].filter(
     (one) => one.severity !== 'info' && entityKey(one.entity) === entityKey(entity),
   );
@@ -96,14 +99,14 @@ function factsOf({ inventory, knowledge }: EntitySources, entity: EntityRef): En
     [
       t`Last exit`,
       exit &&
-        `${formatDateTimeWithZone(exit.atMs)}, ${term(exit.reason)}${exit.code === null ? '' : ` (${exit.code})`}`,
+        `${formatDateTimeWithZone(exit.atMs)}, ${term(exit.reason)}${exit.code === null ? '' : ` (${exit.code})`}${exit.container ? t` (container ${exit.container})` : ''}`,
     ],
     [t`Name`, instance && !instance.id.endsWith(instance.name) && instance.name],
     [t`Role`, workload && term(workload.role)],
     [t`Previous version`, workload?.previousVersion],
     [t`Autoscaler`, workload?.autoscaler && `${workload.autoscaler.floor}-${workload.autoscaler.ceiling}`],
     [t`CPU cores`, instance?.cpuLimitCores ?? node?.cpuCores],
-    [t`Memory limit`, memoryBytes && compactMetricValueText(memoryBytes, 'By')],
+    [t`Memory limit`, containerLimits?.join(', ') ?? (memoryBytes && compactMetricValueText(memoryBytes, 'By'))],
     [t`Leader`, of('replica-group', groups)?.leaderId],
     [t`Parallelism`, of('job', jobs)?.parallelism],
   ];

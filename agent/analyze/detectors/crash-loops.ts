@@ -54,7 +54,10 @@ export function findCrashLoops(context: AnalysisContext, history: RestartHistory
     const entity = { kind: 'instance', id: instance.id } as const;
     const [sinceMs = null] = starts.atMs;
     const overMs = context.nowMs - (sinceMs ?? context.nowMs);
-    const explanation = statement('starts-again', { times: starts.atMs.length, overMs, exits: instance.exits });
+    const times = starts.atMs.length;
+    // Earlier exits, and those of other containers, are no part of the loop.
+    const exits = instance.exits.filter(({ container }) => container === instance.exits.at(-1)?.container);
+    const explanation = statement('starts-again', { times, overMs, exits: exits.slice(-Math.max(1, times)) });
     const finding = { kind: 'crash-looping', entity, metric: null, sinceMs, score: 10, explanation } as const;
     return [{ ...finding, severity: 'critical', model: 'inventory' }];
   });

@@ -1,4 +1,6 @@
+import { containerOf } from '../../../model/containers.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { isMemoryUsage, resourceOfMetric } from '../../../model/exhaustion/resource.ts';
 import { wellKnownMetric } from '../../../model/metrics.ts';
 import type { Slo } from '../../../model/slo.ts';
 import { isDiskUsage, volumeUsageSeriesName } from '../../monitor/series-name.ts';
@@ -17,6 +19,10 @@ export function metricLimitOf(
   if (instance !== undefined && entity.kind === 'instance')
     return positive(topology.instances.get(entity.id)?.[instance]);
   if (node !== undefined && entity.kind === 'node') return positive(topology.nodes.get(entity.id)?.[node]);
+  if (isMemoryUsage(metric) && entity.kind === 'instance')
+    return positive(
+      containerOf(topology.instances.get(entity.id), resourceOfMetric(metric)?.part ?? null)?.memoryLimitBytes,
+    );
   if (isDiskUsage(metric) && (entity.kind === 'node' || entity.kind === 'instance')) {
     const { volumes = [] } = (entity.kind === 'node' ? topology.nodes : topology.instances).get(entity.id) ?? {};
     const volume = volumes.find(({ id }) => volumeUsageSeriesName(id) === metric);

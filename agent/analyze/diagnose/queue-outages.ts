@@ -1,5 +1,6 @@
 import { signalKindBuildsBacklog } from '../../../model/engine-condition-types.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { isMemoryUsage } from '../../../model/exhaustion/resource.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
 import { producersOf, replicaGroupsOfQueue } from '../../monitor/topology.ts';
@@ -47,7 +48,7 @@ function mayHoldUp({ all, own, topology }: DiagnosisContext, outage: Signal, que
 
 /** Memory or disk that is only forecast to run out does not slow anything down yet. */
 function isOnlyForecast({ kind, metric }: Signal): boolean {
-  return metric === 'memory.usage' || (kind === 'trend-to-limit' && isDiskUsage(metric));
+  return isMemoryUsage(metric) || (kind === 'trend-to-limit' && isDiskUsage(metric));
 }
 
 const flushMs = 45_000;

@@ -1,6 +1,7 @@
 import type { ReportedCondition } from '../../../model/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
+import { isMemoryUsage } from '../../../model/exhaustion/resource.ts';
 import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
 import { memoizeWeakById } from '../../../model/memoize.ts';
 import { type Signal, type SignalKind, signalTraits } from '../../../model/signal.ts';
@@ -164,7 +165,7 @@ const instancesNeededBy = memoizeWeakById((topology: Topology, workloadId) =>
 
 /** Whether a node has a fault that may affect an instance. A filling disk does not affect a stateless instance. */
 function hasNodeFault(node: EntityRef, signal: Signal, all: readonly Signal[], keepsData: boolean): boolean {
-  const isInProcess = signal.metric === 'memory.usage' || signal.kind === 'data-frozen';
+  const isInProcess = isMemoryUsage(signal.metric) || signal.kind === 'data-frozen';
   return all.some(
     (s) =>
       s.entity.kind === 'node' &&
@@ -183,7 +184,7 @@ function areAllInstancesAffected(nodeId: string, signal: Signal, all: readonly S
   const hosted = topology.instancesOfNode.get(nodeId) ?? [];
   if (hosted.length < 2 || topology.nodes.size < 2) return false;
   // What runs out is the instance's own limit, whatever its neighbours show.
-  if (exhaustionOfSignal(signal) !== undefined && signal.metric === 'memory.usage') return false;
+  if (exhaustionOfSignal(signal) !== undefined && isMemoryUsage(signal.metric)) return false;
   return hosted.every((instance) =>
     all.some(
       (s) =>

@@ -1,3 +1,4 @@
+import { isMemoryUsage } from '../../../model/exhaustion/resource.ts';
 import type { Instance, Workload } from '../../../model/inventory.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
@@ -43,7 +44,7 @@ function effectOfSignal(
   // A member that has long been gone costs no further elections.
   const isGone = kind === 'node-down' || kind === 'missing' || kind === 'not-ready' || kind === 'quorum-at-risk';
   if (symptom === 'leader-flapping' && isGone && sinceMs - signal.sinceMs > outageShowsWithinMs) return effect.none;
-  if (metric === 'memory.usage' || metric === 'cpu.utilization') return effect.possible;
+  if (isMemoryUsage(metric) || metric === 'cpu.utilization') return effect.possible;
   if (affected.kind !== 'queue') return severity === 'critical' ? effect.direct : effect.likely;
   if (kind === 'quorum-at-risk' && severity === 'critical')
     return replicaGroupsOfQueue(topology, affected.id).some(({ id }) => id === entity.id)

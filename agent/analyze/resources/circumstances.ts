@@ -1,7 +1,8 @@
+import { containerOf } from '../../../model/containers.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Growth } from '../../../model/exhaustion/growth.ts';
 import type { Circumstances } from '../../../model/exhaustion/predictor.ts';
-import { isData } from '../../../model/exhaustion/resource.ts';
+import { isData, resourceMetric } from '../../../model/exhaustion/resource.ts';
 import { median, sum } from '../../../model/statistics.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import { findSeries } from '../../monitor/series-store.ts';
@@ -56,8 +57,14 @@ function relatedTracks(scope: Scope, role: 'ceiling' | 'load', metric: string): 
 }
 
 function isBounded(scope: Scope, { sinceMs, base, peak }: Growth): boolean {
-  const { track, limit } = scope;
-  const ceilings = relatedTracks(scope, 'ceiling', track.metric);
+  const { context, track, limit } = scope;
+  // A program reports its ceiling without knowing its container.
+  const isOfContainer = containerOf(context.topology.instances.get(track.entity.id), track.part) !== undefined;
+  const ceilings = relatedTracks(
+    scope,
+    'ceiling',
+    isOfContainer ? resourceMetric(track.type.name, null) : track.metric,
+  );
   return (
     ceilings.length > 0 &&
     ceilings.every(({ predictor: { history }, limit: ceiling }) => {

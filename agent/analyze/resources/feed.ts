@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import { ExhaustionPredictor } from '../../../model/exhaustion/predictor.ts';
-import { resourceMetric, resourceOfMetric, resourceType } from '../../../model/exhaustion/resource.ts';
+import { isMemoryUsage, resourceMetric, resourceOfMetric, resourceType } from '../../../model/exhaustion/resource.ts';
 import type { ResourceReading } from '../../../model/observation.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';
@@ -43,7 +43,7 @@ export function feedResources(
   };
   for (const id of touched) {
     const metric = monitor.series.names.metricOf(id);
-    if (metric === 'memory.usage' || isDiskUsage(metric)) feed(id);
+    if (isMemoryUsage(metric) || isDiskUsage(metric)) feed(id);
   }
   for (const { direction, entity, metric } of touched.length > 0 ? slos : []) {
     const id = direction === 'below' ? findSeries(monitor.series, entity, metric) : null;

@@ -1,5 +1,7 @@
+import { containerOf } from '../../../model/containers.ts';
 import type { Outlook } from '../../../model/exhaustion/predictor.ts';
 import { exhaustionHorizonMs, nearLimitRatio } from '../../../model/exhaustion/predictor.ts';
+import { resourceMetric } from '../../../model/exhaustion/resource.ts';
 import type { Forecast } from '../../../model/forecast.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
@@ -53,8 +55,17 @@ function set(state: ResourceState, track: ResourceTrack, forecast: Forecast | nu
   state.raised[finding === null ? 'delete' : 'add'](track);
 }
 
-const instanceOf = ({ topology }: AnalysisContext, { entity }: ResourceTrack): Instance | undefined =>
-  entity.kind === 'instance' ? topology.instances.get(entity.id) : undefined;
+/** The track's instance. For the track of a container, it has only that container's start and exits. */
+function instanceOf({ topology }: AnalysisContext, { entity, part }: ResourceTrack): Instance | undefined {
+  const instance = entity.kind === 'instance' ? topology.instances.get(entity.id) : undefined;
+  const own = containerOf(instance, part);
+  if (instance === undefined || own === undefined) return instance;
+  return {
+    ...instance,
+    startedAtMs: own.startedAtMs,
+    exits: instance.exits.filter(({ container }) => container === part),
+  };
+}
 
 /** When the instance's present process began. A container that restarts within its pod shows only as an exit. */
 const processStartOf = (instance: Instance | undefined): number | null =>
@@ -107,7 +118,7 @@ function update(
   track.predictedUsed = expiry?.expiresAtMs ?? predictor.used;
   const before = predictor.outlook?.state;
   const outlook =
-    limit === null || expiry !== null || isMostlyCache(state, track)
+    limit === null || expiry !== null || isMostlyCache(state, track) || isTrackedByContainer(state, track, instance)
       ? null
       : predictor.predict(track.type, limit, (growth) => circumstancesOf({ context, state, track, limit }, growth));
   predictor.outlook = outlook;
@@ -140,6 +151,12 @@ function isDue(track: ResourceTrack, limit: number, nowMs: number): boolean {
   return (
     !(moved <= movedRatio * limit) || sinceMs >= waitMs || isAtLimit || (forecast?.limit?.value ?? limit) !== limit
   );
+}
+
+/** Each container is killed at its own limit, so the sum of a pod counts only where nothing measures them apart. */
+function isTrackedByContainer(state: ResourceState, { entity, metric }: ResourceTrack, instance?: Instance): boolean {
+  const containers = metric === 'memory.usage' ? (instance?.containers ?? []) : [];
+  return containers.some(({ name }) => tracksOf(state, entity, resourceMetric('memory', name)).length > 0);
 }
 
 /** An engine's working set is no leak if a server shows that the process itself holds far less. */

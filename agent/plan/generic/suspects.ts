@@ -1,4 +1,5 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
+import { isMemoryUsage } from '../../../model/exhaustion/resource.ts';
 import type { CauseKind, RankedCause } from '../../../model/incident.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -24,7 +25,7 @@ const changeShowsWithinMs = 15 * 60_000;
 /** A new version has regressed if its time per item has grown by at least this factor. */
 const regressedFrom = 1.1;
 /** Node metrics that do not indicate degraded service. */
-const harmlessMetrics = new Set(['clock.offset', 'power', 'cpu.utilization', 'memory.usage']);
+const harmlessMetrics = new Set(['clock.offset', 'power', 'cpu.utilization']);
 
 /**
  * Guesses where to mitigate an at-risk SLO without a diagnosis, in the order that an on-call engineer would try. Each
@@ -174,7 +175,7 @@ function isSlowAlone(facts: PlaybookConditionFacts, { id, workloadId }: Instance
 /** Whether the node has anomalies itself, or several of its instances do. */
 function isOutlierNode(facts: PlaybookConditionFacts, node: EntityRef): boolean {
   const hasAnomaly = signalsOn(facts, node).some(
-    ({ severity, metric }) => severity !== 'info' && !harmlessMetrics.has(metric ?? ''),
+    ({ severity, metric }) => severity !== 'info' && !isMemoryUsage(metric) && !harmlessMetrics.has(metric ?? ''),
   );
   const carried = requireTopology(facts).instancesOfNode.get(node.id) ?? [];
   const isSlow = ({ id }: Instance): boolean =>

@@ -1,7 +1,7 @@
 import { actionEntryOf, type CustomActionSpec, isCustomAction, type RiskClass } from '../../../model/actions.ts';
 import { customCommandText } from '../../../model/custom-action.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { isInstanceReady } from '../../../model/inventory.ts';
+import { type Inventory, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, PlanStep, Proposer, Verification } from '../../../model/plan.ts';
 import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
@@ -12,6 +12,7 @@ import { blastRadiusOf } from '../../guard/blast-radius.ts';
 import { disruptionOf } from '../../guard/disruption.ts';
 import { planFootprintOf } from '../../guard/footprint.ts';
 import { lastExitsOfStoppedInstances } from '../../knowledge/exits.ts';
+import { commandPlaceOf } from '../../monitor/command-place.ts';
 import { finalizePlan, riskClassOrder } from '../bind-playbook.ts';
 import { graphRehearsalOfActions } from '../patch-plan.ts';
 import { withJobRestoreDetails } from '../restore-facts.ts';
@@ -45,7 +46,7 @@ export function composeProposalPlan(
     playbook: 'proposal',
     cause: causeOf(context, candidates),
     summary: withJobRestoreDetails(
-      withRevertedFields(summaryOf(candidates, proposer), actions, inventory),
+      withRevertedFields(summaryOf(candidates, proposer, inventory), actions, inventory),
       actions,
       inventory,
     ),
@@ -104,7 +105,11 @@ export function causeOf(
 }
 
 /** The summary shown to approvers. It excludes the proposer's reason, which is untrusted text. */
-function summaryOf(candidates: readonly CandidatePlanStep[], { source, by, remembered, leftOut }: Proposer): Statement {
+function summaryOf(
+  candidates: readonly CandidatePlanStep[],
+  { source, by, remembered, leftOut }: Proposer,
+  inventory: Inventory,
+): Statement {
   const does = candidates.map(({ step }) => statement('action', { spec: step.action }));
   const those = (which: (candidate: CandidatePlanStep) => boolean) =>
     does.filter((_, index) => which(candidates[index]!));
@@ -125,17 +130,19 @@ function summaryOf(candidates: readonly CandidatePlanStep[], { source, by, remem
       ...candidates
         .map(({ step }) => step.action)
         .filter(isCustomAction)
-        .flatMap(declarationOf),
+        .flatMap((action) => declarationOf(action, inventory)),
       ...(final.length === 0 ? [] : [statement('cannot-be-undone', { does: final })]),
     ],
   });
 }
 
 /** A proposer who may approve sees the summary, and not the card, before the command to approve. */
-function declarationOf({ definition, params }: CustomActionSpec): Statement[] {
+function declarationOf(action: CustomActionSpec, inventory: Inventory): Statement[] {
+  const { definition, params } = action;
   const template = definition.kind === 'exec' ? phrase('runs: {0}') : phrase('sends: {0}');
   return [
     templated(template, customCommandText(definition, params.values)),
+    ...commandPlaceOf(action, inventory).map((text) => templated('{0}', text)),
     ...(definition.effects === null
       ? [templated(phrase('no effects are declared, so it counts as interrupting'))]
       : []),

@@ -1,7 +1,10 @@
+import { limitExpression } from '../../../model/actions/workload.ts';
 import type { ActionName, ActionSpec } from '../../../model/actions.ts';
+import { mainContainerOf } from '../../../model/containers.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { PlaybookConditionFacts } from '../condition-facts.ts';
 import { evaluateNumericExpression } from '../conditions.ts';
+import { withLimitedContainer } from '../limited-container.ts';
 
 type Unit = 'count' | 'bytes' | 'cores' | 'ratio';
 
@@ -17,6 +20,16 @@ interface Tunable {
   readonly others?: Readonly<Record<string, string | null>>;
 }
 
+const limitTunables = (container?: string): Tunable[] => [
+  {
+    param: 'memoryBytes',
+    unit: 'bytes',
+    current: limitExpression('memoryLimit', container),
+    others: { cpuCores: null },
+  },
+  { param: 'cpuCores', unit: 'cores', current: limitExpression('cpuLimit', container), others: { memoryBytes: null } },
+];
+
 const tunables: Readonly<Partial<Record<ActionName, readonly Tunable[]>>> = {
   'workload.scale': [{ param: 'to', unit: 'count', current: 'workload.desired(target.workload)' }],
   'workload.set-autoscaler': [
@@ -28,15 +41,6 @@ const tunables: Readonly<Partial<Record<ActionName, readonly Tunable[]>>> = {
     },
   ],
   'job.rescale': [{ param: 'parallelism', unit: 'count', current: 'job.parallelism(target)' }],
-  'workload.set-resources': [
-    {
-      param: 'memoryBytes',
-      unit: 'bytes',
-      current: 'workload.memoryLimit(target.workload)',
-      others: { cpuCores: null },
-    },
-    { param: 'cpuCores', unit: 'cores', current: 'workload.cpuLimit(target.workload)', others: { memoryBytes: null } },
-  ],
   'job.enlarge': [{ param: 'memoryBytes', unit: 'bytes', current: 'job.outOfMemoryAt(target)' }],
   'storage.enlarge': [{ param: 'bytes', unit: 'bytes', current: 'volume.orderedBytes(target)' }],
   'traffic.shed': [{ param: 'ratio', unit: 'ratio', current: '0.0' }],
@@ -94,7 +98,7 @@ const notations: Readonly<Record<Unit, Notation>> = {
 /** The values that one action accepts on one target, as operators write them: `+2`, `5`, `2Gi`, `1500m`, `40%`. */
 export interface AllowedActionValues {
   /** The action's parameters for a value; null if it is malformed or out of range. */
-  parse(text: string): Record<string, number | null> | null;
+  parse(text: string): Record<string, number | string | null> | null;
   format(action: ActionSpec): string | null;
   readonly defaults: readonly string[];
   /** The valid ranges, such as `0..24`. */
@@ -107,10 +111,38 @@ export function allowedActionValues(
   target: EntityRef,
   facts: PlaybookConditionFacts,
 ): AllowedActionValues | null {
+  if (action === 'workload.set-resources') return allowedLimits(target, facts);
+  const own = tunables[action];
+  return own === undefined ? null : valuesOf(own, target, facts);
+}
+
+/** Where pods have several containers, a value may name one: `shipper=128Mi`. */
+function allowedLimits(target: EntityRef, facts: PlaybookConditionFacts): AllowedActionValues {
+  const { topology } = facts;
+  const unnamed = valuesOf(limitTunables(), target, facts);
+  if (topology === null || mainContainerOf(target.id, topology) === undefined) return unnamed;
+  const declared = topology.workloads.get(target.id)?.containers ?? [];
+  const named = new Map(declared.map(({ name }) => [name, valuesOf(limitTunables(name), target, facts)]));
+  return {
+    ...unnamed,
+    parse(text) {
+      const [, container, amount = text] = /^(.+)=(.+)$/.exec(text) ?? [];
+      const params = (container === undefined ? unnamed : named.get(container))?.parse(amount);
+      const bound = params && withLimitedContainer(facts, target.id, { ...params, ...(container && { container }) });
+      return bound && named.has(String(bound.container)) ? bound : null;
+    },
+    format(spec) {
+      const amount = unnamed.format(spec);
+      return amount !== null && 'container' in spec.params ? `${spec.params.container}=${amount}` : amount;
+    },
+    ranges: [...named].flatMap(([name, { ranges }]) => ranges.map((range) => `${name}=${range}`)),
+  };
+}
+
+function valuesOf(settable: readonly Tunable[], target: EntityRef, facts: PlaybookConditionFacts): AllowedActionValues {
   const number = (expression: string | null) =>
     expression === null ? null : evaluateNumericExpression(expression, target, facts);
-  const own = tunables[action]?.map((one) => ({ ...one, ...notations[one.unit], now: number(one.current) ?? 0 }));
-  if (own === undefined) return null;
+  const own = settable.map((one) => ({ ...one, ...notations[one.unit], now: number(one.current) ?? 0 }));
   return {
     parse(text) {
       for (const { param, others = {}, parse, range, now } of own) {

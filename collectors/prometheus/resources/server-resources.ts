@@ -14,6 +14,7 @@ import type { PrometheusSnapshot } from '../snapshot.ts';
 import { type PrometheusResult, type PrometheusSource, profilesOf } from '../source.ts';
 import { pastReadings, readingsAt } from './readings.ts';
 import {
+  isLimitedPerContainer,
   type SeriesSteps,
   targetSubjectOf,
   termsOf,
@@ -46,6 +47,7 @@ const loadEveryPolls = 4;
 const resourcesWithExtremesMax = 2_000;
 const pointsPerWindow = 250_000;
 const failuresMax = 8;
+const podContainers = ['container!=""', 'container!="POD"', 'image!=""', 'id=~"/kube(?:pods|let).*"'];
 
 /** Reads the resources of profiles and of the configuration from a server. */
 export class ServerResources {
@@ -88,7 +90,7 @@ export class ServerResources {
     return failures;
   }
 
-  async #rows({ names }: Known, request: Request): Promise<UsageRow[]> {
+  async #rows({ names, part }: Known, request: Request): Promise<UsageRow[]> {
     const source = this.#source;
     const profiles = profilesOf(source);
     const catalog = resourceCatalogOf(source);
@@ -99,10 +101,21 @@ export class ServerResources {
       present.flatMap((resource) => [...resource.limit, ...resource.while].map(({ from }) => from)),
     );
     const varying = new Set(present.flatMap(({ used }) => used.map(({ from }) => from)));
+    // Without kube-state-metrics, only an engine knows whether pods have sidecars.
+    const mayHaveSidecars = names.pods.size === 0 || part.instances?.some(({ containers }) => containers);
+    const perContainer = mayHaveSidecars ? present.filter(isLimitedPerContainer).flatMap(termsOf) : [];
     const series = new Map<string, readonly SeriesSteps[]>();
     for (const metric of limits.union(varying)) {
       if (!catalog.has(metric)) continue;
-      const run = (expression: string) => this.#run(queriesForMetric(metric, [], expression), request);
+      const inPods = metric.startsWith('container_') && perContainer.some(({ from }) => from === metric);
+      const run = (expression: string) =>
+        this.#run(
+          [
+            ...queriesForMetric(metric, [], expression),
+            ...(inPods ? [{ metric, matchers: podContainers, expression }] : []),
+          ],
+          request,
+        );
       const found = await readSteps(request, varying.has(metric), (over) =>
         run(over === null ? '$' : `${over.name}($[${over.window}])`),
       );

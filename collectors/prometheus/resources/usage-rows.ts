@@ -48,6 +48,14 @@ export const termsOf = ({ used, limit, while: conditions }: ProfileResource): Re
   ...conditions,
 ];
 
+/** Whether each container of a pod has its own limit of the resource in the inventory. */
+export const isLimitedPerContainer = ({ of, name, role, limit, part }: ProfileResource): boolean =>
+  of === 'container' && name === 'memory' && role === 'usage' && limit.length + part.length === 0;
+
+/** The container of a pod that a cAdvisor series measures. `POD` is the sandbox. */
+const podContainerOf = ({ container, pod }: PrometheusLabels): string | null =>
+  pod && container && container !== 'POD' ? container : null;
+
 /** The metrics that the resources of these profiles read. */
 export const resourceMetricsOf = memoizeWeak(
   (profiles: readonly Profile[]) =>
@@ -143,7 +151,16 @@ function usageRowsOf(
     const { entity, workloadId, version, key, part } = place;
     rows.push({ entity, workloadId, version, isExported, key, type, part, role: resource.role, lows, highs, limits });
   }
-  return rows;
+  return isLimitedPerContainer(resource) ? withoutLoneContainers(rows) : rows;
+}
+
+/** The row of a pod stands for its only container. */
+function withoutLoneContainers(rows: readonly UsageRow[]): UsageRow[] {
+  const byPod = Map.groupBy(
+    rows.filter(({ part }) => part !== null),
+    ({ entity }) => entity.id,
+  );
+  return rows.filter(({ entity, part }) => part === null || byPod.get(entity.id)?.some((row) => row.part !== part));
 }
 
 type Usage = Pick<UsageRow, 'lows' | 'highs'> & Partial<Pick<UsageRow, 'limits'>>;
@@ -179,14 +196,16 @@ function placeOf(resource: ProfileResource, labels: PrometheusLabels, names: Ser
   const cache = resource.of === 'container' && !names.shared.has(labels.name ?? '') ? containerPlaces(resource) : null;
   const known = cache?.get(labels);
   if (known !== undefined) return known;
-  const subject = subjectOf(resource, labels, names);
+  const subject = subjectOf(resource, labels, names, isLimitedPerContainer(resource));
   if (subject === null) return null;
   const { entity, workloadId, version } = subject;
   const part =
+    subject.container ||
     resource.part
       .map((label) => labels[label] ?? '')
       .join(' ')
-      .trim() || null;
+      .trim() ||
+    null;
   const key = `${resource.role} ${entity.kind}/${entity.id} ${resourceMetric(resource.name, part)}`;
   const place = { entity, workloadId, version, part, key };
   cache?.set(labels, place);
@@ -204,12 +223,13 @@ function withoutRepeats(anchors: readonly SeriesSteps[], { sameIf, part }: Profi
   });
 }
 
-type Subject = Pick<UsageRow, 'entity' | 'workloadId' | 'version'>;
+type Subject = Pick<UsageRow, 'entity' | 'workloadId' | 'version'> & { readonly container?: string };
 
 function subjectOf(
   { of }: Pick<ProfileResource, 'of'>,
   labels: PrometheusLabels,
   names: SeriesEntityLookups,
+  isPerContainer = false,
 ): Subject | null {
   if (typeof of === 'object') {
     const values = of.labels.flatMap((label) => labels[`exported_${label}`] ?? labels[label] ?? []);
@@ -221,9 +241,16 @@ function subjectOf(
   }
   if (of === 'target') return targetSubjectOf(labels, names);
   const container = containerEntityOf(labels, names);
-  if (container === null || !container.isWhole) return null;
-  const { entity } = container;
-  return { entity, workloadId: workloadOfContainer(labels, entity.id), ...(labels.image && { version: labels.image }) };
+  if (container === null) return null;
+  const { entity, isWhole } = container;
+  const subject = {
+    entity,
+    workloadId: workloadOfContainer(labels, entity.id),
+    ...(labels.image && { version: labels.image }),
+  };
+  if (isWhole) return subject;
+  const name = isPerContainer ? podContainerOf(labels) : null;
+  return name === null ? null : { ...subject, container: name };
 }
 
 /** Null for a node-exporter, which stands for its host. */

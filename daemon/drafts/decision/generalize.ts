@@ -151,7 +151,7 @@ function paramsOf({ action, undo }: Step, { decision }: DecisionEvidence): Draft
   if (actionEntryOf(action).fromCluster !== undefined) return {};
   const entries = Object.entries(params).flatMap(([key, to]) => {
     const [from, amount] = [before[key], amounts[key]];
-    if (key === 'volumeId') return [];
+    if (key === 'volumeId' || key === 'container') return [];
     const isRelative = amount !== undefined && typeof to === 'number' && typeof from === 'number' && to > 0;
     return [[key, isRelative ? (amount(from, to) ?? to) : to]];
   });

@@ -1,4 +1,5 @@
 export const modelTexts = {
+  ' (container {0})': ' (컨테이너 {0})',
   'Restarted services on *': '*의 서비스 재시작 완료',
   'Reverted a change of *': '*의 변경을 되돌렸습니다',
   ' to before {0}': ' ({0} 이전으로)',

@@ -225,8 +225,11 @@ const pendingReasonTexts: Readonly<Record<PendingReason, string>> = {
 
 function formatExits(exits: readonly ProcessExit[]): string {
   if (exits.length === 0) return '';
-  if (exits.every(({ reason }) => reason === 'out-of-memory')) return t`; killed at its memory limit every time`;
-  return t`; last exit code ${exits.map(({ code }) => code ?? term('unknown')).join(', ')}`;
+  const container = exits.at(-1)?.container;
+  const where = container === undefined ? '' : t` (container ${container})`;
+  if (exits.every(({ reason }) => reason === 'out-of-memory'))
+    return t`; killed at its memory limit every time` + where;
+  return t`; last exit code ${exits.map(({ code }) => code ?? term('unknown')).join(', ')}` + where;
 }
 
 function formatMissing(gone: readonly string[]): string {

@@ -18,6 +18,10 @@ const back = (spec: Done['spec'], outcome: Done['outcome'] = {}): Done => ({
 });
 const [drain, uncordon] = [actionOn('node.drain', 'node-1'), actionOn('node.uncordon', 'node-1')];
 const quarantine = (messageId: string) => ({ spec: actionOn('queue.quarantine-message', 'orders', { messageId }) });
+const limits = (container: string, memoryBytes: number | null, cpuCores: number | null = null) =>
+  actionOn('workload.set-resources', 'worker', { cpuCores, memoryBytes, container });
+const moreMemory = { spec: limits('app', 384), undo: limits('app', 256) };
+const moreCpu = { spec: limits('app', null, 2), undo: limits('app', null, 1) };
 const listed = (records: AgentRecord[]) => outstandingChanges(knowledgeOf(records));
 
 test.each<[string, Done[], object[]]>([
@@ -25,6 +29,21 @@ test.each<[string, Done[], object[]]>([
   ['a scale-out on top of the owner’s', [out, { spec: scale(12), undo: scale(10) }], [{ restore: scale(10) }]],
   ['replacing lost replicas', [{ spec: scale(4), undo: scale(4) }], []],
   ['a scale-in', [{ spec: scale(3), undo: scale(4) }], [{ class: 'manual', restore: scale(4) }]],
+  [
+    'the limits of two containers, of which one is given back',
+    [moreMemory, { spec: limits('shipper', 96), undo: limits('shipper', 64) }, back(moreMemory.undo)],
+    [{ restore: limits('shipper', 64) }],
+  ],
+  [
+    'two limits of one container',
+    [moreMemory, moreCpu],
+    [{ spec: limits('app', 384, 2), restore: limits('app', 256, 1) }],
+  ],
+  [
+    'the undo of one of two limits',
+    [moreMemory, moreCpu, { spec: moreCpu.undo, action: { purpose: 'undo' } }],
+    [{ spec: limits('app', 384, 1) }],
+  ],
   ['a refusal', [{ ...out, action: { state: 'refused', ok: false } }], []],
   ['an undo', [out, { spec: scale(4), action: { purpose: 'undo' } }], []],
   ['planned scaling', [out, { spec: scale(7), undo: scale(8), plan: { kind: 'capacity' } }], []],

@@ -63,6 +63,7 @@ describe('commands', () => {
     ['kubectl delete pod $(kubectl get pods -o name | head -1)', 'instance.restart failing'],
     ['kubectl delete pods -l app=api', 'workload.restart api'],
     ['kubectl set resources deploy api --limits=cpu=500m,memory=2Gi', 'workload.set-resources api 0.5 2147483648'],
+    ['kubectl set resources deploy api -c proxy --limits=cpu=2', 'workload.set-resources api 2 null proxy'],
     [`kubectl patch hpa api -p '{"spec":{"maxReplicas":20}}'`, 'workload.set-autoscaler api $floor 20'],
     ['docker restart -t 30 web_1', 'instance.restart web_1 30000'],
     ['docker container start CONTAINER_ID', 'instance.start failing'],
