@@ -8,7 +8,8 @@ import { isNightly } from './fixture/nightly.ts';
 
 /* Predicted against measured, for every action, beside the real controllers (docs/measurements/conformance.md). */
 
-const sample = /^workload.restart: Deployment .(100%|60%|Recreate). of (kubectl|Argo)|to no node|^node.drain: Dep/;
+const sample =
+  /^workload.restart: Deployment .(100%|60%|Recreate). of (kubectl|Argo)|to no node|^node.drain: Dep|of app .* injected:|of sidecar .* native:/;
 
 describe.runIf(canRun('kubernetes'))('an action does what the guard and the ledger say', { retry: 0 }, () => {
   const opened = new AsyncDisposableStack();

@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import { type KubernetesAction, kubernetesActions } from '../../../engines/kubernetes/permissions.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import { parsePatchText } from '../../../model/parse-patch.ts';
@@ -6,6 +7,7 @@ import { actionOn } from '../../agent/guard/fixture.ts';
 import { until } from '../fixture/until.ts';
 import type { KubernetesApp } from './kubernetes-app.ts';
 import { type Kind, kinds, type Owner, ownerMarks, strategies } from './kubernetes-shapes.ts';
+import { type Sidecar, sidecars } from './kubernetes-sidecars.ts';
 import type { Expected, Trial } from './trial.ts';
 
 interface Variant extends Expected {
@@ -91,6 +93,20 @@ const once = { ...plain, kinds: ['Deployment'] } as const;
 const patchable = { owners: ['kubectl', 'Helm', 'HPA'] } as const;
 const dropsPods = { ...plain, kinds: ['DaemonSet'], isDenied: true } as const;
 const memory = (mebibytes: number) => onWorkload({ cpuCores: null, memoryBytes: mebibytes * 2 ** 20 });
+const withSidecar = (sidecar: Sidecar, container: string | null, mebibytes = 384): Variant => ({
+  ...once,
+  name: `of ${container ?? 'no container'} to ${mebibytes}Mi, sidecar ${sidecar}`,
+  async spec(app, name) {
+    await app.deploy(sidecars[sidecar]);
+    for (const { spec } of app.meter.ready())
+      expect([...spec.containers, ...(spec.initContainers ?? [])]).toHaveLength(2);
+    return actionOn(name, app.id, {
+      cpuCores: null,
+      memoryBytes: mebibytes * 2 ** 20,
+      ...(container && { container }),
+    });
+  },
+});
 /** No network plugin runs here, and an isolated pod stays ready. */
 const isolating = { isUpperBound: true };
 
@@ -105,6 +121,12 @@ const variants: Record<KubernetesAction, readonly [Variant, ...Variant[]]> = {
     { ...scalable, rolls: true, spec: memory(512) },
     { ...once, name: 'below the request', spec: memory(64) },
     { ...once, name: 'a new limit', spec: onWorkload({ cpuCores: 1, memoryBytes: null }) },
+    ...(Object.keys(sidecars) as Sidecar[]).map((sidecar) => withSidecar(sidecar, 'app')),
+    withSidecar('declared', 'sidecar', 1_536),
+    withSidecar('native', 'sidecar', 64),
+    withSidecar('injected', null),
+    { ...withSidecar('injected', 'sidecar'), isRefused: true },
+    { ...withSidecar('declared', null), isRefused: true },
   ],
   'workload.rollback': [{ kinds: ['Deployment'], refusedUnder: reconcilers, rolls: true, spec: rollingBack }],
   'workload.restart': [{ ...scalable, refusedUnder: ['operator'], rolls: true, spec: onWorkload() }],

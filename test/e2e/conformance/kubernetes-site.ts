@@ -7,6 +7,7 @@ import { runningStatus } from '../../servers/controllers/kubelet.ts';
 import type { TestObject } from '../../servers/controllers/objects.ts';
 import { installCrds } from '../../servers/controllers/published.ts';
 import { openDriver } from '../kubernetes/capacity-apis.ts';
+import { startSidecarInjector } from './kubernetes-sidecars.ts';
 
 /** The pods of one namespace, from a watch, so that no dip is missed. */
 export class PodMeter {
@@ -43,6 +44,7 @@ export async function startKubernetesSite(opened: AsyncDisposableStack) {
     await startControlPlane([], ['daemonset', 'persistentvolume-binder', 'horizontal-pod-autoscaler']),
     ({ stop }) => stop(),
   );
+  await startSidecarInjector(plane, opened);
   await installCrds(plane, 'keda', /scaledobjects/);
   const storageClass = { metadata: { name: 'disk' }, provisioner: 'example.com/disk', allowVolumeExpansion: true };
   await plane.post('/apis/storage.k8s.io/v1/storageclasses', storageClass);
