@@ -140,7 +140,7 @@ test('memory is sampled for each container', async () => {
 });
 
 describe('a command', () => {
-  const spec = declared().spec('fix', web.id);
+  const spec = declared({ name: 'fix', workload: web.id, exec: ['true'] }).spec('fix', web.id);
 
   test.each([
     ['runs in the template’s first container', {}, undefined, ['app']],
