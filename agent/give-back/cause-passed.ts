@@ -2,6 +2,7 @@ import type { ChangeClass } from '../../model/actions/lasting-change.ts';
 import { settingsOf } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
+import { resourceMetric } from '../../model/exhaustion/resource.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { OutstandingChange } from '../../model/outstanding-change.ts';
@@ -179,8 +180,11 @@ const ofLimit: Obstacle = (context, { restore }) => {
   const { instancesOfWorkload, workloads } = context.topology;
   const ceiling = settingsOf(restore!).autoscaler?.ceiling;
   const bytes = 'memoryBytes' in params ? params.memoryBytes : null;
-  const fits = ({ id }: { readonly id: string }) =>
-    (recentMean(context, { kind: 'instance', id }, 'memory.usage') ?? bytes!) <= memoryShareMax * bytes!;
+  const container = 'container' in params ? String(params.container) : null;
+  const used = (id: string, part: string | null) =>
+    recentMean(context, { kind: 'instance', id }, resourceMetric('memory', part));
+  // Where a container is not measured apart, its pod's usage is an upper bound.
+  const fits = ({ id }: Instance) => (used(id, container) ?? used(id, null) ?? bytes!) <= memoryShareMax * bytes!;
   const isTight =
     (ceiling !== undefined && workloads.get(target.id)!.desired >= ceiling) ||
     (bytes !== null && !instancesOfWorkload.get(target.id)?.every(fits));
