@@ -30,7 +30,8 @@ const depthMax = 3;
  */
 export function sanitizeConditions(reported: readonly unknown[]): { conditions: Condition[]; invalid: number } {
   const valid = (reported.filter(isValidCondition) as Condition[]).flatMap((one) => cleaned(one) ?? []);
-  const rank = ({ suspected, severity = 3 }: Condition) => (suspected ? 5 : severity);
+  const rank = ({ suspected, provenSeverity, severity = 3 }: Condition) =>
+    suspected ? (provenSeverity ?? 5) : severity;
   const conditions =
     valid.length <= conditionsMax ? valid : valid.toSorted((a, b) => rank(a) - rank(b)).slice(0, conditionsMax);
   return { conditions, invalid: reported.length - valid.length };
@@ -55,6 +56,7 @@ const cleaned = memoizeWeak((condition: Condition): Condition | null => {
       confidence: Math.round(100 * Math.min(1, Math.max(0, condition.confidence))) / 100,
       ...(severity && { severity }),
       ...(condition.suspected && { suspected: true }),
+      ...(condition.provenSeverity && { provenSeverity: condition.provenSeverity }),
       ...(condition.advisory && { advisory: true }),
       ...(condition.survivesRestart && { survivesRestart: true }),
       ...(condition.loss && {

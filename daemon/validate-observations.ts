@@ -90,6 +90,7 @@ export const isValidCondition = has({
   fix: optional(has({ text: isStatement, command: optional(listOf(isText)) })),
   confidence: isNumber,
   severity: optional(oneOf([1, 2, 3, 4])),
+  provenSeverity: optional(oneOf([1, 2])),
   suspected: optional(isBoolean),
   refines: optional(isBoolean),
   advisory: optional(isBoolean),

@@ -127,6 +127,8 @@ export interface Condition {
   readonly severity?: 1 | 2 | 3 | 4;
   /** Based on log text alone, or a `loss` without proof. It never justifies an unattended action. */
   readonly suspected?: true;
+  /** For a `suspected` cause: the severity that the engine's own facts show, whatever the cause is. */
+  readonly provenSeverity?: 1 | 2;
   /** The fault only costs time or resources, so its incident is shown but not paged. */
   readonly advisory?: true;
   /**

@@ -3,6 +3,7 @@ export interface MetricSurvey {
   /** The profiles whose metrics each workload exports. */
   readonly exports: readonly { readonly workload: string; readonly profile: string }[];
   readonly requests: readonly SurveyedRequests[];
+  readonly goals: readonly SurveyedGoal[];
   readonly queues: readonly SurveyedQueue[];
   /** Processes that finish tasks: the instance or host name, and the workload that reports on it. */
   readonly workers: readonly { readonly instance: string | null; readonly workload: string }[];
@@ -16,6 +17,13 @@ export interface SurveyedRequests {
   readonly total: string;
   readonly perS: number;
   readonly failedPerS: number;
+}
+
+/** The queries of an SLO: that requests are `fast`, that tasks are `done` without failing, or that it keeps `working`. */
+export interface SurveyedGoal extends Pick<SurveyedRequests, 'workload' | 'errors' | 'total'> {
+  readonly name: 'fast' | 'done' | 'working';
+  /** A worker, if `workload` only reports on it. */
+  readonly instance: string | null;
 }
 
 export interface SurveyedQueue {

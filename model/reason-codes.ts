@@ -89,6 +89,7 @@ export const reasonCodes = {
   GUARD_NOBODY_TO_ASK: phrase('no approver is available'),
   GUARD_ERROR: phrase('the guard failed, so the action is denied'),
   DIAGNOSIS_ABSTAINED: phrase('no diagnosis is confident enough to act on'),
+  HARM_LASTS: phrase('work keeps failing or being late, and no repair has ended that yet'),
   INTRUSION_SUSPECTED: phrase('a login succeeded after password guessing'),
   RECOVERY_PENDING: phrase('no signal is raised, but recovery has not been measured'),
   PLAN_NONE: phrase('no playbook matches the diagnosis'),

@@ -204,9 +204,14 @@ export interface Signal {
   readonly range?: readonly [low: number, high: number];
   /** Set if the signal is based on less trusted (pushed or queried) telemetry. Absent if an engine reported it. */
   readonly trust?: UnverifiedSource;
+  /** Work has been failing or late where it enters for `harmLastsMs`. That pages, whatever the agent is trying. */
+  readonly harm?: true;
   /** For the kind `condition`: the fault with its explanation. */
   readonly condition?: ReportedCondition;
 }
+
+/** Longer than a burst or a deploy, and leaves a minute of three to measure and to page. Just under eight polls of 15 s. */
+export const harmLastsMs = 118_000;
 
 export type ConditionSignal = Signal & { readonly condition: ReportedCondition };
 

@@ -3,6 +3,7 @@ import type { Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { Signal } from '../../model/signal.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
+import { isTrustedHarm } from '../analyze/signals/trust.ts';
 import { lastDecision } from '../knowledge/blocks.ts';
 import { dated } from '../knowledge/dated-figures.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
@@ -79,6 +80,13 @@ export function describeImpactForPage(scope: Scope, incident: Incident, nowMs = 
     ...signals
       .slice(0, linesMax)
       .map((one) => templated(phrase('Impact: {0} ({1})'), impactTitle(one), dated(one.explanation, one.atMs, nowMs))),
+    ...(signals.length === 0 ? describeHarm(scope, incident, nowMs) : []),
     ...requests.slice(0, linesMax),
   ];
+}
+
+function describeHarm({ knowledge }: Scope, { signalIds, resolvedAtMs }: Incident, nowMs: number): Statement[] {
+  const harm = signalIds.flatMap((id) => knowledge.signals.get(id) ?? []).find(isTrustedHarm);
+  if (harm === undefined || resolvedAtMs !== null) return [];
+  return [templated(phrase('Impact: {0} ({1})'), harm.entity.id, dated(harm.explanation, harm.atMs, nowMs))];
 }

@@ -3,6 +3,7 @@ import { noIncident } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { createControlRecord } from '../../model/record.ts';
 import { statement } from '../../model/statement.ts';
+import { isTrustedHarm } from '../analyze/signals/trust.ts';
 import type { ActiveAlertNotification, AgentNotification, CoreInput } from '../core.ts';
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../guard/escalation.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
@@ -153,7 +154,8 @@ function toEscalationPage(
 function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): boolean {
   const { knowledge, calls } = agent;
   const attention = pagingStatusOf(agent, incident);
-  const isUrgent = isIntrusion(knowledge, incident) && !isMutedOrSilenced(knowledge, incident.id, nowMs);
+  const urgency = isMutedOrSilenced(knowledge, incident.id, nowMs) ? null : urgencyOf(knowledge, incident);
+  const isUrgent = urgency !== null;
   const isUnattended =
     ((isHighSeverity(incident) && !isSevereByPredictionsAlone(knowledge, incident)) ||
       incidentNeedsOperator(knowledge, incident, nowMs) ||
@@ -172,7 +174,7 @@ function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, 
   if (isOnlyBacklogDraining(knowledge, agent.monitor.series, incident, nowMs)) return false;
   const [block = isUrgent ? null : noPlanRemediationBlock] = remediationBlocksOfIncident(knowledge, incident, nowMs);
   const note = incidentNotification(agent, incident, block, nowMs);
-  const reason = note.reason ?? { rule: 'security', code: 'INTRUSION_SUSPECTED' };
+  const reason = note.reason ?? urgency;
   const page = toEscalationPage(agent, { ...note, reason }, incident, nowMs);
   if (page !== null) log.requests.push({ type: 'notify', note: page });
   return page !== null;
@@ -208,14 +210,14 @@ function reportExhaustion(agent: PagingScope, log: StepLog, incident: Incident, 
 }
 
 /**
- * Detects a successful login after password guessing. Blocking the attacker does not undo the login, so on-call is
- * paged at once, even during remediation.
+ * Why on-call is paged at once, even during remediation: blocking an attacker does not undo a login after password
+ * guessing, and a repair that is being tried has not ended the harm. Pushed telemetry can be forged, so it wakes nobody.
  */
-function isIntrusion({ signals }: Knowledge, { signalIds }: Incident): boolean {
-  return signalIds.some((id) => {
-    const condition = signals.get(id)?.condition;
-    return condition?.type === 'login-after-guessing' && !condition.suspected;
-  });
+function urgencyOf({ signals }: Knowledge, { signalIds }: Incident): AgentNotification['reason'] {
+  const raised = signalIds.flatMap((id) => signals.get(id) ?? []);
+  if (raised.some(({ condition }) => condition?.type === 'login-after-guessing' && !condition.suspected))
+    return { rule: 'security', code: 'INTRUSION_SUSPECTED' };
+  return raised.some(isTrustedHarm) ? { rule: 'harm', code: 'HARM_LASTS' } : null;
 }
 
 /**

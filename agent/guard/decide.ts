@@ -181,7 +181,9 @@ function applyModeAndApproval(
   checks: readonly GuardCheck[],
   results: RuleEvaluation,
 ): GuardCheck[] {
-  const all = [...checks, ...checkApprovalCovers(checks, context), checkAgentMode(context)];
+  const all = [...checks, ...checkApprovalCovers(checks, context), checkAgentMode(context)].map((check) =>
+    exceptForPages(context, check),
+  );
   const { approval, facts, suppose } = context;
   // A rejected or revoked approval still blocks the plan, even if the rules would allow it now.
   const isRefused = approval?.state === 'rejected' || approval?.state === 'revoked';
@@ -195,6 +197,12 @@ function applyModeAndApproval(
   if (facts.someoneCanAnswer && need.from.length > 0) return all;
   const why = statement(need.from.length === 0 ? 'nobody-may-answer' : 'no-face-to-answer-on');
   return [...all, failedCheck('approval', 'deny', 'GUARD_NOBODY_TO_ASK', why)];
+}
+
+/** A denial still holds, and so does the approval that pushed evidence or another policy needs. */
+function exceptForPages(context: GuardContext, check: GuardCheck): GuardCheck {
+  const isWaived = check.effect === 'ask' && (check.code === 'GUARD_RULE_ASK' || check.code === 'GUARD_MODE');
+  return isWaived && context.policy.exceptPages ? passCheckIfPageOnly(context, check) : check;
 }
 
 function approvalNeedOf(context: GuardContext, { matched }: RuleEvaluation): ApprovalNeed {

@@ -95,6 +95,7 @@ function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<stri
     bindingRecovery: limitsApplyingToRecovery(file, writtenLimits),
     approval,
     ownRequest: file.approval.ownRequest,
+    exceptPages: file.approval.exceptPages,
     ownUnblock: file.approval.ownUnblock,
     escalation: file.escalation?.map(({ to, after }) => ({ to: [to], afterMs: after })) ?? [
       { to: approval.from, afterMs: 0 },

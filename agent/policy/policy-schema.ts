@@ -72,6 +72,11 @@ const approval = z.strictObject({
     .describe('an unanswered approval request is denied after this time; 10m by default'),
 });
 
+const exceptPages = z
+  .boolean()
+  .default(false)
+  .describe('whether a plan that only pages needs no approval under an `ask` rule or the mode `propose`');
+
 const limits = z.strictObject({
   targetsAtOnce: count.default(1).describe('maximum number of distinct targets, counting plans in flight'),
   scope: z
@@ -340,7 +345,7 @@ export const policySchema = z.strictObject({
       'whether cordons, shed load and replicas without data are given back without an approval; a rule must still grant the action',
     ),
   limits: limits.prefault({}),
-  approval: approval.extend(selfApprovalKeys).prefault({}),
+  approval: approval.extend({ ...selfApprovalKeys, exceptPages }).prefault({}),
   escalation: z
     .array(escalationLevel)
     .min(1)

@@ -75,6 +75,8 @@ export interface Policy {
   readonly ownRequest: boolean;
   /** Whether the only approver may approve their own request to lift a block. */
   readonly ownUnblock: boolean;
+  /** Whether a page goes out without the approval that a rule or the mode asks for. */
+  readonly exceptPages: boolean;
   /** Levels that are paged in order until someone acknowledges; never empty. */
   readonly escalation: readonly EscalationLevel[];
   readonly overrides: PolicyFile['overrides'];

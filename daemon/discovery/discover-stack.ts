@@ -61,10 +61,15 @@ function servicesOf(
   const processes = Map.groupBy(instancesWithProfiles(joined.monitor), ({ instance }) => instance.workloadId);
   const logs = Map.groupBy(joined.logs, ({ entity }) => topology.instances.get(entity.id)?.workloadId);
   const managed = new Set(joined.monitor.engineInventory?.workloads.map(({ id }) => id));
+  const serviceOf = (worker: MetricSurvey['workers'][number]) =>
+    topology.instances.get(idNamed([inventory], 'instance', worker.instance ?? '') ?? '')?.workloadId ?? idOf(worker);
   const reports = Map.groupBy(
     surveys.flatMap(({ workers }) => workers),
-    (worker) =>
-      topology.instances.get(idNamed([inventory], 'instance', worker.instance ?? '') ?? '')?.workloadId ?? idOf(worker),
+    serviceOf,
+  );
+  const goals = Map.groupBy(
+    surveys.flatMap((survey) => survey.goals),
+    serviceOf,
   );
   return inventory.workloads.map((workload) => {
     const { id, desired } = workload;
@@ -85,6 +90,7 @@ function servicesOf(
       measuredBy: exportedBy([id, ...(reports.get(id) ?? []).map(idOf)]),
       dependsOn: calleesOf(topology, id).sort(),
       requests: requests.get(id)?.[0],
+      goals: goals.get(id) ?? [],
       holdsData: workloadHoldsData(workload) || programs.some(({ holdsData }) => holdsData),
       isManaged: managed.has(id),
       isInfrastructure: [id, process?.programs[0] ?? ''].some((name) => infrastructureName.test(name)),

@@ -1,5 +1,5 @@
 import type { Profile } from '../../config/profile.ts';
-import type { SurveyedQueue, SurveyedRequests } from '../../model/metric-survey.ts';
+import type { SurveyedGoal, SurveyedQueue, SurveyedRequests } from '../../model/metric-survey.ts';
 
 /** What the scans of all sources say of one stack. Services are referred to by id. */
 export interface Stack {
@@ -21,6 +21,7 @@ export interface StackService {
   readonly measuredBy: readonly Profile[];
   readonly dependsOn: readonly string[];
   readonly requests: SurveyedRequests | undefined;
+  readonly goals: readonly SurveyedGoal[];
   readonly holdsData: boolean;
   /** An engine runs it, so the agent can act on it. */
   readonly isManaged: boolean;

@@ -9,7 +9,8 @@ people:
   oncall: { users: ["token:local"], role: admin } # the token that the first start writes
 
 # A sole operator approves their own proposals. Remove ownRequest once there is a second approver.
-approval: { from: [oncall], need: 1, expires: 10m, ownRequest: true }
+# With exceptPages, a page does not wait for the approval of the person whom it is to wake.
+approval: { from: [oncall], need: 1, expires: 10m, ownRequest: true, exceptPages: true }
 
 limits:
   scope: namespace # a plan in one namespace does not hold up another

@@ -10,7 +10,7 @@ const requestPath = /(?:path|uri|url|route)"?\s*[=:]\s*"?\/|\b(?:GET|POST|PUT|PA
 /** Whatever else such a line says, a client wrote it. */
 const isServed = (text: string) => Number(commonLogFormat.exec(text)?.[1]) < 400;
 
-function accessStatusOf(text: string): string | undefined {
+export function accessStatusOf(text: string): string | undefined {
   return commonLogFormat.exec(text)?.[1] ?? (requestPath.test(text) ? statusField.exec(text)?.[1] : undefined);
 }
 

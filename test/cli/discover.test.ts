@@ -32,7 +32,7 @@ function benchWith(containers: readonly ContainerInspectInfo[], depths = [0], mo
   const inventory = toDockerInventory({ info, containers }, containerHistory());
   const exporter = { workload: 'redis-exporter', profile: 'redis' };
   const queues = [{ id: 'mail', queries: { depth: 'redis_key_size' }, exporter, depths }];
-  const metrics = { exports: [exporter], requests: [], workers: [], queues };
+  const metrics = { exports: [exporter], requests: [], goals: [], workers: [], queues };
   const bench = createCliTestBench([
     { ...dockerIntegration, scan: async () => ({ conditions: [], notes: [], inventory, ...more }) },
     {

@@ -19,6 +19,10 @@ const jobs: Record<string, (n: number) => string[]> = {
     `http_requests_total{path="/pay",code="200"} ${30 * n}`,
     `http_requests_total{path="/pay",code="500"} ${10 * n}`,
     `http_requests_total{path="/health",code="200"} ${500 * n}`,
+    ...Object.entries({ '0.1': 900, '0.4': 995, '0.5': 996, '1': 998, '+Inf': 1_000 }).map(
+      ([le, count]) => `http_request_duration_seconds_bucket{le="${le}"} ${count * n}`,
+    ),
+    `http_request_duration_seconds_count ${1_000 * n}`,
   ],
   web: (n) => [`http_requests_total{code="200"} ${50 * n}`, `http_requests_total{code="404"} ${20 * n}`],
   broker: (n) => [
@@ -28,7 +32,11 @@ const jobs: Record<string, (n: number) => string[]> = {
     ),
     `rabbitmq_channel_messages_acked_total{vhost="/",queue="mail"} ${n}`,
   ],
-  'mail-worker': () => ['nodejs_version_info 1'],
+  'mail-worker': (n) => [
+    'nodejs_version_info 1',
+    `celery_task_succeeded_total ${999 * n}`,
+    `celery_task_failed_total ${n}`,
+  ],
   'pdf-worker': () => ['nodejs_version_info 1'],
   db: () => ['pg_up 0', 'go_goroutines 5'],
 };
@@ -72,7 +80,19 @@ describe.runIf(canRun('prometheus'))('discovery from a real Prometheus', () => {
     expect(await bench.run('config show --config out/homeostat.yaml')).toMatchObject({ exitCode: 0, stderr: '' });
     const text = readFileSync(join(bench.folder, 'out/homeostat.yaml'), 'utf8');
     const { slos, integrations, llm } = parse(text);
-    expect(slos).toMatchObject([{ id: 'web-ok' }, { id: 'api-ok' }, { id: 'mail-on-time' }]);
+    expect(slos).toMatchObject([
+      { id: 'web-ok' },
+      { id: 'api-ok' },
+      { id: 'mail-on-time' },
+      { id: 'api-fast' },
+      { id: 'mail-worker-done' },
+    ]);
+    const badRatioOf = ({ errors, total }: Record<string, string>) => evaluate(`(${errors}) / (${total})`);
+    expect(await badRatioOf(slos[3])).toBeCloseTo(0.002, 4);
+    expect(await badRatioOf(slos[4])).toBeCloseTo(0.001, 4);
+    const working = parse(text.replace(/^ {2}# /gm, '  ')).slos[5];
+    expect(await badRatioOf(working)).toBe(0);
+    expect(await evaluate(working.errors.replace('mail-worker', 'pdf-worker'))).toBe(1);
     expect(await evaluate(`${slos[1].errors} / ${slos[1].total}`)).toBeCloseTo(0.25);
     expect(integrations[0].queues).toMatchObject([{ id: 'mail', consumers: ['mail-worker'], broker: 'broker' }]);
     expect(await evaluate(integrations[0].queues[0].dequeued)).toBeGreaterThan(0);

@@ -31,7 +31,7 @@ describe.runIf(canRun('docker', 'compose'))('discovery of the task queue', { tim
     const init = () =>
       cli(`init out${++tries} --discover --compose ${project} --prometheus 127.0.0.1:${env.PROMETHEUS_PORT}`);
     await expect.poll(init, patiently).toMatchObject({
-      slos: [{ id: 'api-ok' }, { id: 'celery-on-time' }],
+      slos: expect.arrayContaining(['api-ok', 'celery-on-time'].map((id) => expect.objectContaining({ id }))),
       queues: [{ id: 'celery', consumers: [`${project}-worker`], broker: `${project}-redis` }],
     });
     const findings = async () => (await cli(`scan --config out${tries}/homeostat.yaml`)).findings;

@@ -1,6 +1,7 @@
 import { commitOverdueMs } from '../../../model/commit-interval.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { flatMap } from '../../../model/flat-map.ts';
+import { harmLastsMs } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { quantile } from '../../../model/statistics.ts';
 import { isSparselyScraped, queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
@@ -71,7 +72,10 @@ export function findBacklogs(
   });
 }
 
-type Growth = Pick<Finding, 'sinceMs' | 'score' | 'model'> & { readonly perSecond: number; readonly overMs: number };
+type Growth = Pick<Finding, 'sinceMs' | 'score' | 'model' | 'harm'> & {
+  readonly perSecond: number;
+  readonly overMs: number;
+};
 
 function fittedGrowth(
   { monitor: { series }, nowMs }: AnalysisContext,
@@ -91,6 +95,8 @@ function fittedGrowth(
 /** Just under four intervals of 15 s. A burst that is shorter than this has begun to drain by then. */
 const taskBacklogLastsMs = 58_000;
 const taskWaitSMin = 10;
+/** Without an SLO, a task is late once it waits as long as the one that `init` suggests allows. */
+const taskLateS = 60;
 
 /** A queue of tasks exists to absorb bursts, so it has a backlog only if tasks wait long and it does not shrink. */
 function taskGrowth(context: AnalysisContext, queue: EntityRef, id: SeriesId, threshold: number): Growth | null {
@@ -115,7 +121,16 @@ function taskGrowth(context: AnalysisContext, queue: EntityRef, id: SeriesId, th
     return null;
   const overMs = last.atMs - first.atMs;
   const perSecond = (1_000 * (last.value - first.value)) / overMs;
-  return { sinceMs: first.atMs, score: significantZ, model: serviceDetectorName, perSecond, overMs };
+  const isShrinking = last.value < (run.at(-2)?.value ?? 0);
+  const isLate = overMs >= harmLastsMs && !isShrinking && taken.length > 0 && last.value >= taskLateS * median(taken);
+  return {
+    sinceMs: first.atMs,
+    score: significantZ,
+    model: serviceDetectorName,
+    perSecond,
+    overMs,
+    ...(isLate && { harm: true }),
+  };
 }
 
 /** A queue is not draining if its depth is still at least this share of the previous sample. */

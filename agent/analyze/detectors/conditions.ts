@@ -42,6 +42,7 @@ const unconfirmedSeverity = 3;
 export interface CurrentCondition {
   readonly condition: ReportedCondition;
   readonly holdDownMs: number;
+  readonly harm?: true;
 }
 
 export function currentCondition(reported: Condition, type: ConditionType, source: string): CurrentCondition {
@@ -50,7 +51,8 @@ export function currentCondition(reported: Condition, type: ConditionType, sourc
   const given = reported.severity ?? type.severity;
   // A loss always pages.
   const declared = reported.loss !== undefined && given === 4 ? 3 : given;
-  const severity = reported.suspected && declared < unconfirmedSeverity ? unconfirmedSeverity : declared;
+  const unconfirmed = declared < unconfirmedSeverity ? unconfirmedSeverity : declared;
+  const severity = reported.suspected ? (reported.provenSeverity ?? unconfirmed) : declared;
   return {
     condition: { ...reported, source, title, layer, severity, ...(runbook !== undefined && { runbook }) },
     holdDownMs,
@@ -105,7 +107,7 @@ export function findConditions(
   const critical = signals.filter(({ severity, kind }) => severity === 'critical' && kind !== 'condition');
   const failing = new Set(critical.flatMap(({ entity }) => entityAndOwnerKeys(entity, topology)));
   const found = new Map<string, Finding>();
-  for (const { condition, holdDownMs } of current) {
+  for (const { condition, holdDownMs, harm } of current) {
     const id = conditionSignalId(condition);
     const sinceMs = Math.min(onsets.get(id)?.sinceMs ?? nowMs, nowMs);
     onsets.set(id, { sinceMs, lastMs: nowMs });
@@ -117,7 +119,7 @@ export function findConditions(
       continue;
     const isCapped = !hasHoldDownElapsed && condition.severity < unconfirmedSeverity;
     const reported: ReportedCondition = isCapped ? { ...condition, severity: unconfirmedSeverity } : condition;
-    found.set(id, { ...findingOf(reported, sinceMs), condition: reported });
+    found.set(id, { ...findingOf(reported, sinceMs), condition: reported, ...(harm && { harm }) });
   }
   return [...found.values()];
 }

@@ -1,11 +1,13 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import { flatMap } from '../../../model/flat-map.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
+import { harmLastsMs } from '../../../model/signal.ts';
 import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { statement } from '../../../model/statement.ts';
 import { mean, quantile } from '../../../model/statistics.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
+import { isWhereWorkEnters, lastingRun } from '../services/harm.ts';
 import {
   answersRequests,
   historyMs,
@@ -36,6 +38,8 @@ const baselineSamplesMin = 4;
 /** A level below this share of the sample before is the tail of a rate's window. */
 const subsidingRatio = 0.75;
 const failuresMin = 5;
+/** A share of errors that is too small to be a symptom at once is harm when it lasts, and enough requests have failed. */
+const lastingErrors = { addedRatio: 0.02, failuresMin: 20 };
 const slowerFactor = 2;
 const slowerMsMin = 100;
 const judgedMetrics = new Set([...requestMetrics, 'call.rate', 'work.errors', 'work.duration']);
@@ -125,7 +129,7 @@ export function findServiceSymptoms(
       season,
       frozen,
     };
-    const finding = kind === 'traffic-lost' ? lostTraffic(watched) : excess(watched);
+    const finding = kind === 'traffic-lost' ? lostTraffic(watched) : withHarm(watched, excess(watched));
     if (finding === null) found.delete(id);
     else found.set(id, finding);
   }
@@ -154,15 +158,43 @@ function excess(watched: Watched): Finding | null {
   const isErrors = metric === 'call.failures' || metric === 'work.errors';
   if (frozen === null && !hasLasted(context, [workloadId], run, isErrors ? lastsMs.failing : lastsMs.slow)) return null;
   if (frozen === null && isErrors && !failsSignificantly(watched, run)) return null;
-  // Recovery allows one more width of this range, which is the bound.
-  return findingOf('level-high', watched, run, { low: usual, high: (usual + bound) / 2, of: 'recent' });
+  return findingOf('level-high', watched, run, rangeBelow(usual, bound));
+}
+
+/** Recovery allows one more width of this range, which is the bound. */
+const rangeBelow = (usual: number, bound: number): SignalNumbers['usual'] => ({
+  low: usual,
+  high: (usual + bound) / 2,
+  of: 'recent',
+});
+
+/** Marks errors or slowness that last where work enters. One slow replica or task does not say that work is late. */
+function withHarm(watched: Watched, symptom: Finding | null): Finding | null {
+  const { context, workloadId, metric, levels, value } = watched;
+  if (metric === 'work.duration' || (metric === 'work.errors' && symptom === null)) return symptom;
+  const [usual, symptomBound] = boundsOf(watched);
+  const bound =
+    metric === 'call.failures' ? Math.min(symptomBound, 2 * usual + lastingErrors.addedRatio) : symptomBound;
+  const run = lastingRun(levels, (level) => level > bound);
+  if (run.length === 0 || value < subsidingRatio * (run.at(-2)?.value ?? 0)) return symptom;
+  const measure = metric === 'call.failures' || metric === 'work.errors' ? 'errors' : 'latency';
+  if (!isWhereWorkEnters(context, workloadId, measure)) return symptom;
+  if (symptom !== null) return { ...symptom, harm: true };
+  if (measure === 'errors' && !(failuresIn(watched, run) >= lastingErrors.failuresMin)) return null;
+  return { ...findingOf('level-high', watched, run, rangeBelow(usual, bound)), harm: true };
+}
+
+function failuresIn({ context, workloadId }: Watched, run: readonly Level[]): number {
+  const { donePerS, failedRatio } = vitalsAt(context, workloadId);
+  return (donePerS * failedRatio * (context.nowMs - (run[0]?.atMs ?? context.nowMs))) / 1_000;
 }
 
 /** At a low rate, one failure is a large share. At a high rate, a few failed tasks a second may be a small one. */
-function failsSignificantly({ context, workloadId, metric }: Watched, run: readonly Level[]): boolean {
+function failsSignificantly(watched: Watched, run: readonly Level[]): boolean {
+  const { context, workloadId, metric } = watched;
   const sinceMs = run[0]?.atMs ?? context.nowMs;
-  const { donePerS, failedRatio } = vitalsAt(context, workloadId);
-  if ((donePerS * failedRatio * (context.nowMs - sinceMs)) / 1_000 < failuresMin) return false;
+  const { failedRatio } = vitalsAt(context, workloadId);
+  if (failuresIn(watched, run) < failuresMin) return false;
   return (
     metric === 'call.failures' || failedRatio > failingAbove(vitalsBefore(context, workloadId, sinceMs - 1).failedRatio)
   );
@@ -187,7 +219,10 @@ function lostTraffic(watched: Watched): Finding | null {
     high: usual,
     of: 'recent',
   });
-  if (frozen !== null) return finding;
+  if (frozen !== null) {
+    const isHarm = context.nowMs - sinceMs >= harmLastsMs && isWhereWorkEnters(context, workloadId, 'errors');
+    return isHarm ? { ...finding, harm: true } : finding;
+  }
   if (
     (usual * (context.nowMs - sinceMs)) / 1_000 < missedRequestsMin ||
     !hasLasted(context, [workloadId], run, lastsMs.lost)

@@ -17,7 +17,8 @@ export function admitWithinLogIncidentLimit(
   { signals, lead }: SignalGroup,
   nowMs: number,
 ): boolean {
-  if (!lead?.suspected || warrantsIncident(signals.filter(({ condition }) => !condition?.suspected))) return true;
+  const proven = signals.filter(({ condition }) => !condition?.suspected || condition.provenSeverity !== undefined);
+  if (!lead?.suspected || warrantsIncident(proven)) return true;
   registry.suspectedAtMs = registry.suspectedAtMs.filter((atMs) => Math.abs(nowMs - atMs) < hourMs);
   if (registry.suspectedAtMs.length >= suspectedPerHourMax) return false;
   registry.suspectedAtMs.push(nowMs);

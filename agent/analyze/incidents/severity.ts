@@ -10,16 +10,16 @@ export function warrantsIncident(signals: readonly Signal[]): boolean {
 }
 
 function isSufficientAlone(signal: Signal): boolean {
-  if (signal.severity === 'critical') return true;
+  if (signal.severity === 'critical' || signal.harm) return true;
   const { alone } = signalTraits[signal.kind];
   if (alone === 'by-metric') return wellKnownMetric(signal.metric)?.alone === 'trouble';
   return alone === undefined && signal.severity === 'warning';
 }
 
 /**
- * SEV1: service is lost. SEV2: an SLO is burning, most requests to a service fail or do not arrive,
- * a node or several components are down, one more fault would cause an
- * outage, or an engine stopped reporting. SEV3: one component is down. SEV4: a warning.
+ * SEV1: service is lost. SEV2: an SLO is burning, work keeps failing or being late where it enters,
+ * most requests to a service fail or do not arrive, a node or several components are down, one more fault would cause
+ * an outage, or an engine stopped reporting. SEV3: one component is down. SEV4: a warning.
  */
 export function incidentSeverityOf(signals: readonly Signal[]): Incident['severity'] {
   const conditions = signals.flatMap(({ condition }) => condition ?? []);
@@ -35,7 +35,7 @@ export function incidentSeverityOf(signals: readonly Signal[]): Incident['severi
 function detectedSeverity(signals: readonly Signal[], hasConfirmedCondition: boolean): Incident['severity'] {
   const critical = signals.filter((signal) => signal.severity === 'critical');
   if (critical.some((s) => s.kind === 'quorum-at-risk' || s.kind === 'inventory-collapsed')) return 1;
-  const isExposed = signals.some(({ kind }) => kind === 'slo-burn' || kind === 'quorum-at-risk');
+  const isExposed = signals.some(({ kind, harm }) => harm || kind === 'slo-burn' || kind === 'quorum-at-risk');
   const isBlind = critical.some(({ kind, entity }) => kind === 'data-stale' && entity.kind === 'cluster');
   const entities = new Set(critical.map((signal) => `${signal.entity.kind}/${signal.entity.id}`));
   if (

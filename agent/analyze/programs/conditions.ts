@@ -10,7 +10,15 @@ import type { CurrentCondition } from '../detectors/conditions.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { calleesOf, servicesBehind } from '../services/service-graph.ts';
 import { isServiceSymptom } from '../services/symptoms.ts';
-import { describeErrors, describeFault, followsRollout, onsetMsOf, type ProgramFault, reachOf } from './describe.ts';
+import {
+  describeErrors,
+  describeFailedAnswers,
+  describeFault,
+  followsRollout,
+  onsetMsOf,
+  type ProgramFault,
+  reachOf,
+} from './describe.ts';
 import { countDenseRunsAsLasting, currentSightings, settledAtMs } from './sightings.ts';
 
 /** What a log showed this long before a symptom is too usual to explain it. */
@@ -60,6 +68,13 @@ function withoutAftermath(scope: ServiceScope, faults: readonly ProgramFault[]):
   });
 }
 
+function failedAnswers({ monitor, nowMs }: ServiceScope): CurrentCondition[] {
+  return [...monitor.programs.services.values()].flatMap(({ entity, access, delayMs }) => {
+    const counts = access.lastingFailures(nowMs, delayMs);
+    return counts === undefined ? [] : describeFailedAnswers(entity, counts);
+  });
+}
+
 /**
  * What profiles find in logs and metrics, and the errors of services for which they find nothing.
  * @param raised null in a scan, which cannot know the symptoms and so lists all that it sees
@@ -94,7 +109,10 @@ export function findProgramConditions(
     current
       .filter(({ measured }) => (measured !== undefined) === isMeasured)
       .map((fault) => describeFault(scope, fault));
-  return { logged: [...described(false), ...unknown], measured: described(true) };
+  return {
+    logged: [...described(false), ...unknown, ...(raised === null ? [] : failedAnswers(scope))],
+    measured: described(true),
+  };
 }
 
 /** The same for a monitor that was filled once, with an inventory and then the last minutes of the logs. */

@@ -7,6 +7,7 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import { escapeForDisplay } from '../../../model/text.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { redactText } from '../../knowledge/redact.ts';
+import type { AnswerCounts } from '../../monitor/logs/access-log.ts';
 import type { OngoingErrors } from '../../monitor/logs/error-log.ts';
 import type { ProgramRule } from '../../monitor/logs/program-logs.ts';
 import { profiledIn } from '../../monitor/match-members.ts';
@@ -25,7 +26,15 @@ export interface ProgramFault {
   measured?: Condition;
 }
 
-const confidences = { confirmed: 0.9, fault: 0.7, symptom: 0.65, standIn: 0.62, explanation: 0.6, errors: 0.55 };
+const confidences = {
+  confirmed: 0.9,
+  fault: 0.7,
+  symptom: 0.65,
+  standIn: 0.62,
+  explanation: 0.6,
+  errors: 0.55,
+  answers: 0.5,
+};
 const quoteCharsMax = 320;
 const quotesMax = 4;
 /** Higher exit codes mean that a signal ended the process. */
@@ -138,16 +147,38 @@ export function describeFault(scope: ServiceScope, fault: ProgramFault): Current
   return currentCondition(condition, { id, title, severity, layer: 'workload', holdDownMs }, programSource);
 }
 
+const errorsLogged = {
+  id: 'errors-logged',
+  title: phrase('* keeps logging errors'),
+  layer: 'workload',
+  severity: 3,
+  holdDownMs: 0,
+} as const;
+
 /** For errors that no profile knows. */
 export function describeErrors(entity: EntityRef, { text, isNew }: OngoingErrors): CurrentCondition {
-  const type = {
-    id: 'errors-logged',
-    title: phrase('* keeps logging errors'),
-    layer: 'workload',
-    severity: isNew ? 3 : 4,
-    holdDownMs: 0,
-  } as const;
+  const type = { ...errorsLogged, severity: isNew ? 3 : 4 } as const;
   const fix = { text: templated(errorSignatureOf(text)?.hint ?? phrase('Resolve the error in its log')) };
   const found = { summary: logged(entity, text), fix, explains: [], evidence: [], confidence: confidences.errors };
   return currentCondition({ ...about(type.id, entity), ...found, suspected: true }, type, programSource);
+}
+
+/** For a lasting share of 5xx in an access log. It pages, but is text, and so raises no severity above SEV3. */
+export function describeFailedAnswers(entity: EntityRef, { answers, failures }: AnswerCounts): CurrentCondition {
+  const condition: Condition = {
+    ...about(errorsLogged.id, entity),
+    key: `failed-answers/${entityKey(entity)}`,
+    summary: templated(
+      phrase('the access log of {0} shows a 5xx status for {1} of {2} requests'),
+      entity.id,
+      failures,
+      answers,
+    ),
+    fix: { text: templated(phrase('Check its last change, and the services that it calls')) },
+    explains: [],
+    evidence: [],
+    confidence: confidences.answers,
+    suspected: true,
+  };
+  return { ...currentCondition(condition, errorsLogged, programSource), harm: true };
 }

@@ -55,8 +55,12 @@ export function foldUnderPrograms(
       .filter((group) => isRelated(group, condition, topology))
       .sort((a, b) => onsetMsOf(a) - onsetMsOf(b));
     const isSure = isRootFault(condition) && !condition.suspected;
+    // Failed answers measure a fault, and explain none.
     const isWeaker = (group: SignalGroup) =>
-      mayBeEffect(group) && !group.signals.some(isProgramSignal) && (isSure || isOnlyText(group));
+      !(signal.harm && group.lead) &&
+      mayBeEffect(group) &&
+      !group.signals.some(isProgramSignal) &&
+      (isSure || isOnlyText(group));
     const host = related.find((group) => !isWeaker(group));
     const joined = related.filter((group) => group === host || isWeaker(group));
     const signals = [...joined.flatMap((group) => group.signals), signal];

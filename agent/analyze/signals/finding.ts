@@ -23,6 +23,7 @@ export interface Finding {
   readonly explanation: Statement;
   readonly numbers?: SignalNumbers;
   readonly trust?: Signal['trust'];
+  readonly harm?: true;
   readonly condition?: ReportedCondition;
 }
 

@@ -66,6 +66,7 @@ function raiseOrUpdate(track: Track, id: string, finding: Finding, nowMs: number
   const { kind, entity, metric, score, severity, model, explanation } = finding;
   const numbers = finding.numbers === undefined ? {} : { numbers: finding.numbers };
   const trust = finding.trust === undefined ? {} : { trust: finding.trust };
+  const harm = finding.harm && { harm: finding.harm };
   const old = track.signal;
   if (old === null) {
     if (nowMs - track.firstFoundMs < delaysOf(id)[0]) return null;
@@ -85,14 +86,15 @@ function raiseOrUpdate(track: Track, id: string, finding: Finding, nowMs: number
       explanation,
       ...numbers,
       ...trust,
+      ...harm,
       ...(finding.condition && { condition: finding.condition }),
     };
   }
   if (isConditionSignal(old)) return reviseCondition(track, old, finding, nowMs);
-  const hasSeverityChanged = severity !== old.severity;
+  const hasSeverityChanged = severity !== old.severity || (finding.harm && !old.harm);
   const hasScoreGrown = score >= scoreGrowth * old.score && nowMs - old.atMs >= updateEveryMs;
   if (!hasSeverityChanged && !hasScoreGrown) return null;
-  return { ...old, atMs: nowMs, score, severity, model, explanation, ...numbers };
+  return { ...old, atMs: nowMs, score, severity, model, explanation, ...numbers, ...harm };
 }
 
 /**

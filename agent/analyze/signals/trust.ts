@@ -10,6 +10,7 @@ import { type AnalysisContext, type Finding, signalIdOf } from './finding.ts';
 
 export const isEngineSignal = ({ trust }: Pick<Signal, 'trust'>): boolean => trust === undefined;
 export const isPushed = ({ trust }: { readonly trust?: TrustLevel | undefined }): boolean => trust === 'pushed';
+export const isTrustedHarm = (signal: Signal): boolean => signal.harm === true && !isPushed(signal);
 
 /** Whether a signal rests on text, which any client of a service may get into its log. */
 export function isTextSignal({ kind, condition }: Signal): boolean {

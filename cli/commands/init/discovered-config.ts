@@ -2,6 +2,7 @@ import { Document, isScalar, visit } from 'yaml';
 import { blindSpotsOf } from '../../../daemon/discovery/blind-spots.ts';
 import { type Stack, type StackQueue, serviceNameIn } from '../../../daemon/discovery/stack.ts';
 import { t } from '../../../model/messages/language.ts';
+import type { SurveyedGoal } from '../../../model/metric-survey.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { blindSpotText } from '../../stack-text.ts';
 import type { Discovery } from './discover.ts';
@@ -23,12 +24,20 @@ export function discoveredSections({ scans, stack }: Discovery): string[] {
     return `${entry}\n${prefixed('  # ', rest)}`;
   });
   const slos = suggestedSlos(stack);
+  // One look cannot tell whether the workers are idle at night.
+  const ifBusy = serviceSlos(stack, 'working');
   const actions = suggestedActions(stack);
   const spots = blindSpotsOf(stack).map((spot) => `- ${blindSpotText(spot)}`);
   return [
     `integrations:\n${prefixed('  ', integrations.join('\n'))}`,
     slos.length > 0
       ? `# ${t`Suggestions: set each objective, and each bound in ms, to what your users need.`}\n${yamlText({ slos })}`
+      : [],
+    ifBusy.length > 0
+      ? prefixed(
+          '  # ',
+          `# ${t`Uncomment if some task must finish every five minutes, day and night.`}\n${yamlText(ifBusy)}`,
+        )
       : [],
     actions.length > 0
       ? prefixed(
@@ -69,16 +78,22 @@ function declarationOf(stack: Stack, { id, queries, consumers, producers, broker
 
 const slugOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-');
 
-export function suggestedSlos({ services, queues }: Stack) {
-  const goal = { objective: '99%', window: '30d' };
-  const ofServices = services
+const goal = { objective: '99%', window: '30d' };
+
+function serviceSlos({ services }: Stack, suffix: 'ok' | SurveyedGoal['name']) {
+  return services
     .toSorted((a, b) => Number(b.isManaged) - Number(a.isManaged) || (b.requests?.perS ?? 0) - (a.requests?.perS ?? 0))
-    .flatMap(({ name, requests, isInfrastructure }) => {
-      if (requests === undefined || isInfrastructure) return [];
-      const { errors, total } = requests;
-      return { id: `${slugOf(name)}-ok`, entity: { kind: 'workload', id: name }, errors, total, ...goal };
-    });
-  const ofQueues = queues
+    .flatMap(({ name, requests, goals, isInfrastructure }) => {
+      const queries = suffix === 'ok' ? requests : goals.find((found) => found.name === suffix);
+      if (queries === undefined || isInfrastructure) return [];
+      const { errors, total } = queries;
+      return { id: `${slugOf(name)}-${suffix}`, entity: { kind: 'workload', id: name }, errors, total, ...goal };
+    })
+    .slice(0, suggestionsMax);
+}
+
+export function suggestedSlos(stack: Stack) {
+  const ofQueues = stack.queues
     .filter(({ consumers }) => consumers.length > 0)
     .map(({ id }) => ({
       id: `${slugOf(id)}-on-time`,
@@ -87,7 +102,12 @@ export function suggestedSlos({ services, queues }: Stack) {
       below: minuteMs,
       ...goal,
     }));
-  return [...ofServices.slice(0, suggestionsMax), ...ofQueues.slice(0, suggestionsMax)];
+  return [
+    ...serviceSlos(stack, 'ok'),
+    ...ofQueues.slice(0, suggestionsMax),
+    ...serviceSlos(stack, 'fast'),
+    ...serviceSlos(stack, 'done'),
+  ];
 }
 
 export function suggestedActions({ services }: Stack) {

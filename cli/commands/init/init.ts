@@ -155,7 +155,7 @@ timezone: ${zone}
 people:
   oncall: { users: [ "token:local" ] }
 
-approval: { from: [oncall], need: 1, expires: 10m }
+approval: { from: [oncall], need: 1, expires: 10m, exceptPages: true }
 
 limits:
   scope: namespace              # ${t`a plan in one namespace does not hold up another`}

@@ -99,6 +99,9 @@ export async function latencySamples(poll: ProfilePoll): Promise<MetricSample[]>
   });
 }
 
+export const unitMsOf = (histogram: string, { unit }: ProfileRequests): number =>
+  unit === 'ms' || /_(milliseconds|ms)$/.test(histogram) ? 1 : 1_000;
+
 async function readDurations(poll: ProfilePoll, chosen: readonly CountedRequests[], isSparse: boolean) {
   const found: OwnedDurations[] = [];
   for (const [metric, processes] of Map.groupBy(chosen, (counted) => counted.metric)) {
@@ -110,7 +113,7 @@ async function readDurations(poll: ProfilePoll, chosen: readonly CountedRequests
     for (const { owner, requests, rows } of processes) {
       const own = (byOwner: ReadonlyMap<string, OwnedRows>) =>
         byOwner.get(owner.key)?.rows.filter((row) => repeatOf(requests, row) === repeatOf(requests, rows[0])) ?? [];
-      const toMs = requests.unit === 'ms' || /_(milliseconds|ms)$/.test(name) ? 1 : 1_000;
+      const toMs = unitMsOf(name, requests);
       found.push({ owner, ...durationsOf({ counts: own(counts), sums: own(sums), buckets: own(buckets) }, toMs) });
     }
   }

@@ -1,6 +1,7 @@
 import { matchesAnyLabel } from '../../../config/profile.ts';
 import type { SurveyedRequests } from '../../../model/metric-survey.ts';
 import { minuteMs } from '../../../model/time.ts';
+import type { OwnedRows } from '../profiles/poll.ts';
 import { type CountedRequests, chooseRequests } from '../profiles/request-samples.ts';
 import { type SeriesRow, totalOf } from '../profiles/series-reads.ts';
 import { promqlOneOfMatcher } from '../selectors.ts';
@@ -10,19 +11,10 @@ import { equalsMatcher, labelSetsOf, type SurveyReader, writtenSelector } from '
 export async function findRequests(reader: SurveyReader): Promise<SurveyedRequests[]> {
   const counted = (await chooseRequests(reader.poll, 'counters')).filter((process) => failedMatcherOf(process));
   const found: SurveyedRequests[] = [];
-  for (const [workload, processes] of Map.groupBy(counted, ({ owner }) => owner.workloadId)) {
-    const [busiest] = processes.toSorted((a, b) => totalOf(b.rows) - totalOf(a.rows));
-    if (busiest === undefined) continue;
+  for (const { workload, busiest, rows, rateOf } of await selectRequests(reader, counted)) {
     const { metric, requests } = busiest;
-    const rows = processes.flatMap((process) => (process.metric === metric ? process.rows : []));
-    const others = counted.filter((other) => other.metric === metric && other.owner.workloadId !== workload);
-    const own = workloadMatchers(busiest, rows, others);
-    const matchers = [...own, ...(await probeExclusions(reader, metric, own))];
-    const minutes = Math.max(1, Math.ceil((rows[0]?.overMs ?? 0) / minuteMs));
-    const rate = (...more: string[]) => {
-      const sum = `sum(rate(${writtenSelector(reader, metric, [...matchers, ...more])}[${minutes}m]))`;
-      return rows.some(({ histogram }) => histogram) ? `histogram_count(${sum})` : sum;
-    };
+    const rate = (...more: string[]) =>
+      rows.some(({ histogram }) => histogram) ? `histogram_count(${rateOf(metric, more)})` : rateOf(metric, more);
     found.push({
       workload,
       errors: rate(failedMatcherOf(busiest) ?? ''),
@@ -34,11 +26,35 @@ export async function findRequests(reader: SurveyReader): Promise<SurveyedReques
   return found;
 }
 
+/** Each workload's busiest metric, and a writer of queries for its series. */
+export async function selectRequests(reader: SurveyReader, counted: readonly CountedRequests[]) {
+  const selections = [];
+  for (const [workload, processes] of Map.groupBy(counted, ({ owner }) => owner.workloadId)) {
+    const [busiest] = processes.toSorted((a, b) => totalOf(b.rows) - totalOf(a.rows));
+    if (busiest === undefined) continue;
+    const { metric, requests } = busiest;
+    const own = processes.filter((process) => process.metric === metric);
+    const rows = own.flatMap((process) => process.rows);
+    const all = counted.filter((other) => other.metric === metric);
+    const selecting = workloadMatchers(workload, rows, all, requests.repeatedBy);
+    const matchers = [...selecting, ...(await probeExclusions(reader, metric, selecting))];
+    const rateOf = (name: string, more: readonly string[] = []) =>
+      writtenRate(writtenSelector(reader, name, [...matchers, ...more]), rows);
+    selections.push({ workload, busiest, rows, rateOf });
+  }
+  return selections;
+}
+
+export function writtenRate(selector: string, rows: readonly SeriesRow[]): string {
+  return `sum(rate(${selector}[${Math.max(1, Math.ceil((rows[0]?.overMs ?? 0) / minuteMs))}m]))`;
+}
+
+export const patternMatcher = (label: string, anchored: RegExp): string =>
+  `${label}=~${JSON.stringify(anchored.source.slice('^(?:'.length, -')$'.length))}`;
+
 function failedMatcherOf({ requests, rows }: CountedRequests): string | undefined {
   return requests.failed.flatMap(({ labels, matches }) =>
-    labels
-      .filter((label) => rows.some((row) => label in row.labels))
-      .map((label) => `${label}=~${JSON.stringify(matches.source.slice('^(?:'.length, -')$'.length))}`),
+    labels.filter((label) => rows.some((row) => label in row.labels)).map((label) => patternMatcher(label, matches)),
   )[0];
 }
 
@@ -47,12 +63,13 @@ const valuesOf = (rows: readonly Pick<SeriesRow, 'labels'>[], label: string): st
 ];
 
 /** Selects a workload's series, those of its future replicas included. */
-function workloadMatchers(
-  { owner, requests }: CountedRequests,
+export function workloadMatchers(
+  workloadId: string,
   rows: readonly SeriesRow[],
-  others: readonly CountedRequests[],
+  others: readonly OwnedRows[],
+  repeatedBy?: string,
 ): string[] {
-  const labels = ['job', 'exported_job', 'namespace', requests.repeatedBy ?? []].flat();
+  const labels = ['job', 'exported_job', 'namespace', repeatedBy ?? []].flat();
   const matchers = labels.flatMap((label) => {
     const values = valuesOf(rows, label);
     return values.length > 1 ? promqlOneOfMatcher(label, values) : values.map((value) => equalsMatcher(label, value));
@@ -60,10 +77,8 @@ function workloadMatchers(
   if (valuesOf(rows, 'pod').length === 0) return matchers;
   // One job often scrapes all pods, and `api-.+` would also select the pods of `api-admin`.
   const podsOf = (id: string) => JSON.stringify(`${id.replace(/^.*\//, '')}-.+`);
-  const longer = new Set(
-    others.map((other) => other.owner.workloadId).filter((id) => id.startsWith(`${owner.workloadId}-`)),
-  );
-  return [...matchers, `pod=~${podsOf(owner.workloadId)}`, ...[...longer].map((id) => `pod!~${podsOf(id)}`)];
+  const longer = new Set(others.map((other) => other.owner.workloadId).filter((id) => id.startsWith(`${workloadId}-`)));
+  return [...matchers, `pod=~${podsOf(workloadId)}`, ...[...longer].map((id) => `pod!~${podsOf(id)}`)];
 }
 
 /** Leaves out the health checks that the workload has, which is far shorter than the profile's patterns. */

@@ -10,6 +10,7 @@ import { targetLabels } from '../profiles/series-reads.ts';
 import { readWork } from '../profiles/work-readings.ts';
 import { queryPrometheusInventory } from '../server-reader.ts';
 import { type PrometheusSource, profilesOf } from '../source.ts';
+import { findGoals } from './find-goals.ts';
 import { findQueues } from './find-queues.ts';
 import { findRequests } from './find-requests.ts';
 import { missedSlos, serviceFaults } from './service-faults.ts';
@@ -36,6 +37,7 @@ export async function scanPrometheus(
   const metrics: MetricSurvey = {
     exports: await findExports(reader),
     requests: await findRequests(reader),
+    goals: await findGoals(reader),
     queues: await findQueues(reader),
     workers: finishing.map(({ instanceId, workloadId }) => ({ instance: instanceId, workload: workloadId })),
   };

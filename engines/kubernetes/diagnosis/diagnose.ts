@@ -212,6 +212,7 @@ function toCondition(graph: DiagnosisGraph, key: string, same: readonly Found[])
     ...gateAdvice(graph, cause),
     severity: Math.min(...severities) as 2 | 3 | 4,
     ...(cause.suspected && { suspected: true }),
+    ...(cause.suspected && affectedWorkloads.map(workloadSeverityOf).includes(2) && { provenSeverity: 2 }),
   };
 }
 

@@ -102,4 +102,6 @@ export const discoveryTexts: Readonly<Record<string, string>> = {
   'Tokens used: {0}.': '사용한 토큰: {0}개.',
   'have a language model find the cause and fix of each hard finding':
     '어려운 항목마다 언어 모델이 원인과 해결 방법을 조사',
+  'Uncomment if some task must finish every five minutes, day and night.':
+    '밤낮없이 5분마다 작업이 하나는 끝나야 한다면 주석을 해제하세요.',
 };

@@ -321,4 +321,6 @@ export const modelTexts = {
   '{0} s': '{0}초',
   '{0} % confidence': '신뢰도 {0} %',
   '{what} of {whose}': '{whose} {what}',
+  'work keeps failing or being late, and no repair has ended that yet':
+    '작업이 계속 실패하거나 지연되고 있으며, 아직 어떤 조치로도 해결되지 않았습니다',
 };

@@ -74,6 +74,23 @@ describe('the diagnosis of a recorded cluster', () => {
     expect(conditions.filter(({ suspected }) => suspected).map(({ type }) => type)).toEqual(['rbac-denied']);
   });
 
+  test('proves the severity of a suspected cause only if its workload has no ready pod', () => {
+    const denied = conditions.find(({ suspected }) => suspected);
+    expect(denied).not.toHaveProperty('provenSeverity');
+    const refusal =
+      'ERROR pods is forbidden: User "system:serviceaccount:NS:default" cannot list resource "pods" in API group "" in the namespace "NS"';
+    const text = refusal.replaceAll('NS', about('catalogue')?.object.namespace ?? '');
+    const logs = JSON.parse(
+      JSON.stringify(recorded.logs).replaceAll(
+        'ERROR column sku_alias already exists',
+        JSON.stringify(text).slice(1, -1),
+      ),
+    );
+    expect(diagnoseRecording({ ...recorded, logs })).toContainEqual(
+      expect.objectContaining({ suspected: true, provenSeverity: 2 }),
+    );
+  });
+
   test('reports a failing custom resource unless it is suspended, using the configured cause if there is one', () => {
     const metadata = {
       name: 'orders',
