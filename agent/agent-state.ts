@@ -41,6 +41,8 @@ export type AgentOptions = AgentStateForPlanner['options'] & {
    * never requests approval or acts.
    */
   readonly shadows?: boolean;
+  /** For a replay: plans are made as if an engine ran what the servers list. Incidents keep their trust. */
+  readonly assumesEngine?: boolean;
 };
 
 /**

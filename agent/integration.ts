@@ -24,6 +24,7 @@ import type {
   Collector,
   HistorySource,
   IntegrationStateStore,
+  PastTime,
   Timer,
 } from './ports.ts';
 
@@ -193,6 +194,8 @@ export interface IntegrationContext {
   readonly clusterId: ClusterId;
   readonly clock: Clock;
   readonly timer: Timer;
+  /** Set in a replay, for an integration that has a `history`. */
+  readonly past?: PastTime | undefined;
   /** The budget for read calls, shared by all integrations. */
   readonly calls: ApiCallBudget;
   /** `ownLimits.memory`, for an integration that sizes its buffers by it. */

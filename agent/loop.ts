@@ -47,6 +47,7 @@ import { openIncidents } from './knowledge/incident-queries.ts';
 import type { Decision } from './knowledge/knowledge.ts';
 import { actionRoutingOf } from './monitor/action-address.ts';
 import { isReplicaCatchingUp } from './monitor/catching-up.ts';
+import { asIfManaged } from './monitor/evidence.ts';
 import { patchExposureRecords } from './monitor/exposure.ts';
 import {
   ingestCallMetrics,
@@ -88,8 +89,9 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   findIncidents(agent, log, nowMs, nodeGroupConditions(agent, nowMs));
   handleCommands(agent, log, nowMs, inputs);
   yieldToOperators(agent, log, nowMs);
-  makePlans(agent, log, nowMs, inputs);
-  runGuard(agent, log, nowMs);
+  const planning = agent.options.assumesEngine ? { ...agent, monitor: asIfManaged(agent.monitor) } : agent;
+  makePlans(planning, log, nowMs, inputs);
+  runGuard(planning, log, nowMs);
   guardProposals(agent, log, nowMs, inputs);
   planProactively(agent, log, nowMs);
   runExecutor(agent, log, nowMs, inputs);

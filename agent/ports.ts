@@ -99,13 +99,16 @@ export interface HistoricalAlert {
   readonly toMs: number;
 }
 
-export interface HistoryWindow {
-  /**
-   * Past telemetry grouped by sample time, oldest first, in the form in which a live integration would have reported
-   * it.
-   */
-  readonly moments: readonly { readonly atMs: number; readonly observations: readonly Observation[] }[];
-  readonly alerts: readonly HistoricalAlert[];
+/** Given to an integration whose clock is a virtual one in the past. It then reads what its server had at that time. */
+export interface PastTime {
+  /** Gets each poll and backfill. The clock must not advance until they have settled. */
+  track(work: Promise<unknown>): void;
+  /** The times to poll at, in place of the configured interval. One request then answers many polls. */
+  readonly steps?: SteppedTimeRange;
+  /** Ends requests, in place of the timeout of a single poll. */
+  readonly signal?: AbortSignal;
+  /** Called when the server fails now, as opposed to showing a problem of that time. */
+  onUnreadable?(): void;
 }
 
 export type HistoryResult<Found> =
@@ -118,11 +121,11 @@ export interface HistoryCoverage {
   readonly intervalMs: number;
 }
 
-/** Read-only access to a source's historical data. */
+/** Read-only access to a source's historical data. Its samples come from its collector, opened with a `PastTime`. */
 export interface HistorySource {
   /** The part of the range that has data, and its sampling interval. Null if there is no data. */
   coverage(range: SteppedTimeRange, signal: AbortSignal): Promise<HistoryResult<HistoryCoverage | null>>;
-  read(range: SteppedTimeRange, signal: AbortSignal): Promise<HistoryResult<HistoryWindow>>;
+  alerts(range: SteppedTimeRange, signal: AbortSignal): Promise<HistoryResult<readonly HistoricalAlert[]>>;
   /** Emits the inventory, the past of every resource and its current reading. Returns what could not be read. */
   resources(
     nowMs: number,

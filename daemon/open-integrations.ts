@@ -7,7 +7,15 @@ import type {
   IntegrationContext,
   OpenIntegrationResult,
 } from '../agent/integration.ts';
-import type { Actuator, ApiCallBudget, Clock, Collector, IntegrationStateStore, Timer } from '../agent/ports.ts';
+import type {
+  Actuator,
+  ApiCallBudget,
+  Clock,
+  Collector,
+  IntegrationStateStore,
+  PastTime,
+  Timer,
+} from '../agent/ports.ts';
 import type { Config } from '../config/config.ts';
 import type { IntegrationConfig } from '../config/integrations.ts';
 import { pathResolverFor } from '../config/resolve-path.ts';
@@ -26,6 +34,9 @@ import { exceptionCatchingTimer, wrapActuator, wrapCollector } from './wrap-inte
 
 /** Timeout for opening an integration, in ms. Opening only prepares; the collector connects later. */
 const openTimeoutMs = 10_000;
+
+/** A replay must neither read a running agent's state nor overwrite it. */
+const noState: IntegrationStateStore = { read: () => null, write() {} };
 
 /** The collectors, actuators, capabilities and SLOs of the opened integrations. */
 export interface OpenedIntegrations {
@@ -51,6 +62,7 @@ export interface IntegrationPorts {
   readonly clock: Clock;
   readonly timer: Timer;
   readonly calls: ApiCallBudget;
+  readonly past?: PastTime;
 }
 
 /** Thrown if none of the configured integrations could be opened. */
@@ -118,7 +130,7 @@ export async function openIntegrations(
       const { name } = configured.entry;
       const report = (problem: string) => onProblem(name, problem);
       const timer = exceptionCatchingTimer(ports.timer, report);
-      const kept = openIntegrationState(stateFiles(config.stateDir).kept, name, report);
+      const kept = ports.past ? noState : openIntegrationState(stateFiles(config.stateDir).kept, name, report);
       const open = (kept: IntegrationStateStore) =>
         openOne(configured, {
           ...integrationContextOf(config, { ...ports, timer }),

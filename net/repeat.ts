@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../agent/ports.ts';
+import type { Clock, PastTime, Timer } from '../agent/ports.ts';
 
 /** A task that runs periodically and never overlaps with itself. */
 export interface RepeatingTask {
@@ -7,9 +7,16 @@ export interface RepeatingTask {
   end(): void;
 }
 
+interface Schedule {
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly intervalMs: number;
+  readonly past?: PastTime | undefined;
+}
+
 /** Runs `work` now, and again `intervalMs` after each run ends, so that requests to a slow source do not pile up. */
 export function startRepeatingTask(
-  { clock, timer, intervalMs }: { readonly clock: Clock; readonly timer: Timer; readonly intervalMs: number },
+  { clock, timer, intervalMs, past }: Schedule,
   work: () => Promise<void>,
 ): RepeatingTask {
   let ended = false;
@@ -25,14 +32,18 @@ export function startRepeatingTask(
       await work();
     } while (isRerunRequested && !ended);
     busy = false;
-    if (!ended) cancel = timer.setAt(clock.nowMs() + intervalMs, () => void run());
+    if (!ended) cancel = timer.setAt(clock.nowMs() + intervalMs, start);
+  };
+  const start = (): void => {
+    const running = run();
+    past?.track(running);
   };
 
-  void run();
+  start();
   return {
     now() {
       if (busy) isRerunRequested = true;
-      else if (!ended) void run();
+      else if (!ended) start();
     },
     end() {
       ended = true;

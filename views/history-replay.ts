@@ -39,7 +39,10 @@ export interface HistoryReplayResult {
   readonly stepMs: number;
   readonly knowledge: Knowledge;
   readonly traces: ReadonlyMap<IncidentId, IncidentStats>;
-  readonly alerts: readonly HistoricalAlert[];
+  /** `wasHealthy`: the work of the alert's entity was measured, and showed no fault. */
+  readonly alerts: readonly (HistoricalAlert & { readonly wasHealthy: boolean })[];
+  /** What the collectors reported, as they would have in the daemon's log. */
+  readonly problems: readonly string[];
   readonly predictions: readonly FailurePrediction[];
   readonly pages: readonly PageRecord[];
   /** Time ranges without data. */
@@ -112,9 +115,9 @@ export interface HistoryReplayView
   readonly incidents: readonly ReplayedIncident[];
   /** The number of brief incidents omitted from `incidents`. */
   readonly leftAlone: number;
-  /** Pages about entities whose metrics showed no problem. */
+  /** Pages about services whose measured work showed no problem. */
   readonly needlessPages: readonly UnmatchedPage[];
-  /** Pages about entities that the agent has no metrics for. */
+  /** Pages that the agent cannot judge, and so may have missed. */
   readonly unseenPages: readonly UnmatchedPage[];
   readonly summary: {
     readonly incidents: number;
@@ -152,9 +155,10 @@ export function historyReplayView({ knowledge, traces, alerts, ...findings }: Hi
     .toSorted((a, b) => b.downMs - a.downMs || a.severity - b.severity || a.openedAtMs - b.openedAtMs);
   const pages = alerts.filter(({ severity }) => severity === null || !nonPagingSeverity.test(severity));
   const matched = new Set([...paired.values()].flat());
-  const unmatched = pages.filter((page) => !matched.has(page)).map(pageOf);
+  const unmatched = pages.filter((page) => !matched.has(page));
   return {
     ...findings,
+    problems: findings.problems.map((problem) => escapeForDisplay(problem)),
     isPartial: findings.endedBecause !== null,
     predictions: renderForDisplay(findings.predictions),
     pages: findings.pages.map(({ atMs, incidentId, severity, to, rule, code }) => {
@@ -163,8 +167,8 @@ export function historyReplayView({ knowledge, traces, alerts, ...findings }: Hi
     }),
     incidents,
     leftAlone: all.length - incidents.length,
-    needlessPages: unmatched.filter(({ entity }) => entity !== null),
-    unseenPages: unmatched.filter(({ entity }) => entity === null),
+    needlessPages: unmatched.filter(({ wasHealthy }) => wasHealthy).map(pageOf),
+    unseenPages: unmatched.filter(({ wasHealthy }) => !wasHealthy).map(pageOf),
     summary: { ...summaryOf(incidents, findings.toMs - findings.fromMs), pages: pages.length },
   };
 }

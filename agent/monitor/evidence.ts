@@ -1,3 +1,4 @@
+import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { memoizeWeak } from '../../model/memoize.ts';
@@ -21,6 +22,22 @@ export function engineReported(monitor: Monitor): Monitor {
   const { engineInventory: inventory } = monitor;
   const series = Object.assign(viewOf(monitor.series), monitor.series, { hidesQueried: true, queriedCount: 0 });
   return { ...monitor, series, inventory, observedInventory: inventory, sloEvents: new Map() };
+}
+
+export const asEngines = memoizeWeak((integrations: Monitor['integrations']): Monitor['integrations'] => {
+  const actions = Object.keys(actionCatalogue) as ActionName[];
+  return integrations.map((role) => ({
+    ...role,
+    trust: 'engine',
+    owns: ['site', 'zone', 'node', 'workload', 'instance'],
+    actions,
+  }));
+});
+
+/** The monitor as if an engine could act on all that the servers list. Only a replay, which has no actuator, plans on it. */
+export function asIfManaged(monitor: Monitor): Monitor {
+  const { observedInventory: inventory, integrations } = monitor;
+  return { ...monitor, inventory, engineInventory: inventory, integrations: asEngines(integrations) };
 }
 
 /** The monitor with the pushed samples and log lines in place of the trusted ones. */

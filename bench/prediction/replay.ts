@@ -1,6 +1,8 @@
 import { join } from 'node:path';
+import { asEngines } from '../../agent/monitor/evidence.ts';
 import { prometheusIntegration } from '../../collectors/prometheus/integration.ts';
 import { loadPlaybooks, loadPolicy, policyErrorsText } from '../../daemon/agent-files.ts';
+import { PastPolls } from '../../daemon/replay/past-polls.ts';
 import { createReplayAgent } from '../../daemon/replay/replay-agent.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { ClusterNode } from '../../model/inventory.ts';
@@ -10,7 +12,6 @@ import type { Range } from './rules.ts';
 import type { AgentOutput, Band, Warning } from './score.ts';
 
 const policyFile = join(import.meta.dirname, '../../examples/policies/stateless.yaml');
-const stepsPerRead = 720;
 
 const namesOf = ({ id }: EntityRef): string[] => id.split('/');
 
@@ -66,31 +67,43 @@ function asReportedByEngine(observation: Observation): Observation {
 /** Feeds a server's history to the agent's control loop. */
 export async function replayThroughAgent(url: string, { startS, lengthS, stepS }: Range): Promise<AgentOutput> {
   const settings = prometheusIntegration.settings.parse({ url });
-  const history = await prometheusIntegration.history?.(settings, { pathOf: (path) => path });
   const [policy, playbooks] = [loadPolicy(policyFile), loadPlaybooks([])];
-  if (!history) throw new Error('the prometheus integration offers no history');
   if (!policy.ok) throw new Error(policyErrorsText(policy));
   if (!playbooks.ok) throw new Error(playbooks.problems.map(({ where, message }) => `${where}: ${message}`).join('; '));
   const [startMs, endMs, stepMs] = [1000 * startS, 1000 * (startS + lengthS), 1000 * stepS];
   const { onRecord, output } = outputCollector(startS);
-  const files = { policy: policy.policy, playbooks: playbooks.playbooks };
-  const agent = createReplayAgent({
-    ...files,
+  const polls = new PastPolls({ fromMs: startMs, toMs: endMs, stepMs }, new AbortController().signal);
+  const kept = { read: () => null, write() {} };
+  const opened = await prometheusIntegration.open(settings, {
+    ...polls.ports,
     clusterId: 'bench',
-    slos: [],
-    sources: ['prometheus'],
+    pathOf: (path) => path,
+    kept,
+  });
+  if (!opened.ok) throw new Error('the prometheus integration cannot be opened');
+  const integrations = asEngines([{ name: 'prometheus', trust: 'queried', owns: [], actions: [] }]);
+  const agent = createReplayAgent({
+    agent: {
+      clusterId: 'bench',
+      slos: [],
+      playbooks: playbooks.playbooks,
+      integrations,
+      someoneCanAnswer: true,
+      rehearses: true,
+      advice: null,
+    },
+    policy: policy.policy,
     startMs,
     stepMs,
     onRecord,
   });
-  for (let fromMs = startMs; fromMs < endMs; fromMs += stepsPerRead * stepMs) {
-    const toMs = Math.min(endMs, fromMs + stepsPerRead * stepMs);
-    const read = await history.read({ fromMs, toMs, stepMs }, new AbortController().signal);
-    if (!read.ok) throw new Error(`cannot read the history: ${read.why}`);
-    for (const { atMs, observations } of read.found.moments) {
-      agent.advanceTo(atMs);
-      agent.feed(atMs, new Map([['prometheus', observations.map(asReportedByEngine)]]));
-    }
+  for await (const { atMs, batches, failure } of polls.of([opened.collector])) {
+    if (failure !== undefined) throw new Error(`cannot read the history: ${failure}`);
+    agent.advanceTo(atMs);
+    agent.feed(
+      atMs,
+      batches.map(({ source, observations }) => ({ source, observations: observations.map(asReportedByEngine) })),
+    );
   }
   agent.end();
   return output();

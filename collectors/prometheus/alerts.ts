@@ -8,7 +8,7 @@ import { containerEntityOf, type SeriesEntityLookups, scrapeTargetEntityOf } fro
 
 interface AlertContext {
   readonly names: SeriesEntityLookups;
-  /** The inventory at the end of the queried range, used to find the entity that an alert is about. */
+  /** The inventory that is used to find the entity that an alert is about. */
   readonly part: InventoryPart;
   readonly stepMs: number;
 }

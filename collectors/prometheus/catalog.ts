@@ -32,6 +32,8 @@ const commonResourceNames = [
 const stateOf = memoizeWeak((_: PrometheusSource) => ({
   names: commonNames as readonly string[],
   resourceNames: new Set(commonResourceNames),
+  /** The list covers all of the server's past, so a replay asks for it once. */
+  listedOnce: null as string[] | null,
   polls: 0,
   dueAt: 0,
 }));
@@ -55,8 +57,9 @@ export async function refreshMetricCatalog(source: PrometheusSource, signal: Abo
   state.polls += 1;
   if (state.polls < state.dueAt) return;
   state.dueAt = state.polls + Math.min(pollsMax, state.polls / 4);
-  const plain = await listMetricNames(source, signal);
+  const plain = state.listedOnce ?? (await listMetricNames(source, signal));
   if (plain === null) return;
+  if (source.past !== undefined) state.listedOnce = plain;
   if (plain.length <= shortList.namesMax) state.dueAt = Math.min(state.dueAt, state.polls + shortList.pollsMax);
   state.resourceNames = resourceMetricsOf(profilesOf(source)).intersection(new Set(plain));
   const readOf = seriesReadsOf(profilesOf(source));

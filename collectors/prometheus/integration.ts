@@ -143,7 +143,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
       ? checkScrapeTargets({ scrape, access, profiles }, signal)
       : checkPrometheus({ server: { url, ...access }, only, profiles, queues, series, resources }, signal, slos);
   },
-  async open(given, { clock, timer, calls, pathOf, memoryBytes, kept, profileFolders, sloMetrics, slos = [] }) {
+  async open(given, { clock, timer, past, calls, pathOf, memoryBytes, kept, profileFolders, sloMetrics, slos = [] }) {
     const { loadProfiles } = await import('../../config/profile-files.ts');
     const loaded = loadProfiles(profileFolders);
     if (!loaded.ok) return loaded;
@@ -155,6 +155,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const { url, scrape = {}, only = {}, queues, series, resources } = given;
     const { createDirectScrapeReader } = await import('./scrape-reader.ts');
     const { createPrometheusServerReader } = await import('./server-reader.ts');
+    const pastAt = past && { ...past, clock };
     const reader =
       url === undefined
         ? createDirectScrapeReader({ scrape, access, clock, calls, memoryBytes, profiles })
@@ -162,16 +163,17 @@ export const prometheusIntegration: Integration<typeof settings> = {
             server: { url, ...access },
             only,
             calls,
+            past: pastAt,
             profiles,
             queues,
             series,
             resources,
           });
-    const schedule = { clock, timer, intervalMs: given.every };
+    const schedule = { clock, timer, past, intervalMs: past?.steps?.stepMs ?? given.every };
     const collector = prometheusCollector({ reader, consumers, sloMetrics, ...schedule });
     if (url === undefined) return { ok: true, collector, actuator: null };
     const { withSloEvents } = await import('./slo-events.ts');
-    const source = { server: { url, ...access }, only, calls };
+    const source = { server: { url, ...access }, only, calls, past: pastAt };
     return { ok: true, collector: withSloEvents(collector, { source, slos, ...schedule }), actuator: null };
   },
   async scan(given, context) {

@@ -1,4 +1,4 @@
-import type { Clock, Collector, Timer } from '../../agent/ports.ts';
+import type { Clock, Collector, PastTime, Timer } from '../../agent/ports.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { MetricSample, Observation } from '../../model/observation.ts';
 import { isWaiting } from '../../model/time.ts';
@@ -17,6 +17,7 @@ export interface PrometheusCollectorOptions {
   readonly reader: PrometheusMetricsReader;
   readonly clock: Clock;
   readonly timer: Timer;
+  readonly past?: PastTime | undefined;
   readonly consumers?: ExportedConsumers;
   readonly sloMetrics?: readonly string[] | undefined;
   /** Poll interval. Default 15,000, the most common scrape interval. */
@@ -48,27 +49,26 @@ export function prometheusCollector(options: PrometheusCollectorOptions): Collec
     readFacts({ entities, timeoutMs }, done) {
       const named = new Set(entities.map(entityKey));
       const kinds = new Set(entities.map(({ kind }) => kind));
-      void observe(Math.min(factsTimeoutMs, timeoutMs), kinds).then(({ snapshot, newest, conditions, problems }) => {
-        if (snapshot === null) return done({ ok: false, code: 'PROMETHEUS_UNREACHABLE', message: problems.join('; ') });
-        const samples = [...newest.values()].filter(({ entity }) => named.has(entityKey(entity)));
-        done({ ok: true, observations: [inventoryOf(snapshot, consumers, clock, conditions), ...samples] });
-      });
+      const answered = observe(Math.min(factsTimeoutMs, timeoutMs), kinds).then(
+        ({ snapshot, newest, conditions, problems }) => {
+          if (snapshot === null)
+            return done({ ok: false, code: 'PROMETHEUS_UNREACHABLE', message: problems.join('; ') });
+          const samples = [...newest.values()].filter(({ entity }) => named.has(entityKey(entity)));
+          done({ ok: true, observations: [inventoryOf(snapshot, consumers, clock, conditions), ...samples] });
+        },
+      );
+      options.past?.track(answered);
     },
   };
 }
 
 /** Returns a function that stops the polling. */
 function startPolling(
-  {
-    reader,
-    clock,
-    timer,
-    consumers,
-    intervalMs = 15_000,
-  }: PrometheusCollectorOptions & { consumers: ExportedConsumers },
+  options: PrometheusCollectorOptions & { consumers: ExportedConsumers },
   observe: ReturnType<typeof observer>,
   ...[emit, report]: Parameters<Collector['start']>
 ): () => void {
+  const { reader, clock, timer, past, consumers, intervalMs = 15_000 } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
   let backfill: PrometheusBackfill | null = null;
@@ -76,8 +76,8 @@ function startPolling(
   let disksDueAtMs = 0;
   let before: ReadonlyMap<string, MetricSample> = new Map();
   const detectRestart = createPrometheusRestartDetector();
-  const pollResources = createResourcePoller({ reader: reader.resources, clock, signal, emit, report });
-  const rounds = startRepeatingTask({ clock, timer, intervalMs }, async () => {
+  const pollResources = createResourcePoller({ reader: reader.resources, clock, past, signal, emit, report });
+  const rounds = startRepeatingTask({ clock, timer, past, intervalMs }, async () => {
     const { snapshot, newest, rules, conditions, problems } = await observe(pollTimeoutMs);
     if (signal.aborted) return;
     for (const problem of problems) report(problem);
@@ -115,9 +115,10 @@ function startPolling(
         signal,
         emit: (samples) => signal.aborted || emit(samples),
       });
-      void backfill.done.then((gaps) => {
+      const filled = backfill.done.then((gaps) => {
         for (const gap of signal.aborted ? [] : gaps) report(`the history backfill is incomplete: ${gap}`);
       });
+      past?.track(filled);
     }
     const ready = new Map([...newest].filter(([, one]) => !backfill?.isPending(one)));
     emit([...ready].flatMap(([key, one]) => (one.observedAtMs > (before.get(key)?.observedAtMs ?? 0) ? one : [])));

@@ -3,6 +3,7 @@ import { memoizeWeak } from '../../model/memoize.ts';
 import { t } from '../../model/messages/language.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
 import { callPrometheusApi, type PrometheusRequest } from './client.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { buildPromql, type MetricQuery, shardLabelsOf } from './selectors.ts';
 import { type PrometheusSeries, parseQueryResult } from './series.ts';
 import { type QueryShardSplit, runShardedQuery } from './shards.ts';
@@ -63,7 +64,8 @@ export async function rateLimitedPrometheusRequest(
   const { server, calls } = source;
   if (calls?.take(1) === false)
     return { ok: false, why: t`the agent's own call rate limit is reached`, fix: t`raise \`callsPerMinute\`` };
-  const timeoutMs = apiRequest.path === 'query_range' ? rangeTimeoutMs : timeoutStateOf(source).timeoutMs;
+  const timeoutMs =
+    apiRequest.path === 'query_range' || source.past?.steps ? rangeTimeoutMs : timeoutStateOf(source).timeoutMs;
   const timeout = AbortSignal.timeout(timeoutMs);
   const result = await callPrometheusApi(server, {
     ...apiRequest,
@@ -74,8 +76,10 @@ export async function rateLimitedPrometheusRequest(
   return timeoutMs === firstTimeoutMs ? result : { ...result, isTimeout: true };
 }
 
+const readAheadOf = memoizeWeak(({ past }: PrometheusSource) => new ReadAhead(past?.steps));
+
 /**
- * Evaluates PromQL in a single request, without splitting.
+ * Evaluates PromQL without splitting, at the source's time.
  * @param range `start`, `end` and `step` for a range query
  */
 export async function evaluatePromql(
@@ -84,10 +88,27 @@ export async function evaluatePromql(
   signal: AbortSignal,
   range?: PrometheusRequest['parameters'],
 ): Promise<PrometheusResult<PrometheusSeries[]>> {
-  const [path, bytesMax] = range ? (['query_range', rangeBytesMax] as const) : (['query', instantBytesMax] as const);
+  const { past } = source;
+  if (past === undefined || range !== undefined) return sendPromql(source, query, signal, range);
+  const result = await readAheadOf(source).answer(query, past.clock.nowMs(), (text, times) =>
+    sendPromql(source, text, past.signal ?? signal, times),
+  );
+  if (!result.ok) past.onUnreadable?.();
+  return result;
+}
+
+async function sendPromql(
+  source: PrometheusSource,
+  query: string,
+  signal: AbortSignal,
+  times: PrometheusRequest['parameters'],
+): Promise<PrometheusResult<PrometheusSeries[]>> {
+  const [path, bytesMax] = times?.step
+    ? (['query_range', rangeBytesMax] as const)
+    : (['query', instantBytesMax] as const);
   const result = await rateLimitedPrometheusRequest(source, {
     path,
-    parameters: { query, ...range },
+    parameters: { query, ...times },
     signal,
     bytesMax,
   });
@@ -105,7 +126,7 @@ async function sharded(
   const { answer, split } = await runShardedQuery({ labels: shardLabelsOf(query.metric), run }, plan.split);
   plan.split = split;
   // Restore the metric name, which functions and aggregations drop. Mutating is safe: these labels were parsed for this
-  // call only.
+  // query only.
   if (answer.ok) for (const { labels } of answer.found) Object.assign(labels, { __name__: query.name ?? query.metric });
   return answer;
 }

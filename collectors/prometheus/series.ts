@@ -6,6 +6,8 @@ export interface PrometheusSeries {
   readonly points: readonly SeriesPoint[];
   /** Set if the value is a native histogram. */
   readonly histogram?: NativeHistogram;
+  /** The same for a range query, oldest first. */
+  readonly histograms?: readonly NativeHistogram[];
 }
 
 export interface NativeHistogram {
@@ -49,6 +51,7 @@ export function parseQueryResult(data: unknown): PrometheusSeries[] | null {
       labels: one.metric,
       points: points.filter(({ atMs, value }) => Number.isFinite(atMs) && Number.isFinite(value)),
       ...(histogram === null ? {} : { histogram }),
+      ...(Array.isArray(one.histograms) && { histograms: one.histograms.flatMap((raw) => readHistogram(raw) ?? []) }),
     });
   }
   return series;

@@ -1,4 +1,5 @@
 import type { SteppedTimeRange } from '../../agent/ports.ts';
+import { memoizeWeak } from '../../model/memoize.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
@@ -27,7 +28,7 @@ import type { SeriesEntityLookups } from './series-entities.ts';
 import { seriesSnapshotAt } from './series-snapshot.ts';
 import { createServiceReader, type ServiceReader } from './service-reader.ts';
 import { buildPrometheusSnapshot, type PrometheusSnapshot } from './snapshot.ts';
-import type { PrometheusResult, PrometheusSource } from './source.ts';
+import { coarseStepMsOf, type PrometheusResult, type PrometheusSource } from './source.ts';
 
 export type { PrometheusResult, PrometheusSource } from './source.ts';
 
@@ -62,10 +63,25 @@ export async function queryPrometheusInventory(
   const seriesSnapshot = seriesSnapshotAt(series.found, null);
   const completeness = await checkKubeStateMetricsUp(run, seriesSnapshot);
   if (!completeness.ok) return completeness;
+  const last = lastInventoryOf(source);
+  if (last.snapshot !== undefined && areSameSeries(last.series, series.found))
+    return { ok: true, found: { ...last.snapshot, scrapes: seriesSnapshot.get('up') ?? [] } };
   const snapshot = buildPrometheusSnapshot(addLastKnownSeriesOfDownTargets(seriesSnapshot));
   const part = withDeclaredQueues(snapshot.part, source.queues ?? [], source.series?.map(({ of }) => of) ?? []);
+  if (source.past?.steps) Object.assign(last, { series: series.found, snapshot: { ...snapshot, part } });
   return { ok: true, found: { ...snapshot, part } };
 }
+
+/** Most steps of a replay repeat the inventory. Those that were read together share their labels, which is quick to see. */
+const lastInventoryOf = memoizeWeak(
+  (_: PrometheusSource): { series: readonly PrometheusSeries[]; snapshot?: PrometheusSnapshot } => ({ series: [] }),
+);
+
+const areSameSeries = (before: readonly PrometheusSeries[], now: readonly PrometheusSeries[]): boolean =>
+  before.length === now.length &&
+  before.every(
+    ({ labels, points }, index) => labels === now[index]?.labels && points[0]?.value === now[index].points[0]?.value,
+  );
 
 /** Queries a rule's metrics in order, and stops at the first one that has no series. */
 async function ruleSeries(
@@ -87,6 +103,14 @@ async function ruleSeries(
   return { ok: true, found };
 }
 
+/** At a coarse step, one value for each step is read, and not every scrape in between. */
+function latestExpression(source: PrometheusSource, rule: MetricMappingRule): string {
+  const stepMs = coarseStepMsOf(source);
+  if (stepMs === undefined) return `$[${prometheusPollLookbackMs / 1_000}s]`;
+  const stepS = stepMs / 1_000;
+  return rule.seconds === undefined ? historyExpression(rule) : `(${historyExpression(rule)})[${2 * stepS}s:${stepS}s]`;
+}
+
 /** Queries the latest samples of one rule for all targets. */
 export async function queryCurrentSamples(
   source: PrometheusSource,
@@ -94,7 +118,7 @@ export async function queryCurrentSamples(
   names: SeriesEntityLookups,
   signal: AbortSignal,
 ): Promise<PrometheusResult<MetricSample[]>> {
-  const result = await ruleSeries(source, rule, runNow(source, signal), `$[${prometheusPollLookbackMs / 1_000}s]`);
+  const result = await ruleSeries(source, rule, runNow(source, signal), latestExpression(source, rule));
   if (!result.ok) return result;
   // Use the last two samples, since a rate needs both.
   const newest = result.found.map((one) => ({ ...one, points: one.points.slice(-2) }));

@@ -1,4 +1,4 @@
-import type { Clock, Collector, SteppedTimeRange, Timer } from '../../agent/ports.ts';
+import type { Clock, Collector, PastTime, SteppedTimeRange, Timer } from '../../agent/ports.ts';
 import type { EventCount } from '../../model/observation.ts';
 import type { EventSlo } from '../../model/slo.ts';
 import { sum } from '../../model/statistics.ts';
@@ -15,6 +15,7 @@ interface SloPollOptions {
   readonly slos: readonly EventSlo[];
   readonly clock: Clock;
   readonly timer: Timer;
+  readonly past?: PastTime | undefined;
   readonly intervalMs?: number | undefined;
 }
 
@@ -43,12 +44,12 @@ export function withSloEvents(collector: Collector, options: SloPollOptions): Co
 
 /** @returns a function that stops the polling */
 function pollSloEvents(options: SloPollOptions, ...[emit, report]: Parameters<Collector['start']>): () => void {
-  const { clock, timer, intervalMs = 15_000 } = options;
+  const { clock, timer, past, intervalMs = 15_000 } = options;
   const stopping = new AbortController();
   const pollers = options.slos.map(
     (slo) => new SloPoller(slo, { ...options, intervalMs, emit, report, signal: stopping.signal }),
   );
-  const schedule = { clock, timer, intervalMs };
+  const schedule = { clock, timer, past, intervalMs };
   const tasks = [
     ...pollers.map((poller) => startRepeatingTask(schedule, () => poller.poll())),
     // One at a time, because these queries are heavy.

@@ -1,7 +1,8 @@
-import type { ApiCallBudget } from '../../agent/ports.ts';
+import type { ApiCallBudget, Clock, PastTime } from '../../agent/ports.ts';
 import type { Profile } from '../../config/profile.ts';
 import { builtInProfiles } from '../../config/profile-files.ts';
 import type { EntityRef } from '../../model/entity.ts';
+import { minuteMs } from '../../model/time.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
 import type { HttpEndpoint } from './client.ts';
 import type { DeclaredQueue } from './queues/declared-queue.ts';
@@ -19,6 +20,8 @@ export interface PrometheusSource {
   readonly profiles?: readonly Profile[];
   /** Call rate limit; unlimited if absent. */
   readonly calls?: ApiCallBudget | undefined;
+  /** Makes queries read the server as of this clock's time. */
+  readonly past?: (PastTime & { readonly clock: Clock }) | undefined;
 }
 
 export type PrometheusResult<Value> = { readonly ok: true; readonly found: Value } | HttpFailure;
@@ -31,3 +34,8 @@ export interface CustomSeries {
 }
 
 export const profilesOf = ({ profiles }: Pick<PrometheusSource, 'profiles'>) => profiles ?? builtInProfiles();
+
+/** The step of a replay that passes over several of a daemon's polls at once. */
+export function coarseStepMsOf({ past }: PrometheusSource): number | undefined {
+  return past?.steps !== undefined && past.steps.stepMs >= minuteMs ? past.steps.stepMs : undefined;
+}

@@ -1,27 +1,21 @@
-import { createAgentState } from '../../agent/agent-state.ts';
-import type { IntegrationCapabilities } from '../../agent/integration.ts';
-import type { Playbook } from '../../agent/plan/playbook.ts';
+import { type AgentOptions, createAgentState } from '../../agent/agent-state.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
 import type { Collector, Notifier } from '../../agent/ports.ts';
 import { type AgentShell, createAgentShell } from '../../agent/shell.ts';
-import { type ActionName, actionCatalogue } from '../../model/actions.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { AgentRecord } from '../../model/record.ts';
-import type { Slo } from '../../model/slo.ts';
 import { memoryKillSwitch } from '../../stores/kill-switch-file.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
 import { inlineTwin } from '../../twin/inline-twin.ts';
 import { SimulationKernel } from '../../twin/kernel/kernel.ts';
 import { RandomStreams } from '../../twin/kernel/random.ts';
 import { discardingJournal } from './discarding-journal.ts';
+import type { SourceBatch } from './past-polls.ts';
 
 export interface ReplayAgentOptions {
-  readonly clusterId: string;
-  readonly slos: readonly Slo[];
+  /** As the daemon would have them. */
+  readonly agent: AgentOptions;
   readonly policy: Policy;
-  readonly playbooks: readonly Playbook[];
-  /** Names of the sources whose history is replayed. */
-  readonly sources: readonly string[];
   readonly startMs: number;
   /** Interval between two replayed samples. */
   readonly stepMs: number;
@@ -34,7 +28,7 @@ export interface ReplayAgent {
   /** Advances virtual time to just before `atMs`. */
   advanceTo(atMs: number): void;
   /** Feeds each source's observations for `atMs`, and advances to that time. */
-  feed(atMs: number, bySource: ReadonlyMap<string, readonly Observation[]>): void;
+  feed(atMs: number, batches: readonly SourceBatch[]): void;
   end(): void;
 }
 
@@ -48,23 +42,17 @@ const leaseTtlMs = 3_600_000;
 /** How long an incident counts as new, in ms. By then it has been diagnosed and planned for. */
 const newForMs = 300_000;
 
-/**
- * Builds an agent that runs on past telemetry. It fully trusts that data, and assumes that every kind of action is
- * available (docs/adr/0012).
- */
+/** Builds an agent that runs on past telemetry, with the trust that each source has in the daemon. It only observes. */
 export function createReplayAgent(options: ReplayAgentOptions): ReplayAgent {
-  const { startMs, stepMs, sources, policy, ...agentOptions } = options;
+  const { startMs, stepMs, policy, agent } = options;
   const kernel = new SimulationKernel(startMs);
   const emitters = new Map<string, (batch: readonly Observation[]) => void>();
   const shell = createAgentShell(
-    createAgentState(
-      { ...agentOptions, integrations: sources.map(roleOf), someoneCanAnswer: true, rehearses: true, advice: null },
-      { ...policy, mode: 'observe' },
-    ),
+    createAgentState({ ...agent, advice: null }, { ...policy, mode: 'observe' }),
     {
       clock: kernel,
       timer: kernel,
-      collectors: sources.map((name) => replayCollector(name, emitters)),
+      collectors: agent.integrations.map(({ name }) => replayCollector(name, emitters)),
       actuators: [],
       journal: discardingJournal(),
       lease: memoryLease(),
@@ -92,17 +80,12 @@ export function createReplayAgent(options: ReplayAgentOptions): ReplayAgent {
     shell,
     // Stop 1 ms early, so that the tick at `atMs` sees that time's observations.
     advanceTo: (atMs) => kernel.runUntilMs(atMs - 1),
-    feed(atMs, bySource) {
-      for (const [source, observations] of bySource) emitters.get(source)?.(observations);
+    feed(atMs, batches) {
+      for (const { source, observations } of batches) emitters.get(source)?.(observations);
       kernel.runUntilMs(atMs);
     },
     end: () => shell.stop(),
   };
-}
-
-function roleOf(name: string): IntegrationCapabilities {
-  const actions = Object.keys(actionCatalogue) as ActionName[];
-  return { name, trust: 'engine', owns: ['site', 'zone', 'node', 'workload', 'instance'], actions };
 }
 
 function replayCollector(name: string, emitters: Map<string, (batch: readonly Observation[]) => void>): Collector {

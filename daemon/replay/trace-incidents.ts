@@ -61,16 +61,20 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
       }
     },
     count({ analysis, monitor, knowledge }, stepMs) {
-      if (monitor.inventory === null) return;
+      if (monitor.observedInventory === null || analysis.incidents.cases.size === 0) return;
+      const topology = topologyOf(monitor.observedInventory);
       for (const { incident, signals } of analysis.incidents.cases.values()) {
         const trace = traceOf(incident.id);
         for (const { entity, metric } of signals.values()) {
           trace.concerns.add(entityKey(entity));
+          // An alert about a service's requests often names one of its pods.
+          for (const { id } of entity.kind === 'workload' ? membersOf(entity, topology) : [])
+            trace.concerns.add(entityKey({ kind: 'instance', id }));
           // What was full from the start has no prediction, and so no result.
           if (knowledge.forecasts.get(`${entityKey(entity)} ${metric}`)?.exhaustion?.stage === 'full')
             trace.came = true;
         }
-        const members = membersOf(incident.entity, topologyOf(monitor.inventory));
+        const members = membersOf(incident.entity, topology);
         const downMs = stepMs * members.filter((one) => !serves(one)).length;
         trace.downMs += downMs;
         if (planned.has(incident.id)) trace.downAfterPlanMs += downMs;

@@ -122,10 +122,8 @@ describe.runIf(canRun('prometheus', 'alertmanager'))('kube-prometheus-stack as a
       new Set(['KubeHpaMaxedOut']),
     );
     const range = { fromMs: Date.now(), toMs: Date.now() + 1, stepMs: 60_000 };
-    const history = await prometheusHistory(sourceAt(stack.url)).read(range, signal());
-    const replayed = history.ok
-      ? history.found.alerts.map(({ name, entity }) => [name, entity && entityKey(entity)])
-      : [];
+    const history = await prometheusHistory(sourceAt(stack.url)).alerts(range, signal());
+    const replayed = history.ok ? history.found.map(({ name, entity }) => [name, entity && entityKey(entity)]) : [];
     const listed = Object.entries(subjects).map(([name, key]) => [name, key.startsWith('resource/') ? null : key]);
     expect(Object.fromEntries(replayed)).toEqual(Object.fromEntries(listed));
   });

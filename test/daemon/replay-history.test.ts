@@ -1,10 +1,11 @@
 import { expect, onTestFinished, test } from 'vitest';
-import type { HistoricalAlert, HistorySource } from '../../agent/ports.ts';
+import type { Collector, HistoricalAlert, HistorySource } from '../../agent/ports.ts';
 import { replayReportHtml } from '../../cli/commands/replay/replay-report.ts';
 import { builtInPlaybooksFolder, loadPlaybooks, loadPolicy, packageRoot } from '../../daemon/agent-files.ts';
 import { type ReplayOptions, replayHistory } from '../../daemon/replay/replay-history.ts';
 import type { Instance, InventoryPart } from '../../model/inventory.ts';
 import { setLanguage } from '../../model/messages/language.ts';
+import { startRepeatingTask } from '../../net/repeat.ts';
 import { historyReplayView } from '../../views/history-replay.ts';
 import { untranslatedWords, withoutMarkup } from '../model/untranslated-words.ts';
 
@@ -53,37 +54,67 @@ const alert = (name: string, more: Partial<HistoricalAlert>): HistoricalAlert =>
   ...more,
 });
 
-/** A history source with data for every minute except those in `hole`. */
-function historyWith(alerts: readonly HistoricalAlert[], hole: readonly [number, number] = [0, 0]): HistorySource {
+type History = HistorySource & Pick<ReplayOptions, 'open'>;
+
+/** A queried server with data for every step except those in `hole`. */
+function historyWith(
+  alerts: readonly HistoricalAlert[],
+  hole: readonly [number, number] = [0, 0],
+  countsRequests = false,
+): History {
+  const playbooks = loadPlaybooks([builtInPlaybooksFolder()]);
+  if (!playbooks.ok) throw new Error('the built-in playbooks are sound');
+  const integrations = [{ name: 'history', trust: 'queried', owns: [], actions: [] }] as const;
+  const requests = {
+    kind: 'metric',
+    entity: { kind: 'workload', id: 'worker' },
+    name: 'call.rate',
+    unit: '1/s',
+    type: 'gauge',
+    value: 5,
+  } as const;
   return {
     coverage: async () => ({ ok: true, found: { fromMs, toMs, intervalMs: 15_000 } }),
     resources: async () => ({ ok: true, found: [] }),
-    read: async (range) => {
-      const steps = Math.ceil((range.toMs - range.fromMs) / range.stepMs);
-      const times = Array.from({ length: steps }, (_, index) => range.fromMs + index * range.stepMs);
-      const moments = times
-        .filter((atMs) => atMs < hole[0] || atMs >= hole[1])
-        .map((atMs) => ({
-          atMs,
-          observations: [{ kind: 'inventory', source: 'history', observedAtMs: atMs, part: partAt(atMs) } as const],
-        }));
-      const within = alerts.flatMap((one) => {
-        const [first, last] = [Math.max(one.fromMs, range.fromMs), Math.min(one.toMs, times.at(-1)!)];
-        return first > last ? [] : [{ ...one, fromMs: first, toMs: last }];
-      });
-      return { ok: true, found: { moments, alerts: within } };
+    alerts: async (range) => ({
+      ok: true,
+      // In two parts, as if it spanned two windows.
+      found: alerts.flatMap((whole) => [
+        { ...whole, toMs: whole.fromMs },
+        { ...whole, fromMs: whole.fromMs + range.stepMs },
+      ]),
+    }),
+    async open(ports) {
+      const start: Collector['start'] = (emit) =>
+        void startRepeatingTask({ ...ports, intervalMs: ports.past?.steps?.stepMs ?? minuteMs }, async () => {
+          const stamp = { source: 'history', observedAtMs: ports.clock.nowMs() };
+          if (stamp.observedAtMs >= hole[0] && stamp.observedAtMs < hole[1]) return;
+          emit([{ kind: 'inventory', ...stamp, part: partAt(stamp.observedAtMs) }]);
+          if (countsRequests) emit([{ ...requests, ...stamp }]);
+        });
+      return {
+        collectors: [{ name: 'history', start, stop() {}, readFacts() {} }],
+        agent: {
+          clusterId: 'orders',
+          slos: [],
+          playbooks: playbooks.playbooks,
+          integrations,
+          someoneCanAnswer: true,
+          rehearses: true,
+          advice: null,
+        },
+      };
     },
   };
 }
 
-async function replayed(history: HistorySource, more: Partial<ReplayOptions> = {}) {
+async function replayed(history: History, more: Partial<ReplayOptions> = {}) {
   const policy = loadPolicy(`${packageRoot()}/sim/policy.yaml`);
-  const playbooks = loadPlaybooks([builtInPlaybooksFolder()]);
-  if (!policy.ok || !playbooks.ok) throw new Error('the built-in files are sound');
+  if (!policy.ok) throw new Error('the built-in files are sound');
   const answer = await replayHistory({
-    ...{ clusterId: 'orders', slos: [], policy: policy.policy, playbooks: playbooks.playbooks },
+    ...{ policy: policy.policy, open: history.open },
     ...{
-      histories: [{ name: 'history', history }],
+      histories: [history],
       fromMs,
       toMs,
       signal: new AbortController().signal,
@@ -115,15 +146,24 @@ test('detects an outage before the alert, and reports the proposed remediation a
 test('separates pages about healthy entities from pages about unobserved ones, and ignores warnings', async () => {
   const healthyRange = { fromMs: fromMs + 20 * minuteMs, toMs: fromMs + 130 * minuteMs };
   const view = await replayed(
-    historyWith([
-      alert('Eager', { ...healthyRange, entity: { kind: 'instance', id: 'worker-1' } }),
-      alert('OrdersLate', { ...healthyRange, entity: null }),
-      alert('Mild', { ...healthyRange, entity: null, severity: 'warning' }),
-    ]),
+    historyWith(
+      [
+        alert('Eager', { ...healthyRange, entity: { kind: 'instance', id: 'worker-1' } }),
+        alert('OrdersLate', { ...healthyRange, entity: null }),
+        alert('Mild', { ...healthyRange, entity: null, severity: 'warning' }),
+      ],
+      [0, 0],
+      true,
+    ),
   );
   // An alert that spans two query ranges counts once.
   expect(view.needlessPages).toMatchObject([{ name: 'Eager', entity: 'worker-1', ...healthyRange }]);
   expect(view.unseenPages).toMatchObject([{ name: 'OrdersLate', entity: null }]);
+});
+
+test('calls a page a possible miss if the work of its entity is not measured', async () => {
+  const view = await replayed(historyWith([alert('Slow', { fromMs, toMs: fromMs + 20 * minuteMs })]));
+  expect(view).toMatchObject({ needlessPages: [], unseenPages: [{ name: 'Slow', entity: 'worker-2' }] });
 });
 
 test('reports gaps in the history, and marks an interrupted replay as partial', async () => {

@@ -51,7 +51,7 @@ function replayed(records: readonly AgentRecord[]) {
   const { knowledge, traces, predictions, pages } = played(records);
   return historyReplayView({
     ...{ knowledge, traces, predictions, pages, fromMs: startMs, toMs: endMs, stepMs: 60_000, alerts: [], gaps: [] },
-    ...{ watched: { nodes: 0, instances: 0, series: 0 }, endedBecause: null },
+    ...{ watched: { nodes: 0, instances: 0, series: 0 }, endedBecause: null, problems: [] },
   });
 }
 

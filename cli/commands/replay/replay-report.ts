@@ -44,7 +44,7 @@ export function replayReportHtml(view: HistoryReplayView): string {
       ...section(t`False alarms`, withStatus('false-alarm').map(wrongRow), wrongHead),
       ...section(t`Recorded without a notification`, withStatus('note').map(wrongRow), wrongHead),
       ...section(t`Pages without a measured fault`, needlessPages.map(pageRow), pageHead),
-      ...section(t`Pages about resources outside this replay`, unseenPages.map(pageRow), pageHead),
+      ...section(t`Possible misses: pages that this replay cannot judge`, unseenPages.map(pageRow), pageHead),
       html`<h2>${t`Not visible in this replay`}</h2><ul>${[...replayBlindSpots(view), lines.at(-1)!].map((line) => html`<li>${line}</li>`)}</ul>`,
       nextStepsHtml(steps()),
     ],

@@ -38,12 +38,12 @@ export function replaySummaryLines({ fromMs, toMs, summary, watched, endedBecaus
 }
 
 /** Lists what the stored history cannot show: gaps, short faults, logs and changes. */
-export function replayBlindSpots({ stepMs, gaps }: HistoryReplayView): string[] {
+export function replayBlindSpots({ stepMs, gaps, problems }: HistoryReplayView): string[] {
   const missing = gaps.map(
     ([fromMs, toMs]) => t`${isoTime(fromMs)}: nothing was recorded for ${durationText(toMs - fromMs)}`,
   );
   const short = t`Faults shorter than ${durationText(stepMs)}, log content, and who changed what.`;
-  return [...missing.slice(0, 10), short];
+  return [...missing.slice(0, 10), ...problems, short];
 }
 
 /** Rounds to whole minutes, the resolution of a replay. */

@@ -1,22 +1,16 @@
 import { writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
-import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
-import type { Integration } from '../../../agent/integration.ts';
+import { resolve } from 'node:path';
 import { parseDurationMs } from '../../../config/units.ts';
-import { loadAgentFiles } from '../../../daemon/agent-files.ts';
-import type { NamedHistorySource, ReplayOptions } from '../../../daemon/replay/replay-history.ts';
-import { t, translated } from '../../../model/messages/language.ts';
+import type { ReplayOptions } from '../../../daemon/replay/replay-history.ts';
+import { t } from '../../../model/messages/language.ts';
 import { durationText } from '../../../model/text.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { historyReplayView } from '../../../views/history-replay.ts';
-import { loadConfig } from '../../config-file.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textOption, usageError } from '../../io.ts';
 import { sinceOptionStartMs } from '../../since.ts';
-import { defaultPolicyText } from '../init/init.ts';
 import { replayReportHtml } from './replay-report.ts';
 import { replayResultText } from './replay-text.ts';
-
-type ReplaySetup = Pick<ReplayOptions, 'clusterId' | 'slos' | 'policy' | 'playbooks' | 'histories'>;
+import { setupFromConfig, setupFromUrl } from './setup.ts';
 
 /**
  * `homeostat replay`: replays stored telemetry and shows what the agent would have reported and proposed. It changes
@@ -74,45 +68,4 @@ function progressTo(io: CliIo): ReplayOptions['onProgress'] {
     const day = new Date(atMs).toISOString().slice(0, 10);
     io.log(t`${Math.round(100 * doneRatio)}%, at ${day}, ${durationText(leftMs)} left`);
   };
-}
-
-/** Replay setup from the configuration, with every integration that stores history. */
-async function setupFromConfig(io: CliIo): Promise<ReplaySetup> {
-  const config = loadConfig(io);
-  const files = loadAgentFiles(config);
-  if (!files.ok) throw new CliError(exitCodes.usage, files.problems);
-  const pathOf = (written: string) => resolve(dirname(config.file), written);
-  const context = { pathOf, profileFolders: config.profiles };
-  const histories: NamedHistorySource[] = [];
-  // Such as a profile of the user's that is not valid.
-  const unusable = ({ message }: Error): never => {
-    throw usageError(config.file, message);
-  };
-  for (const { name, kind, settings } of config.integrations) {
-    const history = await io.integrations
-      .find((one) => one.kind === kind)
-      ?.history?.(settings, context)
-      .catch(unusable);
-    if (history) histories.push({ name, history });
-  }
-  if (histories.length === 0)
-    throw usageError('integrations', t`no configured integration stores history`, t`name a server with --url`);
-  return { ...files.files, histories, clusterId: config.cluster.id, slos: config.slos };
-}
-
-/** Replay setup without a configuration, using the policy that `homeostat init` would write. */
-async function setupFromUrl(io: CliIo, url: string): Promise<ReplaySetup> {
-  const { kind, settings, history } = io.integrations.find((one) => one.history !== undefined) as Required<Integration>;
-  const read = settings.safeParse({ url });
-  if (!read.success)
-    throw usageError('--url', translated(read.error.issues[0]!.message), t`such as http://10.0.0.5:9090`);
-  const { loadPlaybooks } = await import('../../../daemon/agent-files.ts');
-  const policy = parsePolicy(defaultPolicyText('my-cluster', 'UTC'), 'policy.yaml');
-  const playbooks = loadPlaybooks([]);
-  if (!policy.ok || !playbooks.ok)
-    throw new Error('the built-in policy or playbooks cannot be read; reinstall Homeostat');
-  const pathOf = (written: string) => resolve(io.workDir, written);
-  const known = await history(read.data, { pathOf });
-  const histories = known === null ? [] : [{ name: kind, history: known }];
-  return { histories, clusterId: 'my-cluster', slos: [], policy: policy.policy, playbooks: playbooks.playbooks };
 }

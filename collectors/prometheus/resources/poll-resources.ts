@@ -1,4 +1,4 @@
-import type { Clock } from '../../../agent/ports.ts';
+import type { Clock, PastTime } from '../../../agent/ports.ts';
 import type { Observation } from '../../../model/observation.ts';
 import { formatHttpFailure } from '../../../net/fetch-text.ts';
 import type { PrometheusMetricsReader } from '../server-reader.ts';
@@ -7,6 +7,7 @@ import type { PrometheusSnapshot } from '../snapshot.ts';
 interface ResourcePollPorts {
   readonly reader: PrometheusMetricsReader['resources'];
   readonly clock: Clock;
+  readonly past?: PastTime | undefined;
   readonly signal: AbortSignal;
   readonly emit: (observations: readonly Observation[]) => void;
   readonly report: (problem: string) => void;
@@ -35,7 +36,7 @@ export function createResourcePoller(ports: ResourcePollPorts): (snapshot: Prome
     if (backfill === 'done') return emit(readings);
     backfill = 'running';
     const take = (past: readonly Observation[]) => signal.aborted || past.length === 0 || emit(past);
-    void reader
+    const filled = reader
       .backfill?.(snapshot, { nowMs, resources: readings.length }, within(backfillTimeoutMs), take)
       .then((gaps) => {
         backfill = 'done';
@@ -44,5 +45,6 @@ export function createResourcePoller(ports: ResourcePollPorts): (snapshot: Prome
         emit(readings);
         for (const gap of new Set(gaps.map(formatHttpFailure))) report(`the history backfill is incomplete: ${gap}`);
       });
+    if (filled !== undefined) ports.past?.track(filled);
   };
 }

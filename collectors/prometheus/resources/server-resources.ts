@@ -11,7 +11,7 @@ import { evaluatePromql, runPrometheusQueries, runPromqlInstantQuery, runPromqlR
 import { type MetricQuery, queriesForMetric } from '../selectors.ts';
 import type { PrometheusSeries } from '../series.ts';
 import type { PrometheusSnapshot } from '../snapshot.ts';
-import { type PrometheusResult, type PrometheusSource, profilesOf } from '../source.ts';
+import { coarseStepMsOf, type PrometheusResult, type PrometheusSource, profilesOf } from '../source.ts';
 import { pastReadings, readingsAt } from './readings.ts';
 import {
   isLimitedPerContainer,
@@ -59,18 +59,10 @@ export class ServerResources {
   }
 
   async current(known: Known, nowMs: number, signal: AbortSignal): Promise<ResourceReadings> {
-    const hasLoad = this.#polls++ % loadEveryPolls === 0;
+    const hasLoad = this.#polls++ % loadEveryPolls === 0 || coarseStepMsOf(this.#source) !== undefined;
     const failures: HttpFailure[] = [];
     const rows = await this.#rows(known, { range: null, hasExtremes: false, hasLoad, signal, failures });
     return { readings: readingsAt(rows, known.part, 0, nowMs), failures };
-  }
-
-  /** The readings that polls would have given at each step. */
-  async replay(known: Known, range: SteppedTimeRange, signal: AbortSignal): Promise<ResourceReadings> {
-    const failures: HttpFailure[] = [];
-    const rows = await this.#rows(known, { range, hasExtremes: false, hasLoad: true, signal, failures });
-    const at = (_: unknown, step: number) => readingsAt(rows, known.part, step, range.fromMs + step * range.stepMs);
-    return { readings: Array.from({ length: stepsOf(range) }, at).flat(), failures };
   }
 
   /** Emits four weeks of history, oldest first, and returns what could not be read. */

@@ -975,7 +975,7 @@ export const cliTexts = {
   'False alarms': '오탐',
   'Recorded without a notification': '기록만 하고 알리지 않은 것',
   'Pages without a measured fault': '근거 없는 호출',
-  'Pages about resources outside this replay': '관측 범위 밖의 호출',
+  'Possible misses: pages that this replay cannot judge': '놓쳤을 수 있는 장애: 이 리플레이로 판단할 수 없는 호출',
   'Not visible in this replay': '알 수 없었던 것',
   'Before the first alert': '첫 알림보다 먼저 감지',
   'no alert to compare with': '비교할 알림 없음',
