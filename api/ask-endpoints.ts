@@ -51,4 +51,10 @@ export const askEndpoints = {
     scope: 'admin',
     summary: 'Snapshot of all the data that an investigation can read, for use as a test case',
   },
+  incidentRecording: {
+    method: 'get',
+    path: '/v1/incidents/:id/recording',
+    scope: 'admin',
+    summary: 'What the agent observed around an incident, with secrets redacted, as a file for `replay --file`',
+  },
 } as const;

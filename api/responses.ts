@@ -17,6 +17,7 @@ import type { ForecastsView } from '../views/forecasts.ts';
 import type { ImpactView } from '../views/impact.ts';
 import type { IncidentView } from '../views/incident.ts';
 import type { IncidentPage } from '../views/incident-page.ts';
+import type { IncidentRecording } from '../views/incident-recording.ts';
 import type { ApiInventoryView } from '../views/inventory.ts';
 import type { LogsView } from '../views/logs.ts';
 import type { ModelsView } from '../views/models.ts';
@@ -81,6 +82,7 @@ export interface ApiResponseBodies {
   };
   readonly look: InvestigationToolCall;
   readonly logs: LogsView;
+  readonly incidentRecording: IncidentRecording;
   readonly recording: RecordedQueryContext;
   readonly forecasts: ForecastsView;
   readonly alerts: AlertHygiene;

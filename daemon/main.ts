@@ -31,6 +31,8 @@ import { type OpenedIntegrations, openIntegrations } from './open-integrations.t
 import { SurroundingsWatcher } from './own-problems/surroundings.ts';
 import { createIntegrationQueryRunner } from './query-integrations.ts';
 import { type RereadConfig, reportReload } from './reload.ts';
+import { Recorder } from './replay/recorder.ts';
+import { recordingAgentApi } from './replay/recording-api.ts';
 import { processMeter, resourceStatusOf, watchResourceUse } from './resource-use.ts';
 import {
   createSecretPseudonymizer,
@@ -113,7 +115,8 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const tokens = ensureApiTokenFile(config.stateDir);
   if (!tokens.ok) throw new TokenFileError(tokens.problem);
   const names = createSecretPseudonymizer(readPseudonymKey(config.stateDir));
-  const watched = withPager(withPseudonymizedSecrets(names, integrated), notifiers, () => api, config);
+  const recorder = new Recorder(time.clock);
+  const watched = withPager(recorder.watch(withPseudonymizedSecrets(names, integrated)), notifiers, () => api, config);
   const { slos, ...rest } = agentOptionsOf(options, watched);
   const inference = await ModelSupervisor.open({ ...options, onProblem: (problem) => onProblem('models', problem) });
   opened.defer(() => inference.close());
@@ -134,14 +137,13 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
       onProblem: (problem) => onProblem('fleet', problem),
     });
   opened.defer(() => fleet?.close());
-  const baseApi = pseudonymizingAgentApi(
-    names,
-    createLiveAgentApi(standby, time.clock, own, createIntegrationQueryRunner(options, { ...time, calls }, names), {
-      ...investigationOptions(config, options.integrations, time),
-      objects: integrated.objects ?? [],
-      onProblem: (problem) => onProblem('investigator', problem),
-    }),
-  );
+  const ask = createIntegrationQueryRunner(options, { ...time, calls }, names);
+  const liveApi = createLiveAgentApi(standby, time.clock, own, ask, {
+    ...investigationOptions(config, options.integrations, time),
+    objects: integrated.objects ?? [],
+    onProblem: (problem) => onProblem('investigator', problem),
+  });
+  const baseApi = pseudonymizingAgentApi(names, recordingAgentApi(recorder, agentOptions, liveApi));
   const api: LiveAgentApi = fleet?.extendApi(baseApi) ?? baseApi;
   api.showProblems(() => selfFault.problems());
   const firstFleetSync = fleet?.startSync();

@@ -227,6 +227,8 @@ const lists: Readonly<Record<string, Test>> = {
   nodeGroups: isNodeGroup,
 } satisfies Record<keyof InventoryPart, Test>;
 
+export const isInventoryListName = (name: string): boolean => Object.hasOwn(lists, name);
+
 /**
  * Validates every list in an inventory. Memoized, because a collector may emit the same object again if nothing
  * changed.

@@ -8,6 +8,7 @@ import type { OperatorRole } from '../agent/policy/policy-schema.ts';
 import type { Operator } from '../model/approval.ts';
 import type { CommandRequest, CommandResult, LiveGroups } from '../model/command.ts';
 import type { EntityRef } from '../model/entity.ts';
+import type { Incident } from '../model/incident.ts';
 import type { EntityIdentity, Inventory } from '../model/inventory.ts';
 import type { MeasuredCluster } from '../model/measured-cluster.ts';
 import type { Observation } from '../model/observation.ts';
@@ -21,6 +22,7 @@ import type { EngineQueryResult, QueryContext } from './ask/query-context.ts';
 import type { ReadAccess } from './ask/read-access.ts';
 import type { EntityListQuery, EntityListView, EntityView } from './entities/types.ts';
 import type { FleetView } from './fleet/fleet.ts';
+import type { IncidentRecording } from './incident-recording.ts';
 import type { PolicyMatrixView } from './policy-matrix.ts';
 import type { SourceRow } from './sources.ts';
 
@@ -138,6 +140,8 @@ export interface AgentApi {
   describe(entity: EntityRef): Promise<readonly EngineQueryResult[]>;
   /** The current data that an investigation can query. */
   queryContext(): QueryContext;
+  /** Null if its observations are no longer kept. Only a daemon records them. */
+  exportIncident?(incident: Incident): Promise<IncidentRecording | null>;
   readonly investigator: Investigator;
   /** The read access that the policy grants to a user. */
   readAccessOf(user: Operator, liveGroups: LiveGroups): ReadAccess;

@@ -45,6 +45,8 @@ export interface HistoryReplayResult {
   readonly problems: readonly string[];
   readonly predictions: readonly FailurePrediction[];
   readonly pages: readonly PageRecord[];
+  /** Set for a file of `incident export`, which has logs and changes, but no alerts to compare with. */
+  readonly isRecording?: true;
   /** Time ranges without data. */
   readonly gaps: readonly (readonly [fromMs: number, toMs: number])[];
   /** The number of nodes, instances and series observed at the end. */
@@ -86,8 +88,9 @@ export interface ReplayedIncident {
    * - `warning`: a prediction that was still open, without a result, when the replay ended.
    * - `false-alarm`: nothing confirms it.
    * - `note`: nothing confirms it, but the agent would not have notified anyone.
+   * - `unconfirmed`: in a recording, which has no alerts that could confirm it.
    */
-  readonly standing: 'borne-out' | 'warning' | 'false-alarm' | 'note';
+  readonly standing: 'borne-out' | 'warning' | 'false-alarm' | 'note' | 'unconfirmed';
 }
 
 /** A historical paging alert that matches no incident of the agent. */
@@ -151,7 +154,15 @@ export function historyReplayView({ knowledge, traces, alerts, ...findings }: Hi
   const all = [...knowledge.incidents.values()].filter(({ title }) => title.code !== 'part-of');
   const paired = new Map(all.map((incident) => [incident.id, alertsOf(incident, traces.get(incident.id), alerts)]));
   const incidents = all
-    .flatMap((incident) => incidentOf(knowledge, incident, traces.get(incident.id), paired.get(incident.id)!) ?? [])
+    .flatMap(
+      (incident) =>
+        incidentOf(knowledge, incident, traces.get(incident.id), paired.get(incident.id)!, findings.isRecording) ?? [],
+    )
+    // Without alerts, the lack of one refutes nothing.
+    .map(
+      (found): ReplayedIncident =>
+        findings.isRecording && found.standing !== 'borne-out' ? { ...found, standing: 'unconfirmed' } : found,
+    )
     .toSorted((a, b) => b.downMs - a.downMs || a.severity - b.severity || a.openedAtMs - b.openedAtMs);
   const pages = alerts.filter(({ severity }) => severity === null || !nonPagingSeverity.test(severity));
   const matched = new Set([...paired.values()].flat());
@@ -210,9 +221,10 @@ function incidentOf(
   incident: Incident,
   stats: IncidentStats | undefined,
   alerts: readonly HistoricalAlert[],
+  showsBrief = false,
 ): ReplayedIncident | null {
   const { id, openedAtMs, resolvedAtMs, entity } = incident;
-  const isBrief = resolvedAtMs !== null && resolvedAtMs - openedAtMs < briefMs;
+  const isBrief = !showsBrief && resolvedAtMs !== null && resolvedAtMs - openedAtMs < briefMs;
   // A prediction notifies as soon as it opens an incident.
   const isPrediction = isOpenedByPrediction(knowledge.claims.get(id));
   if (stats === undefined || (stats.spokeAtMs === null && isBrief && !isPrediction)) return null;

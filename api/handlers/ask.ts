@@ -1,4 +1,5 @@
 import { streamSSE } from 'hono/streaming';
+import type { IncidentId } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { ReadAccess } from '../../views/ask/read-access.ts';
 import { entitiesToRecord, recordQueryContext } from '../../views/ask/recording.ts';
@@ -9,6 +10,7 @@ import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { HttpProblem } from '../problems.ts';
 import { readEntityLogs } from '../read-logs.ts';
 import { readAccessOfScopes } from '../tokens.ts';
+import { throwNotFound } from './reads.ts';
 
 export const questionsMax = 8;
 /**
@@ -17,7 +19,10 @@ export const questionsMax = 8;
  */
 export const heartbeatMs = 15_000;
 
-export function askHandlers({ agent, config }: ApiDependencies): ApiHandlers<'ask' | 'look' | 'logs' | 'recording'> {
+export function askHandlers({
+  agent,
+  config,
+}: ApiDependencies): ApiHandlers<'ask' | 'look' | 'logs' | 'recording' | 'incidentRecording'> {
   const questions = new ConcurrencyLimiter(phrase('questions'), questionsMax);
   return {
     ask({ context, body: { text, conversation, follows, model } }) {
@@ -52,6 +57,16 @@ export function askHandlers({ agent, config }: ApiDependencies): ApiHandlers<'as
     },
     look: ({ context, query }) => agent.investigator.callTool(query, readAccessOfCaller(context.get('caller'))),
     logs: ({ query }) => readEntityLogs(agent, query.entity),
+    async incidentRecording({ id }) {
+      const incident = agent.knowledge().incidents.get(id as IncidentId) ?? throwNotFound('incident', id);
+      const recording = await agent.exportIncident?.(incident);
+      if (recording) return recording;
+      throw new HttpProblem(404, 'RECORDING_GONE', phrase('the observations of this incident are no longer kept'), {
+        hint: phrase(
+          'export an incident soon after it opens, and before a restart; homeostat replay reads older metrics',
+        ),
+      });
+    },
     async recording() {
       const queries = entitiesToRecord(agent.queryContext()).map(
         async (one) => [one, await agent.describe(one)] as const,

@@ -7,6 +7,8 @@ import { PendingWork } from './pending-work.ts';
 export interface SourceBatch {
   readonly source: string;
   readonly observations: readonly Observation[];
+  /** It came through the API, and not from a collector. */
+  readonly isPushed?: boolean;
 }
 
 /** What the collectors emitted and reported at one step. */

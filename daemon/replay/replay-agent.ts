@@ -81,7 +81,9 @@ export function createReplayAgent(options: ReplayAgentOptions): ReplayAgent {
     // Stop 1 ms early, so that the tick at `atMs` sees that time's observations.
     advanceTo: (atMs) => kernel.runUntilMs(atMs - 1),
     feed(atMs, batches) {
-      for (const { source, observations } of batches) emitters.get(source)?.(observations);
+      for (const { source, observations, isPushed } of batches)
+        if (isPushed) shell.push({ type: 'observed', source, from: source, trust: 'pushed', observations });
+        else emitters.get(source)?.(observations);
       kernel.runUntilMs(atMs);
     },
     end: () => shell.stop(),

@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { pino } from 'pino';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { scoreInvestigationCases } from '../../bench/investigate/score.ts';
@@ -128,6 +129,43 @@ test('the current state can be recorded as a case and scored against its true ca
     true,
     false,
   ]);
+});
+
+test('an exported incident opens again in a replay, under any policy, and so does a case', async () => {
+  expect(await bench.run('incident export 1 --out crash.gz')).toMatchObject({ exitCode: 0, stderr: '' });
+  const sent = server.requests.length;
+  const replay = async (flags: string) => {
+    const { stdout, stderr } = await bench.run(`replay ${flags} -o json`);
+    return JSON.parse(stdout || '{}').incidents ?? stdout + stderr;
+  };
+  const crash = { entity: 'worker-3', cause: { kind: 'instance-crash' } };
+  const [allowed, asked] = [
+    await replay('--file crash.gz'),
+    await replay(`--file crash.gz --policy ${join(packageRoot(), 'examples/policies/ask.yaml')}`),
+  ];
+  expect([allowed, asked]).toMatchObject([[crash], [crash]]);
+  expect(allowed[0].proposal.state).not.toBe(asked[0].proposal.state);
+  expect(await replay('--file a.json.gz')).toMatchObject([{ entity: 'worker-3' }]);
+  expect(server.requests).toHaveLength(sent);
+});
+
+test('an export needs a token and an incident, and a damaged or oversized recording is refused', async () => {
+  expect(JSON.parse(await read('/v1/incidents/INC-0001/recording')).status).toBe(401);
+  expect((await bench.run('incident export 99 --out none.gz')).exitCode).toBe(3);
+  const [whole, broken] = [readFileSync(join(bench.folder, 'crash.gz')), join(bench.folder, 'broken.gz')];
+  const edited = (from: string | RegExp, to: string) => gzipSync(gunzipSync(whole).toString().replace(from, to));
+  const refusal = (why: string) => ({ exitCode: 2, stderr: expect.stringContaining(why) });
+  for (const [content, why] of [
+    [whole.subarray(0, -20), 'damaged'],
+    [edited('"version":1', '"version":2'), 'line 1 has no valid version'],
+    [edited(/\n.*/, ''), 'batches'],
+    [edited('"kind":"metric"', '"kind":"other"'), 'no valid observations'],
+  ] as const) {
+    writeFileSync(broken, content);
+    expect(await bench.run('replay --file broken.gz')).toMatchObject(refusal(why));
+  }
+  truncateSync(broken, 2 ** 29);
+  expect(await bench.run('replay --file broken.gz')).toMatchObject(refusal('256 MiB'));
 });
 
 test('after shutdown, the spans are exported, questions are answered from the journal, and the report has its chart', async () => {

@@ -62,14 +62,16 @@ function violations(schema: object, answer: string): unknown[] {
   return z.fromJSONSchema({ ...schema, $defs: components.schemas }).safeParse(JSON.parse(answer)).error?.issues ?? [];
 }
 
-async function expectReadsToFit({ call }: typeof agent): Promise<void> {
+async function expectReadsToFit({ call }: typeof agent, hasRestarted = false): Promise<void> {
   // Only an open incident has candidate actions.
   const open = JSON.parse(await call('/v1/status')).openIncidents.map(({ id }: { id: string }) => id);
   for (const path of Object.keys(paths).filter((one) => paths[one].get && schemaOf(one, 'get'))) {
     const ids: string[] = path.endsWith('/moves') ? open : path.includes('incidents') ? ['INC-0001'] : ['D-1', 'D-2'];
     const query = { '/v1/look': '?tool=incidents', '/v1/forecasts': '' }[path] ?? '?entity=worker-3';
     for (const url of new Set(ids.map((id) => path.replace('{id}', id) + query))) {
-      expect.soft(violations(schemaOf(path, 'get'), await call(url)), url).toEqual([]);
+      // Observations are kept only in memory.
+      if (hasRestarted && path.endsWith('{id}/recording')) expect.soft(await call(url)).toContain('RECORDING_GONE');
+      else expect.soft(violations(schemaOf(path, 'get'), await call(url)), url).toEqual([]);
     }
   }
 }
@@ -104,5 +106,5 @@ test.each(frozenReleases)('responses from the journal of release %s fit openapi.
   const upgraded = await startAgent(old, Date.now());
   onTestFinished(upgraded.close);
   await upgraded.until('/readyz', '"ready"');
-  await expectReadsToFit(upgraded);
+  await expectReadsToFit(upgraded, true);
 });

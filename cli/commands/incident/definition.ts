@@ -25,4 +25,12 @@ export const incidentCommands: readonly CliCommandEntry[] = [
     example: 'homeostat incident show 42',
     load: async () => (await import('./incident.ts')).showIncident,
   },
+  {
+    name: 'incident export',
+    args: '<id>',
+    summary: phrase('Write what the agent observed around an incident, redacted, for `replay --file`'),
+    options: [['--out <file>', phrase('the recording to write')]],
+    example: 'homeostat incident export 42 --out incident.jsonl.gz',
+    load: async () => (await import('./export.ts')).exportIncidentCommand,
+  },
 ];

@@ -27,7 +27,7 @@ const timelinesMax = 5;
 export function replayReportHtml(view: HistoryReplayView): string {
   const { fromMs, toMs, incidents, needlessPages, unseenPages } = view;
   const withStatus = (which: ReplayedIncident['standing']) => incidents.filter((one) => one.standing === which);
-  const real = withStatus('borne-out');
+  const real = [...withStatus('borne-out'), ...withStatus('unconfirmed')];
   const timelines = real.slice(0, timelinesMax).map(incidentTimelineOf);
   const lines = replaySummaryLines(view);
   const [answer, beside] = view.isPartial ? [lines[1]!, lines[0]!] : [lines[0]!, ''];

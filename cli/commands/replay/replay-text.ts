@@ -11,7 +11,7 @@ import { tableText } from '../../table.ts';
 export function replayResultText(view: HistoryReplayView): string {
   const { incidents, needlessPages, unseenPages } = view;
   const withStatus = (which: ReplayedIncident['standing']) => incidents.filter((one) => one.standing === which);
-  const real = withStatus('borne-out');
+  const real = [...withStatus('borne-out'), ...withStatus('unconfirmed')];
   return [
     ...replaySummaryLines(view),
     ...section(t`Incidents, by downtime`, real.length === 0 ? [] : [incidentTable(real)]),
@@ -38,7 +38,12 @@ export function replaySummaryLines({ fromMs, toMs, summary, watched, endedBecaus
 }
 
 /** Lists what the stored history cannot show: gaps, short faults, logs and changes. */
-export function replayBlindSpots({ stepMs, gaps, problems }: HistoryReplayView): string[] {
+export function replayBlindSpots({ stepMs, gaps, problems, isRecording }: HistoryReplayView): string[] {
+  if (isRecording)
+    return [
+      ...problems,
+      t`What the agent had learned before the recording, and what another action would have changed.`,
+    ];
   const missing = gaps.map(
     ([fromMs, toMs]) => t`${isoTime(fromMs)}: nothing was recorded for ${durationText(toMs - fromMs)}`,
   );

@@ -1,13 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseDurationMs } from '../../../config/units.ts';
-import type { ReplayOptions } from '../../../daemon/replay/replay-history.ts';
+import { type ReplayOptions, replayHistory } from '../../../daemon/replay/replay-history.ts';
 import { t } from '../../../model/messages/language.ts';
 import { durationText } from '../../../model/text.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { historyReplayView } from '../../../views/history-replay.ts';
+import { type HistoryReplayResult, historyReplayView } from '../../../views/history-replay.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textOption, usageError } from '../../io.ts';
 import { sinceOptionStartMs } from '../../since.ts';
+import { replayFile } from './replay-file.ts';
 import { replayReportHtml } from './replay-report.ts';
 import { replayResultText } from './replay-text.ts';
 import { setupFromConfig, setupFromUrl } from './setup.ts';
@@ -19,24 +20,15 @@ import { setupFromConfig, setupFromUrl } from './setup.ts';
  */
 export async function replayCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   if (args[0] !== undefined) return (await import('./advice.ts')).replayLlmRankingCommand(io, args);
-  const fromMs = sinceOptionStartMs(io, { since: '30d', ...options });
-  const stepMs = stepOptionMs(options);
   const report = textOption(options, 'report');
-  const url = textOption(options, 'url');
-  const setup = url === null ? await setupFromConfig(io) : await setupFromUrl(io, url);
-  const { replayHistory } = await import('../../../daemon/replay/replay-history.ts');
   const interrupted = new AbortController();
   const stop = () => interrupted.abort();
   process.on('SIGINT', stop);
   const { signal } = interrupted;
-  const onProgress = progressTo(io);
-  const answer = await replayHistory({ ...setup, fromMs, toMs: io.nowMs(), stepMs, signal, onProgress });
-  process.off('SIGINT', stop);
-  if (!answer.ok) {
-    const { why: message, fix: hint } = answer;
-    throw new CliError(exitCodes.failed, { code: 'PAST_UNREADABLE', message, where: 'past', hint });
-  }
-  const view = historyReplayView(answer.found);
+  const replay = options.file === undefined ? replayServers : replayFile;
+  const view = historyReplayView(
+    await replay(io, options, { signal, onProgress: progressTo(io) }).finally(() => process.off('SIGINT', stop)),
+  );
   if (report !== null) {
     writeFileSync(resolve(io.workDir, report), replayReportHtml(view));
     io.log(t`written to ${report}`);
@@ -44,6 +36,26 @@ export async function replayCommand(io: CliIo, args: readonly string[], options:
   printResult(io, view, replayResultText);
   if (signal.aborted) return exitCodes.interrupted;
   return view.isPartial ? exitCodes.failed : exitCodes.done;
+}
+
+async function replayServers(
+  io: CliIo,
+  options: CliOptions,
+  run: Pick<ReplayOptions, 'signal' | 'onProgress'>,
+): Promise<HistoryReplayResult> {
+  if (options.policy !== undefined) throw usageError('--policy', t`--${'file'} is missing`, t`add --${'file'}`);
+  const fromMs = sinceOptionStartMs(io, { since: '30d', ...options });
+  const stepMs = stepOptionMs(options);
+  const url = textOption(options, 'url');
+  const setup = url === null ? await setupFromConfig(io) : await setupFromUrl(io, url);
+  const answer = await replayHistory({ ...setup, ...run, fromMs, toMs: io.nowMs(), stepMs });
+  if (answer.ok) return answer.found;
+  throw new CliError(exitCodes.failed, {
+    code: 'PAST_UNREADABLE',
+    message: answer.why,
+    where: 'past',
+    hint: answer.fix,
+  });
 }
 
 /** The loop of a replay ticks every 5 s, and a longer step than 30 min would let its lease expire. */

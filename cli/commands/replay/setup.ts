@@ -33,11 +33,15 @@ export function setupFromUrl(io: CliIo, url: string): Promise<ReplaySetup> {
   const text = JSON.stringify({ version: 1, cluster: { id: 'my-cluster' }, integrations: [{ kind, url }] });
   const parsed = parseConfig(text, resolve(io.workDir, 'homeostat.yaml'), { kinds: io.integrations });
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
+  return setupOf(io, parsed.config, builtInFiles());
+}
+
+export function builtInFiles(): AgentFiles {
   const policy = parsePolicy(defaultPolicyText('my-cluster', 'UTC'), 'policy.yaml');
   const playbooks = loadPlaybooks([]);
   if (!policy.ok || !playbooks.ok)
     throw new Error('the built-in policy or playbooks cannot be read; reinstall Homeostat');
-  return setupOf(io, parsed.config, { policy: policy.policy, playbooks: playbooks.playbooks });
+  return { policy: policy.policy, playbooks: playbooks.playbooks };
 }
 
 /** The daemon's own setup, with only the integrations that store history. */

@@ -1272,4 +1272,17 @@ export const cliTexts = {
   'such as {0}': '예: {0}',
   '{0} UTC, every {1}; Ctrl-C ends it': '{0} UTC, {1}마다 갱신. 종료는 Ctrl-C',
   '… lines that do not fit: {0}': '… {0}줄 생략',
+  'a recording has its own source and period': '기록 파일에는 출처와 기간이 정해져 있습니다',
+  'leave out --{0}': '--{0} 옵션을 빼세요',
+  'the recording cannot be played: {0}': '기록을 재생할 수 없습니다: {0}',
+  'write it again with homeostat incident export, from this version or an older one':
+    '이 버전이나 이전 버전의 homeostat incident export로 다시 내보내세요',
+  'play a recording of `incident export`, without contacting anything':
+    '아무 곳에도 접속하지 않고 `incident export`의 기록을 재생',
+  'the policy to try on the recording; default: the configured one': '기록에 적용해 볼 정책. 기본값: 설정된 정책',
+  'What the agent had learned before the recording, and what another action would have changed.':
+    '기록 이전에 에이전트가 학습한 내용, 그리고 다른 조치를 했다면 달라졌을 결과.',
+  'Write what the agent observed around an incident, redacted, for `replay --file`':
+    '인시던트 전후의 관측 데이터를 민감 정보를 가린 채 `replay --file`용으로 저장',
+  'the recording to write': '저장할 기록 파일',
 };

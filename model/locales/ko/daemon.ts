@@ -209,4 +209,14 @@ export const daemonTexts = {
   'run homeostat doctor to find the cause': 'homeostat doctor로 원인을 확인하세요',
   'the policy names the SLO {0}, which `slos` does not define':
     '정책이 SLO {0}을(를) 참조하지만 `slos`에 정의되어 있지 않습니다',
+  'it has {0} of its {1} batches': '배치 {1}개 중 {0}개가 들어 있습니다',
+  '{0} observations came too fast to be recorded.': '관측 {0}건은 너무 빨리 들어와 기록하지 못했습니다.',
+  'it holds more than {0} MiB': '크기가 {0} MiB를 넘습니다',
+  'it is damaged, or not a recording': '손상되었거나 기록 파일이 아닙니다',
+  'line {0} has no valid {1}': '{0}번째 줄에 올바른 {1} 값이 없습니다',
+  'A case holds one moment. Only its inventory and events are replayed.':
+    '케이스에는 한 시점만 들어 있습니다. 인벤토리와 이벤트만 재생합니다.',
+  'the observations of this incident are no longer kept': '이 인시던트의 관측 데이터는 더 이상 보관되어 있지 않습니다',
+  'export an incident soon after it opens, and before a restart; homeostat replay reads older metrics':
+    '인시던트가 열린 직후, 재시작하기 전에 내보내세요. 더 오래된 메트릭은 homeostat replay로 읽을 수 있습니다',
 };

@@ -1,0 +1,57 @@
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { exportIncident } from '../../daemon/replay/export-incident.ts';
+import { linesOf, Recorder } from '../../daemon/replay/recorder.ts';
+import type { Incident } from '../../model/incident.ts';
+import type { Observation } from '../../model/observation.ts';
+import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+
+const startMs = Date.UTC(2026, 0, 5);
+const about = { source: 'docker', observedAtMs: startMs, entity: { kind: 'instance', id: 'api-1' } } as const;
+const line: Observation = {
+  ...about,
+  kind: 'log',
+  severity: 'error',
+  text: 'postgres://app:hunter2secret@db/app refused 203.0.113.9',
+};
+const event: Observation = {
+  ...about,
+  kind: 'event',
+  name: 'person.acted',
+  attributes: { person: 'maria@example.org', DB_PASSWORD: 'swordfish' },
+};
+const options = {
+  clusterId: 'shop',
+  integrations: [],
+  slos: [],
+  playbooks: [],
+  someoneCanAnswer: true,
+  rehearses: true,
+  advice: null,
+};
+const exported = (recorder: Recorder, openedAtMs: number) =>
+  exportIncident({ id: 'INC-0001', openedAtMs, resolvedAtMs: null } as unknown as Incident, recorder.chunks(), options);
+
+test('an export keeps ids, but no secret, address or person', async () => {
+  const recorder = new Recorder(new SimulationKernel(startMs));
+  recorder.add({ source: 'docker', observations: [line, event] });
+  const text = gunzipSync(Buffer.from((await exported(recorder, startMs))?.content ?? '', 'base64')).toString();
+  expect(text).toMatch(/api-1.*refused/);
+  expect(text).not.toMatch(/hunter2|203\.0|maria|swordfish/);
+});
+
+test('a flood of log lines is counted, and leaves room for events', () => {
+  const recorder = new Recorder(new SimulationKernel(startMs), { keptBytes: 10_000, charsPerMinute: 10_000 });
+  for (const seen of [...Array(100).fill(line), event]) recorder.add({ source: 'docker', observations: [seen] });
+  expect(recorder.chunks()[0]?.omitted).toBeGreaterThan(50);
+  expect(recorder.chunks().flatMap(linesOf).at(-1)).toContain('person.acted');
+});
+
+test('the oldest observations give way, and their incident can no longer be exported', async () => {
+  const kernel = new SimulationKernel(startMs);
+  const recorder = new Recorder(kernel, { keptBytes: 1_000, charsPerMinute: 10_000 });
+  kernel.every(60_000, startMs, () => recorder.add({ source: 'docker', observations: [event] }));
+  kernel.runUntilMs(startMs + 1_200_000);
+  expect(await exported(recorder, startMs)).toBeNull();
+  expect(await exported(recorder, kernel.nowMs())).toMatchObject({ toMs: kernel.nowMs(), omitted: 0 });
+});
