@@ -15,7 +15,8 @@ import type { ActionCallResult, CoreRequest } from '../core.ts';
 import type { ActionRouting } from '../monitor/action-address.ts';
 import type { ThroughputQuery } from '../monitor/throughput.ts';
 import type { ClusterHealth } from './cluster-snapshot.ts';
-import type { TrialGoal, TrialKnowledge } from './trial-goal.ts';
+import type { TrialGoal } from './trial-goal.ts';
+import type { TrialKnowledge } from './trial-symptoms.ts';
 
 /** The executor's view of the cluster's current facts, provided by the agent loop. */
 export interface ExecutionContext {

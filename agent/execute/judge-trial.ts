@@ -7,6 +7,7 @@ import { healthOf } from '../analyze/health/health.ts';
 import type { HealthReading, HealthScope } from '../analyze/health/reading.ts';
 import { topologyOf } from '../monitor/topology.ts';
 import { type Execution, type ExecutionContext, reasonWithDetail } from './execution.ts';
+import { isRollback, isScaling } from './plan-purpose.ts';
 import {
   isPartOfRecovery,
   readCrashes,
@@ -15,7 +16,7 @@ import {
   startedInstances,
   whyNotInPlace,
 } from './trial-evidence.ts';
-import { isRollback, isScaling, type TrialGoal, trialGoalOf } from './trial-goal.ts';
+import { type TrialGoal, trialGoalOf } from './trial-goal.ts';
 
 /** How a plan would end now. */
 export interface Judgement {

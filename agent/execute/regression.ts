@@ -7,9 +7,9 @@ import { indexInventory } from '../monitor/inventory-index.ts';
 import type { ClusterHealth } from './cluster-snapshot.ts';
 import { type Execution, type ExecutionTransitionContext, reasonWithDetail } from './execution.ts';
 import { healthScopeOf } from './judge-trial.ts';
+import { isRollback } from './plan-purpose.ts';
 import { finishExecution } from './record-outcome.ts';
 import { secondFaultOf } from './trial-evidence.ts';
-import { isRollback } from './trial-goal.ts';
 import { failExecution } from './undo.ts';
 
 /*

@@ -13,7 +13,9 @@ import { servicesBehind, withAllCallees, withAllCallers } from '../analyze/servi
 import { entitiesRequiredBy } from '../monitor/required-entities.ts';
 import type { Topology } from '../monitor/topology.ts';
 import type { Execution } from './execution.ts';
-import { isScaling, type TrialGoal, type TrialKnowledge } from './trial-goal.ts';
+import { isScaling } from './plan-purpose.ts';
+import type { TrialGoal } from './trial-goal.ts';
+import type { TrialKnowledge } from './trial-symptoms.ts';
 
 /* What a trial's result depends on besides health: is the change still there, what did it break, and what else broke? */
 

@@ -23,7 +23,7 @@ import {
   vitalsBefore,
 } from '../services/readings.ts';
 import { callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
-import { failingAbove, hasLasted, rolloutsOf, trailingRun } from '../services/symptoms.ts';
+import { failingAbove, hasLasted, rolloutsOf, slowAbove, trailingRun } from '../services/symptoms.ts';
 import { findOpenIncidentSignal, valuesOutsideIncidents } from '../signals/exclusions.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import type { BaselineComparisonProvider } from './levels.ts';
@@ -40,8 +40,6 @@ const subsidingRatio = 0.75;
 const failuresMin = 5;
 /** A share of errors that is too small to be a symptom at once is harm when it lasts, and enough requests have failed. */
 const lastingErrors = { addedRatio: 0.02, failuresMin: 20 };
-const slowerFactor = 2;
-const slowerMsMin = 100;
 const judgedMetrics = new Set([...requestMetrics, 'call.rate', 'work.errors', 'work.duration']);
 
 /** The service whose metric this detector judges, in place of the detector of levels. */
@@ -145,7 +143,7 @@ function boundsOf({ metric, history, season, frozen }: Watched): [usual: number,
   if (frozen !== null) return [frozen.low, 2 * frozen.high - frozen.low];
   const usual = history.length < baselineSamplesMin ? Number.NaN : quantile(history, 0.5);
   if (metric === 'call.failures') return [usual < 0.5 ? usual : 0, failingAbove(usual)];
-  if (metric !== 'work.errors') return [usual, Math.max(slowerFactor * usual, usual + slowerMsMin, season?.high ?? 0)];
+  if (metric !== 'work.errors') return [usual, Math.max(slowAbove(usual), season?.high ?? 0)];
   return [usual || 0, 2 * (usual || 0)];
 }
 
