@@ -10,7 +10,7 @@ people:
   oncall: { users: ["token:local"], role: admin } # the token that the first start writes
 
 # A sole operator approves their own proposals. Remove ownRequest once there is a second approver.
-approval: { from: [oncall], need: 1, expires: 10m, ownRequest: true }
+approval: { from: [oncall], need: 1, expires: 10m, ownRequest: true, exceptPages: true }
 
 limits:
   scope: namespace # a plan in one namespace does not hold up another
