@@ -1,0 +1,45 @@
+import type { StackCopy } from './stack-copy.ts';
+
+export type Undo = () => Promise<unknown>;
+
+/** What injectors and cures need of an engine. Each call reaches all instances of a service, in one copy of a stack. */
+export interface Controls {
+  /** The host's process ids, by instance, with the main process first. */
+  processes(service: string): Promise<number[][]>;
+  addresses(service: string): Promise<string[]>;
+  limit(service: string, resource: string): Promise<Undo>;
+  changeSetting(service: string, name: string, change: (value: string) => string): Promise<Undo>;
+  changeFile(service: string, file: string, change: (text: string) => string): Promise<Undo>;
+  /** Deploys an image made by running a shell script, in which `$program` is the path of the service's executable. */
+  changeImage(service: string, script: string): Promise<Undo>;
+  remove(service: string): Promise<Undo>;
+  restart(service: string): Promise<unknown>;
+  scale(service: string, factor: number): Promise<unknown>;
+  /** Keeps a volume in a folder of the host. Call it before the stack is up. */
+  placeVolume(volume: string, folder: string): void;
+}
+
+/** What the baselines read of an engine's evidence. */
+export interface EngineSummary {
+  readonly changes: readonly { readonly atMs: number; readonly service: string; readonly isLimit: boolean }[];
+  readonly series: readonly ServiceSeries[];
+}
+
+export interface ServiceSeries {
+  readonly service: string;
+  readonly points: readonly (readonly [atMs: number, value: number])[];
+}
+
+/** All that the benchmark knows of an engine. `Evidence` is stored as JSON. */
+export interface Engine<Evidence = unknown> {
+  controls(copy: StackCopy): Controls;
+  /** @returns a function that ends the recording */
+  record(copy: StackCopy): Promise<() => Promise<Evidence>>;
+  /** Answers the integration's requests as the engine would have at `Date.now()`. */
+  serve(evidence: Evidence, unanswered: Set<string>): Disposable;
+  summarize(evidence: Evidence): EngineSummary;
+  /** The options of `init` that name the cluster. */
+  initOptions(cluster: string): Record<string, string>;
+  /** The service that an entity of the agent belongs to. */
+  serviceOf(cluster: string, entityId: string): string;
+}

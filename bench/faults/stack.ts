@@ -1,0 +1,73 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { z } from 'zod';
+
+const names = z.array(z.string()).default([]);
+/** Runs in a shell, in a copy of `folder`, with the ports and HOMEOSTAT_CLUSTER in its environment. */
+const command = z.string().min(1);
+
+const service = z.strictObject({
+  calls: names,
+  /** Environment variables. */
+  settings: names,
+  /** Mounted files, relative to `folder`. */
+  files: names,
+  volumes: names,
+  /** Set for a data store. A `volatile` one loses data when it is killed. */
+  data: z.enum(['durable', 'volatile']).optional(),
+});
+
+const reportedFault = z.strictObject({
+  name: z.string(),
+  source: z.url(),
+  run: command,
+  service: z.string(),
+  isChange: z.boolean().default(false),
+  cure: z.union([z.literal('restart'), z.strictObject({ run: command })]),
+});
+
+const schema = z.strictObject({
+  seed: z.int(),
+  engine: z.enum(['compose']),
+  folder: z.string(),
+  /** Environment variables, each of which is given a free port. */
+  ports: names,
+  prometheusPort: z.string(),
+  up: command,
+  down: command,
+  /** Prints the load's own account as JSON. */
+  account: command,
+  /** Raises the load beyond what `service` can handle. */
+  surge: z.strictObject({ run: command, service: z.string() }),
+  /** What the injectors may aim at. The agent is told none of it. */
+  services: z.record(z.string(), service),
+  /** For the baselines: the service that a Prometheus job describes, where their names differ. */
+  jobs: z.record(z.string(), z.string()).default({}),
+  /** What should open no incident. One with a `service` changes that service. */
+  operations: z.array(z.strictObject({ run: command, service: z.string().optional() })).min(1),
+  reported: z.array(reportedFault),
+});
+
+export type Service = z.output<typeof service>;
+export type Stack = z.output<typeof schema> & {
+  readonly name: string;
+  /** The folder of its description and its recordings. */
+  readonly home: string;
+};
+
+const stacksFolder = join(import.meta.dirname, 'stacks');
+
+export const stackNames = (): string[] => readdirSync(stacksFolder).sort();
+
+export function loadStack(name: string, home = join(stacksFolder, name)): Stack {
+  const file = join(home, 'stack.yaml');
+  const parsed = schema.safeParse(parse(readFileSync(file, 'utf8')));
+  if (!parsed.success) throw new Error(`${file}: ${z.prettifyError(parsed.error)}`);
+  const { services, surge, reported, ports, prometheusPort } = parsed.data;
+  const callees = Object.values(services).flatMap(({ calls }) => calls);
+  const unknown = [...callees, ...[surge, ...reported].map((fault) => fault.service)].find((id) => !services[id]);
+  if (unknown !== undefined) throw new Error(`${file}: add ${unknown} to services`);
+  if (!ports.includes(prometheusPort)) throw new Error(`${file}: add ${prometheusPort} to ports`);
+  return { ...parsed.data, name, home };
+}
