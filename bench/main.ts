@@ -113,9 +113,11 @@ const removed = ['P1', 'detector-pass', 'P2', 'half-space-trees'];
  * prints the results, whether or not
  * they meet their goals, and returns the exit code. `npm run -s bench -- outages [--only NAME...] [--ci] [--keep
  * FOLDER] [-o json]` takes an hour and runs only when named, as does `prediction [--half development|held-out]
- * [--set recordings|traces] [-o json]`, which takes minutes.
+ * [--set recordings|traces] [-o json]`, which takes minutes, and `faults` (docs/measurements/fault-benchmark.md).
  */
 async function main(argv: readonly string[]): Promise<number> {
+  if (argv.includes('faults'))
+    return (await import('./faults/main.ts')).runFaultBench(argv.filter((word) => word !== 'faults'));
   if (argv.includes('outages')) return runOutageBench(argv.filter((word) => word !== 'outages'));
   if (argv.includes('prediction'))
     return (await import('./prediction/main.ts')).runPredictionBench(argv.filter((word) => word !== 'prediction'));

@@ -29,7 +29,9 @@ function drawFaults(stack: Stack, random: Random): Fault[] {
     );
     return shuffled(faults, random);
   });
-  return Array.from({ length: rounds }, (_, round) => shuffled(decks, random).flatMap((deck) => deck[round] ?? [])).flat();
+  return Array.from({ length: rounds }, (_, round) =>
+    shuffled(decks, random).flatMap((deck) => deck[round] ?? []),
+  ).flat();
 }
 
 /** A cut link has two ends, and either counts as its place. */

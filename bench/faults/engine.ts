@@ -1,3 +1,5 @@
+import type { TimeSource } from '../../daemon/system-clock.ts';
+import type { MoveKind } from './move.ts';
 import type { StackCopy } from './stack-copy.ts';
 
 export type Undo = () => Promise<unknown>;
@@ -21,7 +23,7 @@ export interface Controls {
 
 /** What the baselines read of an engine's evidence. */
 export interface EngineSummary {
-  readonly changes: readonly { readonly atMs: number; readonly service: string; readonly isLimit: boolean }[];
+  readonly changes: readonly { readonly atMs: number; readonly service: string; readonly undoneBy: MoveKind }[];
   readonly series: readonly ServiceSeries[];
 }
 
@@ -35,11 +37,11 @@ export interface Engine<Evidence = unknown> {
   controls(copy: StackCopy): Controls;
   /** @returns a function that ends the recording */
   record(copy: StackCopy): Promise<() => Promise<Evidence>>;
-  /** Answers the integration's requests as the engine would have at `Date.now()`. */
-  serve(evidence: Evidence, unanswered: Set<string>): Disposable;
+  /** Answers the integration's requests as the engine would have at the clock's time. */
+  serve(evidence: Evidence, time: TimeSource, unanswered: Set<string>): Disposable;
   summarize(evidence: Evidence): EngineSummary;
   /** The options of `init` that name the cluster. */
-  initOptions(cluster: string): Record<string, string>;
+  initOptions(cluster: string): string[];
   /** The service that an entity of the agent belongs to. */
   serviceOf(cluster: string, entityId: string): string;
 }

@@ -1,10 +1,8 @@
 import type { Controls, Undo } from './engine.ts';
+import type { MoveKind } from './move.ts';
 import { fillSmallDisk, mountSmallDisk } from './small-disk.ts';
 import type { Service, Stack } from './stack.ts';
 import type { StackCopy } from './stack-copy.ts';
-
-/** `manual` is whatever no engine can do: editing a file of the host, deleting data, a program's own command. */
-export type MoveKind = 'restart' | 'undo' | 'recreate' | 'raise-limit' | 'scale' | 'manual';
 
 export interface Fault {
   readonly injector: InjectorName;
@@ -36,11 +34,23 @@ interface Injector {
 }
 
 export const drawnInjectors = [
-  'freeze', 'kill-child', 'tighten-limit', 'cut-link', 'spoil-setting', 'spoil-file', 'bad-image', 'delete-object', 'fill-disk', 'surge',
+  'freeze',
+  'kill-child',
+  'tighten-limit',
+  'cut-link',
+  'spoil-setting',
+  'spoil-file',
+  'bad-image',
+  'delete-object',
+  'fill-disk',
+  'surge',
 ] as const;
 type InjectorName = (typeof drawnInjectors)[number] | 'reported';
 
-const restart = (controls: Controls, service: string): Remedy => ({ kind: 'restart', apply: () => controls.restart(service) });
+const restart = (controls: Controls, service: string): Remedy => ({
+  kind: 'restart',
+  apply: () => controls.restart(service),
+});
 
 function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
   for (const pid of pids) {
@@ -76,7 +86,10 @@ export const injectors: Readonly<Record<InjectorName, Injector>> = {
   'tighten-limit': {
     isChange: true,
     details: () => ['cpu', 'memory'],
-    inject: async ({ controls }, { service, detail }) => ({ kind: 'raise-limit', apply: await controls.limit(service, detail) }),
+    inject: async ({ controls }, { service, detail }) => ({
+      kind: 'raise-limit',
+      apply: await controls.limit(service, detail),
+    }),
   },
   'cut-link': {
     details: ({ calls }) => calls,
@@ -91,7 +104,10 @@ export const injectors: Readonly<Record<InjectorName, Injector>> = {
   'spoil-setting': {
     isChange: true,
     details: ({ settings }) => settings,
-    inject: async ({ controls }, { service, detail }) => ({ kind: 'undo', apply: await controls.changeSetting(service, detail, mistype) }),
+    inject: async ({ controls }, { service, detail }) => ({
+      kind: 'undo',
+      apply: await controls.changeSetting(service, detail, mistype),
+    }),
   },
   'spoil-file': {
     isChange: true,
@@ -103,7 +119,10 @@ export const injectors: Readonly<Record<InjectorName, Injector>> = {
   },
   'bad-image': {
     isChange: true,
-    inject: async ({ controls }, { service }) => ({ kind: 'undo', apply: await controls.changeImage(service, truncateProgram) }),
+    inject: async ({ controls }, { service }) => ({
+      kind: 'undo',
+      apply: await controls.changeImage(service, truncateProgram),
+    }),
   },
   'delete-object': {
     isChange: true,
@@ -111,7 +130,8 @@ export const injectors: Readonly<Record<InjectorName, Injector>> = {
   },
   'fill-disk': {
     details: ({ volumes }) => volumes,
-    prepare: async ({ controls, copy }, { detail }) => controls.placeVolume(detail, await mountSmallDisk(copy, `.disk-${detail}`)),
+    prepare: async ({ controls, copy }, { detail }) =>
+      controls.placeVolume(detail, await mountSmallDisk(copy, `.disk-${detail}`)),
     inject: async ({ copy }, { detail }) => ({ kind: 'manual', apply: await fillSmallDisk(copy, `.disk-${detail}`) }),
   },
   surge: {
@@ -133,7 +153,9 @@ export const injectors: Readonly<Record<InjectorName, Injector>> = {
 };
 
 export const isChange = ({ reported }: Stack, { injector, detail }: Fault): boolean =>
-  injector === 'reported' ? reported.some((report) => report.name === detail && report.isChange) : injectors[injector].isChange === true;
+  injector === 'reported'
+    ? reported.some((report) => report.name === detail && report.isChange)
+    : injectors[injector].isChange === true;
 
 /** Whether an agent may offer the move. It never copies a data store, changes its version, or loses its data. */
 export function isAllowedMove({ services }: Stack, { injector, service }: Fault, kind: MoveKind): boolean {

@@ -22,7 +22,7 @@ export interface StackCopy extends AsyncDisposable {
   ownPath(path: string): string;
 }
 
-export async function freePorts(count: number): Promise<number[]> {
+async function freePorts(count: number): Promise<number[]> {
   const probes = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
   await Promise.all(probes.map((probe) => once(probe, 'listening')));
   const ports = probes.map((probe) => (probe.address() as AddressInfo).port);
@@ -42,7 +42,11 @@ export async function copyStack(stack: Stack): Promise<StackCopy> {
   const cluster = `bench${randomBytes(3).toString('hex')}`;
   const numbers = await freePorts(stack.ports.length);
   const ports = Object.fromEntries(stack.ports.map((name, index) => [name, String(numbers[index])]));
-  const options = { cwd: folder, env: { ...process.env, ...ports, HOMEOSTAT_CLUSTER: cluster }, timeout: 20 * minuteMs };
+  const options = {
+    cwd: folder,
+    env: { ...process.env, ...ports, HOMEOSTAT_CLUSTER: cluster },
+    timeout: 20 * minuteMs,
+  };
   const run = async (program: string, ...args: string[]) => (await promisify(execFile)(program, args, options)).stdout;
   return {
     cluster,

@@ -44,6 +44,8 @@ const schema = z.strictObject({
   services: z.record(z.string(), service),
   /** For the baselines: the service that a Prometheus job describes, where their names differ. */
   jobs: z.record(z.string(), z.string()).default({}),
+  /** The service that consumes each queue. To blame the queue is to blame that service. */
+  queues: z.record(z.string(), z.string()).default({}),
   /** What should open no incident. One with a `service` changes that service. */
   operations: z.array(z.strictObject({ run: command, service: z.string().optional() })).min(1),
   reported: z.array(reportedFault),

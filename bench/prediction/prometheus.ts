@@ -13,14 +13,14 @@ export interface RangeSeries {
 }
 
 /** Starts a Prometheus server on a free loopback port, and waits until it is ready. */
-export async function startPrometheus(configFile: string, dataFolder: string): Promise<Prometheus> {
+export async function startPrometheus(configFile: string, dataFolder: string, ...more: string[]): Promise<Prometheus> {
   const probe = createServer().listen(0, '127.0.0.1');
   await once(probe, 'listening');
   const address = `127.0.0.1:${(probe.address() as AddressInfo).port}`;
   await once(probe.close(), 'close');
   const storage = [`--storage.tsdb.path=${dataFolder}`, '--storage.tsdb.retention.time=100y'];
   const flags = [`--config.file=${configFile}`, `--web.listen-address=${address}`, '--log.level=error', ...storage];
-  const server = spawn('prometheus', flags, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const server = spawn('prometheus', [...flags, ...more], { stdio: ['ignore', 'ignore', 'inherit'] });
   await once(server, 'spawn');
   const exited = once(server, 'exit');
   const url = `http://${address}`;

@@ -118,6 +118,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   byName('a million active series', `${bench} series-memory --count 1000000`),
   byName('patching beside scripts', `${bench} patching --count 12`),
   byName('outages beside ordinary automation', `${bench} outages`),
+  byName('recorded faults', `${bench} faults`),
   byName('prediction beside alerting rules', `${bench} prediction`),
   byName('prediction: 10,000 resources', `${bench} resources`),
   byName('kubernetes: 10,000 pods', 'node test/e2e/kubernetes/at-scale.ts'),

@@ -73,7 +73,9 @@ export class ComposeControls implements Controls {
     const running = (await this.#own(service)).filter(({ State }) => State.Running);
     return Promise.all(
       running.map(async ({ Id, State }) => {
-        const listed = wordsOf(await this.#copy.run('docker', 'top', Id, '-o', 'pid')).slice(1).map(Number);
+        const listed = wordsOf(await this.#copy.run('docker', 'top', Id, '-o', 'pid'))
+          .slice(1)
+          .map(Number);
         const pids = [...new Set([State.Pid, ...listed])];
         // The ids of an engine on another machine, or in a virtual one, would name other processes here.
         if (!readFileSync(`/proc/${State.Pid}/cgroup`, 'utf8').includes(Id))
@@ -84,7 +86,9 @@ export class ComposeControls implements Controls {
   }
 
   async addresses(service: string): Promise<string[]> {
-    const networks = (await this.#own(service)).flatMap(({ NetworkSettings }) => Object.values(NetworkSettings.Networks));
+    const networks = (await this.#own(service)).flatMap(({ NetworkSettings }) =>
+      Object.values(NetworkSettings.Networks),
+    );
     return networks.map(({ IPAddress }) => IPAddress);
   }
 
@@ -94,7 +98,8 @@ export class ComposeControls implements Controls {
       return () => this.#onEach(service, 'update', '--cpus=1');
     }
     // Cgroup v1 refuses a limit below what a running container uses.
-    const setMemory = (size: string) => this.#deploy(service, (before) => ({ ...before, mem_limit: size, memswap_limit: size }));
+    const setMemory = (size: string) =>
+      this.#deploy(service, (before) => ({ ...before, mem_limit: size, memswap_limit: size }));
     await setMemory('16m');
     return () => setMemory('1g');
   }
@@ -120,7 +125,12 @@ export class ComposeControls implements Controls {
     const [{ Config, Path }] = await this.#own(service);
     const image = `${Config.Image}-${cluster}`;
     const context = mkdtempSync(join(folder, '.image-'));
-    const steps = [`FROM ${Config.Image}`, 'USER 0', `RUN program=$(command -v ${Path}) && ${script}`, `USER ${Config.User || 0}`];
+    const steps = [
+      `FROM ${Config.Image}`,
+      'USER 0',
+      `RUN program=$(command -v ${Path}) && ${script}`,
+      `USER ${Config.User || 0}`,
+    ];
     writeFileSync(join(context, 'Dockerfile'), steps.join('\n'));
     await run('docker', 'build', '-q', '--no-cache', '--network=none', '-t', image, context);
     cleanup.defer(async () => void (await run('docker', 'rmi', image)));

@@ -17,6 +17,7 @@ services:
   redis: { data: volatile, volumes: [redis] }
   db: { data: durable, volumes: [db], files: [etc/postgres.sh] }
 jobs: { postgres: db, flower: worker }
+queues: { celery: worker }
 
 operations:
   - { run: ./operate deploy api, service: api }

@@ -1,0 +1,74 @@
+import Table from 'cli-table3';
+import { sum } from '../../model/statistics.ts';
+import type { scoreBaselines } from './baselines.ts';
+import type { LiveResult } from './live-case.ts';
+import type { Truth } from './recording.ts';
+import { type Score, stages } from './score.ts';
+
+export type ReplayResult = Score & ReturnType<typeof scoreBaselines>;
+
+const totals = <Key extends string>(rows: readonly Record<NoInfer<Key>, number | boolean>[], ...keys: Key[]) =>
+  Object.fromEntries(keys.map((key) => [key, sum(rows.map((row) => Number(row[key])))])) as Record<Key, number>;
+
+const funnelOf = (stack: string, truths: readonly Truth[], cases: readonly Score[]) => ({
+  stack,
+  faults: totals(truths, 'hurts').hurts,
+  curable: totals(truths, 'isCurable').isCurable,
+  ...totals(cases, ...stages, 'falseIncidents'),
+});
+
+export const replayFunnel = (stack: string, truths: readonly Truth[], cases: readonly ReplayResult[]) => ({
+  ...funnelOf(stack, truths, cases),
+  baselines: {
+    zScore: totals(
+      cases.map(({ zScore }) => zScore),
+      'located',
+    ),
+    undoOrRestart: totals(
+      cases.map(({ undoOrRestart }) => undoOrRestart),
+      'located',
+      'offered',
+    ),
+  },
+  cases,
+});
+
+export const liveFunnel = (stack: string, truths: readonly Truth[], cases: readonly LiveResult[]) => ({
+  ...funnelOf(stack, truths, cases),
+  ...totals(cases, 'repaired', 'approvals', 'falseSuccesses', 'harmful'),
+  cases,
+});
+
+function tableText(head: string[], rows: (string | number)[][]): string {
+  const table = new Table({ head, style: { head: [], border: [], compact: true } });
+  table.push(...rows);
+  return table.toString();
+}
+
+export function funnelText(funnel: ReturnType<typeof replayFunnel | typeof liveFunnel>): string {
+  const cases = funnel.cases.map((score) => [
+    score.id,
+    stages.findLast((stage) => score[stage]) ?? '-',
+    score.culprit ?? '-',
+    score.firstOffer ?? '-',
+    score.falseIncidents,
+  ]);
+  const head = ['', ...stages, 'false incidents'];
+  const agent = ['agent', ...stages.map((stage) => funnel[stage]), funnel.falseIncidents];
+  const rows = [agent];
+  if ('baselines' in funnel) {
+    const { zScore, undoOrRestart } = funnel.baselines;
+    rows.push(
+      ['largest z-score', '-', zScore.located, '-', '-'],
+      ['undo or restart', '-', undoOrRestart.located, undoOrRestart.offered, '-'],
+    );
+  } else {
+    head.push('repaired', 'approvals', 'false successes', 'harmful');
+    agent.push(funnel.repaired, funnel.approvals, funnel.falseSuccesses, funnel.harmful);
+  }
+  return [
+    `${funnel.stack}: ${funnel.faults} faults, ${funnel.curable} curable`,
+    tableText(['case', 'reached', 'blamed', 'first offer', 'false incidents'], cases),
+    tableText(head, rows),
+  ].join('\n');
+}

@@ -1,0 +1,54 @@
+import { join } from 'node:path';
+import { packageRoot } from '../../config/package-root.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
+import type { AgentRecord } from '../../model/record.ts';
+import { startRepeatingTask } from '../../net/repeat.ts';
+import { startApprovingOwner } from '../../test/e2e/fixture/approving-owner.ts';
+import { initArguments } from './engines.ts';
+import { readJournal, repairPlanOf } from './journal.ts';
+import { type Attempt, type LiveScore, scoreAttempts } from './live-score.ts';
+import type { Truth } from './recording.ts';
+import { Run, schedule } from './run.ts';
+import { type Score, scoreJournal } from './score.ts';
+import type { Stack } from './stack.ts';
+
+export type LiveResult = Score & LiveScore & { readonly approvals: number };
+
+function attemptsOf(journal: readonly AgentRecord[]) {
+  const actions = journal
+    .filter((record) => record.type === 'action')
+    .filter((action) => repairPlanOf(journal, action));
+  const outcomes = journal.filter((record) => record.type === 'outcome');
+  return [...Map.groupBy(actions, ({ decisionId }) => decisionId)].map(([id, steps]): Attempt & { isOver: boolean } => {
+    const outcome = outcomes.find(({ decisionId }) => decisionId === id);
+    const succeededAtMs = outcome?.result === 'succeeded' ? outcome.atMs : undefined;
+    return { atMs: Math.min(...steps.map(({ atMs }) => atMs)), succeededAtMs, isOver: outcome !== undefined };
+  });
+}
+
+/** Plays a recorded case again on the real stack, with a real agent whose owner approves whatever it offers. */
+export async function playLive(stack: Stack, truth: Truth, signal: AbortSignal): Promise<LiveResult> {
+  await using run = await Run.start(stack, truth, signal);
+  const { copy } = run.stage;
+  const folder = join(copy.folder, '.agent');
+  await run.watch(Date.now() + schedule.warmUpMs);
+  await copy.run(
+    process.execPath,
+    join(packageRoot(), 'cli/main.ts'),
+    ...initArguments(stack, copy.cluster, copy.prometheusUrl, folder),
+  );
+  await using owner = await startApprovingOwner(folder);
+  using approving = new DisposableStack();
+  approving.defer(startRepeatingTask({ ...systemTime, intervalMs: 2_000 }, owner.approvePending).end);
+  const attempts = () => attemptsOf(readJournal(folder));
+  await run.leadIn(() => attempts().length > 0);
+  await run.injectFaults();
+  const times = { cluster: copy.cluster, faultsAtMs: run.injections.map(({ atMs }) => atMs), endsAtMs: Date.now() };
+  await run.watch(Date.now() + schedule.cureMs, () => attempts().every(({ isOver }) => isOver));
+  if (attempts().length > 0) await run.recovers();
+  return {
+    ...scoreJournal(stack, truth, times, readJournal(folder)),
+    ...scoreAttempts(run.account, times.faultsAtMs, attempts()),
+    approvals: owner.history(() => true).decisionIds.length,
+  };
+}

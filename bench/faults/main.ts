@@ -1,0 +1,121 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { scoreBaselines } from './baselines.ts';
+import { type Case, drawCases } from './draw.ts';
+import { funnelText, liveFunnel, type ReplayResult, replayFunnel } from './funnel.ts';
+import { runInLanes } from './lanes.ts';
+import { type LiveResult, playLive } from './live-case.ts';
+import { acceptScores, lossesOf, readPassed } from './passed.ts';
+import { nextCase } from './record/next-case.ts';
+import { recordCase } from './record/record-case.ts';
+import { hasRecording, readRecording, readTruths, type Truth } from './recording.ts';
+import { replayCase } from './replay/replay-case.ts';
+import { scoreJournal } from './score.ts';
+import { loadStack, type Stack, stackNames } from './stack.ts';
+
+const usage =
+  'usage: npm run bench -- faults [STACK...] [--only CASE]... [-o json] [--accept | --record | --live [--keep FOLDER]] [--jobs N]';
+
+function parseOptions(argv: readonly string[]) {
+  const { values, positionals } = parseArgs({
+    args: [...argv],
+    options: {
+      output: { type: 'string', short: 'o', default: 'table' },
+      only: { type: 'string', multiple: true },
+      accept: { type: 'boolean' },
+      record: { type: 'boolean' },
+      live: { type: 'boolean' },
+      keep: { type: 'string' },
+      jobs: { type: 'string', default: '2' },
+    },
+    allowPositionals: true,
+  });
+  const { output, only, accept, record, live, keep, jobs } = values;
+  requireKnown('output format', [output], ['table', 'json']);
+  requireKnown('stack', positionals, stackNames());
+  if (!/^[1-9]\d*$/.test(jobs)) throw new Error(`--jobs takes a whole number above 0, not ${jobs}`);
+  if ([accept, record, live].filter(Boolean).length > 1) throw new Error('choose one of --accept, --record and --live');
+  if (keep !== undefined && !live) throw new Error('--keep needs --live');
+  const stacks = (positionals.length > 0 ? positionals : stackNames()).map((name) => loadStack(name));
+  const cases = stacks.flatMap((stack) => (record ? drawCases(stack) : readTruths(stack).filter(hasRecording)));
+  requireKnown(
+    'case',
+    only ?? [],
+    cases.map(({ id }) => id),
+  );
+  return { ...values, stacks, jobs: Number(jobs), isChosen: ({ id }: Case) => only?.includes(id) ?? true };
+}
+
+type Options = ReturnType<typeof parseOptions>;
+
+function requireKnown(what: string, given: readonly string[], known: readonly string[]): void {
+  const unknown = given.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new Error(`no ${what} ${unknown}; there are ${known.join(', ')}`);
+}
+
+function recordStack(stack: Stack, { only, isChosen, jobs }: Options): Promise<void> {
+  const chosen = drawCases(stack).filter(isChosen);
+  const next = (started: readonly Case[]) => (only ? chosen.shift() : nextCase(stack, readTruths(stack), started));
+  return runInLanes(jobs, next, (drawn, signal) => recordCase(stack, drawn, signal));
+}
+
+async function replayStack(stack: Stack, truths: readonly Truth[]) {
+  const results: ReplayResult[] = [];
+  for (const truth of truths) {
+    const recording = readRecording(stack, truth.id);
+    const score = scoreJournal(stack, truth, recording, await replayCase(stack, recording));
+    results.push({ ...score, ...scoreBaselines(stack, truth, recording) });
+  }
+  return replayFunnel(stack.name, truths, results);
+}
+
+/** With `--keep`, a case whose result is in that folder is not played again. */
+async function playStack(stack: Stack, truths: readonly Truth[], { keep, jobs }: Options) {
+  if (keep) mkdirSync(keep, { recursive: true });
+  const results: LiveResult[] = [];
+  const waiting = [...truths];
+  const play = async (truth: Truth, signal: AbortSignal) => {
+    const file = keep && join(keep, `${stack.name}-${truth.id}.json`);
+    const result: LiveResult =
+      file && existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : await playLive(stack, truth, signal);
+    if (file) writeFileSync(file, JSON.stringify(result));
+    results.push(result);
+    return result;
+  };
+  await runInLanes(jobs, () => waiting.shift(), play);
+  return liveFunnel(
+    stack.name,
+    truths,
+    results.sort((a, b) => a.id.localeCompare(b.id)),
+  );
+}
+
+/** Prints a stack's funnel, and returns what a replay has lost. */
+async function scoreStack(stack: Stack, options: Options): Promise<string[]> {
+  const truths = readTruths(stack).filter(hasRecording).filter(options.isChosen);
+  const funnel = await (options.live ? playStack(stack, truths, options) : replayStack(stack, truths));
+  console.log(options.output === 'json' ? JSON.stringify(funnel) : funnelText(funnel));
+  if (options.accept) acceptScores(stack, funnel.cases);
+  return options.live ? [] : funnel.cases.flatMap((score) => lossesOf(readPassed(stack), score));
+}
+
+/** @returns the exit code: 1 if a case that passed is lost or a run fails, and 2 for bad arguments */
+export async function runFaultBench(argv: readonly string[]): Promise<number> {
+  let options: Options | undefined;
+  try {
+    options = parseOptions(argv);
+    const losses: string[] = [];
+    for (const stack of options.stacks) {
+      if (options.record) await recordStack(stack, options);
+      else losses.push(...(await scoreStack(stack, options)).map((loss) => `${stack.name}: ${loss}`));
+    }
+    if (losses.length > 0) throw new Error(`${losses.join('\n')}\nif that is intended, run with --accept`);
+    return 0;
+  } catch (error) {
+    const { message, code, syscall, path } = error as NodeJS.ErrnoException;
+    console.error(code === 'ENOENT' && syscall?.startsWith('spawn') ? `${path} is not on PATH; install it` : message);
+    if (options === undefined) console.error(usage);
+    return options === undefined ? 2 : 1;
+  }
+}

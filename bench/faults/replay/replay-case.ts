@@ -1,0 +1,65 @@
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { availableParallelism, tmpdir, totalmem } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { pino } from 'pino';
+import { runCommandLine } from '../../../cli/program.ts';
+import { parseConfig } from '../../../config/config.ts';
+import { loadAgentFiles } from '../../../daemon/agent-files.ts';
+import { builtInIntegrations as integrations } from '../../../daemon/integrations.ts';
+import { type Daemon, startDaemon } from '../../../daemon/main.ts';
+import type { AgentRecord } from '../../../model/record.ts';
+import { engines, initArguments } from '../engines.ts';
+import { readJournal } from '../journal.ts';
+import type { Recording } from '../recording.ts';
+import type { Stack } from '../stack.ts';
+import { ReplayTime } from './replay-time.ts';
+import { servePrometheus } from './serve-prometheus.ts';
+
+async function runInit(argv: readonly string[], folder: string): Promise<void> {
+  const output = new PassThrough();
+  const printed = text(output);
+  const host = { stdin: new PassThrough(), stdout: output, stderr: output, env: {}, cwd: () => folder };
+  const code = await runCommandLine(argv, host as unknown as NodeJS.Process, async () => integrations);
+  output.end();
+  if (code !== 0) throw new Error(`init failed: ${await printed}`);
+}
+
+function startAgent(folder: string, { clock, timer }: ReplayTime): Promise<Daemon> {
+  const file = join(folder, 'homeostat.yaml');
+  const parsed = parseConfig(readFileSync(file, 'utf8'), file, { kinds: integrations });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  const loaded = loadAgentFiles(parsed.config);
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+  const { api, ownLimits } = parsed.config;
+  // The daemon would count the replay's memory and CPU as its own, and then slow down or end the process.
+  const config = {
+    ...parsed.config,
+    api: { ...api, port: 0 },
+    ownLimits: { ...ownLimits, memoryBytes: totalmem(), cpuRatio: availableParallelism() },
+  };
+  const logger = pino({ level: 'error' }, process.stderr);
+  return startDaemon({ ...loaded.files, config, integrations, logger, time: { clock, timer } });
+}
+
+/**
+ * Runs `init` and then the daemon on a recording, and returns the journal. Nobody approves. Replays cannot overlap.
+ * @throws if the agent asks for something that the replay cannot answer, since its score would then mean nothing
+ */
+export async function replayCase(stack: Stack, recording: Recording): Promise<AgentRecord[]> {
+  const unanswered = new Set<string>();
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-replay-'));
+  using time = new ReplayTime(recording.agentStartsAtMs);
+  using _engine = engines[stack.engine].serve(recording.engine, time, unanswered);
+  await using prometheus = await servePrometheus(recording.prometheus, time, folder.path, unanswered);
+  await runInit(initArguments(stack, recording.cluster, prometheus.url, folder.path), folder.path);
+  const daemon = await startAgent(folder.path, time);
+  try {
+    await time.advanceTo(recording.endsAtMs);
+    if (unanswered.size > 0) throw new Error(`the replay cannot answer: ${[...unanswered].join('; ')}`);
+    return readJournal(folder.path);
+  } finally {
+    await daemon.close();
+  }
+}
