@@ -1,3 +1,4 @@
+import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../config/package-root.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
@@ -12,7 +13,11 @@ import { Run, schedule } from './run.ts';
 import { type Score, scoreJournal } from './score.ts';
 import type { Stack } from './stack.ts';
 
-export type LiveResult = Score & LiveScore & { readonly approvals: number };
+export type LiveResult = Score & LiveScore & {
+  readonly approvals: number;
+  /** Over the last five minutes. A stack that is starved of CPU does not recover, whatever the agent does. */
+  readonly loadAverage: number;
+};
 
 function attemptsOf(journal: readonly AgentRecord[]) {
   const actions = journal
@@ -50,5 +55,6 @@ export async function playLive(stack: Stack, truth: Truth, signal: AbortSignal):
     ...scoreJournal(stack, truth, times, readJournal(folder)),
     ...scoreAttempts(run.account, times.faultsAtMs, attempts()),
     approvals: owner.history(() => true).decisionIds.length,
+    loadAverage: loadavg()[1] ?? 0,
   };
 }

@@ -72,15 +72,17 @@ export class Run implements AsyncDisposable {
     const spanMs = faults.length > 0 ? schedule.leadInMs : schedule.healthyMs;
     const gapMs = faults.length > 0 ? spanMs - schedule.afterInnocentMs : spanMs / (operations.length + 1);
     let toleratedMs = 0;
+    const isSpoiled = (nowMs: number) => growth(this.account, 'badMs', 0, nowMs) > toleratedMs && !hasAgentActed();
     for (const [index, command] of operations.entries()) {
-      await this.watch(fromMs + (index + 1) * gapMs);
+      await this.watch(fromMs + (index + 1) * gapMs, isSpoiled);
+      if (isSpoiled(Date.now())) break;
       const beganAtMs = Date.now();
       await this.stage.copy.shell(command);
       await this.watch(Date.now() + schedule.afterInnocentMs / 2);
       toleratedMs += Math.min(badMsPerOperation, growth(this.account, 'badMs', beganAtMs, Date.now()));
       await this.watch(Date.now() + schedule.afterInnocentMs / 2);
     }
-    await this.watch(fromMs + spanMs);
+    await this.watch(fromMs + spanMs, isSpoiled);
     if (hasAgentActed()) return;
     const nowMs = Date.now();
     const hasSettled = isHealthy(this.account, nowMs - judgedMs / 2, nowMs);

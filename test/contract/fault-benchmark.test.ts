@@ -1,0 +1,135 @@
+import { spawnSync } from 'node:child_process';
+import {
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  statfsSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { describe, expect, it } from 'vitest';
+import { toColumns } from '../../bench/faults/columns.ts';
+import { ComposeControls } from '../../bench/faults/compose/controls.ts';
+import { injectors } from '../../bench/faults/injectors.ts';
+import { ReplayTime } from '../../bench/faults/replay/replay-time.ts';
+import { servePrometheus } from '../../bench/faults/replay/serve-prometheus.ts';
+import { fillSmallDisk, mountSmallDisk } from '../../bench/faults/small-disk.ts';
+import { loadStack } from '../../bench/faults/stack.ts';
+import { copyStack, type StackCopy } from '../../bench/faults/stack-copy.ts';
+import { OutboundHttp } from '../../net/http-client.ts';
+import { canRun } from '../servers/availability.ts';
+
+const stack = loadStack('task-queue');
+
+const bench = (...args: string[]) =>
+  spawnSync(process.execPath, [join(import.meta.dirname, '../../bench/main.ts'), 'faults', ...args], {
+    encoding: 'utf8',
+  });
+
+describe.runIf(canRun('prometheus'))('the replay of real faults', () => {
+  it('loses nothing that a sample of the cases has passed', () => {
+    const sample = ['01-stale-upstream', '03-table-lock'];
+    const { status, stdout, stderr } = bench('task-queue', '-o', 'json', ...sample.map((id) => `--only=${id}`));
+    expect(status, stderr).toBe(0);
+    expect(JSON.parse(stdout)).toMatchObject({ stack: 'task-queue', faults: sample.length, detected: sample.length });
+  });
+
+  it('shows a sample only after its scrape, and ends a series that a scrape lacks', async () => {
+    const startMs = 1_700_000_000_000;
+    const series = Object.entries({ scrape_duration_seconds: [2, 2, 2], depth: [7, 8] }).map(([name, values]) => ({
+      labels: { __name__: name, instance: 'api:80', job: 'api' },
+      timesMs: toColumns(values.map((_, index) => startMs + index * 15_000)),
+      values: toColumns(values),
+    }));
+    const unanswered = new Set<string>();
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-replay-'));
+    using time = new ReplayTime(startMs);
+    await using server = await servePrometheus({ series, documents: {} }, time, folder.path, unanswered);
+    const ask = (path: string) => new OutboundHttp({}).stream(`${server.url}/api/v1/${path}`).then(json);
+    for (const [afterS, values] of [
+      [16, ['7']],
+      [18, ['8']],
+      [33, []],
+    ] as const) {
+      await time.advanceTo(startMs + afterS * 1_000);
+      const result = values.map((value) => ({ value: [startMs / 1_000 + afterS, value] }));
+      expect(await ask('query?query=depth')).toMatchObject({ data: { result } });
+    }
+    await expect(ask('alerts')).rejects.toThrow('not in the recording');
+    expect(unanswered.size).toBe(1);
+  });
+});
+
+/** Starts a container that looks like the copy's `api`, as if Compose had started it in `folder`. */
+async function startApi({ run, shell, cluster, cleanup }: StackCopy, folder: string) {
+  await shell(`cp "$(command -v busybox)" sleep && tar c sleep | docker import - ${cluster}`);
+  cleanup.defer(async () => void (await run('docker', 'rmi', cluster)));
+  const labels = [`project=${cluster}`, 'service=api', `project.working_dir=${folder}`].map(
+    (label) => `--label=com.docker.compose.${label}`,
+  );
+  const id = (await run('docker', 'run', '-d', '--network=none', ...labels, cluster, '/sleep', '600')).trim();
+  cleanup.defer(async () => void (await run('docker', 'rm', '-f', id)));
+  const pid = Number(await run('docker', 'inspect', '-f', '{{.State.Pid}}', id));
+  return () => /^State:\s(\w)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
+}
+
+describe.runIf(canRun('docker', 'example-image', 'small-disk'))('the injectors', () => {
+  const inject = (copy: StackCopy, injector: keyof typeof injectors, detail = '') =>
+    injectors[injector].inject(
+      { stack, copy, controls: new ComposeControls(copy) },
+      { injector, service: 'api', detail },
+    );
+
+  it('refuse a container of the same project that another run started', async () => {
+    await using copy = await copyStack(stack);
+    await using other = await copyStack(stack);
+    const state = await startApi(copy, other.folder);
+    const faults = [
+      ['freeze'],
+      ['kill-child'],
+      ['tighten-limit', 'cpu'],
+      ['tighten-limit', 'memory'],
+      ['cut-link', 'api'],
+      ['spoil-setting', 'DATABASE_URL'],
+      ['spoil-file', 'etc/nginx.conf'],
+      ['bad-image'],
+      ['delete-object'],
+    ] as const;
+    for (const [injector, detail] of faults)
+      await expect(inject(copy, injector, detail), injector).rejects.toThrow('not started by this run');
+    expect(state()).toBe('S');
+  });
+
+  it('freeze a container of their own run', async () => {
+    await using copy = await copyStack(stack);
+    const state = await startApi(copy, copy.folder);
+    await inject(copy, 'freeze');
+    await expect.poll(state, { timeout: 30_000 }).toBe('T');
+  });
+
+  it('refuse a file outside their copy, also behind a link', async () => {
+    await using copy = await copyStack(stack);
+    const outside = join(copy.folder, '../outside');
+    writeFileSync(outside, 'whole');
+    symlinkSync(outside, join(copy.folder, 'link'));
+    for (const file of [outside, '../outside', 'link'])
+      await expect(inject(copy, 'spoil-file', file)).rejects.toThrow('is outside');
+    expect(readFileSync(outside, 'utf8')).toBe('whole');
+  });
+
+  it('fill a small disk that they mounted, and no ordinary folder', async () => {
+    await using copy = await copyStack(stack);
+    mkdirSync(join(copy.folder, 'plain'));
+    await expect(fillSmallDisk(copy, 'plain')).rejects.toThrow('not a small disk');
+    expect(readdirSync(join(copy.folder, 'plain'))).toEqual([]);
+    const disk = await mountSmallDisk(copy, 'small');
+    const undo = await fillSmallDisk(copy, 'small');
+    expect(statfsSync(disk).bavail).toBe(0);
+    await undo();
+    expect(statfsSync(disk).bavail).toBeGreaterThan(0);
+  });
+});
