@@ -13,11 +13,12 @@ import { Run, schedule } from './run.ts';
 import { type Score, scoreJournal } from './score.ts';
 import type { Stack } from './stack.ts';
 
-export type LiveResult = Score & LiveScore & {
-  readonly approvals: number;
-  /** Over the last five minutes. A stack that is starved of CPU does not recover, whatever the agent does. */
-  readonly loadAverage: number;
-};
+export type LiveResult = Score &
+  LiveScore & {
+    readonly approvals: number;
+    /** Over the last five minutes. A stack that is starved of CPU does not recover, whatever the agent does. */
+    readonly loadAverage: number;
+  };
 
 function attemptsOf(journal: readonly AgentRecord[]) {
   const actions = journal

@@ -3,3 +3,5 @@
 03-table-lock: [ quiet, detected, located ]
 04-broker-full: [ quiet, detected ]
 08-bad-image-db: [ quiet, detected, located ]
+09-freeze-api: [ quiet, detected, located, offered ]
+14-spoil-setting-api: [ quiet, detected, located, offered ]
