@@ -97,9 +97,10 @@ test('a playbook runs the command on its card after approval, and the journal ou
   await pass(60, () => decision()?.outcome);
   restart([]);
   await pass(3);
-  expect([decision()?.outcome?.result, commands]).toEqual(['succeeded', ['app pause hard']]);
+  // The playbook's own condition holds, but the worker is still down.
+  expect([decision()?.outcome?.result, commands]).toEqual(['failed', ['app pause hard', 'app resume hard']]);
   expect(row('change')).toContain('app pause hard');
-  expect(row('output')).toBe('done \\u{1b}[2J password=[secret]');
+  expect(row('output')?.split('\n')).toEqual(Array(2).fill('done \\u{1b}[2J password=[secret]'));
 });
 
 test.each([[[{ ...pause, exec: ['app', 'drop', { param: 'mode' }] }, resume]], [[]]])(
