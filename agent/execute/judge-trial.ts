@@ -105,13 +105,17 @@ function readExits({ plan, watch }: Execution, { before }: TrialGoal, started: r
     const hasRun = startedAtMs !== null && startedAtMs !== before.instances.get(id)?.startedAtMs;
     return state === 'stopped' && hasRun && (exits.at(-1)?.atMs ?? 0) > startedAtMs;
   });
+  const wereReady = watch.restarts;
   watch.restarts = new Map(started.filter(isInstanceReady).map(({ id, restarts }) => [id, restarts]));
   // One exit is too little to undo a rollback or a scale-out.
   const isFinal = plan.steps.every(({ undo }) => undo === null);
   return exited.map(({ id }) => ({
     state: 'bad',
     of: 'replicas',
-    why: templated(phrase('{0} started, but then exited'), id),
+    why: templated(
+      wereReady.has(id) ? phrase('{0} was ready, but then exited') : phrase('{0} started, but then exited'),
+      id,
+    ),
     isFinal,
   }));
 }

@@ -1,5 +1,6 @@
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { recall } from '../../agent/knowledge/recall.ts';
+import { leavesBadVersion } from '../../agent/knowledge/rejected-versions.ts';
 import { type ActionSpec, actionEntryOf, isCustomAction, settingsOf } from '../../model/actions.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
@@ -52,6 +53,7 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
         ? t`leaves out ${someNames(plan.proposal.leftOut)}, since too few healthy instances would remain; ask again once all are healthy`
         : '',
       ...(isAhead ? repeatLines(sources, plan) : []),
+      ...(verdict?.checks ?? []).flatMap(({ code, why }) => (code === 'GUARD_BAD_VERSION' ? renderStatement(why) : [])),
     ]),
     row('why', t`Why`, whyLines(sources, decision)),
     row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, plan)),
@@ -137,10 +139,13 @@ function affectsLines({ steps, blastRadius: { instances, healthyInstances, capac
     : [t`${someNames(instances)}; ${healthyInstances.length} healthy, ${percentText(capacityRatio)} of capacity`];
 }
 
-function undoLines({ steps }: Plan): string[] {
+function undoLines(plan: Plan): string[] {
+  const { steps } = plan;
   const undos = steps.flatMap((step) => (step.undo ? { ...step, action: step.undo, undo: step.action } : []));
-  const others = steps.flatMap(({ action, undo, undoReason }) => {
-    if (undo) return [];
+  const others = steps.flatMap((step) => {
+    const { action, undo, undoReason } = step;
+    if (undo)
+      return leavesBadVersion(plan, step) ? t`only if an operator asks, since that version is diagnosed as bad` : [];
     const { reversible, inverse } = actionEntryOf(action);
     const why = undoReason ? renderStatement(undoReason) : '-';
     return reversible && inverse === null ? t`none: ${why}` : t`${action.name} cannot be undone: ${why}`;

@@ -11,7 +11,7 @@ export function checkBadVersion({ targets, facts }: GuardContext): GuardCheck[] 
     if (version === undefined || rejection === undefined) return [];
     const isBad = rejection.standing === 'bad';
     const template = isBad
-      ? phrase('this would bring back {0}, which {1} found to be bad; to run it anyway, deploy it yourself')
+      ? phrase('this brings back {0}, which {1} found to be bad; to run it anyway, deploy it yourself')
       : phrase('this brings back {0}, which {1} rolled back');
     const why = templated(template, version, rejection.decisionId);
     return failedCheck('badVersion', isBad ? 'deny' : 'ask', 'GUARD_BAD_VERSION', why);

@@ -12,10 +12,13 @@ export const healthTexts = {
   'a second fault hides the result, so the change is kept: {0}': '다른 장애로 결과를 알 수 없어 변경을 유지합니다: {0}',
   'the rollback is kept, because its undo would deploy the bad version again':
     '되돌리면 문제가 있는 버전이 다시 배포되므로 롤백을 유지합니다',
-  'this would bring back {0}, which {1} found to be bad; to run it anyway, deploy it yourself':
+  'this brings back {0}, which {1} found to be bad; to run it anyway, deploy it yourself':
     '{1} 계획에서 문제가 확인된 {0} 버전으로 되돌아가게 됩니다. 그래도 실행하려면 직접 배포하세요',
   'by an operator': '운영자가 수행',
   'no result yet': '아직 결과 없음',
+  '{0} was ready, but then exited': '{0} 인스턴스가 준비된 뒤 종료되었습니다',
+  'only if an operator asks, since that version is diagnosed as bad':
+    '해당 버전에 문제가 있다고 진단되었으므로 운영자가 요청할 때만 실행합니다',
   TRIED: '시도한 조치',
   'the change is kept, but was not enough: {0}': '변경은 유지하지만 충분하지 않았습니다: {0}',
   'the plan would deploy a version that was rolled back': '롤백된 버전을 다시 배포하는 계획입니다',
