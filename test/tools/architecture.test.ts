@@ -11,7 +11,7 @@ test('every file named in docs/dev/architecture.md exists', () => {
 
 test('the loop calls its phases in the documented order', () => {
   const [, body = ''] = /^export function step\(.*?\{\n(.*?)^\}/ms.exec(readFileSync('agent/loop.ts', 'utf8')) ?? [];
-  const called = [...body.matchAll(/^ {2}(\w+)\(agent, log/gm)].map(([, name]) => name);
+  const called = [...body.matchAll(/^ {2}(\w+)\(\w+, log/gm)].map(([, name]) => name);
   const [, table = ''] = /^\| `step` calls.*?\n(.*?)\n\n/ms.exec(page) ?? [];
   expect(called).toEqual([...table.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name));
   expect(called).toContain('runGuard');
