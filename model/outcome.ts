@@ -20,6 +20,8 @@ export interface Outcome {
   readonly result: OutcomeResult;
   /** Whether the plan's changes were undone. */
   readonly undone: 'not-needed' | 'undone' | 'undo-failed';
+  /** The plan did not succeed, although its own conditions had held: its instances came up, for example. */
+  readonly hadEffect?: true;
   readonly saidWas: readonly PredictionCheck[];
   readonly why: Statement;
 }

@@ -85,6 +85,7 @@ interface TrialWatch {
   goodSinceMs: number | null;
   /** The last reading in which a condition did not hold, or replicas were unready. */
   unsteadyAtMs: number | null;
+  hasHeld: boolean;
   hasRecovered: boolean;
   wasInPlace: boolean;
   /** The restart count of each started instance that was ready at the last reading. */
@@ -238,6 +239,7 @@ export function createExecution(plan: Plan, nowMs: number): Execution {
       heldSinceMs: null,
       goodSinceMs: null,
       unsteadyAtMs: null,
+      hasHeld: false,
       hasRecovered: false,
       wasInPlace: false,
       restarts: new Map(),

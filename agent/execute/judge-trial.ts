@@ -58,6 +58,7 @@ export function judgeTrial(execution: Execution, context: ExecutionContext, hold
   if (scope === null || goal === null) return { result: 'succeeded', why: null };
   const { topology, nowMs } = scope;
   watch.heldSinceMs = holds ? (watch.heldSinceMs ?? nowMs) : null;
+  watch.hasHeld ||= holds;
   const overwritten = context.knowledge || plan.verification.repairs ? whyNotInPlace(execution, topology) : null;
   if (overwritten !== null) {
     // The first readings may come before the engine reports the write.

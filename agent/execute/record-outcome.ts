@@ -55,6 +55,7 @@ export function finishExecution(
     atMs: context.nowMs,
     result,
     undone,
+    ...(result !== 'succeeded' && execution.watch.hasHeld && { hadEffect: true }),
     saidWas: checkPlanPredictions(execution, context),
     why,
   });

@@ -11,7 +11,7 @@ const withinMs = 15 * 60_000;
 export function recoveryBatchSize(history: readonly ActionHistoryEntry[], atFirst: number, nowMs: number): number {
   const helped = new Set<string>();
   for (const entry of startsSince(history, nowMs)) {
-    if (entry.outcome === 'succeeded') helped.add(entry.decisionId!);
+    if (cameUp(entry)) helped.add(entry.decisionId!);
     else if (entry.outcome !== null) helped.clear();
   }
   return atFirst * 2 ** Math.min(helped.size, 10);
@@ -29,8 +29,11 @@ export function hasLastStartFailed(
   const last = startsSince(history, nowMs).findLast(
     (entry) => entry.incidentId === incidentId && entry.decisionId !== decisionId && entry.outcome !== null,
   );
-  return last !== undefined && last.outcome !== 'succeeded' && last.outcome !== 'error';
+  return last !== undefined && !cameUp(last) && last.outcome !== 'error';
 }
+
+/** An instance that exits later is left to the breaker, and one whose work cannot be measured delays no other start. */
+const cameUp = ({ outcome, hadEffect = false }: ActionHistoryEntry): boolean => outcome === 'succeeded' || hadEffect;
 
 function startsSince(history: readonly ActionHistoryEntry[], nowMs: number): readonly ActionHistoryEntry[] {
   return history.filter(

@@ -88,6 +88,7 @@ export function toActionHistoryEntry(decision: Decision, action: Action): Action
     ineffective: hasRelapsedOn(decision, action.spec.target.id),
     ...(Object.hasOwn(plan.exits ?? {}, action.spec.target.id) ? { wasStopped: true } : {}),
     ...(wasVerificationInterrupted(outcome) ? { interrupted: true } : {}),
+    ...(outcome?.hadEffect && { hadEffect: true }),
     ...(plan.nodesAdded && { nodesAdded: plan.nodesAdded }),
     ...(plan.involuntary && { involuntary: true }),
     ...(plan.verification.background && { background: true }),

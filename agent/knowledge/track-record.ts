@@ -34,6 +34,8 @@ export interface ActionHistoryEntry {
   readonly counts: boolean;
   /** The incident recurred soon after a success, so the fix did not help. */
   readonly ineffective: boolean;
+  /** As in its outcome. */
+  readonly hadEffect?: true;
   /** One of the owner's actions, whose result is not known. */
   readonly isUnanswered?: true;
   /** The action's target was a stopped instance. */

@@ -29,10 +29,9 @@ export function withoutRepeatedlyFailedPlans(
       .filter((earlier) => isSameAttempt(draft, earlier))
       // A drain that found no room may succeed now that a node has opened.
       .filter((earlier) => !(wasPartialDrain(earlier) && hasNodeOpenedSince(earlier, events)))
-      // The guard must see the start that follows a failed one, to open the breaker and ask.
+      // The guard must see the start that follows one that did not last, to open the breaker and ask.
       .filter(
-        (earlier, index, all) =>
-          !(startsStopped(draft) && index === all.length - 1 && earlier.outcome?.result === 'failed'),
+        (earlier, index, all) => !(startsStopped(draft) && index === all.length - 1 && earlier.outcome?.hadEffect),
       )
       .reduce((sum, earlier) => sum + weightOf(earlier), 0);
   return drafts

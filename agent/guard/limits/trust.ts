@@ -214,7 +214,7 @@ export function checkCircuitBreaker({ plan, facts, policy, actions, nowMs }: Gua
     // An instance may exit again during verification or just after it, which is the same fault.
     const useless = countDecisions(
       attempts,
-      ({ ineffective, wasStopped = false, outcome }) => ineffective || (wasStopped && outcome === 'failed'),
+      ({ ineffective, hadEffect = false, outcome }) => ineffective || (hadEffect && outcome === 'failed'),
     );
     if (failures < failed && useless < ineffective) continue;
     const counts = { failed: failures, failedMax: failed, useless, uselessMax: ineffective };

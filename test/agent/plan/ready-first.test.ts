@@ -53,7 +53,7 @@ test('runs the unblocked part of a plan with several targets', () => {
   const faults = `[${[...crash('2m', 1), ...crash('2m30s', 1, 2, 3, 4)]}]`;
   const agent = startAgent({ limits, faults, playbook: startTogether });
   agent.runForMs(4 * 60_000);
-  expect(agent.effects()).toEqual(restarted(1, 2, 3, 4, 1));
+  expect(agent.effects()).toEqual(restarted(1, 1, 2, 3, 4));
   const plan = agent.ofType('plan').find(({ steps }) => steps.length > 1);
   expect(plan?.steps.map(({ action }) => action.target.id)).toContain('worker-4');
 });
