@@ -19,7 +19,10 @@ export function nextContainerName(template: string, taken: ReadonlySet<string>):
 }
 
 /** Why a container cannot be cloned, or null. */
-export function whyContainerNotClonable({ HostConfig, Mounts }: ContainerSettings): string | null {
+export function whyContainerNotClonable({ HostConfig, Mounts, Config, Name: name }: ContainerSettings): string | null {
+  // Compose refuses to scale such a service, and its next `up` may keep the clone and remove the original.
+  const isOfCompose = Config.Labels?.[dockerComposeLabels.number] !== undefined;
+  if (isOfCompose && !/[-_]\d+$/.test(name)) return 'its Compose service has a fixed container_name';
   const ports: Readonly<Record<string, readonly { HostPort?: string }[] | null>> = HostConfig.PortBindings ?? {};
   const fixed = Object.values(ports).some((bindings) => bindings?.some(({ HostPort }) => HostPort));
   if (fixed) return 'it publishes a fixed port of the host';

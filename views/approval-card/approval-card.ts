@@ -1,3 +1,4 @@
+import { declaredSurgeOf } from '../../agent/guard/run-once.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { recall } from '../../agent/knowledge/recall.ts';
 import { leavesBadVersion } from '../../agent/knowledge/rejected-versions.ts';
@@ -52,7 +53,7 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
       plan.proposal?.leftOut
         ? t`leaves out ${someNames(plan.proposal.leftOut)}, since too few healthy instances would remain; ask again once all are healthy`
         : '',
-      ...(isAhead ? repeatLines(sources, plan) : []),
+      ...(isAhead ? [...repeatLines(sources, plan), ...secondReplicaLines(sources, plan)] : []),
       ...(verdict?.checks ?? []).flatMap(({ code, why }) => (code === 'GUARD_BAD_VERSION' ? renderStatement(why) : [])),
     ]),
     row('why', t`Why`, whyLines(sources, decision)),
@@ -105,6 +106,18 @@ function repeatLines({ knowledge, nowMs }: SituationSources, { steps, proposal }
       return same ? t`${id} made the same change ${roughDuration(nowMs - same.atMs)} ago` : [];
     })
     .slice(-1);
+}
+
+/** No engine says whether a program is a scheduler, of which two would run every job twice. */
+function secondReplicaLines({ inventory }: SituationSources, { steps }: Plan): string[] {
+  return steps.flatMap(({ action }) => {
+    const workload =
+      (settingsOf(action).replicas ?? 0) > 1
+        ? inventory?.workloads.find(({ id }) => id === action.target.id)
+        : undefined;
+    if (!inventory || workload?.desired !== 1 || declaredSurgeOf(workload, inventory) !== undefined) return [];
+    return t`${workload.id} runs alone now; reject this if it must, as a scheduler does`;
+  });
 }
 
 function whyLines(sources: SituationSources, decision: Decision): string[] {

@@ -19,6 +19,8 @@ export const healthTexts = {
   '{0} was ready, but then exited': '{0} 인스턴스가 준비된 뒤 종료되었습니다',
   'only if an operator asks, since that version is diagnosed as bad':
     '해당 버전에 문제가 있다고 진단되었으므로 운영자가 요청할 때만 실행합니다',
+  '{0} runs alone now; reject this if it must, as a scheduler does':
+    '{0} 워크로드는 현재 하나만 실행 중입니다. 스케줄러처럼 하나만 실행해야 한다면 거부하세요',
   TRIED: '시도한 조치',
   'the change is kept, but was not enough: {0}': '변경은 유지하지만 충분하지 않았습니다: {0}',
   'the plan would deploy a version that was rolled back': '롤백된 버전을 다시 배포하는 계획입니다',

@@ -147,3 +147,11 @@ test('a proposal may remove only clones, and add only what is missing or can be 
   expect(accepted([bound], [])).toEqual([1]);
   expect(accepted([bound], [bound])).toEqual([1, 2]);
 });
+
+test.each([
+  ['/shop-api-1', null],
+  ['/ledger', expect.stringContaining('container_name')],
+])('whether the Compose container %s can be cloned', (Name, why) => {
+  const Config = { Labels: { 'com.docker.compose.container-number': '1' } };
+  expect(whyContainerNotClonable({ Name, Config, HostConfig: {}, Mounts: [] } as never)).toEqual(why);
+});
