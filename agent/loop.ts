@@ -179,6 +179,9 @@ function yieldToOperators(agent: AgentState, log: StepLog, nowMs: number): void 
   if (plans.length === 0 || !actionHistory(agent.knowledge, nowMs).some(({ by }) => by === 'person')) return;
   for (const plan of plans) {
     const change = failedChecksOfPlan(agent, plan, nowMs).find(({ code }) => code === 'GUARD_PERSON_CHANGE');
+    // An approver has already weighed a change from before the plan, such as the deploy that it rolls back.
+    const isEarlier = change?.why.code === 'left-to-person' && nowMs - change.why.values.agoMs <= plan.atMs;
+    if (isEarlier && agent.knowledge.decisions.get(plan.decisionId)?.approval?.state === 'approved') continue;
     if (change !== undefined) stopAfterStep(agent.executions, plan.decisionId, change.why);
   }
 }

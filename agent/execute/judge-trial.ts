@@ -9,6 +9,7 @@ import { topologyOf } from '../monitor/topology.ts';
 import { type Execution, type ExecutionContext, reasonWithDetail } from './execution.ts';
 import { isRollback, isScaling } from './plan-purpose.ts';
 import {
+  hasFaultReturned,
   isPartOfRecovery,
   readCrashes,
   readSideEffects,
@@ -168,11 +169,18 @@ function judgeFault(
   const { nowMs } = scope;
   const open = readings.filter(({ state }) => state !== 'good');
   const bad = open.filter(({ state }) => state === 'bad');
-  const isFinal = bad.some((reading) => reading.isFinal) && plan.verification.afterwards !== 'undo';
+  const isStarting = open.some(({ of }) => of === 'replicas');
+  const hasRelapsed =
+    !isStarting &&
+    hasFaultReturned(
+      goal,
+      scope,
+      Math.max(lastEffectAtMs, ...readings.map(({ of, sinceMs = 0 }) => (of === 'replicas' ? sinceMs : 0))),
+    );
+  const isFinal = (hasRelapsed || bad.some((reading) => reading.isFinal)) && plan.verification.afterwards !== 'undo';
   if (bad.some(({ of }) => of === 'existence'))
     return { result: 'failed', why: all(bad), isFinal: nowMs - lastEffectAtMs >= steadyMsMin };
   const secondFault = secondFaultOf(plan, goal, scope);
-  const isStarting = open.some(({ of }) => of === 'replicas');
   if (secondFault !== null) {
     const hasHadTime =
       !isStarting && nowMs - lastEffectAtMs >= samplesLagMs / 2 && plan.verification.afterwards !== 'undo';

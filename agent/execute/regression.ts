@@ -2,6 +2,7 @@ import { bringsInstanceUp, isCustomAction, leavesInService, settingsOf } from '.
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import { withAllCallees, withAllCallers } from '../analyze/services/service-graph.ts';
 import { disruptionOf } from '../guard/disruption.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import type { ClusterHealth } from './cluster-snapshot.ts';
@@ -36,7 +37,7 @@ export function undoProposalIfRegressed(turn: ExecutionTransitionContext): void 
   // After an agent restart, the first health reading becomes the baseline.
   if (execution.actionsSent === 0 || execution.healthBefore === null) execution.healthBefore = now;
   if (now === null || applied.length === 0) return;
-  const why = regressionOf(execution, execution.healthBefore!, now);
+  const why = regressionOf(execution, execution.healthBefore!, withoutUnrelatedSlos(turn, now));
   execution.regressedAtMs = why === null ? null : (execution.regressedAtMs ?? context.nowMs);
   if (why === null || context.nowMs - (execution.regressedAtMs ?? context.nowMs) < confirmMs) return;
   // Other changes can overload a dependency, and are undone. A rollback or a restart brings only what ran before.
@@ -73,6 +74,20 @@ function workloadsNearOrderedRollback({ proposal, steps }: Plan, inventory: Inve
     [from, to].map(({ kind, id }) => (kind === 'instance' ? (instances.get(id)?.workloadId ?? id) : id)),
   );
   return new Set([...targets, ...links.filter((ends) => ends.some((id) => targets.includes(id))).flat()]);
+}
+
+/** A restart cannot reach a service that neither calls its target nor is called by it. */
+function withoutUnrelatedSlos(
+  { execution: { plan, goal }, context }: ExecutionTransitionContext,
+  health: ClusterHealth,
+): ClusterHealth {
+  const analyzed = context.telemetry?.analysis.context;
+  if (!analyzed || !goal || !plan.steps.every(({ action }) => bringsInstanceUp(action.name))) return health;
+  const related = withAllCallers(analyzed.topology, goal.changedIds).union(
+    withAllCallees(analyzed.topology, goal.changedIds),
+  );
+  const unrelated = analyzed.slos.filter(({ entity }) => entity.kind === 'workload' && !related.has(entity.id));
+  return { ...health, slos: new Map([...health.slos].filter(([id]) => !unrelated.some((slo) => slo.id === id))) };
 }
 
 function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: ClusterHealth): Statement | null {

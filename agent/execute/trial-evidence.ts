@@ -117,6 +117,19 @@ function readNewFindings(
   });
 }
 
+/** Whether an engine has reported a plan's fault anew since that time, on a workload that the plan changed. */
+export function hasFaultReturned(
+  { signals = [], changedIds }: TrialGoal,
+  { telemetry }: HealthScope,
+  sinceMs: number,
+): boolean {
+  return signals.some(({ id, entity, condition, trust }) => {
+    const track = telemetry?.analysis.tracks.get(id);
+    const isCertain = condition !== undefined && !condition.suspected && trust === undefined;
+    return isCertain && changedIds.includes(entity.id) && track?.signal != null && track.firstFoundMs > sinceMs;
+  });
+}
+
 /** A fault of a dependency that the plan was not for. Only trusted evidence counts, so a forger cannot keep a bad change. */
 export function secondFaultOf({ cause }: Plan, goal: TrialGoal, scope: HealthScope): Statement | null {
   const topology = scope.telemetry?.analysis.context?.topology ?? scope.topology;

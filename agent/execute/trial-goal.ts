@@ -39,7 +39,11 @@ export function trialGoalOf(plan: Plan, scope: HealthScope, knowledge?: TrialKno
   const runs = (id: string) => (topology.workloads.get(id)?.desired ?? 0) > 0;
   const signals = knowledge === undefined ? [] : symptomsOf(plan, changedIds, scope, knowledge);
   const common = { changedIds, before: topology, onsetMs: Math.min(nowMs, ...signals.map(({ sinceMs }) => sinceMs)) };
-  if (signals.length === 0 && repairs === undefined && (knowledge === undefined || !isRemedy(plan) || plan.proposal)) {
+  // An operator may know of a fault before any signal shows it.
+  const isOnHealthy =
+    plan.proposal !== undefined &&
+    (actions.some(takesOutOfService) || healthOf(scope, { workingIds: changedIds }).state === 'good');
+  if (signals.length === 0 && repairs === undefined && (knowledge === undefined || !isRemedy(plan) || isOnHealthy)) {
     const isWell = (id: string) => healthOf(scope, { runningIds: [id], workingIds: [id] }).state === 'good';
     const wellIds =
       actions.some((action) => takesOutOfService(action) || isHoldingAction(action)) || isContainmentPlan(plan)

@@ -1,10 +1,13 @@
 import { type ActionSpec, settingsOf } from '../../model/actions.ts';
 import type { DecisionId } from '../../model/entity.ts';
+import { isHighSeverity } from '../../model/incident.ts';
 import type { Workload } from '../../model/inventory.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
+import { hourMs } from '../../model/time.ts';
+import { openIncidents } from './incident-queries.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
-import { isObserved } from './trials.ts';
+import { isObserved, type ObservedChange } from './trials.ts';
 
 /** What the trials so far say against a version of a workload. */
 export interface RejectedVersion {
@@ -32,11 +35,14 @@ export function leavesBadVersion({ cause, trust }: Plan, { action, undo }: PlanS
   );
 }
 
-/** A workload's versions that were rolled back. One that has run again, and was replaced without a fault, is forgiven. */
-export function rejectedVersionsOf(knowledge: Knowledge, workloadId: string): Map<string, RejectedVersion> {
-  const deploys = [...knowledge.changesMade.values().filter(isObserved)].filter(
+const deploysOf = ({ changesMade }: Knowledge, workloadId: string): ObservedChange[] =>
+  [...changesMade.values().filter(isObserved)].filter(
     ({ kind, entity }) => kind === 'deploy' && entity.id === workloadId,
   );
+
+/** A workload's versions that were rolled back. One that has run again, and was replaced without a fault, is forgiven. */
+export function rejectedVersionsOf(knowledge: Knowledge, workloadId: string): Map<string, RejectedVersion> {
+  const deploys = deploysOf(knowledge, workloadId);
   const rejected = new Map(summarizedRejections(knowledge, workloadId));
   for (const decision of knowledge.decisions.values()) {
     const { id: decisionId, plan, outcome } = decision;
@@ -105,15 +111,43 @@ export function rejectionOf(knowledge: Knowledge, action: ActionSpec): RejectedV
   return version === undefined ? undefined : rejectedVersionsOf(knowledge, action.target.id).get(version);
 }
 
-/** The newest earlier version that is not known to be bad; null if there is none. */
+/** The samples of a version show its fault within this time. */
+const showsWithinMs = 90_000;
+
+/**
+ * The versions that have run only during a workload's present outage, as hasty fixes do, each with the one before it.
+ * Once deploys have gone on for an hour, going back past all of them is for the owner to decide.
+ */
+function versionsOfOutage(knowledge: Knowledge, workloadId: string): Map<string | null, string | null> {
+  const onsets = openIncidents(knowledge)
+    .filter(
+      (incident) =>
+        isHighSeverity(incident) && (incident.entity.id === workloadId || incident.workloadIds?.includes(workloadId)),
+    )
+    .flatMap(({ signalIds }) =>
+      signalIds.flatMap((id) => knowledge.signals.get(id) ?? knowledge.clearedSignals.get(id) ?? []),
+    )
+    .filter(({ severity, harm, trust }) => (severity === 'critical' || harm) && trust !== 'pushed')
+    .map(({ sinceMs }) => sinceMs);
+  const onsetMs = Math.min(...onsets);
+  const deploys = deploysOf(knowledge, workloadId).filter(({ atMs }) => atMs >= onsetMs - showsWithinMs);
+  if (deploys.some(({ atMs }) => atMs > onsetMs + hourMs)) return new Map();
+  const failed = deploys.filter(
+    ({ to }, index) => (deploys[index + 1]?.atMs ?? Infinity) > onsetMs && to !== deploys[0]?.from,
+  );
+  return new Map(failed.reverse().map(({ to, from }) => [to, from]));
+}
+
+/** The newest earlier version that is neither known to be bad, nor has only run during the present outage; null if there is none. */
 export function lastGoodVersionOf(knowledge: Knowledge, { id, version, previousVersion }: Workload): string | null {
   const rejected = rejectedVersionsOf(knowledge, id);
+  const ofOutage = versionsOfOutage(knowledge, id);
   const passed = new Set([version]);
   for (let candidate = previousVersion; candidate !== null && !passed.has(candidate); ) {
     const rejection = rejected.get(candidate);
-    if (rejection?.standing !== 'bad') return candidate;
+    if (rejection?.standing !== 'bad' && !ofOutage.has(candidate)) return candidate;
     passed.add(candidate);
-    candidate = rejection.fallback;
+    candidate = ofOutage.get(candidate) ?? rejection?.fallback ?? null;
   }
   return null;
 }

@@ -41,7 +41,7 @@ export function memoryKillConditions(containers: readonly SurvivedKills[], nowMs
               name,
             )
           : templated(
-              phrase('Container {0} keeps running, but its processes are killed at its memory limit of {1} MiB'),
+              phrase('Container {0} has lost processes to the OOM killer at its memory limit of {1} MiB'),
               name,
               Math.round(memoryLimitBytes / 2 ** 20),
             ),

@@ -6,9 +6,10 @@ import { noIncident } from '../../../model/entity.ts';
 import type { Workload } from '../../../model/inventory.ts';
 import type { Slo } from '../../../model/slo.ts';
 import { incidentView } from '../../../views/incident.ts';
-import { type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
+import { askFirstPolicy, type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
 
 const ask = readFileSync('examples/policies/ask.yaml', 'utf8');
+const withDowntime = askFirstPolicy.replace('expires: 10m', 'expires: 10m, ownRequest: true');
 const objective = { direction: 'below', target: 0.99, windowMs: 604_800_000 } as const;
 const slos: Slo[] = [
   { id: 'errors', entity: { kind: 'workload', id: 'api' }, metric: 'call.failures', bound: 0.05, ...objective },
@@ -75,6 +76,21 @@ describe('a release that fails every request', () => {
     expect(plan.steps[0]?.action.params).toEqual({ toVersion: 'v1' });
   });
 
+  test.each([
+    ['after a good release', 300, ['v2'], 'v2'],
+    ['before hasty fixes', 0, ['v2', 'v3', 'v4'], 'v1'],
+  ])('that came %s is rolled back to the last version that ran well', (_, wellForS, versions, toVersion) => {
+    const watched = watch({ playbooks: [] });
+    for (const version of versions) {
+      watched.stack.isApiBroken = wellForS === 0;
+      watched.stack.deploy('api', version);
+      watched.run(wellForS || 40);
+    }
+    watched.stack.deploy('api', 'failing');
+    order(watched.run(120), 'workload.rollback', 'workload/api');
+    expect(api(watched.run(20)).version).toBe(toVersion);
+  });
+
   test('is forgiven once it has run well', () => {
     const watched = watch();
     const rejected = () => [...rejectedVersionsOf(watched.shell.agent.knowledge, 'api').keys()];
@@ -121,4 +137,20 @@ test.each([
   runUntilAction(watched);
   isSilent = stops;
   expect(watched.run(420).summary().outcomes).toEqual([expect.stringMatching(/failed|inconclusive/)]);
+});
+
+test('a restart of a service that serves nothing is no success, although no incident is open', () => {
+  const watched = watch({ playbooks: [], policy: withDowntime, without: /nginx|jobs/ });
+  watched.stack.jobsPerS = 0;
+  order(watched.run(50), 'instance.restart', 'instance/api-1');
+  expect(watched.run(420).summary().outcomes).toEqual(['inconclusive']);
+});
+
+test('a restart does not answer for the SLO of a service that it has no link to', () => {
+  const watched = watch({ playbooks: [], policy: withDowntime, slos });
+  order(watched, 'instance.restart', 'instance/tax-1');
+  runUntilAction(watched);
+  watched.stack.depth = 300;
+  watched.stack.isApiBroken = true;
+  expect(watched.run(200).summary().outcomes).toEqual(['succeeded']);
 });

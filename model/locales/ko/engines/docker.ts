@@ -2,8 +2,8 @@ export const dockerEngineTexts = {
   'Processes of * run out of memory': '*의 프로세스 메모리 부족',
   'Container {0} has no memory limit, and loses processes when its host runs out of memory':
     '컨테이너 {0}에 메모리 한도가 없으며, 호스트의 메모리가 부족하면 프로세스가 강제 종료됩니다',
-  'Container {0} keeps running, but its processes are killed at its memory limit of {1} MiB':
-    '컨테이너 {0}은(는) 계속 실행 중이지만, 프로세스가 메모리 한도 {1} MiB에서 강제 종료됩니다',
+  'Container {0} has lost processes to the OOM killer at its memory limit of {1} MiB':
+    '컨테이너 {0}의 프로세스가 메모리 한도 {1} MiB에서 강제 종료되었습니다',
   'Docker reported an oom event for {0}': 'Docker가 {0}의 oom 이벤트를 보고했습니다',
   engine: '엔진',
   'version {0}, API {1}, at {2}': '버전 {0}, API {1}, {2}',
