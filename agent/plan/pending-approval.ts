@@ -13,8 +13,8 @@ const unreadMs = 15_000;
 export function shouldKeepApprovalRequest(current: Decision | null, best: Plan | undefined, nowMs: number): boolean {
   const approval = current?.approval ?? null;
   if (current === null || approval === null || best === undefined || current.outcome !== null) return false;
-  const isOpen = approval.state === 'requested' || approval.state === 'approved';
-  if (!isOpen || Math.abs(nowMs - approval.requestedAtMs) < unreadMs) return false;
+  const mayBeRead = approval.state === 'requested' && Math.abs(nowMs - approval.requestedAtMs) >= unreadMs;
+  if (!mayBeRead && approval.state !== 'approved') return false;
   // A patch whose values or object have changed would be refused after its approval.
   if (best.verification.repairs !== undefined) return false;
   const does = new Set(best.steps.map(({ action }) => `${action.name} ${entityKey(action.target)}`));
