@@ -33,7 +33,7 @@ export function hasLastStartFailed(
 }
 
 /** An instance that exits later is left to the breaker, and one whose work cannot be measured delays no other start. */
-const cameUp = ({ outcome, hadEffect = false }: ActionHistoryEntry): boolean => outcome === 'succeeded' || hadEffect;
+const cameUp = ({ outcome, hadEffect }: ActionHistoryEntry): boolean => outcome === 'succeeded' || hadEffect === true;
 
 function startsSince(history: readonly ActionHistoryEntry[], nowMs: number): readonly ActionHistoryEntry[] {
   return history.filter(
