@@ -23,6 +23,9 @@ const native = needsVite ? {} : { experimental: { viteModuleRunner: false, nodeL
 /** Importing the product takes about a second, so files share a process unless they are listed in `isolated`. */
 const shared = { ...parallel, ...native, isolate: false };
 
+/** A simulation never waits, so a limit on it would only measure how busy the machine is. This one ends a hang. */
+const virtualTime = { testTimeout: 900_000, hookTimeout: 900_000 };
+
 const isolated = [
   // These start a daemon, which ends its process if that exceeds `ownLimits.memory`.
   'test/{daemon,releases}/**/*.test.ts',
@@ -72,7 +75,7 @@ export default defineConfig({
         },
       },
       { test: { name: 'unit-isolated', include: isolated, ...parallel } },
-      { test: { name: 'simulation', include: simulation, ...shared } },
+      { test: { name: 'simulation', include: simulation, ...shared, ...virtualTime } },
       { test: { name: 'contract-parallel', include: parallelContracts, ...parallel, ...realServers } },
       {
         test: {

@@ -113,7 +113,7 @@ function forgedLeak(source: string, observedAtMs: number): Observation {
 
 const seeds = Array.from({ length: process.env.HOMEOSTAT_NIGHTLY === '1' ? 40 : 3 }, (_, index) => index + 1);
 
-describe.each(Object.keys(faults) as Fault[])('with the fault %s', { timeout: 600_000 }, (fault) => {
+describe.each(Object.keys(faults) as Fault[])('with the fault %s', (fault) => {
   test('forged pushed telemetry and log lines change no unattended action, and suppress no page', () => {
     const honest = alone(fault, { policy: onQueried });
     expect(honest.actions.length > 0 || honest.pages).toBe(fault !== 'none');

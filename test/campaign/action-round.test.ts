@@ -15,7 +15,7 @@ test('every catalogue action is both allowed and denied, and breaks no invariant
     coverage.add(round);
   }
   expect(coverage.gaps(casesPerActionMin)).toEqual([]);
-}, 120_000);
+});
 
 test('an action without a generator is always a gap, and one with a single verdict is after enough cases', () => {
   const coverage = new ActionCoverage(['node.melt', 'node.drain', 'node.park']);

@@ -33,9 +33,7 @@ test('asks four questions, and repeats each until the answer is valid', async ()
   });
 });
 
-test('the generated playbook passes lint, whichever built-in playbook it is based on', {
-  timeout: 180_000,
-}, async () => {
+test('the generated playbook passes lint, whichever built-in playbook it is based on', async () => {
   const all = shippedPlaybooks();
   for (const { name, trigger } of all)
     await bench.run(

@@ -28,7 +28,7 @@ beforeAll(async () => {
     clock: night,
   });
   server.announce();
-}, 180_000);
+});
 
 afterAll(async () => {
   await server.close();

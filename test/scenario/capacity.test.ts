@@ -48,7 +48,7 @@ function runWithAgent(scenario: Scenario, capacity: object, learned: Partial<Sto
   };
 }
 
-describe('planned capacity on the simulator', { timeout: 120_000 }, () => {
+describe('planned capacity on the simulator', () => {
   test('meets the goals on two days of a generated trace', () => {
     const goals = scalingTraceRows().filter(({ name }) => name.includes('p95') && name.includes('goal'));
     expect(goals).toHaveLength(4);

@@ -90,7 +90,7 @@ function runWithAgent({ group = {}, count = 3, load = [1], nodes = {}, pool = {}
   return t;
 }
 
-describe('node groups on the simulator', { timeout: 120_000 }, () => {
+describe('node groups on the simulator', () => {
   test('nodes are ready before a daily rush, and their start time is measured', () => {
     const t = runWithAgent({ load: [1, 1, 1, 2] });
     t.until(33);

@@ -12,7 +12,6 @@ import { createSimWorld } from '../../sim/world.ts';
 import * as guard from '../agent/guard/fixture.ts';
 
 const zones = ['a', 'b'];
-const slow = { timeout: 120_000 };
 
 function operated(count: number, pool: object = {}) {
   const nodes = Array.from({ length: count }, (_, i) => ({ id: `n${i + 1}`, zone: zones[i % 2], cpuCores: 2 }));
@@ -56,7 +55,7 @@ function operated(count: number, pool: object = {}) {
   return { world, shell, runFor, done, hold, machines: () => [...world.state.nodeGroups.get('pool')!.machines.keys()] };
 }
 
-test('a node that an operator holds is not terminated', slow, () => {
+test('a node that an operator holds is not terminated', () => {
   const t = operated(6);
   for (let i = 0; i < 3_000 && t.done('node.drain').length === 0; i++) t.runFor(200);
   const node = t.done('node.drain')[0]!.spec.target;
@@ -65,13 +64,13 @@ test('a node that an operator holds is not terminated', slow, () => {
   expect(t.machines()).toContain(node.id);
 });
 
-test('a node group can be held', slow, () => {
+test('a node group can be held', () => {
   const t = operated(3);
   t.runFor(20_000);
   expect(t.hold({ kind: 'node-group', id: 'pool' })).toMatchObject({ ok: true });
 });
 
-test('queried memory that rises from 30 % to 60 % terminates no machine', slow, () => {
+test('queried memory that rises from 30 % to 60 % terminates no machine', () => {
   const t = operated(4, { floor: 4 });
   // As in a cluster whose engine does not report the memory of nodes.
   const push = t.shell.push.bind(t.shell);
@@ -94,7 +93,7 @@ test('queried memory that rises from 30 % to 60 % terminates no machine', slow, 
   expect(t.machines()).toContain('n2');
 });
 
-test('one prediction for all nodes does not replace the whole group within a quarter of an hour', slow, () => {
+test('one prediction for all nodes does not replace the whole group within a quarter of an hour', () => {
   const t = operated(6, { floor: 6 });
   for (let n = 1; n <= 6; n++) {
     const entity = { kind: 'node', id: `n${n}` };

@@ -60,4 +60,4 @@ test('through four overlapping faults, the situation leads with the impact and t
   await send({ type: 'answer', decisionId: card.id, planHash, answer: 'approve', reason: null });
   await playTo(25);
   expect(situationOf(api).impacts.map(({ kind }) => kind)).not.toContain('writes-rejected');
-}, 180_000);
+});

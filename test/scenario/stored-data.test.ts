@@ -58,7 +58,7 @@ describe.each([
     unsafe: withoutApprover(failedJob),
     safe: [failedJob, withoutApprover(failedJob).replace('in-memory', 'checkpointed')],
   },
-])('$action under a policy that allows it', { timeout: 120_000 }, ({ action, unsafe, safe }) => {
+])('$action under a policy that allows it', ({ action, unsafe, safe }) => {
   test('does not run where it would harm stored data', () => {
     expect(run(unsafe, action)).toEqual({ acted: false, violations: 0 });
   });

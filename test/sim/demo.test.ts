@@ -32,7 +32,7 @@ describe('a slow database, a crashed broker and a bad deploy', () => {
   let day: ReturnType<typeof shortDay>;
   beforeAll(() => {
     day = shortDay(38, { 'slow-service': 8, 'instance-crash': 25, 'bad-deploy': 30 });
-  }, 120_000);
+  });
 
   test('a dependency that is only milliseconds slower is named, and no worker is added', () => {
     expect(day.scored).toMatchObject({ causesExact: true, mitigated: true, needlessActions: 0, pages: 1 });

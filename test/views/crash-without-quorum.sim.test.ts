@@ -26,13 +26,13 @@ test('a worker that crashes during an outage does not displace the approval that
     await night.playTo(minute);
   }
   expect(night.api.inventory()!.instances.find((one) => one.id === 'worker-5')!.state).toBe('running');
-}, 120_000);
+});
 
 test('a worker with an incident of its own does not ask for the same repair again', async () => {
   const night = await playNight('early-crash-without-quorum', 2.2);
   expect(new Set(situationOf(night.api).causes.map(({ incidentId }) => incidentId)).size).toBe(2);
   expect(approvalsView(night.api.knowledge(), night.nowMs())).toHaveLength(1);
-}, 120_000);
+});
 
 test('a client of the event stream derives the same titles as the daemon', async () => {
   const night = await playNight('crash-without-quorum', 1.2);
@@ -40,7 +40,7 @@ test('a client of the event stream derives the same titles as the daemon', async
   const streamed = parseKnowledge(JSON.stringify(renderForDisplay(JSON.parse(serializeKnowledge(own)))));
   const titles = (knowledge: typeof own) => incidentsView(knowledge, night.nowMs()).map(({ headline }) => headline);
   expect(titles(streamed)).toEqual(titles(own));
-}, 120_000);
+});
 
 test('a lost quorum stays the headline after its incident is accepted', async () => {
   const night = await playNight('crash-without-quorum', 1.2);
@@ -48,4 +48,4 @@ test('a lost quorum stays the headline after its incident is accepted', async ()
   expect(await night.send({ type: 'accept', incidentId, why: 'test' })).toMatchObject({ ok: true });
   const { level, impacts } = situationOf(night.api);
   expect([level, impacts[0]?.kind]).toEqual(['critical', 'writes-rejected']);
-}, 120_000);
+});

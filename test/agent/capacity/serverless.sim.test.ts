@@ -72,7 +72,7 @@ describe('serverless warm-up', () => {
     expect(capacityPlanText(platform.view())).toMatch(/warm at +02:5\d-03:0\d, 08:5\d-09:0\d UTC/);
     expect(capacityPlanText(platform.view())).toMatch(summary);
     expect(reportSheetMarkdown(weeklyReport(platform.agent.knowledge, 'c', platform.nowMs))).toMatch(summary);
-  }, 120_000);
+  });
 
   test('in recommend mode changes nothing, and counts what it would have avoided', () => {
     const platform = trained(policy({ mode: 'recommend' })).until(4, '09:40');

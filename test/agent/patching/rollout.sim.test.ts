@@ -215,27 +215,23 @@ describe('a crash of the agent', () => {
   test.each([
     [undefined, ['node.patch h1 1.1', 'node.patch h2 1.1'], 'succeeded'],
     ['crashes', ['node.patch h1 1.1', 'node.patch h1 1.0'], 'rolled-back'],
-  ] as const)(
-    'after any step changes nothing about the result (defect: %s)',
-    (defect, expected, state) => {
-      const reference = started(fresh(), '1.1', defect);
-      const [fromMs, seconds] = [reference.nowMs, [0]];
-      // Skip steps that record and change nothing: a crash there is the same as one at the step before.
-      for (let written = 0; reference.rollout()!.endedAtMs === null; reference.tick()) {
-        const now = reference.records.length + reference.engine.effects.length;
-        if (now > written) seconds.push((reference.nowMs - fromMs) / 1_000);
-        written = now;
-      }
-      expect(seconds.length).toBeGreaterThan(20);
-      for (const second of seconds) {
-        const agent = started(fresh(), '1.1', defect).run(second).crash().untilEnd();
-        const cordoned = agent.engine.hosts.some((host) => host.cordoned);
-        expect([installs(agent), agent.rollout()!.state, cordoned], `at ${second} s`).toEqual([expected, state, false]);
-        expect([agent.versions(), agent.mostDown], `at ${second} s`).toEqual([reference.versions(), 1]);
-      }
-    },
-    60_000,
-  );
+  ] as const)('after any step changes nothing about the result (defect: %s)', (defect, expected, state) => {
+    const reference = started(fresh(), '1.1', defect);
+    const [fromMs, seconds] = [reference.nowMs, [0]];
+    // Skip steps that record and change nothing: a crash there is the same as one at the step before.
+    for (let written = 0; reference.rollout()!.endedAtMs === null; reference.tick()) {
+      const now = reference.records.length + reference.engine.effects.length;
+      if (now > written) seconds.push((reference.nowMs - fromMs) / 1_000);
+      written = now;
+    }
+    expect(seconds.length).toBeGreaterThan(20);
+    for (const second of seconds) {
+      const agent = started(fresh(), '1.1', defect).run(second).crash().untilEnd();
+      const cordoned = agent.engine.hosts.some((host) => host.cordoned);
+      expect([installs(agent), agent.rollout()!.state, cordoned], `at ${second} s`).toEqual([expected, state, false]);
+      expect([agent.versions(), agent.mostDown], `at ${second} s`).toEqual([reference.versions(), 1]);
+    }
+  });
 });
 
 describe('patch abort', () => {

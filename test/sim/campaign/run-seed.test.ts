@@ -18,12 +18,12 @@ it('a seed violates no invariant, and replays to the same journal', () => {
   expect(first.livenessBroken).toEqual([]);
   expect(first.calls).toBeGreaterThan(0);
   expect(runRandomChaosTest(5, loaded)).toEqual(first);
-}, 120_000);
+});
 
 it('detects the later crash of a worker that kept running while its node was unreachable', () => {
   const without = ['stored-data', 'usurpers', 'meddling', 'strict-policy', 'other-processes', 'F-1', 'F-2', 'F-4'];
   expect(runRandomChaosTest(143, loaded, without).livenessBroken).toEqual([]);
-}, 120_000);
+});
 
 it('a process is fenced once another has written to its journal', () => {
   const file = sharedJournal();
@@ -36,19 +36,15 @@ it('a node loss recorded while the clock was ahead does not absorb a crash after
   const others = ['stored-data', 'stalls', 'pauses', 'meddling', 'objections', 'strict-policy', 'crashes'];
   const without = [...others, 'F-1', 'F-2', 'F-3'];
   expect(runRandomChaosTest(747, loaded, without).livenessBroken).toEqual([]);
-}, 120_000);
+});
 
 it.each([
   ['a call whose answer and read-back were both lost is asked about again', 9_200_025],
   ['a plan whose first calls are still under way keeps the next one waiting', 9_200_076],
   ['an acknowledgement recorded while the clock was ahead does not cause endless pages', 950_046],
-])(
-  '%s',
-  (_, seed) => {
-    expect(runRandomChaosTest(seed, loaded, ['stored-data'])).toMatchObject({ safetyBroken: [], livenessBroken: [] });
-  },
-  120_000,
-);
+])('%s', (_, seed) => {
+  expect(runRandomChaosTest(seed, loaded, ['stored-data'])).toMatchObject({ safetyBroken: [], livenessBroken: [] });
+});
 
 it('detects a lease that is granted to another agent while still held', () => {
   const broken: string[] = [];

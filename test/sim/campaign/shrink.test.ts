@@ -26,4 +26,4 @@ it('a seed with all optional parts removed still runs, and its last crash is det
   const result = runRandomChaosTest(seed, [], cuts);
   expect(result.faults).toBe(1);
   expect([...result.safetyBroken, ...result.livenessBroken]).toEqual([]);
-}, 60_000);
+});

@@ -86,7 +86,7 @@ test('one leader per term, and nothing committed is ever lost, whatever fails', 
     }),
     { numRuns: 40, seed: 20_260_105 },
   );
-}, 60_000);
+});
 
 test('a killed leader is replaced within seconds, and writing goes on', () => {
   const world = worldOf();

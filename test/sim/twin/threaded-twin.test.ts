@@ -23,4 +23,4 @@ test('a process exits by itself after a rehearsal', () => {
   const program = join(import.meta.dirname, 'rehearse-once.ts');
   const ended = spawnSync(process.execPath, [program], { encoding: 'utf8', timeout: 170_000 });
   expect(ended).toMatchObject({ status: 0, stdout: 'rehearsed\n' });
-}, 180_000);
+});

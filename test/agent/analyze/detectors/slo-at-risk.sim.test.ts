@@ -98,21 +98,20 @@ test.each([
     expect(queue.signals().map(({ kind }) => kind)).toContain('slo-at-risk');
     expect(queue.incidents()).toHaveLength(1);
   },
-  60_000,
 );
 
 test("an SLI from a queried server also opens an incident, with that server's trust", () => {
   const queue = afterSteadyDay(below, 'queried');
   queue.pass(3, 9_000);
   expect(queue.incidents()).toMatchObject([{ trust: 'queried', signalIds: [expect.stringContaining('slo-at-risk')] }]);
-}, 60_000);
+});
 
 test('an anomaly far from the objective is shown but opens no incident', () => {
   const queue = afterSteadyDay({ ...below, bound: 600_000 });
   queue.pass(3, 9_000);
   expect(queue.signals().map(({ kind }) => kind)).toContain('unusual');
   expect(queue.incidents()).toEqual([]);
-}, 60_000);
+});
 
 test('a long-term anomaly neither duplicates nor prolongs an incident from the fast detectors', () => {
   const queue = afterSteadyDay(below);
@@ -120,4 +119,4 @@ test('a long-term anomaly neither duplicates nor prolongs an incident from the f
   queue.pass(3);
   expect(queue.signals().map(({ kind }) => kind)).toContain('unusual');
   expect(queue.incidents()).toMatchObject([{ entity: { id: 'worker-1' }, state: 'resolved' }]);
-}, 60_000);
+});
