@@ -21,13 +21,27 @@ const metricMapping = z
     path: ['per'],
   });
 
-const requests = z.strictObject({
-  protocol: z.string().default('http'),
+const counted = {
   counters: z.array(namePattern).default([]),
   durations: z.array(namePattern).default([]),
   unit: z.enum(['s', 'ms']).default('s'),
   failed: z.array(labelMatch).default([]),
+  where: selection.where,
+};
+
+const requests = z.strictObject({
+  protocol: z.string().default('http'),
+  ...counted,
   repeatedBy: labelName.optional(),
+});
+
+/** Of several labels, the first that has a value counts. */
+const namedService = z.strictObject({ name: z.array(labelName).min(1), namespace: z.array(labelName).default([]) });
+
+const calls = z.strictObject({
+  ...counted,
+  callee: namedService,
+  caller: z.union([z.enum(['target', 'unknown']), namedService]).default('target'),
 });
 
 const recognition = z.strictObject({
@@ -75,6 +89,7 @@ export const profileSchema = z
     queues: profileQueues.optional(),
     ignore: z.array(labelMatch).default([]),
     requests: requests.optional(),
+    calls: z.array(calls).default([]),
     metrics: z.array(metricMapping).default([]),
     resources: z.array(profileResource).default([]),
     tests: z.array(profileTest).default([]),
@@ -93,6 +108,7 @@ export interface Profile extends Readonly<z.output<typeof profileSchema>> {
 export type LabelMatch = z.output<typeof labelMatch>;
 export type ProfileMetric = z.output<typeof metricMapping>;
 export type ProfileRequests = z.output<typeof requests>;
+export type ProfileCalls = z.output<typeof calls>;
 
 export function matchesAnyLabel(rules: readonly LabelMatch[], values: Readonly<Record<string, string>>): boolean {
   return rules.some(({ labels, matches }) => labels.some((label) => matches.test(values[label] ?? '')));

@@ -167,6 +167,27 @@ const table = {
     bad: 'rises',
     alone: 'trouble',
   },
+  'dependency.rate': {
+    unit: '{call}/s',
+    type: 'gauge',
+    of: ['workload'],
+    means: 'calls per second to the service in the attribute `callee`',
+    bad: null,
+  },
+  'dependency.duration': {
+    unit: 'ms',
+    type: 'gauge',
+    of: ['workload'],
+    means: 'mean time that it waits for the service in the attribute `callee`',
+    bad: 'rises',
+  },
+  'dependency.failures': {
+    unit: '1',
+    type: 'gauge',
+    of: ['workload'],
+    means: 'share of its calls to the service in the attribute `callee` that failed',
+    bad: 'rises',
+  },
   'slo.errors': {
     unit: '1',
     type: 'gauge',

@@ -1,6 +1,6 @@
 import type { EntityRef } from './entity.ts';
 
-/** `connects-to` is inferred from an address in a workload's configuration; `depends-on` is declared or observed. */
+/** `connects-to` is inferred from an address in a workload's configuration, or from metrics; `depends-on` is declared or traced. */
 export const edgeKinds = [
   'runs-on',
   'depends-on',
@@ -15,7 +15,7 @@ export interface TopologyEdge {
   readonly kind: EdgeKind;
   readonly from: EntityRef;
   readonly to: EntityRef;
-  /** Where a dependency is written down: `configuration`, `compose`, `label`, `settings`, `traces` or an integration. */
+  /** Where a dependency is written down: `configuration`, `compose`, `label`, `settings`, `metrics`, `traces` or an integration. */
   readonly source?: string;
   /** `from` is an exporter, and its metrics describe `to`. */
   readonly exportsMetrics?: true;

@@ -19,6 +19,12 @@ export function withAgentIds(monitor: Monitor, raw: Observation, trust: TrustLev
   if (trust === 'engine' || inventory === null || raw.kind === 'security') return mapped;
   if (mapped.kind === 'resource') return withMeasuredEntity(inventory, mapped);
   const entity = resolveEntity(monitor, raw, trust, mapped.entity);
+  if (mapped.kind === 'metric' && mapped.attributes?.callee !== undefined) {
+    const { callee: name } = mapped.attributes;
+    const id = own?.get(`workload/${name}`) ?? name;
+    const callee = idNamed([inventory], 'workload', id) ?? id;
+    return { ...mapped, entity, attributes: { ...mapped.attributes, callee } };
+  }
   if (mapped.kind !== 'span') return entity === mapped.entity ? mapped : { ...mapped, entity };
   const { calls, place } = mapped;
   return {

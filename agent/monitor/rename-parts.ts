@@ -1,5 +1,6 @@
 import type { Profile } from '../../config/profile.ts';
-import { watchedByExporter } from '../../model/entity-alias.ts';
+import type { EntityRef } from '../../model/entity.ts';
+import { idNamed, watchedByExporter } from '../../model/entity-alias.ts';
 import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { type EntityAliases, findEntityAliases, toAgentIds } from './aliases.ts';
@@ -86,7 +87,11 @@ function joinQueriedSources(monitor: Renamed, aliases: Map<string, EntityAliases
       monitor.aliases.get(source),
     );
     if (ids.size > 0) aliases.set(source, ids);
-    const edges = part.edges?.map((edge) => ({ source, ...edge }));
+    // Metrics also name hosts that are no part of the cluster.
+    const isListed = ({ id }: EntityRef) => idNamed([...engineParts, part], 'workload', id) === id;
+    const edges = part.edges
+      ?.filter((edge) => edge.source !== 'metrics' || (isListed(edge.from) && isListed(edge.to)))
+      .map((edge) => ({ source, ...edge }));
     parts.set(source, { ...snapshot, part: edges ? { ...part, edges } : part });
   }
   const allParts = [...parts.values()].map(({ part }) => part);

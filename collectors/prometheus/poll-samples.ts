@@ -9,7 +9,7 @@ import type { ServiceSamples } from './service-reader.ts';
 import type { PrometheusSnapshot } from './snapshot.ts';
 
 /** The result of polling all metrics once. */
-export interface PrometheusPollResult extends Pick<ServiceSamples, 'conditions'> {
+export interface PrometheusPollResult extends Pick<ServiceSamples, 'conditions' | 'edges'> {
   /** The latest sample, by series key. */
   readonly newest: ReadonlyMap<string, MetricSample>;
   /** For each metric mapping rule that returned samples, the number of Prometheus series behind them. */
@@ -46,13 +46,13 @@ export function createPrometheusSamplePoller(
   return async (snapshot, signal, kinds) => {
     // These samples build on those of the poll before, so a read before an action gets the last ones.
     if (kinds === undefined) services = await reader.services.current(snapshot, signal);
-    const { conditions = [] } = services;
+    const { conditions = [], edges = [] } = services;
     const newest = new Map(services.samples.map((sample) => [sampleSeriesKey(sample), sample]));
     const problems = new Set([...(reader.partialFailures?.() ?? []), ...services.failures].map(formatHttpFailure));
     // Skip the queries if the agent scrapes endpoints itself. The collector then gets new samples from
     // `reader.unreported`.
     if (reader.unreported !== undefined && kinds === undefined)
-      return { newest, conditions, rules: new Map(), problems: [...problems] };
+      return { newest, conditions, edges, rules: new Map(), problems: [...problems] };
     const failed = new Set<string>();
     const activeRules = new Map<MetricMappingRule, number>();
     for (const rule of snapshot.rules.filter(({ of }) => kinds?.has(of) ?? true)) {
@@ -72,7 +72,7 @@ export function createPrometheusSamplePoller(
       if (latest.size > 0) activeRules.set(rule, latest.size * sourceMetricNamesOfRule(rule).length);
       for (const [series, sample] of latest) if (!newest.has(series)) newest.set(series, sample);
     }
-    return { newest, conditions, rules: activeRules, problems: [...problems] };
+    return { newest, conditions, edges, rules: activeRules, problems: [...problems] };
   };
 }
 

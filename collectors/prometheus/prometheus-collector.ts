@@ -50,11 +50,11 @@ export function prometheusCollector(options: PrometheusCollectorOptions): Collec
       const named = new Set(entities.map(entityKey));
       const kinds = new Set(entities.map(({ kind }) => kind));
       const answered = observe(Math.min(factsTimeoutMs, timeoutMs), kinds).then(
-        ({ snapshot, newest, conditions, problems }) => {
+        ({ snapshot, newest, problems, ...measured }) => {
           if (snapshot === null)
             return done({ ok: false, code: 'PROMETHEUS_UNREACHABLE', message: problems.join('; ') });
           const samples = [...newest.values()].filter(({ entity }) => named.has(entityKey(entity)));
-          done({ ok: true, observations: [inventoryOf(snapshot, consumers, clock, conditions), ...samples] });
+          done({ ok: true, observations: [inventoryOf(snapshot, consumers, clock, measured), ...samples] });
         },
       );
       options.past?.track(answered);
@@ -78,14 +78,14 @@ function startPolling(
   const detectRestart = createPrometheusRestartDetector();
   const pollResources = createResourcePoller({ reader: reader.resources, clock, past, signal, emit, report });
   const rounds = startRepeatingTask({ clock, timer, past, intervalMs }, async () => {
-    const { snapshot, newest, rules, conditions, problems } = await observe(pollTimeoutMs);
+    const { snapshot, newest, rules, problems, ...measured } = await observe(pollTimeoutMs);
     if (signal.aborted) return;
     for (const problem of problems) report(problem);
     if (snapshot === null) return;
     const restartProblem = detectRestart(snapshot);
     if (restartProblem !== null) return report(restartProblem);
     // Emit the inventory before the samples, because the agent accepts samples only for entities that it knows.
-    emit([inventoryOf(snapshot, consumers, clock, conditions)]);
+    emit([inventoryOf(snapshot, consumers, clock, measured)]);
     polls += 1;
     // Emit no samples on the first poll. Other integrations must report their inventory first, so that the agent knows
     // which metrics it already gets from them.
@@ -134,9 +134,13 @@ function inventoryOf(
   { part }: PrometheusSnapshot,
   consumers: ExportedConsumers,
   clock: Clock,
-  measured: PrometheusPollResult['conditions'] = [],
+  { conditions = [], edges = [] }: Pick<PrometheusPollResult, 'conditions' | 'edges'>,
 ): Observation {
-  const own = measured.length === 0 ? part : { ...part, conditions: [...(part.conditions ?? []), ...measured] };
+  const found = {
+    ...(conditions.length > 0 && { conditions: [...(part.conditions ?? []), ...conditions] }),
+    ...(edges.length > 0 && { edges: [...(part.edges ?? []), ...edges] }),
+  };
+  const own = conditions.length + edges.length === 0 ? part : { ...part, ...found };
   return {
     kind: 'inventory',
     source: 'prometheus',

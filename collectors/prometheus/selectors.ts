@@ -84,3 +84,7 @@ export function promqlOneOfMatcher(label: string, values: readonly string[]): st
   const escaped = values.map((value) => value.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&'));
   return `${label}=~${JSON.stringify(escaped.join('|'))}`;
 }
+
+/** @param anchored a profile's pattern. PromQL anchors it by itself. */
+export const patternMatcher = (label: string, anchored: RegExp, operator: '=~' | '!~' = '=~'): string =>
+  `${label}${operator}${JSON.stringify(anchored.source.slice('^(?:'.length, -')$'.length))}`;

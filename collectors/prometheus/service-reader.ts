@@ -1,5 +1,6 @@
 import type { Condition } from '../../model/condition.ts';
 import type { MetricSample } from '../../model/observation.ts';
+import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
 import { prometheusSample } from './metric-sample.ts';
 import { QueriedProfileSeries } from './profiles/queried-series.ts';
@@ -13,6 +14,7 @@ import { type PrometheusSource, profilesOf } from './source.ts';
 export interface ServiceSamples {
   readonly samples: readonly MetricSample[];
   readonly conditions?: readonly Condition[];
+  readonly edges?: readonly TopologyEdge[];
   readonly failures: readonly HttpFailure[];
 }
 
@@ -51,6 +53,7 @@ export function createServiceReader(source: PrometheusSource): ServiceReader {
       return {
         samples: [...samples, ...derived.filter(isDerived)],
         conditions: profiled.conditions,
+        edges: profiled.edges,
         failures: [...failures, ...profiled.failures],
       };
     },

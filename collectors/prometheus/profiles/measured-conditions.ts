@@ -40,14 +40,16 @@ async function passedByWorkload(poll: ProfilePoll, { all, by }: ProfileCondition
     byMetric.set(metric, rowsByOwner(poll, await poll.rows(metric)));
   const partOf = ({ labels }: SeriesRow) =>
     by.flatMap((label) => (label in labels ? `${label}=${labels[label]}` : [])).join();
+  // One exporter may watch several servers, each of which is a target of its own.
+  const keyOf = (row: SeriesRow) => `${row.labels.instance} ${partOf(row)}`;
   const [first] = byMetric.values();
-  for (const { owner } of first?.values() ?? []) {
+  for (const { owner, rows } of first?.values() ?? []) {
     const parts = new Map(
-      [...byMetric].map(([metric, owned]) => [metric, Map.groupBy(owned.get(owner.key)?.rows ?? [], partOf)]),
+      [...byMetric].map(([metric, owned]) => [metric, Map.groupBy(owned.get(owner.key)?.rows ?? [], keyOf)]),
     );
-    for (const part of parts.values().next().value?.keys() ?? []) {
+    for (const [key, part] of new Map(rows.map((row) => [keyOf(row), partOf(row)]))) {
       const facts = all.flatMap((threshold) =>
-        factIfPassed(threshold, part, (metric) => parts.get(metric)?.get(part) ?? []),
+        factIfPassed(threshold, part, (metric) => parts.get(metric)?.get(key) ?? []),
       );
       if (facts.length === all.length) passed.set(owner.workloadId, facts);
     }

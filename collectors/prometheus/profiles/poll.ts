@@ -24,6 +24,8 @@ export interface ProfilePoll {
   ownerOf(labels: PrometheusLabels): SeriesOwner | null;
   /** Finds a pod by its name, which is also its host name. */
   podNamed(name: string): SeriesOwner | null;
+  /** The id of the one workload of the source that has this name. */
+  workloadNamed(name: string): string | undefined;
 }
 
 export interface OwnedRows {

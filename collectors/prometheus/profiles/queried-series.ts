@@ -1,7 +1,7 @@
 import type { HttpFailure } from '../../../net/fetch-text.ts';
 import { metricCatalogOf } from '../catalog.ts';
 import { runPromqlInstantQuery } from '../query.ts';
-import { type MetricQuery, promqlOneOfMatcher } from '../selectors.ts';
+import { type MetricQuery, patternMatcher, promqlOneOfMatcher } from '../selectors.ts';
 import type { PrometheusSeries } from '../series.ts';
 import type { LabeledPoint } from '../series-snapshot.ts';
 import type { PrometheusSource } from '../source.ts';
@@ -28,6 +28,8 @@ interface Presence {
   readonly targets: ReadonlySet<string>;
   /** For each series, the last time at which it did not exist; 0 if unknown. */
   readonly absentAtMs: ReadonlyMap<string, number>;
+  /** For each series, the first poll of those in a row at which it existed. */
+  readonly seenFromMs: ReadonlyMap<string, number>;
 }
 
 const keyOf = ({ labels }: Pick<SeriesRow, 'labels'>) => JSON.stringify(labels);
@@ -36,6 +38,8 @@ const keyOf = ({ labels }: Pick<SeriesRow, 'labels'>) => JSON.stringify(labels);
 export class QueriedProfileSeries {
   readonly #source: PrometheusSource;
   readonly #windowMsByJob = new Map<string, number>();
+  /** Jobs whose samples arrive late, as through a remote write: a series existed for a whole window without a rate. */
+  readonly #lateJobs = new Set<string>();
   readonly #presence = new Map<string, Presence>();
   /** Metrics that have never had a series. They are tried again when the server's names are listed again. */
   readonly #unused = new Set<string>();
@@ -82,6 +86,8 @@ export class QueriedProfileSeries {
     const rows = new Map(rates.map((row) => [keyOf(row), row]));
     for (const total of current) {
       const [key, overMs] = [keyOf(total), this.#windowMsOf(total.labels.job)];
+      const seenForMs = poll.atMs - (presence.seenFromMs.get(key) ?? 0);
+      if (!rows.has(key) && seenForMs > overMs) this.#lateJobs.add(total.labels.job ?? '');
       const row = rows.get(key) ?? { labels: total.labels, value: Number.NaN, overMs };
       const ageMs = poll.atMs - (presence.absentAtMs.get(key) ?? 0);
       rows.set(key, ageMs < 1.5 * overMs ? { ...row, fromZero: (1_000 * total.value) / Math.max(ageMs, overMs) } : row);
@@ -102,7 +108,8 @@ export class QueriedProfileSeries {
   }
 
   #windowMsOf(job = ''): number {
-    return this.#windowMsByJob.get(job) ?? longWindowMs;
+    const windowMs = this.#windowMsByJob.get(job) ?? longWindowMs;
+    return this.#lateJobs.has(job) ? Math.max(windowMs, longWindowMs) : windowMs;
   }
 
   async #measureIntervals({ run }: Poll): Promise<void> {
@@ -128,6 +135,7 @@ function nextPresence(before: Presence | undefined, rows: readonly SeriesRow[], 
     jobs: [...new Set(rows.map(({ labels }) => labels.job ?? ''))],
     targets: new Set(rows.map(exporterKey)),
     absentAtMs: new Map(rows.map((row) => [keyOf(row), absentAtMs(row)])),
+    seenFromMs: new Map(rows.map(keyOf).map((key) => [key, before?.seenFromMs.get(key) ?? atMs])),
   };
 }
 
@@ -136,17 +144,18 @@ const exporterKey = ({ labels }: SeriesRow) => `${scrapeTargetKey(labels)} ${lab
 /** @param overMs the window of the rate, or 0 for current values */
 async function queryRows(
   { run, replicaLabels }: Poll,
-  { metric, type, by, ignore }: SeriesRead,
+  { metric, type, by, ignore, where }: SeriesRead,
   overMs: number,
   jobMatchers: readonly string[] = [],
 ): Promise<SeriesRow[] | null> {
-  const ignored = ignore.flatMap(({ labels, matches }) =>
-    labels.map((label) => `${label}!~${JSON.stringify(matches.source.slice('^(?:'.length, -')$'.length))}`),
-  );
+  const selecting = [
+    ...ignore.flatMap(({ labels, matches }) => labels.map((label) => patternMatcher(label, matches, '!~'))),
+    ...Object.entries(where).map(([label, pattern]) => patternMatcher(label, pattern)),
+  ];
   const series = await run({
     metric,
     // A summary has the same name as a native histogram.
-    matchers: [...(type === 'native' ? ['quantile=""'] : []), ...ignored, ...jobMatchers],
+    matchers: [...(type === 'native' ? ['quantile=""'] : []), ...selecting, ...jobMatchers],
     expression: `sum by (${[...new Set([...by, ...replicaLabels])]}) (${overMs === 0 ? '$' : `rate($[${overMs / 1_000}s])`})`,
   });
   if (series === null) return null;

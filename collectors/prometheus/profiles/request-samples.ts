@@ -4,10 +4,10 @@ import { sum } from '../../../model/statistics.ts';
 import { prometheusSample } from '../metric-sample.ts';
 import { type Durations, durationsOf, latencyQuantiles, meanDurationMs } from './latencies.ts';
 import { type OwnedRows, type ProfilePoll, rowsByOwner, type SeriesOwner } from './poll.ts';
-import { hasValue, type SeriesRow, totalOf } from './series-reads.ts';
+import { hasValue, type SeriesRead, type SeriesRow, selected, totalOf } from './series-reads.ts';
 
 /** With fewer requests in the window, latencies are too noisy. */
-const requestsMin = 20;
+export const requestsMin = 20;
 /** Limits the queries on a server where every program has its own metric prefix. */
 export const requestMetricsMax = 60;
 
@@ -22,19 +22,28 @@ export type CountedRequests = RequestMetric & OwnedRows;
 
 /** The source's metrics that count or time requests, best first. */
 export function requestMetricsOf({ profiles, reads }: ProfilePoll, key: 'counters' | 'durations'): RequestMetric[] {
-  const found = profiles.flatMap((profile) => {
+  return profiles.flatMap((profile) => {
     const { requests } = profile;
     if (requests === undefined) return [];
     const own = reads.filter((read) => read.profile === profile);
-    return requests[key].flatMap((pattern) =>
-      own.flatMap(({ metric, type }) => {
-        const counter = type === 'native' ? `${metric}_count` : metric;
-        const name = key === 'counters' ? counter : /^(.+)_count$/.exec(counter)?.[1];
-        return name !== undefined && pattern.test(name) ? { metric, requests } : [];
-      }),
-    );
+    return metricsMatching(own, requests, key).map((metric) => ({ metric, requests }));
   });
-  return [...new Map(found.map((entry) => [entry.metric, entry])).values()];
+}
+
+/** The counters, the `_count` of classic histograms, and the native histograms that a profile names, best first. */
+export function metricsMatching(
+  reads: readonly SeriesRead[],
+  patterns: Pick<ProfileRequests, 'counters' | 'durations'>,
+  key: 'counters' | 'durations',
+): string[] {
+  const found = patterns[key].flatMap((pattern) =>
+    reads.flatMap(({ metric, type }) => {
+      const counter = type === 'native' ? `${metric}_count` : metric;
+      const name = key === 'counters' ? counter : /^(.+)_count$/.exec(counter)?.[1];
+      return name !== undefined && pattern.test(name) ? metric : [];
+    }),
+  );
+  return [...new Set(found)];
 }
 
 const hasStatus = ({ requests, rows }: CountedRequests) =>
@@ -44,7 +53,7 @@ const hasStatus = ({ requests, rows }: CountedRequests) =>
 export async function chooseRequests(poll: ProfilePoll, key: 'counters' | 'durations'): Promise<CountedRequests[]> {
   const chosen = new Map<string, CountedRequests>();
   for (const { metric, requests } of requestMetricsOf(poll, key).slice(0, requestMetricsMax)) {
-    for (const { owner, rows } of rowsByOwner(poll, await poll.rows(metric)).values()) {
+    for (const { owner, rows } of rowsByOwner(poll, selected(await poll.rows(metric), requests)).values()) {
       const repeats = [...Map.groupBy(rows, (row) => repeatOf(requests, row)).values()];
       const [busiest = []] = repeats.sort((a, b) => totalOf(b) - totalOf(a));
       const candidate = { metric, requests, owner, rows: busiest };
@@ -99,7 +108,7 @@ export async function latencySamples(poll: ProfilePoll): Promise<MetricSample[]>
   });
 }
 
-export const unitMsOf = (histogram: string, { unit }: ProfileRequests): number =>
+export const unitMsOf = (histogram: string, { unit }: Pick<ProfileRequests, 'unit'>): number =>
   unit === 'ms' || /_(milliseconds|ms)$/.test(histogram) ? 1 : 1_000;
 
 async function readDurations(poll: ProfilePoll, chosen: readonly CountedRequests[], isSparse: boolean) {
@@ -112,7 +121,9 @@ async function readDurations(poll: ProfilePoll, chosen: readonly CountedRequests
     const [sums, buckets] = await Promise.all([classic('sum'), classic('bucket')]);
     for (const { owner, requests, rows } of processes) {
       const own = (byOwner: ReadonlyMap<string, OwnedRows>) =>
-        byOwner.get(owner.key)?.rows.filter((row) => repeatOf(requests, row) === repeatOf(requests, rows[0])) ?? [];
+        selected(byOwner.get(owner.key)?.rows ?? [], requests).filter(
+          (row) => repeatOf(requests, row) === repeatOf(requests, rows[0]),
+        );
       const toMs = unitMsOf(name, requests);
       found.push({ owner, ...durationsOf({ counts: own(counts), sums: own(sums), buckets: own(buckets) }, toMs) });
     }

@@ -1,12 +1,14 @@
 import type { Profile } from '../../../config/profile.ts';
 import type { Condition } from '../../../model/condition.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { idNamed } from '../../../model/entity-alias.ts';
 import { memoizeWeak } from '../../../model/memoize.ts';
 import { t } from '../../../model/messages/language.ts';
 import { wellKnownMetrics } from '../../../model/metrics.ts';
 import type { MetricSample } from '../../../model/observation.ts';
 import { sum } from '../../../model/statistics.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
+import type { TopologyEdge } from '../../../model/topology-edge.ts';
 import type { HttpFailure } from '../../../net/fetch-text.ts';
 import { prometheusSample } from '../metric-sample.ts';
 import type { DeclaredQueue } from '../queues/declared-queue.ts';
@@ -14,6 +16,8 @@ import type { PrometheusLabels } from '../series.ts';
 import { podIdOf, scrapeTargetEntityOf } from '../series-entities.ts';
 import type { PrometheusSnapshot } from '../snapshot.ts';
 import { scrapeTargetKey } from '../targets.ts';
+import { CallGraph, withCallersView } from './call-graph.ts';
+import { readCalls } from './measured-calls.ts';
 import { measuredConditions } from './measured-conditions.ts';
 import type { ProfilePoll, SeriesOwner } from './poll.ts';
 import {
@@ -24,7 +28,13 @@ import {
   requestMetricsMax,
   requestMetricsOf,
 } from './request-samples.ts';
-import { type ProfileSeries, type SeriesRead, type SeriesRow, seriesReadsOf } from './series-reads.ts';
+import {
+  type ProfileSeries,
+  type SeriesRead,
+  type SeriesRow,
+  seriesReadsOf,
+  withoutTargetLabels,
+} from './series-reads.ts';
 import { TargetHealth } from './target-health.ts';
 import { readWork, type WorkReading } from './work-readings.ts';
 
@@ -34,6 +44,7 @@ const departedMs = 3 * minuteMs;
 export interface ProfileSamples {
   readonly samples: readonly MetricSample[];
   readonly conditions: readonly Condition[];
+  readonly edges: readonly TopologyEdge[];
   readonly work: readonly WorkReading[];
   readonly failures: readonly HttpFailure[];
 }
@@ -51,6 +62,7 @@ export class ProfileSampler {
   readonly #serving = new Map<string, { jobs: Set<string | undefined>; reads: SeriesRead[]; atMs: number }>();
   readonly #counters = new Map<string, { total: number; atMs: number }>();
   readonly #health = new TargetHealth();
+  readonly #graph = new CallGraph();
 
   constructor(profiles: readonly Profile[], queues: readonly DeclaredQueue[] = []) {
     this.#profiles = profiles;
@@ -58,29 +70,40 @@ export class ProfileSampler {
   }
 
   async sample(series: ProfileSeries, snapshot: PrometheusSnapshot): Promise<ProfileSamples> {
-    if (series.scrapes.length === 0) return { samples: [], conditions: [], work: [], failures: [] };
+    if (series.scrapes.length === 0) return { samples: [], conditions: [], edges: [], work: [], failures: [] };
     forgetBefore(this.#targets, series.atMs - departedMs);
     for (const kept of [this.#serving, this.#counters]) forgetBefore(kept, series.atMs - hourMs);
     const poll = this.pollOf(series, snapshot);
     const counted = await chooseRequests(poll, 'counters');
-    const calls = [...this.#callSamples(poll, series, counted), ...(await this.#health.sample(poll, series, counted))];
+    const served = this.#callSamples(poll, series, counted);
+    const calls = await readCalls(poll);
+    const requests = [
+      ...withCallersView(served, calls, this.#serving.keys(), poll),
+      ...this.#graph.observe(calls, poll.atMs),
+      ...(await this.#health.sample(poll, series, counted)),
+    ];
     const latencies = (await latencySamples(poll)).filter(
       ({ name, entity }) => name !== 'call.duration' || this.#serving.has(entity.id),
     );
     const work = await readWork(poll, this.#queues);
-    const samples = [...calls, ...latencies, ...this.#workSamples(work, poll.atMs)];
-    return { samples, work, conditions: await measuredConditions(poll), failures: unreadMetrics(poll) };
+    const samples = [...requests, ...latencies, ...this.#workSamples(work, poll.atMs)];
+    const conditions = await measuredConditions(poll);
+    return { samples, work, conditions, edges: this.#graph.edges, failures: unreadMetrics(poll) };
   }
 
   pollOf(series: ProfileSeries, snapshot: PrometheusSnapshot): ProfilePoll {
     const readOf = seriesReadsOf(this.#profiles);
-    const reads = series.names.flatMap((name) => readOf(name) ?? []);
+    const reads = withoutTargetLabels(
+      series.names.flatMap((name) => readOf(name) ?? []),
+      series.scrapes,
+    );
     return {
       atMs: series.atMs,
       profiles: this.#profiles,
       reads,
       ...cachedRows(series, reads),
       ownerOf: this.#ownerFinder(series, snapshot),
+      workloadNamed: (name) => idNamed([snapshot.part], 'workload', name),
       podNamed(name) {
         const [pod, other] = podsByName(snapshot).get(name) ?? [];
         return pod && !other ? { workloadId: pod.workloadId, instanceId: pod.id, key: pod.id } : null;

@@ -1,4 +1,4 @@
-import type { LabelMatch, Profile, ProfileMetric } from '../../../config/profile.ts';
+import type { LabelMatch, Profile, ProfileCalls, ProfileMetric, ProfileRequests } from '../../../config/profile.ts';
 import { memoizeWeak } from '../../../model/memoize.ts';
 import { wellKnownMetrics } from '../../../model/metrics.ts';
 import type { NativeHistogram, PrometheusLabels } from '../series.ts';
@@ -13,6 +13,8 @@ export interface SeriesRead {
   /** The labels to keep. Series that differ only in others are summed. */
   readonly by: readonly string[];
   readonly ignore: readonly LabelMatch[];
+  /** What all its uses select, so that a server can leave out the rest. */
+  readonly where: ProfileMetric['where'];
 }
 
 export interface SeriesRow {
@@ -56,30 +58,60 @@ export const seriesReadsOf = memoizeWeak((profiles: readonly Profile[]) => {
   };
 });
 
-type Use = Pick<SeriesRead, 'type' | 'by'>;
+/**
+ * Keeps `ignore` from leaving out a whole target. The Prometheus Operator labels each with its port's name as
+ * `endpoint`, which may well be `health`.
+ */
+export function withoutTargetLabels(reads: readonly SeriesRead[], scrapes: readonly LabeledPoint[]): SeriesRead[] {
+  const narrowed = memoizeWeak((ignore: SeriesRead['ignore']) =>
+    ignore.map(({ labels, matches }) => {
+      const isOfTarget = (label: string) =>
+        !targetLabels.includes(label) &&
+        scrapes.some(({ labels: own }) => label in own && matches.test(own[label] ?? ''));
+      return { labels: labels.filter((label) => !isOfTarget(label)), matches };
+    }),
+  );
+  return reads.map((read) => ({ ...read, ignore: narrowed(read.ignore) }));
+}
+
+type Use = Pick<SeriesRead, 'type' | 'by'> & Partial<Pick<SeriesRead, 'where'>>;
 
 function readIn(profile: Profile, metric: string): SeriesRead | null {
   const { up, workerLabel = [], queueLabel = [], ignore } = profile;
   const uses = [
     ...requestUses(profile, metric),
+    ...profile.calls.flatMap((calls) => callUses(calls, metric)),
     ...profile.metrics.flatMap((mapping) => mappingUses(mapping, metric)),
     ...conditionUses(profile, metric),
   ];
   const type = metric === up ? 'gauge' : uses[0]?.type;
   if (type === undefined) return null;
-  const by = new Set([targetLabels, workerLabel, queueLabel, ...uses.map((use) => use.by)].flat());
-  return { metric, profile, type, by: [...by], ignore };
+  const used = uses.flatMap(({ by, where = {} }) => [...by, ...Object.keys(where)]);
+  const by = new Set([targetLabels, workerLabel, queueLabel, used].flat());
+  return { metric, profile, type, by: [...by], ignore, where: (uses.length === 1 && uses[0]?.where) || {} };
 }
 
 function requestUses({ requests }: Profile, metric: string): Use[] {
   if (requests === undefined) return [];
-  const repeated = [requests.repeatedBy ?? []].flat();
-  const status = [...repeated, ...requests.failed.flatMap(({ labels }) => labels)];
+  return countingUses(requests, [requests.repeatedBy ?? []].flat(), metric);
+}
+
+/** Calls need only a mean. Their buckets would be a series for each pair of services. */
+function callUses(calls: ProfileCalls, metric: string): Use[] {
+  const ends = [calls.callee, calls.caller].flatMap((end) =>
+    typeof end === 'string' ? [] : [end.name, end.namespace],
+  );
+  return metric.endsWith('_bucket') ? [] : countingUses(calls, ends.flat(), metric);
+}
+
+function countingUses(counted: ProfileRequests | ProfileCalls, kept: readonly string[], metric: string): Use[] {
+  const { counters, durations, failed, where } = counted;
+  const status = [...kept, ...failed.flatMap(({ labels }) => labels)];
   const [, histogram = metric, part] = /^(.+)_(count|sum|bucket)$/.exec(metric) ?? [];
-  if (!requests.durations.some((pattern) => pattern.test(histogram)))
-    return requests.counters.some((pattern) => pattern.test(metric)) ? [{ type: 'counter', by: status }] : [];
-  if (part === undefined) return [{ type: 'native', by: status }];
-  return [{ type: 'counter', by: part === 'count' ? status : [...repeated, 'le'] }];
+  if (!durations.some((pattern) => pattern.test(histogram)))
+    return counters.some((pattern) => pattern.test(metric)) ? [{ type: 'counter', by: status, where }] : [];
+  if (part === undefined) return [{ type: 'native', by: status, where }];
+  return [{ type: 'counter', by: part === 'count' ? status : [...kept, 'le'], where }];
 }
 
 function mappingUses(mapping: ProfileMetric, metric: string): Use[] {

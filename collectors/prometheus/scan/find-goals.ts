@@ -3,7 +3,8 @@ import type { SurveyedGoal } from '../../../model/metric-survey.ts';
 import { durationsOf, latencyQuantiles } from '../profiles/latencies.ts';
 import { rowsByOwner } from '../profiles/poll.ts';
 import { chooseRequests, unitMsOf } from '../profiles/request-samples.ts';
-import { patternMatcher, selectRequests, workloadMatchers, writtenRate } from './find-requests.ts';
+import { patternMatcher } from '../selectors.ts';
+import { selectRequests, workloadMatchers, writtenRate } from './find-requests.ts';
 import { equalsMatcher, type SurveyReader, writtenSelector } from './survey-reader.ts';
 
 /** One look sees no busy hour, so the bound leaves room above the present p99. */

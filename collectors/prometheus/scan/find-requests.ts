@@ -4,20 +4,22 @@ import { minuteMs } from '../../../model/time.ts';
 import type { OwnedRows } from '../profiles/poll.ts';
 import { type CountedRequests, chooseRequests } from '../profiles/request-samples.ts';
 import { type SeriesRow, totalOf } from '../profiles/series-reads.ts';
-import { promqlOneOfMatcher } from '../selectors.ts';
+import { patternMatcher, promqlOneOfMatcher } from '../selectors.ts';
 import { equalsMatcher, labelSetsOf, type SurveyReader, writtenSelector } from './survey-reader.ts';
 
 /** For each workload that counts its requests by status, the queries of an availability SLO. */
 export async function findRequests(reader: SurveyReader): Promise<SurveyedRequests[]> {
-  const counted = (await chooseRequests(reader.poll, 'counters')).filter((process) => failedMatcherOf(process));
+  const counted = (await chooseRequests(reader.poll, 'counters')).filter(
+    (process) => failedMatchersOf(process).length > 0,
+  );
   const found: SurveyedRequests[] = [];
   for (const { workload, busiest, rows, rateOf } of await selectRequests(reader, counted)) {
     const { metric, requests } = busiest;
-    const rate = (...more: string[]) =>
-      rows.some(({ histogram }) => histogram) ? `histogram_count(${rateOf(metric, more)})` : rateOf(metric, more);
+    const rate = (anyOf?: string[]) =>
+      rows.some(({ histogram }) => histogram) ? `histogram_count(${rateOf(metric, anyOf)})` : rateOf(metric, anyOf);
     found.push({
       workload,
-      errors: rate(failedMatcherOf(busiest) ?? ''),
+      errors: rate(failedMatchersOf(busiest)),
       total: rate(),
       perS: totalOf(rows),
       failedPerS: totalOf(rows.filter(({ labels }) => matchesAnyLabel(requests.failed, labels))),
@@ -37,30 +39,45 @@ export async function selectRequests(reader: SurveyReader, counted: readonly Cou
     const rows = own.flatMap((process) => process.rows);
     const all = counted.filter((other) => other.metric === metric);
     const selecting = workloadMatchers(workload, rows, all, requests.repeatedBy);
-    const matchers = [...selecting, ...(await probeExclusions(reader, metric, selecting))];
-    const rateOf = (name: string, more: readonly string[] = []) =>
-      writtenRate(writtenSelector(reader, name, [...matchers, ...more]), rows);
+    const matchers = [
+      ...selecting,
+      ...Object.keys(requests.where).flatMap((label) => valuesMatcher(label, rows)),
+      ...(await probeExclusions(reader, metric, selecting)),
+    ];
+    /** @param anyOf further matchers, of which a series needs one */
+    const rateOf = (name: string, anyOf: readonly string[] = []) => {
+      const alternatives = anyOf.length === 0 ? [matchers] : anyOf.map((matcher) => [...matchers, matcher]);
+      return writtenRate(
+        alternatives.map((own) => writtenSelector(reader, name, own)),
+        rows,
+      );
+    };
     selections.push({ workload, busiest, rows, rateOf });
   }
   return selections;
 }
 
-export function writtenRate(selector: string, rows: readonly SeriesRow[]): string {
-  return `sum(rate(${selector}[${Math.max(1, Math.ceil((rows[0]?.overMs ?? 0) / minuteMs))}m]))`;
+/** A series that several selectors match counts once. */
+export function writtenRate(selectors: string | readonly string[], rows: readonly SeriesRow[]): string {
+  const minutes = Math.max(1, Math.ceil((rows[0]?.overMs ?? 0) / minuteMs));
+  const rates = [selectors].flat().map((selector) => `rate(${selector}[${minutes}m])`);
+  return `sum(${rates.join(' or ')})`;
 }
 
-export const patternMatcher = (label: string, anchored: RegExp): string =>
-  `${label}=~${JSON.stringify(anchored.source.slice('^(?:'.length, -')$'.length))}`;
-
-function failedMatcherOf({ requests, rows }: CountedRequests): string | undefined {
+function failedMatchersOf({ requests, rows }: CountedRequests): string[] {
   return requests.failed.flatMap(({ labels, matches }) =>
     labels.filter((label) => rows.some((row) => label in row.labels)).map((label) => patternMatcher(label, matches)),
-  )[0];
+  );
 }
 
 const valuesOf = (rows: readonly Pick<SeriesRow, 'labels'>[], label: string): string[] => [
   ...new Set(rows.flatMap(({ labels }) => labels[label] ?? [])),
 ];
+
+function valuesMatcher(label: string, rows: readonly SeriesRow[]): string[] {
+  const values = valuesOf(rows, label);
+  return values.length > 1 ? [promqlOneOfMatcher(label, values)] : values.map((value) => equalsMatcher(label, value));
+}
 
 /** Selects a workload's series, those of its future replicas included. */
 export function workloadMatchers(
@@ -70,11 +87,9 @@ export function workloadMatchers(
   repeatedBy?: string,
 ): string[] {
   const labels = ['job', 'exported_job', 'namespace', repeatedBy ?? []].flat();
-  const matchers = labels.flatMap((label) => {
-    const values = valuesOf(rows, label);
-    return values.length > 1 ? promqlOneOfMatcher(label, values) : values.map((value) => equalsMatcher(label, value));
-  });
-  if (valuesOf(rows, 'pod').length === 0) return matchers;
+  const matchers = labels.flatMap((label) => valuesMatcher(label, rows));
+  // Behind a collector or a Pushgateway, `pod` is the collector's.
+  if (valuesOf(rows, 'pod').length === 0 || valuesOf(rows, 'exported_job').length > 0) return matchers;
   // One job often scrapes all pods, and `api-.+` would also select the pods of `api-admin`.
   const podsOf = (id: string) => JSON.stringify(`${id.replace(/^.*\//, '')}-.+`);
   const longer = new Set(others.map((other) => other.owner.workloadId).filter((id) => id.startsWith(`${workloadId}-`)));

@@ -79,6 +79,9 @@ export const profileTexts = {
   '* lacks code that it needs': '*에 필요한 코드가 없음',
   'Roll back the release, and build it again with matching dependencies.':
     '릴리스를 롤백하고 맞는 의존성으로 다시 빌드하세요.',
+  'A probe that * runs fails': '*이(가) 실행하는 프로브가 실패함',
+  'Check the probed address, which the evidence names. The exporter only reports it.':
+    '근거에 표시된 프로브 대상 주소를 확인하세요. 익스포터는 결과를 보고할 뿐입니다.',
   'Sessions of * wait for a lock': '*의 세션이 잠금을 기다림',
   'Find the blocking session in sys.innodb_lock_waits or SHOW PROCESSLIST, and KILL it. That rolls back its transaction. More clients would only wait too.':
     'sys.innodb_lock_waits나 SHOW PROCESSLIST에서 막고 있는 세션을 찾아 KILL하세요. 그 트랜잭션은 롤백됩니다. 클라이언트를 늘려도 함께 기다릴 뿐입니다.',

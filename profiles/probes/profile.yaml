@@ -1,0 +1,10 @@
+version: 1
+description: the blackbox exporter
+conditions:
+  - id: probe-failing
+    title: 'A probe that * runs fails'
+    metrics:
+      - { all: [{ from: probe_success, below: 1 }], by: [instance] }
+    lasts: 1m
+    futile: [restart, memory, rollback]
+    next: Check the probed address, which the evidence names. The exporter only reports it.
