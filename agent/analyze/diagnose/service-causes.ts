@@ -4,9 +4,10 @@ import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isService } from '../services/readings.ts';
-import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
+import { callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import { isServiceSymptom, isTaskQueueBehind, rolloutSeenWithinMs, rolloutsOf } from '../services/symptoms.ts';
 import { isUnreachedByExporter } from '../services/unanswered.ts';
+import { awaitedDependency, calleeStates, isMeasured } from './awaited-dependency.ts';
 import { whyRollbackCannotHelp } from './engine-causes.ts';
 import {
   type DiagnosisContext,
@@ -26,8 +27,6 @@ import {
 /** Rates are averages, so they show the whole of a change only after this long. */
 const settlesMs = 75_000;
 const saturatedCpuRatio = 0.85;
-/** A caller may call several times for each request, so this share of its added latency is enough to explain it. */
-const explainedLatencyRatio = 0.1;
 
 /**
  * Explains the symptoms of services and task queues by five questions: does the service wait for a dependency, did it
@@ -76,7 +75,6 @@ export function causesOfWaiting(context: DiagnosisContext, signal: Signal): Hypo
 
 const isAbnormal = ({ isDown, impairment, hasLostTraffic }: ServiceState) =>
   isDown || impairment !== null || hasLostTraffic;
-const isMeasured = ({ now }: ServiceState) => [now.durationMs, now.tailMs, now.blocked].some(Number.isFinite);
 
 function blame(kind: CauseKind, { id, impairment }: ServiceState, weight: number): HypothesisBuilder {
   const cause = new HypothesisBuilder(kind, workloadRef(id));
@@ -108,17 +106,13 @@ function explain(context: DiagnosisContext, service: ServiceState, visited: Set<
   const overload = overloadOf(context, service);
   if (overload.length > 0 || impairment === null) return overload;
   if (impairment.kind !== 'blocked' && !hasSettled(context, service)) return [];
-  const isWaiting =
-    taskQueuesOf(context.topology, id).length > 0 &&
-    impairment.kind !== 'blocked' &&
-    !(now.cpuRatio >= saturatedCpuRatio);
+  const isAtCpuLimit = now.cpuRatio >= saturatedCpuRatio;
+  const isWaiting = taskQueuesOf(context.topology, id).length > 0 && impairment.kind !== 'blocked' && !isAtCpuLimit;
   const kind = impairment.kind === 'failing' ? 'failing-service' : isWaiting ? 'slow-sink' : 'slow-service';
-  const itself = blame(kind, service, 2).missing(true, statement('see-inside-service', { service: id }));
+  const itself = blame(kind, service, 2)
+    .fact(isAtCpuLimit, 1, statement('cpu-saturated', { ratio: now.cpuRatio }))
+    .missing(!isAtCpuLimit, statement('see-inside-service', { service: id }));
   return [withUnmeasuredCallees(context, service, itself)];
-}
-
-function calleeStates(context: DiagnosisContext, caller: ServiceState): ServiceState[] {
-  return calleesOf(context.topology, caller.id).map((id) => serviceStateOf(context, id, caller.onsetMs, caller));
 }
 
 function withUnmeasuredCallees(context: DiagnosisContext, service: ServiceState, cause: HypothesisBuilder) {
@@ -163,36 +157,6 @@ function isAftermath(context: DiagnosisContext, service: ServiceState): boolean 
 /** An overloaded service still answers about as many requests as it used to. */
 const servesUsualLoad = ({ now, usual }: ServiceState) =>
   now.donePerS * (1 - (now.failedRatio || 0)) >= usual.donePerS / 2;
-
-/** The dependency that best explains a service's trouble. One without metrics is looked through. */
-function awaitedDependency(
-  context: DiagnosisContext,
-  service: ServiceState,
-  visited: ReadonlySet<string>,
-  hasRegressed: boolean,
-): ServiceState | undefined {
-  const reached = new Map([[service.id, service]]);
-  for (const state of reached.values()) {
-    if (state !== service && (isMeasured(state) || state.isDown)) continue;
-    for (const callee of calleeStates(context, state))
-      if (!reached.has(callee.id) && !visited.has(callee.id)) reached.set(callee.id, callee);
-  }
-  reached.delete(service.id);
-  const addedMs = ({ now, usual }: ServiceState) => now.durationMs - usual.durationMs;
-  const rankOf = (callee: ServiceState): number => {
-    const kind = callee.impairment?.kind;
-    if (callee.isDown) return 4;
-    // A service that receives nothing is explained only by what stops it from finishing anything.
-    if (kind === 'unresponsive' || kind === 'blocked' || kind === 'stalled') return 3;
-    if (service.impairment === null) return 0;
-    // A broken release makes its own calls fail, or stop.
-    if (hasRegressed && service.impairment.kind === 'failing' && !(kind && regressingRolloutOf(context, callee)))
-      return 0;
-    if (kind === 'slow') return addedMs(callee) < explainedLatencyRatio * addedMs(service) ? 0 : 2;
-    return kind === 'failing' ? 2 : Number(callee.hasLostTraffic);
-  };
-  return [...reached.values()].filter(rankOf).sort((a, b) => rankOf(b) - rankOf(a))[0];
-}
 
 function changeOf(context: DiagnosisContext, service: ServiceState): HypothesisBuilder[] {
   const { id, impairment, isBehind, hasLostTraffic } = service;

@@ -3,8 +3,9 @@ import type { ClusterEvent } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { type Vitals, vitalsAt, vitalsBefore } from '../services/readings.ts';
-import { servicesBehind, taskQueuesOf } from '../services/service-graph.ts';
+import { addedMs, type Calls, callsBetween } from '../services/calls.ts';
+import { type ServiceScope, type Vitals, vitalsAt, vitalsBefore } from '../services/readings.ts';
+import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import {
   failingAbove,
   isServiceSymptom,
@@ -13,7 +14,7 @@ import {
   rolloutsOf,
 } from '../services/symptoms.ts';
 import { isUnreachedByExporter } from '../services/unanswered.ts';
-import type { DiagnosisContext } from './hypothesis.ts';
+import { type DiagnosisContext, findRaisedSignal } from './hypothesis.ts';
 
 /** A service now, compared with the time before an incident's symptoms began. */
 export interface ServiceState {
@@ -21,6 +22,8 @@ export interface ServiceState {
   readonly onsetMs: number;
   readonly now: Vitals;
   readonly usual: Vitals;
+  /** What is usual is taken from before this time. */
+  readonly usualUntilMs: number;
   /** Tasks wait for it. */
   readonly isBehind: boolean;
   readonly hasLostTraffic: boolean;
@@ -67,16 +70,16 @@ export function serviceStateOf(
 ): ServiceState {
   const { topology, all, incident, nowMs } = context;
   const onsetMs = firstSymptomOf(context, id)?.sinceMs ?? sinceMs;
-  const [now, usual] = [
-    vitalsAt(context, id),
-    vitalsBefore(context, id, Math.min(onsetMs, incident.openedAtMs) - leadMs),
-  ];
+  const usualUntilMs = Math.min(onsetMs, incident.openedAtMs) - leadMs;
+  const [now, usual] = [vitalsAt(context, id), vitalsBefore(context, id, usualUntilMs)];
   const atOnset = vitalsAt(context, id, Math.min(nowMs, onsetMs + minuteMs));
   const isBehind = taskQueuesOf(topology, id).some(
     (queue) =>
       all.some((signal) => signal.entity.id === queue.id && isServiceSymptom(context, signal)) &&
       isTaskQueueBehind(context, queue, 1),
   );
+  // A share of errors that is small for a moment is a symptom once it has lasted.
+  const hasLastingErrors = findRaisedSignal(context, workloadRef(id), 'level-high', 'call.failures')?.harm === true;
   const members = topology.instancesOfWorkload.get(id) ?? [];
   const isWanted = (topology.workloads.get(id)?.desired ?? 0) > 0;
   return {
@@ -84,6 +87,7 @@ export function serviceStateOf(
     onsetMs,
     now,
     usual,
+    usualUntilMs,
     isBehind,
     hasLostTraffic: all.some(({ kind, entity }) => kind === 'traffic-lost' && entity.id === id),
     hasSurge: (isBehind ? [now] : [now, atOnset]).every(({ demandPerS }) =>
@@ -95,8 +99,44 @@ export function serviceStateOf(
     impairment:
       members.some(isInstanceReady) && isUnreachedByExporter(context, id)
         ? { kind: 'unresponsive', text: statement('exporter-unanswered', { service: id }) }
-        : impairmentOf(id, now, usual, isBehind, caller),
+        : (impairmentOf(id, now, usual, isBehind, caller) ??
+          impairmentSeenByCallers(context, id, usualUntilMs) ??
+          (hasLastingErrors && now.failedRatio > 0 ? failing(id, now, usual) : null)),
   };
+}
+
+/** What only its callers measure of a service: calls that fail, or that lose time on the way to it. */
+function impairmentSeenByCallers(scope: ServiceScope, service: string, beforeMs: number): Impairment | null {
+  const { topology } = scope;
+  const isDelayed = (calls: Calls) => {
+    const own = addedMs({ now: vitalsAt(scope, calls.callee), usual: vitalsBefore(scope, calls.callee, beforeMs) });
+    return isSlower(calls.now.durationMs, calls.usual.durationMs) && !(own > addedMs(calls) / 2);
+  };
+  const fails = ({ now, usual }: Calls) => now.failedRatio > failingAbove(usual.failedRatio);
+  // If most of a caller's dependencies look alike, the fault is at its end.
+  const isOfCallee = ({ caller }: Calls, isBad: (calls: Calls) => boolean) => {
+    const all = calleesOf(topology, caller).flatMap((callee) => callsBetween(scope, caller, callee, beforeMs) ?? []);
+    return all.length < 2 || all.filter(isBad).length <= all.length / 2;
+  };
+  const incoming = callersOf(topology, service)
+    .flatMap((caller) => callsBetween(scope, caller, service, beforeMs) ?? [])
+    .sort((a, b) => b.usual.donePerS - a.usual.donePerS);
+  const [failed, delayed] = [fails, isDelayed].map((isBad) =>
+    incoming.find((calls) => isBad(calls) && isOfCallee(calls, isBad)),
+  );
+  if (failed !== undefined) {
+    const { caller, now, usual } = failed;
+    const values = { caller, service, now: now.failedRatio, usual: usual.failedRatio || 0 };
+    return { kind: 'failing', text: statement('callers-see-failures', values) };
+  }
+  if (delayed === undefined) return null;
+  const { caller, now, usual } = delayed;
+  const values = { caller, service, now: now.durationMs, usual: usual.durationMs };
+  return { kind: 'slow', text: statement('callers-see-delay', values) };
+}
+
+export function isSlower(nowMs: number, usualMs: number, delayMs = slowerMsMin): boolean {
+  return nowMs > Math.max(slowerFactor * usualMs, usualMs + delayMs);
 }
 
 /** Current rates cover about this long. */
@@ -110,9 +150,14 @@ export function isClearlyAbove(perS: number, usualPerS: number): boolean {
 /** A few milliseconds are noise, unless they hold back a queue, or make up most of what slows a caller. */
 function noticeableDelayMs(now: Vitals, usual: Vitals, isBehind: boolean, caller?: ServiceState): number {
   if (isBehind && !isClearlyAbove(now.donePerS, usual.donePerS)) return 0;
-  const addedMs = caller?.impairment?.kind === 'slow' ? caller.now.durationMs - caller.usual.durationMs : 0;
-  return addedMs > 0 ? Math.min(slowerMsMin, addedMs / 2) : slowerMsMin;
+  const ofCaller = caller?.impairment?.kind === 'slow' ? addedMs(caller) : 0;
+  return ofCaller > 0 ? Math.min(slowerMsMin, ofCaller / 2) : slowerMsMin;
 }
+
+const failing = (service: string, now: Vitals, usual: Vitals): Impairment => ({
+  kind: 'failing',
+  text: statement('service-fails', { service, now: now.failedRatio, usual: usual.failedRatio || 0 }),
+});
 
 function impairmentOf(
   service: string,
@@ -123,19 +168,13 @@ function impairmentOf(
 ): Impairment | null {
   if (now.blocked >= 1 + 2 * (usual.blocked || 0))
     return { kind: 'blocked', text: statement('service-blocked', { service, now: now.blocked }) };
-  if (now.failedRatio > failingAbove(usual.failedRatio))
-    return {
-      kind: 'failing',
-      text: statement('service-fails', { service, now: now.failedRatio, usual: usual.failedRatio || 0 }),
-    };
+  if (now.failedRatio > failingAbove(usual.failedRatio)) return failing(service, now, usual);
   const hasWork = isBehind || now.active >= 2 + 2 * usual.active;
   const expectedPerS = usual.donePerS || now.demandPerS || 0;
   const doesLess = statement('service-does-less', { service, now: now.donePerS, usual: expectedPerS });
   if (hasWork && now.donePerS <= doneRatio.stalled * expectedPerS) return { kind: 'stalled', text: doesLess };
   const delayMs = noticeableDelayMs(now, usual, isBehind, caller);
-  const slower = (['durationMs', 'tailMs'] as const).find(
-    (key) => now[key] > Math.max(slowerFactor * usual[key], usual[key] + delayMs),
-  );
+  const slower = (['durationMs', 'tailMs'] as const).find((key) => isSlower(now[key], usual[key], delayMs));
   if (slower !== undefined)
     return { kind: 'slow', text: statement('service-slow', { service, now: now[slower], usual: usual[slower] }) };
   const seemsSlower = isBehind && Number.isNaN(now.durationMs) && now.donePerS < doneRatio.slow * usual.donePerS;

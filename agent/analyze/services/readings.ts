@@ -67,7 +67,8 @@ export interface Vitals {
   readonly cpuRatio: number;
 }
 
-type Summary = (id: SeriesId, isTraffic: boolean) => number;
+/** Reduces a series to one value. */
+export type Summary = (id: SeriesId, isTraffic: boolean) => number;
 
 const or = (value: number, fallback: number) => (Number.isNaN(value) ? fallback : value);
 
@@ -101,12 +102,16 @@ export function recentLevels(scope: ServiceScope, id: SeriesId, toMs = scope.now
   return levelsOf(scope, id, toMs - Math.max(30_000, 2.7 * (scope.monitor.series.cadenceMs[id] ?? 0)), toMs);
 }
 
-/** @param sinceMs samples up to this time are left out */
-export function vitalsAt(scope: ServiceScope, workloadId: string, atMs = scope.nowMs, sinceMs = -Infinity): Vitals {
-  return vitalsOf(scope, workloadId, (id) => {
+export function recentMean(scope: ServiceScope, atMs = scope.nowMs, sinceMs = -Infinity): Summary {
+  return (id) => {
     const values = valuesOf(recentLevels(scope, id, atMs).filter((level) => level.atMs > sinceMs));
     return sum(values) / values.length;
-  });
+  };
+}
+
+/** @param sinceMs samples up to this time are left out */
+export function vitalsAt(scope: ServiceScope, workloadId: string, atMs = scope.nowMs, sinceMs = -Infinity): Vitals {
+  return vitalsOf(scope, workloadId, recentMean(scope, atMs, sinceMs));
 }
 
 /** A service by its newest samples alone, in which a fault that has just begun is not averaged away. */
@@ -116,11 +121,16 @@ export function newestVitals(scope: ServiceScope, workloadId: string): Vitals {
 
 export const historyMs = 20 * minuteMs;
 
-/** A service's normal state. A fault may have begun unnoticed, so the better samples count. */
+/** A service's normal state. */
 export function vitalsBefore(scope: ServiceScope, workloadId: string, atMs: number): Vitals {
+  return vitalsOf(scope, workloadId, usualBefore(scope, atMs));
+}
+
+/** A fault may have begun unnoticed, so the better samples count. */
+export function usualBefore(scope: ServiceScope, atMs: number): Summary {
   const faults =
     scope.recovered?.filter(({ signal }) => signal.model === serviceDetectorName && signal.trust !== 'pushed') ?? [];
-  return vitalsOf(scope, workloadId, (id, isTraffic) => {
+  return (id, isTraffic) => {
     const all = levelsOf(scope, id, atMs - historyMs, atMs);
     const calm = all.filter((level) =>
       faults.every((fault) => level.atMs < fault.signal.sinceMs || level.atMs > fault.atMs),
@@ -130,5 +140,5 @@ export function vitalsBefore(scope: ServiceScope, workloadId: string, atMs: numb
     if (!isTraffic) return quantile(values, 0.3);
     // Where most samples see nothing, those that see something overstate the rate.
     return quantile(values, 0.5) || mean(values);
-  });
+  };
 }

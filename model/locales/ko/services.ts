@@ -2,6 +2,10 @@ export const serviceTexts: Readonly<Record<string, string>> = {
   '{0} sessions or requests wait inside {1}, such as for a lock':
     '{1} 안에서 세션 또는 요청 {0}개가 잠금 등을 기다리고 있습니다',
   '{0} fails {1} % of its work, usually {2} %': '{0}의 작업 중 {1} %가 실패합니다(평소 {2} %)',
+  '{0} % of the calls from {1} to {2} fail, usually {3} %':
+    '{1}에서 {2}(으)로 가는 호출의 {0} %가 실패합니다(평소 {3} %)',
+  '{0} waits {1} ms for {2}, usually {3} ms; the time is not seen inside {4}, so check the network and proxies on the way':
+    '{0}이(가) {2}의 응답을 {1} ms 기다립니다(평소 {3} ms). {4} 내부에서는 이 시간이 측정되지 않으므로 경로상의 네트워크와 프록시를 확인하세요',
   '{0} takes {1} ms, usually {2} ms': '{0}의 처리 시간이 {1} ms입니다(평소 {2} ms)',
   '{0} finishes {1} a second while work waits, instead of {2}':
     '작업이 대기 중인데 {0}은(는) 초당 {2}건이 아닌 {1}건을 처리합니다',

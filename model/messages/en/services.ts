@@ -1,5 +1,12 @@
 import { t } from '../language.ts';
 
+interface MeasuredByCaller {
+  caller: string;
+  service: string;
+  now: number;
+  usual: number;
+}
+
 /** Evidence about services that answer requests or work off a task queue. */
 export const serviceMessages = {
   'service-blocked': ({ service, now }: { service: string; now: number }) =>
@@ -8,6 +15,10 @@ export const serviceMessages = {
     t`${service} fails ${Math.round(100 * now)} % of its work, usually ${Math.round(100 * usual)} %`,
   'service-slow': ({ service, now, usual }: { service: string; now: number; usual: number }) =>
     t`${service} takes ${Math.round(now)} ms, usually ${Math.round(usual)} ms`,
+  'callers-see-failures': ({ caller, service, now, usual }: MeasuredByCaller) =>
+    t`${Math.round(100 * now)} % of the calls from ${caller} to ${service} fail, usually ${Math.round(100 * usual)} %`,
+  'callers-see-delay': ({ caller, service, now, usual }: MeasuredByCaller) =>
+    t`${caller} waits ${Math.round(now)} ms for ${service}, usually ${Math.round(usual)} ms; the time is not seen inside ${service}, so check the network and proxies on the way`,
   'service-does-less': ({ service, now, usual }: { service: string; now: number; usual: number }) =>
     t`${service} finishes ${now.toFixed(1)} a second while work waits, instead of ${usual.toFixed(1)}`,
   'service-down': ({ service }: { service: string }) => t`no replica of ${service} is serving`,
