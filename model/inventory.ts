@@ -102,6 +102,8 @@ export interface Workload extends WorkloadStateFacts, RehearsedRollback {
   readonly carriesNoService?: true;
   /** It runs a program whose profile has `holdsData`, with or without a volume. */
   readonly isDataStore?: true;
+  /** Its command has a switch that its profile lists in `runsOnceWith`. */
+  readonly isSingleton?: true;
   /** The replica count that the owner declared; never the number of running instances. */
   readonly desired: number;
   /** The desired version or image, and the previous one if known. */

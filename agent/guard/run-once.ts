@@ -9,6 +9,7 @@ const surgeLabels = { container: 'homeostat.surge', pod: 'homeostat.dev/surge' }
 
 const texts = {
   declared: phrase('the owner of {0} has declared that it must not run a second replica'),
+  scheduler: phrase('a second replica of {0} would repeat its scheduled work; if it can run several, label it {1}'),
   data: phrase('{0} holds data, which a second replica would share or lack; if it can run several, label it {1}'),
 };
 
@@ -26,7 +27,7 @@ export function declaredSurgeOf(workload: Workload, inventory: Inventory): boole
 }
 
 export interface RunOnce {
-  /** The owner has said so. Otherwise it follows from the workload's data. */
+  /** The owner has said so. Otherwise it follows from the workload's data or program. */
   readonly isDeclared: boolean;
   readonly why: Statement;
 }
@@ -37,6 +38,7 @@ export function mustRunOnce(workload: Workload, { inventory, ranSeveral }: Clust
   if (desired > 1) return null;
   const declared = declaredSurgeOf(workload, inventory);
   if (declared === false) return { isDeclared: true, why: templated(texts.declared, id) };
-  if (declared || ranSeveral?.has(id) || !workloadHoldsData(workload)) return null;
-  return { isDeclared: false, why: templated(texts.data, id, surgeLabelFor(workload)) };
+  if (declared || ranSeveral?.has(id) || !(workload.isSingleton || workloadHoldsData(workload))) return null;
+  const text = workload.isSingleton ? texts.scheduler : texts.data;
+  return { isDeclared: false, why: templated(text, id, surgeLabelFor(workload)) };
 }

@@ -4,11 +4,11 @@ import { idNamed, watchedByExporter } from '../../model/entity-alias.ts';
 import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { type EntityAliases, findEntityAliases, toAgentIds } from './aliases.ts';
-import { dataStoreMarker } from './data-stores.ts';
 import { membersManagedOnlyByEngine, withMembersManagedOnlyByEngine } from './engine-owned-members.ts';
 import { instancesWithProfiles } from './match-members.ts';
 import { joinServices } from './match-services.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
+import { programMarker } from './program-facts.ts';
 import { mapInventoryPartIds } from './rename.ts';
 import { type DeclaredDependencies, declaredEdges, exporterEdges } from './service-edges.ts';
 import type { MembershipState } from './unmatched-members.ts';
@@ -67,7 +67,7 @@ function joinQueriedSources(monitor: Renamed, aliases: Map<string, EntityAliases
   const snapshots = [...parts.values()].filter(({ source }) => !isQueried(monitor, source));
   const { profiles } = monitor.programs;
   for (const snapshot of profiles.length === 0 ? [] : snapshots)
-    parts.set(snapshot.source, { ...snapshot, part: dataStoreMarker(profiles)(snapshot.part) });
+    parts.set(snapshot.source, { ...snapshot, part: programMarker(profiles)(snapshot.part) });
   const engineParts = snapshots.map(({ part }) => part);
   const declared = declaredEdges(dependencies, engineParts);
   const hasQueried = integrations.some(({ trust }) => trust === 'queried');

@@ -7,6 +7,7 @@ import {
   programsInCommand,
   setsHeapSize,
   specificBindAddress,
+  switchesIn,
 } from '../shared/instance-profile.ts';
 import { dockerComposeLabels, homeostatContainerLabels } from './container.ts';
 
@@ -54,6 +55,7 @@ export function toContainerProfile(
     ports: portsOf(container),
     programs: [containerImageBaseName(Image), ...programsInCommand([Entrypoint ?? [], Cmd ?? []].flat())],
     ...countsIn([Entrypoint ?? [], Cmd ?? []].flat(), container.Config.Env ?? []),
+    ...switchesIn([Entrypoint ?? [], Cmd ?? []].flat()),
     restartsOnFailure:
       (container.HostConfig.RestartPolicy?.Name || 'no') !== 'no' || 'com.docker.swarm.service.id' in Labels,
     mayKeepData: !(homeostatContainerLabels.role in Labels) && (container.Mounts ?? []).some(({ RW }) => RW),

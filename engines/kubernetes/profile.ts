@@ -7,6 +7,7 @@ import {
   programsInCommand,
   setsHeapSize,
   specificBindAddress,
+  switchesIn,
 } from '../shared/instance-profile.ts';
 import { internByValue } from './interned.ts';
 import { homeostatAnnotationListOf, homeostatAnnotationOf, type KubeNode, type Pod } from './objects.ts';
@@ -63,6 +64,7 @@ export function basePodProfile(pod: Pod): Omit<InstanceProfile, 'machine'> {
         (main?.env ?? []).map((variable) => `${variable.name}=${variable.value}`),
       ),
     ),
+    ...internByValue(switchesIn([main?.command?.[0] ?? '', ...(main?.command?.slice(1) ?? []), ...(main?.args ?? [])])),
     ...timingOf(pod),
     mayKeepData:
       homeostatAnnotationOf(pod, 'role') === undefined &&

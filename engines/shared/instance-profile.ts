@@ -50,6 +50,16 @@ export function countsIn(command: readonly string[], variables: readonly string[
   return found.length === 0 ? {} : { counts: Object.fromEntries(found) };
 }
 
+/** Only a plain word that follows no flag is kept, since any other may be a secret. */
+export function switchesIn(command: readonly string[]): Pick<InstanceProfile, 'switches'> {
+  const words = command.flatMap((argument) => argument.split(/[\s;&|'"]+/));
+  const isFlag = (word = '') => /^(-[A-Za-z]|--[a-z][a-z-]{1,40})$/.test(word);
+  const isSubcommand = (word: string, before = '') =>
+    /^[a-z]{2,12}$/.test(word) && !isFlag(before) && !isSecretSetting(before);
+  const switches = words.filter((word, i) => isFlag(word) || (i > 0 && isSubcommand(word, words[i - 1])));
+  return switches.length === 0 ? {} : { switches: [...new Set(switches)] };
+}
+
 /** A bind address; null for a wildcard address. */
 export const specificBindAddress = (address: string | undefined): string | null =>
   !address || address === '0.0.0.0' || address === '::' ? null : address;

@@ -8,6 +8,8 @@ concurrency:
   - { settings: [--autoscale, --concurrency, -c, CELERY_WORKER_CONCURRENCY], default: cores }
 exporter: { name: celery-exporter or Flower, shows: 'finished, failed and running tasks' }
 embedded: true
+# Each scheduler sends every periodic task.
+runsOnceWith: [beat, -B, --beat]
 up: celery_worker_up
 workerLabel: hostname
 queueLabel: queue_name

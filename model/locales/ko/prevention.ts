@@ -1,6 +1,8 @@
 export const preventionTexts: Readonly<Record<string, string>> = {
   '{0}; with its {1}, a rollout does not end the old replica first':
     '{0}. {1} 설정에서는 롤아웃이 기존 레플리카를 먼저 종료하지 않습니다',
+  'a second replica of {0} would repeat its scheduled work; if it can run several, label it {1}':
+    '{0}의 두 번째 레플리카는 예약된 작업을 중복 실행합니다. 여러 개를 실행할 수 있다면 {1} 레이블을 붙이세요',
   '{0} holds data, which a second replica would share or lack; if it can run several, label it {1}':
     '{0}에는 데이터가 있어 두 번째 레플리카가 이를 함께 쓰거나 데이터 없이 실행됩니다. 여러 개를 실행할 수 있다면 {1} 레이블을 붙이세요',
   'What to do: {0}': '조치: {0}',

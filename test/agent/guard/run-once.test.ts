@@ -31,6 +31,13 @@ const surging = { pace: { atOnce: 0, slowest: 0, setting: 'maxUnavailable: 25%' 
 test.each<[string, ActionSpec, Partial<Workload>, string[]]>([
   ['a second replica on a volume', scale(2), onVolume, ['deny']],
   ['a second data store', scale(2), { isDataStore: true }, ['deny']],
+  ['a second scheduler', scale(2), { isSingleton: true }, ['deny']],
+  [
+    'a second scheduler that its owner allows',
+    scale(2),
+    { isSingleton: true, labels: { 'homeostat.surge': 'true' } },
+    [],
+  ],
   ['a second singleton', scale(2), singleton, ['deny']],
   [
     'an autoscaler for a singleton',

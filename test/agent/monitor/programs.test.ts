@@ -14,6 +14,7 @@ import { builtInProfiles } from '../../../config/profile-files.ts';
 import { recognize } from '../../../config/profile-recognition.ts';
 import { withoutAdoptedSuggestions } from '../../../config/profile-suggestions.ts';
 import { basePodProfile } from '../../../engines/kubernetes/profile.ts';
+import { switchesIn } from '../../../engines/shared/instance-profile.ts';
 import { testCluster } from '../guard/fixture.ts';
 
 const profiles = builtInProfiles();
@@ -93,15 +94,40 @@ test.each([
   ['nginx', []],
   ['redis-exporter', []],
 ])('a workload without a volume that runs %s gives the data stores %j', (program, stores) => {
+  expect(workloadsRunning([program]).flatMap(({ id, isDataStore }) => (isDataStore ? id : []))).toEqual(stores);
+});
+
+test.each([
+  ['celery -A tasks beat', true],
+  ['celery --app=tasks worker -B', true],
+  ['celery -A beat worker', false],
+  ['metronome beat', false],
+])('a workload that runs %s must run once: %s', (command, isSingleton) => {
+  expect(workloadsRunning(command.split(' ')).some((workload) => workload.isSingleton)).toBe(isSingleton);
+});
+
+test('the switches of a command hold no value of a flag', () => {
+  expect(switchesIn(['sh', '-c', 'app serve -a hunter --token=abc PASSWORD swordfish'])).toEqual({
+    switches: ['-c', 'serve', '-a'],
+  });
+});
+
+function workloadsRunning(command: string[]) {
   const monitor = createMonitor({ clusterId: 'test', profiles });
   const { workloads, instances } = testCluster();
   const network = { addresses: [], hostNames: [], machine: [], usesHostNetwork: false, published: [], ports: [] };
-  const profile = { ...network, memberIds: [], programs: [program], mayKeepData: false };
+  const profile = {
+    ...network,
+    memberIds: [],
+    programs: command.slice(0, 1),
+    ...switchesIn(command),
+    mayKeepData: false,
+  };
   const identities = [{ entity: { kind: 'instance', id: 'gateway-1' }, attributes: {}, profile }] as const;
   const part = { workloads, instances, identities };
   ingestObservations(monitor, 1e9, [{ source: 'docker', observedAtMs: 1e9, kind: 'inventory', part }]);
-  expect(monitor.inventory?.workloads.filter(({ isDataStore }) => isDataStore).map(({ id }) => id)).toEqual(stores);
-});
+  return monitor.inventory?.workloads ?? [];
+}
 
 test.each([
   ['{instance}.log', { kind: 'workload', id: 'gateway' }],

@@ -1,0 +1,24 @@
+import type { Profile } from '../../config/profile.ts';
+import { recognize } from '../../config/profile-recognition.ts';
+import type { InventoryPart, Workload } from '../../model/inventory.ts';
+import { memoizeWeak } from '../../model/memoize.ts';
+import { hasSameItems } from '../../model/same-data.ts';
+import { profiledIn } from './match-members.ts';
+
+/** Returns a function that adds to an engine's workloads what their profiles say. An unchanged part gives the same object. */
+export const programMarker = memoizeWeak((profiles: readonly Profile[]) =>
+  memoizeWeak((part: InventoryPart): InventoryPart => {
+    const clues = new Map(profiledIn(part).map(({ instance, profile }) => [instance.workloadId, profile]));
+    const workloads = part.workloads?.map((workload): Workload => {
+      const own = clues.get(workload.id);
+      const programs = recognize(profiles, own ?? {});
+      const isDataStore = programs.some(({ holdsData }) => holdsData);
+      const isSingleton = programs.some(({ runsOnceWith }) =>
+        runsOnceWith.some((word) => own?.switches?.includes(word)),
+      );
+      if (!isDataStore && !isSingleton) return workload;
+      return { ...workload, ...(isDataStore && { isDataStore }), ...(isSingleton && { isSingleton }) };
+    });
+    return workloads === undefined || hasSameItems(workloads, part.workloads ?? []) ? part : { ...part, workloads };
+  }),
+);
