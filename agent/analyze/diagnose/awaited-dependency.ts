@@ -1,3 +1,4 @@
+import { statement } from '../../../model/statement.ts';
 import { addedMs, callsBetween } from '../services/calls.ts';
 import { calleesOf } from '../services/service-graph.ts';
 import { failingAbove } from '../services/symptoms.ts';
@@ -30,10 +31,24 @@ export function awaitedDependency(
       if (!reached.has(callee.id) && !visited.has(callee.id)) reached.set(callee.id, callee);
   }
   reached.delete(service.id);
-  return [...reached.values()]
+  const [best] = [...reached.values()]
     .map((callee) => ({ callee, ...explanationBy(context, service, callee, hasRegressed) }))
     .filter(({ rank }) => rank > ranks.none)
-    .sort((a, b) => b.rank - a.rank || b.delayMs - a.delayMs)[0]?.callee;
+    .sort((a, b) => b.rank - a.rank || b.delayMs - a.delayMs);
+  return best?.callee ?? (hasRegressed ? undefined : frozenAmong([...reached.values()], service));
+}
+
+/**
+ * A dependency without metrics that has stopped using CPU altogether, while its caller keeps trying. If several have,
+ * the caller has more likely stopped calling them.
+ */
+function frozenAmong(callees: readonly ServiceState[], { impairment, now }: ServiceState): ServiceState | undefined {
+  const keepsTrying = impairment?.kind === 'failing' || (impairment !== null && now.active >= 0.5);
+  const [frozen, other] = callees.filter(
+    (callee) => Number.isNaN(callee.now.donePerS) && callee.now.cpuRatio === 0 && callee.usual.cpuRatio > 0,
+  );
+  if (!keepsTrying || frozen === undefined || other !== undefined) return undefined;
+  return { ...frozen, impairment: { kind: 'unresponsive', text: statement('cpu-stopped', { service: frozen.id }) } };
 }
 
 function explanationBy(context: DiagnosisContext, service: ServiceState, callee: ServiceState, hasRegressed: boolean) {

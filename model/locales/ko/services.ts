@@ -6,6 +6,8 @@ export const serviceTexts: Readonly<Record<string, string>> = {
     '{1}에서 {2}(으)로 가는 호출의 {0} %가 실패합니다(평소 {3} %)',
   '{0} waits {1} ms for {2}, usually {3} ms; the time is not seen inside {4}, so check the network and proxies on the way':
     '{0}이(가) {2}의 응답을 {1} ms 기다립니다(평소 {3} ms). {4} 내부에서는 이 시간이 측정되지 않으므로 경로상의 네트워크와 프록시를 확인하세요',
+  '{0} runs, but has stopped using any CPU, as a frozen process does':
+    '{0}이(가) 실행 중이지만 멈춘 프로세스처럼 CPU를 전혀 사용하지 않습니다',
   '{0} takes {1} ms, usually {2} ms': '{0}의 처리 시간이 {1} ms입니다(평소 {2} ms)',
   '{0} finishes {1} a second while work waits, instead of {2}':
     '작업이 대기 중인데 {0}은(는) 초당 {2}건이 아닌 {1}건을 처리합니다',

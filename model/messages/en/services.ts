@@ -42,6 +42,8 @@ export const serviceMessages = {
     t`${now.toFixed(1)} requests or tasks arrive a second, usually ${usual.toFixed(1)}`,
   'cpu-saturated': ({ ratio }: { ratio: number }) =>
     t`its replicas use ${Math.round(100 * ratio)} % of their CPU limit`,
+  'cpu-stopped': ({ service }: { service: string }) =>
+    t`${service} runs, but has stopped using any CPU, as a frozen process does`,
   'see-dependencies': ({ services }: { services: readonly string[] }) =>
     t`the latency or blocked sessions of ${services.join(', ')}`,
   'see-active-tasks': ({ service }: { service: string }) => t`whether ${service} has tasks in progress (work.active)`,
