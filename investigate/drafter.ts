@@ -1,3 +1,4 @@
+import { symptomAlertsOf } from '../agent/knowledge/incident-queries.ts';
 import { recall } from '../agent/knowledge/recall.ts';
 import { owningTeamOf } from '../agent/monitor/domains.ts';
 import { isInInventory } from '../agent/monitor/inventory-index.ts';
@@ -126,7 +127,9 @@ export class Drafter {
     this.#open.set(incident.id, { session, teams });
     const [cause] = knowledge.diagnoses.get(incident.id)?.causes ?? [];
     const { entity } = cause ?? incident;
-    await session.open({ entity, incident: incident.id, namespace: cause?.condition?.object.namespace }, inventory);
+    const alertRules = symptomAlertsOf(knowledge, incident.id).map(({ rule }) => rule);
+    const namespace = cause?.condition?.object.namespace;
+    await session.open({ entity, incident: incident.id, namespace, alertRules }, inventory);
     return { session, teams };
   }
 }

@@ -10,14 +10,17 @@ export interface InvestigationSubject {
   readonly entity: EntityRef;
   /** Absent in a scan, which has no incidents. */
   readonly incident?: IncidentId;
+  /** The names of the owner's alerts, by which their runbooks are found. */
+  readonly alertRules?: readonly string[];
   readonly namespace?: string | null | undefined;
 }
 
 const objectsMax = 5;
 const neighboursMax = 3;
+const runbooksMax = 3;
 
 export function openingCalls(
-  { entity: about, incident, namespace }: InvestigationSubject,
+  { entity: about, incident, namespace, alertRules = [] }: InvestigationSubject,
   inventory: Inventory | null,
   isAlways: boolean,
 ): ToolCall[] {
@@ -27,6 +30,7 @@ export function openingCalls(
     ...(incident ? (['incidents', 'changes'] as const).map((tool) => ({ tool, incident })) : []),
     { tool: 'object', entity: owner },
     ...(['anomalies', 'inventory', 'series', 'logs', 'engine'] as const).map((tool) => ({ tool, entity })),
+    ...[...new Set(alertRules)].slice(-runbooksMax).map((search) => ({ tool: 'runbooks' as const, search })),
   ];
   if (!isAlways) return calls;
   const place = namespace ?? owner.split('/').slice(1).at(-2);

@@ -1,4 +1,5 @@
-import type { EntityRef } from './entity.ts';
+import { type EntityRef, entityKey } from './entity.ts';
+import type { AlertMeasurement } from './external-alert.ts';
 import type { UnverifiedSource } from './observation.ts';
 
 /** One firing of an external alerting rule, from start to end. */
@@ -25,6 +26,30 @@ export interface FiredAlert {
   readonly silence: AlertSilence | null;
   /** The alert is inhibited by another, or muted by a time interval. It is stored as evidence but opens no incident. */
   readonly isSuppressed?: true;
+  /** It was polled under `alertsAreSymptoms`, and counts as queried evidence. Only then are the next two set. */
+  readonly isSymptom?: true;
+  readonly description?: string;
+  readonly measured?: AlertMeasurement;
+}
+
+/** The same for one alert as Prometheus, Alertmanager and a webhook report it. */
+export const alertKeyOf = ({ rule, entity }: Pick<FiredAlert, 'rule' | 'entity'>): string =>
+  `${entityKey(entity)} ${rule}`;
+
+export const isAlertMuted = ({ silence, isSuppressed }: FiredAlert): boolean =>
+  silence !== null || isSuppressed === true;
+
+/** Leaves out Prometheus's or Alertmanager's report of a firing that both report. The one with a chart stays. */
+export function withoutRepeatedAlerts(alerts: readonly FiredAlert[]): FiredAlert[] {
+  const measured = Map.groupBy(
+    alerts.filter((alert) => alert.measured !== undefined),
+    alertKeyOf,
+  );
+  const overlap = (a: FiredAlert, b: FiredAlert) =>
+    Math.max(a.startedAtMs, b.startedAtMs) <= Math.min(a.endedAtMs ?? Infinity, b.endedAtMs ?? Infinity);
+  return alerts.filter(
+    (alert) => alert.measured !== undefined || !measured.get(alertKeyOf(alert))?.some((other) => overlap(alert, other)),
+  );
 }
 
 /** An external silence, which suppresses pages. */

@@ -1,3 +1,4 @@
+import type { FiredAlert } from './alert.ts';
 import type { ExternalAlert } from './external-alert.ts';
 import { safeLinkOf } from './link.ts';
 
@@ -24,10 +25,12 @@ export function toExternalAlert(
   silencedBy: readonly string[] = [],
 ): ExternalAlert {
   const limitedLabels = Object.entries(labels).slice(0, labelsMax);
+  const { summary, description = annotations.message } = annotations;
   return {
     fingerprint,
     labels: Object.fromEntries(limitedLabels.map(([name, value]) => [name, value.slice(0, textMax)])),
-    summary: (annotations.summary ?? annotations.description ?? annotations.message ?? '').slice(0, textMax),
+    summary: (summary ?? description ?? '').slice(0, textMax),
+    ...(summary !== undefined && description && { description: description.slice(0, textMax) }),
     runbookUrl: safeLinkOf(annotations.runbook_url ?? annotations.runbook),
     query: queryIn(generatorURL),
     startedAtMs: Date.parse(startsAt),
@@ -47,4 +50,13 @@ export function isAlertSentByHomeostat({ labels }: Pick<AlertmanagerAlert, 'labe
 function queryIn(generatorUrl: string): string | null {
   const query = URL.canParse(generatorUrl) ? new URL(generatorUrl).searchParams.get('g0.expr') : null;
   return query === null || query.length > textMax ? null : query;
+}
+
+/** Alerts that test the alerting itself, whatever severity they were given. */
+const heartbeat = /^(Watchdog|InfoInhibitor|DeadMansSwitch)$/i;
+
+/** Maps an alert's severity label; a missing label means `warning`. */
+export function alertSeverityOf({ alertname = '', severity = '' }: ExternalAlert['labels']): FiredAlert['severity'] {
+  if (heartbeat.test(alertname) || /^(none|info|informational|notice|debug|low)$/i.test(severity)) return 'info';
+  return /^(critical|page|error|emergency|fatal|high|p1|sev1)$/i.test(severity) ? 'critical' : 'warning';
 }

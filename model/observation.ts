@@ -197,6 +197,8 @@ export interface AlertsObservation extends ObservationBase {
   readonly alerts: readonly ExternalAlert[];
   /** All active silences. If set, `alerts` lists all alerts too. Null if the source reports only some alerts. */
   readonly silences: readonly ExternalSilence[] | null;
+  /** The owner has set `alertsAreSymptoms` for the source. Ignored in pushed data. */
+  readonly areSymptoms?: true;
 }
 
 /** An externally reported change. */

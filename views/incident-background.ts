@@ -1,12 +1,13 @@
 import { externalSilenceOf } from '../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import type { FiredAlert } from '../model/alert.ts';
 import type { ChangeRecord } from '../model/change.ts';
 import type { Incident } from '../model/incident.ts';
 import type { IncidentProximity } from '../model/incident-context.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import { statement } from '../model/statement.ts';
-import { durationText, entityDisplayName } from '../model/text.ts';
+import { durationText, entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { alertStateText } from './record-line.ts';
 
 /** A change made before an incident opened. */
@@ -20,7 +21,7 @@ export interface PrecedingChange
 }
 
 /** An alert from the user's own alerting rules that concerns the incident's entity. */
-export interface RelatedAlert {
+export interface RelatedAlert extends Pick<FiredAlert, 'description' | 'measured'> {
   readonly rule: string;
   readonly entity: string;
   readonly state: string;
@@ -51,23 +52,23 @@ export function incidentBackground(
       const change = knowledge.changesMade.get(changeId);
       return change === undefined || nearness === 'elsewhere' ? [] : [precedingChange(change, nearness)];
     }),
-    alerts: alertIds.flatMap((alertId) => {
-      const alert = knowledge.alerts.get(alertId);
-      if (alert === undefined) return [];
-      const { rule, startedAtMs, endedAtMs, summary, runbookUrl } = alert;
-      return [
-        {
-          rule,
-          entity: entityDisplayName(alert.entity),
-          state: alertStateText(alert),
-          startedAtMs,
-          endedAtMs,
-          summary,
-          runbookUrl,
-        },
-      ];
-    }),
+    alerts: alertIds.flatMap((alertId) => knowledge.alerts.get(alertId) ?? []).map(relatedAlertOf),
     quiet: silence === null ? null : renderStatement(statement('quiet-asked', silence)),
+  };
+}
+
+export function relatedAlertOf(alert: FiredAlert): RelatedAlert {
+  const { rule, startedAtMs, endedAtMs, summary, runbookUrl, description, measured } = alert;
+  return {
+    rule,
+    entity: entityDisplayName(alert.entity),
+    state: alertStateText(alert),
+    startedAtMs,
+    endedAtMs,
+    summary,
+    runbookUrl,
+    ...(description !== undefined && { description }),
+    ...(measured && { measured }),
   };
 }
 
@@ -102,4 +103,22 @@ export function precedingChangeText(change: PrecedingChange, openedAtMs: number)
 export function relatedAlertText({ rule, entity, state, summary, runbookUrl }: RelatedAlert): string {
   const summarySuffix = summary === '' ? '' : `: ${summary}`;
   return t`${rule} of ${entity} ${state}${summarySuffix}${runbookUrl === null ? '' : t`; runbook ${runbookUrl}`}`;
+}
+
+const shownValuesMax = 16;
+const detailCharsMax = 1_000;
+
+/** An alert's description, its rule's expression, and the course of what that measures. */
+export function alertDetailLines({ description, measured }: RelatedAlert): string[] {
+  const lines = [description, measured && t`expression: ${measured.expression}`].flatMap((line) =>
+    line ? escapeForDisplay(line.replace(/\s+/g, ' '), detailCharsMax) : [],
+  );
+  if (measured === undefined || measured.values.every((value) => value === null)) return lines;
+  const { values, fromMs, stepMs } = measured;
+  const [first, last] = [values.findIndex((value) => value !== null), values.length - 1];
+  const stride = Math.ceil((last - first + 1) / shownValuesMax);
+  const shown = values.filter((_, index) => index >= first && (last - index) % stride === 0);
+  const course = shown.map((value) => (value === null ? '-' : Number(value.toPrecision(3)))).join(' ');
+  const until = formatTimeOfDay(fromMs + last * stepMs);
+  return [...lines, t`values every ${durationText(stride * stepMs)} until ${until}: ${course}`];
 }

@@ -44,6 +44,8 @@ import type { SignalTracks } from './signals/lifecycle.ts';
 /** All detector state that persists between ticks. Owned by the control loop. */
 export interface AnalysisState {
   readonly tracks: SignalTracks;
+  /** Alerts that count as symptoms. They are kept apart, so that one that always fires holds back no detector. */
+  readonly alertTracks: SignalTracks;
   readonly episodes: FlapEpisodes;
   readonly known: KnownInstances;
   readonly starts: RestartHistory;
@@ -81,6 +83,7 @@ export interface AnalysisState {
 export function createAnalysis(own = new CustomModels()): AnalysisState {
   return {
     tracks: new Map(),
+    alertTracks: new Map(),
     episodes: new Map(),
     known: new KnownInstances(),
     starts: new RestartHistory(),

@@ -29,6 +29,7 @@ import { acceptedSignalFilter, endRecoveredAcceptances } from './recovery/accept
 import { acceptSteadyShifts } from './recovery/steady-shift.ts';
 import { recalibrate } from './resources/tracks.ts';
 import { type AnalysisResult, activeSignals, analyze, analyzePushedTelemetry } from './run-detectors.ts';
+import { raisedSignals, updateSignalsFromFindings } from './signals/lifecycle.ts';
 import { notifyOfUnknownBudgets } from './unknown-budgets.ts';
 
 /** The parts of the agent that the analysis uses. */
@@ -61,7 +62,7 @@ export function findIncidents(
 ): void {
   clearSignalsFromBeforeRestart(agent, log, nowMs);
   ingestExternalReports(agent, log, nowMs);
-  const alerts = findingsFromAlerts(agent.knowledge);
+  const { symptoms, rest: alerts } = findingsFromAlerts(agent.knowledge, agent.monitor);
   const slos = [...agent.options.slos, ...teamDeclaredSlos(agent.monitor.inventory)];
   const requested = findRequestedRestarts(agent.knowledge, agent.monitor.inventory, nowMs);
   const { incidents: registry } = agent.analysis;
@@ -72,9 +73,10 @@ export function findIncidents(
   const found = analyze(agent.analysis, agent.monitor, slos, nowMs, requested, derived);
   agent.analysis.slos = found.slos;
   recordResult(agent, log, 'engine', found);
+  log.note(...updateSignalsFromFindings(agent.analysis.alertTracks, symptoms, nowMs));
   const { series, logs } = agent.monitor.pushed;
   if (agent.pushed.context !== null || alerts.length + series.count > 0 || logs.byEntity.some(({ size }) => size > 0)) {
-    // Alerts count as pushed, because the agent does not know what their rules measure.
+    // These alerts count as pushed, because the agent does not know what their rules measure.
     const alerted = conditionsFromAlerts(agent.monitor, agent.knowledge.alerts.values());
     const pushed = analyzePushedTelemetry(agent.pushed, agent.monitor, { findings: alerts, alerted }, slos, nowMs);
     agent.analysis.slos = found.slos.map(
@@ -103,7 +105,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
   const feedback = activeFeedback(agent.knowledge, nowMs);
   const { incidents, diagnoses } = updateIncidents(agent.analysis.incidents, {
     signals: withoutMaintenanceSignals(
-      flatMap(analyses, activeSignals),
+      [...flatMap(analyses, activeSignals), ...raisedSignals(agent.analysis.alertTracks)],
       agent.knowledge,
       agent.monitor.inventory,
       nowMs,

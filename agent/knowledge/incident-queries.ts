@@ -1,4 +1,4 @@
-import type { AlertSilence } from '../../model/alert.ts';
+import type { AlertSilence, FiredAlert } from '../../model/alert.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Knowledge } from './knowledge.ts';
@@ -13,6 +13,12 @@ export function openIncidents({ incidents }: Knowledge): Incident[] {
 /** Whether an incident still has a raised signal or a pending recovery. If not, it is only waiting to be closed. */
 export function isIncidentStillUnhealthy({ signals }: Knowledge, { signalIds, pendingRecovery }: Incident): boolean {
   return pendingRecovery !== undefined || signalIds.some((id) => signals.has(id));
+}
+
+/** The incident's alerts that were polled under `alertsAreSymptoms`. */
+export function symptomAlertsOf({ contexts, alerts }: Knowledge, incidentId: IncidentId): FiredAlert[] {
+  const related = contexts.get(incidentId)?.alertIds.flatMap((id) => alerts.get(id) ?? []) ?? [];
+  return related.filter(({ isSymptom }) => isSymptom);
 }
 
 /** The incident's active silence in an external alerting system. It suppresses pages but not remediation. */

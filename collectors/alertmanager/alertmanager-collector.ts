@@ -9,6 +9,7 @@ export interface AlertmanagerCollectorOptions {
   readonly clock: Clock;
   readonly timer: Timer;
   readonly calls: ApiCallBudget;
+  readonly areSymptoms?: boolean | undefined;
   /** Poll interval in ms. Default 15,000, because alert rules are rarely evaluated more often than that. */
   readonly intervalMs?: number;
 }
@@ -19,7 +20,7 @@ const callsPerPoll = 2;
 
 /** Polls an Alertmanager for firing alerts and active silences. */
 export function alertmanagerCollector(options: AlertmanagerCollectorOptions): Collector {
-  const { server, clock, timer, calls, intervalMs = 15_000 } = options;
+  const { server, clock, timer, calls, areSymptoms, intervalMs = 15_000 } = options;
   const source = 'alertmanager';
   let stop = (): void => {};
   return {
@@ -36,7 +37,7 @@ export function alertmanagerCollector(options: AlertmanagerCollectorOptions): Co
         emit([
           // Emit an empty inventory as a heartbeat, so that the agent knows when Alertmanager last responded.
           { kind: 'inventory', source, observedAtMs, part: {} },
-          { kind: 'alerts', source, observedAtMs, alerts, silences },
+          { kind: 'alerts', source, observedAtMs, alerts, silences, ...(areSymptoms && { areSymptoms }) },
         ]);
       });
       stop = () => {

@@ -6,6 +6,10 @@ import { certAndKeyRefinement, httpAccessSettings, httpUrlSchema, resolveHttpAcc
 const settings = z
   .object({
     url: httpUrlSchema.describe('URL of one Alertmanager, including any path prefix (`/alertmanager` for Mimir)'),
+    alertsAreSymptoms: z
+      .boolean()
+      .optional()
+      .describe('whether its alerts are queried evidence, which a model may investigate; default: false'),
     ...httpAccessSettings,
   })
   .refine(...certAndKeyRefinement);
@@ -15,17 +19,17 @@ export const alertmanagerIntegration: Integration<typeof settings> = {
   means: phrase('alerts from your own rules, and silences, which suppress pages'),
   needs: phrase('an Alertmanager from 0.16 on, or a server with its API'),
   settings,
-  example: { url: 'http://10.0.0.5:9093' },
+  example: { url: 'http://10.0.0.5:9093', alertsAreSymptoms: true },
   trust: 'queried',
   owns: [],
   actions: [],
-  async check({ url, ...given }, { signal, pathOf }) {
+  async check({ url, alertsAreSymptoms: _, ...given }, { signal, pathOf }) {
     const { checkAlertmanager } = await import('./check.ts');
     return checkAlertmanager({ url, ...resolveHttpAccess(given, pathOf) }, signal);
   },
-  async open({ url, ...given }, { clock, timer, calls, pathOf }) {
+  async open({ url, alertsAreSymptoms: areSymptoms, ...given }, { clock, timer, calls, pathOf }) {
     const { alertmanagerCollector } = await import('./alertmanager-collector.ts');
     const server = { url, ...resolveHttpAccess(given, pathOf) };
-    return { ok: true, collector: alertmanagerCollector({ server, clock, timer, calls }), actuator: null };
+    return { ok: true, collector: alertmanagerCollector({ server, clock, timer, calls, areSymptoms }), actuator: null };
   },
 };

@@ -55,6 +55,10 @@ const settings = z
       .optional()
       .describe('things of your own that can run out, such as licences; the profiles know the common ones'),
     groups: consumerGroupSelection.unwrap().optional().describe('which consumer groups are monitored'),
+    alertsAreSymptoms: z
+      .boolean()
+      .optional()
+      .describe('whether its firing alert rules open incidents, which a model may investigate; default: false'),
     ...httpAccessSettings,
   })
   .refine(({ url, scrape }) => (url === undefined) !== (scrape === undefined), {
@@ -73,6 +77,10 @@ const settings = z
   .refine(
     ({ scrape, resources }) => scrape === undefined || resources === undefined,
     phrase('`resources` needs a server `url`; it does not work with `scrape`'),
+  )
+  .refine(
+    ({ scrape, alertsAreSymptoms }) => scrape === undefined || !alertsAreSymptoms,
+    phrase('`alertsAreSymptoms` needs a server `url`; it does not work with `scrape`'),
   )
   .refine(...certAndKeyRefinement);
 
@@ -102,7 +110,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
   means: phrase('current and past metrics of hosts, containers and processes, from Prometheus or a compatible server'),
   needs: phrase('a server that scrapes node-exporter, cAdvisor, kube-state-metrics or your own processes'),
   settings,
-  example: { url: 'http://10.0.0.5:9090' },
+  example: { url: 'http://10.0.0.5:9090', alertsAreSymptoms: true },
   trust: 'queried',
   evaluatesSlosWith: 'url',
   owns: [],
@@ -174,7 +182,10 @@ export const prometheusIntegration: Integration<typeof settings> = {
     if (url === undefined) return { ok: true, collector, actuator: null };
     const { withSloEvents } = await import('./slo-events.ts');
     const source = { server: { url, ...access }, only, calls, past: pastAt };
-    return { ok: true, collector: withSloEvents(collector, { source, slos, ...schedule }), actuator: null };
+    const withSlos = withSloEvents(collector, { source, slos, ...schedule });
+    if (!given.alertsAreSymptoms) return { ok: true, collector: withSlos, actuator: null };
+    const { withRuleAlerts } = await import('./rule-alerts.ts');
+    return { ok: true, collector: withRuleAlerts(withSlos, { source, ...schedule }), actuator: null };
   },
   async scan(given, context) {
     const source = await serverSourceOf(given, context);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { createAgentState } from '../../agent/agent-state.ts';
-import type { CoreInput } from '../../agent/core.ts';
+import { type AgentOptions, createAgentState } from '../../agent/agent-state.ts';
+import type { CoreInput, CoreRequest } from '../../agent/core.ts';
 import { step } from '../../agent/loop.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
 import type { ExternalAlert, ExternalSilence } from '../../model/external-alert.ts';
@@ -21,8 +21,12 @@ export class ReportHarness {
   inventory: Inventory = testCluster();
   readonly records: AgentRecord[] = [];
   readonly requests: string[] = [];
-  readonly agent = createAgentState(
-    {
+  readonly sent: CoreRequest[] = [];
+  readonly agent;
+
+  constructor(beganAtMs = noonMs, more: Partial<AgentOptions> = {}) {
+    this.nowMs = beganAtMs;
+    const options: AgentOptions = {
       clusterId: 'c',
       slos: [],
       playbooks: [],
@@ -33,16 +37,13 @@ export class ReportHarness {
       someoneCanAnswer: true,
       rehearses: false,
       advice: null,
-    },
-    policy,
-  );
-
-  constructor(beganAtMs = noonMs) {
-    this.nowMs = beganAtMs;
+      ...more,
+    };
+    this.agent = createAgentState(options, policy);
   }
 
   send(trust: TrustLevel, report: Observation): this {
-    this.#step([{ type: 'observed', source: report.source, trust, observations: [report] }]);
+    this.step([{ type: 'observed', source: report.source, trust, observations: [report] }]);
     return this;
   }
 
@@ -50,10 +51,11 @@ export class ReportHarness {
     for (let second = 0; second < seconds; second += 1) {
       this.nowMs += 1_000;
       const { clusterId: _, version: __, observedAtMs: ___, ...part } = this.inventory;
-      const observation = { kind: 'inventory', source: 'engine', observedAtMs: this.nowMs, part } as const;
-      this.#step([
+      const [{ name: source = '', trust = 'engine' } = {}] = this.agent.monitor.integrations;
+      const observation = { kind: 'inventory', source, observedAtMs: this.nowMs, part } as const;
+      this.step([
         { type: 'lease', grant: { epoch: 1, expiresAtMs: this.nowMs + 30_000 } },
-        { type: 'observed', source: 'engine', trust: 'engine', observations: [observation] },
+        { type: 'observed', source, trust, observations: [observation] },
       ]);
     }
     return this;
@@ -67,9 +69,10 @@ export class ReportHarness {
     return this;
   }
 
-  #step(inputs: readonly CoreInput[]): void {
+  step(inputs: readonly CoreInput[]): void {
     const { records, requests } = step(this.agent, this.nowMs, inputs);
     this.records.push(...records);
+    this.sent.push(...requests);
     this.requests.push(...requests.map(({ type }) => type));
   }
 

@@ -54,7 +54,7 @@ test('init declares the queue, and allows no downtime of a data store, even one 
     cluster: { id: 'shop' },
     integrations: [
       { label: 'com.docker.compose.project=shop' },
-      { queues: [{ consumers: ['sender'], producers: ['api'], broker: 'cache' }] },
+      { alertsAreSymptoms: true, queues: [{ consumers: ['sender'], producers: ['api'], broker: 'cache' }] },
     ],
   });
   expect(parse(bench.read('policy.yaml'))).toMatchObject({

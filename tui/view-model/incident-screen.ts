@@ -5,7 +5,7 @@ import { rolloutOfApproval } from '../../views/approvals.ts';
 import { currentDecisions } from '../../views/current-decisions.ts';
 import { decisionView } from '../../views/decision.ts';
 import { appendIncidentResolution, type IncidentView, incidentView } from '../../views/incident.ts';
-import { precedingChangeText, relatedAlertText } from '../../views/incident-background.ts';
+import { alertDetailLines, precedingChangeText, relatedAlertText } from '../../views/incident-background.ts';
 import { investigationHeading, investigationRows } from '../../views/investigation.ts';
 import { incidentTitle } from '../../views/situation/titles.ts';
 import { type DetailBlock, detailBlockLines, detailBlockRow, joinColumns, visibleScrolledLines } from './blocks.ts';
@@ -125,9 +125,8 @@ function titleLines(
 /** Blocks for preceding changes and external alerts; empty blocks are omitted. */
 function backgroundBlocks({ changedBefore, alerts, quiet, incident }: IncidentView): DetailBlock[] {
   const changes = changedBefore.map((change) => detailBlockRow(3, precedingChangeText(change, incident.openedAtMs)));
-  const rows = [...(quiet === null ? [] : [quiet]), ...alerts.map(relatedAlertText)].map((text) =>
-    detailBlockRow(3, text),
-  );
+  const ofAlerts = alerts.flatMap((alert) => [relatedAlertText(alert), ...alertDetailLines(alert)]);
+  const rows = [...(quiet === null ? [] : [quiet]), ...ofAlerts].map((text) => detailBlockRow(3, text));
   return [
     { title: t`CHANGED BEFORE`, rows: changes },
     { title: t`ALERTS`, rows },

@@ -1,5 +1,5 @@
 import { datedDiagnosis, datedSignal } from '../../agent/knowledge/dated-figures.ts';
-import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { isIncidentStillUnhealthy, openIncidents, symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Condition } from '../../model/condition.ts';
 import { conditionLinesWithoutFix, conditionTitle, diagnosisConditions } from '../../model/condition-lines.ts';
@@ -7,7 +7,7 @@ import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { causeTraits, type Evidence, type Incident, isHighSeverity } from '../../model/incident.ts';
 import type { ToolFact } from '../../model/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
-import { translated } from '../../model/messages/language.ts';
+import { t, translated } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { Signal } from '../../model/signal.ts';
@@ -16,6 +16,7 @@ import { dayMs } from '../../model/time.ts';
 import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
 import { upcomingFailureFactId, upcomingFailureSentence } from '../breaks-next/text.ts';
 import { decisionState } from '../decision.ts';
+import { alertDetailLines, relatedAlertOf, relatedAlertText } from '../incident-background.ts';
 import { causeText } from '../short-descriptions.ts';
 import { incidentCause, incidentDecisions, recallWithSimilar, similarIncidents } from './similar-incidents.ts';
 import { filterNearQueriedEntity, proximityToQueriedEntity, type ToolScope } from './tool-scope.ts';
@@ -23,12 +24,13 @@ import { filterNearQueriedEntity, proximityToQueriedEntity, type ToolScope } fro
 /* Investigation tools that read the agent's own records, such as incidents, decisions and forecasts. */
 
 /**
- * Whether a tool result describes a problem that an engine reported. Such results may quote logs, so they are treated
- * as untrusted text when an LLM reply is checked.
+ * Whether a tool result describes a problem that an engine or an alert reported. Such results may quote logs, so they
+ * are treated as untrusted text when an LLM reply is checked.
  */
-export const isEngineReportedProblemFact = ({ id }: ToolFact): boolean => /^(signal:)?condition:/.test(id);
+export const isEngineReportedProblemFact = ({ id }: ToolFact): boolean => /^((signal:)?condition|alert):/.test(id);
 
 const evidenceMax = 3;
+const alertsMax = 3;
 
 /**
  * The open incidents related to the entity, most relevant first. If none is open, returns those resolved in the last
@@ -130,8 +132,23 @@ export function incidentsTool(scope: ToolScope): ToolFact[] {
         one.resolvedAtMs,
       ),
     },
-    ...(index === 0 ? evidenceOf(scope, one) : []),
+    ...(index === 0 ? [...evidenceOf(scope, one), ...alertFactsOf(scope, one)] : []),
   ]);
+}
+
+/** The newest come first, since an old alert seldom explains a new incident. */
+function alertFactsOf({ knowledge }: ToolScope, { id }: Incident): ToolFact[] {
+  return symptomAlertsOf(knowledge, id)
+    .toReversed()
+    .slice(0, alertsMax)
+    .map(relatedAlertOf)
+    .flatMap((alert) =>
+      [
+        relatedAlertText({ ...alert, runbookUrl: null }),
+        ...alertDetailLines(alert),
+        ...(alert.runbookUrl === null ? [] : [t`runbook ${alert.runbookUrl}`]),
+      ].map((text) => ({ id: `alert:${id}`, text })),
+    );
 }
 
 function evidenceOf({ knowledge, nowMs }: ToolScope, { id, resolvedAtMs }: Incident): ToolFact[] {

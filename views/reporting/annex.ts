@@ -1,3 +1,6 @@
+import { isAlertIncident } from '../../agent/analyze/signals/trust.ts';
+import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
+import type { FiredAlert } from '../../model/alert.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { InvestigationAnswer, InvestigationToolCall, ToolFact } from '../../model/investigation.ts';
@@ -54,7 +57,8 @@ export function updateIncidentChart(
   const incident = context.knowledge.incidents.get(id);
   if (incident === undefined) return null;
   const isSettled = stored?.numbers?.limit !== undefined || incident.resolvedAtMs !== null;
-  const signalled = isSettled ? null : signalledChart(context, incident);
+  const alerts = isAlertIncident(incident) ? symptomAlertsOf(context.knowledge, id) : [];
+  const signalled = isSettled ? null : (signalledChart(context, incident) ?? alertChart(alerts));
   const isBetter = signalled !== null && (stored?.numbers == null || signalled.numbers?.limit !== undefined);
   const chart = isBetter ? signalled : (stored ?? queueAgeChart(context, incident));
   if (chart === null) return null;
@@ -62,7 +66,9 @@ export function updateIncidentChart(
     chart.points.at(-1)?.[0] ?? chart.fromMs,
     (incident.resolvedAtMs ?? context.nowMs) + marginMs,
   ];
-  const series = context.series(chart.entity).find(({ metric }) => metric === chart.metric);
+  const series = [...alerts.map(seriesOfAlert), ...context.series(chart.entity)].find(
+    ({ metric }) => metric === chart.metric,
+  );
   const all = [...chart.points, ...(series?.points ?? []).filter(([atMs]) => atMs > afterMs && atMs <= untilMs)];
   if (all.length < 2) return null;
   // Keep one point per time bucket. Bucket sizes are powers of two, so repeated downsampling leaves the points evenly
@@ -91,6 +97,27 @@ function signalledChart({ knowledge }: QueryContext, incident: Incident): Incide
     fromMs: incidentStartMs(knowledge, incident) - marginMs,
     points: [],
   };
+}
+
+function seriesOfAlert({ rule, measured }: FiredAlert) {
+  const { values = [], fromMs = 0, stepMs = 0 } = measured ?? {};
+  const points = values.flatMap((value, step): ChartPoint[] =>
+    value === null ? [] : [[fromMs + step * stepMs, value]],
+  );
+  return { metric: rule, unit: '{value}', points };
+}
+
+/** A chart of what the rule of the first alert measures, with its threshold. */
+function alertChart(alerts: readonly FiredAlert[]): IncidentChart | null {
+  for (const alert of alerts) {
+    const { metric, unit, points } = seriesOfAlert(alert);
+    const [first, last] = [points[0], points.at(-1)];
+    if (first === undefined || last === undefined) continue;
+    const limit = alert.measured?.threshold ?? undefined;
+    const numbers = { value: last[1], unit, usual: null, peers: null, ...(limit !== undefined && { limit }) };
+    return { entity: alert.entity, metric, unit, numbers, ahead: [], fromMs: first[0] - 1, points: [] };
+  }
+  return null;
 }
 
 /**

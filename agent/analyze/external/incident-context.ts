@@ -1,4 +1,4 @@
-import type { AlertSilence, FiredAlert } from '../../../model/alert.ts';
+import { type AlertSilence, type FiredAlert, withoutRepeatedAlerts } from '../../../model/alert.ts';
 import { areEntityLabels } from '../../../model/alert-subject.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
@@ -9,6 +9,7 @@ import { entityOfAlertLabels } from '../../monitor/labelled-entity.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import type { StepLog } from '../../step-log.ts';
 import type { JoinedSignals } from '../incidents/incident-registry.ts';
+import { isAlertSymptom } from '../signals/trust.ts';
 import { type ExternalReportContext, toSilenceRecord } from './ingest-reports.ts';
 import { entityAndAncestors, proximityToIncident } from './proximity.ts';
 
@@ -80,7 +81,10 @@ function contextOf(
   const { knowledge } = agent;
   const nearness = proximityToIncident(incident.entity, topology);
   const isHere = ({ entity }: FiredAlert): boolean => nearness(entity) === 'here';
-  const signals = [...joined.values()].flatMap(({ incidentId, signal }) => (incidentId === incident.id ? signal : []));
+  const signals = [
+    ...incident.signalIds.flatMap((id) => knowledge.signals.get(id) ?? []).filter(isAlertSymptom),
+    ...[...joined.values()].flatMap(({ incidentId, signal }) => (incidentId === incident.id ? signal : [])),
+  ];
   const hasJoined = ({ entity, rule }: FiredAlert): boolean =>
     signals.some((signal) => signal.metric === rule && entityKey(signal.entity) === entityKey(entity));
   const alerts = alertsDuring(knowledge, incident, isHere);
@@ -129,9 +133,10 @@ function alertsDuring(
   incident: Incident,
   isRelated: (alert: FiredAlert) => boolean,
 ): FiredAlert[] {
-  return [...knowledge.alerts.values()]
+  const related = [...knowledge.alerts.values()]
     .filter(({ endedAtMs, severity }) => severity !== 'info' && (endedAtMs ?? Infinity) >= incident.openedAtMs)
-    .filter(isRelated)
+    .filter(isRelated);
+  return withoutRepeatedAlerts(related)
     .toSorted((a, b) => a.startedAtMs - b.startedAtMs)
     .slice(0, alertsMax);
 }

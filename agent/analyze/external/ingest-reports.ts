@@ -1,4 +1,5 @@
-import type { AlertSilence, FiredAlert } from '../../../model/alert.ts';
+import { type AlertSilence, alertKeyOf, type FiredAlert, isAlertMuted } from '../../../model/alert.ts';
+import { alertSeverityOf } from '../../../model/alertmanager-alert.ts';
 import type { ChangeRecord } from '../../../model/change.ts';
 import type { EntityRef, IncidentId } from '../../../model/entity.ts';
 import type { ExternalAlert, ExternalSilence } from '../../../model/external-alert.ts';
@@ -6,6 +7,7 @@ import type { AlertsObservation, ChangeObservation, UnverifiedSource } from '../
 import { verbatimStatement } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
+import { redactText } from '../../knowledge/redact.ts';
 import { countRejectedObservations } from '../../monitor/ingest.ts';
 import { entityOfAlertLabels, findEntityByName } from '../../monitor/labelled-entity.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
@@ -111,6 +113,13 @@ function ingestAlerts(
     if (JSON.stringify(reports.silences.get(source)?.silences) !== JSON.stringify(silences)) reports.version += 1;
     reports.silences.set(source, { atMs: nowMs, silences });
   }
+  const areSymptoms = isCompleteList && external.areSymptoms === true;
+  const elsewhere = Map.groupBy(
+    knowledge.alerts
+      .values()
+      .filter((alert) => areSymptoms && alert.endedAtMs === null && alert.trust === trust && alert.source !== source),
+    alertKeyOf,
+  );
   const firing = new Set<string>();
   for (const one of alerts) {
     const id = `${one.fingerprint} ${one.startedAtMs}`;
@@ -118,7 +127,9 @@ function ingestAlerts(
     const known = knowledge.alerts.get(id);
     if (known?.trust === 'queried' && trust === 'pushed') continue;
     if (one.endedAtMs === null) reports.lastSeenAtMs?.set(id, nowMs);
-    const record = { ...alertOf(agent, one, nowMs), id, source, trust };
+    const plain = { ...alertOf(agent, one, nowMs), id, source, trust };
+    const copies = elsewhere.get(alertKeyOf(plain)) ?? (known ? [known] : []);
+    const record = areSymptoms ? asSymptom(plain, one, copies) : plain;
     if (hasAlertChanged(known, record) && isWithinQuota(agent, source, trust, nowMs)) writeRecord(agent, log, record);
   }
   if (!isCompleteList) return;
@@ -128,9 +139,36 @@ function ingestAlerts(
   }
 }
 
+/**
+ * Prometheus does not know what Alertmanager mutes, so its alert is muted like the copies.
+ * @param copies what other servers report of the same alert, or else its last record
+ */
+function asSymptom(alert: FiredAlert, external: ExternalAlert, copies: readonly FiredAlert[]): FiredAlert {
+  const { description, measured, isUnrouted } = external;
+  const isStillMuted = (copy: FiredAlert) => isAlertMuted(copy) && (copy.silence?.untilMs ?? Infinity) > alert.atMs;
+  const muted = isUnrouted && copies.every(isStillMuted) ? copies[0] : undefined;
+  return {
+    ...alert,
+    isSymptom: true,
+    ...(description !== undefined && { description: redactText(description) }),
+    ...(measured && { measured: { ...measured, expression: redactText(measured.expression) } }),
+    ...(muted && { silence: muted.silence }),
+    ...(muted?.isSuppressed && { isSuppressed: true }),
+  };
+}
+
 function hasAlertChanged(known: FiredAlert | undefined, now: FiredAlert): boolean {
-  const fingerprint = ({ endedAtMs, silence, severity, isKnown, trust, isSuppressed }: FiredAlert) =>
-    JSON.stringify([endedAtMs, silence, severity, isKnown, trust, isSuppressed]);
+  const fingerprint = ({
+    endedAtMs,
+    silence,
+    severity,
+    isKnown,
+    trust,
+    isSuppressed,
+    isSymptom,
+    measured,
+  }: FiredAlert) =>
+    JSON.stringify([endedAtMs, silence, severity, isKnown, trust, isSuppressed, isSymptom, measured?.fromMs]);
   return known === undefined || fingerprint(known) !== fingerprint(now);
 }
 
@@ -141,7 +179,7 @@ function alertOf({ monitor, reports }: ExternalReportContext, external: External
     atMs: nowMs,
     rule: labels.alertname ?? 'without a name',
     ...entityOfAlertLabels(monitor, labels),
-    severity: severityOf(labels.severity),
+    severity: alertSeverityOf(labels),
     summary,
     runbookUrl,
     query,
@@ -150,15 +188,6 @@ function alertOf({ monitor, reports }: ExternalReportContext, external: External
     silence: silenceBy(reports, silencedBy),
     ...(external.isSuppressed && { isSuppressed: external.isSuppressed }),
   };
-}
-
-/**
- * Maps an alert's severity label; a missing label means `warning`. `none`, used by the always-firing watchdog alert,
- * means `info`.
- */
-function severityOf(label = ''): FiredAlert['severity'] {
-  if (/^(critical|page|error|emergency|fatal|high|p1|sev1)$/i.test(label)) return 'critical';
-  return /^(none|info|informational|notice|debug|low)$/i.test(label) ? 'info' : 'warning';
 }
 
 function silenceBy({ silences }: ExternalReportState, ids: readonly string[]): AlertSilence | null {

@@ -4,7 +4,7 @@ import { wellKnownMetric } from '../../../model/metrics.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { theilSen } from '../detectors/statistics.ts';
-import { recoveryMeasurementsFor } from '../recovery/measurements.ts';
+import { tracksOfSignal } from '../recovery/measurements.ts';
 import { checkSignalRecovery } from '../recovery/recovery.ts';
 import { recentLevels, type ServiceScope, seriesFor, valuesOf } from '../services/readings.ts';
 import { taskBacklogMin } from '../services/symptoms.ts';
@@ -40,7 +40,7 @@ export function readSymptom(telemetry: Telemetry, signal: Signal, workloadIds: r
       sinceMs: signal.clearedAtMs ?? 0,
     };
   if (unmeasured.includes(status.code)) return { state: 'unknown', of, why: status };
-  const isRaised = recoveryMeasurementsFor(telemetry, signal)[0].tracks.get(signal.id)?.signal != null;
+  const isRaised = tracksOfSignal(telemetry, signal).get(signal.id)?.signal != null;
   // Without requests, a service cannot show how it would answer them.
   return {
     state: signal.kind === 'traffic-lost' ? 'unknown' : 'bad',

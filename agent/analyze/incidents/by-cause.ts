@@ -4,7 +4,7 @@ import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { consumersOf, producersOf, queuesReadBy, type Topology } from '../../monitor/topology.ts';
 import { withAllCallers } from '../services/service-graph.ts';
 import { isPushed } from '../signals/trust.ts';
-import { isPushedGroup } from './by-trust.ts';
+import { isOfSameTier, isPushedGroup, tierOfIncident } from './by-trust.ts';
 import { isConsequence, isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { catchUpMs, isLoadSignal, outageShowsWithinMs } from './symptoms.ts';
@@ -34,7 +34,7 @@ export function incidentExplaining(
   return cases.values().find((one) => {
     if (isLateBacklogOf(one, group, topology)) return true;
     const cause = diagnosedCause(one);
-    const isAsTrusted = isPushed(one.incident) === isPushedGroup(group);
+    const isAsTrusted = isOfSameTier(one.incident, group);
     if (cause && isAsTrusted && group.signals.every((signal) => lacksOnly(signal, cause.entity, topology))) return true;
     const isCurrent = isAsTrusted && one.incident.pendingRecovery === undefined;
     if (!isCurrent || cause === undefined || hasSecondFault(one)) return false;
@@ -159,7 +159,7 @@ export function incidentsWithSameCause({ cases }: IncidentRegistry): TrackedInci
   );
   const byCause = Map.groupBy(current, (one) => {
     const { kind, entity } = diagnosedCause(one)!;
-    return `${isPushed(one.incident)} ${kind} ${entityKey(entity)}`;
+    return `${tierOfIncident(one.incident)} ${kind} ${entityKey(entity)}`;
   });
   // An incident with a plan goes on, so that its approval request or verification is not lost.
   const hasPlan = ({ incident }: TrackedIncident) => Number(incident.decisionIds.length > 0);
@@ -173,7 +173,7 @@ export function isCauseOfOtherIncident({ cases }: IncidentRegistry, one: Tracked
   const [cause] = next.causes;
   if (cause?.entity.kind !== 'queue' || diagnosedCause(one)?.entity.kind !== 'node') return false;
   return cases.values().some((other) => {
-    const own = isPushed(other.incident) === isPushed(one.incident) ? diagnosedCause(other) : undefined;
+    const own = tierOfIncident(other.incident) === tierOfIncident(one.incident) ? diagnosedCause(other) : undefined;
     return own?.kind === cause.kind && isSameEntity(own.entity, cause.entity);
   });
 }

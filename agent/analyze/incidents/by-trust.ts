@@ -12,7 +12,7 @@ import { isLossSignal, isStarvedSignal } from '../pipeline/stage-signals.ts';
 import { foldUnderPrograms } from '../programs/fold-groups.ts';
 import { isProgramSignal, programSource } from '../programs/signals.ts';
 import { foldAlongDependencies } from '../services/fold-groups.ts';
-import { isEngineSignal, isPushed, isTextSignal } from '../signals/trust.ts';
+import { isAlertIncident, isAlertSymptom, isEngineSignal, isPushed, isTextSignal } from '../signals/trust.ts';
 import { groupSignalsByCondition } from './by-condition.ts';
 import { groupByIntrusion, intrusionIdOf } from './by-intrusion.ts';
 import { groupSignals, type SignalGroup } from './group-signals.ts';
@@ -28,13 +28,30 @@ import { haveArrivalsRisen } from './symptoms.ts';
 const pushedMax = 10;
 const pushedSeverity = 3;
 const pushedQuietMs = 600_000;
+/** Maximum number of open incidents of one severity that rest on alerts alone. */
+const alertIncidentsMax = 10;
+
+/** What the agent measured, the owner's alerts, and pushed data. A later tier never moves the signals of an earlier one. */
+const tiers = { measured: 0, alert: 1, pushed: 2 } as const;
+
+const tierOfSignal = (signal: Signal): number =>
+  isPushed(signal) ? tiers.pushed : isAlertSymptom(signal) ? tiers.alert : tiers.measured;
+export const tierOfIncident = (incident: Incident): number =>
+  isPushed(incident) ? tiers.pushed : isAlertIncident(incident) ? tiers.alert : tiers.measured;
+const tierOfGroup = ({ signals }: SignalGroup): number =>
+  signals.reduce<number>((tier, signal) => Math.max(tier, tierOfSignal(signal)), tiers.measured);
+
+export const isOfSameTier = (incident: Incident, group: SignalGroup): boolean =>
+  tierOfIncident(incident) === tierOfGroup(group);
+export const isMeasuredGroup = (group: SignalGroup): boolean => tierOfGroup(group) === tiers.measured;
+export const isAlertGroup = (group: SignalGroup): boolean => tierOfGroup(group) === tiers.alert;
 
 /** Returns the topology in which to judge these signals. Engine-reported ones alone need no entity of a server. */
 export type TopologyOfSignals = (signals: readonly Signal[]) => Topology;
 
 /**
- * Groups the warning and critical signals by likely cause. Pushed signals are grouped last and among themselves, so that
- * they cannot move a trusted signal to another incident.
+ * Groups the warning and critical signals by likely cause. Alerts and pushed signals are grouped last and among
+ * themselves, so that neither a forged signal nor an alert that always fires moves a measured fault to another incident.
  */
 export function groupSignalsByTrust(
   signals: readonly Signal[],
@@ -44,11 +61,11 @@ export function groupSignalsByTrust(
   const actionable = signals.filter((signal) => signal.severity !== 'info');
   if (actionable.length === 0) return [];
   const alerts = actionable.filter(isCallSignal);
-  return [undefined, 'pushed' as const].flatMap((trust) => {
-    const own = actionable.filter((signal) => isPushed(signal) === isPushed({ trust }));
+  return Object.values(tiers).flatMap((tier) => {
+    const own = actionable.filter((signal) => tierOfSignal(signal) === tier);
     if (own.length === 0) return [];
     const topology = topologyFor(own);
-    const readable = signalsTrustedFor({ trust }, signals);
+    const readable = signals.filter((signal) => tierOfSignal(signal) <= tier);
     const detected = own.filter((signal) => !isConditionSignal(signal));
     const groups = groupSignals(detected, topology, (signal) => blamedCallee(signal, alerts, monitor.calls), {
       rolledOut: (signal) => rolledOutWorkloadOf(signal, monitor, topology),
@@ -98,24 +115,28 @@ export function canOpenIncident(open: readonly Incident[], group: SignalGroup): 
   const isKnown = (one: Incident) =>
     entityKey(one.entity) === key &&
     (one.title.code === 'records-lost' ? isLoss && one.trust === undefined : trust === 'pushed');
-  if (open.some(isKnown)) return false;
+  // A cause that the owner declared says more than an alert does.
+  if (open.some((other) => isKnown(other) && !(group.lead && isAlertIncident(other)))) return false;
+  if (isAlertGroup(group)) {
+    const severity = Math.max(pushedSeverity, incidentSeverityOf(group.signals));
+    return open.filter((other) => isAlertIncident(other) && other.severity === severity).length < alertIncidentsMax;
+  }
   return !isAtIncidentLimit(open, trust);
 }
 
 /** The signals that an incident's diagnosis may rest on. */
-export function signalsTrustedFor(
-  incident: { readonly trust?: Signal['trust'] },
-  signals: readonly Signal[],
-): readonly Signal[] {
-  return isPushed(incident) ? signals : signals.filter((signal) => !isPushed(signal));
+export function signalsTrustedFor(incident: Incident, signals: readonly Signal[]): readonly Signal[] {
+  const tier = tierOfIncident(incident);
+  return signals.filter((signal) => tierOfSignal(signal) <= tier);
 }
 
 export function isAtIncidentLimit(open: readonly Incident[], trust: Signal['trust']): boolean {
   return trust === 'pushed' && open.filter((one) => one.trust === trust).length >= pushedMax;
 }
 
-export function highestAllowedSeverityOf({ trust }: Incident): Incident['severity'] {
-  return trust === 'pushed' ? pushedSeverity : 1;
+/** Alerts alone never page, because their own routes do. */
+export function highestAllowedSeverityOf(incident: Incident, group: SignalGroup): Incident['severity'] {
+  return isPushed(incident) || isAlertGroup(group) ? pushedSeverity : 1;
 }
 
 /** How long all signals must stay cleared before an incident is resolved, in ms. */

@@ -6,7 +6,7 @@ import type { Signal } from '../../../model/signal.ts';
 import type { RecoveryFacts } from '../../knowledge/recovery-facts.ts';
 import type { BaselineExclusions } from '../signals/exclusions.ts';
 import { withoutTrustSuffix } from '../signals/finding.ts';
-import { isPushed } from '../signals/trust.ts';
+import { isAlertSymptom, isPushed } from '../signals/trust.ts';
 import type { IncidentRegistry } from './incident-registry.ts';
 
 /** How long a recovered signal is still excluded from baselines. No short-term baseline looks back further. */
@@ -29,7 +29,9 @@ export function buildBaselineExclusions(
 ): BaselineExclusions {
   registry.recovered = registry.recovered.filter(({ atMs }) => Math.abs(nowMs - atMs) < recoveredRetentionMs);
   // Security conditions are not excluded: a public host is scanned all day, and its baselines must keep learning.
-  const isExcluded = (one: Signal) => isPushed(one) === isPushed({ trust }) && one.condition?.security === undefined;
+  // Nor are alerts, which may fire for weeks.
+  const isExcluded = (signal: Signal) =>
+    isPushed(signal) === isPushed({ trust }) && signal.condition?.security === undefined && !isAlertSymptom(signal);
   const open: Signal[] = [];
   for (const { signals } of registry.cases.values())
     for (const one of signals.values()) if (isExcluded(one)) open.push(one);

@@ -22,7 +22,7 @@ export interface TrackedIncident {
   foldedAtMs?: number;
 }
 
-/** Pushed signals that show the fault of a trusted incident, by signal id. */
+/** Alerts and pushed signals that show the fault of a trusted incident, by signal id. */
 export type JoinedSignals = Map<string, { readonly signal: Signal; readonly incidentId: IncidentId; openAtMs: number }>;
 
 export interface IncidentRegistry {

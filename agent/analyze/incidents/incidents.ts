@@ -10,7 +10,7 @@ import { topologyOf } from '../../monitor/topology.ts';
 import { continuesLoss, isLossIncident } from '../pipeline/losses.ts';
 import { isLeftOfSymptoms, setSymptomsAside, withCauseAsTitle } from '../pipeline/stage-incidents.ts';
 import { describesRepair } from '../services/repair-aftermath.ts';
-import { isEngineSignal, isPushed } from '../signals/trust.ts';
+import { isEngineSignal } from '../signals/trust.ts';
 import { isOnlyAftermath, setEndedSignalsAside } from './aftermath.ts';
 import {
   incidentExplaining,
@@ -25,7 +25,9 @@ import {
   canOpenIncident,
   groupSignalsByTrust,
   highestAllowedSeverityOf,
-  isPushedGroup,
+  isAlertGroup,
+  isMeasuredGroup,
+  isOfSameTier,
   signalsTrustedFor,
   type TopologyOfSignals,
   trustOfSignals,
@@ -94,7 +96,9 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   for (const group of groups) {
     const topology = topologyFor(group.signals);
     const claimed = claimIncidentsForSignalGroup(incidentsOfGroup(registry, group, input.nowMs), group, topology);
-    const joined = isPushedGroup(group) ? joinTrustedIncident(registry, group, claimed, { topology, ...input }) : null;
+    const joined = isMeasuredGroup(group)
+      ? null
+      : joinTrustedIncident(registry, group, claimed, { topology, ...input });
     over.push(...(joined ?? []));
     if (joined !== null) continue;
     const isRollout =
@@ -109,7 +113,7 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
       canOpenIncident(open, group) &&
       admitWithinLogIncidentLimit(registry, group, input.nowMs);
     if (held.length === 0 && !mayOpen()) continue;
-    const explaining = held[0] ?? incidentExplaining(registry, group, topology);
+    const explaining = held[0] ?? (isAlertGroup(group) ? undefined : incidentExplaining(registry, group, topology));
     const isApart = isRollout && explaining !== undefined && isOlderOutage(explaining, group);
     const one = (isApart ? undefined : explaining) ?? openIncident(registry, group, input.nowMs, number++);
     if (isLeftOfSymptoms(one, group, input.nowMs)) continue;
@@ -157,7 +161,7 @@ function incidentsOfGroup(registry: IncidentRegistry, group: SignalGroup, nowMs:
   if (intrusion !== undefined) return alike;
   return alike.filter(
     (one) =>
-      isPushed(one.incident) === isPushedGroup(group) &&
+      isOfSameTier(one.incident, group) &&
       (group.signals.some((signal) => one.signals.has(signal.id)) ||
         continuesLoss(one, group, nowMs) ||
         (!isApart &&
@@ -225,7 +229,7 @@ function refreshIncident(
   const signalIds = [...new Set([...old.signalIds, ...one.signals.keys()])].sort();
   const impact = [...group.signals, ...quorumsLostThrough(group.signals, signals, topology)];
   // An incident's severity can rise with its signals, but never drops while it is open.
-  const cappedSeverity = Math.max(highestAllowedSeverityOf(old), incidentSeverityOf(impact));
+  const cappedSeverity = Math.max(highestAllowedSeverityOf(old, group), incidentSeverityOf(impact));
   const severity = Math.min(old.severity, cappedSeverity) as Incident['severity'];
   const { entity, title } = subjectOf(one, group, groups);
   const same = severity === old.severity && title === old.title && signalIds.join() === old.signalIds.join();

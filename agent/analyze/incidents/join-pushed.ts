@@ -4,7 +4,8 @@ import type { Signal } from '../../../model/signal.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { proximityToIncident } from '../external/proximity.ts';
-import { isPushed, isTextSignal } from '../signals/trust.ts';
+import { isAlertSymptom, isPushed, isTextSignal } from '../signals/trust.ts';
+import { isAlertGroup, isPushedGroup } from './by-trust.ts';
 import { isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { markMerged } from './resolve.ts';
@@ -33,7 +34,7 @@ export function signalsJoinedTo({ joined }: IncidentRegistry, id: IncidentId): S
 }
 
 /**
- * Lists pushed signals beside the trusted incident whose fault they show. They do not become its signals, so they change
+ * Lists alerts and pushed signals beside the trusted incident whose fault they show. They do not become its signals, so they change
  * neither its severity nor its plans, nor when it ends.
  * @param held the incidents that these signals have opened before
  * @returns those incidents as merged; null if the signals stay apart
@@ -46,7 +47,9 @@ export function joinTrustedIncident(
 ): Incident[] | null {
   // A cause that the owner declared has its own playbooks, and an approved plan needs its incident.
   if (group.lead !== undefined || held.some(({ incident }) => incident.state === 'acting')) return null;
-  const host = registry.cases.values().find((tracked) => showsFaultOf(tracked, group, topology));
+  // An alert that has long had its own incident is not part of a later fault.
+  const isAnyTime = isAlertGroup(group) && held.length === 0;
+  const host = registry.cases.values().find((tracked) => showsFaultOf(tracked, group, topology, isAnyTime));
   if (host === undefined) return group.signals.every(({ id }) => registry.joined.has(id)) ? [] : null;
   const incidentId = host.incident.id;
   for (const signal of group.signals) registry.joined.set(signal.id, { signal, incidentId, openAtMs: nowMs });
@@ -58,9 +61,13 @@ function showsFaultOf(
   { incident, signals, diagnosis }: TrackedIncident,
   group: SignalGroup,
   topology: Topology,
+  isAnyTime: boolean,
 ): boolean {
-  const measured = [...signals.values()].filter((signal) => !isTextSignal(signal) && !isSourceStaleSignal(signal));
+  const measured = [...signals.values()].filter((signal) =>
+    isAlertSymptom(signal) ? isPushedGroup(group) : !isTextSignal(signal) && !isSourceStaleSignal(signal),
+  );
   if (isPushed(incident) || measured.length === 0) return false;
+  if (isAnyTime && group.anchor.kind !== 'cluster' && isSameEntity(group.anchor, incident.entity)) return true;
   const onsetMs = Math.min(...measured.map(({ sinceMs }) => sinceMs));
   const isTimely = ({ sinceMs }: Signal): boolean =>
     sinceMs >= onsetMs - (isSameEntity(group.anchor, incident.entity) ? alertLagMs : leadMs) &&

@@ -1,9 +1,8 @@
 import { isSameEntity } from '../../../model/entity.ts';
 import { diagnosisConfidenceMin } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
-import { isPushed } from '../signals/trust.ts';
 import { diagnosedCause, isFault } from './by-cause.ts';
-import { isPushedGroup } from './by-trust.ts';
+import { isOfSameTier } from './by-trust.ts';
 import { isConsequence, type SignalGroup, sameOnsetMs } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 
@@ -16,7 +15,7 @@ export function splitBySubject({ cases }: IncidentRegistry, group: SignalGroup, 
   const owners = [...cases.values()].filter(
     (tracked) =>
       hasSettledSubject(tracked, nowMs) &&
-      isPushed(tracked.incident) === isPushedGroup(group) &&
+      isOfSameTier(tracked.incident, group) &&
       group.signals.some((signal) => !isConsequence(signal) && tracked.signals.has(signal.id)),
   );
   const [first] = owners;

@@ -11,7 +11,7 @@ import type { LogStreams } from '../detectors/log-streams.ts';
 import type { ResourceState } from '../resources/tracks.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import type { SignalTracks } from '../signals/lifecycle.ts';
-import { isEngineSignal, managedContext } from '../signals/trust.ts';
+import { isAlertSymptom, isEngineSignal, managedContext } from '../signals/trust.ts';
 
 /**
  * Whether the entity of a signal has recovered or was removed. Otherwise, a message that says what recovery is waiting
@@ -23,6 +23,7 @@ export type RecoveryStatus = 'recovered' | 'removed' | Statement;
 export interface RecoveryMeasurements {
   readonly context: AnalysisContext | null;
   readonly tracks: SignalTracks;
+  readonly alertTracks: SignalTracks;
   readonly current: SmoothedSeriesValues;
   readonly baselineDepths: QueueBaselineDepths;
   readonly logs: LogStreams;
@@ -44,6 +45,12 @@ export function recoveryMeasurementsFor(
   { trust }: Pick<Signal, 'trust'>,
 ): [RecoveryMeasurements, ...RecoveryMeasurements[]] {
   return trust === 'pushed' ? [all.pushed, all.analysis] : [all.analysis];
+}
+
+/** The tracks in which a signal is while its detector finds it. */
+export function tracksOfSignal(all: RecoveryMeasurementsBySource, signal: Signal): SignalTracks {
+  const [{ tracks, alertTracks }] = recoveryMeasurementsFor(all, signal);
+  return isAlertSymptom(signal) ? alertTracks : tracks;
 }
 
 /** Null before the first inventory. */

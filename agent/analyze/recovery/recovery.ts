@@ -15,7 +15,7 @@ import {
   type RecoveryMeasurementsBySource,
   type RecoveryStatus,
   readyAndDesiredReplicas,
-  recoveryMeasurementsFor,
+  tracksOfSignal,
 } from './measurements.ts';
 import { checkTelemetryRecovery } from './telemetry.ts';
 
@@ -45,7 +45,7 @@ export function checkSignalRecovery(
   if (context === null) return statement('awaits-inventory');
   // Only the security detector decides when an intrusion is over, regardless of its host's state.
   if (signal.condition?.security !== undefined)
-    return recoveryMeasurementsFor(all, signal)[0].tracks.has(signal.id)
+    return tracksOfSignal(all, signal).has(signal.id)
       ? statement('awaits-condition', { entity: signal.entity.id, kind: signal.kind })
       : 'recovered';
   const source = silentSourceOf(context, signal);
@@ -55,7 +55,7 @@ export function checkSignalRecovery(
   if (subject !== null && typeof subject !== 'string') return subject;
   // The entity has not recovered if a detector sees the problem again, even if the problem has not yet lasted long
   // enough to raise a signal.
-  const isFound = recoveryMeasurementsFor(all, signal)[0].tracks.has(signal.id);
+  const isFound = tracksOfSignal(all, signal).has(signal.id);
   const isReported = context.inventory.complaints?.some(
     (one) => one.kind === signal.kind && isSameEntity(one.entity, signal.entity),
   );

@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import type { Incident } from '../../../model/incident.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import type { TrustLevel } from '../../../model/trust.ts';
 import { trustOfSeries } from '../../monitor/evidence.ts';
@@ -11,6 +12,13 @@ import { type AnalysisContext, type Finding, signalIdOf } from './finding.ts';
 export const isEngineSignal = ({ trust }: Pick<Signal, 'trust'>): boolean => trust === undefined;
 export const isPushed = ({ trust }: { readonly trust?: TrustLevel | undefined }): boolean => trust === 'pushed';
 export const isTrustedHarm = (signal: Signal): boolean => signal.harm === true && !isPushed(signal);
+
+/** Whether a signal is an alert that was polled under `alertsAreSymptoms`. */
+export const isAlertSymptom = ({ kind, trust }: Signal): boolean => kind === 'alert' && trust === 'queried';
+
+/** Whether such alerts are all that an incident rests on. */
+export const isAlertIncident = ({ trust, signalIds }: Pick<Incident, 'trust' | 'signalIds'>): boolean =>
+  trust === 'queried' && signalIds.length > 0 && signalIds.every((id) => id.startsWith('alert:'));
 
 /** Whether a signal rests on text, which any client of a service may get into its log. */
 export function isTextSignal({ kind, condition }: Signal): boolean {

@@ -6,7 +6,7 @@ import { lastModelDecision } from '../../knowledge/model-decisions.ts';
 import type { StepLog } from '../../step-log.ts';
 import { currentDecision, incidentPlanningOf } from '../planner-state.ts';
 import { whyClosedToProposals } from './admit.ts';
-import { isFaultSignal, proposalContext } from './context.ts';
+import { investigationContext, isFaultSignal } from './context.ts';
 import { requestLlmDraft } from './draft.ts';
 import { draftInTheWayOf } from './draft-schedule.ts';
 import { isHardIncident, sharedInvestigationRecord } from './hard-incidents.ts';
@@ -53,7 +53,7 @@ export function draftForStalledIncidents(agent: AgentStateForProposals, log: Ste
     if (shared !== null || draftInTheWayOf(agent, incident) !== null) continue;
     // Restart the timer, so that an LLM request that cannot be sent now is retried after the same delay.
     idleSinceMs.set(id, nowMs);
-    const context = proposalContext(agent, id, nowMs);
+    const context = investigationContext(agent, id, nowMs);
     if (!isProposalRefusal(context) && context.signals.some(isFaultSignal)) requestLlmDraft(agent, log, context, null);
   }
 }

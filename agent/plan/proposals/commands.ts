@@ -4,7 +4,7 @@ import { minuteMs } from '../../../model/time.ts';
 import type { StepLog } from '../../step-log.ts';
 import { submitProposal, whyClosedToProposals } from './admit.ts';
 import { compileProposal } from './compile.ts';
-import { proposalContext } from './context.ts';
+import { investigationContext, proposalContext } from './context.ts';
 import { requestLlmDraft } from './draft.ts';
 import { listMoves } from './list-moves.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
@@ -28,7 +28,8 @@ export function runProposalCommand(
   const refused =
     checkRateLimit(agent, operator.id, isQuery, nowMs) ??
     (isQuery ? null : whyClosedToProposals(agent, command.incidentId, nowMs));
-  const context = refused ?? proposalContext(agent, command.incidentId, nowMs);
+  const contextOf = command.type === 'draft-plan' ? investigationContext : proposalContext;
+  const context = refused ?? contextOf(agent, command.incidentId, nowMs);
   if (isProposalRefusal(context)) return context;
   const caller = { personId: operator.id, idempotencyKey };
   switch (command.type) {

@@ -1,14 +1,16 @@
 import { type EntityRef, type IncidentId, isSameEntity, noIncident } from '../../../model/entity.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
+import type { Inventory } from '../../../model/inventory.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import type { AgentStateForGuard } from '../../guard/guard.ts';
-import { openIncidents } from '../../knowledge/incident-queries.ts';
+import { openIncidents, symptomAlertsOf } from '../../knowledge/incident-queries.ts';
 import { hasInventory } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../condition-facts.ts';
 import type { Playbook } from '../playbook.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
+import type { AgentStateForProposals } from './scope.ts';
 
 type ContextScope = AgentStateForGuard & { readonly options: { readonly playbooks: readonly Playbook[] } };
 
@@ -22,6 +24,8 @@ export interface ProposalContext {
   readonly topology: Topology;
   readonly facts: PlaybookConditionFacts;
   readonly nowMs: number;
+  /** No engine lists anything to act on. */
+  readonly explainsOnly?: true;
 }
 
 export function proposalContext(
@@ -29,7 +33,7 @@ export function proposalContext(
   incidentId: IncidentId,
   nowMs: number,
 ): ProposalContext | ProposalRefusal {
-  const { knowledge, monitor, analysis } = agent;
+  const { knowledge, monitor } = agent;
   const incident =
     incidentId === noIncident
       ? blankIncident({ kind: 'cluster', id: monitor.inventory?.clusterId ?? '' }, nowMs)
@@ -40,14 +44,34 @@ export function proposalContext(
       statement('not-open', { incident: incidentId }),
       statement('see-incidents'),
     );
-  if (!hasInventory(monitor))
+  if (monitor.inventory === null || !hasInventory(monitor))
     return proposalRefusal('PROPOSAL_NO_INVENTORY', statement('no-inventory'), statement('try-again-shortly'));
+  return contextOn(agent, incident, monitor.inventory, nowMs);
+}
+
+/** The context of a model's draft. Under `llm.investigate: always`, an incident with the owner's alert needs no engine. */
+export function investigationContext(
+  agent: AgentStateForProposals,
+  incidentId: IncidentId,
+  nowMs: number,
+): ProposalContext | ProposalRefusal {
+  const context = proposalContext(agent, incidentId, nowMs);
+  if (!isProposalRefusal(context) || context.code !== 'PROPOSAL_NO_INVENTORY') return context;
+  const { knowledge, monitor, options } = agent;
+  const incident = knowledge.incidents.get(incidentId);
+  const isAsked = options.advice?.investigate === 'always' && symptomAlertsOf(knowledge, incidentId).length > 0;
+  if (!isAsked || incident === undefined || monitor.observedInventory === null) return context;
+  return { ...contextOn(agent, incident, monitor.observedInventory, nowMs), explainsOnly: true };
+}
+
+function contextOn(agent: ContextScope, incident: Incident, inventory: Inventory, nowMs: number): ProposalContext {
+  const { knowledge, monitor, analysis } = agent;
   return {
     agent,
     incident,
-    diagnosis: knowledge.diagnoses.get(incidentId),
+    diagnosis: knowledge.diagnoses.get(incident.id),
     signals: incident.signalIds.flatMap((id) => knowledge.signals.get(id) ?? []),
-    topology: topologyOf(monitor.inventory!),
+    topology: topologyOf(inventory),
     // Leave operator holds to the guard, because its denial says who set the hold and for how long.
     facts: conditionFacts({ monitor, analysis, knowledge: agent.knowledge, holds: [], nowMs }),
     nowMs,

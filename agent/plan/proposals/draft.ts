@@ -13,7 +13,7 @@ import { llmRankingRecord, whyOverTokenBudget } from '../llm-ranking/llm-ranking
 import { queueProposalAnswer, submitProposal, whyClosedToProposals } from './admit.ts';
 import { anonymisedDraftForm } from './anonymised-draft.ts';
 import { compileProposal } from './compile.ts';
-import { type ProposalContext, proposalContext } from './context.ts';
+import { investigationContext, type ProposalContext } from './context.ts';
 import type { DraftRefusal } from './draft-form.ts';
 import { draftInTheWayOf, nextDraftNumber, retryOfFailedDraft } from './draft-schedule.ts';
 import { investigatedDraftForm } from './investigated-draft.ts';
@@ -246,7 +246,7 @@ function refuse(step: Step, draft: PendingLlmDraft, answer: LanguageModelRespons
 }
 
 function contextOf({ agent, nowMs }: Step, { incidentId }: PendingLlmDraft): ProposalContext | ProposalRefusal {
-  return whyClosedToProposals(agent, incidentId, nowMs) ?? proposalContext(agent, incidentId, nowMs);
+  return whyClosedToProposals(agent, incidentId, nowMs) ?? investigationContext(agent, incidentId, nowMs);
 }
 
 function proposerOf({ person, number }: PendingLlmDraft, { model }: LanguageModelResponse) {

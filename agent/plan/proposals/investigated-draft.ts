@@ -31,7 +31,7 @@ export function investigatedDraftForm(
   mayDraft: boolean,
 ): DraftForm | null {
   const isAlways = options.investigate === 'always';
-  const steps = mayDraft ? offeredSteps(context, isAlways) : new Map<string, ProposedStep>();
+  const steps = mayDraft && !context.explainsOnly ? offeredSteps(context, isAlways) : new Map<string, ProposedStep>();
   const whyNoPatch = whyNoPatchIn(context, mayDraft);
   if (!isAlways && steps.size === 0 && whyNoPatch !== null) return null;
   const tried = triedFor(context).map(({ plan, outcome, approval }) => ({
@@ -43,7 +43,8 @@ export function investigatedDraftForm(
   return formOf({ ...brief, widerRepairs, tried, refused: null }, { steps, whyNoPatch }, options);
 }
 
-function whyNoPatchIn({ agent: { guard } }: ProposalContext, mayDraft: boolean): Statement | null {
+function whyNoPatchIn({ agent: { guard }, explainsOnly }: ProposalContext, mayDraft: boolean): Statement | null {
+  if (explainsOnly) return templated(phrase('no engine reports anything to act on'));
   if (!mayDraft) return templated(phrase('llm.draft is not auto'));
   if (effectiveMode(guard) === 'observe') return templated(phrase('mode observe permits no change'));
   const isGranted = guard.policy.rules.some(({ effect, grants }) => effect !== 'deny' && grants.has('resource.patch'));

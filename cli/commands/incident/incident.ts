@@ -9,7 +9,12 @@ import {
   type IncidentView,
   incidentView,
 } from '../../../views/incident.ts';
-import { precedingChangeText, relatedAlertText } from '../../../views/incident-background.ts';
+import {
+  alertDetailLines,
+  precedingChangeText,
+  type RelatedAlert,
+  relatedAlertText,
+} from '../../../views/incident-background.ts';
 import { type IncidentPage, incidentPage, incidentPageSize } from '../../../views/incident-page.ts';
 import { investigationLines, ownerReadAccess, withInvestigation } from '../../../views/investigation.ts';
 import { pagingWarnings } from '../../../views/notifications.ts';
@@ -159,7 +164,7 @@ function backgroundLines({ incident, changedBefore, alerts, quiet }: IncidentVie
   return [
     ...(quiet === null ? [] : ['', quiet]),
     ...(changes.length === 0 ? [] : ['', t`CHANGED BEFORE`, ...changes]),
-    ...(alerts.length === 0 ? [] : ['', t`ALERTS ABOUT IT`, ...alerts.map((alert) => `  ${relatedAlertText(alert)}`)]),
+    ...(alerts.length === 0 ? [] : ['', t`ALERTS ABOUT IT`, ...alerts.flatMap(alertLines)]),
   ];
 }
 
@@ -192,4 +197,8 @@ function rankedLines(ranked: NonNullable<IncidentView['diagnosis']>['causes']): 
     ...cause.evidenceFor.map((evidence) => `      + ${evidence.text} [${evidence.id}]`),
     ...cause.evidenceAgainst.map((evidence) => `      - ${evidence.text} [${evidence.id}]`),
   ]);
+}
+
+function alertLines(alert: RelatedAlert): string[] {
+  return [`  ${relatedAlertText(alert)}`, ...alertDetailLines(alert).map((line) => `    ${line}`)];
 }

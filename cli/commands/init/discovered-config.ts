@@ -17,8 +17,9 @@ export function discoveredSections({ scans, stack }: Discovery): string[] {
   const declare = (isAssigned: boolean) =>
     stack.queues.flatMap((queue) => (queue.consumers.length > 0 === isAssigned ? declarationOf(stack, queue) : []));
   const [queues, unassigned] = [declare(true), declare(false).slice(0, suggestionsMax)];
-  const integrations = scans.map(({ integration: { kind, evaluatesSlosWith }, given }) => {
-    const entry = yamlText([{ kind, ...given, ...(evaluatesSlosWith && queues.length > 0 && { queues }) }]);
+  const integrations = scans.map(({ integration: { kind, evaluatesSlosWith, example }, given }) => {
+    const optIn = 'alertsAreSymptoms' in example && { alertsAreSymptoms: true };
+    const entry = yamlText([{ kind, ...given, ...optIn, ...(evaluatesSlosWith && queues.length > 0 && { queues }) }]);
     if (!evaluatesSlosWith || unassigned.length === 0) return entry;
     const rest = queues.length > 0 ? prefixed('  ', yamlText(unassigned)) : yamlText({ queues: unassigned });
     return `${entry}\n${prefixed('  # ', rest)}`;

@@ -298,4 +298,5 @@ export const agentTexts = {
   '{0} is not one of: {1}': '{0} 값은 쓸 수 없습니다. 가능한 값: {1}',
   '{0} is not a fact that can be set': '{0} 항목은 지정할 수 없습니다',
   'never matches a date': '시작되는 때가 없습니다',
+  'no engine reports anything to act on': '조치할 대상을 보고하는 엔진이 없습니다',
 };

@@ -819,8 +819,8 @@ export const statementTexts = {
   'no pages until {0}: silenced in {1} by {2}{3}': '{0}까지 호출하지 않음: {2} 님이 {1}에서 알림을 중지함{3}',
   'alert {0} is about {1}, which no integration knows: check its labels and which integration should cover it':
     '{0} 알림의 대상({1})을 아는 연동이 없음: 무엇이고 어디서 관측하는지 확인 필요',
-  'an alert fires, but no integration reports a fault: check the alert rule':
-    '알림만 있고 연동에서는 이상이 보이지 않음: 알림이 맞는지 확인 필요',
+  'an alert fires, but no integration reports a fault that explains it':
+    '알림만 있고 연동에서는 이를 설명할 이상이 보이지 않음',
   'change {0} can no longer be reverted as planned: its fields, or the fault that was blamed on it, have changed':
     '변경 {0}을(를) 더 이상 계획대로 되돌릴 수 없습니다. 해당 필드나 그 변경으로 인한 장애가 달라졌습니다',
   'change {0} may have been made by hand {1} ago; limits.personQuiet is {2}':

@@ -348,4 +348,7 @@ export const viewsTexts = {
   'raise `scope.bytes`': '`scope.bytes`를 늘리세요',
   'over the series limit of its `scope`': '`scope`의 시계열 허용량 초과',
   'raise `scope.series`, or narrow `scope.metrics`': '`scope.series`를 늘리거나 `scope.metrics`를 좁히세요',
+  'runbook {0}': '런북 {0}',
+  'expression: {0}': '표현식: {0}',
+  'values every {0} until {1}: {2}': '{1}까지 {0} 간격의 값: {2}',
 };

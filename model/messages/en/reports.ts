@@ -15,5 +15,5 @@ export const reportMessages = {
   // Why no cause is named if an alert is the only evidence, with what the operator should check
   'alert-of-stranger': ({ name, rule }: { name: string; rule: string }) =>
     t`alert ${rule} is about ${name}, which no integration knows: check its labels and which integration should cover it`,
-  'alert-alone': () => t`an alert fires, but no integration reports a fault: check the alert rule`,
+  'alert-alone': () => t`an alert fires, but no integration reports a fault that explains it`,
 };
