@@ -8,9 +8,9 @@ import { openIncidents, symptomAlertsOf } from '../../knowledge/incident-queries
 import { hasInventory } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../condition-facts.ts';
+import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
 import type { Playbook } from '../playbook.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
-import type { AgentStateForProposals } from './scope.ts';
 
 type ContextScope = AgentStateForGuard & { readonly options: { readonly playbooks: readonly Playbook[] } };
 
@@ -51,7 +51,7 @@ export function proposalContext(
 
 /** The context of a model's draft. Under `llm.investigate: always`, an incident with the owner's alert needs no engine. */
 export function investigationContext(
-  agent: AgentStateForProposals,
+  agent: ContextScope & { readonly options: { readonly advice: Pick<LlmOptions, 'investigate'> | null } },
   incidentId: IncidentId,
   nowMs: number,
 ): ProposalContext | ProposalRefusal {
