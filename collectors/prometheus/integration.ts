@@ -183,7 +183,8 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const { withSloEvents } = await import('./slo-events.ts');
     const source = { server: { url, ...access }, only, calls, past: pastAt };
     const withSlos = withSloEvents(collector, { source, slos, ...schedule });
-    if (!given.alertsAreSymptoms) return { ok: true, collector: withSlos, actuator: null };
+    // A replay's report compares the agent with these alerts, so it must not be told of them.
+    if (!given.alertsAreSymptoms || past?.steps) return { ok: true, collector: withSlos, actuator: null };
     const { withRuleAlerts } = await import('./rule-alerts.ts');
     return { ok: true, collector: withRuleAlerts(withSlos, { source, ...schedule }), actuator: null };
   },

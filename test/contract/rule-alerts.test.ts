@@ -89,7 +89,7 @@ test.runIf(canRun('prometheus'))(
     await expect.poll(poll, { timeout: 30_000 }).toMatchObject([{ endedAtMs: expect.any(Number) }]);
     expect(await poll()).toEqual([]);
 
-    // A replay, or an agent that restarts, finds the same firing. Samples that merely stop do not end it at once.
+    // A poll of the past, or an agent that restarts, finds the same firing. Samples that merely stop do not end it at once.
     let nowMs = firedAtMs;
     const replay = pollerOf({ past: { clock: { nowMs: () => nowMs }, track() {} } });
     const { fingerprint, startedAtMs } = alert ?? {};
