@@ -19,7 +19,45 @@ export const containerImageBaseName = (image: string): string => image.replace(/
 const mainClass = /^([a-z]\w*\.)+[A-Z]\w*$/;
 const scriptOrJar = /^[\w./-]+\.(sh|jar)$/;
 
-/** Executables, scripts and Java main classes of a command line, also within a shell script. */
+/** Programs that run the rest of their command line, with how many operands come first, such as a user. */
+const wrapperOperands = new Map([
+  ...'dumb-init tini tini-static docker-init catatonit env exec nohup setsid'
+    .split(' ')
+    .map((name) => [name, 0] as const),
+  ...'gosu su-exec setuidgid s6-setuidgid'.split(' ').map((name) => [name, 1] as const),
+]);
+const entrypoint = /entrypoint[\w.-]*$|^wait-for[\w.-]*$/i;
+const shell = /^(ba|a|da|z)?sh$/;
+const assignment = /^\w+=/;
+const baseNameOf = (word: string): string => word.replace(/^.*\//, '');
+
+/** The command that a wrapper, an entrypoint script or a shell runs; empty for any other program. */
+function wrappedCommand([first = '', ...rest]: readonly string[]): readonly string[] {
+  const name = baseNameOf(first);
+  if (shell.test(name)) {
+    const [flags = '', script = ''] = rest;
+    if (!/^-[a-z]*c$/.test(flags)) return entrypoint.test(flags) ? rest : [];
+    const words = script.match(/[;&|\n]+|(?:"[^"]*"|'[^']*'|[^\s;&|])+/g) ?? [];
+    // Earlier commands only prepare.
+    const last = words.slice(words.findLastIndex((word, i) => /^[;&|\n]/.test(word) && i < words.length - 1) + 1);
+    return wrappedCommand(['env', ...last]);
+  }
+  const operands = wrapperOperands.get(name);
+  if (operands === undefined && !entrypoint.test(name)) return [];
+  if (rest.includes('--') && /init|tini|^wait-for/.test(name)) return rest.slice(rest.indexOf('--') + 1);
+  // An option ends the search, since what follows it may be its value.
+  const start = rest.findIndex((word, i) => i >= (operands ?? 0) && word !== '--' && !assignment.test(word));
+  return start < 0 ? [] : rest.slice(start);
+}
+
+function programsBehindWrappers(command: readonly string[]): string[] {
+  const programs: string[] = [];
+  for (let rest = wrappedCommand(command); /^[\w./][\w./-]*$/.test(rest[0] ?? ''); rest = wrappedCommand(rest))
+    programs.push(rest[0] ?? '');
+  return programs.filter((name) => name !== 'exec');
+}
+
+/** Executables, scripts and Java main classes of a command line, also within a shell script or behind a wrapper. */
 export function programsInCommand(command: readonly string[]): string[] {
   const tokens = command.flatMap((one) => one.split(/[\s;&|'"]+/));
   const isProgram = (word: string, i: number) =>
@@ -28,7 +66,7 @@ export function programsInCommand(command: readonly string[]): string[] {
     /^[\w./-]*\/s?bin\//.test(word) ||
     mainClass.test(word) ||
     scriptOrJar.test(word);
-  return [...new Set(tokens.filter(isProgram).map((word) => word.replace(/^.*\//, '')))];
+  return [...new Set([...tokens.filter(isProgram), ...programsBehindWrappers(command)].map(baseNameOf))];
 }
 
 /** @param settings arguments and the values of variables */

@@ -194,3 +194,16 @@ test('only program names are extracted from a command line, not arguments', () =
   const command = ['/opt/bin/run', '--password', 'sesame', '-c', 'exec java -jar /a/app.jar org.x.Main'];
   expect(programsInCommand(command)).toEqual(['run', 'java', 'app.jar', 'org.x.Main']);
 });
+
+test.each([
+  [['/usr/bin/dumb-init', '--', '/entrypoint', 'celery', 'worker'], 'dumb-init entrypoint celery'],
+  [['tini', '-g', '--', 'gosu', 'app', 'env', 'KEY=open sesame', 'node', 'a.js'], 'tini gosu env node'],
+  [['docker-entrypoint.sh', 'su-exec', '1000:1000', 'postgres'], 'docker-entrypoint.sh su-exec postgres'],
+  [['sh', '-c', 'npm run build && KEY="open sesame" dumb-init nginx -g "daemon off;"'], 'sh dumb-init nginx'],
+  [['bash', '/entrypoint.sh', 'redis-server'], 'bash entrypoint.sh redis-server'],
+  [['wait-for-it.sh', 'db:5432', '--', 'gunicorn'], 'wait-for-it.sh gunicorn'],
+  [['/entrypoint.sh', '--password', 'sesame'], 'entrypoint.sh'],
+  [['backup', 'postgres'], 'backup'],
+])('the programs behind the wrappers of %j are %s', (command, programs) => {
+  expect(programsInCommand(command).join(' ')).toBe(programs);
+});
