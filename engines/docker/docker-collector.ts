@@ -15,13 +15,12 @@ import { type DockerClusterReader, dockerClusterReader } from './cluster-reader.
 import { containerCpuLimitOf, containerInstanceIdOf, matchesDockerLabel, swarmTaskLabel } from './container.ts';
 import { followDockerEvents } from './event-stream.ts';
 import { type DockerEvent, dockerEventToClusterEvent, eventContainerId } from './events.ts';
-import type { ContainerMetricsEndpoint } from './inventory.ts';
 import type { ContainerLifecycles } from './lifecycles.ts';
 import { type ContainerLogCursors, type ContainerLogStreams, containerLogStreams } from './log-streams.ts';
 import type { RemovedContainers } from './removed-containers.ts';
 import { type ContainerStatsStreams, type ContainerStatsTarget, createContainerStatsStreams } from './stats-streams.ts';
 import type { ContainerVersionHistory } from './versions.ts';
-import { readWorkerMetrics } from './worker-metrics.ts';
+import { createWorkerScraper, readWorkerMetrics } from './worker-metrics.ts';
 
 export interface DockerCollectorOptions {
   /** Label that the cluster's containers carry, such as `homeostat.cluster=orders-local`. */
@@ -99,9 +98,10 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
       const { signal } = ending;
       const watch: Watch = { options, reader, stats, logs, emit, report: (why) => sink && report(why), signal };
       const snapshots = startRepeatingTask(pollSchedule(options), () => pollOnce(watch));
+      const scrapeWorkers = createWorkerScraper();
       const metrics = startRepeatingTask(pollSchedule(options), async () => {
         const deadline = AbortSignal.any([signal, AbortSignal.timeout(snapshotTimeoutMs)]);
-        emit(await scrapeWorkers(options.clock, reader.endpoints(), deadline));
+        emit(await scrapeWorkers(reader.endpoints(), options.clock.nowMs(), deadline));
       });
       const onEvent = (event: DockerEvent): void => {
         if (handleEvent(watch, event)) snapshots.now();
@@ -183,15 +183,6 @@ function handleEvent({ options, reader, emit }: Watch, event: DockerEvent): bool
   return known !== undefined || matchesDockerLabel(event.Actor.Attributes ?? {}, options.label);
 }
 
-async function scrapeWorkers(
-  clock: Clock,
-  wanted: readonly ContainerMetricsEndpoint[],
-  signal: AbortSignal,
-): Promise<Observation[]> {
-  const samples = await Promise.all(wanted.map((endpoint) => readWorkerMetrics(endpoint, clock.nowMs(), signal)));
-  return samples.flat();
-}
-
 /**
  * Reads a fresh snapshot, then the next metric samples of the requested running instances. An unresponsive instance is
  * just omitted.
@@ -210,9 +201,9 @@ async function readFreshFacts(
   const reachable = reader.endpoints().filter(({ instanceId }) => named.has(instanceId));
   const [frames, work] = await Promise.all([
     Promise.all(running.map((container) => stats.next(toStatsTarget(container), signal))),
-    scrapeWorkers(clock, reachable, signal),
+    Promise.all(reachable.map((endpoint) => readWorkerMetrics(endpoint, clock.nowMs(), signal))),
   ]);
-  return { ok: true, observations: [...seen.changes, seen.inventory, ...frames.flat(), ...work] };
+  return { ok: true, observations: [...seen.changes, seen.inventory, ...frames.flat(), ...work.flat()] };
 }
 
 function toStatsTarget(container: ContainerInspectInfo): ContainerStatsTarget {

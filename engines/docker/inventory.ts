@@ -198,6 +198,8 @@ export function desiredReplicasOf(
 /** Where a container serves its own metrics. */
 export interface ContainerMetricsEndpoint {
   readonly instanceId: string;
+  /** Changes when the container restarts or is replaced. */
+  readonly run: string;
   /** IPv4 on its network; null while it is stopped or disconnected. */
   readonly address: string | null;
   readonly metricsPort: number | null;
@@ -208,6 +210,7 @@ export function toMetricsEndpoint(container: ContainerInspectInfo, address: stri
   const port = Number(labels[homeostatContainerLabels.metricsPort]);
   return {
     instanceId: containerInstanceIdOf(container),
+    run: `${container.Id} ${container.State.StartedAt}`,
     address,
     metricsPort: Number.isInteger(port) ? port : containerRoleOf(container) === 'worker' ? 8080 : null,
   };
