@@ -36,16 +36,16 @@ export function stackCounts({ services, queues }: Stack): string {
   return t`Services: ${services.length}, not ready: ${short}. Queues: ${queues.length}.`;
 }
 
-export function shortList(names: readonly string[]): string {
+export function shortList(names: readonly string[], shownMax = namesMax): string {
   const shown = names
-    .slice(0, namesMax)
+    .slice(0, shownMax)
     .map((name) => escapeForDisplay(name, 100))
     .join(', ');
-  return names.length > namesMax ? `${shown}, +${names.length - namesMax}` : shown;
+  return names.length > shownMax ? `${shown}, +${names.length - shownMax}` : shown;
 }
 
 export const blindSpotText = ({ of, advice }: BlindSpot): string =>
-  [shortList(of), escapeForDisplay(advice)].filter(Boolean).join(': ');
+  [shortList(of, of.length), escapeForDisplay(advice)].filter(Boolean).join(': ');
 
 /** The services, the queues and the blind spots, as paragraphs. */
 export function stackSections(stack: Stack, width: number): string[] {

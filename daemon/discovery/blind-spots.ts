@@ -1,10 +1,10 @@
 import type { Profile } from '../../config/profile.ts';
-import { t, translated } from '../../model/messages/language.ts';
+import { phrase, t, translated } from '../../model/messages/language.ts';
 import type { Stack, StackService } from './stack.ts';
 
 /** Something that the agent cannot see, and what would show it. */
 export interface BlindSpot {
-  readonly kind: 'engine' | 'metrics' | 'exporter' | 'requests' | 'queues' | 'consumers';
+  readonly kind: 'engine' | 'metrics' | 'exporter' | 'requests' | 'work' | 'queues' | 'consumers';
   /** Names of services or queues; empty for the whole stack. */
   readonly of: readonly string[];
   readonly advice: string;
@@ -57,9 +57,28 @@ export function blindSpotsOf({ services, queues, hasEngine, hasMetrics }: Stack)
     uncounted,
     t`No request has been counted by status, so no SLO is suggested. That needs traffic, and a Prometheus client library or an access log exporter.`,
   );
+  const named = new Set(spots.flatMap(({ kind, of }) => (kind === 'exporter' || kind === 'requests' ? of : [])));
+  const unmeasured = hasMetrics ? servicesWithUnmeasuredWork(services) : [];
+  add(
+    'work',
+    unmeasured.filter(({ name }) => !named.has(name)),
+    translated(unmeasuredWorkAdvice),
+  );
   const unassigned = queues.flatMap(({ id, consumers }) => (consumers.length === 0 ? { name: id } : []));
   add('consumers', unassigned, t`The consumers are unknown; name them under \`queues\` in the configuration.`);
   return spots;
+}
+
+export const unmeasuredWorkAdvice = phrase(
+  'No finished request or task is counted, so a hang can go unseen. Add an SLO, or an alert rule with `alertsAreSymptoms`.',
+);
+
+/** The services of which no request, task or server's own statistics are counted. A runtime's metrics show no work. */
+export function servicesWithUnmeasuredWork(services: Stack['services']): StackService[] {
+  return services.filter(
+    ({ isInfrastructure, requests, goals, isWorker, measuredBy }) =>
+      !isInfrastructure && !requests && goals.length === 0 && !isWorker && measuredBy.every(({ embedded }) => embedded),
+  );
 }
 
 /** Several exporters can report on a task queue's workers, and one is enough. */

@@ -3,9 +3,11 @@ import { join } from 'node:path';
 import type { ContainerInspectInfo } from 'dockerode';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
-import type { ClusterScanResult } from '../../agent/integration.ts';
+import type { ClusterScanResult, Integration } from '../../agent/integration.ts';
+import { checkMeasuredWork } from '../../cli/commands/doctor/check-work.ts';
 import { llmFromEnvironment } from '../../cli/llm-providers.ts';
 import { prometheusIntegration } from '../../collectors/prometheus/integration.ts';
+import { parseConfig } from '../../config/config.ts';
 import { containerToInstance } from '../../engines/docker/container.ts';
 import { containerFault } from '../../engines/docker/container-faults.ts';
 import { containerHistory } from '../../engines/docker/history.ts';
@@ -33,16 +35,17 @@ function benchWith(containers: readonly ContainerInspectInfo[], depths = [0], mo
   const exporter = { workload: 'redis-exporter', profile: 'redis' };
   const queues = [{ id: 'mail', queries: { depth: 'redis_key_size' }, exporter, depths }];
   const metrics = { exports: [exporter], requests: [], goals: [], workers: [], queues };
-  const bench = createCliTestBench([
+  const kinds: Integration[] = [
     { ...dockerIntegration, scan: async () => ({ conditions: [], notes: [], inventory, ...more }) },
     {
       ...prometheusIntegration,
       history: async () => null,
       scan: async () => ({ conditions: [], notes: [], inventory: {}, metrics }),
     },
-  ]);
+  ];
+  const bench = createCliTestBench(kinds);
   onTestFinished(() => bench.remove());
-  return { ...bench, read: (name: string) => readFileSync(join(bench.folder, 'out', name), 'utf8') };
+  return { ...bench, kinds, read: (name: string) => readFileSync(join(bench.folder, 'out', name), 'utf8') };
 }
 
 const init = 'init out --discover --compose shop --prometheus http://server.invalid --policy ask --no-input';
@@ -68,6 +71,20 @@ test('init declares the queue, and allows no downtime of a data store, even one 
   });
   expect(bench.read('homeostat.yaml')).not.toContain('hunter2');
   expect((await bench.run('scan --config out/homeostat.yaml')).stdout).toMatch(/^No findings\. Services: 5/);
+});
+
+test('init and doctor list every service whose work is not measured', async () => {
+  const idle = Array.from({ length: 12 }, (_, n) => `cron${n}`).sort();
+  const bench = benchWith([...shop, ...idle.map((name) => service(name, 'app'))]);
+  const { blindSpots } = JSON.parse((await bench.run(`${init} -o json`)).stdout);
+  expect(blindSpots).toContainEqual(expect.objectContaining({ kind: 'work', of: idle }));
+  expect(bench.read('homeostat.yaml')).toContain(idle.join(', '));
+  const io = { integrations: bench.kinds, nowMs: () => 0 };
+  const parsed = parseConfig(bench.read('homeostat.yaml'), 'homeostat.yaml', { kinds: bench.kinds });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  expect(await checkMeasuredWork(io, parsed.config)).toMatchObject([
+    { result: 'ok', says: ['api', ...idle, 'proxy', 'sender'].join(', ') },
+  ]);
 });
 
 test('suggested actions are inactive, and valid once uncommented', async () => {

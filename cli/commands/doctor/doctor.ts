@@ -32,6 +32,7 @@ import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textOpti
 import { padToWidth } from '../../table.ts';
 import { checkAgentFiles } from './check-files.ts';
 import { checkConfigInForce, checkStateDirectory } from './check-state.ts';
+import { checkMeasuredWork } from './check-work.ts';
 
 /**
  * `homeostat doctor`. Exit code 8 if any check is not ok. Creates the state directory, and sends a page only with
@@ -74,6 +75,7 @@ async function checkCluster(io: CliIo, config: Config, policy: Policy | null): P
     ...findings,
     ...(await checkCustomActions(config, policy, io.integrations)),
     ...(await checkClusterNames(config, policy, io.integrations)),
+    ...(await checkMeasuredWork(io, config)),
   ];
 }
 

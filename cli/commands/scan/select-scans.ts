@@ -31,16 +31,7 @@ export function selectScans(
   try {
     const config = loadConfig(io);
     const all = configuredIntegrations(config, io.integrations);
-    const context = {
-      ...integrationEnvironmentOf(config),
-      profileFolders: config.profiles,
-      clusterId: config.cluster.id,
-    };
-    const selected = all.flatMap(({ integration, entry }) =>
-      canBeScanned(integration)
-        ? { ...entry, integration, context: { ...context, slos: slosQueriedBy(entry.name, config) } }
-        : [],
-    );
+    const selected = configuredScans(config, io.integrations);
     if (selected.length === 0) throw nothingToScanError(io, config.file);
     return {
       selected,
@@ -53,6 +44,19 @@ export function selectScans(
     const selected = io.integrations.filter((one) => one.scan && one.alone).map((one) => scanWith(io, one, {}));
     return { selected, skipped: [] };
   }
+}
+
+export function configuredScans(config: Config, integrations: readonly Integration[]): Scan[] {
+  const context = {
+    ...integrationEnvironmentOf(config),
+    profileFolders: config.profiles,
+    clusterId: config.cluster.id,
+  };
+  return configuredIntegrations(config, integrations).flatMap(({ integration, entry }) =>
+    canBeScanned(integration)
+      ? { ...entry, integration, context: { ...context, slos: slosQueriedBy(entry.name, config) } }
+      : [],
+  );
 }
 
 function withDistinctName(scan: Scan, index: number, all: readonly Scan[]): Scan {

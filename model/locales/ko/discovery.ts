@@ -104,4 +104,7 @@ export const discoveryTexts: Readonly<Record<string, string>> = {
     '어려운 항목마다 언어 모델이 원인과 해결 방법을 조사',
   'Uncomment if some task must finish every five minutes, day and night.':
     '밤낮없이 5분마다 작업이 하나는 끝나야 한다면 주석을 해제하세요.',
+  'unmeasured work': '측정되지 않는 작업',
+  'No finished request or task is counted, so a hang can go unseen. Add an SLO, or an alert rule with `alertsAreSymptoms`.':
+    '완료된 요청이나 작업이 집계되지 않아 멈춰도 모를 수 있습니다. SLO를 추가하거나, `alertsAreSymptoms`와 함께 알림 규칙을 추가하세요.',
 };
