@@ -9,11 +9,12 @@ import { dayMs as day, hourMs as hour, minuteMs as minute } from '../../../model
 const startMs = 20_000 * day;
 
 /** Feeds a usage in percent, until it reaches 100. Returns the outlook after each sample. */
-function follow(name: string, forMs: number, percent: (ms: number) => number) {
+function follow(name: string, forMs: number, percent: (ms: number) => number, killedAtMs?: number) {
   const predictor = new ExhaustionPredictor();
   const stepMs = forMs > 3 * hour ? 5 * minute : 15_000;
   const seen: { ms: number; outlook: Outlook | null }[] = [];
   for (let ms = 0; ms <= forMs && percent(ms) < 100; ms += stepMs) {
+    if (ms === killedAtMs) predictor.restarted(startMs + ms, true);
     predictor.observe(startMs + ms, percent(ms) + ((ms / stepMs) % 7) / 20);
     seen.push({ ms, outlook: predictor.predict(resourceType(name), 100) });
   }
@@ -99,7 +100,7 @@ test('a full resource is a fault whatever its slope, unless it may sit at its li
 });
 
 test('a leak that ran out before is predicted earlier the next time', () => {
-  const { raises } = follow('memory', 50 * minute, (ms) => 10 + 3.5 * ((ms / minute) % 25));
+  const { raises } = follow('memory', 50 * minute, (ms) => 10 + 3.5 * ((ms / minute) % 25), 25 * minute);
   expect(raises.map(({ outlook }) => outlook!.endedAtMs.length)).toEqual([0, 1]);
   expect(raises[1]!.outlook!.used).toBeLessThan(raises[0]!.outlook!.used - 15);
 });
