@@ -148,7 +148,7 @@ test('separates pages about healthy entities from pages about unobserved ones, a
   const view = await replayed(
     historyWith(
       [
-        alert('Eager', { ...healthyRange, entity: { kind: 'instance', id: 'worker-1' } }),
+        alert('HighLatency', { ...healthyRange, entity: { kind: 'instance', id: 'worker-1' } }),
         alert('OrdersLate', { ...healthyRange, entity: null }),
         alert('Mild', { ...healthyRange, entity: null, severity: 'warning' }),
       ],
@@ -157,7 +157,7 @@ test('separates pages about healthy entities from pages about unobserved ones, a
     ),
   );
   // An alert that spans two query ranges counts once.
-  expect(view.needlessPages).toMatchObject([{ name: 'Eager', entity: 'worker-1', ...healthyRange }]);
+  expect(view.needlessPages).toMatchObject([{ name: 'HighLatency', entity: 'worker-1', ...healthyRange }]);
   expect(view.unseenPages).toMatchObject([{ name: 'OrdersLate', entity: null }]);
 });
 
