@@ -1,5 +1,6 @@
 import type { EntityRef } from './entity.ts';
 import type { ResourceType } from './exhaustion/resource.ts';
+import type { RunEnd } from './exhaustion/run-ends.ts';
 import type { ExternalAlert, ExternalSilence } from './external-alert.ts';
 import type { InventoryPart } from './inventory.ts';
 import type { ReportedChange } from './reported-change.ts';
@@ -151,6 +152,8 @@ export interface ResourceReading extends ObservationBase {
   readonly isScraped?: true;
   /** Backfill that ends at `observedAtMs`. */
   readonly past?: PastUsage;
+  /** The restarts, boots and kills of its entity that the source knows of. */
+  readonly ends?: readonly RunEnd[];
 }
 
 /** The events of a period. The numbers come from rates, so they need not be whole. */

@@ -3,6 +3,7 @@ import { memoizeWeak } from '../../model/memoize.ts';
 import { isConsumerMetric } from './consumers/exporters.ts';
 import { seriesReadsOf } from './profiles/series-reads.ts';
 import { rateLimitedPrometheusRequest } from './query.ts';
+import { runEndMetrics } from './resources/run-ends.ts';
 import { resourceMetricsOf } from './resources/usage-rows.ts';
 import { isBrokerJmxMetric } from './rules.ts';
 import { type PrometheusSource, profilesOf } from './source.ts';
@@ -61,7 +62,9 @@ export async function refreshMetricCatalog(source: PrometheusSource, signal: Abo
   if (plain === null) return;
   if (source.past !== undefined) state.listedOnce = plain;
   if (plain.length <= shortList.namesMax) state.dueAt = Math.min(state.dueAt, state.polls + shortList.pollsMax);
-  state.resourceNames = resourceMetricsOf(profilesOf(source)).intersection(new Set(plain));
+  state.resourceNames = resourceMetricsOf(profilesOf(source))
+    .union(new Set(runEndMetrics.past))
+    .intersection(new Set(plain));
   const readOf = seriesReadsOf(profilesOf(source));
   state.names = plain.filter(
     (name) =>

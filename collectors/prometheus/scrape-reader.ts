@@ -15,6 +15,7 @@ import { kubeNumericMetrics, kubeStatusFlagMetrics } from './pods.ts';
 import { ProfileSampler } from './profiles/sampler.ts';
 import { seriesReadsOf } from './profiles/series-reads.ts';
 import { activeControllerMetricName } from './replicated.ts';
+import { processStart } from './resources/run-ends.ts';
 import { scrapedResources } from './resources/scraped-resources.ts';
 import { resourceMetricsOf } from './resources/usage-rows.ts';
 import { metricMappingRules, sourceMetricNamesOfRule } from './rules.ts';
@@ -57,7 +58,7 @@ const measured = new Set([...metricMappingRules.flatMap(sourceMetricNamesOfRule)
 
 function wantedBy(source: Pick<DirectScrapeSource, 'profiles'>): (name: string) => boolean {
   const readOf = seriesReadsOf(profilesOf(source));
-  const ofResources = resourceMetricsOf(profilesOf(source));
+  const ofResources = resourceMetricsOf(profilesOf(source)).union(new Set([processStart]));
   return (name) =>
     ofResources.has(name) ||
     /^kafka_/.test(name) ||

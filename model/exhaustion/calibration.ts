@@ -16,7 +16,18 @@ export interface PredictionOutcome {
 /** The shipped calibration counts as this many of a cluster's own outcomes. */
 const shippedWeight = 20;
 const ownMax = 200;
+/** The cluster's calibration counts as this many of one resource's own results. */
+const clusterWeight = 2;
+/** A page must be right at least as often as it is wrong. */
+const pagePrecisionMin = 0.5;
 
+/** How one of a resource's own predictions ended. */
+export interface OwnResult {
+  readonly atMs: number;
+  readonly came: boolean;
+}
+
+const toPercent = (share: number): number => Math.max(1, Math.min(99, Math.round(100 * share))) / 100;
 const evidenceOf = ({ strength }: Outlook): Evidence => (strength < 1.5 ? 'early' : strength < 3 ? 'firm' : 'late');
 const paceOf = ({ growth, isStalled }: Outlook): Pace =>
   !isStalled && (growth?.rateSpread ?? 1) < 1.5 ? 'steady' : 'varying';
@@ -41,7 +52,7 @@ export class ExhaustionCalibration {
       const scored = own(evidence).filter((outcome) => outcome.held !== null);
       const expected = (shippedWeight * (held + 1)) / (cases + 2);
       const share = (expected + scored.filter((outcome) => outcome.held).length) / (shippedWeight + scored.length);
-      return Math.max(1, Math.min(99, Math.round(100 * share))) / 100;
+      return toPercent(share);
     };
     this.#bands = { steady: band('steady'), varying: band('varying') };
     this.#probabilities = { early: probability('early'), firm: probability('firm'), late: probability('late') };
@@ -54,7 +65,13 @@ export class ExhaustionCalibration {
     return [Math.round(low * leftMs), Math.round(leftMs), Math.round(high * leftMs)];
   }
 
-  probability(outlook: Outlook): number {
-    return this.#probabilities[evidenceOf(outlook)];
+  probability(outlook: Outlook, own: readonly OwnResult[] = []): number {
+    const expected = clusterWeight * this.#probabilities[evidenceOf(outlook)];
+    return toPercent((expected + own.filter(({ came }) => came).length) / (clusterWeight + own.length));
+  }
+
+  /** The misses of other resources never hold back the page of one that has had none. */
+  justifiesPage(outlook: Outlook, own: readonly OwnResult[]): boolean {
+    return own.every(({ came }) => came) || this.probability(outlook, own) >= pagePrecisionMin;
   }
 }

@@ -1,4 +1,5 @@
 import type { Growth } from './growth.ts';
+import { endSlackMs } from './run-ends.ts';
 import { tiers, type UsageHistory, type UsageRange } from './usage-history.ts';
 
 /** What became of earlier rises of the same workload. */
@@ -13,6 +14,7 @@ export interface EarlierRuns {
 
 interface Period extends UsageRange {
   readonly fromMs: number;
+  readonly untilMs: number;
   /** Its buckets are too long to tell a spike from a rise as long as the present one. */
   readonly isCoarse: boolean;
 }
@@ -20,15 +22,23 @@ interface Period extends UsageRange {
 /** A run has ended once this share of its peak is free again. */
 const endedRatio = 0.25;
 
-/**
- * @param exhaustedAt a peak this high was a failure, and so is nothing to get used to
- * @param renewedAtMs restarts that followed a prediction
- */
+/** What was observed of the ends of earlier runs. */
+interface ObservedEnds {
+  /** Kills, and restarts that followed a prediction. */
+  readonly renewedAtMs: readonly number[];
+  /** Other restarts, boots, and ends of the stage `full`. */
+  readonly interruptedAtMs: readonly number[];
+  /** A peak this high was a failure if it was interrupted. */
+  readonly exhaustedAt: number;
+  /** Whether such a peak was harmless otherwise. A write may fail without any restart. */
+  readonly isSurvivalKnown: boolean;
+}
+
+/** A fall alone is no failure: a run has failed only if its end was observed. */
 export function earlierRuns(
   history: UsageHistory,
   { sinceMs, base }: Pick<Growth, 'sinceMs' | 'base'>,
-  exhaustedAt: number,
-  renewedAtMs: readonly number[],
+  { renewedAtMs, interruptedAtMs, exhaustedAt, isSurvivalKnown }: ObservedEnds,
 ): EarlierRuns {
   const endedAtMs: number[] = [];
   let usual = { givenBack: 0, peak: 0 };
@@ -36,16 +46,24 @@ export function earlierRuns(
   let run = { peak: 0, fall: 0, sustainedFall: 0 };
   let isInEndedRun = false;
   let renewals = renewedAtMs;
+  let laterFromMs = sinceMs;
   // Newest first, so that each period is compared with what followed it.
-  for (const { low, high, highAtMs, fromMs, isCoarse } of periodsBefore(history, sinceMs)) {
+  for (const { low, high, highAtMs, fromMs, untilMs, isCoarse } of periodsBefore(history, sinceMs)) {
     const renewed = renewals.filter((atMs) => atMs >= fromMs);
-    const hasEnded = high >= exhaustedAt && lowestLater < (1 - endedRatio) * high;
-    if (renewed.length > 0 || hasEnded) {
-      if (!isInEndedRun || !hasEnded) endedAtMs.push(...(renewed.length > 0 ? renewed.toReversed() : [highAtMs]));
+    const hasFallen = high >= exhaustedAt && lowestLater < (1 - endedRatio) * high;
+    // A machine that is down leaves a gap before its boot.
+    const latestMs = Math.max(untilMs, laterFromMs) + endSlackMs;
+    const hasEnded: boolean =
+      hasFallen && (isInEndedRun || interruptedAtMs.some((atMs) => atMs >= fromMs - endSlackMs && atMs <= latestMs));
+    laterFromMs = fromMs;
+    const isEnd: boolean = renewed.length > 0 || hasEnded;
+    if (isEnd || (hasFallen && !isSurvivalKnown)) {
+      if (isEnd && !(isInEndedRun && hasEnded))
+        endedAtMs.push(...(renewed.length > 0 ? renewed.toReversed() : [highAtMs]));
       renewals = renewals.filter((atMs) => atMs < fromMs);
-      isInEndedRun = true;
+      isInEndedRun = isEnd;
       // What precedes a failure is measured against that run's own course.
-      lowestLater = low;
+      lowestLater = isEnd ? low : Number.POSITIVE_INFINITY;
       run = { peak: 0, fall: 0, sustainedFall: 0 };
       continue;
     }
@@ -76,7 +94,8 @@ function* periodsBefore(history: UsageHistory, sinceMs: number): Generator<Perio
       const from = Math.max(oldest, last - size + 1);
       const range = history.buckets(tier, from, last);
       toMs = Math.min(toMs - 1, from * bucketMs);
-      if (range !== null) yield { ...range, fromMs: toMs, isCoarse: bucketMs > 2 * periodMs };
+      const untilMs = (last + 1) * bucketMs;
+      if (range !== null) yield { ...range, fromMs: toMs, untilMs, isCoarse: bucketMs > 2 * periodMs };
       last = from - 1;
     }
   }

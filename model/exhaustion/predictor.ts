@@ -2,6 +2,7 @@ import { dayMs, hourMs, minuteMs } from '../time.ts';
 import { earlierRuns } from './earlier-runs.ts';
 import { findGrowth, type Growth } from './growth.ts';
 import { isData, type ResourceType } from './resource.ts';
+import { type RunEnd, withEnd } from './run-ends.ts';
 import { riseNeededFor, riseNeededIf } from './thresholds.ts';
 import { UsageHistory } from './usage-history.ts';
 
@@ -59,8 +60,10 @@ const renewalsMax = 8;
 /** Follows one resource, and predicts when it runs out (docs/adr/0042). A prediction stands until it is disproved. */
 export class ExhaustionPredictor {
   readonly history = new UsageHistory();
-  /** The restarts that followed a prediction or a failure. */
+  /** The kills, and the restarts that followed a prediction. */
   renewedAtMs: readonly number[] = [];
+  /** All restarts, boots and ends of the stage `full`. Each is a failure only if it ended a peak near the limit. */
+  interruptedAtMs: readonly number[] = [];
   outlook: Outlook | null = null;
   used = Number.NaN;
   #usedBefore = Number.NaN;
@@ -79,6 +82,13 @@ export class ExhaustionPredictor {
     this.outlook = null;
   }
 
+  /** Notes an end that a source reports. It may report the same one again. */
+  noteEnd({ atMs, wasKilled }: RunEnd): void {
+    if (!(atMs > this.history.firstAtMs)) return;
+    if (wasKilled) this.renewedAtMs = withEnd(this.renewedAtMs, atMs);
+    else this.interruptedAtMs = withEnd(this.interruptedAtMs, atMs);
+  }
+
   /** Updates `outlook` as of the newest sample. */
   predict(
     type: ResourceType,
@@ -87,6 +97,7 @@ export class ExhaustionPredictor {
   ): Outlook | null {
     const { history, used, outlook: before } = this;
     const atMs = history.lastAtMs;
+    if (before?.state === 'full' && !this.#isFull(type, limit)) this.noteEnd({ atMs: before.atMs, wasKilled: false });
     const candidates = this.#candidates(type, limit, circumstancesOf);
     if (before === null && candidates.length === 0 && !this.#isFull(type, limit)) return null;
     const stands = before !== null && before.state !== 'possible' && !this.#isGivenBack(before, limit);
@@ -181,7 +192,7 @@ export class ExhaustionPredictor {
 
 /** What the workload's past says about a rise; null if a ceiling or an earlier cycle explains it. */
 function precedentsOf(
-  { history, renewedAtMs }: ExhaustionPredictor,
+  { history, renewedAtMs, interruptedAtMs }: ExhaustionPredictor,
   type: ResourceType,
   limit: number,
   growth: Growth,
@@ -191,7 +202,12 @@ function precedentsOf(
   const { base, trough, sinceMs } = growth;
   const [rise, overMs] = [trough - base, history.lastAtMs - sinceMs];
   const failsAt = type.fullRatio === null ? 1 : type.isFreedByRestart ? exhaustedRatio : type.fullRatio;
-  const { givenBack, peak, endedAtMs } = earlierRuns(history, growth, failsAt * limit, renewedAtMs);
+  const { givenBack, peak, endedAtMs } = earlierRuns(history, growth, {
+    renewedAtMs,
+    interruptedAtMs,
+    exhaustedAt: failsAt * limit,
+    isSurvivalKnown: type.isFreedByRestart,
+  });
   const lastEndMs = endedAtMs.at(-1);
   const lastRun = lastEndMs === undefined ? null : history.range(lastEndMs - overMs, lastEndMs - 0.1 * overMs);
   // A warm-up after the restart is much steeper than the leak before it.

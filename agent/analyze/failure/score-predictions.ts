@@ -3,7 +3,7 @@ import { nearLimitRatio } from '../../../model/exhaustion/predictor.ts';
 import type { FailurePrediction } from '../../../model/forecast.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { failureCalibrationCase } from '../../knowledge/predictions.ts';
-import { type ResourceState, tracksOf } from '../resources/tracks.ts';
+import { noteOwnResult, type ResourceState, tracksOf } from '../resources/tracks.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import { isNodeDown } from './node-hazard.ts';
 
@@ -32,6 +32,8 @@ export function scoreFailurePredictions(
     unscored.delete(key);
     if (!outcome && hasStalledAtLimit(resources, prediction)) return [];
     if (outcome === null || hadIntervention(context, knowledge, prediction)) return [];
+    for (const track of tracksOf(resources, prediction.entity, prediction.metric ?? ''))
+      if (outcome !== undefined) noteOwnResult(track);
     const came = outcome ?? false;
     return { ...prediction, atMs: nowMs, came, ...(came && { cameInMs: nowMs - prediction.atMs }) };
   });

@@ -4,12 +4,14 @@ import type { ExpiryTracker } from '../../../model/exhaustion/expiry.ts';
 import { exhaustionHorizonMs, type Outlook } from '../../../model/exhaustion/predictor.ts';
 import { exhaustionTitle } from '../../../model/exhaustion/signal.ts';
 import type { Forecast } from '../../../model/forecast.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
 import type { ResourceTrack } from './tracks.ts';
 
 /** Time enough to be woken, look and act. A certificate may need another party. */
 const pageWithinMs = { usage: 4 * hourMs, expiry: dayMs };
+const missedBefore = phrase('{0} of its last {1} predictions did not come true');
 const steps = 12;
 const earlierPoints = 24;
 export const exhaustionModel = 'trough-trend';
@@ -68,13 +70,16 @@ export function usageForecast(
     everyMs: Math.round((nowMs + band[1] - firstEndMs) / endedAtMs.length),
   };
   const isUnsure = state === 'possible' && strength < 1;
+  const results = track.results.filter(({ atMs }) => nowMs - atMs < exhaustionHorizonMs);
+  const misses = results.filter(({ came }) => !came).length;
+  const isUrgent = band[0] <= pageWithinMs.usage && calibration.justifiesPage(outlook, results);
   const exhaustion: Exhaustion = {
     resource: type.name,
     part,
-    stage: state === 'predicted' ? stageOf(track, band[0] <= pageWithinMs.usage) : state === 'full' ? 'full' : 'listed',
+    stage: state === 'predicted' ? stageOf(track, isUrgent) : state === 'full' ? 'full' : 'listed',
     used,
     pattern,
-    probability: state === 'full' || isUnsure ? null : calibration.probability(outlook),
+    probability: state === 'full' || isUnsure ? null : calibration.probability(outlook, results),
     sinceMs,
     ...(circumstances.version !== undefined && { version: circumstances.version }),
     ...(recurs && { recurs }),
@@ -82,6 +87,7 @@ export function usageForecast(
     reasons: [
       ...reasonsOf(outlook, type.unit, pattern),
       ...(recurs ? [statement('leak-recurs', recurs)] : []),
+      ...(misses > 0 && state !== 'full' ? [templated(missedBefore, misses, results.length)] : []),
       ...(isUnsure ? [statement('may-level-off')] : []),
     ],
     advice: followsLoad ? statement('add-capacity') : adviceOf(track),

@@ -16,6 +16,7 @@ import {
 import { viewSamples } from '../../monitor/series-window.ts';
 import { metricLimitOf } from '../detectors/limits.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
+import { noteReadingEnds } from './run-ends.ts';
 import { restoreHistory } from './stored-history.ts';
 import { addTrack, inheritHistory, type ResourceState, type ResourceTrack, readKindOf, trackKey } from './tracks.ts';
 
@@ -96,6 +97,7 @@ function feedReading(
   if (past !== undefined) track.sampledAtMs = Math.max(track.sampledAtMs, observedAtMs - past.stepMs / 2);
   noteVersion(track, reading.version ?? (past === undefined ? versionOf(context, entity) : null), firstAtMs);
   if (isNew) begin(state, track);
+  if (role === 'usage') noteReadingEnds(context, track, reading);
   return past === undefined ? track : null;
 }
 

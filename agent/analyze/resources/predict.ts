@@ -1,7 +1,7 @@
 import { containerOf } from '../../../model/containers.ts';
 import type { Outlook } from '../../../model/exhaustion/predictor.ts';
 import { exhaustionHorizonMs, nearLimitRatio } from '../../../model/exhaustion/predictor.ts';
-import { resourceMetric } from '../../../model/exhaustion/resource.ts';
+import { isData, resourceMetric } from '../../../model/exhaustion/resource.ts';
 import type { Forecast } from '../../../model/forecast.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
@@ -14,6 +14,7 @@ import { trustOfTrend } from '../signals/trust.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { exhaustionModel, expiryForecast, renewEveryMs, usageForecast } from './describe.ts';
 import { feedResources } from './feed.ts';
+import { noteInventoryEnds } from './run-ends.ts';
 import { leadingTrack, type ResourceState, type ResourceTrack, sweepTracks, tracksOf } from './tracks.ts';
 
 const predictEveryMs = { least: 5_000, most: 30 * minuteMs };
@@ -114,17 +115,21 @@ function update(
   if (track.wasListed && (instance === undefined || (track.type.isFreedByRestart && hasEnded))) return;
   const limit = track.limit ?? metricLimitOf(topology, track.role === 'bound' ? slos : [], entity, metric);
   if (!isDue(track, limit ?? 0, nowMs)) return;
+  noteInventoryEnds(context, track, instance);
   track.predictedAtMs = nowMs;
   track.predictedUsed = expiry?.expiresAtMs ?? predictor.used;
-  const before = predictor.outlook?.state;
+  const before = predictor.outlook;
   const outlook =
     limit === null || expiry !== null || isMostlyCache(state, track) || isTrackedByContainer(state, track, instance)
       ? null
       : predictor.predict(track.type, limit, (growth) => circumstancesOf({ context, state, track, limit }, growth));
   predictor.outlook = outlook;
-  if (outlook?.state === 'full' && before !== 'full') track.ended = { atMs: nowMs, hasRunOut: true };
-  else if (before === 'predicted' && (outlook?.state ?? 'possible') === 'possible')
-    track.ended = { atMs: nowMs, hasRunOut: outlook !== null && outlook.limit !== limit ? null : false };
+  if (outlook?.state === 'full' && before?.state !== 'full') track.ended = { atMs: nowMs, hasRunOut: true };
+  else if (before?.state === 'predicted' && (outlook?.state ?? 'possible') === 'possible') {
+    // An operator who frees a disk leaves no trace, and must be paged again the next time.
+    const mayBeCleaned = isData(track.type) && predictor.used < before.used - movedRatio * before.limit;
+    track.ended = { atMs: nowMs, hasRunOut: (limit ?? 0) > 1.02 * before.limit ? null : false, mayBeCleaned };
+  }
   const found = expiry
     ? expiryForecast(track, expiry, nowMs)
     : outlook && usageForecast(track, outlook, state.calibration, nowMs);

@@ -14,6 +14,8 @@ const storedPerCallMax = 200;
 const storedSchema = z.object({
   buckets: z.array(z.array(z.number())),
   renewedAtMs: z.array(z.number()),
+  interruptedAtMs: z.array(z.number()).default([]),
+  results: z.array(z.object({ atMs: z.number(), came: z.boolean() })).default([]),
   versions: z.array(z.object({ version: z.string(), sinceMs: z.number() })),
 });
 
@@ -30,6 +32,8 @@ export function restoreHistory({ stored }: ResourceState, track: ResourceTrack):
     if (data === undefined) return false;
     track.predictor.history.addCoarseBuckets(data.buckets);
     track.predictor.renewedAtMs = data.renewedAtMs;
+    track.predictor.interruptedAtMs = data.interruptedAtMs;
+    track.results = data.results;
     const last = data.versions.at(-1)?.version;
     track.versions = [...data.versions, ...track.versions.filter(({ version }) => version !== last)];
     return true;
@@ -52,8 +56,9 @@ export function takeDueHistories(
   };
   return [...tracks.values().filter(isStored).filter(isDue).take(storedPerCallMax)].map((track) => {
     storedAtMs.set(track, nowMs);
-    const { predictor, versions } = track;
-    const state = { buckets: predictor.history.coarseBuckets(), renewedAtMs: predictor.renewedAtMs, versions };
+    const { predictor, versions, results } = track;
+    const { history, renewedAtMs, interruptedAtMs } = predictor;
+    const state = { buckets: history.coarseBuckets(), renewedAtMs, interruptedAtMs, versions, results };
     return { key: keyOf(track), text: JSON.stringify(state) };
   });
 }

@@ -1,8 +1,13 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
-import { ExhaustionCalibration, type PredictionOutcome } from '../../../model/exhaustion/calibration.ts';
+import {
+  ExhaustionCalibration,
+  type OwnResult,
+  type PredictionOutcome,
+} from '../../../model/exhaustion/calibration.ts';
 import { ExpiryTracker } from '../../../model/exhaustion/expiry.ts';
 import { ExhaustionPredictor } from '../../../model/exhaustion/predictor.ts';
 import type { ResourceType } from '../../../model/exhaustion/resource.ts';
+import { withEnd } from '../../../model/exhaustion/run-ends.ts';
 import type { Forecast } from '../../../model/forecast.ts';
 import type { ResourceReading } from '../../../model/observation.ts';
 import { dayMs, hourMs } from '../../../model/time.ts';
@@ -47,7 +52,9 @@ export interface ResourceTrack extends TrackIdentity {
   forecast: Forecast | null;
   finding: Finding | null;
   /** When the last prediction ended, and whether the resource ran out; null if that cannot be known. */
-  ended: { readonly atMs: number; readonly hasRunOut: boolean | null } | null;
+  ended: { readonly atMs: number; readonly hasRunOut: boolean | null; readonly mayBeCleaned?: boolean } | null;
+  /** How its last predictions ended, oldest first. */
+  results: readonly OwnResult[];
 }
 
 export interface ResourceState {
@@ -138,6 +145,16 @@ export function leadingTrack(tracks: readonly ResourceTrack[]): ResourceTrack | 
   return tracks.find(({ finding }) => finding !== null) ?? tracks.find(({ forecast }) => forecast !== null);
 }
 
+const noResults: readonly OwnResult[] = [];
+const resultsMax = 8;
+
+/** Notes how the track's last prediction ended, once for all the records that stated it. */
+export function noteOwnResult(track: ResourceTrack): void {
+  const { ended, results } = track;
+  if (ended === null || ended.hasRunOut === null || ended.mayBeCleaned || results.at(-1)?.atMs === ended.atMs) return;
+  track.results = [...results, { atMs: ended.atMs, came: ended.hasRunOut }].slice(-resultsMax);
+}
+
 export function addTrack(
   state: ResourceState,
   fields: TrackIdentity & Pick<ResourceTrack, 'part' | 'workloadId' | 'type'>,
@@ -168,6 +185,7 @@ export function addTrack(
     forecast: null,
     finding: null,
     ended: null,
+    results: noResults,
   };
   state.tracks.set(track.key, track);
   if (track.workloadId === null) return track;
@@ -186,10 +204,13 @@ export function inheritHistory(state: ResourceState, track: ResourceTrack): void
   const earlier = older.find(isRecent) ?? older.at(-1);
   if (earlier === undefined) return;
   track.versions = [...earlier.versions.filter(({ sinceMs }) => sinceMs < history.firstAtMs), ...track.versions];
-  const { renewedAtMs, outlook } = earlier.predictor;
+  track.results = earlier.results;
+  const { renewedAtMs, interruptedAtMs, outlook } = earlier.predictor;
   // A replacement may start before the replica that it renews has ended.
   const isRenewal = outlook !== null && outlook.state !== 'possible';
   track.predictor.renewedAtMs = isRenewal ? [...renewedAtMs, history.firstAtMs] : renewedAtMs;
+  const hasStopped = track.type.isFreedByRestart && earlier.sampledAtMs < track.sampledAtMs;
+  track.predictor.interruptedAtMs = hasStopped ? withEnd(interruptedAtMs, history.firstAtMs) : interruptedAtMs;
   history.inherit(earlier.predictor.history);
 }
 

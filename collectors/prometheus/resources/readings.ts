@@ -48,6 +48,7 @@ function readingOf(row: UsageRow, part: InventoryPart, step: number, observedAtM
   if (workloadId !== undefined) reading.workloadId = workloadId;
   if (version !== undefined) reading.version = version;
   if (isExported) reading.isExported = isExported;
+  if (row.ends !== undefined) reading.ends = row.ends;
   return reading;
 }
 

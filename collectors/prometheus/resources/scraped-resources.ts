@@ -4,6 +4,7 @@ import type { ResourceReading } from '../../../model/observation.ts';
 import type { ScrapeParser } from '../scrape/scrape-parser.ts';
 import type { PrometheusSnapshot } from '../snapshot.ts';
 import { readingsAt } from './readings.ts';
+import { processStart, withRunEnds } from './run-ends.ts';
 import { resourceMetricsOf, usageRowsOfProfiles } from './usage-rows.ts';
 
 /** The resources in the last scrapes of these targets. */
@@ -22,5 +23,6 @@ export function scrapedResources(
     );
   const byMetric = new Map([...resourceMetricsOf(profiles)].map((metric) => [metric, stepsOf(metric)]));
   const rows = usageRowsOfProfiles(profiles, (metric) => byMetric.get(metric) ?? [], names);
-  return readingsAt(rows, part, 0, nowMs);
+  const startsOf = (metric: string) => (metric === processStart ? stepsOf(metric) : []);
+  return readingsAt(withRunEnds(rows, startsOf, names, { fromMs: nowMs, stepMs: 0 }), part, 0, nowMs);
 }

@@ -12,7 +12,8 @@ import { type MetricQuery, queriesForMetric } from '../selectors.ts';
 import type { PrometheusSeries } from '../series.ts';
 import type { PrometheusSnapshot } from '../snapshot.ts';
 import { coarseStepMsOf, type PrometheusResult, type PrometheusSource, profilesOf } from '../source.ts';
-import { pastReadings, readingsAt } from './readings.ts';
+import { pastReadings, readingsAt, type StepTimes } from './readings.ts';
+import { hostOomKills, lastExitReason, runEndMetrics, withRunEnds } from './run-ends.ts';
 import {
   isLimitedPerContainer,
   type SeriesSteps,
@@ -61,7 +62,10 @@ export class ServerResources {
   async current(known: Known, nowMs: number, signal: AbortSignal): Promise<ResourceReadings> {
     const hasLoad = this.#polls++ % loadEveryPolls === 0 || coarseStepMsOf(this.#source) !== undefined;
     const failures: HttpFailure[] = [];
-    const rows = await this.#rows(known, { range: null, hasExtremes: false, hasLoad, signal, failures });
+    const request = { range: null, hasExtremes: false, hasLoad, signal, failures };
+    const usage = await this.#rows(known, request);
+    // As rarely as the load, because an end matters only to the next rise.
+    const rows = hasLoad ? await this.#withEnds(usage, known, request, { fromMs: nowMs, stepMs: 0 }) : usage;
     return { readings: readingsAt(rows, known.part, 0, nowMs), failures };
   }
 
@@ -76,7 +80,8 @@ export class ServerResources {
     for (const range of backfillWindows(nowMs, Math.max(2, Math.floor(pointsPerWindow / Math.max(1, resources))))) {
       if (signal.aborted || failures.length >= failuresMax * (1 + Number(range.stepMs < 10 * minuteMs))) continue;
       const hasExtremes = range.stepMs > minuteMs && resources <= resourcesWithExtremesMax;
-      const rows = await this.#rows(known, { range, hasExtremes, hasLoad: true, signal, failures });
+      const request = { range, hasExtremes, hasLoad: true, signal, failures };
+      const rows = await this.#withEnds(await this.#rows(known, request), known, request, range);
       emit(pastReadings(rows, known.part, range));
     }
     return failures;
@@ -122,6 +127,30 @@ export class ServerResources {
       ...usageRowsOfProfiles(profiles, (metric) => series.get(metric) ?? [], names).filter(({ key }) => !own.has(key)),
       ...(request.hasLoad ? await this.#loadRows(names, request) : []),
     ];
+  }
+
+  async #withEnds(
+    rows: UsageRow[],
+    { names }: Known,
+    request: Request,
+    times: StepTimes,
+  ): Promise<readonly UsageRow[]> {
+    if (!rows.some(({ type }) => type.isFreedByRestart)) return rows;
+    const catalog = resourceCatalogOf(this.#source);
+    const series = new Map<string, readonly SeriesSteps[]>();
+    for (const metric of runEndMetrics[request.range === null ? 'current' : 'past']) {
+      if (!catalog.has(metric)) continue;
+      const expression = metric === hostOomKills ? `changes($[${seconds(times.stepMs + 5 * minuteMs)}s]) > 0` : '$';
+      const queries =
+        metric === lastExitReason
+          ? [{ metric, matchers: ['reason="OOMKilled"'] }]
+          : queriesForMetric(metric, [], expression);
+      series.set(
+        metric,
+        (await readSteps({ ...request, hasExtremes: false }, false, () => this.#run(queries, request))) ?? [],
+      );
+    }
+    return withRunEnds(rows, (metric) => series.get(metric) ?? [], names, times);
   }
 
   #run(queries: readonly MetricQuery[], { range, signal }: Request): Promise<PrometheusResult<PrometheusSeries[]>> {

@@ -25,7 +25,7 @@ export interface SeriesSteps {
 
 /** One resource over the same steps. */
 export interface UsageRow
-  extends Pick<ResourceReading, 'entity' | 'type' | 'part' | 'role'>,
+  extends Pick<ResourceReading, 'entity' | 'type' | 'part' | 'role' | 'ends'>,
     Omit<SeriesSteps, 'labels'> {
   readonly workloadId?: string | undefined;
   readonly version?: string | undefined;

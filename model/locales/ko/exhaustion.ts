@@ -7,6 +7,7 @@ export const exhaustionTexts: Readonly<Record<string, string>> = {
   'resource {0}: {1}': '리소스 {0}: {1}',
   'is not a name such as licences or open-cursors': 'licences나 open-cursors 같은 이름이 아닙니다',
   'needs `limit`': '`limit`이 필요합니다',
+  '{0} of its last {1} predictions did not come true': '최근 예측 {1}건 중 {0}건은 빗나갔습니다',
   memory: '메모리',
   'Restart it before then, and look for the leak with a heap profile; or raise its memory limit.':
     '그 전에 재시작하고 힙 프로파일로 누수를 찾으세요. 또는 메모리 한도를 높이세요.',

@@ -105,6 +105,25 @@ test('a leak that ran out before is predicted earlier the next time', () => {
   expect(raises[1]!.outlook!.used).toBeLessThan(raises[0]!.outlook!.used - 15);
 });
 
+test.each([
+  ['was survived', 'memory', 95, false, []],
+  ['ended with a restart', 'memory', 95, true, [1]],
+  ['ended with a deploy far from the limit', 'memory', 80, true, []],
+  ['ended after the stage full', 'memory', 99, false, [1]],
+  ['may have failed a write', 'disk', 97.1, false, [0]],
+])('the rise after a peak that %s', (_, name, peak, isRestarted, earlierFailures) => {
+  const predictor = new ExhaustionPredictor();
+  const raised = new Set<number>();
+  for (let ms = 0; ms < 51 * minute; ms += 15_000) {
+    // The first run is backfilled, except to see that it is full.
+    predictor.observe(startMs + ms, Math.min(peak, 10 + 3.5 * ((ms / minute) % 30)));
+    if (ms === 30 * minute && isRestarted) predictor.noteEnd({ atMs: startMs + ms, wasKilled: false });
+    const outlook = ms > 30 * minute || peak === 99 ? predictor.predict(resourceType(name), 100) : null;
+    if (ms > 30 * minute && outlook?.state === 'predicted') raised.add(outlook.endedAtMs.length);
+  }
+  expect([...raised]).toEqual(earlierFailures);
+});
+
 test('bands and probabilities move with outcomes', () => {
   const outlook = follow('memory', hour, (ms) => 10 + (3.6 * ms) / minute).raises[0]!.outlook!;
   const after = (outcome: { held: boolean; timeRatio?: number }) =>

@@ -138,6 +138,45 @@ test('a prediction that levels off is scored as wrong, and one that an operator 
   expect(run('memory', 45, (m) => ({ used: used(m), more: m === 25 ? [acted] : [] })).results).toEqual([]);
 });
 
+test('a resource whose own predictions keep missing stops paging, until it is full', () => {
+  // Each rise goes beyond those before it, so that none is usual.
+  const at = (m: number) => {
+    const run = Math.min(2, Math.floor(m / 60));
+    const peak = [72, 90, 100][run] ?? 0;
+    const minutes = m - 60 * run;
+    return { used: { a: run < 2 && minutes > 40 ? 10 : Math.min(peak, leak(minutes)) } };
+  };
+  const [second] = run('memory', 83, at).exhaustions;
+  const [third] = run('memory', 145, at).exhaustions;
+  expect([second?.stage, third?.stage]).toEqual(['page', 'notify']);
+  expect(third?.probability).toBeLessThan(0.5);
+  expect(run('memory', 148, at).exhaustions).toMatchObject([{ stage: 'full' }]);
+});
+
+test('a disk that was freed after each prediction pages again', () => {
+  const at = (m: number) => ({ used: { a: m < 120 && m % 60 > 25 ? 10 : leak(m % 60) } });
+  expect(run('disk', 144.5, at).exhaustions).toMatchObject([{ stage: 'page' }]);
+});
+
+test.each([
+  ['nothing', 90, [], undefined],
+  ['a kill', 90, [{ atMs: startMs - minute, wasKilled: true }], 1],
+  ['a restart near the limit', 95, [{ atMs: startMs - minute, wasKilled: false }], 1],
+  ['the stage full', 99, [], 1],
+])('a leak recurs if the backfill shows that its last run ended with %s', (_, peak, ends, times) => {
+  const lows = Array.from({ length: 58 }, (_, step) => Math.min(peak, leak(step / 2)));
+  const backfill = { past: { fromMs: startMs - 30 * minute, stepMs: 30_000, lows, highs: lows }, ends };
+  const at = (m: number) => ({ used: { a: leak(m) }, more: m === 0 ? [backfill] : [] });
+  const instance = { startedAtMs: null };
+  expect(run('memory', 14, (m) => ({ ...at(m), instance })).exhaustions[0]?.recurs?.times).toBe(times);
+});
+
+test('a kill that nothing predicted counts as an earlier failure', () => {
+  const exits = [{ atMs: startMs + 10 * minute, code: 137, reason: 'out-of-memory' }] as const;
+  const at = (m: number) => (m < 10 ? { used: { a: leak(m) } } : { used: { a: leak(m - 10) }, instance: { exits } });
+  expect(run('memory', 24, at).exhaustions).toMatchObject([{ recurs: { times: 1 } }]);
+});
+
 test('a slow prediction outlasts an hour without scrapes', () => {
   const at = (m: number) => ({ used: { a: m > 3_000 && m < 3_060 ? null : 20 + m / 50 } });
   const { incidents } = run('descriptors', 3_300, at, { stepMs: 5 * minute });
