@@ -2,7 +2,7 @@ import { entityKey } from '../../model/entity.ts';
 import type { CauseSummary } from '../../model/feedback.ts';
 import type { FailurePrediction } from '../../model/forecast.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { SignalKind } from '../../model/signal.ts';
+import { type SignalKind, signalTraits } from '../../model/signal.ts';
 import { type CalibrationCase, probabilityBinOf } from './calibration.ts';
 import { type IncidentFindingsForScoring, isSameCause } from './feedback-history.ts';
 import type { Knowledge } from './knowledge-types.ts';
@@ -78,18 +78,29 @@ export function rememberPredictionResult({ incidents, claims }: Knowledge, resul
   claims.set(incident.id, scored);
 }
 
-/** Whether an incident was real, from operator feedback or else from how it ended. */
+const failedWork = /:(work\.errors|call\.failures|slo\.errors)\b/;
+/** An engine reports these, but nothing has failed. */
+const harmless: readonly SignalKind[] = ['changed', 'restart-asked'];
+
+/** Whether a signal is an observed failure: an engine-reported fault, or work that failed or stalled. */
+export function isObservedFailure(signalId: string): boolean {
+  const kind = signalId.slice(0, signalId.indexOf(':')) as SignalKind;
+  if (kind === 'level-high' || kind === 'peer-outlier') return failedWork.test(signalId);
+  // The journal may come from a version with other signal kinds.
+  return kind === 'hung' || kind === 'slo-burn' || (signalTraits[kind]?.from === 'engine' && !harmless.includes(kind));
+}
+
+/** Whether an incident was real, by operator feedback or an observed failure. The agent's own reasoning confirms nothing. */
 function wasReal({ feedback, claims }: Knowledge, { id, trust, signalIds }: ScoredIncident): boolean | null {
   const given = feedback.get(id);
   if (given !== undefined) return given.says !== 'not-an-incident';
   const findings: FindingsWithResult = claims.get(id)!;
-  const { ranItsCourse, isAftermath, causes, came = null } = findings;
+  const { ranItsCourse, came = null } = findings;
   // The cause that the agent finds for a prediction only restates it.
   if (isOpenedByPrediction(findings)) return trust === 'pushed' ? null : came;
   // Incidents from pushed telemetry count only with operator feedback.
   if (!ranItsCourse || trust === 'pushed') return null;
-  const hadImpact = signalIds.some((one) => !isAnomalySignal({ kind: one.slice(0, one.indexOf(':')) as SignalKind }));
-  return hadImpact || causes.length > 0 || isAftermath;
+  return signalIds.some(isObservedFailure) || null;
 }
 
 /**

@@ -25,10 +25,10 @@ export interface CalibratedProbability {
 
 const casesMin = 5;
 /**
- * The minimum share of diagnosed causes that must have operator feedback. With less, the feedback is mostly about wrong
- * diagnoses.
+ * The minimum share of cases that must have a result. With less, the feedback is mostly about wrong diagnoses, and the
+ * detections that count are mostly those that a failure confirmed.
  */
-const labelledRatioOfCauses = 0.5;
+const labelledRatioMin = 0.5;
 /**
  * Weight of the prior in a probability estimate, as a number of cases. The prior is the hit rate of other kinds of case
  * with similar confidence.
@@ -67,7 +67,7 @@ export class ConfidenceCalibration {
     const { held, cases, claimed } = own;
     const casesNeeded = Math.max(
       casesMin,
-      calibrationCase.of === 'cause' ? Math.ceil(labelledRatioOfCauses * claimed) : 0,
+      calibrationCase.of === 'failure' ? 0 : Math.ceil(labelledRatioMin * claimed),
     );
     return { probability: cases < casesNeeded ? null : percent / 100, held, cases, casesNeeded };
   }

@@ -37,6 +37,13 @@ test('feedback given only on wrong causes does not produce a low probability', (
   expect(calibration.probabilityOf(claim)).toEqual({ probability: null, held: 0, cases: 6, casesNeeded: 15 });
 });
 
+test('a few confirmed detections among many unconfirmed ones give no probability', () => {
+  const calibration = new ConfidenceCalibration();
+  const claim = { of: 'detector', kind: 'level-high', grade: 'opinion' } as const;
+  for (let i = 0; i < 30; i++) calibration.learn({ ...claim, held: i % 3 === 0 || null });
+  expect(calibration.probabilityOf(claim).probability).toBeNull();
+});
+
 test("a detector's recent failures outweigh its earlier successes", () => {
   const calibration = new ConfidenceCalibration();
   const claim = { of: 'detector', kind: 'level-high', grade: 'opinion' } as const;
