@@ -10,8 +10,19 @@ import { isPageOnlyPlan as isCall } from '../model/plan.ts';
 import { upperMedianOrNull } from '../model/statistics.ts';
 import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
 import { weekMs } from '../model/time.ts';
+import { isAlertAbout, serviceSubject } from './alert-subjects.ts';
 import { type DecisionState, decisionState } from './decision.ts';
 import { causeText } from './short-descriptions.ts';
+
+/** The series behind an incident, from before its onset until after its end. */
+export interface IncidentSeries {
+  readonly entity: string;
+  /** Null for the number of instances that do not serve. */
+  readonly metric: string | null;
+  readonly unit: string;
+  readonly limit: number | null;
+  readonly points: readonly (readonly [atMs: number, value: number])[];
+}
 
 /** Data collected while an incident was open, which its final record does not contain. */
 export interface IncidentStats {
@@ -28,6 +39,14 @@ export interface IncidentStats {
   cause: RankedCause | null;
   /** Whether a failure that it predicted happened; null without a result. */
   came: boolean | null;
+  /** What its signals were about, by `subjectsOfSignal`. */
+  readonly subjects: Set<string>;
+  /** One of its signals was an observed failure, or a kill for lack of memory in particular. */
+  hasFailed: boolean;
+  wasKilled: boolean;
+  /** It predicted that a resource would run out, before that happened. */
+  hasWarned: boolean;
+  series: IncidentSeries | null;
 }
 
 /** The result of running the agent on historical metrics, with the alerts that fired at the time. */
@@ -39,7 +58,7 @@ export interface HistoryReplayResult {
   readonly stepMs: number;
   readonly knowledge: Knowledge;
   readonly traces: ReadonlyMap<IncidentId, IncidentStats>;
-  /** `wasHealthy`: the work of the alert's entity was measured, and showed no fault. */
+  /** `wasHealthy`: the alert is about requests, which were measured while it fired and showed no fault. */
   readonly alerts: readonly (HistoricalAlert & { readonly wasHealthy: boolean })[];
   /** What the collectors reported, as they would have in the daemon's log. */
   readonly problems: readonly string[];
@@ -75,18 +94,23 @@ export interface ReplayedIncident {
   } | null;
   /** The proposed remediation; null if the agent would only have paged. */
   readonly proposal: { readonly atMs: number; readonly does: string; readonly state: DecisionState } | null;
-  /** When the first matching external alert fired; `alerts` has their names. */
+  /** When the first paging alert about the same subject fired; `alerts` has their names. */
   readonly alertedAtMs: number | null;
   readonly alerts: readonly string[];
-  /** How much earlier than the first alert the agent would have responded; negative if later. */
+  /** Alerts on its entities at that time that confirm nothing: they do not page, or are about another subject. */
+  readonly otherAlerts: readonly string[];
+  /** How much earlier than the first alert the agent would have responded; negative if later. Null for a false alarm. */
   readonly leadMs: number | null;
   readonly downMs: number;
   readonly downAfterPlanMs: number;
+  readonly series: IncidentSeries | null;
+  /** The strongest thing that was observed; null if nothing was. */
+  readonly followed: 'ran-out' | 'ran-out-unwarned' | 'downtime' | 'failure' | 'did-not-run-out' | 'alert' | null;
   /**
    * Whether history confirms the incident:
-   * - `borne-out`: an alert, downtime or the predicted failure confirms it.
+   * - `borne-out`: an observed failure confirms it, or a paging alert about the same subject.
    * - `warning`: a prediction that was still open, without a result, when the replay ended.
-   * - `false-alarm`: nothing confirms it.
+   * - `false-alarm`: its prediction did not come true, or nothing confirms it.
    * - `note`: nothing confirms it, but the agent would not have notified anyone.
    * - `unconfirmed`: in a recording, which has no alerts that could confirm it.
    */
@@ -124,6 +148,11 @@ export interface HistoryReplayView
   readonly unseenPages: readonly UnmatchedPage[];
   readonly summary: {
     readonly incidents: number;
+    /** Incidents that are `borne-out`, and those that are neither that nor a false alarm. */
+    readonly confirmed: number;
+    readonly unconfirmed: number;
+    /** Resources that ran out without a prediction. */
+    readonly unwarned: number;
     readonly falseAlarms: number;
     readonly falseAlarmsPerWeek: number;
     readonly pages: number;
@@ -144,6 +173,7 @@ const alertLateMs = 1_800_000;
 const briefMs = 300_000;
 /** Alert severities that do not page. */
 const nonPagingSeverity = /^(none|info|informational|notice|low|warn|warning|ticket|debug)$/i;
+const isPage = ({ severity }: HistoricalAlert): boolean => severity === null || !nonPagingSeverity.test(severity);
 
 /**
  * Compares a replay of the agent on past metrics with the alerts that really fired. Lists the incidents by downtime,
@@ -152,20 +182,26 @@ const nonPagingSeverity = /^(none|info|informational|notice|low|warn|warning|tic
 export function historyReplayView({ knowledge, traces, alerts, ...findings }: HistoryReplayResult): HistoryReplayView {
   // An incident that was merged into another is reported as part of that one.
   const all = [...knowledge.incidents.values()].filter(({ title }) => title.code !== 'part-of');
-  const paired = new Map(all.map((incident) => [incident.id, alertsOf(incident, traces.get(incident.id), alerts)]));
-  const incidents = all
-    .flatMap(
-      (incident) =>
-        incidentOf(knowledge, incident, traces.get(incident.id), paired.get(incident.id)!, findings.isRecording) ?? [],
-    )
+  const paired = all.flatMap((incident) => {
+    const stats = traces.get(incident.id);
+    if (stats === undefined) return [];
+    return {
+      incident,
+      stats,
+      ...alertsOf(incident, stats, alerts),
+      wasWarned: wasWarned(incident, stats, all, traces),
+    };
+  });
+  const incidents = paired
+    .flatMap((evidence) => incidentOf(knowledge, evidence, findings.isRecording) ?? [])
     // Without alerts, the lack of one refutes nothing.
     .map(
       (found): ReplayedIncident =>
         findings.isRecording && found.standing !== 'borne-out' ? { ...found, standing: 'unconfirmed' } : found,
     )
     .toSorted((a, b) => b.downMs - a.downMs || a.severity - b.severity || a.openedAtMs - b.openedAtMs);
-  const pages = alerts.filter(({ severity }) => severity === null || !nonPagingSeverity.test(severity));
-  const matched = new Set([...paired.values()].flat());
+  const pages = alerts.filter(isPage);
+  const matched = new Set(paired.flatMap(({ confirming }) => confirming));
   const unmatched = pages.filter((page) => !matched.has(page));
   return {
     ...findings,
@@ -189,10 +225,14 @@ function summaryOf(
   overMs: number,
 ): Omit<HistoryReplayView['summary'], 'pages'> {
   const falseAlarms = incidents.filter(({ standing }) => standing === 'false-alarm').length;
+  const confirmed = incidents.filter(({ standing }) => standing === 'borne-out').length;
   const leads = incidents.flatMap(({ leadMs }) => leadMs ?? []);
   const sum = (of: (one: ReplayedIncident) => number) => incidents.reduce((total, one) => total + of(one), 0);
   return {
     incidents: incidents.length,
+    confirmed,
+    unconfirmed: incidents.length - confirmed - falseAlarms,
+    unwarned: incidents.filter(({ followed }) => followed === 'ran-out-unwarned').length,
     falseAlarms,
     falseAlarmsPerWeek: overMs > 0 ? (falseAlarms * weekMs) / overMs : 0,
     sooner: leads.filter((ms) => ms > 0).length,
@@ -202,34 +242,57 @@ function summaryOf(
   };
 }
 
-/** The alerts on the incident's entities that overlap it in time. An alert without a known entity never matches. */
-function alertsOf(
-  incident: Incident,
-  stats: IncidentStats | undefined,
-  alerts: readonly HistoricalAlert[],
-): HistoricalAlert[] {
-  const concerns = stats?.concerns ?? new Set([entityKey(incident.entity)]);
+interface IncidentEvidence {
+  readonly incident: Incident;
+  readonly stats: IncidentStats;
+  /** Of the alerts on its entities that overlap it in time: the pages about the same subject, and the rest. */
+  readonly confirming: readonly HistoricalAlert[];
+  readonly others: readonly HistoricalAlert[];
+  readonly wasWarned: boolean;
+}
+
+/** An alert without a known entity never matches. */
+function alertsOf(incident: Incident, { concerns, subjects, came }: IncidentStats, alerts: readonly HistoricalAlert[]) {
   const endMs = (incident.resolvedAtMs ?? Number.POSITIVE_INFINITY) + alertLateMs;
-  return alerts.filter(
+  const overlapping = alerts.filter(
     ({ entity, fromMs, toMs }) =>
       entity !== null && concerns.has(entityKey(entity)) && fromMs <= endMs && toMs >= incident.openedAtMs,
   );
+  // What has run out fails its service too.
+  const about = came ? new Set([...subjects, serviceSubject]) : subjects;
+  const confirming = overlapping.filter((alert) => isPage(alert) && isAlertAbout(alert.name, about));
+  return { confirming, others: overlapping.filter((alert) => !confirming.includes(alert)) };
 }
 
-function incidentOf(
-  knowledge: Knowledge,
-  incident: Incident,
-  stats: IncidentStats | undefined,
-  alerts: readonly HistoricalAlert[],
-  showsBrief = false,
-): ReplayedIncident | null {
+/** A kill may open an incident of its own, beside that of its prediction. */
+function wasWarned(
+  { entity, openedAtMs }: Incident,
+  { hasWarned, wasKilled }: IncidentStats,
+  all: readonly Incident[],
+  traces: HistoryReplayResult['traces'],
+): boolean {
+  const hadWarned = (other: Incident) => {
+    const stats = traces.get(other.id);
+    const wasOpen = other.openedAtMs < openedAtMs && (other.resolvedAtMs ?? openedAtMs) >= openedAtMs - briefMs;
+    return wasOpen && stats?.hasWarned && stats.subjects.has('memory') && stats.concerns.has(entityKey(entity));
+  };
+  return hasWarned || (wasKilled && all.some(hadWarned));
+}
+
+function incidentOf(knowledge: Knowledge, evidence: IncidentEvidence, showsBrief = false): ReplayedIncident | null {
+  const { incident, stats, confirming, others } = evidence;
   const { id, openedAtMs, resolvedAtMs, entity } = incident;
   const isBrief = !showsBrief && resolvedAtMs !== null && resolvedAtMs - openedAtMs < briefMs;
   // A prediction notifies as soon as it opens an incident.
   const isPrediction = isOpenedByPrediction(knowledge.claims.get(id));
-  if (stats === undefined || (stats.spokeAtMs === null && isBrief && !isPrediction)) return null;
+  if (stats.spokeAtMs === null && isBrief && !isPrediction) return null;
   const { downMs, downAfterPlanMs, worstSeverity, spokeAtMs, cause } = stats;
-  const alertedAtMs = alerts.length === 0 ? null : Math.min(...alerts.map(({ fromMs }) => fromMs));
+  const alertedAtMs = confirming.length === 0 ? null : Math.min(...confirming.map(({ fromMs }) => fromMs));
+  const followed = whatFollowed(evidence, isPrediction);
+  const standing = standingOf(followed, { isPrediction, isOpen: resolvedAtMs === null, hasSpoken: spokeAtMs !== null });
+  const namesOf = (alerts: readonly HistoricalAlert[]) => [
+    ...new Set(alerts.map(({ name }) => escapeForDisplay(name))),
+  ];
   return {
     id,
     title: cause === null || isPrediction ? renderForDisplay(incident.title) : causeText(cause),
@@ -244,11 +307,14 @@ function incidentOf(
       cause,
     ),
     alertedAtMs,
-    alerts: [...new Set(alerts.map(({ name }) => escapeForDisplay(name)))],
-    leadMs: alertedAtMs === null ? null : alertedAtMs - (spokeAtMs ?? openedAtMs),
+    alerts: namesOf(confirming),
+    otherAlerts: namesOf(others),
+    leadMs: alertedAtMs === null || standing !== 'borne-out' ? null : alertedAtMs - (spokeAtMs ?? openedAtMs),
     downMs,
     downAfterPlanMs,
-    standing: classifyIncident(stats, alerts, { isPrediction, isOpen: resolvedAtMs === null }),
+    series: stats.series,
+    followed,
+    standing,
   };
 }
 
@@ -256,14 +322,27 @@ function causeOf({ kind, entity, confidence, evidenceFor }: RankedCause): NonNul
   return { kind, entity: entityDisplayName(entity), confidence, why: renderForDisplay(evidenceFor[0]?.text ?? null) };
 }
 
-function classifyIncident(
-  { downMs, came, spokeAtMs }: IncidentStats,
-  alerts: readonly HistoricalAlert[],
-  { isPrediction, isOpen }: { readonly isPrediction: boolean; readonly isOpen: boolean },
+/** An alert comes last, because it never overrides a known outcome. */
+function whatFollowed(
+  { stats, confirming, wasWarned }: IncidentEvidence,
+  isPrediction: boolean,
+): ReplayedIncident['followed'] {
+  const { came, wasKilled, hasFailed, downMs } = stats;
+  if (came || wasKilled) return wasWarned ? 'ran-out' : 'ran-out-unwarned';
+  if (isPrediction && came === false) return 'did-not-run-out';
+  // An instance may be down on a node for any reason, which says nothing about a prediction for that node.
+  if (downMs > 0 && (hasFailed || !isPrediction)) return 'downtime';
+  if (hasFailed) return 'failure';
+  return confirming.length > 0 ? 'alert' : null;
+}
+
+function standingOf(
+  followed: ReplayedIncident['followed'],
+  { isPrediction, isOpen, hasSpoken }: Readonly<Record<'isPrediction' | 'isOpen' | 'hasSpoken', boolean>>,
 ): ReplayedIncident['standing'] {
-  if (alerts.length > 0 || downMs > 0 || came === true) return 'borne-out';
-  if (isPrediction) return isOpen && came === null ? 'warning' : 'false-alarm';
-  return spokeAtMs === null ? 'note' : 'false-alarm';
+  if (followed !== null) return followed === 'did-not-run-out' ? 'false-alarm' : 'borne-out';
+  if (isPrediction) return isOpen ? 'warning' : 'false-alarm';
+  return hasSpoken ? 'false-alarm' : 'note';
 }
 
 /**

@@ -5,6 +5,7 @@ import { servicesBehind, withAllCallees } from '../../agent/analyze/services/ser
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import type { HistoricalAlert, SteppedTimeRange } from '../../agent/ports.ts';
 import { t } from '../../model/messages/language.ts';
+import { isAlertAboutRequests } from '../../views/alert-subjects.ts';
 import type { HistoryReplayResult } from '../../views/history-replay.ts';
 import type { PastPoll } from './past-polls.ts';
 import { createReplayAgent, type ReplayAgentOptions } from './replay-agent.ts';
@@ -34,6 +35,7 @@ export async function playPolls(
   const { agent } = replay.shell;
   const gaps: [number, number][] = [];
   const problems = new Set<string>();
+  const judged = new Set(options.alerts.filter(({ name }) => isAlertAboutRequests(name)));
   let endedBecause: string | null = null;
   let reachedMs = fromMs;
   for await (const { atMs, batches, failure, ...poll } of polls) {
@@ -48,20 +50,22 @@ export async function playPolls(
     if (batches.length === 0) {
       // Missing data before the first observation is not a gap.
       if (agent.monitor.observedInventory !== null) noteGap(gaps, atMs, stepMs);
+      for (const alert of judged) if (isFiring(alert, atMs)) judged.delete(alert);
       continue;
     }
     replay.advanceTo(atMs);
     // Count downtime before feeding the new observations, which may resolve an incident. Otherwise that incident's last
     // interval would be missed.
-    count(agent, stepMs);
+    count(agent, atMs - stepMs, stepMs);
     replay.feed(atMs, batches);
+    for (const alert of judged) if (isFiring(alert, atMs) && !isMeasured(agent, alert)) judged.delete(alert);
   }
   replay.end();
   const { knowledge, monitor } = agent;
   const { nodes = [], instances = [] } = monitor.observedInventory ?? {};
   const watched = { nodes: nodes.length, instances: instances.length, series: monitor.series.count };
   const alerts = options.alerts.flatMap((alert) =>
-    alert.fromMs < reachedMs ? { ...alert, wasHealthy: wasHealthy(agent, alert) } : [],
+    alert.fromMs < reachedMs ? { ...alert, wasHealthy: judged.has(alert) && wasHealthy(agent, alert) } : [],
   );
   return {
     fromMs,
@@ -81,6 +85,14 @@ function noteGap(gaps: [number, number][], atMs: number, stepMs: number): void {
   const last = gaps.at(-1);
   if (last !== undefined && last[1] === atMs) last[1] = atMs + stepMs;
   else gaps.push([atMs, atMs + stepMs]);
+}
+
+const isFiring = ({ fromMs, toMs }: HistoricalAlert, atMs: number): boolean => fromMs <= atMs && atMs <= toMs;
+
+function isMeasured({ monitor }: AgentState, { entity }: HistoricalAlert): boolean {
+  if (entity === null || monitor.observedInventory === null) return false;
+  const topology = topologyOf(monitor.observedInventory);
+  return servicesBehind(topology, entity).some((id) => isService({ monitor, topology }, id));
 }
 
 /** Whether an alert's service has its work measured, and neither it nor what it calls had an incident. */

@@ -1,5 +1,5 @@
 import type { AgentState } from '../../agent/agent-state.ts';
-import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
+import { isObservedFailure, ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { type Topology, topologyOf } from '../../agent/monitor/topology.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { FailurePrediction } from '../../model/forecast.ts';
@@ -8,7 +8,10 @@ import type { Instance } from '../../model/inventory.ts';
 import type { PageRecord } from '../../model/page-record.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { AgentRecord } from '../../model/record.ts';
+import type { Signal } from '../../model/signal.ts';
+import { subjectsOfSignal } from '../../views/alert-subjects.ts';
 import type { IncidentStats } from '../../views/history-replay.ts';
+import { downInstancesRecorder, type SeriesRecorder, signalSeriesRecorder } from './incident-series.ts';
 
 export interface ReplayIncidentTracer {
   readonly traces: ReadonlyMap<IncidentId, IncidentStats>;
@@ -16,8 +19,8 @@ export interface ReplayIncidentTracer {
   readonly predictions: readonly FailurePrediction[];
   readonly pages: readonly PageRecord[];
   onRecord(record: AgentRecord): void;
-  /** Adds the open incidents' downtime for the step that just ended. */
-  count(agent: AgentState, stepMs: number): void;
+  /** Adds the open incidents' downtime, and the points of their charts, for the step that began at `nowMs`. */
+  count(agent: AgentState, nowMs: number, stepMs: number): void;
 }
 
 export function createReplayIncidentTracer(): ReplayIncidentTracer {
@@ -26,6 +29,8 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
   const predictions: FailurePrediction[] = [];
   const pages: PageRecord[] = [];
   const lastTraceOfSignal = new Map<string, IncidentStats>();
+  const recorders = new Map<IncidentId, SeriesRecorder>();
+  const subjectsBySignal = new Map<string, readonly string[]>();
   const traceOf = (id: IncidentId): IncidentStats => {
     const trace = traces.get(id) ?? createIncidentStats();
     traces.set(id, trace);
@@ -55,34 +60,62 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
         case 'diagnosis':
           takeCause(traceOf(record.incidentId), record);
           return;
+        case 'signal':
+          subjectsBySignal.set(record.id, subjectsOfSignal(record));
+          return;
         case 'incident':
-          takeIncident(traceOf(record.id), record);
+          takeIncident(traceOf(record.id), record, subjectsBySignal);
           for (const id of record.signalIds) lastTraceOfSignal.set(id, traceOf(record.id));
       }
     },
-    count({ analysis, monitor, knowledge }, stepMs) {
-      if (monitor.observedInventory === null || analysis.incidents.cases.size === 0) return;
-      const topology = topologyOf(monitor.observedInventory);
-      for (const { incident, signals } of analysis.incidents.cases.values()) {
-        const trace = traceOf(incident.id);
-        for (const { entity, metric } of signals.values()) {
-          trace.concerns.add(entityKey(entity));
-          // An alert about a service's requests often names one of its pods.
-          for (const { id } of entity.kind === 'workload' ? membersOf(entity, topology) : [])
-            trace.concerns.add(entityKey({ kind: 'instance', id }));
-          // What was full from the start has no prediction, and so no result.
-          if (knowledge.forecasts.get(`${entityKey(entity)} ${metric}`)?.exhaustion?.stage === 'full')
-            trace.came = true;
-        }
-        const members = membersOf(incident.entity, topology);
-        const downMs = stepMs * members.filter((one) => !serves(one)).length;
+    count(agent, nowMs, stepMs) {
+      const { cases } = agent.analysis.incidents;
+      const open = new Set<IncidentId>();
+      for (const { incident, signals } of cases.values()) {
+        const [trace, raised] = [traceOf(incident.id), [...signals.values()]];
+        open.add(incident.id);
+        takeSignals(trace, agent, incident, raised);
+        const downMs = stepMs * countDown(agent, incident.entity);
         trace.downMs += downMs;
         if (planned.has(incident.id)) trace.downAfterPlanMs += downMs;
-        for (const { id, workloadId } of members)
-          trace.concerns.add(entityKey({ kind: 'instance', id })).add(entityKey({ kind: 'workload', id: workloadId }));
+        if (trace.series !== null) continue;
+        const recorder =
+          signalSeriesRecorder(agent, raised, { nowMs, stepMs }) ??
+          (downMs > 0 ? downInstancesRecorder(incident.entity, (now) => countDown(now, incident.entity)) : null);
+        if (recorder === null) continue;
+        recorders.set(incident.id, recorder);
+        trace.series = recorder.series;
       }
+      for (const [id, recorder] of recorders) if (!recorder.record(agent, nowMs, open.has(id))) recorders.delete(id);
     },
   };
+}
+
+function countDown({ monitor: { observedInventory } }: AgentState, entity: EntityRef): number {
+  const members = observedInventory === null ? [] : membersOf(entity, topologyOf(observedInventory));
+  return members.filter((member) => !serves(member)).length;
+}
+
+function takeSignals(
+  trace: IncidentStats,
+  { monitor, knowledge }: AgentState,
+  incident: Incident,
+  signals: readonly Signal[],
+): void {
+  if (monitor.observedInventory === null) return;
+  const topology = topologyOf(monitor.observedInventory);
+  for (const { entity, metric } of signals) {
+    trace.concerns.add(entityKey(entity));
+    // An alert about a service's requests often names one of its pods.
+    for (const { id } of entity.kind === 'workload' ? membersOf(entity, topology) : [])
+      trace.concerns.add(entityKey({ kind: 'instance', id }));
+    const stage = knowledge.forecasts.get(`${entityKey(entity)} ${metric}`)?.exhaustion?.stage;
+    // What was full from the start has no prediction, and so no result.
+    if (stage === 'full') trace.came = true;
+    if (stage === 'notify' || stage === 'page') trace.hasWarned ||= trace.came !== true;
+  }
+  for (const { id, workloadId } of membersOf(incident.entity, topology))
+    trace.concerns.add(entityKey({ kind: 'instance', id })).add(entityKey({ kind: 'workload', id: workloadId }));
 }
 
 function createIncidentStats(): IncidentStats {
@@ -94,18 +127,32 @@ function createIncidentStats(): IncidentStats {
     spokeAtMs: null,
     cause: null,
     came: null,
+    subjects: new Set(),
+    hasFailed: false,
+    wasKilled: false,
+    hasWarned: false,
+    series: null,
   };
 }
 
 function takeResult(trace: IncidentStats | undefined, { came }: FailurePrediction): void {
-  if (trace !== undefined && came !== undefined) trace.came ||= came;
+  if (trace === undefined || came === undefined) return;
+  trace.came ||= came;
+  trace.hasWarned = true;
 }
 
 function takeCause(trace: IncidentStats, { causes: [first] }: Diagnosis): void {
   if (first !== undefined && first.confidence > (trace.cause?.confidence ?? 0)) trace.cause = first;
 }
 
-function takeIncident(trace: IncidentStats, { severity, entity }: Incident): void {
+function takeIncident(
+  trace: IncidentStats,
+  { severity, entity, signalIds }: Incident,
+  subjectsBySignal: ReadonlyMap<string, readonly string[]>,
+): void {
+  for (const subject of signalIds.flatMap((id) => subjectsBySignal.get(id) ?? [])) trace.subjects.add(subject);
+  trace.hasFailed ||= signalIds.some(isObservedFailure);
+  trace.wasKilled ||= signalIds.some((id) => id.startsWith('killed-for-memory:'));
   if (severity < trace.worstSeverity) trace.worstSeverity = severity;
   trace.concerns.add(entityKey(entity));
 }

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { Collector, HistoricalAlert, HistorySource } from '../../agent/ports.ts';
 import { replayReportHtml } from '../../cli/commands/replay/replay-report.ts';
+import { replayResultText } from '../../cli/commands/replay/replay-text.ts';
 import { builtInPlaybooksFolder, loadPlaybooks, loadPolicy, packageRoot } from '../../daemon/agent-files.ts';
 import { type ReplayOptions, replayHistory } from '../../daemon/replay/replay-history.ts';
 import type { Instance, InventoryPart } from '../../model/inventory.ts';
@@ -138,6 +139,11 @@ test('detects an outage before the alert, and reports the proposed remediation a
     },
   ]);
   const [incident] = view.incidents;
+  expect([incident?.followed, new Set(incident?.series?.points.map(([, down]) => down))]).toEqual([
+    'downtime',
+    new Set([1, 0]),
+  ]);
+  expect(replayResultText(view)).toMatch(/█+▁+ instances down/);
   expect(incident!.openedAtMs - downFromMs).toBeLessThan(minuteMs);
   expect(incident!.leadMs).toBeGreaterThan(5 * minuteMs);
   expect(view).toMatchObject({ isPartial: false, needlessPages: [], summary: { sooner: 1, falseAlarms: 0, pages: 1 } });
@@ -150,6 +156,7 @@ test('separates pages about healthy entities from pages about unobserved ones, a
       [
         alert('HighLatency', { ...healthyRange, entity: { kind: 'instance', id: 'worker-1' } }),
         alert('OrdersLate', { ...healthyRange, entity: null }),
+        alert('BackupFailed', { ...healthyRange, entity: { kind: 'instance', id: 'worker-1' } }),
         alert('Mild', { ...healthyRange, entity: null, severity: 'warning' }),
       ],
       [0, 0],
@@ -158,12 +165,19 @@ test('separates pages about healthy entities from pages about unobserved ones, a
   );
   // An alert that spans two query ranges counts once.
   expect(view.needlessPages).toMatchObject([{ name: 'HighLatency', entity: 'worker-1', ...healthyRange }]);
-  expect(view.unseenPages).toMatchObject([{ name: 'OrdersLate', entity: null }]);
+  expect(view.unseenPages).toMatchObject([{ name: 'OrdersLate', entity: null }, { name: 'BackupFailed' }]);
 });
 
 test('calls a page a possible miss if the work of its entity is not measured', async () => {
   const view = await replayed(historyWith([alert('Slow', { fromMs, toMs: fromMs + 20 * minuteMs })]));
   expect(view).toMatchObject({ needlessPages: [], unseenPages: [{ name: 'Slow', entity: 'worker-2' }] });
+});
+
+test('calls a page a possible miss if it fired during a gap', async () => {
+  const range = { fromMs: fromMs + 30 * minuteMs, toMs: fromMs + 45 * minuteMs };
+  const history = historyWith([alert('HighLatency', range)], [range.fromMs, range.toMs], true);
+  const view = await replayed(history, { toMs: range.toMs + 5 * minuteMs });
+  expect(view).toMatchObject({ needlessPages: [], unseenPages: [{ name: 'HighLatency' }] });
 });
 
 test('reports gaps in the history, and marks an interrupted replay as partial', async () => {
@@ -187,6 +201,7 @@ test('the HTML report comes from the message catalogue', async () => {
   ];
   const page = replayReportHtml(await replayed(historyWith(alerts)));
   expect(page).toContain('⟦It would have proposed⟧');
+  expect(page).toContain('<figure>');
   expect(untranslatedWords(withoutMarkup(page))).toEqual(['OrdersLate']);
 });
 

@@ -6,9 +6,9 @@ import type { Feedback } from '../../model/feedback.ts';
 import type { FailurePrediction } from '../../model/forecast.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { hourMs } from '../../model/time.ts';
-import { historyReplayView } from '../../views/history-replay.ts';
+import { type HistoryReplayResult, historyReplayView } from '../../views/history-replay.ts';
 import { exhaustionForecasts, predictionIncident } from './exhaustion-records.ts';
-import { diagnosis, startMs } from './records.ts';
+import { diagnosis, incident, signal, startMs } from './records.ts';
 
 const [leak] = exhaustionForecasts();
 const [raised, opened] = predictionIncident(leak, 'INC-0001');
@@ -47,10 +47,10 @@ test('feedback scores a prediction that has no result', () => {
   expect(incidentCalibrationCases(knowledge, opened)[0]?.held).toBe(false);
 });
 
-function replayed(records: readonly AgentRecord[]) {
+function replayed(records: readonly AgentRecord[], alerts: HistoryReplayResult['alerts'] = []) {
   const { knowledge, traces, predictions, pages } = played(records);
   return historyReplayView({
-    ...{ knowledge, traces, predictions, pages, fromMs: startMs, toMs: endMs, stepMs: 60_000, alerts: [], gaps: [] },
+    ...{ knowledge, traces, predictions, pages, fromMs: startMs, toMs: endMs, stepMs: 60_000, alerts, gaps: [] },
     ...{ watched: { nodes: 0, instances: 0, series: 0 }, endedBecause: null, problems: [] },
   });
 }
@@ -64,6 +64,28 @@ test.each([
   expect(replayed(records)).toMatchObject({
     incidents: [{ standing }],
     summary: { falseAlarms: Number(standing === 'false-alarm') },
+  });
+});
+
+test.each([
+  ['a page about memory', 'NodeMemoryHigh', 'critical', [], 'borne-out', 0],
+  ['a warning about memory', 'NodeMemoryHigh', 'warning', [], 'false-alarm', 0],
+  ['a page about CPU', 'NodeCPUHighUsage', 'critical', [], 'false-alarm', 1],
+  ['a page about its service', 'FrontendDegraded', 'critical', [], 'false-alarm', 1],
+  ['a page about memory, though it did not come true', 'pod_oom_soon', 'critical', [result(false)], 'false-alarm', 0],
+  ['a page about its service, after it came true', 'FrontendDegraded', 'critical', [result(true)], 'borne-out', 0],
+])('in a replay, a memory prediction with %s', (_name, name, severity, results, standing, misses) => {
+  const alert = { name, key: name, severity, entity: leak.entity, fromMs: endMs, toMs: endMs, wasHealthy: false };
+  const view = replayed([...withdrawn, ...results], [alert]);
+  expect(view).toMatchObject({ incidents: [{ standing }], summary: { sooner: Number(standing === 'borne-out') } });
+  expect(view.unseenPages).toHaveLength(misses);
+});
+
+test('in a replay, a kill without a prediction is confirmed, and counts as a missed warning', () => {
+  const kill = { ...signal, id: 'killed-for-memory:instance/worker-2', kind: 'killed-for-memory' } as const;
+  expect(replayed([kill, { ...incident, signalIds: [kill.id] }])).toMatchObject({
+    incidents: [{ standing: 'borne-out', followed: 'ran-out-unwarned' }],
+    summary: { confirmed: 1, unwarned: 1 },
   });
 });
 

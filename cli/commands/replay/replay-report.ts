@@ -1,74 +1,109 @@
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { countedText, dateText, durationText, isoTime } from '../../../model/text.ts';
 import type { HistoryReplayView, ReplayedIncident, UnmatchedPage } from '../../../views/history-replay.ts';
+import { timeTicks } from '../../../views/html/axis.ts';
 import { type Html, html } from '../../../views/html/html.ts';
 import { htmlTable, type KeyFigure, nextStepsHtml, renderHtmlReport } from '../../../views/html/html-report.ts';
 import {
   type IncidentTimeline,
-  incidentTimelineRows,
   incidentTimelineSection,
   type TimelineEvent,
 } from '../../../views/html/incident-timeline.ts';
-import { timelineChart } from '../../../views/html/timeline-chart.ts';
+import { lineChartSvg } from '../../../views/html/line-chart.ts';
 import {
   alertDelayAfterDetectionText,
-  formatWholeMinutes,
+  followedText,
   replayBlindSpots,
   replaySummaryLines,
+  seriesName,
 } from './replay-text.ts';
 
-/** Number of incidents shown as timelines; the rest are listed in a table. */
-const timelinesMax = 5;
+/** Incidents of each standing that get a chart and a timeline; the rest are listed in a table. */
+const detailedMax = 50;
 
-/**
- * The shareable HTML report of a replay: what the agent would have changed, each incident, and what it would have got
- * wrong.
- */
+/** The shareable HTML report of a replay: wins, false alarms and misses side by side, then each incident's evidence. */
 export function replayReportHtml(view: HistoryReplayView): string {
   const { fromMs, toMs, incidents, needlessPages, unseenPages } = view;
-  const withStatus = (which: ReplayedIncident['standing']) => incidents.filter((one) => one.standing === which);
-  const real = [...withStatus('borne-out'), ...withStatus('unconfirmed')];
-  const timelines = real.slice(0, timelinesMax).map(incidentTimelineOf);
+  const groups = groupTitles.map(([standing, title]) => ({
+    title: translated(title),
+    members: incidents.filter((incident) => incident.standing === standing),
+  }));
+  const detailed = groups.flatMap(({ members }) => members.slice(0, detailedMax));
+  const rowOf = (incident: ReplayedIncident) => incidentRow(incident, detailed.includes(incident));
+  const tables = groups.map(({ title, members }) => section(title, members.map(rowOf), incidentHead));
   const lines = replaySummaryLines(view);
-  const [answer, beside] = view.isPartial ? [lines[1]!, lines[0]!] : [lines[0]!, ''];
+  const [first = '', second = ''] = lines;
+  const [answer, beside] = view.isPartial ? [second, first] : [first, ''];
   return renderHtmlReport({
     crumbs: [t`Homeostat replay`, t`${dateText(fromMs)} to ${dateText(toMs)}`, t`read only: nothing was changed`],
     answer,
     beside,
     figures: figuresOf(view),
     body: [
-      ...(timelines.length === 0 ? [] : [timelineChart(incidentTimelineRows(timelines, toMs), fromMs, toMs)]),
-      ...timelines.map((incidentTimeline) => incidentTimelineSection(incidentTimeline, null)),
-      ...section(t`The other incidents`, real.slice(timelinesMax).map(incidentRow), incidentHead),
-      ...section(t`Predictions that were still open at the end`, withStatus('warning').map(wrongRow), wrongHead),
-      ...section(t`False alarms`, withStatus('false-alarm').map(wrongRow), wrongHead),
-      ...section(t`Recorded without a notification`, withStatus('note').map(wrongRow), wrongHead),
-      ...section(t`Pages without a measured fault`, needlessPages.map(pageRow), pageHead),
+      ...tables.slice(0, 2).flat(),
       ...section(t`Possible misses: pages that this replay cannot judge`, unseenPages.map(pageRow), pageHead),
-      html`<h2>${t`Not visible in this replay`}</h2><ul>${[...replayBlindSpots(view), lines.at(-1)!].map((line) => html`<li>${line}</li>`)}</ul>`,
+      ...tables.slice(2).flat(),
+      ...section(t`Pages without a measured fault`, needlessPages.map(pageRow), pageHead),
+      ...detailed.map(incidentSection),
+      html`<h2>${t`Not visible in this replay`}</h2><ul>${[...replayBlindSpots(view), lines.at(-1)].map((line) => html`<li>${line ?? null}</li>`)}</ul>`,
       nextStepsHtml(steps()),
     ],
   });
 }
 
+const groupTitles: readonly (readonly [ReplayedIncident['standing'], string])[] = [
+  ['borne-out', phrase('Confirmed')],
+  ['false-alarm', phrase('False alarms')],
+  ['unconfirmed', phrase('Unconfirmed')],
+  ['warning', phrase('Predictions that were still open at the end')],
+  ['note', phrase('Recorded without a notification')],
+];
+
 const minute = (atMs: number): string => isoTime(atMs).slice(5, 16).replace('T', ' ');
 
-function figuresOf({ summary, needlessPages }: HistoryReplayView): KeyFigure[] {
-  const { sooner, medianLeadMs, downMs, downAfterPlanMs, falseAlarms, falseAlarmsPerWeek, pages } = summary;
+function figuresOf({ summary, needlessPages, unseenPages }: HistoryReplayView): KeyFigure[] {
+  const { confirmed, unwarned, sooner, medianLeadMs, downMs, downAfterPlanMs, falseAlarms, falseAlarmsPerWeek } =
+    summary;
+  const ofPages = t`of ${countedText(summary.pages, 'page')}`;
+  const downtime = {
+    of: t`Downtime that had a remediation available`,
+    value: durationText(downAfterPlanMs),
+    beside: t`of ${durationText(downMs)} in all, summed over instances`,
+  };
   return [
     {
-      of: t`Before the first alert`,
-      value: String(sooner),
-      beside: medianLeadMs === null ? t`no alert to compare with` : t`median lead ${formatWholeMinutes(medianLeadMs)}`,
-    },
-    {
-      of: t`Downtime that had a remediation available`,
-      value: durationText(downAfterPlanMs),
-      beside: t`of ${durationText(downMs)} in all, summed over instances`,
+      of: t`Confirmed`,
+      value: String(confirmed),
+      beside: medianLeadMs === null ? t`no alert to compare with` : t`${sooner} before the on-call was paged`,
     },
     { of: t`False alarms`, value: String(falseAlarms), beside: t`${falseAlarmsPerWeek.toFixed(1)} a week` },
-    { of: t`Needless pages`, value: String(needlessPages.length), beside: t`of ${countedText(pages, 'page')}` },
+    { of: t`Possible misses`, value: String(unseenPages.length), beside: ofPages },
+    ...(unwarned === 0
+      ? []
+      : [{ of: t`Ran out without a warning`, value: String(unwarned), beside: t`of those confirmed` }]),
+    ...(needlessPages.length === 0
+      ? []
+      : [{ of: t`Needless pages`, value: String(needlessPages.length), beside: ofPages }]),
+    ...(downMs === 0 ? [] : [downtime]),
   ];
+}
+
+function incidentSection(incident: ReplayedIncident): Html {
+  const timeline = incidentTimelineOf(incident);
+  return incidentTimelineSection(timeline, html`<p>${followedText(incident)}</p>${chartOf(incident, timeline)}`);
+}
+
+function chartOf({ series, openedAtMs, resolvedAtMs }: ReplayedIncident, { events }: IncidentTimeline): Html | null {
+  const [first, last] = [series?.points[0], series?.points.at(-1)];
+  if (series === null || first === undefined || last === undefined) return null;
+  const times = [first[0], last[0], ...events.map(({ atMs }) => atMs)];
+  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const chart = lineChartSvg({
+    ...{ description: seriesName(series), unit: series.unit, limit: series.limit, measured: series.points },
+    ...{ from, to, ticks: timeTicks(from, to), anomalies: [[openedAtMs, resolvedAtMs ?? to]] },
+    pins: events.map(({ atMs, tone }) => ({ at: atMs, tone })),
+  });
+  return html`<figure>${chart}<figcaption>${seriesName(series)}</figcaption></figure>`;
 }
 
 function incidentTimelineOf(one: ReplayedIncident): IncidentTimeline {
@@ -78,6 +113,8 @@ function incidentTimelineOf(one: ReplayedIncident): IncidentTimeline {
   ];
   if (proposal !== null)
     moments.push({ atMs: proposal.atMs, tone: 'acted', what: t`It would have proposed`, text: html`${proposal.does}` });
+  if (one.spokeAtMs !== null && proposal === null)
+    moments.push({ atMs: one.spokeAtMs, tone: 'acted', what: t`It would have paged`, text: html`` });
   if (alertedAtMs !== null)
     moments.push({
       atMs: alertedAtMs,
@@ -87,7 +124,12 @@ function incidentTimelineOf(one: ReplayedIncident): IncidentTimeline {
     });
   if (toMs !== null) {
     const down = one.downMs === 0 ? null : t`${durationText(one.downMs)} of downtime, summed over instances`;
-    moments.push({ atMs: toMs, tone: 'held', what: t`It was resolved`, text: html`${down}` });
+    moments.push({
+      atMs: toMs,
+      tone: one.standing === 'false-alarm' ? 'missed' : 'held',
+      what: t`It was resolved`,
+      text: html`${down}`,
+    });
   }
   return {
     id,
@@ -104,28 +146,19 @@ const toTheMinute = (moment: TimelineEvent): TimelineEvent => ({ ...moment, atMs
 
 const incidentHead = [
   phrase('detected at'),
-  phrase('diagnosis'),
-  phrase('it would have proposed'),
+  phrase('it would have reported'),
+  phrase('what followed'),
   phrase('the on-call was alerted'),
-  phrase('down'),
 ];
 
-function incidentRow(one: ReplayedIncident): (string | Html)[] {
-  const down = one.downMs === 0 ? '-' : durationText(one.downMs);
+function incidentRow(incident: ReplayedIncident, isLinked: boolean): (string | Html)[] {
+  const { id, title, openedAtMs, alerts, leadMs } = incident;
   return [
-    minute(one.openedAtMs),
-    one.title,
-    one.proposal?.does ?? t`To page the on-call`,
-    alertDelayAfterDetectionText(one),
-    down,
+    minute(openedAtMs),
+    isLinked ? html`<a href="#${id}">${title}</a>` : title,
+    followedText({ ...incident, otherAlerts: [] }),
+    leadMs === null && alerts.length > 0 ? t`by ${alerts.join(', ')}` : alertDelayAfterDetectionText(incident),
   ];
-}
-
-const wrongHead = [phrase('detected at'), phrase('it would have reported'), phrase('resolved after')];
-
-function wrongRow({ openedAtMs, resolvedAtMs, title, cause }: ReplayedIncident): (string | Html)[] {
-  const duration = resolvedAtMs === null ? t`unresolved` : durationText(resolvedAtMs - openedAtMs);
-  return [minute(openedAtMs), html`${title} <small>${cause?.why ?? null}</small>`, duration];
 }
 
 const pageHead = [phrase('fired'), phrase('alert'), phrase('about'), phrase('for')];
