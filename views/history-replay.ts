@@ -49,6 +49,11 @@ export interface IncidentStats {
   series: IncidentSeries | null;
 }
 
+export interface ObservedKill {
+  readonly entity: EntityRef;
+  readonly atMs: number;
+}
+
 /** The result of running the agent on historical metrics, with the alerts that fired at the time. */
 export interface HistoryReplayResult {
   readonly fromMs: number;
@@ -64,6 +69,7 @@ export interface HistoryReplayResult {
   readonly problems: readonly string[];
   readonly predictions: readonly FailurePrediction[];
   readonly pages: readonly PageRecord[];
+  readonly kills?: ReadonlyMap<string, ObservedKill>;
   /** Set for a file of `incident export`, which has logs and changes, but no alerts to compare with. */
   readonly isRecording?: true;
   /** Time ranges without data. */
@@ -132,7 +138,7 @@ export interface ReplayedPage extends Pick<PageRecord, 'atMs' | 'incidentId' | '
 }
 
 export interface HistoryReplayView
-  extends Omit<HistoryReplayResult, 'knowledge' | 'traces' | 'alerts' | 'predictions' | 'pages'> {
+  extends Omit<HistoryReplayResult, 'knowledge' | 'traces' | 'alerts' | 'predictions' | 'pages' | 'kills'> {
   /** As in the journal, oldest first. A record with `came` is the result of an earlier one. */
   readonly predictions: readonly Rendered<FailurePrediction>[];
   /** The agent's own pages. `summary.pages` counts those that the alerting rules sent at the time. */
@@ -146,12 +152,14 @@ export interface HistoryReplayView
   readonly needlessPages: readonly UnmatchedPage[];
   /** Pages that the agent cannot judge, and so may have missed. */
   readonly unseenPages: readonly UnmatchedPage[];
+  /** OOM kills in the history that no incident covers. */
+  readonly missedKills: readonly { readonly entity: string; readonly atMs: number }[];
   readonly summary: {
     readonly incidents: number;
     /** Incidents that are `borne-out`, and those that are neither that nor a false alarm. */
     readonly confirmed: number;
     readonly unconfirmed: number;
-    /** Resources that ran out without a prediction. */
+    /** Resources that ran out without a prediction, `missedKills` included. */
     readonly unwarned: number;
     readonly falseAlarms: number;
     readonly falseAlarmsPerWeek: number;
@@ -179,7 +187,8 @@ const isPage = ({ severity }: HistoricalAlert): boolean => severity === null || 
  * Compares a replay of the agent on past metrics with the alerts that really fired. Lists the incidents by downtime,
  * and the pages that match no incident.
  */
-export function historyReplayView({ knowledge, traces, alerts, ...findings }: HistoryReplayResult): HistoryReplayView {
+export function historyReplayView(result: HistoryReplayResult): HistoryReplayView {
+  const { knowledge, traces, alerts, kills, ...findings } = result;
   // An incident that was merged into another is reported as part of that one.
   const all = [...knowledge.incidents.values()].filter(({ title }) => title.code !== 'part-of');
   const paired = all.flatMap((incident) => {
@@ -203,6 +212,14 @@ export function historyReplayView({ knowledge, traces, alerts, ...findings }: Hi
   const pages = alerts.filter(isPage);
   const matched = new Set(paired.flatMap(({ confirming }) => confirming));
   const unmatched = pages.filter((page) => !matched.has(page));
+  const reported = new Set(incidents.map(({ id }) => id));
+  const covering = paired.filter(({ incident }) => reported.has(incident.id));
+  const missedKills = [...(kills?.values() ?? [])]
+    .filter(
+      (kill) => kill.atMs >= findings.fromMs && !covering.some((evidence) => covers(evidence, kill, findings.stepMs)),
+    )
+    .map(({ entity, atMs }) => ({ entity: entityDisplayName(entity), atMs }));
+  const summary = summaryOf(incidents, findings.toMs - findings.fromMs);
   return {
     ...findings,
     problems: findings.problems.map((problem) => escapeForDisplay(problem)),
@@ -216,7 +233,8 @@ export function historyReplayView({ knowledge, traces, alerts, ...findings }: Hi
     leftAlone: all.length - incidents.length,
     needlessPages: unmatched.filter(({ wasHealthy }) => wasHealthy).map(pageOf),
     unseenPages: unmatched.filter(({ wasHealthy }) => !wasHealthy).map(pageOf),
-    summary: { ...summaryOf(incidents, findings.toMs - findings.fromMs), pages: pages.length },
+    missedKills,
+    summary: { ...summary, unwarned: summary.unwarned + missedKills.length, pages: pages.length },
   };
 }
 
@@ -262,6 +280,12 @@ function alertsOf(incident: Incident, { concerns, subjects, came }: IncidentStat
   const about = came ? new Set([...subjects, serviceSubject]) : subjects;
   const confirming = overlapping.filter((alert) => isPage(alert) && isAlertAbout(alert.name, about));
   return { confirming, others: overlapping.filter((alert) => !confirming.includes(alert)) };
+}
+
+function covers({ incident, stats }: IncidentEvidence, { entity, atMs }: ObservedKill, stepMs: number): boolean {
+  const slackMs = briefMs + stepMs;
+  const wasOpen = incident.openedAtMs - slackMs <= atMs && atMs <= (incident.resolvedAtMs ?? atMs) + slackMs;
+  return wasOpen && stats.concerns.has(entityKey(entity));
 }
 
 /** A kill may open an incident of its own, beside that of its prediction. */

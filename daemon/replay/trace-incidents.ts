@@ -10,7 +10,7 @@ import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import type { Signal } from '../../model/signal.ts';
 import { subjectsOfSignal } from '../../views/alert-subjects.ts';
-import type { IncidentStats } from '../../views/history-replay.ts';
+import type { IncidentStats, ObservedKill } from '../../views/history-replay.ts';
 import { downInstancesRecorder, type SeriesRecorder, signalSeriesRecorder } from './incident-series.ts';
 
 export interface ReplayIncidentTracer {
@@ -18,6 +18,8 @@ export interface ReplayIncidentTracer {
   /** The journalled predictions and their results, oldest first. */
   readonly predictions: readonly FailurePrediction[];
   readonly pages: readonly PageRecord[];
+  /** The OOM kills that the inventory showed, with or without an incident. */
+  readonly kills: ReadonlyMap<string, ObservedKill>;
   onRecord(record: AgentRecord): void;
   /** Adds the open incidents' downtime, and the points of their charts, for the step that began at `nowMs`. */
   count(agent: AgentState, nowMs: number, stepMs: number): void;
@@ -31,6 +33,7 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
   const lastTraceOfSignal = new Map<string, IncidentStats>();
   const recorders = new Map<IncidentId, SeriesRecorder>();
   const subjectsBySignal = new Map<string, readonly string[]>();
+  const kills = new Map<string, ObservedKill>();
   const traceOf = (id: IncidentId): IncidentStats => {
     const trace = traces.get(id) ?? createIncidentStats();
     traces.set(id, trace);
@@ -40,6 +43,7 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
     traces,
     predictions,
     pages,
+    kills,
     onRecord(record) {
       switch (record.type) {
         case 'plan':
@@ -69,6 +73,7 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
       }
     },
     count(agent, nowMs, stepMs) {
+      takeKills(kills, agent);
       const { cases } = agent.analysis.incidents;
       const open = new Set<IncidentId>();
       for (const { incident, signals } of cases.values()) {
@@ -89,6 +94,16 @@ export function createReplayIncidentTracer(): ReplayIncidentTracer {
       for (const [id, recorder] of recorders) if (!recorder.record(agent, nowMs, open.has(id))) recorders.delete(id);
     },
   };
+}
+
+function takeKills(kills: Map<string, ObservedKill>, { monitor }: AgentState): void {
+  for (const { id, state, generation, restarts, exits } of monitor.observedInventory?.instances ?? []) {
+    const exit = exits.at(-1);
+    // The exit of a container that waits for its restart may have no date yet.
+    if (exit?.reason !== 'out-of-memory' || state !== 'running') continue;
+    const key = `${id} ${generation} ${restarts}`;
+    if (!kills.has(key)) kills.set(key, { entity: { kind: 'instance', id }, atMs: exit.atMs });
+  }
 }
 
 function countDown({ monitor: { observedInventory } }: AgentState, entity: EntityRef): number {

@@ -6,7 +6,7 @@ import type { Feedback } from '../../model/feedback.ts';
 import type { FailurePrediction } from '../../model/forecast.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { hourMs } from '../../model/time.ts';
-import { type HistoryReplayResult, historyReplayView } from '../../views/history-replay.ts';
+import { type HistoryReplayResult, historyReplayView, type ObservedKill } from '../../views/history-replay.ts';
 import { exhaustionForecasts, predictionIncident } from './exhaustion-records.ts';
 import { diagnosis, incident, signal, startMs } from './records.ts';
 
@@ -47,11 +47,16 @@ test('feedback scores a prediction that has no result', () => {
   expect(incidentCalibrationCases(knowledge, opened)[0]?.held).toBe(false);
 });
 
-function replayed(records: readonly AgentRecord[], alerts: HistoryReplayResult['alerts'] = []) {
+function replayed(
+  records: readonly AgentRecord[],
+  alerts: HistoryReplayResult['alerts'] = [],
+  kills: readonly ObservedKill[] = [],
+) {
   const { knowledge, traces, predictions, pages } = played(records);
   return historyReplayView({
     ...{ knowledge, traces, predictions, pages, fromMs: startMs, toMs: endMs, stepMs: 60_000, alerts, gaps: [] },
     ...{ watched: { nodes: 0, instances: 0, series: 0 }, endedBecause: null, problems: [] },
+    kills: new Map(kills.map((kill) => [String(kill.atMs), kill])),
   });
 }
 
@@ -86,6 +91,14 @@ test('in a replay, a kill without a prediction is confirmed, and counts as a mis
   expect(replayed([kill, { ...incident, signalIds: [kill.id] }])).toMatchObject({
     incidents: [{ standing: 'borne-out', followed: 'ran-out-unwarned' }],
     summary: { confirmed: 1, unwarned: 1 },
+  });
+});
+
+test('a replay lists the kills of its period that no incident covers as misses', () => {
+  const kills = [startMs - hourMs, endMs, endMs + hourMs].map((atMs) => ({ entity: leak.entity, atMs }));
+  expect(replayed([...withdrawn, result(true)], [], kills)).toMatchObject({
+    missedKills: [{ entity: 'worker-2', atMs: endMs + hourMs }],
+    summary: { unwarned: 1 },
   });
 });
 

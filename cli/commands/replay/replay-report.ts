@@ -41,6 +41,11 @@ export function replayReportHtml(view: HistoryReplayView): string {
     figures: figuresOf(view),
     body: [
       ...tables.slice(0, 2).flat(),
+      ...section(
+        t`Misses: OOM kills without an incident`,
+        view.missedKills.map(({ entity, atMs }) => [minute(atMs), entity]),
+        killHead,
+      ),
       ...section(t`Possible misses: pages that this replay cannot judge`, unseenPages.map(pageRow), pageHead),
       ...tables.slice(2).flat(),
       ...section(t`Pages without a measured fault`, needlessPages.map(pageRow), pageHead),
@@ -61,7 +66,8 @@ const groupTitles: readonly (readonly [ReplayedIncident['standing'], string])[] 
 
 const minute = (atMs: number): string => isoTime(atMs).slice(5, 16).replace('T', ' ');
 
-function figuresOf({ summary, needlessPages, unseenPages }: HistoryReplayView): KeyFigure[] {
+function figuresOf(view: HistoryReplayView): KeyFigure[] {
+  const { summary, needlessPages, unseenPages } = view;
   const { confirmed, unwarned, sooner, medianLeadMs, downMs, downAfterPlanMs, falseAlarms, falseAlarmsPerWeek } =
     summary;
   const ofPages = t`of ${countedText(summary.pages, 'page')}`;
@@ -80,7 +86,13 @@ function figuresOf({ summary, needlessPages, unseenPages }: HistoryReplayView): 
     { of: t`Possible misses`, value: String(unseenPages.length), beside: ofPages },
     ...(unwarned === 0
       ? []
-      : [{ of: t`Ran out without a warning`, value: String(unwarned), beside: t`of those confirmed` }]),
+      : [
+          {
+            of: t`Ran out without a warning`,
+            value: String(unwarned),
+            beside: t`${view.missedKills.length} without any incident`,
+          },
+        ]),
     ...(needlessPages.length === 0
       ? []
       : [{ of: t`Needless pages`, value: String(needlessPages.length), beside: ofPages }]),
@@ -161,6 +173,7 @@ function incidentRow(incident: ReplayedIncident, isLinked: boolean): (string | H
   ];
 }
 
+const killHead = [phrase('killed at'), phrase('about')];
 const pageHead = [phrase('fired'), phrase('alert'), phrase('about'), phrase('for')];
 
 function pageRow({ name, entity, fromMs, toMs }: UnmatchedPage): string[] {

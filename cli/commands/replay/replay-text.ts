@@ -24,6 +24,10 @@ export function replayResultText(view: HistoryReplayView): string {
       real.length === 0 ? [] : [incidentTable(real), ...real.flatMap(incidentLines)],
     ),
     ...section(t`False alarms`, withStatus('false-alarm').flatMap(incidentLines)),
+    ...section(
+      t`Misses: OOM kills without an incident`,
+      view.missedKills.map(({ entity, atMs }) => `  ${isoTime(atMs).slice(0, 16)} ${entity}`),
+    ),
     ...section(t`Possible misses: pages that this replay cannot judge`, unseenPages.map(pageLine)),
     ...section(t`Predictions that were still open at the end`, withStatus('warning').flatMap(incidentLines)),
     ...section(t`Recorded without a notification`, withStatus('note').flatMap(incidentLines)),

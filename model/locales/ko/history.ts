@@ -9,7 +9,9 @@ export const historyTexts: Readonly<Record<string, string>> = {
   '{0} before the on-call was paged': '{0}건은 온콜 호출보다 먼저',
   'Possible misses': '놓쳤을 가능성',
   'Ran out without a warning': '경고 없이 고갈됨',
-  'of those confirmed': '확인된 것 중',
+  '{0} without any incident': '{0}건은 장애로 보고되지 않음',
+  'Misses: OOM kills without an incident': '놓침: 장애로 보고되지 않은 OOM 종료',
+  'killed at': '종료 시각',
   'It would have paged': '호출했을 시점',
   'what followed': '이후 경과',
   'In {0} it would have reported {1}: {2} confirmed, {3}, {4} unconfirmed.':
