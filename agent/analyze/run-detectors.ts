@@ -52,6 +52,7 @@ import { findProgramConditions } from './programs/conditions.ts';
 import { findExhaustions } from './resources/predict.ts';
 import { takeResourceRecords } from './resources/records.ts';
 import { takeDueHistories } from './resources/stored-history.ts';
+import { withOutagesAsHarm } from './services/harm.ts';
 import { findUnansweringInstances } from './services/unanswered.ts';
 import { type AnalysisContext, type Finding, signalIdOf } from './signals/finding.ts';
 import { accumulateFlappingTime } from './signals/flapping.ts';
@@ -273,7 +274,7 @@ export function analyze(
   ];
   const changed = accumulateFlappingTime(
     analysis.episodes,
-    updateSignalsFromFindings(analysis.tracks, findings, nowMs),
+    updateSignalsFromFindings(analysis.tracks, withOutagesAsHarm(context, findings), nowMs),
     nowMs,
   );
   // If any signal changed, check at once for reported faults that explain it. Otherwise each symptom would open its own

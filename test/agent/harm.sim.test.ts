@@ -54,6 +54,16 @@ it.each(['failing', 'deaf'])('pages for %s workers while their rollback waits fo
   expect(pagesOf(watched.run(180))).toMatchObject([{ severity: 2, code: 'GUARD_RULE_ASK' }]);
 });
 
+it.each([
+  ['pages', 900_000, [{ severity: 2 }]],
+  ['pages nobody if it is soon repaired,', 3_000, []],
+])('%s when the only replica hangs where work enters', (_, approvesAfterMs, pages) => {
+  const watched = new WatchedStack({ approvesAfterMs, without: /nginx/ });
+  watched.stack.set('api-1', { ready: null });
+  watched.run(140).stack.frozen.add('api');
+  expect(pagesOf(watched.run(180))).toMatchObject(pages);
+});
+
 it('pages while a futile repair is being verified, but not after one that helps', () => {
   const pagesAfterRollback = (helps: boolean) => {
     let keepsFailing = false;

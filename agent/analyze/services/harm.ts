@@ -1,6 +1,10 @@
+import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { harmLastsMs } from '../../../model/signal.ts';
-import { type Level, type ServiceScope, vitalsAt } from './readings.ts';
-import { taskQueuesOf, withAllCallees, withAllCallers } from './service-graph.ts';
+import { findSeries } from '../../monitor/series-store.ts';
+import type { Finding } from '../signals/finding.ts';
+import { historyMs, type Level, levelsOf, type ServiceScope, vitalsAt } from './readings.ts';
+import { servicesBehind, taskQueuesOf, withAllCallees, withAllCallers, workloadRef } from './service-graph.ts';
+import { unansweredSinceMs } from './unanswered.ts';
 
 /** Real failures come unevenly, so a good sample among bad ones does not start the count again. */
 const badRatioMin = 0.75;
@@ -33,5 +37,25 @@ export function isWhereWorkEnters(scope: ServiceScope, workloadId: string, measu
     if (isGateway(workloadId) && !isGateway(id)) return false;
     const { failedRatio, durationMs, tailMs } = vitalsAt(scope, id);
     return (measure === 'errors' ? [failedRatio] : [durationMs, tailMs]).some(Number.isFinite);
+  });
+}
+
+/**
+ * Marks the faults of instances as harm if they have left a service where work enters without a replica that answers.
+ * Such a service reports no errors, since it reports nothing.
+ */
+export function withOutagesAsHarm(scope: ServiceScope, findings: readonly Finding[]): Finding[] {
+  const { topology, nowMs } = scope;
+  const isOut = (id: string): boolean => {
+    const rate = findSeries(scope.monitor.series, workloadRef(id), 'call.rate');
+    if (rate === null) return false;
+    const answers = (member: Instance) => isInstanceReady(member) && unansweredSinceMs(scope, member) === null;
+    if (topology.instancesOfWorkload.get(id)?.some(answers)) return false;
+    const served = levelsOf(scope, rate, nowMs - historyMs, nowMs).findLast(({ value }) => value > 0);
+    return served !== undefined && nowMs - served.atMs >= harmLastsMs && isWhereWorkEnters(scope, id, 'errors');
+  };
+  return findings.map((finding) => {
+    const isDown = finding.severity === 'critical' && finding.entity.kind === 'instance' && !finding.condition;
+    return isDown && servicesBehind(topology, finding.entity).some(isOut) ? { ...finding, harm: true } : finding;
   });
 }
