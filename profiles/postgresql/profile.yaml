@@ -45,11 +45,11 @@ conditions:
     quote: ['Process(es)? holding the lock: ']
     metrics:
       - all: [{ from: pg_stat_activity_max_tx_duration, where: { wait_event_type: Lock }, above: 10 }]
-      # Older exporters have no wait events.
+      # Older exporters have no wait events, and no `backend_type`.
       - all:
           - { from: pg_locks_count, where: { mode: (accessexclusive|sharerowexclusive)lock }, above: 0 }
           - { from: pg_stat_activity_max_tx_duration, where: { state: active }, above: 10 }
-          - { from: pg_stat_activity_count, where: { state: active }, above: 3 }
+          - { from: pg_stat_activity_count, where: { state: active, backend_type: '.{0}' }, above: 3 }
     next: Look up the session that holds the lock with pg_blocking_pids(), and end it with pg_terminate_backend(). That rolls back its transaction. More clients would only wait too.
     futile: [memory]
     suggest:

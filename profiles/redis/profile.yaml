@@ -111,7 +111,7 @@ conditions:
     next: Correct the setting that the log names, or undo the last change.
   - id: redis-replication-broken
     title: '* does not replicate from its primary'
-    logs: ['Error condition on socket for SYNC', 'Unable to AUTH to MASTER']
+    logs: ['Error condition on socket for SYNC', 'Unable to AUTH to (MASTER|PRIMARY)']
     clientLogs: ['Link with MASTER is down']
     metrics:
       - all: [{ from: redis_master_link_up, below: 1 }]

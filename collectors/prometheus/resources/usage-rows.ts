@@ -63,14 +63,14 @@ export const resourceMetricsOf = memoizeWeak(
 );
 
 /** Returns a function that finds the rows that agree with an anchor on all labels that both have. */
-function joiner(anchors: readonly SeriesSteps[], rows: readonly SeriesSteps[], ignored: readonly string[] = []) {
+function joiner(anchors: readonly SeriesSteps[], rows: readonly SeriesSteps[], isJoined: (label: string) => boolean) {
   const namesOf = (all: readonly SeriesSteps[]) => {
     const names = new Set<string>();
     for (const { labels } of all) for (const name in labels) names.add(name);
     return names;
   };
   const shared = [...namesOf(anchors).intersection(namesOf(rows))].filter(
-    (name) => name !== '__name__' && !ignored.includes(name),
+    (name) => name !== '__name__' && isJoined(name),
   );
   const keyOf = ({ labels }: SeriesSteps) => shared.map((name) => labels[name]).join('\n');
   const byKey = Map.groupBy(rows, keyOf);
@@ -137,7 +137,11 @@ function usageRowsOf(
   const joins = new Map(
     termsOf(resource).map((term) => {
       const told = Object.keys(term.where).filter((label) => term.from === first.from && label in first.where);
-      return [term, term === first ? (anchor: SeriesSteps) => [anchor] : joiner(anchors, select(term), told)];
+      // What is known of an object may come from another exporter.
+      const { of } = resource;
+      const only = typeof of === 'object' && resource.while.some((gate) => gate === term) ? of.labels : undefined;
+      const isJoined = (label: string) => !told.includes(label) && (only?.includes(label) ?? true);
+      return [term, term === first ? (anchor: SeriesSteps) => [anchor] : joiner(anchors, select(term), isJoined)];
     }),
   );
   const isPlain = termsOf(resource).length === 1 && resource.limit.length === 0 && first.times === 1 && !first.optional;

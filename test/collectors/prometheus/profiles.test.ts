@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { replayScrapes } from '../../../collectors/prometheus/profiles/replay-scrapes.ts';
+import { usageRowsOfProfiles } from '../../../collectors/prometheus/resources/usage-rows.ts';
+import { buildPrometheusSnapshot } from '../../../collectors/prometheus/snapshot.ts';
 import { builtInProfiles, loadProfiles } from '../../../config/profile-files.ts';
 import { checkProfiles, failedProfileTests } from '../../../daemon/profile-tests.ts';
 
@@ -34,6 +36,7 @@ test.each([
   ],
   ['grpc_server_handled_total', 'grpc_code', 'NotFound', 'Internal', 'grpc_service="grpc.health.v1.Health"'],
   ['rpc_server_duration_milliseconds_count', 'rpc_grpc_status_code', '0', '14', 'rpc_service="grpc.health.v1.Health"'],
+  ['grpc_server_processing_duration_seconds_count', 'statusCode', 'OK', 'INTERNAL', 'service="grpc.health.v1.Health"'],
   ['nginx_ingress_controller_requests', 'status', '200', '502', null],
   ['envoy_http_downstream_rq_xx', 'envoy_response_code_class', '2', '5', 'envoy_http_conn_manager_prefix="admin"'],
   ['istio_requests_total', 'response_code', '200', '503', 'reporter="source"'],
@@ -78,6 +81,30 @@ test('wait events count the blocked sessions exactly, and a busy database is not
   expect(await replay(`${sessions('', 20)}pg_locks_count{mode="rowexclusivelock"} 20`)).toMatchObject({
     'work.blocked': 0,
   });
+});
+
+test.each([
+  ['an old exporter', '', 1],
+  ['one that has wait events', ',backend_type="client backend",wait_event_type="Timeout"', undefined],
+])('slow queries beside an exclusive lock count as a lock wait on %s: %s', async (_, labels, found) => {
+  const sessions = ['count', 'max_tx_duration'].map((name) => `pg_stat_activity_${name}{state="active"${labels}} 60`);
+  const values = await replay([...sessions, 'pg_locks_count{mode="accessexclusivelock"} 1'].join('\n'));
+  expect(values['postgresql-lock-wait']).toBe(found);
+});
+
+test.each([
+  ['ReadWriteOnce', ['claim']],
+  ['ReadOnlyMany', []],
+])('a %s claim is watched as %j', (access_mode, ids) => {
+  const row = (labels: object) => [{ labels: { persistentvolumeclaim: 'claim', ...labels }, lows: [1], highs: [1] }];
+  const seriesOf = (metric: string) => {
+    if (metric === 'kube_persistentvolumeclaim_access_mode') return row({ namespace: 'shop', job: 'ksm', access_mode });
+    return /^kubelet_volume_stats_(used|capacity)_bytes$/.test(metric)
+      ? row({ namespace: 'shop', job: 'kubelet' })
+      : [];
+  };
+  const rows = usageRowsOfProfiles(profiles, seriesOf, buildPrometheusSnapshot(new Map()).names);
+  expect(rows.map(({ entity }) => entity.id.split('/').at(-1))).toEqual(ids);
 });
 
 test('a worker that has left has no tasks in progress', async () => {
