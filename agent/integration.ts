@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { ActionName } from '../model/actions.ts';
+import type { SelectionProblem } from '../model/cluster-selector.ts';
 import type { EngineTiming } from '../model/cluster-snapshot.ts';
 import type { Condition, ConditionType, StatusCause } from '../model/condition.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
@@ -96,6 +97,13 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   ): Promise<Omit<IntegrationCheckFinding, 'what'> | null>;
   /** The setting with which it evaluates the PromQL of SLOs. */
   readonly evaluatesSlosWith?: string;
+  /** Its setting `only` defaults to `cluster.selector`. */
+  readonly selectsCluster?: true;
+  /** Null if the settings select one cluster of the source, or if the source cannot be read. */
+  checkSelection?(
+    settings: z.output<Settings>,
+    context: Pick<IntegrationContext, 'pathOf'>,
+  ): Promise<SelectionProblem | null>;
   /** As written after `kind:` in homeostat.yaml. */
   readonly kind: string;
   /** What the integration watches, in a few words. */

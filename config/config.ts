@@ -1,11 +1,13 @@
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
+import type { ClusterSelector } from '../model/cluster-selector.ts';
 import type { LlmUsage } from '../model/investigation.ts';
 import { t, translated } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Slo } from '../model/slo.ts';
 import type { UserCause } from '../model/user-cause.ts';
 import { compileUserCause } from './causes.ts';
+import { withClusterSelector } from './cluster-selector.ts';
 import type { CustomActionDeclaration } from './custom-actions.ts';
 import type { ValidationError } from './document.ts';
 import { compileIntegration, customSeriesNames, type IntegrationConfig, type IntegrationKind } from './integrations.ts';
@@ -75,7 +77,11 @@ export interface TlsConfig {
 export interface Config extends CustomModelSettings {
   /** Path of the configuration file. */
   readonly file: string;
-  readonly cluster: { readonly id: string; readonly production?: boolean | undefined };
+  readonly cluster: {
+    readonly id: string;
+    readonly production?: boolean | undefined;
+    readonly selector?: ClusterSelector | undefined;
+  };
   readonly stateDir: string;
   /** If absent, the agent uses SQLite in the state directory. */
   readonly store?: StoreConfig | undefined;
@@ -140,7 +146,7 @@ export function parseConfig(text: string, fileName: string, context: ConfigConte
       problems: [{ code: 'CONFIG_VALUE', message: translated(message), where: read.where(path), hint }],
     };
   }
-  const config = compileConfig(read.value, resolve(fileName));
+  const config = compileConfig(read.value, resolve(fileName), context.kinds);
   const located = ({ path, ...error }: ValidationError) => ({ ...error, where: read.where(path) });
   const servers = config.integrations.flatMap(({ kind, name, settings }) => {
     const setting = context.kinds.find((known) => known.kind === kind)?.evaluatesSlosWith;
@@ -166,7 +172,7 @@ function compileTls(tls: NonNullable<RawConfig['api']['tls']>, resolvePath: (pat
   };
 }
 
-function compileConfig(raw: RawConfig, file: string): Config {
+function compileConfig(raw: RawConfig, file: string, kinds: readonly IntegrationKind[]): Config {
   const resolvePath = (path: string) => resolve(dirname(file), path);
   const { tls, oidc } = raw.api;
   const storeOf = (given: RawConfig['store']) =>
@@ -182,7 +188,9 @@ function compileConfig(raw: RawConfig, file: string): Config {
     ...(raw.extraPlaybooks.length > 0 && { extraPlaybooks: raw.extraPlaybooks.map(resolvePath) }),
     ...(raw.profiles.length > 0 && { profiles: raw.profiles.map(resolvePath) }),
     runbooks: raw.runbooks.map(resolvePath),
-    integrations: raw.integrations.map(compileIntegration),
+    integrations: raw.integrations.map((entry) =>
+      withClusterSelector(compileIntegration(entry), kinds, raw.cluster.selector),
+    ),
     slos: withUniqueIds(raw.slos.map(compileSlo)),
     ...(raw.dependencies && { dependencies: raw.dependencies }),
     ...(raw.causes.length > 0 && { causes: raw.causes.map(compileUserCause) }),

@@ -15,6 +15,8 @@ export interface IntegrationKind {
   readonly conditions?: readonly Pick<ConditionType, 'id' | 'signal'>[];
   /** The setting with which it evaluates the PromQL of SLOs. */
   readonly evaluatesSlosWith?: string;
+  /** Its setting `only` defaults to `cluster.selector`. */
+  readonly selectsCluster?: true;
 }
 
 /** One entry of `integrations:`. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { phrase } from '../model/messages/language.ts';
 import { causesSchema } from './causes.ts';
+import { clusterSelectorSchema } from './cluster-selector.ts';
 import { customActionsSchema } from './custom-actions.ts';
 import { type IntegrationKind, integrationsSchema } from './integrations.ts';
 import { budgetSchema, defaultBudgets } from './llm-budgets.ts';
@@ -228,6 +229,11 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
           .boolean()
           .optional()
           .describe('marks the cluster as production on every screen and in every dialog'),
+        selector: clusterSelectorSchema
+          .optional()
+          .describe(
+            'labels of this cluster in a metrics store or an Alertmanager that several clusters share, such as `cluster: prod`',
+          ),
       })
       .describe('the managed cluster'),
     stateDir: path.default('./state').describe('directory for the journal, the tokens and the STOP file'),

@@ -35,7 +35,8 @@ export function ingestHandlers(parts: ApiDependencies): ApiHandlers<OtlpNames | 
       await waitForTurn();
       const webhook = validateBody(alertmanagerWebhookSchema, body);
       const accepted = seen.countNew(webhook);
-      agent.observe('alertmanager', [alertsObservationOf(webhook, clock.nowMs())], context.get('caller')?.personId);
+      const alerts = alertsObservationOf(webhook, clock.nowMs(), parts.config.cluster.selector);
+      agent.observe('alertmanager', [alerts], context.get('caller')?.personId);
       return { accepted, repeated: webhook.alerts.length - accepted };
     },
     changes: ({ body, context }) => {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { isAlertSentByHomeostat, toExternalAlert } from '../../model/alertmanager-alert.ts';
+import { type ClusterSelector, isOfOtherCluster } from '../../model/cluster-selector.ts';
 import type { AlertsObservation } from '../../model/observation.ts';
 
 /** Webhook payload version 4: https://prometheus.io/docs/alerting/latest/configuration/#webhook_config */
@@ -73,9 +74,9 @@ function digest(text: string): string {
  * Converts an Alertmanager notification to the agent's input format. Repeated alerts are kept, since they show that an
  * alert is still firing. Alert text never affects a decision.
  */
-export function alertsObservationOf({ alerts }: Webhook, nowMs: number): AlertsObservation {
+export function alertsObservationOf({ alerts }: Webhook, nowMs: number, selector?: ClusterSelector): AlertsObservation {
   const externalAlerts = alerts
-    .filter((one) => !isAlertSentByHomeostat(one))
+    .filter((alert) => !isAlertSentByHomeostat(alert) && !isOfOtherCluster(alert.labels, selector))
     .map((one) => toExternalAlert(one, one.status === 'firing' ? null : Date.parse(one.endsAt)));
   return { kind: 'alerts', source: 'alertmanager', observedAtMs: nowMs, alerts: externalAlerts, silences: null };
 }

@@ -106,3 +106,8 @@ export const commandGroupDescriptions = {
   config: phrase('Configuration'),
   shell: phrase('Shell completion'),
 };
+
+export const selectorFlag = [
+  '--selector <labels>',
+  phrase('one cluster of a shared metrics store, such as cluster=prod; none reads all as one'),
+] as const;

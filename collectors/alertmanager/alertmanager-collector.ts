@@ -1,4 +1,5 @@
 import type { ApiCallBudget, Clock, Collector, Timer } from '../../agent/ports.ts';
+import type { ClusterSelector } from '../../model/cluster-selector.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import type { HttpEndpoint } from '../prometheus/client.ts';
@@ -10,6 +11,7 @@ export interface AlertmanagerCollectorOptions {
   readonly timer: Timer;
   readonly calls: ApiCallBudget;
   readonly areSymptoms?: boolean | undefined;
+  readonly only?: ClusterSelector | undefined;
   /** Poll interval in ms. Default 15,000, because alert rules are rarely evaluated more often than that. */
   readonly intervalMs?: number;
 }
@@ -20,7 +22,7 @@ const callsPerPoll = 2;
 
 /** Polls an Alertmanager for firing alerts and active silences. */
 export function alertmanagerCollector(options: AlertmanagerCollectorOptions): Collector {
-  const { server, clock, timer, calls, areSymptoms, intervalMs = 15_000 } = options;
+  const { server, clock, timer, calls, areSymptoms, only, intervalMs = 15_000 } = options;
   const source = 'alertmanager';
   let stop = (): void => {};
   return {
@@ -29,7 +31,7 @@ export function alertmanagerCollector(options: AlertmanagerCollectorOptions): Co
       let isStopped = false;
       const rounds = startRepeatingTask({ clock, timer, intervalMs }, async () => {
         if (!calls.take(callsPerPoll)) return;
-        const state = await readAlertmanagerState(server, AbortSignal.timeout(pollTimeoutMs));
+        const state = await readAlertmanagerState(server, AbortSignal.timeout(pollTimeoutMs), only);
         if (isStopped) return;
         if (!state.ok) return report(formatHttpFailure(state));
         const { alerts, silences } = state;

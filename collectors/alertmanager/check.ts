@@ -1,13 +1,19 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
+import { type ClusterSelector, clusterLabels, severalClustersProblem } from '../../model/cluster-selector.ts';
+import type { ExternalAlert } from '../../model/external-alert.ts';
 import { phrase, t } from '../../model/messages/language.ts';
-import { countedText } from '../../model/text.ts';
+import { countedText, escapeForDisplay } from '../../model/text.ts';
 import type { HttpEndpoint } from '../prometheus/client.ts';
 import { readAlertmanagerState, readAlertmanagerStatus } from './client.ts';
 
 /** Checks that an Alertmanager is reachable and readable, and reports its alert and silence counts. */
-export async function checkAlertmanager(server: HttpEndpoint, signal: AbortSignal): Promise<IntegrationCheckFinding[]> {
+export async function checkAlertmanager(
+  server: HttpEndpoint,
+  signal: AbortSignal,
+  only?: ClusterSelector,
+): Promise<IntegrationCheckFinding[]> {
   const [state, status] = await Promise.all([
-    readAlertmanagerState(server, signal),
+    readAlertmanagerState(server, signal, only),
     readAlertmanagerStatus(server, signal),
   ]);
   if (!state.ok) return [{ result: 'FAIL', what: phrase('server'), says: state.why, fix: state.fix }];
@@ -17,5 +23,21 @@ export async function checkAlertmanager(server: HttpEndpoint, signal: AbortSigna
   return [
     { result: 'ok', what: phrase('server'), says: t`version ${version}, readable`, fix: null },
     { result: 'ok', what: phrase('alerts'), says: summary, fix: null },
+    ...(only === undefined ? clusterFindings(alerts) : []),
   ];
+}
+
+/** Each cluster sends its own `Watchdog`. Other alerts may have the label from a database's exporter. */
+function clusterFindings(alerts: readonly ExternalAlert[]): IntegrationCheckFinding[] {
+  const heartbeats = alerts.filter(({ labels }) => labels.alertname === 'Watchdog');
+  for (const label of clusterLabels) {
+    const values = new Set(heartbeats.flatMap(({ labels }) => labels[label] ?? []));
+    if (values.size < 2) continue;
+    const { why, fix } = severalClustersProblem(
+      label,
+      [...values].map((value) => escapeForDisplay(value)),
+    );
+    return [{ result: 'WARN', what: phrase('clusters'), says: why, fix }];
+  }
+  return [];
 }

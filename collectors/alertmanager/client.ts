@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { isAlertSentByHomeostat, toExternalAlert } from '../../model/alertmanager-alert.ts';
+import { type ClusterSelector, isOfOtherCluster } from '../../model/cluster-selector.ts';
 import type { ExternalAlert, ExternalSilence } from '../../model/external-alert.ts';
 import { t } from '../../model/messages/language.ts';
 import { fetchHttpText, type HttpFailure } from '../../net/fetch-text.ts';
@@ -58,6 +59,7 @@ const textMax = 300;
 export async function readAlertmanagerState(
   server: HttpEndpoint,
   signal: AbortSignal,
+  only?: ClusterSelector,
 ): Promise<AlertmanagerState | HttpFailure> {
   const [fired, silenced] = await Promise.all([
     read(server, 'alerts', alerts, signal),
@@ -66,13 +68,16 @@ export async function readAlertmanagerState(
   if (!fired.ok) return fired;
   if (!silenced.ok) return silenced;
   const oldest = fired.data
-    .filter((one) => !isAlertSentByHomeostat(one))
+    .filter((alert) => !isAlertSentByHomeostat(alert) && !isOfOtherCluster(alert.labels, only))
     .toSorted((a, b) => Date.parse(a.startsAt) - Date.parse(b.startsAt))
     .slice(0, alertsMax);
   return {
     ok: true,
     alerts: oldest.map(firingAlert),
-    silences: silenced.data.filter((one) => one.status.state === 'active').map(toExternalSilence),
+    silences: silenced.data
+      .filter(({ status }) => status.state === 'active')
+      .map(toExternalSilence)
+      .map((silence) => ({ ...silence, covers: silence.covers.filter((labels) => !isOfOtherCluster(labels, only)) })),
   };
 }
 

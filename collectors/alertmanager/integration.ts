@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Integration } from '../../agent/integration.ts';
+import { clusterSelectorSchema } from '../../config/cluster-selector.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { certAndKeyRefinement, httpAccessSettings, httpUrlSchema, resolveHttpAccess } from '../../net/access.ts';
 
@@ -10,6 +11,9 @@ const settings = z
       .boolean()
       .optional()
       .describe('whether its alerts are queried evidence, which a model may investigate; default: false'),
+    only: clusterSelectorSchema
+      .optional()
+      .describe('alerts and silences with another value of these labels are ignored; default: `cluster.selector`'),
     ...httpAccessSettings,
   })
   .refine(...certAndKeyRefinement);
@@ -21,15 +25,20 @@ export const alertmanagerIntegration: Integration<typeof settings> = {
   settings,
   example: { url: 'http://10.0.0.5:9093', alertsAreSymptoms: true },
   trust: 'queried',
+  selectsCluster: true,
   owns: [],
   actions: [],
-  async check({ url, alertsAreSymptoms: _, ...given }, { signal, pathOf }) {
+  async check({ url, only, alertsAreSymptoms: _, ...given }, { signal, pathOf }) {
     const { checkAlertmanager } = await import('./check.ts');
-    return checkAlertmanager({ url, ...resolveHttpAccess(given, pathOf) }, signal);
+    return checkAlertmanager({ url, ...resolveHttpAccess(given, pathOf) }, signal, only);
   },
-  async open({ url, alertsAreSymptoms: areSymptoms, ...given }, { clock, timer, calls, pathOf }) {
+  async open({ url, only, alertsAreSymptoms: areSymptoms, ...given }, { clock, timer, calls, pathOf }) {
     const { alertmanagerCollector } = await import('./alertmanager-collector.ts');
     const server = { url, ...resolveHttpAccess(given, pathOf) };
-    return { ok: true, collector: alertmanagerCollector({ server, clock, timer, calls, areSymptoms }), actuator: null };
+    return {
+      ok: true,
+      collector: alertmanagerCollector({ server, clock, timer, calls, areSymptoms, only }),
+      actuator: null,
+    };
   },
 };

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
+import { clusterSelectorSchema } from '../../config/cluster-selector.ts';
 import { durationMsSchema } from '../../config/units.ts';
 import { brokerMetricConditionTypes } from '../../diagnosis/broker-metrics/condition-types.ts';
 import { consumerConditionTypes } from '../../diagnosis/consumers/condition-types.ts';
@@ -7,12 +8,15 @@ import { consumerGroupSelection } from '../../diagnosis/consumers/selection.ts';
 import { selectEngineConditionTypes } from '../../model/engine-condition-types.ts';
 import { inventoryKinds } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
+import { escapeForDisplay } from '../../model/text.ts';
 import { certAndKeyRefinement, httpAccessSettings, httpUrlSchema, resolveHttpAccess } from '../../net/access.ts';
 import { declaredQueueSchema } from './queues/declared-queue.ts';
 import { declaredResourceSchema } from './resources/declared-resource.ts';
 
 /** Maximum number of endpoints per job that the agent scrapes directly. */
 const scrapeTargetsMax = 200;
+
+const selectionTimeoutMs = 30_000;
 
 const settings = z
   .object({
@@ -21,10 +25,9 @@ const settings = z
       .record(z.string().min(1), z.array(httpUrlSchema).min(1).max(scrapeTargetsMax))
       .optional()
       .describe('metrics endpoints to scrape directly instead of a server, by job name'),
-    only: z
-      .record(z.string().regex(/^[A-Za-z_]\w*$/, phrase('is not the name of a label')), z.string())
+    only: clusterSelectorSchema
       .optional()
-      .describe('label selector for all queries, such as `cluster: prod` if the server stores several clusters'),
+      .describe('label selector for all queries; `{}` reads everything as one cluster; default: `cluster.selector`'),
     every: durationMsSchema
       .refine((ms) => ms >= 1_000, phrase('is less than a second'))
       .optional()
@@ -105,6 +108,20 @@ async function serverSourceOf(
   return { server: { url, ...resolveHttpAccess(given, pathOf) }, only, resources, profiles: loaded.profiles };
 }
 
+/** Null if there is no server, or if an empty `only` says that all of its data is one cluster. */
+function sourceToCheck(given: z.output<typeof settings>, pathOf: IntegrationContext['pathOf']) {
+  const { url, only } = given;
+  if (url === undefined || (only !== undefined && Object.keys(only).length === 0)) return null;
+  return { server: { url, ...accessFor(given, pathOf) }, only: only ?? {} };
+}
+
+async function checkSelection(given: z.output<typeof settings>, { pathOf }: Pick<IntegrationContext, 'pathOf'>) {
+  const source = sourceToCheck(given, pathOf);
+  return (
+    source && (await import('./clusters.ts')).findSelectionProblem(source, AbortSignal.timeout(selectionTimeoutMs))
+  );
+}
+
 export const prometheusIntegration: Integration<typeof settings> = {
   kind: 'prometheus',
   means: phrase('current and past metrics of hosts, containers and processes, from Prometheus or a compatible server'),
@@ -113,6 +130,8 @@ export const prometheusIntegration: Integration<typeof settings> = {
   example: { url: 'http://10.0.0.5:9090', alertsAreSymptoms: true },
   trust: 'queried',
   evaluatesSlosWith: 'url',
+  selectsCluster: true,
+  checkSelection,
   owns: [],
   namedEntities: ({ series = [], queues = [] }) => [
     ...series.map(({ name, of }) => ({ usedBy: `series.${name}`, entity: of })),
@@ -147,9 +166,20 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const { checkScrapeTargets, checkPrometheus } = await import('./check.ts');
     const access = accessFor(given, pathOf);
     const { url, scrape = {}, only = {}, queues, series, resources } = given;
-    return url === undefined
-      ? checkScrapeTargets({ scrape, access, profiles }, signal)
-      : checkPrometheus({ server: { url, ...access }, only, profiles, queues, series, resources }, signal, slos);
+    if (url === undefined) return checkScrapeTargets({ scrape, access, profiles }, signal);
+    const source = { server: { url, ...access }, only, profiles, queues, series, resources };
+    const [findings, problem] = await Promise.all([
+      checkPrometheus(source, signal, slos),
+      checkSelection(given, { pathOf }),
+    ]);
+    if (problem !== null)
+      findings.push({
+        result: 'WARN',
+        what: phrase('clusters'),
+        says: escapeForDisplay(problem.why, 2_000),
+        fix: escapeForDisplay(problem.fix, 2_000),
+      });
+    return findings;
   },
   async open(given, { clock, timer, past, calls, pathOf, memoryBytes, kept, profileFolders, sloMetrics, slos = [] }) {
     const { loadProfiles } = await import('../../config/profile-files.ts');
@@ -182,7 +212,12 @@ export const prometheusIntegration: Integration<typeof settings> = {
     if (url === undefined) return { ok: true, collector, actuator: null };
     const { withSloEvents } = await import('./slo-events.ts');
     const source = { server: { url, ...access }, only, calls, past: pastAt };
-    const withSlos = withSloEvents(collector, { source, slos, ...schedule });
+    const { withSelectionCheck } = await import('./clusters.ts');
+    const toCheck = past ? null : sourceToCheck(given, pathOf);
+    const checked = toCheck
+      ? withSelectionCheck(collector, { source: { ...toCheck, calls }, clock, timer })
+      : collector;
+    const withSlos = withSloEvents(checked, { source, slos, ...schedule });
     // A replay's report compares the agent with these alerts, so it must not be told of them.
     if (!given.alertsAreSymptoms || past?.steps) return { ok: true, collector: withSlos, actuator: null };
     const { withRuleAlerts } = await import('./rule-alerts.ts');

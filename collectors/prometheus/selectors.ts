@@ -1,3 +1,4 @@
+import { clusterLabels } from '../../model/cluster-selector.ts';
 import {
   canonicalMetricName,
   isBrokerJmxMetric,
@@ -25,8 +26,17 @@ export function buildPromql(
   only: LabelSelector,
   shard: readonly string[],
 ) {
-  const selector = `${metric}{${[...promqlFilterMatchersFor(metric), ...matchers, ...labelSelectorToPromqlMatchers(only), ...shard].join(',')}}`;
+  const selector = `${metric}{${[...promqlFilterMatchersFor(metric), ...matchers, ...selectorMatchers(metric, only), ...shard].join(',')}}`;
   return expression.replace('$', () => selector);
+}
+
+/** An alert whose rule has aggregated the cluster's label away may be about this cluster. */
+function selectorMatchers(metric: string, only: LabelSelector): string[] {
+  return Object.entries(only).flatMap(([label, value = '']) =>
+    metric === 'ALERTS' && clusterLabels.includes(label)
+      ? promqlOneOfMatcher(label, [value, ''])
+      : labelSelectorToPromqlMatchers({ [label]: value }),
+  );
 }
 
 const shardLabels: readonly (readonly [metric: RegExp, labels: readonly string[]])[] = [

@@ -7,7 +7,12 @@ import { createCliTestBench } from './fixture.ts';
 
 async function scan(resources: HistorySource['resources']) {
   const bench = createCliTestBench([
-    { ...prometheusIntegration, scan: async () => null, history: async () => ({ resources }) as HistorySource },
+    {
+      ...prometheusIntegration,
+      checkSelection: async () => null,
+      scan: async () => null,
+      history: async () => ({ resources }) as HistorySource,
+    },
   ]);
   onTestFinished(() => bench.remove());
   const { exitCode, stdout } = await bench.run('scan prometheus=http://server.invalid -o json');

@@ -1,5 +1,5 @@
 import { phrase } from '../../../model/messages/language.ts';
-import { type CliCommandEntry, llmOptions } from '../entry.ts';
+import { type CliCommandEntry, llmOptions, selectorFlag } from '../entry.ts';
 
 export const initCommands: readonly CliCommandEntry[] = [
   {
@@ -14,6 +14,7 @@ export const initCommands: readonly CliCommandEntry[] = [
       ['--compose <project>', phrase('Compose project to discover')],
       ['--kubeconfig <file>', phrase('cluster to discover')],
       ['--prometheus <url>', phrase('Prometheus server to discover')],
+      selectorFlag,
       ...llmOptions,
     ],
     example: 'homeostat init homeostat --cluster orders --policy ask',

@@ -4,6 +4,7 @@ import { joinScans } from '../../../daemon/discovery/join-scans.ts';
 import type { Stack } from '../../../daemon/discovery/stack.ts';
 import { t } from '../../../model/messages/language.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, usageError } from '../../io.ts';
+import { requireOneCluster } from '../../select-cluster.ts';
 import { scanPresent } from '../scan/run-scan.ts';
 import { type Scan, selectScans } from '../scan/select-scans.ts';
 
@@ -37,6 +38,7 @@ export async function withSources(io: CliIo, options: CliOptions): Promise<CliOp
 export async function discover(io: CliIo, options: CliOptions): Promise<Discovery> {
   const targets = ['compose', 'prometheus'].flatMap((flag) => (options[flag] ? `${flag}=${options[flag]}` : []));
   const { selected: scans } = selectScans(io, targets, options);
+  await requireOneCluster(scans);
   const outcomes = await Promise.all(scans.map((scan) => scanPresent(scan)));
   const failures = outcomes.flatMap((outcome) => outcome?.failure ?? []);
   if (failures.length > 0) throw new CliError(exitCodes.failed, failures);

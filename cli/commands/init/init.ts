@@ -2,6 +2,7 @@ import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
+import type { ClusterSelector } from '../../../model/cluster-selector.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { shellQuote } from '../../../model/shell-quote.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
@@ -23,6 +24,7 @@ import {
   llmFromFlags,
   llmProviderNames,
 } from '../../llm-providers.ts';
+import { selectorOption } from '../../select-cluster.ts';
 import { shortList, stackCounts, stackJson, stackSections } from '../../stack-text.ts';
 import { type Discovery, discover, sourceFlags, withSources } from './discover.ts';
 import { discoveredSections, suggestedSlos, yamlText } from './discovered-config.ts';
@@ -40,6 +42,7 @@ export async function initCommand(io: CliIo, args: readonly string[], flags: Cli
   if (!clusterIdPattern.test(cluster)) {
     throw usageError('--cluster', t`"${cluster}" is not an id`, t`letters, digits, dots and dashes`);
   }
+  const selector = selectorOption(options);
   const startingPoint = textOption(options, 'policy');
   const policy =
     startingPoint === null
@@ -53,7 +56,9 @@ export async function initCommand(io: CliIo, args: readonly string[], flags: Cli
   const found = discovers ? await discover(io, options) : null;
   const sections = found ? discoveredSections(found) : [templateText(io.integrations)];
   mkdirSync(folder, { recursive: true });
-  writeFileSync(configFile, `${[headText(cluster), ...sections, llmText(llm)].join('\n\n')}\n`, { flag: 'wx' });
+  writeFileSync(configFile, `${[headText(cluster, selector), ...sections, llmText(llm)].join('\n\n')}\n`, {
+    flag: 'wx',
+  });
   writeFileSync(policyFile, found ? withDowntimeFor(found.stack, policy) : policy, { flag: 'wx' });
   const notes = [...(found?.notes ?? []), ...(llm ? llmNotes(llm) : [])];
   if (found && startingPoint === null)
@@ -112,10 +117,13 @@ function integrationsText([first, ...others]: readonly Integration[]): string {
   return [entry(first!), ...commented].join('\n').replace(/^/gm, '  ');
 }
 
-function headText(cluster: string): string {
+function headText(cluster: string, selector: ClusterSelector | undefined): string {
+  const selecting = selector
+    ? `, selector: ${stringify(selector, { collectionStyle: 'flow', lineWidth: 0 }).trim()}`
+    : '';
   return `# ${t`What Homeostat operates. Reference: docs/reference/config.md`}
 version: 1
-cluster: { id: ${stringify(cluster).trim()} }
+cluster: { id: ${stringify(cluster).trim()}${selecting} }
 stateDir: ./state
 policy: ./policy.yaml`;
 }

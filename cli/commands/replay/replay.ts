@@ -47,7 +47,7 @@ async function replayServers(
   const fromMs = sinceOptionStartMs(io, { since: '30d', ...options });
   const stepMs = stepOptionMs(options);
   const url = textOption(options, 'url');
-  const setup = url === null ? await setupFromConfig(io) : await setupFromUrl(io, url);
+  const setup = url === null ? await setupFromConfig(io, options) : await setupFromUrl(io, url, options);
   const answer = await replayHistory({ ...setup, ...run, fromMs, toMs: io.nowMs(), stepMs });
   if (answer.ok) return answer.found;
   throw new CliError(exitCodes.failed, {

@@ -8,32 +8,44 @@ import type { IntegrationConfig } from '../../../config/integrations.ts';
 import { pathResolverFor } from '../../../config/resolve-path.ts';
 import { loadAgentFiles, loadPlaybooks } from '../../../daemon/agent-files.ts';
 import { agentOptionsOf } from '../../../daemon/main.ts';
-import { openIntegrations } from '../../../daemon/open-integrations.ts';
+import { configuredIntegrations, openIntegrations } from '../../../daemon/open-integrations.ts';
 import type { ReplayOptions } from '../../../daemon/replay/replay-history.ts';
 import { t, translated } from '../../../model/messages/language.ts';
 import { loadConfig } from '../../config-file.ts';
-import { CliError, type CliIo, exitCodes, usageError } from '../../io.ts';
+import { CliError, type CliIo, type CliOptions, exitCodes, usageError } from '../../io.ts';
+import { requireOneCluster, withSelectorOption } from '../../select-cluster.ts';
 import { defaultPolicyText } from '../init/init.ts';
 
 type ReplaySetup = Pick<ReplayOptions, 'policy' | 'histories' | 'open'>;
 type AgentFiles = { readonly policy: Policy; readonly playbooks: readonly Playbook[] };
 
-export function setupFromConfig(io: CliIo): Promise<ReplaySetup> {
+export function setupFromConfig(io: CliIo, options: CliOptions): Promise<ReplaySetup> {
   const config = loadConfig(io);
   const files = loadAgentFiles(config);
   if (!files.ok) throw new CliError(exitCodes.usage, files.problems);
-  return setupOf(io, config, files.files);
+  return setupOfOneCluster(io, options, config, files.files);
 }
 
 /** Replay setup without a configuration, using the policy that `homeostat init` would write. */
-export function setupFromUrl(io: CliIo, url: string): Promise<ReplaySetup> {
+export function setupFromUrl(io: CliIo, url: string, options: CliOptions): Promise<ReplaySetup> {
   const { kind, settings } = io.integrations.find(({ history }) => history !== undefined) as Integration;
   const [issue] = settings.safeParse({ url }).error?.issues ?? [];
   if (issue) throw usageError('--url', translated(issue.message), t`such as http://10.0.0.5:9090`);
   const text = JSON.stringify({ version: 1, cluster: { id: 'my-cluster' }, integrations: [{ kind, url }] });
   const parsed = parseConfig(text, resolve(io.workDir, 'homeostat.yaml'), { kinds: io.integrations });
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
-  return setupOf(io, parsed.config, builtInFiles());
+  return setupOfOneCluster(io, options, parsed.config, builtInFiles());
+}
+
+async function setupOfOneCluster(io: CliIo, options: CliOptions, config: Config, files: AgentFiles) {
+  const context = { pathOf: pathResolverFor(dirname(config.file)) };
+  const sources = configuredIntegrations(config, io.integrations).map(({ entry, integration }) => ({
+    ...withSelectorOption(entry, integration, options),
+    integration,
+    context,
+  }));
+  await requireOneCluster(sources);
+  return setupOf(io, { ...config, integrations: sources }, files);
 }
 
 export function builtInFiles(): AgentFiles {

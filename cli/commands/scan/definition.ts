@@ -1,5 +1,5 @@
 import { phrase } from '../../../model/messages/language.ts';
-import { type CliCommandEntry, llmOptions } from '../entry.ts';
+import { type CliCommandEntry, llmOptions, selectorFlag } from '../entry.ts';
 
 export const scanCommands: readonly CliCommandEntry[] = [
   {
@@ -9,6 +9,7 @@ export const scanCommands: readonly CliCommandEntry[] = [
     summary: phrase('Diagnose a cluster once, without a daemon, and print each fault with its fix'),
     options: [
       ['--kubeconfig <file>', phrase('scan this cluster instead of the configured one')],
+      selectorFlag,
       ['--explain', phrase('have a language model find the cause and fix of each hard finding')],
       ...llmOptions,
     ],

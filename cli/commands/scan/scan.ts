@@ -12,6 +12,7 @@ import { escapeForDisplay } from '../../../model/text.ts';
 import { isWithinNotice, whatBreaksNextIn } from '../../../views/breaks-next/breaks-next.ts';
 import { type InvestigationView, investigationLines } from '../../../views/investigation.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
+import { requireOneCluster } from '../../select-cluster.ts';
 import { stackJson, stackSections } from '../../stack-text.ts';
 import { explain, explainConfigOf } from './explain.ts';
 import { resourceFinding, resourceScanText } from './resource-findings.ts';
@@ -25,6 +26,7 @@ export async function scanCommand(io: CliIo, args: readonly string[], options: C
   const loaded = loadProfiles(config?.profiles);
   if (!loaded.ok) throw new CliError(exitCodes.usage, loaded.problems);
   const explaining = explainConfigOf(io, options, selected, config);
+  await requireOneCluster(selected);
   const nowMs = io.nowMs();
   const outcomes = await Promise.all(selected.map((scan) => runScan(io, scan, nowMs)));
   const scans = outcomes.filter((outcome) => outcome !== null);

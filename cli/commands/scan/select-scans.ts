@@ -6,6 +6,7 @@ import { configuredIntegrations, integrationEnvironmentOf, slosQueriedBy } from 
 import { t } from '../../../model/messages/language.ts';
 import { loadConfig } from '../../config-file.ts';
 import { CliError, type CliIo, type CliOptions, usageError } from '../../io.ts';
+import { withSelectorOption } from '../../select-cluster.ts';
 import { integrationSelectedByFlag } from '../run/run-alone.ts';
 
 export interface Scan extends IntegrationConfig {
@@ -15,15 +16,22 @@ export interface Scan extends IntegrationConfig {
   readonly context: Omit<ClusterScanContext, 'clock' | 'timer' | 'signal'>;
 }
 
+interface ScanSelection {
+  readonly selected: Scan[];
+  readonly skipped: string[];
+  readonly config?: Config;
+}
+
 /**
  * What to scan: what the arguments and flags name, else the configured integrations, else every kind that finds its
  * cluster with default settings. `skipped` names the configured integrations that have no scan.
  */
-export function selectScans(
-  io: CliIo,
-  args: readonly string[],
-  options: CliOptions,
-): { selected: Scan[]; skipped: string[]; config?: Config } {
+export function selectScans(io: CliIo, args: readonly string[], options: CliOptions): ScanSelection {
+  const found = findScans(io, args, options);
+  return { ...found, selected: found.selected.map((scan) => withSelectorOption(scan, scan.integration, options)) };
+}
+
+function findScans(io: CliIo, args: readonly string[], options: CliOptions): ScanSelection {
   const named = args.map((argument) => scanOfArgument(io, argument));
   const flagged = integrationSelectedByFlag(io, options);
   if (flagged !== null) named.push(scanWith(io, flagged.integration, { [flagged.integration.alone!]: flagged.file }));

@@ -1276,4 +1276,7 @@ export const cliTexts = {
   'Write what the agent observed around an incident, redacted, for `replay --file`':
     '인시던트 전후의 관측 데이터를 민감 정보를 가린 채 `replay --file`용으로 저장',
   'the recording to write': '저장할 기록 파일',
+  'one cluster of a shared metrics store, such as cluster=prod; none reads all as one':
+    '공유 메트릭 저장소의 클러스터 하나(예: cluster=prod). none은 전체를 하나로 읽습니다',
+  '"{0}" is not LABEL=VALUE': '"{0}": LABEL=VALUE 형식이 아닙니다',
 };

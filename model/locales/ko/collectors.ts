@@ -95,4 +95,8 @@ export const collectorsTexts = {
   'the response contains no rules': '응답에 규칙이 없습니다',
   '`alertsAreSymptoms` needs a server `url`; it does not work with `scrape`':
     '`alertsAreSymptoms`에는 서버 `url`이 필요합니다. `scrape`와 함께 쓸 수 없습니다',
+  clusters: '클러스터',
+  'no target has the labels {0}': '{0} 레이블이 있는 대상이 없습니다',
+  'correct the selector, or set `only: {}` for a server that stores this cluster without the labels':
+    '셀렉터를 고치세요. 이 클러스터를 레이블 없이 저장하는 서버에는 `only: {}`를 설정하세요',
 };

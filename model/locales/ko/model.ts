@@ -323,4 +323,8 @@ export const modelTexts = {
   '{what} of {whose}': '{whose} {what}',
   'work keeps failing or being late, and no repair has ended that yet':
     '작업이 계속 실패하거나 지연되고 있으며, 아직 어떤 조치로도 해결되지 않았습니다',
+  'the server holds {0} clusters, whose data would be mixed: {1}':
+    '서버에 클러스터 {0}개가 있어 데이터가 섞입니다: {1}',
+  'choose one: set {0} in homeostat.yaml, or give scan, init or replay --selector {1}':
+    '하나를 고르세요. homeostat.yaml에 {0} 설정을 넣거나 scan, init, replay에 --selector {1} 옵션을 주세요',
 };

@@ -1,0 +1,113 @@
+import type { Clock, Collector, Timer } from '../../agent/ports.ts';
+import {
+  clusterLabels,
+  type SelectionProblem,
+  selectorText,
+  severalClustersProblem,
+} from '../../model/cluster-selector.ts';
+import { t } from '../../model/messages/language.ts';
+import { minuteMs } from '../../model/time.ts';
+import { formatHttpFailure } from '../../net/fetch-text.ts';
+import { startRepeatingTask } from '../../net/repeat.ts';
+import { runPrometheusQueries, runPromqlInstantQuery } from './query.ts';
+import type { PrometheusLabels } from './series.ts';
+import type { PrometheusSource } from './source.ts';
+
+/** Kubernetes' own metrics have no cluster label, so one that they carry was added for the store. */
+const kubernetesMetrics = ['kube_node_info', 'kube_pod_info', 'kubelet_node_name'];
+const queries = [
+  { metric: 'up', expression: `group by (job,${clusterLabels}) ($)` },
+  ...kubernetesMetrics.map((metric) => ({ metric, expression: `group by (${clusterLabels}) ($)` })),
+];
+
+/**
+ * The values of a label, if they are clusters. Databases and proxies use the same labels for their own clusters, but
+ * only on their own targets. So without Kubernetes, every job must carry it, and one job must run in several.
+ */
+function clustersBy(label: string, series: readonly PrometheusLabels[]): string[] {
+  const valuesOf = (some: readonly PrometheusLabels[]) => [...new Set(some.map((labels) => labels[label] ?? ''))];
+  const { up = [], ...ofKubernetes } = Object.groupBy(series, ({ __name__ = '' }) => __name__);
+  const [most] = Object.values(ofKubernetes)
+    .map((own = []) => valuesOf(own))
+    .sort((a, b) => b.length - a.length);
+  if (most?.some(Boolean)) return most;
+  // A central server scrapes itself without the label.
+  const targets = up.filter((labels) => label in labels || labels.job !== 'prometheus');
+  const isJobShared = [...Map.groupBy(targets, ({ job }) => job).values()].some((own) => valuesOf(own).length > 1);
+  return isJobShared && targets.every((labels) => label in labels) ? valuesOf(targets) : [];
+}
+
+export function severalClustersIn(series: readonly PrometheusLabels[]): SelectionProblem | null {
+  for (const label of clusterLabels) {
+    const values = clustersBy(label, series);
+    if (values.length > 1) return severalClustersProblem(label, values);
+  }
+  return null;
+}
+
+/** Null if `only` selects one cluster. A server that cannot be read is left to the caller's other queries to report. */
+export async function findSelectionProblem(
+  source: PrometheusSource,
+  signal: AbortSignal,
+): Promise<SelectionProblem | null> {
+  const read = async (from: PrometheusSource) => {
+    const result = await runPrometheusQueries((query) => runPromqlInstantQuery(from, query, signal), queries);
+    return result.ok ? result.found.map(({ labels }) => labels) : null;
+  };
+  const selected = await read(source);
+  if (selected === null) return null;
+  if (selected.length > 0 || Object.keys(source.only).length === 0) return severalClustersIn(selected);
+  const all = await read({ ...source, only: {} });
+  if (!all?.length) return null;
+  const why = t`no target has the labels ${selectorText(source.only)}`;
+  const several = severalClustersIn(all);
+  return several
+    ? { why: `${why}; ${several.why}`, fix: several.fix }
+    : {
+        why,
+        fix: t`correct the selector, or set \`only: {}\` for a server that stores this cluster without the labels`,
+      };
+}
+
+const checkIntervalMs = 5 * minuteMs;
+
+/** Keeps reporting a selection problem, since a cluster may join the store at any time. Polling goes on. */
+export function withSelectionCheck(
+  collector: Collector,
+  { source, ...schedule }: { readonly source: PrometheusSource; readonly clock: Clock; readonly timer: Timer },
+): Collector {
+  let stop = (): void => {};
+  return {
+    ...collector,
+    start(emit, report) {
+      let problem: SelectionProblem | null = null;
+      let hasOtherProblem = false;
+      // `status` shows only a source's last problem, and only while it is recent.
+      collector.start(
+        (batch) => {
+          emit(batch);
+          if (batch[0]?.kind !== 'inventory') return;
+          if (problem !== null && !hasOtherProblem) report(formatHttpFailure({ ok: false, ...problem }));
+          hasOtherProblem = false;
+        },
+        (other) => {
+          hasOtherProblem = true;
+          report(other);
+        },
+      );
+      const stopping = new AbortController();
+      const task = startRepeatingTask({ ...schedule, intervalMs: checkIntervalMs }, async () => {
+        problem = await findSelectionProblem(source, stopping.signal);
+        if (problem !== null && !stopping.signal.aborted) report(formatHttpFailure({ ok: false, ...problem }));
+      });
+      stop = () => {
+        stopping.abort();
+        task.end();
+      };
+    },
+    stop() {
+      stop();
+      collector.stop();
+    },
+  };
+}
