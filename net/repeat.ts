@@ -10,7 +10,8 @@ export interface RepeatingTask {
 interface Schedule {
   readonly clock: Clock;
   readonly timer: Timer;
-  readonly intervalMs: number;
+  /** A function is asked after each run. */
+  readonly intervalMs: number | (() => number);
   readonly past?: PastTime | undefined;
 }
 
@@ -32,7 +33,8 @@ export function startRepeatingTask(
       await work();
     } while (isRerunRequested && !ended);
     busy = false;
-    if (!ended) cancel = timer.setAt(clock.nowMs() + intervalMs, start);
+    if (!ended)
+      cancel = timer.setAt(clock.nowMs() + (typeof intervalMs === 'number' ? intervalMs : intervalMs()), start);
   };
   const start = (): void => {
     const running = run();

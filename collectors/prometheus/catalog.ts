@@ -1,6 +1,7 @@
 import { brokerMetricSpellings } from '../../diagnosis/broker-metrics/rules.ts';
 import { memoizeWeak } from '../../model/memoize.ts';
 import { isConsumerMetric } from './consumers/exporters.ts';
+import { defaultPollIntervalMs, pollPaceOf } from './poll-interval.ts';
 import { seriesReadsOf } from './profiles/series-reads.ts';
 import { rateLimitedPrometheusRequest } from './query.ts';
 import { runEndMetrics } from './resources/run-ends.ts';
@@ -35,9 +36,22 @@ const stateOf = memoizeWeak((_: PrometheusSource) => ({
   resourceNames: new Set(commonResourceNames),
   /** The list covers all of the server's past, so a replay asks for it once. */
   listedOnce: null as string[] | null,
+  /** The prefixes of all metrics ever listed; null before the first list. */
+  prefixes: null as ReadonlySet<string> | null,
   polls: 0,
   dueAt: 0,
 }));
+
+const prefixOf = (metric: string): string => metric.split('_', 1)[0] ?? metric;
+
+/**
+ * Whether the server has never listed a metric of this exporter. The name itself may be missing until the first fault,
+ * as that of a waiting container is.
+ */
+export function lacksExporterOf(source: PrometheusSource, metric: string): boolean {
+  // A long-term store may list only its recent names.
+  return source.past === undefined && stateOf(source).prefixes?.has(prefixOf(metric)) === false;
+}
 
 /** The metrics of the profiles' resources that this server has. */
 export function resourceCatalogOf(source: PrometheusSource): ReadonlySet<string> {
@@ -55,13 +69,16 @@ export function metricCatalogOf(source: PrometheusSource): readonly string[] {
 /** Lists the server's metric names again if due. On failure, the previous list is retained. */
 export async function refreshMetricCatalog(source: PrometheusSource, signal: AbortSignal): Promise<void> {
   const state = stateOf(source);
-  state.polls += 1;
+  // A slower pace must not find new metrics later.
+  state.polls +=
+    source.everyMs === undefined && !source.past?.steps ? pollPaceOf(source).intervalMs / defaultPollIntervalMs : 1;
   if (state.polls < state.dueAt) return;
   state.dueAt = state.polls + Math.min(pollsMax, state.polls / 4);
   const plain = state.listedOnce ?? (await listMetricNames(source, signal));
   if (plain === null) return;
   if (source.past !== undefined) state.listedOnce = plain;
   if (plain.length <= shortList.namesMax) state.dueAt = Math.min(state.dueAt, state.polls + shortList.pollsMax);
+  if (plain.includes('up')) state.prefixes = new Set(plain.map(prefixOf)).union(state.prefixes ?? new Set());
   state.resourceNames = resourceMetricsOf(profilesOf(source))
     .union(new Set(runEndMetrics.past))
     .intersection(new Set(plain));

@@ -31,7 +31,7 @@ const settings = z
     every: durationMsSchema
       .refine((ms) => ms >= 1_000, phrase('is less than a second'))
       .optional()
-      .describe('polling interval; default: 15s'),
+      .describe('polling interval; default: the shortest scrape interval, from 15s to 30s'),
     series: z
       .array(
         z.strictObject({
@@ -160,7 +160,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
   ],
   // The check needs a long timeout: it reads the whole inventory, which takes many requests for thousands of pods.
   checkTimeoutMs: 60_000,
-  async check(given, { signal, pathOf, profileFolders, slos }) {
+  async check(given, { clock, signal, pathOf, profileFolders, slos }) {
     const { usableProfiles } = await import('../../config/profile-files.ts');
     const profiles = usableProfiles(profileFolders);
     const { checkScrapeTargets, checkPrometheus } = await import('./check.ts');
@@ -179,7 +179,9 @@ export const prometheusIntegration: Integration<typeof settings> = {
         says: escapeForDisplay(problem.why, 2_000),
         fix: escapeForDisplay(problem.fix, 2_000),
       });
-    return findings;
+    if (findings.some(({ result }) => result === 'FAIL')) return findings;
+    const { checkQueryVolume } = await import('./volume.ts');
+    return [...findings, ...(await checkQueryVolume(source, given.every, { clock, signal }))];
   },
   async open(given, { clock, timer, past, calls, pathOf, memoryBytes, kept, profileFolders, sloMetrics, slos = [] }) {
     const { loadProfiles } = await import('../../config/profile-files.ts');
@@ -206,6 +208,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
             queues,
             series,
             resources,
+            everyMs: given.every,
           });
     const schedule = { clock, timer, past, intervalMs: past?.steps?.stepMs ?? given.every };
     const collector = prometheusCollector({ reader, consumers, sloMetrics, ...schedule });

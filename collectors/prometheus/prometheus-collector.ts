@@ -7,6 +7,7 @@ import { startRepeatingTask } from '../../net/repeat.ts';
 import { type PrometheusBackfill, startPrometheusBackfill } from './backfill.ts';
 import { ExportedConsumers } from './consumers/exported-consumers.ts';
 import { diskReadingsFromSeries } from './disks.ts';
+import { defaultPollIntervalMs } from './poll-interval.ts';
 import { createPrometheusSamplePoller, type PrometheusPollResult, sampleSeriesKey } from './poll-samples.ts';
 import { createResourcePoller } from './resources/poll-resources.ts';
 import type { PrometheusMetricsReader } from './server-reader.ts';
@@ -20,7 +21,7 @@ export interface PrometheusCollectorOptions {
   readonly past?: PastTime | undefined;
   readonly consumers?: ExportedConsumers;
   readonly sloMetrics?: readonly string[] | undefined;
-  /** Poll interval. Default 15,000, the most common scrape interval. */
+  /** Poll interval. Default: the reader's. */
   readonly intervalMs?: number | undefined;
 }
 
@@ -68,7 +69,7 @@ function startPolling(
   observe: ReturnType<typeof observer>,
   ...[emit, report]: Parameters<Collector['start']>
 ): () => void {
-  const { reader, clock, timer, past, consumers, intervalMs = 15_000 } = options;
+  const { reader, clock, timer, past, consumers } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
   let backfill: PrometheusBackfill | null = null;
@@ -77,6 +78,8 @@ function startPolling(
   let before: ReadonlyMap<string, MetricSample> = new Map();
   const detectRestart = createPrometheusRestartDetector();
   const pollResources = createResourcePoller({ reader: reader.resources, clock, past, signal, emit, report });
+  // The second poll emits the first samples, so it does not wait longer.
+  const intervalMs = options.intervalMs ?? (() => (polls > 1 && reader.pollIntervalMs?.()) || defaultPollIntervalMs);
   const rounds = startRepeatingTask({ clock, timer, past, intervalMs }, async () => {
     const { snapshot, newest, rules, problems, ...measured } = await observe(pollTimeoutMs);
     if (signal.aborted) return;

@@ -114,8 +114,10 @@ async function sendPromql(
   });
   if (!result.ok) return result;
   const found = parseQueryResult(result.data);
-  if (found !== null) return { ok: true, found };
-  return { ok: false, why: 'the response contains no series', fix: 'check that `url` points to a Prometheus API' };
+  if (found === null)
+    return { ok: false, why: 'the response contains no series', fix: 'check that `url` points to a Prometheus API' };
+  source.onAnswer?.(found.length);
+  return { ok: true, found };
 }
 
 async function sharded(

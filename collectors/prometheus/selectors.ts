@@ -90,9 +90,9 @@ function spellingsOf(name: string, catalog: readonly string[]): MetricQuery[] {
 }
 
 /** A label matcher for exactly these values. */
-export function promqlOneOfMatcher(label: string, values: readonly string[]): string {
+export function promqlOneOfMatcher(label: string, values: readonly string[], operator: '=~' | '!~' = '=~'): string {
   const escaped = values.map((value) => value.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&'));
-  return `${label}=~${JSON.stringify(escaped.join('|'))}`;
+  return `${label}${operator}${JSON.stringify(escaped.join('|'))}`;
 }
 
 /** @param anchored a profile's pattern. PromQL anchors it by itself. */

@@ -3,7 +3,7 @@ import { memoizeWeak } from '../../model/memoize.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
-import { metricCatalogOf, refreshMetricCatalog } from './catalog.ts';
+import { lacksExporterOf, metricCatalogOf, refreshMetricCatalog } from './catalog.ts';
 import {
   commonConsumerMetrics,
   consumerMetricQuery,
@@ -12,6 +12,7 @@ import {
 } from './consumers/exporters.ts';
 import { diskSmartQueries } from './disks.ts';
 import { addLastKnownSeriesOfDownTargets, checkKubeStateMetricsUp, queryInventorySeries } from './inventory-queries.ts';
+import { pollPaceOf } from './poll-interval.ts';
 import {
   type PrometheusQueryRunner,
   runPrometheusQueries,
@@ -40,8 +41,8 @@ export const prometheusPollLookbackMs = 150_000;
 
 const runNow =
   (source: PrometheusSource, signal: AbortSignal): PrometheusQueryRunner =>
-  (query) =>
-    runPromqlInstantQuery(source, query, signal);
+  async (query) =>
+    lacksExporterOf(source, query.metric) ? { ok: true, found: [] } : runPromqlInstantQuery(source, query, signal);
 
 /**
  * Queries the current inventory. Null if the server has not scraped anything yet, which differs from an empty
@@ -51,13 +52,19 @@ export async function queryPrometheusInventory(
   source: PrometheusSource,
   signal: AbortSignal,
 ): Promise<PrometheusResult<PrometheusSnapshot | null>> {
-  const run = runNow(source, signal);
+  const skipped = new Set<string>();
+  const run: PrometheusQueryRunner = (query) => {
+    if (lacksExporterOf(source, query.metric)) skipped.add(query.metric);
+    return runNow(source, signal)(query);
+  };
   // Refresh the metric catalog in parallel with the inventory queries, so that a hung server costs one timeout instead
   // of two.
   const before = metricCatalogOf(source);
   const [, first] = await Promise.all([refreshMetricCatalog(source, signal), queryInventorySeries(run, before)]);
   const hasNewBeans = metricCatalogOf(source).some((name) => isBrokerJmxMetric(name) && !before.includes(name));
-  const series = first.ok && hasNewBeans ? await queryInventorySeries(run, metricCatalogOf(source)) : first;
+  const hasNewExporter = [...skipped].some((metric) => !lacksExporterOf(source, metric));
+  const series =
+    first.ok && (hasNewBeans || hasNewExporter) ? await queryInventorySeries(run, metricCatalogOf(source)) : first;
   if (!series.ok) return series;
   if (series.found.length === 0) return { ok: true, found: null };
   const seriesSnapshot = seriesSnapshotAt(series.found, null);
@@ -198,6 +205,8 @@ export interface PrometheusMetricsReader {
     names: SeriesEntityLookups,
     signal: AbortSignal,
   ): Promise<PrometheusResult<MetricSample[]>>;
+  /** How long to wait between polls, unless the configuration says. */
+  pollIntervalMs?(): number;
   readonly services: ServiceReader;
   readonly resources: Pick<ServerResources, 'current'> & Partial<Pick<ServerResources, 'backfill'>>;
   /** Reads the series for the consumer analysis. */
@@ -229,6 +238,7 @@ export function createPrometheusServerReader(source: PrometheusSource): Promethe
   return {
     readInventory: (signal) => queryPrometheusInventory(source, signal),
     readCurrent: (rule, names, signal) => queryCurrentSamples(source, rule, names, signal),
+    pollIntervalMs: () => pollPaceOf(source).intervalMs,
     services: createServiceReader(source),
     resources: new ServerResources(source),
     async consumers({ part }, withHistory, signal) {

@@ -18,6 +18,10 @@ export interface PrometheusSource {
   readonly resources?: readonly DeclaredResource[] | undefined;
   /** Default: the built-in profiles. */
   readonly profiles?: readonly Profile[];
+  /** The configured poll interval. */
+  readonly everyMs?: number | undefined;
+  /** Called for each answered query, with the number of series returned. */
+  readonly onAnswer?: (series: number) => void;
   /** Call rate limit; unlimited if absent. */
   readonly calls?: ApiCallBudget | undefined;
   /** Makes queries read the server as of this clock's time. */

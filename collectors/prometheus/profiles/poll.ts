@@ -19,7 +19,7 @@ export interface ProfilePoll {
   /** The metrics that both a profile and the source have. */
   readonly reads: readonly SeriesRead[];
   /** Empty if the source lacks the metric, or if the query fails. */
-  rows(metric: string, isSparse?: boolean): Promise<readonly SeriesRow[]>;
+  rows(metric: string, isSparse?: boolean, separateJobs?: readonly string[]): Promise<readonly SeriesRow[]>;
   hasFailed(metric: string): boolean;
   ownerOf(labels: PrometheusLabels): SeriesOwner | null;
   /** Finds a pod by its name, which is also its host name. */

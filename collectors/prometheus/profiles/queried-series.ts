@@ -1,23 +1,31 @@
+import { sum } from '../../../model/statistics.ts';
 import type { HttpFailure } from '../../../net/fetch-text.ts';
 import { metricCatalogOf } from '../catalog.ts';
+import { pollIntervalMsFor, pollPaceOf } from '../poll-interval.ts';
 import { runPromqlInstantQuery } from '../query.ts';
 import { type MetricQuery, patternMatcher, promqlOneOfMatcher } from '../selectors.ts';
 import type { PrometheusSeries } from '../series.ts';
 import type { LabeledPoint } from '../series-snapshot.ts';
 import type { PrometheusSource } from '../source.ts';
 import { scrapeTargetKey } from '../targets.ts';
-import type { ProfileSeries, SeriesRead, SeriesRow } from './series-reads.ts';
+import { type ProfileSeries, processLabels, type SeriesRead, type SeriesRow } from './series-reads.ts';
 
 const windowMsMin = 30_000;
 /** For sparse traffic, and for jobs whose scrape interval is unknown. */
 const longWindowMs = 150_000;
 /** A rate needs two samples, and the newest scrape may not be stored yet. */
 const scrapesPerWindow = 2.5;
+/** For this many windows, the rate of a new series includes its first value. */
+const youngWindows = 1.5;
 const windowStepMs = 5_000;
+/** Keeps the URL of a query short. */
+const separateJobsMax = 50;
 
 interface Poll {
   readonly atMs: number;
   readonly replicaLabels: readonly string[];
+  /** Jobs with several copies of a target. One is chosen for each target, so a server must not sum them. */
+  readonly copiedJobs: readonly string[];
   readonly run: (query: MetricQuery) => Promise<PrometheusSeries[] | null>;
 }
 
@@ -30,6 +38,8 @@ interface Presence {
   readonly absentAtMs: ReadonlyMap<string, number>;
   /** For each series, the first poll of those in a row at which it existed. */
   readonly seenFromMs: ReadonlyMap<string, number>;
+  /** The server's own count of the series, if it was asked. */
+  readonly count?: number | undefined;
 }
 
 const keyOf = ({ labels }: Pick<SeriesRow, 'labels'>) => JSON.stringify(labels);
@@ -37,7 +47,8 @@ const keyOf = ({ labels }: Pick<SeriesRow, 'labels'>) => JSON.stringify(labels);
 /** Reads the series of profiles from a server, with the shortest rate window that each job's scrape interval allows. */
 export class QueriedProfileSeries {
   readonly #source: PrometheusSource;
-  readonly #windowMsByJob = new Map<string, number>();
+  readonly #intervalMsByJob = new Map<string, number>();
+  #scrapedJobs: ReadonlySet<string> = new Set();
   /** Jobs whose samples arrive late, as through a remote write: a series existed for a whole window without a rate. */
   readonly #lateJobs = new Set<string>();
   readonly #presence = new Map<string, Presence>();
@@ -63,15 +74,62 @@ export class QueriedProfileSeries {
       if (!result.ok) failures.push(result);
       return result.ok ? result.found : null;
     };
-    const poll = { atMs: scrapes[0]?.atMs ?? 0, replicaLabels: replicaLabelsOf(scrapes), run };
-    return { atMs: poll.atMs, names, scrapes, read: (read, isSparse = false) => this.#read(poll, read, isSparse) };
+    const copies = [...Map.groupBy(scrapes, ({ labels }) => scrapeTargetKey(labels)).values()];
+    const copiedJobs = [...new Set(copies.flatMap(([, second]) => (second ? (second.labels.job ?? '') : [])))];
+    const poll = { atMs: scrapes[0]?.atMs ?? 0, replicaLabels: replicaLabelsOf(copies), copiedJobs, run };
+    this.#scrapedJobs = new Set(scrapes.map(({ labels }) => labels.job ?? ''));
+    this.#setPace();
+    return {
+      atMs: poll.atMs,
+      names,
+      scrapes,
+      read: (read, isSparse = false, separateJobs) => this.#read(poll, read, isSparse, separateJobs),
+    };
   }
 
-  async #read(poll: Poll, read: SeriesRead, isSparse: boolean): Promise<SeriesRow[] | null> {
+  #setPace(): void {
+    const jobs = [...this.#scrapedJobs, ...this.#presence.values().flatMap((presence) => presence.jobs)];
+    pollPaceOf(this.#source).intervalMs = pollIntervalMsFor(jobs.map((job) => this.#intervalMsByJob.get(job)));
+  }
+
+  async #read(
+    poll: Poll,
+    read: SeriesRead,
+    isSparse: boolean,
+    separateJobs?: readonly string[],
+  ): Promise<SeriesRow[] | null> {
     if (this.#unused.has(read.metric)) return [];
-    if (isSparse) return queryRows(poll, read, longWindowMs);
+    if (isSparse) return queryPooledRows(poll, read, longWindowMs, [], separateJobs);
     const count = /_(sum|bucket)$/.test(read.metric) && this.#presence.get(read.metric.replace(/[a-z]+$/, 'count'));
-    if (count) return this.#rates(poll, read, count.jobs);
+    if (count) return this.#rates(poll, read, count.jobs, separateJobs);
+    const before = this.#presence.get(read.metric);
+    if (before === undefined || read.type === 'gauge' || !this.#isWorthCounting(before, poll.atMs))
+      return this.#readWithTotals(poll, read);
+    // Totals only show series that are too new for a rate. Their number shows that there is none.
+    const counted = await poll.run({ ...selectionOf(read), expression: 'count($)' });
+    if (counted === null) return null;
+    const now = sum(counted.map(({ points }) => points[0]?.value ?? 0));
+    if (now !== before.count) return this.#readWithTotals(poll, read, now);
+    const rates = await this.#rates(poll, read, before.jobs);
+    if (rates === null) return null;
+    if (rates.length !== before.seenFromMs.size || !rates.every((row) => before.seenFromMs.has(keyOf(row))))
+      return this.#readWithTotals(poll, read, now, { jobs: before.jobs, rates });
+    this.#presence.set(read.metric, { ...before, atMs: poll.atMs });
+    return rates;
+  }
+
+  /** Not while a new series still needs its total, nor in a replay, which reads many steps with one query. */
+  #isWorthCounting({ absentAtMs, jobs }: Presence, atMs: number): boolean {
+    const youngMs = youngWindows * jobs.reduce((longest, job) => Math.max(longest, this.#windowMsOf(job)), 0);
+    return !this.#source.past?.steps && absentAtMs.values().every((absentMs) => atMs - absentMs >= youngMs);
+  }
+
+  async #readWithTotals(
+    poll: Poll,
+    read: SeriesRead,
+    count?: number,
+    known?: { readonly jobs: readonly string[]; readonly rates: SeriesRow[] },
+  ): Promise<SeriesRow[] | null> {
     const current = await queryRows(poll, read, 0);
     if (current === null) return null;
     if (current.length === 0 && !this.#presence.has(read.metric)) {
@@ -79,9 +137,10 @@ export class QueriedProfileSeries {
       return [];
     }
     const presence = nextPresence(this.#presence.get(read.metric), current, poll.atMs);
-    this.#presence.set(read.metric, presence);
+    this.#presence.set(read.metric, { ...presence, count });
     if (read.type === 'gauge') return current;
-    const rates = await this.#rates(poll, read, presence.jobs);
+    const isKnown = known !== undefined && presence.jobs.every((job) => known.jobs.includes(job));
+    const rates = isKnown ? known.rates : await this.#rates(poll, read, presence.jobs);
     if (rates === null) return null;
     const rows = new Map(rates.map((row) => [keyOf(row), row]));
     for (const total of current) {
@@ -90,17 +149,31 @@ export class QueriedProfileSeries {
       if (!rows.has(key) && seenForMs > overMs) this.#lateJobs.add(total.labels.job ?? '');
       const row = rows.get(key) ?? { labels: total.labels, value: Number.NaN, overMs };
       const ageMs = poll.atMs - (presence.absentAtMs.get(key) ?? 0);
-      rows.set(key, ageMs < 1.5 * overMs ? { ...row, fromZero: (1_000 * total.value) / Math.max(ageMs, overMs) } : row);
+      rows.set(
+        key,
+        ageMs < youngWindows * overMs ? { ...row, fromZero: (1_000 * total.value) / Math.max(ageMs, overMs) } : row,
+      );
     }
     return [...rows.values()];
   }
 
-  async #rates(poll: Poll, read: SeriesRead, jobs: readonly string[]): Promise<SeriesRow[] | null> {
+  async #rates(
+    poll: Poll,
+    read: SeriesRead,
+    jobs: readonly string[],
+    separateJobs?: readonly string[],
+  ): Promise<SeriesRow[] | null> {
     if (!this.#hasIntervals) await this.#measureIntervals(poll);
     const byWindow = Map.groupBy(jobs, (job) => this.#windowMsOf(job));
     const parts: SeriesRow[][] = [];
     for (const [overMs, own] of byWindow) {
-      const rows = await queryRows(poll, read, overMs, byWindow.size > 1 ? [promqlOneOfMatcher('job', own)] : []);
+      const rows = await queryPooledRows(
+        poll,
+        read,
+        overMs,
+        byWindow.size > 1 ? [promqlOneOfMatcher('job', own)] : [],
+        separateJobs,
+      );
       if (rows === null) return null;
       parts.push(rows);
     }
@@ -108,7 +181,9 @@ export class QueriedProfileSeries {
   }
 
   #windowMsOf(job = ''): number {
-    const windowMs = this.#windowMsByJob.get(job) ?? longWindowMs;
+    const intervalMs = this.#intervalMsByJob.get(job);
+    if (intervalMs === undefined) return longWindowMs;
+    const windowMs = Math.max(windowMsMin, windowStepMs * Math.ceil((scrapesPerWindow * intervalMs) / windowStepMs));
     return this.#lateJobs.has(job) ? Math.max(windowMs, longWindowMs) : windowMs;
   }
 
@@ -120,9 +195,9 @@ export class QueriedProfileSeries {
         const [before, last] = points.slice(-2);
         return before && last ? Math.max(longest, 1_000 * Math.round((last.atMs - before.atMs) / 1_000)) : longest;
       }, 0);
-      const windowMs = windowStepMs * Math.ceil((scrapesPerWindow * intervalMs) / windowStepMs);
-      if (intervalMs > 0) this.#windowMsByJob.set(job, Math.max(windowMsMin, windowMs));
+      if (intervalMs > 0) this.#intervalMsByJob.set(job, intervalMs);
     }
+    this.#setPace();
   }
 }
 
@@ -141,21 +216,55 @@ function nextPresence(before: Presence | undefined, rows: readonly SeriesRow[], 
 
 const exporterKey = ({ labels }: SeriesRow) => `${scrapeTargetKey(labels)} ${labels.exported_job}`;
 
-/** @param overMs the window of the rate, or 0 for current values */
-async function queryRows(
-  { run, replicaLabels }: Poll,
-  { metric, type, by, ignore, where }: SeriesRead,
-  overMs: number,
-  jobMatchers: readonly string[] = [],
-): Promise<SeriesRow[] | null> {
+function selectionOf({ metric, type, ignore, where }: SeriesRead, jobMatchers: readonly string[] = []): MetricQuery {
   const selecting = [
     ...ignore.flatMap(({ labels, matches }) => labels.map((label) => patternMatcher(label, matches, '!~'))),
     ...Object.entries(where).map(([label, pattern]) => patternMatcher(label, pattern)),
   ];
+  // A summary has the same name as a native histogram.
+  return { metric, matchers: [...(type === 'native' ? ['quantile=""'] : []), ...selecting, ...jobMatchers] };
+}
+
+/** Rates, summed over the targets of all jobs but `separateJobs`. Without that list, nothing is summed. */
+async function queryPooledRows(
+  poll: Poll,
+  read: SeriesRead,
+  overMs: number,
+  jobMatchers: readonly string[],
+  separateJobs: readonly string[] | undefined,
+): Promise<SeriesRow[] | null> {
+  if (separateJobs === undefined) return queryRows(poll, read, overMs, jobMatchers);
+  const by = read.by.filter((label) => !processLabels.includes(label));
+  // Cumulative buckets cannot be summed while targets have different bounds, as during a rollout that changes them.
+  const mixed = await poll.run({
+    ...selectionOf(read, jobMatchers),
+    expression: `stddev without (le) (count by (${by}) (rate($[${overMs / 1_000}s]))) > 0`,
+  });
+  if (mixed === null) return null;
+  const jobs = [
+    ...new Set([...separateJobs, ...poll.copiedJobs, ...mixed.map(({ labels }) => labels.job ?? '')]),
+  ].sort();
+  if (jobs.length > separateJobsMax) return queryRows(poll, read, overMs, jobMatchers);
+  const ofSeparate = promqlOneOfMatcher('job', jobs);
+  const ofOthers = jobs.length === 0 ? [] : [promqlOneOfMatcher('job', jobs, '!~')];
+  const pooled = await queryRows({ ...poll, replicaLabels: [] }, { ...read, by }, overMs, [
+    ...jobMatchers,
+    ...ofOthers,
+  ]);
+  const separate = jobs.length === 0 ? [] : await queryRows(poll, read, overMs, [...jobMatchers, ofSeparate]);
+  return pooled && separate && [...pooled.map((row): SeriesRow => ({ ...row, isPooled: true })), ...separate];
+}
+
+/** @param overMs the window of the rate, or 0 for current values */
+async function queryRows(
+  { run, replicaLabels }: Poll,
+  read: SeriesRead,
+  overMs: number,
+  jobMatchers: readonly string[] = [],
+): Promise<SeriesRow[] | null> {
+  const { type, by } = read;
   const series = await run({
-    metric,
-    // A summary has the same name as a native histogram.
-    matchers: [...(type === 'native' ? ['quantile=""'] : []), ...selecting, ...jobMatchers],
+    ...selectionOf(read, jobMatchers),
     expression: `sum by (${[...new Set([...by, ...replicaLabels])]}) (${overMs === 0 ? '$' : `rate($[${overMs / 1_000}s])`})`,
   });
   if (series === null) return null;
@@ -174,8 +283,7 @@ async function queryRows(
 }
 
 /** The labels that tell apart the copies of one target, as the servers of an HA pair store them. */
-function replicaLabelsOf(scrapes: readonly LabeledPoint[]): string[] {
-  const copies = [...Map.groupBy(scrapes, ({ labels }) => scrapeTargetKey(labels)).values()];
+function replicaLabelsOf(copies: readonly (readonly LabeledPoint[])[]): string[] {
   const differing = copies.flatMap(([first, ...others]) =>
     others.flatMap(({ labels }) => Object.keys(labels).filter((label) => labels[label] !== first?.labels[label])),
   );

@@ -111,14 +111,52 @@ export async function latencySamples(poll: ProfilePoll): Promise<MetricSample[]>
 export const unitMsOf = (histogram: string, { unit }: Pick<ProfileRequests, 'unit'>): number =>
   unit === 'ms' || /_(milliseconds|ms)$/.test(histogram) ? 1 : 1_000;
 
+const poolOf = ({ labels }: SeriesRow) => `${labels.job} ${labels.namespace} ${labels.exported_job}`;
+
+/**
+ * Quantiles are kept per workload, so a server may sum the buckets of a job and namespace. That is wrong where they
+ * belong to several workloads, or where some of their processes are counted by another job or metric.
+ */
+function unpoolableJobs(poll: ProfilePoll, counts: readonly SeriesRow[], processes: readonly CountedRequests[]) {
+  const byOwner = new Map(processes.map((counted) => [counted.owner.key, counted]));
+  const jobs = [...Map.groupBy(counts, poolOf).values()].flatMap((pool) => {
+    const uses = pool.map(({ labels }) => {
+      const counted = byOwner.get(poll.ownerOf(labels)?.key ?? '');
+      if (counted === undefined || counted.rows[0]?.labels.job !== labels.job) return null;
+      return `${counted.owner.workloadId} ${repeatOf(counted.requests, counted.rows[0])}`;
+    });
+    return new Set(uses).size > 1 ? (pool[0]?.labels.job ?? '') : [];
+  });
+  return [...new Set(jobs)].sort();
+}
+
+/** Summed buckets go to one of their processes. */
+function bucketsByOwner(poll: ProfilePoll, all: readonly SeriesRow[], processes: readonly CountedRequests[]) {
+  const byOwner = rowsByOwner(
+    poll,
+    all.filter(({ isPooled }) => !isPooled),
+  );
+  const owners = new Map(processes.flatMap(({ owner, rows }) => rows.map((row) => [poolOf(row), owner] as const)));
+  for (const [pool, rows] of Map.groupBy(
+    all.filter(({ isPooled }) => isPooled),
+    poolOf,
+  )) {
+    const owner = owners.get(pool);
+    if (owner) byOwner.set(owner.key, { owner, rows: [...(byOwner.get(owner.key)?.rows ?? []), ...rows] });
+  }
+  return byOwner;
+}
+
 async function readDurations(poll: ProfilePoll, chosen: readonly CountedRequests[], isSparse: boolean) {
   const found: OwnedDurations[] = [];
   for (const [metric, processes] of Map.groupBy(chosen, (counted) => counted.metric)) {
     const name = metric.replace(/_count$/, '');
     const counts = rowsByOwner(poll, await poll.rows(metric, isSparse));
-    const classic = async (part: string) =>
-      rowsByOwner(poll, name === metric ? [] : await poll.rows(`${name}_${part}`, isSparse));
-    const [sums, buckets] = await Promise.all([classic('sum'), classic('bucket')]);
+    const classic = async (part: string, separateJobs?: readonly string[]) =>
+      name === metric ? [] : poll.rows(`${name}_${part}`, isSparse, separateJobs);
+    const separateJobs = unpoolableJobs(poll, await poll.rows(metric), processes);
+    const [sumRows, bucketRows] = await Promise.all([classic('sum'), classic('bucket', separateJobs)]);
+    const [sums, buckets] = [rowsByOwner(poll, sumRows), bucketsByOwner(poll, bucketRows, processes)];
     for (const { owner, requests, rows } of processes) {
       const own = (byOwner: ReadonlyMap<string, OwnedRows>) =>
         selected(byOwner.get(owner.key)?.rows ?? [], requests).filter(

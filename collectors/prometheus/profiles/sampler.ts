@@ -182,9 +182,9 @@ function entitiesOf({ name, instanceId, workloadId, isRemote }: WorkReading): En
 function cachedRows(series: ProfileSeries, reads: readonly SeriesRead[]): Pick<ProfilePoll, 'rows' | 'hasFailed'> {
   const known = new Map<string, readonly SeriesRow[]>();
   const failed = new Set<string>();
-  const load = async (read: SeriesRead, isSparse: boolean) => {
+  const load = async (read: SeriesRead, isSparse: boolean, separateJobs?: readonly string[]) => {
     const { up, workerLabel } = read.profile;
-    const found = await series.read(read, isSparse);
+    const found = await series.read(read, isSparse, separateJobs);
     if (found === null) failed.add(read.metric);
     if (found === null || up === undefined || up === read.metric || workerLabel === undefined) return found ?? [];
     const workerOf = (labels: PrometheusLabels) => `${scrapeTargetKey(labels)} ${labels[workerLabel]}`;
@@ -192,10 +192,11 @@ function cachedRows(series: ProfileSeries, reads: readonly SeriesRead[]): Pick<P
     // The rate of a worker that has just left still belongs to the queue's throughput.
     return found.filter(({ labels, value }) => !down.has(workerOf(labels)) || (read.type !== 'gauge' && value > 0));
   };
-  const rows = async (metric: string, isSparse = false): Promise<readonly SeriesRow[]> => {
+  const rows: ProfilePoll['rows'] = async (metric, isSparse = false, separateJobs) => {
+    const key = `${metric} ${isSparse} ${separateJobs}`;
     const read = reads.find((candidate) => candidate.metric === metric);
-    const found = known.get(`${metric} ${isSparse}`) ?? (read === undefined ? [] : await load(read, isSparse));
-    known.set(`${metric} ${isSparse}`, found);
+    const found = known.get(key) ?? (read === undefined ? [] : await load(read, isSparse, separateJobs));
+    known.set(key, found);
     return found;
   };
   return { rows, hasFailed: (metric) => failed.has(metric) };

@@ -26,6 +26,8 @@ export interface SeriesRow {
   /** The window of a rate. */
   readonly overMs: number;
   readonly histogram?: NativeHistogram | undefined;
+  /** The sum over a job's targets, without `processLabels`. */
+  readonly isPooled?: true;
 }
 
 /** One poll's access to the series of a server or of scraped endpoints. */
@@ -36,13 +38,15 @@ export interface ProfileSeries {
   readonly scrapes: readonly LabeledPoint[];
   /**
    * @param isSparse asks for a longer window, if the source has one
+   * @param separateJobs for buckets: the source may sum the targets of every other job
    * @returns null if the query failed
    */
-  read(read: SeriesRead, isSparse?: boolean): Promise<readonly SeriesRow[] | null>;
+  read(read: SeriesRead, isSparse?: boolean, separateJobs?: readonly string[]): Promise<readonly SeriesRow[] | null>;
 }
 
 /** `exported_job` names the service behind an OpenTelemetry Collector or a Pushgateway. */
 export const targetLabels = ['job', 'instance', 'namespace', 'pod', 'exported_job'];
+export const processLabels = ['instance', 'pod'];
 const cachedNamesMax = 50_000;
 
 /** Returns a function that finds how a metric is read, by the first profile that uses it; null if none does. */

@@ -99,4 +99,7 @@ export const collectorsTexts = {
   'no target has the labels {0}': '{0} 레이블이 있는 대상이 없습니다',
   'correct the selector, or set `only: {}` for a server that stores this cluster without the labels':
     '셀렉터를 고치세요. 이 클러스터를 레이블 없이 저장하는 서버에는 `only: {}`를 설정하세요',
+  'query volume': '쿼리 양',
+  'about {0} queries and {1} series a minute, polling every {2} s':
+    '분당 쿼리 약 {0}건, 시계열 약 {1}개({2}초마다 조회)',
 };

@@ -1,0 +1,44 @@
+import type { IntegrationCheckContext, IntegrationCheckFinding } from '../../agent/integration.ts';
+import { phrase, t } from '../../model/messages/language.ts';
+import { minuteMs, secondMs } from '../../model/time.ts';
+import { pollPaceOf } from './poll-interval.ts';
+import { createPrometheusSamplePoller } from './poll-samples.ts';
+import { createPrometheusServerReader } from './server-reader.ts';
+import type { PrometheusSource } from './source.ts';
+
+/** A large cluster's polls must not use up the time of the whole check. */
+const timeoutMs = 15_000;
+
+/** The first two polls also read the totals of counters. */
+const polls = 3;
+
+/** Estimates what polling costs, from the last of a few polls. */
+export async function checkQueryVolume(
+  checked: PrometheusSource,
+  everyMs: number | undefined,
+  context: Pick<IntegrationCheckContext, 'clock' | 'signal'>,
+): Promise<IntegrationCheckFinding[]> {
+  const { clock } = context;
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(timeoutMs)]);
+  let [queries, series] = [0, 0];
+  const onAnswer = (returned: number) => {
+    queries += 1;
+    series += returned;
+  };
+  const source = { ...checked, onAnswer };
+  const reader = createPrometheusServerReader(source);
+  const pollSamples = createPrometheusSamplePoller(reader, clock);
+  for (let poll = 0; poll < polls; poll += 1) {
+    [queries, series] = [0, 0];
+    const inventory = await reader.readInventory(signal);
+    if (!inventory.ok || inventory.found === null) return [];
+    await reader.consumers?.(inventory.found, false, signal);
+    await pollSamples(inventory.found, signal);
+    await reader.resources.current(inventory.found, clock.nowMs(), signal);
+  }
+  if (signal.aborted) return [];
+  const intervalMs = everyMs ?? pollPaceOf(source).intervalMs;
+  const perMinute = (count: number) => Math.round((count * minuteMs) / intervalMs);
+  const says = t`about ${perMinute(queries)} queries and ${perMinute(series)} series a minute, polling every ${intervalMs / secondMs} s`;
+  return [{ result: 'ok', what: phrase('query volume'), says, fix: null }];
+}
