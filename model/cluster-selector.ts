@@ -12,7 +12,6 @@ export const clusterLabels = [
   'cluster',
   'k8s_cluster_name',
   'cluster_name',
-  'kubernetes_cluster',
   'k8s_cluster',
   'kube_cluster',
   'cluster_id',

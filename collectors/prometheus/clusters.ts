@@ -14,10 +14,10 @@ import type { PrometheusLabels } from './series.ts';
 import type { PrometheusSource } from './source.ts';
 
 /** Kubernetes' own metrics have no cluster label, so one that they carry was added for the store. */
-const kubernetesMetrics = ['kube_node_info', 'kube_pod_info', 'kubelet_node_name'];
+const platformMetrics = ['kube_node_info', 'kube_pod_info', 'kubelet_node_name'];
 const queries = [
   { metric: 'up', expression: `group by (job,${clusterLabels}) ($)` },
-  ...kubernetesMetrics.map((metric) => ({ metric, expression: `group by (${clusterLabels}) ($)` })),
+  ...platformMetrics.map((metric) => ({ metric, expression: `group by (${clusterLabels}) ($)` })),
 ];
 
 /**
@@ -26,8 +26,8 @@ const queries = [
  */
 function clustersBy(label: string, series: readonly PrometheusLabels[]): string[] {
   const valuesOf = (some: readonly PrometheusLabels[]) => [...new Set(some.map((labels) => labels[label] ?? ''))];
-  const { up = [], ...ofKubernetes } = Object.groupBy(series, ({ __name__ = '' }) => __name__);
-  const [most] = Object.values(ofKubernetes)
+  const { up = [], ...ofPlatform } = Object.groupBy(series, ({ __name__ = '' }) => __name__);
+  const [most] = Object.values(ofPlatform)
     .map((own = []) => valuesOf(own))
     .sort((a, b) => b.length - a.length);
   if (most?.some(Boolean)) return most;
