@@ -1,7 +1,12 @@
 # Written by: npm run bench -- faults --accept
 01-stale-upstream: [ quiet, detected, located, offered ]
+02-idle-workers: [ quiet, detected, located, offered ]
 03-table-lock: [ quiet, detected, located ]
 04-broker-full: [ quiet, detected ]
+07-cut-link-worker: [ quiet, detected, located ]
 08-bad-image-db: [ quiet, detected, located ]
 09-freeze-api: [ quiet, detected, located, offered ]
 14-spoil-setting-api: [ quiet, detected, located, offered ]
+healthy-1: [ quiet ]
+healthy-2: [ quiet ]
+healthy-3: [ quiet ]
