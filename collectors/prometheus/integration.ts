@@ -160,7 +160,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
   ],
   // The check needs a long timeout: it reads the whole inventory, which takes many requests for thousands of pods.
   checkTimeoutMs: 60_000,
-  async check(given, { clock, signal, pathOf, profileFolders, slos }) {
+  async check(given, { signal, pathOf, profileFolders, slos }) {
     const { usableProfiles } = await import('../../config/profile-files.ts');
     const profiles = usableProfiles(profileFolders);
     const { checkScrapeTargets, checkPrometheus } = await import('./check.ts');
@@ -181,7 +181,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
       });
     if (findings.some(({ result }) => result === 'FAIL')) return findings;
     const { checkQueryVolume } = await import('./volume.ts');
-    return [...findings, ...(await checkQueryVolume(source, given.every, { clock, signal }))];
+    return findings.toSpliced(1, 0, ...(await checkQueryVolume(source, given.every, signal)));
   },
   async open(given, { clock, timer, past, calls, pathOf, memoryBytes, kept, profileFolders, sloMetrics, slos = [] }) {
     const { loadProfiles } = await import('../../config/profile-files.ts');

@@ -1,4 +1,4 @@
-import type { IntegrationCheckContext, IntegrationCheckFinding } from '../../agent/integration.ts';
+import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import { pollPaceOf } from './poll-interval.ts';
@@ -16,10 +16,11 @@ const polls = 3;
 export async function checkQueryVolume(
   checked: PrometheusSource,
   everyMs: number | undefined,
-  context: Pick<IntegrationCheckContext, 'clock' | 'signal'>,
+  checkSignal: AbortSignal,
 ): Promise<IntegrationCheckFinding[]> {
-  const { clock } = context;
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(timeoutMs)]);
+  // The server's time, as of the last inventory.
+  let nowMs = 0;
+  const signal = AbortSignal.any([checkSignal, AbortSignal.timeout(timeoutMs)]);
   let [queries, series] = [0, 0];
   const onAnswer = (returned: number) => {
     queries += 1;
@@ -27,14 +28,15 @@ export async function checkQueryVolume(
   };
   const source = { ...checked, onAnswer };
   const reader = createPrometheusServerReader(source);
-  const pollSamples = createPrometheusSamplePoller(reader, clock);
+  const pollSamples = createPrometheusSamplePoller(reader, { nowMs: () => nowMs });
   for (let poll = 0; poll < polls; poll += 1) {
     [queries, series] = [0, 0];
     const inventory = await reader.readInventory(signal);
     if (!inventory.ok || inventory.found === null) return [];
+    nowMs = inventory.found.scrapes[0]?.atMs ?? nowMs;
     await reader.consumers?.(inventory.found, false, signal);
     await pollSamples(inventory.found, signal);
-    await reader.resources.current(inventory.found, clock.nowMs(), signal);
+    await reader.resources.current(inventory.found, nowMs, signal);
   }
   if (signal.aborted) return [];
   const intervalMs = everyMs ?? pollPaceOf(source).intervalMs;

@@ -128,7 +128,7 @@ describe.runIf(canRun('prometheus'))('polling a server that scrapes every 30 s',
   });
 
   test('doctor shows the volume', async () => {
-    expect(await checkQueryVolume(traced(), undefined, { clock, signal })).toMatchObject([
+    expect(await checkQueryVolume(traced(), undefined, signal)).toMatchObject([
       {
         result: 'ok',
         says: expect.stringMatching(/[1-9]\d* queries and [1-9]\d* series a minute, polling every 30 s/),
