@@ -63,7 +63,7 @@ export const resourceMetricsOf = memoizeWeak(
 );
 
 /** Returns a function that finds the rows that agree with an anchor on all labels that both have. */
-function joiner(anchors: readonly SeriesSteps[], rows: readonly SeriesSteps[], isJoined: (label: string) => boolean) {
+function joiner(anchors: readonly SeriesSteps[], rows: readonly SeriesSteps[], isJoined = (_label: string) => true) {
   const namesOf = (all: readonly SeriesSteps[]) => {
     const names = new Set<string>();
     for (const { labels } of all) for (const name in labels) names.add(name);
