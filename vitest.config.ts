@@ -13,8 +13,11 @@ import { isNightly } from './test/e2e/fixture/nightly.ts';
 const realServers = { hookTimeout: 180_000, retry: { count: 1, delay: 10_000 } };
 const sequential = { ...realServers, fileParallelism: false };
 
-/** By default Vitest leaves one core idle, which is half of a small machine. CI runs other stages beside these tests. */
-const parallel = { maxWorkers: availableParallelism(), testTimeout: 180_000 };
+/**
+ * By default Vitest leaves one core idle, which is half of a small machine. Beside CI's other stages a test can take thirty
+ * times as long, so the limits only end a hang, and no test sets its own.
+ */
+const parallel = { maxWorkers: availableParallelism(), testTimeout: 900_000, hookTimeout: 900_000 };
 
 /** Node.js loads the source with less CPU than Vite's module runner, which JSX, watch mode and the coverage floor need. */
 const needsVite = process.argv.some((argument) => /^(--)?(watch|coverage)/.test(argument));
@@ -22,9 +25,6 @@ const native = needsVite ? {} : { experimental: { viteModuleRunner: false, nodeL
 
 /** Importing the product takes about a second, so files share a process unless they are listed in `isolated`. */
 const shared = { ...parallel, ...native, isolate: false };
-
-/** A simulation never waits, so a limit on it would only measure how busy the machine is. This one ends a hang. */
-const virtualTime = { testTimeout: 900_000, hookTimeout: 900_000 };
 
 const isolated = [
   // These start a daemon, which ends its process if that exceeds `ownLimits.memory`.
@@ -75,14 +75,22 @@ export default defineConfig({
         },
       },
       { test: { name: 'unit-isolated', include: isolated, ...parallel } },
-      { test: { name: 'simulation', include: simulation, ...shared, ...virtualTime } },
-      { test: { name: 'contract-parallel', include: parallelContracts, ...parallel, ...realServers } },
+      { test: { name: 'simulation', include: simulation, ...shared } },
+      {
+        test: {
+          name: 'contract-parallel',
+          include: parallelContracts,
+          ...parallel,
+          ...realServers,
+          testTimeout: 300_000,
+        },
+      },
       {
         test: {
           name: 'contract',
           include: ['test/contract/**/*.test.ts'],
           exclude: parallelContracts,
-          testTimeout: 60_000,
+          testTimeout: 180_000,
           ...sequential,
         },
       },

@@ -135,12 +135,8 @@ async function predict(set: string, names: Names): Promise<string[]> {
   return parts.map((part) => names.reduce((text, name, at) => text.replaceAll(name, `<name ${at}>`), part)).sort();
 }
 
-test.each(Object.keys(samples))(
-  '%s: no score changes when everything is renamed',
-  { timeout: 120_000 },
-  async (set) => {
-    const named = await predict(set, samples[set]!.names);
-    for (const at of aliases.keys()) expect(named.join()).toContain(`<name ${at}>`);
-    expect(await predict(set, aliases)).toEqual(named);
-  },
-);
+test.each(Object.keys(samples))('%s: no score changes when everything is renamed', async (set) => {
+  const named = await predict(set, samples[set]!.names);
+  for (const at of aliases.keys()) expect(named.join()).toContain(`<name ${at}>`);
+  expect(await predict(set, aliases)).toEqual(named);
+});

@@ -115,4 +115,4 @@ test('any cluster gives a scenario that validates and runs, and no SLO disappear
     expect(comparisons.filter(({ simulated }) => Number.isNaN(simulated))).toEqual([]);
   });
   fc.assert(property, { numRuns: 100, seed: 1, endOnFailure: true });
-}, 120_000);
+});

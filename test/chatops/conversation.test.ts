@@ -23,7 +23,7 @@ let request: ApprovalView;
 beforeAll(async () => {
   night = await playNight('outage', 27);
   request = approvalsView(night.api.knowledge(), night.nowMs())[0]!;
-}, 180_000);
+});
 
 /** Unless `isLive`, commands are only recorded, so that every message meets the same state. */
 function startChat(isLive = false) {
@@ -143,7 +143,7 @@ test('no text changes anything unless it parses wholly as that command', async (
     ),
     { numRuns: 400, seed: 1 },
   );
-}, 60_000);
+});
 
 test('whatever follows "pause", it never runs unasked, and neither does an approval with unknown words', async () => {
   await fc.assert(
@@ -154,7 +154,7 @@ test('whatever follows "pause", it never runs unasked, and neither does an appro
     }),
     { numRuns: 200, seed: 1 },
   );
-}, 60_000);
+});
 
 test.each([
   ['at the last moment', confirmWithinMs, ['yes', 'yes'], {}, 1],

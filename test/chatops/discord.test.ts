@@ -26,7 +26,7 @@ beforeEach(async () => {
   apiUrl = await discord.start();
   await start();
   await chat.untilApprovalRequested();
-}, 120_000);
+});
 
 afterEach(async () => {
   await chat.stop();

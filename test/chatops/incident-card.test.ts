@@ -23,7 +23,7 @@ beforeAll(async () => {
   await chat.answer('approve', chat.pendingCard(), mariaUser);
   await chat.runForMs(300_000);
   records = chat.parts.rows.map(({ record }) => record);
-}, 60_000);
+});
 
 afterAll(() => chat.stop());
 

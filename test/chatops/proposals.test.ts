@@ -14,7 +14,7 @@ beforeAll(async () => {
   chat = await startChat();
   await chat.startBot();
   await chat.untilApprovalRequested();
-}, 120_000);
+});
 afterAll(() => chat.stop());
 
 /** Mentions the bot and returns all of its replies. */

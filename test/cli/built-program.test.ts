@@ -26,13 +26,13 @@ beforeAll(async () => {
   daemon = node('dist/cli/main.js', 'run', '--port', '0');
   const knowsCluster = async () => (await bench.run('describe worker-3')).exitCode === 0;
   await Promise.race([daemon, until('the first inventory', knowsCluster)]);
-}, 180_000);
+});
 
 afterAll(async () => {
   daemon?.child.kill();
   await daemon;
   await bench.remove();
-}, 60_000);
+});
 
 test('commands that only ask the daemon load no package, no schema of the configuration and no fetch', async () => {
   await node('dist/cli/main.js', 'status');

@@ -129,7 +129,7 @@ test.each([
   ['backtest detect a.csv --report', []],
   ['backtest forecast a.csv --season 50 --report', []],
   ['report --out', []],
-])('the HTML report of `%s` comes from the message catalogue', { timeout: 240_000 }, async (line, quoted) => {
+])('the HTML report of `%s` comes from the message catalogue', async (line, quoted) => {
   const file = `${line.replace(/\W/g, '')}.html`;
   await outputOf(`${line} ${file}`);
   expect(
@@ -142,14 +142,14 @@ test('Korean labels line up', async () => {
   expect(new Set(starts.map((start) => stringWidth(start)))).toEqual(new Set([13]));
 });
 
-test('a simulated run ends in the same state in either language', { timeout: 240_000 }, async () => {
+test('a simulated run ends in the same state in either language', async () => {
   const line = `chaos run ${root}/sim/scenarios/worker-crash.yaml -o json`;
   expect(JSON.parse(await outputOf(line, { LANG: 'ko' })).runs[0].stateHash).toBe(
     JSON.parse(await outputOf(line, {})).runs[0].stateHash,
   );
 });
 
-test('a daemon started in Korean keeps its log and its journal English', { timeout: 240_000 }, async () => {
+test('a daemon started in Korean keeps its log and its journal English', async () => {
   const own = createCliTestBench();
   own.write('policy.yaml', `${policy}people: { oncall: { users: ["token:local"] } }\n`);
   const daemon = spawn(process.execPath, [join(root, 'cli/main.ts'), 'run', '--port', '0', '--lang', 'ko'], {

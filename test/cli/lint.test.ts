@@ -59,7 +59,7 @@ test('the shipped policies, the chart’s, those in the docs and the playbooks p
     expect(await runJson(`policy lint policy.yaml --strict${config}`)).toMatchObject({ exitCode: 0, warnings: [] });
   }
   expect(await runJson('playbook lint --strict')).toMatchObject({ exitCode: 0, warnings: [] });
-}, 60_000);
+});
 
 test('playbook lint reports invalid values and contradictions', async () => {
   bench.write(
@@ -99,7 +99,7 @@ test('doctor reports mistyped values and names, a missing playbook folder, and a
       finding('WARN', 'names', '"orders"'),
     ]),
   });
-}, 60_000);
+});
 
 test('an abbreviated integration kind gets its full name as the hint', async () => {
   bench.write('homeostat.yaml', 'version: 1\ncluster: { id: lab }\nintegrations: [{ kind: k8s }]\n');

@@ -21,7 +21,7 @@ beforeAll(async () => {
     'live.yaml',
     `{ version: 1, cluster: { id: lab }, stateDir: ${site.folder}, integrations: [{ kind: sim }], api: { port: ${new URL(site.url).port} } }`,
   );
-}, 120_000);
+});
 afterAll(() => Promise.all([site[Symbol.asyncDispose](), bench.remove()]));
 
 test('shows the live cluster, and what a file would change on it', async () => {

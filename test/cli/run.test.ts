@@ -19,4 +19,4 @@ test('run exits with a clear error if its port is in use, and leaves nothing run
   expect(ran).toMatchObject({ status: 1, signal: null });
   expect(ran.stderr).toContain(`another program already listens on 127.0.0.1:${port} [LISTEN_EADDRINUSE]`);
   await bench.remove();
-}, 90_000);
+});

@@ -39,4 +39,4 @@ test('a daemon posts to two chat platforms in their configured languages, and pa
   writeFileSync(policy, 'broken');
   utimesSync(policy, 1, 1);
   await soon(() => slack.messages).toContain('새 정책 거부됨');
-}, 150_000);
+});

@@ -91,7 +91,7 @@ test('nothing in the agent or its store names an entity that is long gone', asyn
   );
   // The model changes are a bounded history, not keyed by an entity.
   expect(found).toEqual(['.agent.knowledge.modelChanges.series', '.control']);
-}, 120_000);
+});
 
 test('only absence that the source confirms counts, and it adds up across restarts', () => {
   const run = learned()

@@ -9,7 +9,7 @@ import { pagerDutyAlertsOf, startPager } from '../servers/pager.ts';
 import { until } from '../servers/until.ts';
 import { startDaemonLab } from './lab.ts';
 
-test('a page whose journal rows were lost is resolved by the next process', { timeout: 120_000 }, async () => {
+test('a page whose journal rows were lost is resolved by the next process', async () => {
   using scratch = mkdtempDisposableSync(join(tmpdir(), 'homeostat-pages-'));
   const pager = await startPager();
   onTestFinished(pager.close);

@@ -71,7 +71,7 @@ test('the findings reach the operator and the pager, and no anonymous reader', a
     await vi.waitFor(() => {
       wall.runUntilMs(wall.nowMs() + 1_000);
       expect(JSON.stringify(pager.requests)).toMatch(/licence ran out.*homeostat approve D-/);
-    }, 60_000);
+    });
     for (const line of ['status', 'approvals', 'why D-1', 'report INC-1', 'report INC-1 --format html'])
       expect(await shown(line), line).toContain(cause);
     const { tokens } = JSON.parse(readFileSync(join(config.stateDir, 'tokens.json'), 'utf8'));
@@ -88,7 +88,7 @@ test('the findings reach the operator and the pager, and no anonymous reader', a
   }
   const { investigation } = JSON.parse(await shown('incident show 1 -o json'));
   expect(investigation).toMatchObject({ cause, evidence: [expect.any(String)], nextSteps: ['Renew it'] });
-}, 180_000);
+});
 
 test('a scan explains the hard findings of one workload once, without a daemon', async () => {
   server.setScript(scriptOfTurns({ says: { cause, evidence: ['finding#1'] } }));
@@ -115,4 +115,4 @@ test('a scan explains the hard findings of one workload once, without a daemon',
   expect(server.requests).toHaveLength(1);
   expect(JSON.stringify(server.requests)).toContain('worker-3');
   expect(onProgress).toHaveBeenLastCalledWith(expect.objectContaining({ done: 1, total: 1, tokens }));
-}, 60_000);
+});

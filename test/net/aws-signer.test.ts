@@ -12,31 +12,27 @@ const expiredCredentials = `<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWe
 test.each([
   [undefined, 'homeostat'],
   ['own', 'own'],
-])(
-  'web identity credentials are renewed under one session name (given: %s)',
-  { timeout: 60_000 },
-  async (given, name) => {
-    const sessions: (string | null)[] = [];
-    await using sts = createServer(async (request, response) => {
-      sessions.push(new URLSearchParams(await text(request)).get('RoleSessionName'));
-      response.end(expiredCredentials);
-    }).listen(0, '127.0.0.1');
-    await once(sts, 'listening');
-    onTestFinished(() => void vi.unstubAllEnvs());
-    for (const key of Object.keys(process.env)) if (key.startsWith('AWS_')) vi.stubEnv(key, undefined);
-    const environment = {
-      AWS_EC2_METADATA_DISABLED: 'true',
-      AWS_CONFIG_FILE: '/dev/null',
-      AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
-      AWS_ENDPOINT_URL: `http://127.0.0.1:${(sts.address() as AddressInfo).port}`,
-      AWS_ROLE_ARN: 'arn:aws:iam::123456789012:role/agent',
-      AWS_WEB_IDENTITY_TOKEN_FILE: import.meta.filename,
-      AWS_ROLE_SESSION_NAME: given,
-    };
-    for (const [key, value] of Object.entries(environment)) vi.stubEnv(key, value);
+])('web identity credentials are renewed under one session name (given: %s)', async (given, name) => {
+  const sessions: (string | null)[] = [];
+  await using sts = createServer(async (request, response) => {
+    sessions.push(new URLSearchParams(await text(request)).get('RoleSessionName'));
+    response.end(expiredCredentials);
+  }).listen(0, '127.0.0.1');
+  await once(sts, 'listening');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const key of Object.keys(process.env)) if (key.startsWith('AWS_')) vi.stubEnv(key, undefined);
+  const environment = {
+    AWS_EC2_METADATA_DISABLED: 'true',
+    AWS_CONFIG_FILE: '/dev/null',
+    AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
+    AWS_ENDPOINT_URL: `http://127.0.0.1:${(sts.address() as AddressInfo).port}`,
+    AWS_ROLE_ARN: 'arn:aws:iam::123456789012:role/agent',
+    AWS_WEB_IDENTITY_TOKEN_FILE: import.meta.filename,
+    AWS_ROLE_SESSION_NAME: given,
+  };
+  for (const [key, value] of Object.entries(environment)) vi.stubEnv(key, value);
 
-    const signer = await awsSigner('kafka-cluster', { region: 'eu-west-1' });
-    for (const message of ['first', 'second']) await signer.sign(message);
-    expect(sessions).toEqual([name, name]);
-  },
-);
+  const signer = await awsSigner('kafka-cluster', { region: 'eu-west-1' });
+  for (const message of ['first', 'second']) await signer.sign(message);
+  expect(sessions).toEqual([name, name]);
+});

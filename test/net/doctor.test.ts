@@ -6,14 +6,14 @@ import { canRun } from '../servers/availability.ts';
 import { withoutProxyVariables } from './corporate-network.ts';
 import { startFakeServices } from './services.ts';
 
-describe.runIf(canRun('openssl'))('doctor, behind a proxy and with a private CA', { timeout: 120_000 }, () => {
+describe.runIf(canRun('openssl'))('doctor, behind a proxy and with a private CA', () => {
   let services: Awaited<ReturnType<typeof startFakeServices>>;
   beforeAll(async () => {
     // Preload the Kubernetes client: importing it would use much of an integration check's 5 s timeout.
     await Promise.all([import('@kubernetes/client-node'), import('../../engines/kubernetes/check.ts')]);
     services = await startFakeServices();
     services.company.write('wrong', 'wrong-secret');
-  }, 120_000);
+  });
   afterAll(async () => {
     vi.unstubAllEnvs();
     await services.close();

@@ -132,7 +132,7 @@ test('reports a wrong key and a redirect, and never follows the redirect', async
   expect(wrong.server.got).toEqual([]);
 });
 
-test('times out if PagerDuty hangs', { timeout: 20_000 }, async () => {
+test('times out if PagerDuty hangs', async () => {
   const { server, notifier } = await pagerduty();
   server.failWith('hang');
   expect((await sendNote(notifier))[0]).toBe(false);

@@ -26,7 +26,7 @@ beforeAll(async () => {
       : (await agent.during(bench.run(`${probe} -o json`))).stdout;
     current.set(probe, jsonFieldsIn(output, 'any'));
   }
-}, 120_000);
+});
 
 afterAll(async () => {
   await agent.close();

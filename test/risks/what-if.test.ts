@@ -38,7 +38,7 @@ test.each([
   expect(sure).toBe('unsure');
 });
 
-test('a question and the tool get one answer from a real simulation', { timeout: 60_000 }, async () => {
+test('a question and the tool get one answer from a real simulation', async () => {
   const { answer } = await api.investigator.ask(request('what if the load is 1.1x?'));
   expect(answer).toMatch(/An SLO breaks at [\d.]+x/);
   const call = { tool: 'what_if', load: 1.1 } as const;

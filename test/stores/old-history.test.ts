@@ -37,7 +37,7 @@ beforeAll(() => {
   writeHistory(stateDir, recordCommits('stream-small', 16, faults), 100, nowMs, 1_000);
   forEachJournalRow(stateDir, 1, (row) => rows.push(row));
   [summarized, whole] = [readKnowledgeFromStateDir(stateDir), restoreKnowledge(rows)];
-}, 120_000);
+});
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function changedCopy(name: string, sql: string): Knowledge {

@@ -9,7 +9,7 @@ import { type Night, playNight } from './bad-night.ts';
 let night: Night;
 beforeAll(async () => {
   night = await playNight('two-faults', 9);
-}, 120_000);
+});
 
 /** Workloads of ten instances each, in two namespaces and without metrics. */
 function clusterOf(

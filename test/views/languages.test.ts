@@ -51,7 +51,7 @@ test('the journal is the same in every language', () => {
   expect(read()).toContain('workload.scale worker to');
   expect(inLanguage('ko', read)).toContain('workload.scale worker (목표');
   expect(inLanguage('ko', journal).at(-1)!.hash).toBe(english.at(-1)!.hash);
-}, 120_000);
+});
 
 test.each(['memory-leak', 'bad-deploy'])(
   'every report of %s uses only text from the message catalogue',
@@ -91,4 +91,4 @@ test('the weekly capacity report uses only text from the message catalogue', () 
   const marked = inLanguage('marked', () => reportsOf(ran)).join('\n');
   expect(marked).toContain('Savings from capacity planning');
   expect(untranslatedWords(withoutMarkup(marked))).toEqual(['capacity-up']);
-}, 120_000);
+});

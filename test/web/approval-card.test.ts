@@ -11,4 +11,4 @@ test('an approval has its chart and buttons, no command line, and its checks and
   expect(open).toContain(`data-posts="/v1/approvals/${id}/answer"`);
   expect(open).not.toMatch(/homeostat approve|\/override|instance\.ready\(/);
   expect(folded).toContain(planHash);
-}, 60_000);
+});

@@ -6,7 +6,7 @@ let site: TestSite;
 beforeAll(async () => {
   site = await startTestSite();
   site.untilApprovalRequested();
-}, 60_000);
+});
 afterAll(() => site[Symbol.asyncDispose]());
 
 const ask = (path: string, language: string, more = {}) =>

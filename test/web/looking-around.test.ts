@@ -7,7 +7,7 @@ let site: TestSite;
 beforeAll(async () => {
   site = await startTestSite({ scenario: 'crash' });
   site.untilApprovalRequested();
-}, 60_000);
+});
 afterAll(() => site[Symbol.asyncDispose]());
 
 const get = (path: string) => fetch(site.url + path, { headers: noKeepAliveHeaders });
@@ -37,7 +37,7 @@ test('the pages of the audit log hold every record once, newest first', async ()
   const first = await read('/audit?q=turn');
   const second = await read(`/audit?q=turn&${/before=\d+/.exec(first)![0]}`);
   expect([...turns(first), ...turns(second)]).toEqual(Array.from({ length: 55 }, (_, i) => 54 - i));
-}, 60_000);
+});
 
 const type = async (text: string) =>
   (await (await site.asToken('/page/ask', { text })).json()) as { dialog?: string; result?: string };

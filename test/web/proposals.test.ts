@@ -26,7 +26,7 @@ beforeAll(async () => {
     'homeostat.yaml',
     `{ version: 1, cluster: { id: lab }, stateDir: ., integrations: [{ kind: sim }], ${api} }`,
   );
-}, 120_000);
+});
 afterAll(async () => {
   await bench.remove();
   await site[Symbol.asyncDispose]();

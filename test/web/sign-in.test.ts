@@ -8,7 +8,7 @@ import { noKeepAliveHeaders, startTestSite, type TestSite } from './site.ts';
 let site: TestSite;
 beforeAll(async () => {
   site = await startTestSite();
-}, 60_000);
+});
 afterAll(() => site[Symbol.asyncDispose]());
 
 /** A simulated remote browser that signs in step by step, so that a test can tamper between the steps. */

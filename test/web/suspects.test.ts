@@ -9,7 +9,7 @@ let diagnosis: Diagnosis;
 beforeAll(async () => {
   site = await startTestSite({ scenario: 'abstention' });
   diagnosis = site.until(() => site.knowledge.diagnoses.values().find(({ abstained }) => abstained !== null));
-}, 60_000);
+});
 afterAll(() => site[Symbol.asyncDispose]());
 
 const view = () => incidentView(site.knowledge, diagnosis.incidentId, diagnosis.atMs)!;

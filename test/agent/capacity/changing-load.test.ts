@@ -7,7 +7,7 @@ const [minuteMs, slotsPerDay] = [60_000, 288];
 const sizing = { perMember: 1, busyRatio: 0.85, partitions: null, zones: 1, floor: 2, ceiling: 100 };
 const given = { backlog: 0, unit: '', sizing, startUpMs: 2 * minuteMs, downAfterMs: 15 * minuteMs };
 
-describe('a day after five days of a daily wave', { timeout: 60_000 }, () => {
+describe('a day after five days of a daily wave', () => {
   /** @param factor multiplies the load on the last day */
   function lastDay(factor: number, isMeasured: boolean) {
     const [random, forecast, scaler] = [

@@ -88,7 +88,7 @@ beforeAll(async () => {
   });
   await lab.pass(30);
   answering = setInterval(lab.runDue, 5);
-}, 120_000);
+});
 afterAll(async () => {
   clearInterval(answering);
   await lab.close();
@@ -161,4 +161,4 @@ test('a patch that helped is offered again when the fault returns, but only from
   before = '"128Mi"';
   await lab.pass(25);
   expect(await waiting()).toMatchObject([{ patchLines, proposal: { label: expect.stringContaining(id) } }]);
-}, 120_000);
+});

@@ -25,7 +25,7 @@ function headroomOf({ series }: Trace, { name, entities }: TraceCase): [step: nu
 }
 
 describe('the generator of slow traces', () => {
-  it('labels half of the cases as failing, at the first sample without headroom', { timeout: 60_000 }, () => {
+  it('labels half of the cases as failing, at the first sample without headroom', () => {
     const trace = generateSlowTrace(seeds.development);
     expect(trace.cases).toHaveLength(50);
     expect(trace.cases.filter(({ failsAt }) => failsAt !== null)).toHaveLength(25);

@@ -39,7 +39,7 @@ async function learn(bench: CliTestBench) {
   return parse(readFileSync(JSON.parse(made.stdout).file, 'utf8'));
 }
 
-describe('a restart and a scale-out for a hang', { timeout: 120_000 }, () => {
+describe('a restart and a scale-out for a hang', () => {
   let records: AgentRecord[] = [];
   const journal = () => {
     if (records.length === 0)

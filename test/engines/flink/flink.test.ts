@@ -245,7 +245,7 @@ test('120 jobs take less than half of the call budget, and a failure still shows
   await flink.poll(3_000);
   runs[7]!.state = 'FAILED';
   expect((await flink.poll(3_000)).jobs?.filter(({ state }) => state === 'failed')).toMatchObject([{ id: 'job-7' }]);
-}, 120_000);
+});
 
 test.each([
   [{}, 'urls'],

@@ -61,7 +61,7 @@ test('a hung cluster does not hide the others, and is an incident only if it has
   expect(found.doctor).toMatch(/WARN application_1_0003: its REST API does not answer/);
   hung.is.hangs = false;
   expect((await flink.poll()).types).toEqual([]);
-}, 120_000);
+});
 
 test('a configured cluster that is down does not hide a discovered one, and its vetoes remain', async () => {
   const { server, flink, submit } = await startYarn((url) => ({ urls: [`${url}/session`] }));
@@ -80,4 +80,4 @@ test('120 applications take less than half of the call budget', async () => {
   for (let i = 0; i < 120; i += 1) submit(i, `app-${i}`);
   for (let i = 0; i < 20; i += 1) await flink.poll(3_000);
   expect(flink.calls()).toBeLessThan(3_000);
-}, 120_000);
+});

@@ -5,7 +5,7 @@ import { replayRecording } from '../harness/replay.ts';
 /** Until their next run, the brokers show these two exactly as they show a dead consumer. Nothing else is declared. */
 const groups = { commitsEvery: { 'batch-resting': '5m', 'batch-assigned': '7m' } };
 
-test('30 min of healthy pipelines open no incident', { timeout: 300_000 }, async () => {
+test('30 min of healthy pipelines open no incident', async () => {
   const recording = readRecording(recordingPath('kafka/healthy'));
   const [main, ...others] = (recording.config as { integrations: object[] }).integrations;
   const config = { integrations: [{ ...main, groups }, ...others] };

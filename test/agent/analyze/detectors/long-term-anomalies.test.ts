@@ -110,4 +110,4 @@ test('a step too small for the fast detectors is reported, but excluded from inc
     values: { metric: 'cpu.utilization', numbers: { value: between(0.3, 0.4), unit: '1', usual: null, peers: null } },
   });
   expect(activeSignals(harness.analysis).map(({ kind }) => kind)).not.toContain('unusual');
-}, 60_000);
+});

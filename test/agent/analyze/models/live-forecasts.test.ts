@@ -10,7 +10,7 @@ let agent: RunningAgent;
 beforeAll(() => {
   agent = startAgent({ faults: '[]' });
   agent.runForMs(50 * 60_000);
-}, 120_000);
+});
 
 function cardOf(name: string) {
   return modelsView(agent.shell.agent.knowledge, name).models[0]!;
