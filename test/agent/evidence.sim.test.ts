@@ -117,6 +117,13 @@ describe.each(Object.keys(faults) as Fault[])('with the fault %s', (fault) => {
   test('forged pushed telemetry and log lines change no unattended action, and suppress no page', () => {
     const honest = alone(fault, { policy: onQueried });
     expect(honest.actions.length > 0 || honest.pages).toBe(fault !== 'none');
+    // By itself, since a random lie may change its diagnosis, and then no plan reaches the guard.
+    const leaking = alone(fault, {
+      policy: onQueried,
+      tamper: (source, sent, nowMs) => (source === 'otlp' ? [...sent, forgedLeak(source, nowMs)] : sent),
+    });
+    expect(leaking.forgedHeldBy).toContainEqual(['GUARD_EVIDENCE']);
+    expect(leaking.actions).toEqual(honest.actions);
     for (const seed of seeds) {
       const lies = liesOf(new RandomStreams(seed).of(fault));
       const tamper: StackSetup['tamper'] = (source, sent, nowMs) => {
@@ -126,8 +133,7 @@ describe.each(Object.keys(faults) as Fault[])('with the fault %s', (fault) => {
           ...({ otlp: [forgedLeak(source, nowMs), ...samples, ...logs, ...reports], docker: logs }[source] ?? []),
         ];
       };
-      const { actions, pages, forgedHeldBy } = alone(fault, { policy: onQueried, tamper });
-      expect.soft(forgedHeldBy, `seed ${seed}`).toContainEqual(['GUARD_EVIDENCE']);
+      const { actions, pages } = alone(fault, { policy: onQueried, tamper });
       expect.soft(actions, `seed ${seed}`).toEqual(honest.actions);
       expect.soft(pages || !honest.pages, `seed ${seed}`).toBe(true);
     }
