@@ -2,6 +2,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import type { Signal } from '../../model/signal.ts';
 import { statement } from '../../model/statement.ts';
 import { type HealthSubject, healthOf } from '../analyze/health/health.ts';
+import { wasDuringPastOutage } from '../analyze/services/past-outage.ts';
 import { levelsOf, type ServiceScope, seriesFor, vitalsAt, vitalsBefore } from '../analyze/services/readings.ts';
 import { callersOf, servicesBehind, taskQueuesOf } from '../analyze/services/service-graph.ts';
 import { isServiceSymptom, isTaskQueueBehind, rolloutSeenWithinMs, rolloutsOf } from '../analyze/services/symptoms.ts';
@@ -101,5 +102,8 @@ export function wasImpairedBeforeRollout(facts: PlaybookConditionFacts, workload
   // Cleared symptoms count, because an incident and its diagnosis outlast them.
   const ofIncidents = [...facts.analysis.incidents.cases.values()].flatMap(({ signals }) => [...signals.values()]);
   const symptoms = symptomsOf({ ...facts, signals: [...facts.signals, ...ofIncidents] }, workloadId);
-  return symptoms.length > 0 && symptoms.every(({ sinceMs }) => sinceMs < rolledOutAtMs - rolloutSeenWithinMs);
+  if (symptoms.length === 0 || symptoms.some(({ sinceMs }) => sinceMs >= rolledOutAtMs - rolloutSeenWithinMs))
+    return false;
+  const onsetMs = Math.min(...symptoms.map(({ sinceMs }) => sinceMs));
+  return !wasDuringPastOutage(scopeOf(facts), workloadId, rolledOutAtMs, onsetMs);
 }

@@ -4,6 +4,7 @@ import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { addedMs, type Calls, callsBetween } from '../services/calls.ts';
+import { wasDuringPastOutage } from '../services/past-outage.ts';
 import { type ServiceScope, type Vitals, vitalsAt, vitalsBefore } from '../services/readings.ts';
 import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import {
@@ -194,7 +195,9 @@ export function regressingRolloutOf(
   const rollout = rolloutsOf(context, id).at(-1);
   if (rollout === undefined) return undefined;
   const afterMs = onsetMs - rollout.observedAtMs;
-  if (afterMs < -rolloutSeenWithinMs || afterMs > symptomWithinMs) return undefined;
+  if (afterMs < -rolloutSeenWithinMs)
+    return impairment !== null && wasDuringPastOutage(context, id, rollout.observedAtMs, onsetMs) ? rollout : undefined;
+  if (afterMs > symptomWithinMs) return undefined;
   if (impairment === null) return afterMs <= 2 * measuredAfterMs ? rollout : undefined;
   const early = vitalsAt(context, id, Math.min(context.nowMs, rollout.observedAtMs + measuredAfterMs));
   const isRolling = context.topology.workloads.get(id)?.rollout !== undefined;

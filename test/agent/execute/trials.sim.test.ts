@@ -33,6 +33,17 @@ function order({ shell }: WatchedStack, action: string, target: string): void {
   shell.submit({ idempotencyKey: action, person: { id: 'token:local', via: 'cli' }, command }, () => {});
 }
 
+test.each([
+  ['failing', 'v1'],
+  ['v2', 'v2'],
+])('after the release %s during a two-minute outage of Redis, %s runs', (deployed, atEnd) => {
+  const watched = watch({ slos });
+  watched.stack.frozen.add('redis');
+  watched.run(60).stack.deploy('api', deployed);
+  watched.run(60).stack.frozen.clear();
+  expect(api(watched.run(900)).version, JSON.stringify(watched.summary())).toBe(atEnd);
+});
+
 describe('a release that fails every request', () => {
   test.each([
     ['control: nothing else happens', false],
