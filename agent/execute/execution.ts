@@ -10,7 +10,7 @@ import type { ExpectedMove } from '../../model/state-after.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
 import type { Throughput } from '../../model/throughput.ts';
 import type { Verdict } from '../../model/verdict.ts';
-import type { Telemetry } from '../analyze/health/reading.ts';
+import type { Telemetry } from '../analyze/health/scope.ts';
 import type { ActionCallResult, CoreRequest } from '../core.ts';
 import type { ActionRouting } from '../monitor/action-address.ts';
 import type { ThroughputQuery } from '../monitor/throughput.ts';

@@ -1,7 +1,7 @@
 import { isSameEntity } from '../../model/entity.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Signal } from '../../model/signal.ts';
-import type { HealthScope } from '../analyze/health/reading.ts';
+import type { HealthScope } from '../analyze/health/scope.ts';
 import { isBacklogSymptom, showsFault } from '../analyze/health/symptoms.ts';
 import type { ServiceScope } from '../analyze/services/readings.ts';
 import { isService } from '../analyze/services/readings.ts';

@@ -6,8 +6,9 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import { seriesOfEntity } from '../../monitor/series-store.ts';
 import { analysisContextFor, isSeriesFresh, type RecoveryStatus } from '../recovery/measurements.ts';
 import { workloadsRecovery } from '../recovery/recovery.ts';
-import type { HealthReading, HealthScope, Telemetry } from './reading.ts';
+import type { HealthReading } from './reading.ts';
 import { isJustBackFromCrash, readInstance, readReplicas } from './replicas.ts';
+import type { HealthScope, Telemetry } from './scope.ts';
 import { readDraining, readSymptom } from './symptoms.ts';
 import { readWork } from './work.ts';
 

@@ -4,7 +4,8 @@ import { steadyMsMin } from '../../../model/outcome.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { wasKilledFromOutside } from '../../knowledge/exits.ts';
-import type { HealthReading, HealthScope } from './reading.ts';
+import type { HealthReading } from './reading.ts';
+import type { HealthScope } from './scope.ts';
 
 export const readyShareMin = 0.9;
 /** The longest back-off of a kubelet, and a short run. */

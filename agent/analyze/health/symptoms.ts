@@ -8,7 +8,8 @@ import { tracksOfSignal } from '../recovery/measurements.ts';
 import { checkSignalRecovery } from '../recovery/recovery.ts';
 import { recentLevels, type ServiceScope, seriesFor, valuesOf } from '../services/readings.ts';
 import { taskBacklogMin } from '../services/symptoms.ts';
-import type { HealthReading, Telemetry } from './reading.ts';
+import type { HealthReading } from './reading.ts';
+import type { Telemetry } from './scope.ts';
 import { isSloRecovering, sloTrend } from './slo-trend.ts';
 
 /** Whether a signal is trusted evidence that something is wrong now. Log text, hints and pushed telemetry are not. */
