@@ -1,5 +1,5 @@
-import type { Operator } from '../model/approval.ts';
 import type { AgentCommand, CommandResult } from '../model/command.ts';
+import type { Operator } from '../model/plans/approval.ts';
 import { createControlRecord } from '../model/record.ts';
 import { type Statement, statement } from '../model/statement.ts';
 import { closeIncident } from './analyze/incidents/resolve.ts';

@@ -1,13 +1,13 @@
 import type { Profile } from '../config/profile.ts';
 import type { CommandResult } from '../model/command.ts';
+import type { UserCause } from '../model/conditions/user-cause.ts';
 import type { ClusterId } from '../model/entity.ts';
-import { type ConfiguredModel, competingModels } from '../model/own-model.ts';
+import { type ConfiguredModel, competingModels } from '../model/prediction/own-model.ts';
 import type { Statement } from '../model/statement.ts';
-import type { UserCause } from '../model/user-cause.ts';
 import { type AnalysisState, createAnalysis, restoreAnalysis } from './analyze/analysis-state.ts';
 import { restoreSloBudgets } from './analyze/detectors/stored-budgets.ts';
 import { createExternalReportState, type ExternalReportState } from './analyze/external/ingest-reports.ts';
-import type { FailureModel } from './analyze/failure/failure-model.ts';
+import type { FailureModel } from './analyze/predict/failure/failure-model.ts';
 import { type CapacityState, createCapacityState } from './capacity/plan-capacity.ts';
 import { createExecutions, type Executions } from './execute/executor.ts';
 import { createPagingState, type PagingState } from './execute/paging.ts';

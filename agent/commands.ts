@@ -1,10 +1,10 @@
-import type { Operator } from '../model/approval.ts';
 import type { AgentCommand, CommandRequest, CommandResult, ModelCommand } from '../model/command.ts';
 import { type DecisionId, type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
+import type { Operator } from '../model/plans/approval.ts';
 import { type ControlRecord, createControlRecord } from '../model/record.ts';
 import { type Statement, statement, verbatimStatement } from '../model/statement.ts';
 import { acceptIncident } from './accept-incident.ts';
-import { applyModelCommand } from './analyze/models/model-command.ts';
+import { applyModelCommand } from './analyze/predict/models/model-command.ts';
 import { type ControlCommand, confirmCommand } from './command-confirmation.ts';
 import { type Executions, stopAfterStep } from './execute/executor.ts';
 import { handleIncidentFeedback } from './feedback.ts';

@@ -1,14 +1,14 @@
-import type { Operator } from '../model/approval.ts';
 import type { AgentCommand, CommandResult } from '../model/command.ts';
-import type { Feedback, SignalShape } from '../model/feedback.ts';
 import type { Incident } from '../model/incident.ts';
+import type { Feedback, SignalShape } from '../model/incidents/feedback.ts';
+import type { Operator } from '../model/plans/approval.ts';
 import { createControlRecord } from '../model/record.ts';
 import { type Statement, statement } from '../model/statement.ts';
 import type { AnalysisState } from './analyze/analysis-state.ts';
 import { applyFeedbackToDiagnosis, dismissableSignalRanges } from './analyze/incidents/apply-feedback.ts';
 import { forgetDiagnosis } from './analyze/incidents/incidents.ts';
 import { closeIncident } from './analyze/incidents/resolve.ts';
-import { scheduleRefit } from './analyze/models/training-feedback.ts';
+import { scheduleRefit } from './analyze/predict/models/training-feedback.ts';
 import { type Executions, stopAfterStep } from './execute/executor.ts';
 import { feedbackEffects, isSameCause } from './knowledge/feedback-history.ts';
 import { type Knowledge, knowledgeRetentionMs } from './knowledge/knowledge.ts';

@@ -1,29 +1,29 @@
 import type { z } from 'zod';
+import type { CommandTranslator } from '../model/actions/runbook-command.ts';
 import type { ActionName } from '../model/actions.ts';
-import type { SelectionProblem } from '../model/cluster-selector.ts';
-import type { EngineTiming } from '../model/cluster-snapshot.ts';
-import type { Condition, ConditionType, StatusCause } from '../model/condition.ts';
+import type { ServerSignature } from '../model/cluster/membership.ts';
+import type { Condition, ConditionType, StatusCause } from '../model/conditions/condition.ts';
+import type { LogCause } from '../model/conditions/user-cause.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
+import type { InventoryPart } from '../model/inventory.ts';
 import type {
   ContainerLog,
   Inspection,
   MetricRequest,
   SeriesDeviation,
   SeriesSearchRequest,
-} from '../model/inspection.ts';
-import type { InventoryPart } from '../model/inventory.ts';
-import type { ServerSignature } from '../model/membership.ts';
+} from '../model/investigation/inspection.ts';
+import type { ObjectReader } from '../model/investigation/object-reader.ts';
 import type { Translate } from '../model/messages/language.ts';
-import type { MetricSurvey } from '../model/metric-survey.ts';
-import type { ObjectReader } from '../model/object-reader.ts';
 import type { LogLine, TrustLevel } from '../model/observation.ts';
-import type { PackageReport } from '../model/patch.ts';
-import type { MetricPoint } from '../model/point.ts';
+import type { PackageReport } from '../model/patching/patch.ts';
 import type { Problem } from '../model/problem.ts';
-import type { CommandTranslator } from '../model/runbook-command.ts';
-import type { EventSlo, Slo } from '../model/slo.ts';
-import type { SourceScope } from '../model/source-scope.ts';
-import type { LogCause } from '../model/user-cause.ts';
+import type { EngineTiming } from '../model/simulation/cluster-snapshot.ts';
+import type { SelectionProblem } from '../model/telemetry/cluster-selector.ts';
+import type { MetricSurvey } from '../model/telemetry/metric-survey.ts';
+import type { MetricPoint } from '../model/telemetry/point.ts';
+import type { EventSlo, Slo } from '../model/telemetry/slo.ts';
+import type { SourceScope } from '../model/telemetry/source-scope.ts';
 import type {
   Actuator,
   ApiCallBudget,

@@ -1,8 +1,8 @@
 import type { Action } from '../model/action.ts';
 import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';
 import type { Outcome } from '../model/outcome.ts';
-import { competingModels } from '../model/own-model.ts';
 import { isPatchPlan, type PredictedEffect } from '../model/plan.ts';
+import { competingModels } from '../model/prediction/own-model.ts';
 import { statement } from '../model/statement.ts';
 import type { AgentState } from './agent-state.ts';
 import { findIncidents } from './analyze/find-incidents.ts';
@@ -59,7 +59,7 @@ import { indexInventory, pullRequestOf } from './monitor/inventory-index.ts';
 import { allocatePushQuotas } from './monitor/push-quotas.ts';
 import { measureThroughput } from './monitor/throughput.ts';
 import { runPatchRollout } from './patching/run-rollout.ts';
-import { conditionFacts, evaluateCondition, measurePredictedEffect } from './plan/conditions.ts';
+import { conditionFacts, evaluateCondition, measurePredictedEffect } from './plan/conditions/conditions.ts';
 import { makePlans, sloLostSince } from './plan/planner.ts';
 import { currentDecision, incidentPlanningOf } from './plan/planner-state.ts';
 import { processProposalQueue } from './plan/proposals/admit.ts';
@@ -71,7 +71,7 @@ import { applyPatchPreviews } from './plan/proposals/patch-proposal.ts';
 import { closeRequestIncidents } from './plan/proposals/request-incident.ts';
 import { trackOpenProposals } from './plan/proposals/track-proposals.ts';
 import { withdrawDuplicates } from './plan/proposals/withdraw-duplicates.ts';
-import { storeTwinAnswer } from './plan/twin-requests.ts';
+import { storeTwinAnswer } from './plan/rehearsal/twin-requests.ts';
 import { StepLog } from './step-log.ts';
 
 /**

@@ -1,9 +1,9 @@
-import type { Operator } from '../model/approval.ts';
 import type { AgentCommand, BlockingLimit, CommandRequest, CommandResult } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
-import { lastingBlocksFirst } from '../model/lasting-blocks.ts';
 import { phrase } from '../model/messages/language.ts';
 import { isPageOnlyPlan } from '../model/plan.ts';
+import type { Operator } from '../model/plans/approval.ts';
+import { lastingBlocksFirst } from '../model/plans/lasting-blocks.ts';
 import { createControlRecord } from '../model/record.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../model/statement.ts';
 import type { GuardCheck } from '../model/verdict.ts';

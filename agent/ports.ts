@@ -1,17 +1,17 @@
-import type { EngineActionResponse, PreflightResult } from '../model/action-answer.ts';
+import type { EngineActionResponse, PreflightResult } from '../model/actions/action-answer.ts';
+import type { InstanceCommand } from '../model/actions/custom-action.ts';
 import type { ActionName, ActionSpec } from '../model/actions.ts';
-import type { ClusterSnapshot } from '../model/cluster-snapshot.ts';
+import type { Notification, NotificationMessage, PagedGroup } from '../model/alerts/paging.ts';
+import type { FleetUpdate } from '../model/cluster/fleet.ts';
 import type { CommandResult } from '../model/command.ts';
-import type { InstanceCommand } from '../model/custom-action.ts';
 import type { ActionId, DecisionId, EntityRef, IncidentId } from '../model/entity.ts';
-import type { FleetUpdate } from '../model/fleet.ts';
-import type { DraftBrief, DraftSubjects } from '../model/investigated-draft.ts';
-import type { ToolFact } from '../model/investigation.ts';
+import type { DraftBrief, DraftSubjects } from '../model/investigation/investigated-draft.ts';
+import type { ToolFact } from '../model/investigation/investigation.ts';
 import type { Observation } from '../model/observation.ts';
-import type { Notification, NotificationMessage, PagedGroup } from '../model/paging.ts';
+import type { PatchPreview, PatchRequest } from '../model/patches/resource-patch.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
-import type { PatchPreview, PatchRequest } from '../model/resource-patch.ts';
+import type { ClusterSnapshot } from '../model/simulation/cluster-snapshot.ts';
 import type { Statement } from '../model/statement.ts';
 
 /*

@@ -1,6 +1,6 @@
-import { formatEngineObjectRef } from '../model/condition.ts';
+import { formatEngineObjectRef } from '../model/conditions/condition.ts';
 import { phrase } from '../model/messages/language.ts';
-import { type PatchPreview, type PatchRequest, patchRefusal } from '../model/resource-patch.ts';
+import { type PatchPreview, type PatchRequest, patchRefusal } from '../model/patches/resource-patch.ts';
 import { templated } from '../model/statement.ts';
 import type { Policy } from './policy/policy.ts';
 import type { Actuator } from './ports.ts';

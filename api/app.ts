@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { type Context, Hono } from 'hono';
 import { phrase, t } from '../model/messages/language.ts';
-import { withoutSecrets } from '../model/secret-patterns.ts';
+import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 import { type ApiAccessEnv, type ApiAccessRules, apiAccessMiddleware, mcpPath } from './access.ts';
 import { readJsonBody, readRequestBytes, validateBody } from './body.ts';
 import { ConcurrencyLimiter } from './concurrency-limiter.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { investigationToolNames } from '../model/investigation-tools.ts';
+import { investigationToolNames } from '../model/investigation/investigation-tools.ts';
 import { investigatorToolArgumentsSchema } from '../views/ask/run-tool.ts';
 
 export const askEndpoints = {

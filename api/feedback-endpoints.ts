@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { feedbackLabels } from '../model/feedback-labels.ts';
 import { causeKinds } from '../model/incident.ts';
+import { feedbackLabels } from '../model/incidents/feedback-labels.ts';
 
 /** API endpoints for giving feedback on incidents, and for reading how often the agent was right. */
 export const feedbackEndpoints = {

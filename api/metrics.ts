@@ -1,10 +1,10 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { isCustomActionName } from '../model/actions/custom-action.ts';
 import { actionCatalogue } from '../model/actions.ts';
-import type { Approval } from '../model/approval.ts';
-import { isCustomActionName } from '../model/custom-action.ts';
-import { wellKnownMetric } from '../model/metrics.ts';
 import type { Outcome } from '../model/outcome.ts';
+import type { Approval } from '../model/plans/approval.ts';
 import type { JournalRow } from '../model/record.ts';
+import { wellKnownMetric } from '../model/telemetry/metrics.ts';
 import { agentModes, type Verdict } from '../model/verdict.ts';
 import type { AgentApi, AgentResourceUsage } from '../views/agent-api.ts';
 import { isRequestIncident } from '../views/agent-api.ts';

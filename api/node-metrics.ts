@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from 'prom-client';
-import { scaleCost } from '../model/cost.ts';
-import { nodeGroupMemberStates } from '../model/node-group.ts';
+import { scaleCost } from '../model/capacity/cost.ts';
+import { nodeGroupMemberStates } from '../model/capacity/node-group.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from 'prom-client';
-import { patchUrgencies } from '../model/patch.ts';
-import { rolloutHostStates, rolloutStates } from '../model/rollout.ts';
+import { patchUrgencies } from '../model/patching/patch.ts';
+import { rolloutHostStates, rolloutStates } from '../model/patching/rollout.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { proposalStepsMax } from '../model/proposal.ts';
+import { proposalStepsMax } from '../model/plans/proposal.ts';
 
 const orNull = <Value>(value: Value | null | undefined): Value | null => value ?? null;
 

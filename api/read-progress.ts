@@ -1,5 +1,5 @@
 import { EventSourceParserStream } from 'eventsource-parser/stream';
-import type { InvestigationAnswer, InvestigationProgress } from '../model/investigation.ts';
+import type { InvestigationAnswer, InvestigationProgress } from '../model/investigation/investigation.ts';
 
 /**
  * Reads the event stream of `/v1/ask` until the answer arrives.

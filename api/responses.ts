@@ -1,9 +1,9 @@
 import type { CommandResult } from '../model/command.ts';
 import type { EntityRef } from '../model/entity.ts';
-import type { InvestigationToolCall } from '../model/investigation.ts';
-import type { MeasuredCluster } from '../model/measured-cluster.ts';
+import type { InvestigationToolCall } from '../model/investigation/investigation.ts';
 import type { Rendered } from '../model/messages/render.ts';
-import type { CandidateAction, ProposalResult } from '../model/proposal.ts';
+import type { CandidateAction, ProposalResult } from '../model/plans/proposal.ts';
+import type { MeasuredCluster } from '../model/simulation/measured-cluster.ts';
 import type { EngineQueryResult, LivePolicyExplanation } from '../views/agent-api.ts';
 import type { AlertHygiene } from '../views/alert-hygiene.ts';
 import type { ApprovalView } from '../views/approvals.ts';

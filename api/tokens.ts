@@ -6,7 +6,7 @@ import { type ApiScope, apiScopes } from '../config/scopes.ts';
 import { stateFiles } from '../config/state-files.ts';
 import { t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
-import { shellQuote } from '../model/shell-quote.ts';
+import { shellQuote } from '../model/strings/shell-quote.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';
 
 export type { ApiScope };

@@ -3,9 +3,9 @@ import { hash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { DiagnosisGraph } from '../engines/kubernetes/diagnosis/graph.ts';
-import { toCachedCustomResource } from '../engines/kubernetes/diagnosis/health/cached-status.ts';
-import { diagnoseCustomResources } from '../engines/kubernetes/diagnosis/health/custom-health.ts';
+import { DiagnosisGraph } from '../engines/kubernetes/conditions/graph.ts';
+import { toCachedCustomResource } from '../engines/kubernetes/conditions/health/cached-status.ts';
+import { diagnoseCustomResources } from '../engines/kubernetes/conditions/health/custom-health.ts';
 
 const [folder, listedHalf] = process.argv.slice(2);
 if (folder === undefined) throw new Error('usage: custom-resource-health.ts RESOURCE_CUSTOMIZATIONS [development]');

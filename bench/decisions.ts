@@ -1,6 +1,6 @@
 import type { Action } from '../model/action.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
-import type { Forecast } from '../model/forecast.ts';
+import type { Forecast } from '../model/prediction/forecast.ts';
 import type { AgentRecord } from '../model/record.ts';
 import { statement, verbatimStatement } from '../model/statement.ts';
 

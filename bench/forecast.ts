@@ -3,7 +3,7 @@
  * settings on the same week of five-minute values. Also measures its error relative to repeating the last day, and the
  * coverage of its 90 % interval. The load is generated: daily cycles with noise, weekends, level shifts and trends.
  */
-import { forecastByEnsemble, requestRateForecastSettings } from '../agent/analyze/forecast/ensemble.ts';
+import { forecastByEnsemble, requestRateForecastSettings } from '../agent/analyze/predict/forecast/ensemble.ts';
 import { sum } from '../model/statistics.ts';
 import { type BenchRow, goalRow, runPairs } from './pair.ts';
 import { seededRandom } from './random.ts';

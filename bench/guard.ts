@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import type { GuardInput } from '../agent/guard/decide.ts';
-import { guardInputForExplain } from '../agent/guard/what-if/explain.ts';
+import { guardInputForExplain } from '../agent/guard/policy-analysis/explain.ts';
 import {
   compileBenchPolicy,
   decideWithPlainRules,

@@ -1,8 +1,8 @@
 import type { EntityRef } from '../model/entity.ts';
 import type { InventoryPart } from '../model/inventory.ts';
-import { type MetricName, wellKnownMetrics } from '../model/metrics.ts';
 import type { Observation } from '../model/observation.ts';
-import type { Slo } from '../model/slo.ts';
+import { type MetricName, wellKnownMetrics } from '../model/telemetry/metrics.ts';
+import type { Slo } from '../model/telemetry/slo.ts';
 import { dayMs } from '../model/time.ts';
 import { seededRandom } from './random.ts';
 

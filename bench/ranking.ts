@@ -14,9 +14,9 @@ import { prometheusSample } from '../collectors/prometheus/metric-sample.ts';
 import type { Incident } from '../model/incident.ts';
 import type { InventoryPart } from '../model/inventory.ts';
 import { minuteMs } from '../model/time.ts';
+import { SimulationKernel } from '../sim/twin/kernel/kernel.ts';
+import { RandomStream } from '../sim/twin/kernel/random.ts';
 import { TaskStack } from '../test/fixtures/task-stack/stack.ts';
-import { SimulationKernel } from '../twin/kernel/kernel.ts';
-import { RandomStream } from '../twin/kernel/random.ts';
 import { type BenchRow, runPairs } from './pair.ts';
 
 const goalMs = 100;

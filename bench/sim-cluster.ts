@@ -12,8 +12,8 @@ import {
   presetWorkerSpec,
 } from '../sim/presets/stream.ts';
 import { createGroundTruth, hashSimState } from '../sim/truth.ts';
-import { SimulationKernel } from '../twin/kernel/kernel.ts';
-import { RandomStream, RandomStreams } from '../twin/kernel/random.ts';
+import { SimulationKernel } from '../sim/twin/kernel/kernel.ts';
+import { RandomStream, RandomStreams } from '../sim/twin/kernel/random.ts';
 import { type BenchRow, runPairs } from './pair.ts';
 import { BinaryHeap } from './sim-binary-heap.ts';
 

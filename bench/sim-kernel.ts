@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { EventLadderQueue } from '../twin/kernel/event-ladder.ts';
-import { SimulationKernel } from '../twin/kernel/kernel.ts';
-import { RandomStream } from '../twin/kernel/random.ts';
+import { EventLadderQueue } from '../sim/twin/kernel/event-ladder.ts';
+import { SimulationKernel } from '../sim/twin/kernel/kernel.ts';
+import { RandomStream } from '../sim/twin/kernel/random.ts';
 import { type BenchRow, runPairs } from './pair.ts';
 import { BinaryHeap } from './sim-binary-heap.ts';
 

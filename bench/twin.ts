@@ -4,12 +4,12 @@
  * itself, 2,000 ms of CPU time.
  */
 
-import type { ClusterSnapshot, SnapshotSeries } from '../model/cluster-snapshot.ts';
 import type { EntityRef } from '../model/entity.ts';
 import type { Instance, Inventory } from '../model/inventory.ts';
 import type { Plan } from '../model/plan.ts';
-import { RandomStream } from '../twin/kernel/random.ts';
-import { rehearsePlans } from '../twin/rehearse.ts';
+import type { ClusterSnapshot, SnapshotSeries } from '../model/simulation/cluster-snapshot.ts';
+import { RandomStream } from '../sim/twin/kernel/random.ts';
+import { rehearsePlans } from '../sim/twin/rehearse.ts';
 import { type BenchRow, runPairs } from './pair.ts';
 
 const goalMs = 2_000;

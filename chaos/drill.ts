@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Playbook } from '../agent/plan/playbook.ts';
+import type { Playbook } from '../agent/plan/playbooks/playbook.ts';
 import { loadPolicy, packageRoot } from '../daemon/agent-files.ts';
 import { parseScenario } from '../sim/scenario.ts';
 import { createRunProgressPrinter } from './progress.ts';

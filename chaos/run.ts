@@ -1,7 +1,7 @@
 import { createAgentState } from '../agent/agent-state.ts';
 import { restoreKnowledge } from '../agent/knowledge/restore.ts';
 import type { LlmOptions } from '../agent/plan/llm-ranking/llm-ranking.ts';
-import type { Playbook } from '../agent/plan/playbook.ts';
+import type { Playbook } from '../agent/plan/playbooks/playbook.ts';
 import { listedApprovers } from '../agent/policy/authorization.ts';
 import type { Policy } from '../agent/policy/policy.ts';
 import type { Actuator, FleetStateSource, Journal, LanguageModel, ModelStore, Notifier, Twin } from '../agent/ports.ts';
@@ -12,11 +12,11 @@ import { simActuator, simIntegrationCapabilities } from '../sim/adapters/actuato
 import { simCollector } from '../sim/adapters/collector.ts';
 import { simMetricsServer, simMetricsServerCapabilities } from '../sim/adapters/metrics-server.ts';
 import type { Scenario } from '../sim/scenario.ts';
+import { inlineTwin } from '../sim/twin/inline-twin.ts';
 import { createSimWorld, type SimWorld } from '../sim/world.ts';
 import { memoryJournal } from '../stores/journal-memory.ts';
 import { memoryKillSwitch } from '../stores/kill-switch-file.ts';
 import { memoryLease } from '../stores/lease-memory.ts';
-import { inlineTwin } from '../twin/inline-twin.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { InvestigationAnswer, InvestigationProgress } from '../model/investigation.ts';
+import type { InvestigationAnswer, InvestigationProgress } from '../model/investigation/investigation.ts';
 import { investigatorTexts } from '../model/messages/en/answers.ts';
 import { inLanguage } from '../model/messages/language.ts';
 import {

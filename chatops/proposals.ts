@@ -1,7 +1,7 @@
 import type { CommandResult, ProposalCommand } from '../model/command.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { t, term } from '../model/messages/language.ts';
-import type { CandidateAction, ProposalResult } from '../model/proposal.ts';
+import type { CandidateAction, ProposalResult } from '../model/plans/proposal.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { RequiredApprover } from '../views/approver.ts';
 import type { CommandArguments } from '../views/commands/arguments.ts';

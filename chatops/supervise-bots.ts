@@ -1,5 +1,5 @@
 import type { Config } from '../config/config.ts';
-import { withoutSecrets } from '../model/secret-patterns.ts';
+import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 import type { ChatPlatformOptions, RunningBot } from './platform.ts';
 
 /**

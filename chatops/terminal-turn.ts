@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import type { Operator } from '../model/approval.ts';
 import type { LiveGroups } from '../model/command.ts';
 import type { DecisionId } from '../model/entity.ts';
 import { type DisplayLanguage, inLanguage } from '../model/messages/language.ts';
+import type { Operator } from '../model/plans/approval.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { type ChatMessage, messagePlainText } from './message.ts';
 import type { ChatTurn } from './turn.ts';

@@ -1,7 +1,7 @@
-import type { Approval } from '../model/approval.ts';
 import { noIncident } from '../model/entity.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
+import type { Approval } from '../model/plans/approval.ts';
 import type { AgentRecord, ControlRecord, JournalRow } from '../model/record.ts';
 import { formatTimeOfDay } from '../model/text.ts';
 import type { Knowledge } from '../views/agent-api.ts';

@@ -1,7 +1,7 @@
-import type { Operator } from '../model/approval.ts';
 import type { AgentCommand, CommandResult, LiveGroups } from '../model/command.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import type { Language } from '../model/messages/language.ts';
+import type { Operator } from '../model/plans/approval.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';
 import type { ChatMessage } from './message.ts';
 

@@ -1,7 +1,7 @@
 import type { Inventory } from '../model/inventory.ts';
-import { investigationToolNames } from '../model/investigation-tools.ts';
+import { investigationToolNames } from '../model/investigation/investigation-tools.ts';
 import { translated } from '../model/messages/language.ts';
-import type { CandidateAction } from '../model/proposal.ts';
+import type { CandidateAction } from '../model/plans/proposal.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { Overview } from '../views/overview.ts';
 import { candidateToStep, proposedStepText } from '../views/proposal-steps.ts';

@@ -2,7 +2,7 @@ import { apiAddress } from '../api/address.ts';
 import { findTokenForHumanUser, readApiTokenFile } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
 import { phrase, t, translated } from '../model/messages/language.ts';
-import { shellQuote } from '../model/shell-quote.ts';
+import { shellQuote } from '../model/strings/shell-quote.ts';
 import {
   commandRequest,
   type DaemonRequest,

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import type { Config } from '../config/config.ts';
 import { stateFiles } from '../config/state-files.ts';
 import { t, translated } from '../model/messages/language.ts';
-import { shellQuote } from '../model/shell-quote.ts';
+import { shellQuote } from '../model/strings/shell-quote.ts';
 import { JournalError } from '../stores/journal-error.ts';
 import { CliError, exitCodes } from './io.ts';
 

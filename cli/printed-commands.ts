@@ -1,4 +1,4 @@
-import { shellQuote } from '../model/shell-quote.ts';
+import { shellQuote } from '../model/strings/shell-quote.ts';
 import { configCandidates } from './config-location.ts';
 import type { CliIo } from './io.ts';
 

@@ -1,7 +1,7 @@
 import type { Integration } from '../agent/integration.ts';
 import type { IntegrationConfig } from '../config/integrations.ts';
-import { type ClusterSelector, labelNamePattern } from '../model/cluster-selector.ts';
 import { t } from '../model/messages/language.ts';
+import { type ClusterSelector, labelNamePattern } from '../model/telemetry/cluster-selector.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { CliError, type CliOptions, exitCodes, textOption, usageError } from './io.ts';
 

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { causeIdPattern, causeLayers, isConditionTypeACause } from '../model/condition.ts';
-import { memberDownType } from '../model/member-down.ts';
+import { manyNodesFaultyType, nodeGroupConditionTypes } from '../model/capacity/node-conditions.ts';
+import { causeIdPattern, causeLayers, isConditionTypeACause } from '../model/conditions/condition.ts';
+import { memberDownType } from '../model/conditions/member-down.ts';
+import type { UserCause } from '../model/conditions/user-cause.ts';
 import { phrase } from '../model/messages/language.ts';
-import { manyNodesFaultyType, nodeGroupConditionTypes } from '../model/node-conditions.ts';
 import { pipelineConditionTypes, stageConditionTypes } from '../model/pipeline/condition-types.ts';
 import { securityCauses } from '../model/security/causes.ts';
-import type { UserCause } from '../model/user-cause.ts';
 import type { IntegrationKind } from './integrations.ts';
 import { usableProfiles } from './profile-files.ts';
 import { reservedCauseIds } from './reserved-causes.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { type ClusterSelector, labelNamePattern } from '../model/cluster-selector.ts';
 import { phrase } from '../model/messages/language.ts';
+import { type ClusterSelector, labelNamePattern } from '../model/telemetry/cluster-selector.ts';
 import type { IntegrationConfig, IntegrationKind } from './integrations.ts';
 
 export const clusterSelectorSchema = z.record(

@@ -1,11 +1,11 @@
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
-import type { ClusterSelector } from '../model/cluster-selector.ts';
-import type { LlmUsage } from '../model/investigation.ts';
+import type { UserCause } from '../model/conditions/user-cause.ts';
+import type { LlmUsage } from '../model/investigation/investigation.ts';
 import { t, translated } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
-import type { Slo } from '../model/slo.ts';
-import type { UserCause } from '../model/user-cause.ts';
+import type { ClusterSelector } from '../model/telemetry/cluster-selector.ts';
+import type { Slo } from '../model/telemetry/slo.ts';
 import { compileUserCause } from './causes.ts';
 import { withClusterSelector } from './cluster-selector.ts';
 import type { CustomActionDeclaration } from './custom-actions.ts';

@@ -1,7 +1,11 @@
 import { createHash } from 'node:crypto';
-import { type CustomActionDefinition, type CustomUndoDefinition, parameterMark } from '../model/custom-action.ts';
-import { withoutSecrets } from '../model/secret-patterns.ts';
-import { shellQuote } from '../model/shell-quote.ts';
+import {
+  type CustomActionDefinition,
+  type CustomUndoDefinition,
+  parameterMark,
+} from '../model/actions/custom-action.ts';
+import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
+import { shellQuote } from '../model/strings/shell-quote.ts';
 import { type CustomActionDeclaration, fillParameters, undoDeclarationOf } from './custom-actions.ts';
 
 const timeoutMsDefault = 60_000;

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { causeIdPattern } from '../model/condition.ts';
-import { customEffects, customParameterKinds, isCustomActionName } from '../model/custom-action.ts';
+import { customEffects, customParameterKinds, isCustomActionName } from '../model/actions/custom-action.ts';
+import { isSameData } from '../model/collections/same-data.ts';
+import { causeIdPattern } from '../model/conditions/condition.ts';
 import { phrase, t } from '../model/messages/language.ts';
-import { isSameData } from '../model/same-data.ts';
 import { certAndKeyRefinement, credentialSettings, outboundSettings } from './outbound.ts';
 import { isScriptPosition } from './script-arguments.ts';
 import { configHttpUrlSchema, durationMsSchema } from './units.ts';

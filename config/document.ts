@@ -1,7 +1,7 @@
 import { type Alias, type Document, isMap, isNode, LineCounter, parseDocument, visit, type YAMLParseError } from 'yaml';
 import { z } from 'zod';
+import { isPlainMap } from '../model/collections/plain-map.ts';
 import { t, translated } from '../model/messages/language.ts';
-import { isPlainMap } from '../model/plain-map.ts';
 import type { Problem } from '../model/problem.ts';
 import { closestMatch } from './closest-match.ts';
 import { findDroppedNegations } from './dropped-negations.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { ConditionType } from '../model/condition.ts';
+import type { ConditionType } from '../model/conditions/condition.ts';
 import { inventoryKinds } from '../model/entity.ts';
 import { phrase, t } from '../model/messages/language.ts';
-import type { SourceScope } from '../model/source-scope.ts';
+import type { SourceScope } from '../model/telemetry/source-scope.ts';
 import { bytesSchema, durationMsSchema } from './units.ts';
 
 /** The part of an integration's descriptor that configuration parsing needs. The caller supplies the list of kinds. */

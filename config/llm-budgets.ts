@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { LlmUsage } from '../model/investigation.ts';
+import type { LlmUsage } from '../model/investigation/investigation.ts';
 import { hourMs, minuteMs } from '../model/time.ts';
 import { durationMsSchema } from './units.ts';
 

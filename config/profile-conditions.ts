@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { causeIdPattern, programRoles, remedies } from '../model/condition.ts';
+import { causeIdPattern, programRoles, remedies } from '../model/conditions/condition.ts';
 import { isBuiltInCause } from '../model/incident.ts';
 import { phrase } from '../model/messages/language.ts';
 import { suggestedActionSchema } from './custom-actions.ts';

@@ -1,8 +1,8 @@
 import { t } from '../model/messages/language.ts';
-import { wellKnownMetric, wellKnownMetrics } from '../model/metrics.ts';
 import { freshnessMetric } from '../model/pipeline/stage.ts';
-import type { Slo } from '../model/slo.ts';
-import { sloErrorsMetric } from '../model/slo.ts';
+import { wellKnownMetric, wellKnownMetrics } from '../model/telemetry/metrics.ts';
+import type { Slo } from '../model/telemetry/slo.ts';
+import { sloErrorsMetric } from '../model/telemetry/slo.ts';
 import { closestMatch } from './closest-match.ts';
 import type { ValidationError } from './document.ts';
 import { withUniqueIds } from './slo.ts';

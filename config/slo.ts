@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { type EntityRef, inventoryKinds } from '../model/entity.ts';
 import { phrase } from '../model/messages/language.ts';
 import { freshnessMetric, stageEntity } from '../model/pipeline/stage.ts';
-import type { Slo } from '../model/slo.ts';
-import { sloErrorsMetric } from '../model/slo.ts';
+import type { Slo } from '../model/telemetry/slo.ts';
+import { sloErrorsMetric } from '../model/telemetry/slo.ts';
 import { durationMsSchema, ratioSchema } from './units.ts';
 
 const name = z.string().min(1).max(200);

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { FailureModel } from '../agent/analyze/failure/failure-model.ts';
-import { parseFailureModel } from '../agent/analyze/failure/parse-model.ts';
+import type { FailureModel } from '../agent/analyze/predict/failure/failure-model.ts';
+import { parseFailureModel } from '../agent/analyze/predict/failure/parse-model.ts';
 import { parsePolicy } from '../agent/guard/parse-policy.ts';
 import type { LlmSystemPrompts } from '../agent/plan/llm-ranking/prompt.ts';
-import { playbookOfferingAction, whyActionCannotBeOffered } from '../agent/plan/offered-actions.ts';
-import { type ParsedPlaybook, type Playbook, parsePlaybook } from '../agent/plan/playbook.ts';
+import { playbookOfferingAction, whyActionCannotBeOffered } from '../agent/plan/playbooks/offered-actions.ts';
+import { type ParsedPlaybook, type Playbook, parsePlaybook } from '../agent/plan/playbooks/playbook.ts';
 import { withConfiguredNames } from '../agent/policy/lint/rule-defects.ts';
 import type { ConfiguredNames, Policy } from '../agent/policy/policy.ts';
 import { declaredCauseIds } from '../config/causes.ts';
@@ -16,7 +16,7 @@ import { customSeriesNames } from '../config/integrations.ts';
 import { packageRoot } from '../config/package-root.ts';
 import { findPlaybookFiles } from '../config/playbook-files.ts';
 import { readProfiles } from '../config/profile-files.ts';
-import type { CustomActionDefinition } from '../model/custom-action.ts';
+import type { CustomActionDefinition } from '../model/actions/custom-action.ts';
 import { currentDisplayLanguage, t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import { verifyProblems } from './custom-actions/verify-problems.ts';
@@ -160,7 +160,7 @@ export { packageRoot };
 
 /** Path of the built-in disk failure model, which `bench/accuracy/train/failure.ts` writes. */
 export function diskModelFile(): string {
-  return join(packageRoot(), 'agent', 'analyze', 'failure', 'disk-failure.json');
+  return join(packageRoot(), 'agent', 'analyze', 'predict', 'failure', 'disk-failure.json');
 }
 
 /**
@@ -175,6 +175,6 @@ export function loadDiskModel(): FailureModel | undefined {
 
 /** Loads the LLM prompts that ship with the product. */
 export function loadPrompts(): LlmSystemPrompts {
-  const read = (name: string) => readFileSync(join(packageRoot(), 'llm', 'prompts', name), 'utf8');
+  const read = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
   return { system: read('system.md'), draft: read('draft.md') };
 }

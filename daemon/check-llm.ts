@@ -1,8 +1,8 @@
 import type { IntegrationCheckFinding } from '../agent/integration.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { LlmConfig } from '../config/config.ts';
-import type { LlmProbeResult } from '../llm/probe.ts';
-import type { LlmRequestAdaptation } from '../llm/server-compatibility.ts';
+import type { LlmProbeResult } from '../investigate/llm/probe.ts';
+import type { LlmRequestAdaptation } from '../investigate/llm/server-compatibility.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import { systemTime } from './system-clock.ts';
 
@@ -20,7 +20,7 @@ const finding = (
 /** For `homeostat doctor`: sends test requests to the LLM, and names the setting to change for each problem found. */
 export async function checkLlm(llm: LlmConfig | null): Promise<IntegrationCheckFinding[]> {
   if (llm === null) return [finding('ok', t`not configured; the agent uses its rules only`)];
-  const { probeLlm } = await import('../llm/probe.ts');
+  const { probeLlm } = await import('../investigate/llm/probe.ts');
   const probed = await probeLlm(llm, systemTime);
   const { failure, dialect, truncatedTo } = probed;
   const { origin, pathname } = new URL(llm.baseUrl);

@@ -12,7 +12,7 @@ import type { Config } from '../config/config.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
 import { phrase, t } from '../model/messages/language.ts';
-import { isSloNamed, type Slo } from '../model/slo.ts';
+import { isSloNamed, type Slo } from '../model/telemetry/slo.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { builtInPlaybooksFolder, loadConfiguredPlaybooks } from './agent-files.ts';
 import { checkPlaybooksMatch } from './check-playbooks.ts';

@@ -2,13 +2,13 @@ import type { Integration, IntegrationCheckFinding } from '../agent/integration.
 import { teamDeclaredSlos } from '../agent/monitor/domains.ts';
 import type { Monitor } from '../agent/monitor/monitor.ts';
 import { topologyOf } from '../agent/monitor/topology.ts';
-import { type Mismatch, whyPlaybookNeverMatches } from '../agent/plan/never-matches.ts';
-import type { Playbook } from '../agent/plan/playbook.ts';
+import { type Mismatch, whyPlaybookNeverMatches } from '../agent/plan/playbooks/never-matches.ts';
+import type { Playbook } from '../agent/plan/playbooks/playbook.ts';
 import { declaredCauseIds } from '../config/causes.ts';
 import type { Config } from '../config/config.ts';
 import { loadProfiles } from '../config/profile-files.ts';
 import { recognize } from '../config/profile-recognition.ts';
-import { isCustomActionName } from '../model/custom-action.ts';
+import { isCustomActionName } from '../model/actions/custom-action.ts';
 import type { EntityRef } from '../model/entity.ts';
 import { isBuiltInCause } from '../model/incident.ts';
 import { phrase, t } from '../model/messages/language.ts';

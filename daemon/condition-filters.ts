@@ -1,10 +1,10 @@
 import { wildcardMatcher } from '../agent/monitor/sources.ts';
+import type { RecordedChange } from '../model/changes/recorded-change.ts';
+import { memoizeWeak } from '../model/collections/memoize.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { InventoryPart } from '../model/inventory.ts';
-import { memoizeWeak } from '../model/memoize.ts';
 import type { Observation } from '../model/observation.ts';
-import type { RecordedChange } from '../model/recorded-change.ts';
-import type { SourceScope } from '../model/source-scope.ts';
+import type { SourceScope } from '../model/telemetry/source-scope.ts';
 import { sanitizeConditions, sanitizeRecordedChange } from './sanitize-conditions.ts';
 
 type Filter = (observation: Observation) => Observation;

@@ -4,7 +4,7 @@ import { redactText } from '../agent/knowledge/redact.ts';
 import type { FleetStateSource, IntegrationStateStore } from '../agent/ports.ts';
 import type { Config } from '../config/config.ts';
 import { stateFiles } from '../config/state-files.ts';
-import type { FleetQueryResult, FleetUpdate } from '../model/fleet.ts';
+import type { FleetQueryResult, FleetUpdate } from '../model/cluster/fleet.ts';
 import { openJournalReader } from '../stores/journal-sqlite.ts';
 import { openPostgresDatabase, type PostgresDatabase } from '../stores/postgres/database.ts';
 import { createFleetReader, publishFleetReport } from '../stores/postgres/fleet.ts';

@@ -2,7 +2,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { IntegrationStateStore } from '../agent/ports.ts';
 import { integrationStateFormat } from '../config/state-files.ts';
-import { isPlainMap } from '../model/plain-map.ts';
+import { isPlainMap } from '../model/collections/plain-map.ts';
 import { seal, stateKeyOf, unseal } from '../stores/seal.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { type DestinationStream, type Logger, pino } from 'pino';
-import { withoutSecrets } from '../model/secret-patterns.ts';
+import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 
 const redactField = (_key: string, value: unknown) => (typeof value === 'string' ? withoutSecrets(value) : value);
 

@@ -243,6 +243,6 @@ export function agentOptionsOf(
 /** Creates the LLM client. Returns null, and imports nothing, if no LLM is configured. */
 export async function createLlmClientFromConfig({ llm }: Config): Promise<LanguageModel | null> {
   if (llm === null) return null;
-  const { createChatLanguageModel } = await import('../llm/chat-model.ts');
+  const { createChatLanguageModel } = await import('../investigate/llm/chat-model.ts');
   return createChatLanguageModel(llm, systemTime);
 }

@@ -9,7 +9,7 @@ import { counterIncrease, readSeriesWindow } from '../agent/monitor/series-windo
 import { configuredConcurrency } from '../config/profile-concurrency.ts';
 import { recognize } from '../config/profile-recognition.ts';
 import type { Inventory } from '../model/inventory.ts';
-import type { MeasuredCluster, MeasuredLevel, WorkloadRuntime } from '../model/measured-cluster.ts';
+import type { MeasuredCluster, MeasuredLevel, WorkloadRuntime } from '../model/simulation/measured-cluster.ts';
 import { mean, median } from '../model/statistics.ts';
 import { hourMs, minuteMs } from '../model/time.ts';
 import { infrastructureName } from './discovery/discover-stack.ts';

@@ -3,7 +3,7 @@ import { isInInventory } from '../agent/monitor/inventory-index.ts';
 import type { Clock, NotificationMessage, Notifier } from '../agent/ports.ts';
 import type { Config } from '../config/config.ts';
 import type { NotifyReceivers } from '../config/notify.ts';
-import type { TeamDomain } from '../model/domain.ts';
+import type { TeamDomain } from '../model/cluster/domain.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { alertmanagerNotifier, webhookNotifier } from '../notifiers/http-notifiers.ts';
 import { jsmNotifier } from '../notifiers/jsm-notifier.ts';

@@ -1,6 +1,6 @@
 import type { AgentState } from '../agent/agent-state.ts';
-import { explainOnLiveCluster } from '../agent/guard/what-if/explain-live.ts';
-import { livePolicyScope } from '../agent/guard/what-if/matrix.ts';
+import { explainOnLiveCluster } from '../agent/guard/policy-analysis/explain-live.ts';
+import { livePolicyScope } from '../agent/guard/policy-analysis/matrix.ts';
 import { withCustomActions } from '../agent/policy/custom-actions.ts';
 import type { Policy } from '../agent/policy/policy.ts';
 import type { Clock } from '../agent/ports.ts';

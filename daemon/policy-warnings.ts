@@ -5,7 +5,7 @@ import { unknownClusterNames } from '../agent/policy/lint/cluster-names.ts';
 import { policyOfPlatform } from '../agent/policy/platform-policy.ts';
 import type { Policy } from '../agent/policy/policy.ts';
 import { lintPolicy } from '../agent/policy/policy-reader.ts';
-import { memoizeWeak } from '../model/memoize.ts';
+import { memoizeWeak } from '../model/collections/memoize.ts';
 import { currentDisplayLanguage, t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import { escapeForDisplay } from '../model/text.ts';

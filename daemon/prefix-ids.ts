@@ -8,12 +8,12 @@ import {
   mapPatchPreviewIds,
 } from '../agent/monitor/rename.ts';
 import type { ActionCall, FreshFactsRequest } from '../agent/ports.ts';
+import { memoizeWeak } from '../model/collections/memoize.ts';
 import type { EntityKind, EntityRef } from '../model/entity.ts';
 import type { InventoryPart } from '../model/inventory.ts';
-import { memoizeWeak } from '../model/memoize.ts';
 import type { Observation } from '../model/observation.ts';
-import type { PatchPreview } from '../model/resource-patch.ts';
-import type { Slo } from '../model/slo.ts';
+import type { PatchPreview } from '../model/patches/resource-patch.ts';
+import type { Slo } from '../model/telemetry/slo.ts';
 
 /**
  * Keeps entity ids unique across integrations: `worker-1` of the integration named `east` becomes `east/worker-1`. The

@@ -1,6 +1,6 @@
 import type { Integration } from '../agent/integration.ts';
 import type { Config } from '../config/config.ts';
-import type { PackageReport } from '../model/patch.ts';
+import type { PackageReport } from '../model/patching/patch.ts';
 import { callBudget } from '../net/call-budget.ts';
 import { type ConfiguredIntegration, configuredIntegrations, integrationContextOf } from './open-integrations.ts';
 import { systemTime } from './system-clock.ts';

@@ -2,14 +2,14 @@ import { createHmac, randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { ActionCall, Actuator, Collector } from '../agent/ports.ts';
 import { stateFiles } from '../config/state-files.ts';
-import { refusedActionResponse, unknownActionResponse } from '../model/action-answer.ts';
+import { refusedActionResponse, unknownActionResponse } from '../model/actions/action-answer.ts';
+import { listChanges } from '../model/collections/list-changes.ts';
+import { memoizeWeak } from '../model/collections/memoize.ts';
+import { SequenceSet } from '../model/collections/sequence-set.ts';
 import type { InventoryPart } from '../model/inventory.ts';
-import { listChanges } from '../model/list-changes.ts';
-import { memoizeWeak } from '../model/memoize.ts';
 import type { Observation } from '../model/observation.ts';
-import { withoutSecrets } from '../model/secret-patterns.ts';
 import { redactName } from '../model/secrets/in-names.ts';
-import { SequenceSet } from '../model/sequence-set.ts';
+import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 
 /**

@@ -1,12 +1,12 @@
 import { metricLimitOf } from '../agent/analyze/detectors/limits.ts';
-import { findExhaustions } from '../agent/analyze/resources/predict.ts';
-import { takeResourceRecords } from '../agent/analyze/resources/records.ts';
-import { createResourceState, type ResourceTrack } from '../agent/analyze/resources/tracks.ts';
+import { findExhaustions } from '../agent/analyze/predict/resources/predict.ts';
+import { takeResourceRecords } from '../agent/analyze/predict/resources/records.ts';
+import { createResourceState, type ResourceTrack } from '../agent/analyze/predict/resources/tracks.ts';
 import { ingestObservations } from '../agent/monitor/ingest.ts';
 import { createMonitor } from '../agent/monitor/monitor.ts';
 import { topologyOf } from '../agent/monitor/topology.ts';
 import type { HistoryResult, HistorySource } from '../agent/ports.ts';
-import type { Forecast } from '../model/forecast.ts';
+import type { Forecast } from '../model/prediction/forecast.ts';
 
 export interface ScannedResources {
   readonly forecasts: readonly Forecast[];

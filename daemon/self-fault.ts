@@ -1,14 +1,14 @@
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { DeliveryWatcher, NotificationMessage, Timer } from '../agent/ports.ts';
-import { type DisplayLanguage, inLanguage, phrase, t, translated } from '../model/messages/language.ts';
 import {
   legacyPageKey,
   type OwnProblem,
   type OwnProblemKey,
   ownPageKey,
   ownProblemTypes,
-} from '../model/own-problem.ts';
-import { isNotificationDelivered } from '../model/paging.ts';
+} from '../model/alerts/own-problem.ts';
+import { isNotificationDelivered } from '../model/alerts/paging.ts';
+import { type DisplayLanguage, inLanguage, phrase, t, translated } from '../model/messages/language.ts';
 import { minuteMs } from '../model/time.ts';
 import { MemoryAlert, type MemoryAlertPorts } from './own-problems/memory-alert.ts';
 import { repeat } from './own-problems/repeat.ts';

@@ -5,7 +5,7 @@ import type { Monitor } from '../agent/monitor/monitor.ts';
 import { entityNamesBySource } from '../agent/monitor/subjects.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
-import type { SeriesDeviation, SeriesSearchRequest } from '../model/inspection.ts';
+import type { SeriesDeviation, SeriesSearchRequest } from '../model/investigation/inspection.ts';
 import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
 import { minuteMs } from '../model/time.ts';
 import type { AbnormalSeries } from '../views/abnormal-series.ts';

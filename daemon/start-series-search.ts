@@ -1,7 +1,7 @@
 import type { AgentState } from '../agent/agent-state.ts';
 import type { Integration } from '../agent/integration.ts';
 import type { Config } from '../config/config.ts';
-import type { SeriesSearchRequest } from '../model/inspection.ts';
+import type { SeriesSearchRequest } from '../model/investigation/inspection.ts';
 import { startRepeatingTask } from '../net/repeat.ts';
 import { callBudgetUsedUpMessage } from '../net/rest-client.ts';
 import { configuredIntegrations, type IntegrationPorts, integrationEnvironmentOf } from './open-integrations.ts';

@@ -1,15 +1,15 @@
-import { causeIdPattern } from '../model/condition.ts';
+import { nodeGroupMemberStates, nodeLaunchFailureCauses } from '../model/capacity/node-group.ts';
+import { changeKinds } from '../model/changes/reported-change.ts';
+import { edgeKinds } from '../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../model/collections/memoize.ts';
+import { causeIdPattern } from '../model/conditions/condition.ts';
 import { entityKinds } from '../model/entity.ts';
 import { type InventoryPart, instanceStates } from '../model/inventory.ts';
-import { memoizeWeak } from '../model/memoize.ts';
-import { nodeGroupMemberStates, nodeLaunchFailureCauses } from '../model/node-group.ts';
 import { eventNames, type Observation } from '../model/observation.ts';
-import { patchUrgencies } from '../model/patch.ts';
+import { patchUrgencies } from '../model/patching/patch.ts';
 import { stageKinds } from '../model/pipeline/stage.ts';
-import { changeKinds } from '../model/reported-change.ts';
 import { eventProvenances, type SecurityEvent } from '../model/security/event.ts';
 import { signalKinds } from '../model/signal.ts';
-import { edgeKinds } from '../model/topology-edge.ts';
 
 /*
  * Runtime validation of observations: another engine version may omit a required field. Invalid data is rejected on

@@ -2,9 +2,9 @@ import { fork } from 'node:child_process';
 import { extname } from 'node:path';
 import type { AgentState } from '../agent/agent-state.ts';
 import type { Clock } from '../agent/ports.ts';
-import type { MeasuredCluster } from '../model/measured-cluster.ts';
 import { currentDisplayLanguage, type DisplayLanguage, t } from '../model/messages/language.ts';
-import type { WhatIf, WhatIfQuestion, WhatIfResult } from '../model/risk.ts';
+import type { MeasuredCluster } from '../model/simulation/measured-cluster.ts';
+import type { WhatIf, WhatIfQuestion, WhatIfResult } from '../model/simulation/risk.ts';
 import { type PortableAgentFiles, portableAgentFiles } from './portable-agent-files.ts';
 
 export interface WhatIfJob {

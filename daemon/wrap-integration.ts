@@ -1,8 +1,8 @@
 import type { Actuator, Clock, Collector, FreshFactsResponse, Timer } from '../agent/ports.ts';
-import { unknownActionResponse } from '../model/action-answer.ts';
+import { unknownActionResponse } from '../model/actions/action-answer.ts';
 import type { ActionName } from '../model/actions.ts';
 import type { Observation } from '../model/observation.ts';
-import type { SourceScope } from '../model/source-scope.ts';
+import type { SourceScope } from '../model/telemetry/source-scope.ts';
 import {
   createConditionScopeFilter,
   createInvalidConditionFilter,

@@ -1,5 +1,5 @@
-import type { InvestigationToolCall } from '../model/investigation.ts';
-import { investigationTools, isObjectTool } from '../model/investigation-tools.ts';
+import type { InvestigationToolCall } from '../model/investigation/investigation.ts';
+import { investigationTools, isObjectTool } from '../model/investigation/investigation-tools.ts';
 import { type DisplayLanguage, inLanguage } from '../model/messages/language.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { LlmConversation } from '../llm/turns.ts';
+import type { LlmConversation } from './llm/turns.ts';
 
 type Tool = LlmConversation['tool'];
 

@@ -7,20 +7,20 @@ import { investigatedDraftSchema, parseInvestigatedDraft } from '../agent/plan/p
 import { blameIn } from '../agent/plan/proposals/named-moves.ts';
 import type { DraftChecker } from '../agent/ports.ts';
 import { packageRoot } from '../config/package-root.ts';
-import { callsPerStepMax } from '../llm/budget.ts';
-import type { PromptOptions } from '../llm/turns.ts';
 import { noIncident } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
-import type { DraftBrief, DraftSubjects, InvestigationReport } from '../model/investigated-draft.ts';
-import type { InvestigationToolCall, LlmUsage, ToolFact } from '../model/investigation.ts';
-import { investigationTools, isObjectTool } from '../model/investigation-tools.ts';
+import type { DraftBrief, DraftSubjects, InvestigationReport } from '../model/investigation/investigated-draft.ts';
+import type { InvestigationToolCall, LlmUsage, ToolFact } from '../model/investigation/investigation.ts';
+import { investigationTools, isObjectTool } from '../model/investigation/investigation-tools.ts';
 import { inLanguage } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
+import { widerPatchHelp } from '../model/patches/wider-repairs.ts';
 import type { Statement } from '../model/statement.ts';
-import { widerPatchHelp } from '../model/wider-repairs.ts';
 import type { InvestigationTranscript } from '../views/ask/investigator.ts';
 import { sanitizeText, type ToolCall } from '../views/ask/run-tool.ts';
 import { withCheck } from './check-tool.ts';
+import { callsPerStepMax } from './llm/budget.ts';
+import type { PromptOptions } from './llm/turns.ts';
 import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
 import { followUpCalls, type InvestigationSubject, openingCalls } from './opening.ts';
 import { promptWithFacts, serializeForLlm } from './prompts.ts';
@@ -226,7 +226,7 @@ function eachBudget(of: (what: keyof LlmUsage) => number): LlmUsage {
 /** The brief of an investigation that only explains. */
 export const explainOnly: DraftBrief = { incidentId: noIncident, moves: [], mayPatch: false, tried: [], refused: null };
 
-const promptText = (name: string) => readFileSync(join(packageRoot(), 'llm', 'prompts', name), 'utf8');
+const promptText = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
 
 function patchHelp({ mayPatch, widerRepairs = [] }: DraftBrief): string {
   const use = mayPatch

@@ -1,7 +1,7 @@
 import { workloadOrSelf } from '../agent/plan/proposals/hard-incidents.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
-import type { StoredInvestigationReport } from '../model/investigated-draft.ts';
+import type { StoredInvestigationReport } from '../model/investigation/investigated-draft.ts';
 import { dayMs } from '../model/time.ts';
 import type { QueryContext } from '../views/ask/query-context.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';

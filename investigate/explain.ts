@@ -1,9 +1,9 @@
 import { workloadOrSelf } from '../agent/plan/proposals/hard-incidents.ts';
-import type { Condition } from '../model/condition.ts';
-import { conditionLinesWithoutFix } from '../model/condition-lines.ts';
+import type { Condition } from '../model/conditions/condition.ts';
+import { conditionLinesWithoutFix } from '../model/conditions/condition-lines.ts';
 import { entityKey } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
-import type { InvestigationToolCall, LlmUsage } from '../model/investigation.ts';
+import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
 import { inLanguage, t } from '../model/messages/language.ts';
 import { sum } from '../model/statistics.ts';
 import { sanitizeText, type ToolCall } from '../views/ask/run-tool.ts';

@@ -1,7 +1,7 @@
 import type { EngineQuerySubject, Inspector } from '../agent/integration.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
-import type { Inspection } from '../model/inspection.ts';
-import type { ToolFact } from '../model/investigation.ts';
+import type { Inspection } from '../model/investigation/inspection.ts';
+import type { ToolFact } from '../model/investigation/investigation.ts';
 import { readableNamespaces } from '../views/ask/read-access.ts';
 import { entitiesToQuery, type ToolCall } from '../views/ask/run-tool.ts';
 import { mentionsErrorOrWarning } from '../views/ask/text-tools.ts';

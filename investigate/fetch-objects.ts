@@ -1,4 +1,4 @@
-import type { ObjectQuery, ObjectReader, ObjectReading } from '../model/object-reader.ts';
+import type { ObjectQuery, ObjectReader, ObjectReading } from '../model/investigation/object-reader.ts';
 import { mayReadObject, objectQueryOf } from '../views/ask/object-tools.ts';
 import type { ToolCall } from '../views/ask/run-tool.ts';
 import type { PrefetchedText, ToolScope } from '../views/ask/tool-scope.ts';

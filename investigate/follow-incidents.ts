@@ -1,11 +1,11 @@
 import { openIncidents } from '../agent/knowledge/incident-queries.ts';
-import type { ClockAndTimer } from '../llm/llm-client.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Language } from '../model/messages/language.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { needsLlmInvestigation } from '../views/ask/rule-based-answer.ts';
 import { updateIncidentChart } from '../views/reporting/annex.ts';
 import type { Investigations } from './investigations.ts';
+import type { ClockAndTimer } from './llm/llm-client.ts';
 
 const everyMs = 30_000;
 /** How long a chart keeps recording after its incident ends, to show that the recovery held, in ms. */

@@ -3,8 +3,8 @@ import type { Integration } from '../agent/integration.ts';
 import type { Config } from '../config/config.ts';
 import { pathResolverFor } from '../config/resolve-path.ts';
 import { stateFiles } from '../config/state-files.ts';
-import type { ClockAndTimer } from '../llm/llm-client.ts';
 import type { InvestigationOptions } from './investigations.ts';
+import type { ClockAndTimer } from './llm/llm-client.ts';
 import { LlmInvestigator } from './llm-investigator.ts';
 
 /** Builds the investigator's options from the configuration. */

@@ -1,8 +1,12 @@
 import { recallSince } from '../agent/knowledge/recall.ts';
 import type { DraftChecker, LanguageModel, LanguageModelResponse } from '../agent/ports.ts';
 import type { IncidentId } from '../model/entity.ts';
-import type { DraftBrief } from '../model/investigated-draft.ts';
-import type { InvestigationAnswer, InvestigationProgress, InvestigationToolCall } from '../model/investigation.ts';
+import type { DraftBrief } from '../model/investigation/investigated-draft.ts';
+import type {
+  InvestigationAnswer,
+  InvestigationProgress,
+  InvestigationToolCall,
+} from '../model/investigation/investigation.ts';
 import { investigatorTexts } from '../model/messages/en/answers.ts';
 import type { Language } from '../model/messages/language.ts';
 import { currentDisplayLanguage, inLanguage } from '../model/messages/language.ts';

@@ -2,15 +2,15 @@ import { redactText } from '../agent/knowledge/redact.ts';
 import { llmReplyLengthMax } from '../agent/plan/llm-ranking/reply.ts';
 import type { LlmConfig } from '../config/config.ts';
 import type { LlmServerConfig } from '../config/model-server.ts';
-import { totalLlmUsage } from '../llm/budget.ts';
-import type { ClockAndTimer, LlmClient } from '../llm/llm-client.ts';
-import type { ToolLoopResult } from '../llm/tool-loop.ts';
-import type { LlmConversation } from '../llm/turns.ts';
-import type { InvestigationToolCall, LlmUsage } from '../model/investigation.ts';
-import { type ToolName, toolsForModel } from '../model/investigation-tools.ts';
+import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
+import { type ToolName, toolsForModel } from '../model/investigation/investigation-tools.ts';
 import { isWaiting } from '../model/time.ts';
 import { investigatorReplySchema, parseInvestigatorReply } from '../views/ask/reply.ts';
 import { sanitizeText, type ToolCall } from '../views/ask/run-tool.ts';
+import { totalLlmUsage } from './llm/budget.ts';
+import type { ClockAndTimer, LlmClient } from './llm/llm-client.ts';
+import type { ToolLoopResult } from './llm/tool-loop.ts';
+import type { LlmConversation } from './llm/turns.ts';
 import { type InvestigationPromptInput, investigationSystemPrompt, investigationUserPrompt } from './prompts.ts';
 import { combinedReadTool } from './read-tool.ts';
 
@@ -102,8 +102,8 @@ export class LlmInvestigator {
   async converse(
     conversation: Omit<LlmConversation, 'client' | 'price' | 'retryMs'>,
   ): Promise<ToolLoopResult & { readonly spent: LlmUsage }> {
-    const { runToolLoop } = await import('../llm/tool-loop.ts');
-    const { LlmClient } = await import('../llm/llm-client.ts');
+    const { runToolLoop } = await import('./llm/tool-loop.ts');
+    const { LlmClient } = await import('./llm/llm-client.ts');
     this.#client ??= new LlmClient(this.access, this.#time);
     const { ask, retryMs = 1_000 } = this.access;
     const { clock } = this.#time;

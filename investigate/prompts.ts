@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { redactText } from '../agent/knowledge/redact.ts';
 import { llmLanguageNames } from '../agent/plan/llm-ranking/prompt.ts';
 import { packageRoot } from '../config/package-root.ts';
-import { callsPerStepMax } from '../llm/budget.ts';
-import type { PromptOptions } from '../llm/turns.ts';
 import { causeKinds } from '../model/incident.ts';
-import type { InvestigationToolCall, LlmUsage } from '../model/investigation.ts';
+import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
 import { currentLocale, inLanguage } from '../model/messages/language.ts';
 import { looksLikePromptInjection } from '../views/ask/check-reply.ts';
 import type { InvestigationTranscript } from '../views/ask/investigator.ts';
+import { callsPerStepMax } from './llm/budget.ts';
+import type { PromptOptions } from './llm/turns.ts';
 
 /* Input for the investigator's LLM prompts, which is truncated to fit the context window. */
 
@@ -41,7 +41,7 @@ export function investigationSystemPrompt(
     ? `Use the tool look where that leaves the question open or looks wrong. You have ${allowed.steps} turns at most, each with up to ${callsPerStepMax} calls.`
     : 'This is your last turn, and you have no tools: answer now from the facts that you are given.';
   const repair = rejected === null ? '' : ' Your previous reply was not the JSON object described below.';
-  return readFileSync(join(packageRoot(), 'llm', 'prompts', 'investigate.md'), 'utf8')
+  return readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', 'investigate.md'), 'utf8')
     .replace('{{turn}}', turn + repair)
     .replace('{{language}}', llmLanguageNames[inLanguage(ruled.language, currentLocale)])
     .replace('{{causes}}', causeKinds.join(', '));

@@ -1,8 +1,12 @@
 import { z } from 'zod';
-import type { LlmConversation } from '../llm/turns.ts';
-import type { InvestigationToolCall } from '../model/investigation.ts';
-import { investigationToolParameters, investigationTools, type ToolName } from '../model/investigation-tools.ts';
+import type { InvestigationToolCall } from '../model/investigation/investigation.ts';
+import {
+  investigationToolParameters,
+  investigationTools,
+  type ToolName,
+} from '../model/investigation/investigation-tools.ts';
 import { argumentsSchemaOfTool, type ToolCall } from '../views/ask/run-tool.ts';
+import type { LlmConversation } from './llm/turns.ts';
 import { formatToolResult } from './prompts.ts';
 
 /**

@@ -7,10 +7,10 @@ import {
   type InvestigatedDraft,
   parseInvestigatedDraft,
 } from '../agent/plan/proposals/investigated-draft-schema.ts';
-import type { InvestigationReport } from '../model/investigated-draft.ts';
-import type { ToolFact } from '../model/investigation.ts';
-import { parsePatchText } from '../model/parse-patch.ts';
-import { patchFieldsMax } from '../model/resource-patch.ts';
+import type { InvestigationReport } from '../model/investigation/investigated-draft.ts';
+import type { ToolFact } from '../model/investigation/investigation.ts';
+import { parsePatchText } from '../model/patches/parse-patch.ts';
+import { patchFieldsMax } from '../model/patches/resource-patch.ts';
 import { sanitizeText } from '../views/ask/run-tool.ts';
 
 /** A log line can make a model repeat a command, and a reader might paste it. */

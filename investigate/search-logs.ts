@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { redactText } from '../agent/knowledge/redact.ts';
 import { TemplateMiner } from '../agent/monitor/logs/template-miner.ts';
-import { type ContainerLog, type Inspection, searchedLinesMax } from '../model/inspection.ts';
+import { type ContainerLog, type Inspection, searchedLinesMax } from '../model/investigation/inspection.ts';
 import { redactedFileLines } from '../model/secrets/file-lines.ts';
 
 interface TimedLine {

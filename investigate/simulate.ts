@@ -1,7 +1,7 @@
 import { aborted } from 'node:util';
-import type { DirectReply } from '../model/investigation.ts';
+import type { DirectReply } from '../model/investigation/investigation.ts';
 import { type DisplayLanguage, inLanguage, t } from '../model/messages/language.ts';
-import type { WhatIf, WhatIfQuestion, WhatIfResult } from '../model/risk.ts';
+import type { WhatIf, WhatIfQuestion, WhatIfResult } from '../model/simulation/risk.ts';
 import { directReply } from '../views/ask/direct/direct-answer.ts';
 import type { LiveQueries } from '../views/ask/direct/query.ts';
 import type { QuestionSlots } from '../views/ask/direct/slots.ts';

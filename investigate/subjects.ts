@@ -1,13 +1,13 @@
 import { allEntities } from '../agent/monitor/find-entities.ts';
 import { workloadOrSelf } from '../agent/plan/proposals/hard-incidents.ts';
-import { changeHeading, shownFieldsOf } from '../model/change-lines.ts';
+import { changeHeading, shownFieldsOf } from '../model/changes/change-lines.ts';
+import { whyNotUndoable } from '../model/changes/undo-bounds.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
-import type { DraftSubjects } from '../model/investigated-draft.ts';
-import type { ToolFact } from '../model/investigation.ts';
+import type { DraftSubjects } from '../model/investigation/investigated-draft.ts';
+import type { ToolFact } from '../model/investigation/investigation.ts';
 import { inLanguage } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import { whyNotUndoable } from '../model/undo-bounds.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';
 import { sanitizeText } from '../views/ask/run-tool.ts';
 

@@ -1,10 +1,10 @@
 import type { ActionSpec } from './actions.ts';
+import type { LaunchCause } from './capacity/node-group.ts';
+import type { Throughput } from './capacity/throughput.ts';
+import type { FieldSource } from './changes/field-source.ts';
 import type { ActionId, DecisionId, EntityKey, IncidentId } from './entity.ts';
-import type { FieldSource } from './field-source.ts';
-import type { LaunchCause } from './node-group.ts';
-import type { ExpectedMove } from './state-after.ts';
+import type { ExpectedMove } from './plans/state-after.ts';
 import type { Statement } from './statement.ts';
-import type { Throughput } from './throughput.ts';
 
 /**
  * The states of an action. It starts as `intended` (journalled, about to be sent) and becomes one of:

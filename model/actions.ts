@@ -1,6 +1,13 @@
 import { changeActions } from './actions/change.ts';
 import { containmentActions } from './actions/containment.ts';
 import { customActionEntry } from './actions/custom.ts';
+import {
+  assumedCustomAction,
+  type CustomActionDefinition,
+  type CustomActionName,
+  type CustomValues,
+  isCustomActionName,
+} from './actions/custom-action.ts';
 import { dataActions } from './actions/data.ts';
 import { dataEngineActions } from './actions/data-engine.ts';
 import type { EffectKind, Settings } from './actions/effects.ts';
@@ -13,13 +20,6 @@ import { pageActions } from './actions/page.ts';
 import { patchActions } from './actions/patch.ts';
 import { resourceActions } from './actions/resource.ts';
 import { workloadActions } from './actions/workload.ts';
-import {
-  assumedCustomAction,
-  type CustomActionDefinition,
-  type CustomActionName,
-  type CustomValues,
-  isCustomActionName,
-} from './custom-action.ts';
 import type { EntityKind, EntityRef } from './entity.ts';
 import { translated } from './messages/language.ts';
 

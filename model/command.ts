@@ -1,10 +1,10 @@
-import type { Operator } from './approval.ts';
 import type { DecisionId, EntityRef, IncidentId } from './entity.ts';
-import type { FeedbackLabel } from './feedback-labels.ts';
 import type { CauseKind } from './incident.ts';
+import type { FeedbackLabel } from './incidents/feedback-labels.ts';
 import type { Rendered } from './messages/render.ts';
-import type { CandidateAction, Proposal, ProposalResult } from './proposal.ts';
-import type { PatchAnswer } from './rollout.ts';
+import type { PatchAnswer } from './patching/rollout.ts';
+import type { Operator } from './plans/approval.ts';
+import type { CandidateAction, Proposal, ProposalResult } from './plans/proposal.ts';
 
 /** An operator's command about the models of one series. */
 export type ModelCommand =

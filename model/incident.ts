@@ -1,5 +1,5 @@
-import type { CauseLayer, ReportedCondition } from './condition.ts';
-import { allEngineConditionTypes, type EngineConditionCause } from './engine-condition-types.ts';
+import type { CauseLayer, ReportedCondition } from './conditions/condition.ts';
+import { allEngineConditionTypes, type EngineConditionCause } from './conditions/engine-condition-types.ts';
 import type { DecisionId, EntityRef, IncidentId } from './entity.ts';
 import { phrase } from './messages/language.ts';
 import type { UnverifiedSource } from './observation.ts';

@@ -1,38 +1,38 @@
+import type { RestartRisk } from './actions/restart-risk.ts';
 import type { ActionName } from './actions.ts';
-import type { Condition } from './condition.ts';
-import type { DeclaredContainer, InstanceContainer } from './containers.ts';
-import type { TeamDomain } from './domain.ts';
-import type { EngineCondition } from './engine-condition.ts';
-import type { ClusterId, EntityRef } from './entity.ts';
-import type { EntityAlias } from './entity-alias.ts';
-import type { EntityIdentity } from './entity-identity.ts';
-import type { Drift, FieldSource, PullRequest } from './field-source.ts';
-import type { RehearsedChange, RehearsedRollback } from './graph-rehearsal.ts';
-import type { RebootObstacle } from './host-services.ts';
+import type { NodeGroup } from './capacity/node-group.ts';
+import type { Serverless } from './capacity/serverless.ts';
+import type { Drift, FieldSource, PullRequest } from './changes/field-source.ts';
+import type { RecordedChange } from './changes/recorded-change.ts';
+import type { ResourceScope } from './changes/revertible-change.ts';
+import type { DeclaredContainer, InstanceContainer } from './cluster/containers.ts';
+import type { TeamDomain } from './cluster/domain.ts';
+import type { EntityAlias } from './cluster/entity-alias.ts';
+import type { EntityIdentity } from './cluster/entity-identity.ts';
+import type { RebootObstacle } from './cluster/host-services.ts';
 import type {
   FutileRollbackReason,
   PartitionCounts,
   PendingStatus,
   ProcessExit,
   vetoCodes,
-} from './inventory-terms.ts';
-import type { Job } from './job.ts';
-import type { EngineLayout } from './layout.ts';
-import type { ManagedTopic } from './managed-topic.ts';
-import type { WorkloadRole } from './membership.ts';
-import type { NodeGroup } from './node-group.ts';
-import type { HostPackages } from './patch.ts';
+} from './cluster/inventory-terms.ts';
+import type { Job } from './cluster/job.ts';
+import type { EngineLayout } from './cluster/layout.ts';
+import type { ManagedTopic } from './cluster/managed-topic.ts';
+import type { WorkloadRole } from './cluster/membership.ts';
+import type { TopologyEdge } from './cluster/topology-edge.ts';
+import type { Condition } from './conditions/condition.ts';
+import type { EngineCondition } from './conditions/engine-condition.ts';
+import type { ClusterId, EntityRef } from './entity.ts';
+import type { RehearsedChange, RehearsedRollback } from './patches/graph-rehearsal.ts';
+import type { HostPackages } from './patching/patch.ts';
 import type { Stage } from './pipeline/stage.ts';
-import type { RecordedChange } from './recorded-change.ts';
-import type { RestartRisk } from './restart-risk.ts';
-import type { ResourceScope } from './revertible-change.ts';
+import type { InstanceStateFacts, NodeStateFacts, WorkloadStateFacts } from './plans/state-after.ts';
+import type { EarlyWarning } from './prediction/warning.ts';
 import type { Containment, ContainmentHost } from './security/containment.ts';
-import type { Serverless } from './serverless.ts';
-import type { InstanceStateFacts, NodeStateFacts, WorkloadStateFacts } from './state-after.ts';
-import type { TopologyEdge } from './topology-edge.ts';
-import type { EarlyWarning } from './warning.ts';
 
-export type { EntityIdentity, IdentifyingAttribute } from './entity-identity.ts';
+export type { EntityIdentity, IdentifyingAttribute } from './cluster/entity-identity.ts';
 export {
   type FutileRollbackReason,
   type PartitionCounts,
@@ -41,8 +41,8 @@ export {
   type ProcessExit,
   pendingReasons,
   vetoCodes,
-} from './inventory-terms.ts';
-export { type WorkloadRole, workloadRoles } from './membership.ts';
+} from './cluster/inventory-terms.ts';
+export { type WorkloadRole, workloadRoles } from './cluster/membership.ts';
 
 export interface Site {
   readonly id: string;

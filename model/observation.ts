@@ -1,12 +1,12 @@
+import type { ExternalAlert, ExternalSilence } from './alerts/external-alert.ts';
+import type { ReportedChange } from './changes/reported-change.ts';
 import type { EntityRef } from './entity.ts';
-import type { ResourceType } from './exhaustion/resource.ts';
-import type { RunEnd } from './exhaustion/run-ends.ts';
-import type { ExternalAlert, ExternalSilence } from './external-alert.ts';
 import type { InventoryPart } from './inventory.ts';
-import type { ReportedChange } from './reported-change.ts';
+import type { ResourceType } from './prediction/resource.ts';
+import type { RunEnd } from './prediction/run-ends.ts';
 import type { EventProvenance, SecurityEvent } from './security/event.ts';
 
-export type { TrustLevel, UnverifiedSource } from './trust.ts';
+export type { TrustLevel, UnverifiedSource } from './telemetry/trust.ts';
 
 /** The source and time of an observation. Telemetry is untrusted input until it is shown to be fresh and complete. */
 interface ObservationBase {
@@ -16,7 +16,7 @@ interface ObservationBase {
   readonly observedAtMs: number;
 }
 
-/** One sample of a metric. Names are those of `model/metrics.ts`; the unit is UCUM (`By`, `ms`, `1`, `{message}`). */
+/** One sample of a metric. Names are those of `model/telemetry/metrics.ts`; the unit is UCUM (`By`, `ms`, `1`, `{message}`). */
 export interface MetricSample extends ObservationBase {
   readonly kind: 'metric';
   readonly entity: EntityRef;

@@ -1,13 +1,13 @@
 import { type ActionSpec, areAllPagingActions, isCustomAction, leavesInService, type RiskClass } from './actions.ts';
-import type { Operator } from './approval.ts';
-import type { Cost } from './cost.ts';
+import type { Cost } from './capacity/cost.ts';
+import type { DescribedChange } from './changes/recorded-change.ts';
 import type { ClusterId, DecisionId, EntityRef, IncidentId } from './entity.ts';
-import type { GraphRehearsal } from './graph-rehearsal.ts';
 import { type CauseKind, causeTraits } from './incident.ts';
-import type { MoveBasis } from './moves.ts';
 import type { TrustLevel } from './observation.ts';
-import { capacityPlanKinds, type PlanKind, patchPlanKinds, planKindOf } from './plan-kind.ts';
-import type { DescribedChange } from './recorded-change.ts';
+import type { GraphRehearsal } from './patches/graph-rehearsal.ts';
+import type { Operator } from './plans/approval.ts';
+import type { MoveBasis } from './plans/moves.ts';
+import { capacityPlanKinds, type PlanKind, patchPlanKinds, planKindOf } from './plans/plan-kind.ts';
 import type { Signal } from './signal.ts';
 import type { Statement } from './statement.ts';
 

@@ -1,9 +1,9 @@
-import type { ReportedCondition } from './condition.ts';
-import type { EngineCondition } from './engine-condition.ts';
-import { allEngineConditionTypes } from './engine-condition-types.ts';
+import type { ReportedCondition } from './conditions/condition.ts';
+import type { EngineCondition } from './conditions/engine-condition.ts';
+import { allEngineConditionTypes } from './conditions/engine-condition-types.ts';
 import type { EntityRef } from './entity.ts';
+import type { SignalNumbers } from './incidents/signal-numbers.ts';
 import type { UnverifiedSource } from './observation.ts';
-import type { SignalNumbers } from './signal-numbers.ts';
 import type { Statement } from './statement.ts';
 
 /** The static properties of one kind of signal. */

@@ -1,5 +1,5 @@
 import type { DecisionId, IncidentId } from './entity.ts';
-import type { ReasonCode } from './reason-codes.ts';
+import type { ReasonCode } from './plans/reason-codes.ts';
 import type { Statement } from './statement.ts';
 
 export const agentModes = ['observe', 'propose', 'guarded', 'autonomous'] as const;
@@ -18,7 +18,7 @@ export interface GuardCheck {
   readonly effect: VerdictEffect;
   /** An explanation with the measured value and the limit. */
   readonly why: Statement;
-  /** A stable code from `model/reason-codes.ts`, if the check did not pass. */
+  /** A stable code from `model/plans/reason-codes.ts`, if the check did not pass. */
   readonly code: ReasonCode | null;
   /** How long to wait, in ms, if waiting alone would make the check pass. */
   readonly retryAfterMs: number | null;

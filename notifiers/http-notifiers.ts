@@ -1,5 +1,5 @@
 import type { ActiveAlert, Clock, NotificationMessage, Notifier } from '../agent/ports.ts';
-import { outagePageKeyPrefix, ownPageKey } from '../model/own-problem.ts';
+import { outagePageKeyPrefix, ownPageKey } from '../model/alerts/own-problem.ts';
 import type { HttpClientSettings } from '../net/settings.ts';
 import { deliveryFailureOf, ReceiverError, receiverErrorOf } from './failure.ts';
 import { joinUrlPath, sendToReceiver } from './send.ts';

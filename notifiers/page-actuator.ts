@@ -6,10 +6,10 @@ import type {
   PagedGroup,
   SendPage,
 } from '../agent/ports.ts';
-import { refusedActionResponse, unknownActionResponse } from '../model/action-answer.ts';
+import { refusedActionResponse, unknownActionResponse } from '../model/actions/action-answer.ts';
+import { isNotificationDelivered } from '../model/alerts/paging.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { inLanguage, type Language, translated } from '../model/messages/language.ts';
-import { isNotificationDelivered } from '../model/paging.ts';
 
 /** What a page says about its decision. The title is the incident's; null if there is no incident. */
 export type PageDetailsOf = (

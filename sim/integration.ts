@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Integration } from '../agent/integration.ts';
 import { nodeGroupActions } from '../model/actions/node-group.ts';
 import { type ActionName, simulatedActions } from '../model/actions.ts';
-import { selectEngineConditionTypes } from '../model/engine-condition-types.ts';
+import { selectEngineConditionTypes } from '../model/conditions/engine-condition-types.ts';
 import { inventoryKinds } from '../model/entity.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import { type PresetName, presetNames } from './presets/presets.ts';

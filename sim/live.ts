@@ -1,7 +1,7 @@
 import type { Actuator, Clock, Collector, Timer } from '../agent/ports.ts';
 import type { ActionName } from '../model/actions.ts';
 import type { Observation } from '../model/observation.ts';
-import type { Slo } from '../model/slo.ts';
+import type { Slo } from '../model/telemetry/slo.ts';
 import { simActuator } from './adapters/actuator.ts';
 import { simCollector } from './adapters/collector.ts';
 import { clusterPresets, type PresetName } from './presets/presets.ts';

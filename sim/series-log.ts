@@ -1,6 +1,6 @@
 import type { EntityRef } from '../model/entity.ts';
 import { entityKey } from '../model/entity.ts';
-import { wellKnownMetrics } from '../model/metrics.ts';
+import { wellKnownMetrics } from '../model/telemetry/metrics.ts';
 import { trueMetricValue } from './cluster/measure.ts';
 import type { SimWorld } from './world.ts';
 

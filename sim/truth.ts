@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ActionSpec } from '../model/actions.ts';
 import type { DecisionId, EntityRef } from '../model/entity.ts';
-import type { Slo } from '../model/slo.ts';
+import type { Slo } from '../model/telemetry/slo.ts';
 import { queueLoadSheddingRatio } from './cluster/flow.ts';
 import type { SimWorkload } from './cluster/instance.ts';
 import { hasLiveProcess, isSimInstanceHealthy, simInstancesOf } from './cluster/instances.ts';

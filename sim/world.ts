@@ -2,9 +2,7 @@ import type { Clock, Timer } from '../agent/ports.ts';
 import type { ActionSpec } from '../model/actions.ts';
 import type { DecisionId, EntityRef } from '../model/entity.ts';
 import type { ClusterEvent, LogLine } from '../model/observation.ts';
-import type { Slo } from '../model/slo.ts';
-import { SimulationKernel } from '../twin/kernel/kernel.ts';
-import { RandomStreams } from '../twin/kernel/random.ts';
+import type { Slo } from '../model/telemetry/slo.ts';
 import { startAutoscalers } from './cluster/autoscaler.ts';
 import { advanceCluster, createSimCluster, simTickMs } from './cluster/cluster.ts';
 import { isSimInstanceHealthy } from './cluster/instances.ts';
@@ -17,6 +15,8 @@ import { advanceFaults, scheduleFaults } from './faults/schedule.ts';
 import { judgeGiveBack } from './give-back-truth.ts';
 import type { Scenario } from './scenario.ts';
 import { createGroundTruth, type GroundTruth, hashSimState, recordGroundTruthTick } from './truth.ts';
+import { SimulationKernel } from './twin/kernel/kernel.ts';
+import { RandomStreams } from './twin/kernel/random.ts';
 
 /** Default start of virtual time: Monday, 5 January 2026, 08:00 UTC. */
 const virtualStartMs = Date.UTC(2026, 0, 5, 8, 0, 0);

@@ -2,7 +2,7 @@ import { activeJournalConstraints } from '../agent/knowledge/active-constraints.
 import { restoreKnowledge } from '../agent/knowledge/restore.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { StoreConfig } from '../config/store.ts';
-import type { Operator } from '../model/approval.ts';
+import type { Operator } from '../model/plans/approval.ts';
 import { type Statement, verbatimStatement } from '../model/statement.ts';
 import { type ErasableJournal, openSqliteJournal } from './journal-sqlite.ts';
 import { openSqliteLease } from './lease-sqlite.ts';

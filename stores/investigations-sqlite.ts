@@ -1,8 +1,8 @@
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 import { ensurePrivateFile } from '../config/state-files.ts';
 import type { Incident } from '../model/incident.ts';
-import type { StoredInvestigationReport } from '../model/investigated-draft.ts';
-import type { LlmUsage } from '../model/investigation.ts';
+import type { StoredInvestigationReport } from '../model/investigation/investigated-draft.ts';
+import type { LlmUsage } from '../model/investigation/investigation.ts';
 import { checkStoreFormat, markStoreFormat } from './format-version.ts';
 
 /** Retention of transcripts and charts, in ms. Shorter than the minimum journal retention. */

@@ -14,7 +14,7 @@ import { redactRecord } from '../agent/knowledge/redact.ts';
 import { isManualErasure } from '../agent/knowledge/retained.ts';
 import type { Journal } from '../agent/ports.ts';
 import { ensurePrivateFile } from '../config/state-files.ts';
-import type { Operator } from '../model/approval.ts';
+import type { Operator } from '../model/plans/approval.ts';
 import type { AgentRecord, ControlRecord, JournalRow } from '../model/record.ts';
 import type { Statement } from '../model/statement.ts';
 import { type AnchorFile, openJournalAnchor, readJournalAnchor } from './anchor-file.ts';

@@ -1,7 +1,7 @@
 import type { ProposalResponse } from '../api/responses.ts';
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
-import type { CandidateAction, ProposalResult } from '../model/proposal.ts';
+import type { CandidateAction, ProposalResult } from '../model/plans/proposal.ts';
 import {
   commandRequest,
   type DaemonConnection,

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { readEntityLogs } from '../api/read-logs.ts';
-import type { InvestigationProgress } from '../model/investigation.ts';
+import type { InvestigationProgress } from '../model/investigation/investigation.ts';
 import { t } from '../model/messages/language.ts';
 import type { JournalRow } from '../model/record.ts';
 import type { AgentApi } from '../views/agent-api.ts';

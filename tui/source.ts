@@ -1,6 +1,6 @@
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import type { DecisionId } from '../model/entity.ts';
-import type { InvestigationProgress } from '../model/investigation.ts';
+import type { InvestigationProgress } from '../model/investigation/investigation.ts';
 import type { ApprovalCard } from '../views/approval-card/types.ts';
 import type { EntityListQuery, EntityListView, EntityView } from '../views/entities/types.ts';
 import type { IncidentView } from '../views/incident.ts';

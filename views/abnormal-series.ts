@@ -1,4 +1,4 @@
-import type { SeriesDeviation } from '../model/inspection.ts';
+import type { SeriesDeviation } from '../model/investigation/inspection.ts';
 import { t } from '../model/messages/language.ts';
 import { formatTimeOfDay } from '../model/text.ts';
 

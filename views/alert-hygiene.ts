@@ -2,7 +2,7 @@ import { stringify } from 'yaml';
 import { acknowledgementsOf } from '../agent/knowledge/acknowledgements.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { recallSince } from '../agent/knowledge/recall.ts';
-import type { FiredAlert } from '../model/alert.ts';
+import type { FiredAlert } from '../model/alerts/alert.ts';
 import { entityKey, type IncidentId } from '../model/entity.ts';
 import { t } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';

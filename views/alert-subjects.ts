@@ -1,4 +1,4 @@
-import { resourceOfMetric } from '../model/exhaustion/resource.ts';
+import { resourceOfMetric } from '../model/prediction/resource.ts';
 import type { Signal } from '../model/signal.ts';
 
 /* History keeps an alert's name and labels, but not its expression. So the words of its name say what it is about. */

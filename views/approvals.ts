@@ -1,7 +1,7 @@
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
-import type { Approval } from '../model/approval.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../model/entity.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
+import type { Approval } from '../model/plans/approval.ts';
 import { formatAction } from '../model/text.ts';
 import type { ApprovalCard } from './approval-card/types.ts';
 import { consequencesOf } from './consequences.ts';

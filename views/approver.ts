@@ -1,6 +1,6 @@
 import type { CommandRequest } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
-import type { ProposalResult } from '../model/proposal.ts';
+import type { ProposalResult } from '../model/plans/proposal.ts';
 import { containmentKindLiftedBy } from '../model/security/containment-kinds.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { AgentApi } from './agent-api.ts';

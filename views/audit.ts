@@ -2,7 +2,7 @@ import { noIncident } from '../model/entity.ts';
 import { t, term, translated } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import { reasonCodes } from '../model/reason-codes.ts';
+import { reasonCodes } from '../model/plans/reason-codes.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
 import { countedText, entityDisplayName, formatAction } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';

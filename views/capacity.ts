@@ -1,8 +1,8 @@
 import { clampReplicas, replicasForLoad } from '../agent/capacity/replica-count.ts';
 import { type ServerlessWarmUpSummary, summarizeServerlessWarmUps } from '../agent/knowledge/capacity-history.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
-import { type CapacityStatus, capacityRecordIntervalMs } from '../model/capacity.ts';
-import { type Cost, scaleCost } from '../model/cost.ts';
+import { type CapacityStatus, capacityRecordIntervalMs } from '../model/capacity/capacity.ts';
+import { type Cost, scaleCost } from '../model/capacity/cost.ts';
 import { type DecisionId, type EntityRef, entityKey } from '../model/entity.ts';
 import { isCapacityPlan } from '../model/plan.ts';
 import type { Statement } from '../model/statement.ts';

@@ -1,22 +1,28 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
-import type { ChangeRecord } from '../model/change.ts';
-import { changeHeading, optInHint, protectionWarning, shownFieldsOf, undoCommandOf } from '../model/change-lines.ts';
-import { formatEngineObjectRef } from '../model/condition.ts';
-import type { Inventory } from '../model/inventory.ts';
-import { t, term } from '../model/messages/language.ts';
-import { renderForDisplay } from '../model/messages/render.ts';
-import { diffLines } from '../model/patch-lines.ts';
+import type { ChangeRecord } from '../model/changes/change.ts';
+import {
+  changeHeading,
+  optInHint,
+  protectionWarning,
+  shownFieldsOf,
+  undoCommandOf,
+} from '../model/changes/change-lines.ts';
 import {
   type ChangeVerb,
   cancelsWithinMs,
   type DescribedChange,
   missingOptIns,
   type RecordedChange,
-} from '../model/recorded-change.ts';
+} from '../model/changes/recorded-change.ts';
+import { whyNotUndoable } from '../model/changes/undo-bounds.ts';
+import { formatEngineObjectRef } from '../model/conditions/condition.ts';
+import type { Inventory } from '../model/inventory.ts';
+import { t, term } from '../model/messages/language.ts';
+import { renderForDisplay } from '../model/messages/render.ts';
+import { diffLines } from '../model/patches/patch-lines.ts';
 import type { Statement } from '../model/statement.ts';
 import { entityDisplayName, isoTime } from '../model/text.ts';
 import { dayMs } from '../model/time.ts';
-import { whyNotUndoable } from '../model/undo-bounds.ts';
 
 interface ChangedObjectView {
   /** The id with which this object's change alone is undone. */

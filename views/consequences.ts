@@ -1,5 +1,5 @@
 import { t } from '../model/messages/language.ts';
-import { isStateAfterCheck } from '../model/state-after.ts';
+import { isStateAfterCheck } from '../model/plans/state-after.ts';
 
 /** What the guard predicts that a plan leaves behind: stranded instances, data, references, and what jobs resume from. */
 export function consequencesOf<Why>(

@@ -3,14 +3,14 @@ import { type CurrentRehearsal, currentRehearsals } from '../agent/knowledge/cur
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import { recall } from '../agent/knowledge/recall.ts';
 import type { Action } from '../model/action.ts';
-import type { Approval } from '../model/approval.ts';
 import type { DecisionId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
 import { t } from '../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import type { Outcome, PredictionCheck } from '../model/outcome.ts';
-import type { ModelOutput } from '../model/own-model.ts';
 import type { Plan } from '../model/plan.ts';
+import type { Approval } from '../model/plans/approval.ts';
+import type { ModelOutput } from '../model/prediction/own-model.ts';
 import type { LlmRanking } from '../model/record.ts';
 import { formatAction } from '../model/text.ts';
 import type { Verdict } from '../model/verdict.ts';

@@ -1,7 +1,7 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { t } from '../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
-import type { WhatIfResult } from '../model/risk.ts';
+import type { WhatIfResult } from '../model/simulation/risk.ts';
 import { durationText, percentText } from '../model/text.ts';
 import {
   type ActiveFailurePrediction,

@@ -1,6 +1,6 @@
 import { t, term } from '../model/messages/language.ts';
-import { wellKnownMetric } from '../model/metrics.ts';
 import type { PredictedEffect } from '../model/plan.ts';
+import { wellKnownMetric } from '../model/telemetry/metrics.ts';
 import { confidenceText, durationText, entityDisplayName, escapeForDisplay } from '../model/text.ts';
 import { minuteMs } from '../model/time.ts';
 

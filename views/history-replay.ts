@@ -1,12 +1,12 @@
 import { isOpenedByPrediction } from '../agent/knowledge/calibration-cases.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { HistoricalAlert } from '../agent/ports.ts';
+import type { PageRecord } from '../model/alerts/page-record.ts';
 import { type EntityKey, type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
-import type { FailurePrediction } from '../model/forecast.ts';
 import type { Incident, RankedCause } from '../model/incident.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
-import type { PageRecord } from '../model/page-record.ts';
 import { isPageOnlyPlan as isCall } from '../model/plan.ts';
+import type { FailurePrediction } from '../model/prediction/forecast.ts';
 import { upperMedianOrNull } from '../model/statistics.ts';
 import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
 import { weekMs } from '../model/time.ts';

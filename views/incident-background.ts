@@ -1,10 +1,10 @@
 import { externalSilenceOf } from '../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
-import type { FiredAlert } from '../model/alert.ts';
-import type { ChangeRecord } from '../model/change.ts';
-import { suspectChangeLines } from '../model/change-lines.ts';
+import type { FiredAlert } from '../model/alerts/alert.ts';
+import type { ChangeRecord } from '../model/changes/change.ts';
+import { suspectChangeLines } from '../model/changes/change-lines.ts';
 import type { Incident } from '../model/incident.ts';
-import type { IncidentProximity } from '../model/incident-context.ts';
+import type { IncidentProximity } from '../model/incidents/incident-context.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';

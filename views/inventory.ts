@@ -1,6 +1,6 @@
+import type { RevertibleChange } from '../model/changes/revertible-change.ts';
 import type { Instance, Inventory, Workload } from '../model/inventory.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
-import type { RevertibleChange } from '../model/revertible-change.ts';
 
 interface InstanceView extends Omit<Instance, 'placement' | 'isRescheduled'> {
   /** Exit code of the last entry in `exits` while the instance is down; otherwise null. */

@@ -7,10 +7,10 @@ import type {
   DraftDiff,
   InvestigationReport,
   StoredInvestigationReport,
-} from '../model/investigated-draft.ts';
+} from '../model/investigation/investigated-draft.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import { diffLines } from '../model/patch-lines.ts';
+import { diffLines } from '../model/patches/patch-lines.ts';
 import type { LlmRanking } from '../model/record.ts';
 import { sum } from '../model/statistics.ts';
 import { escapeForDisplay, formatAction, formatTimeOfDay } from '../model/text.ts';

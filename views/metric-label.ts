@@ -1,8 +1,8 @@
 import type { EntityRef } from '../model/entity.ts';
-import { resourceOfMetric } from '../model/exhaustion/resource.ts';
 import type { Inventory } from '../model/inventory.ts';
 import { formatResource } from '../model/messages/en/exhaustion.ts';
 import { phrase, t, translated } from '../model/messages/language.ts';
+import { resourceOfMetric } from '../model/prediction/resource.ts';
 
 const labels: Readonly<Record<string, string>> = {
   'memory.usage': phrase('memory use'),

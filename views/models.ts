@@ -1,8 +1,8 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { type CustomModelScore, scoreCustomModel } from '../agent/knowledge/own-models.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
-import type { ModelCard, ModelChange } from '../model/model-card.ts';
-import type { ModelVersion, OwnModelRecord } from '../model/own-model.ts';
+import type { ModelCard, ModelChange } from '../model/prediction/model-card.ts';
+import type { ModelVersion, OwnModelRecord } from '../model/prediction/own-model.ts';
 
 /** A user-supplied model (an entry of `models:` in the configuration), with its loaded versions. */
 export interface OwnModelView extends Pick<OwnModelRecord, 'name' | 'task' | 'invalid' | 'retraining'> {

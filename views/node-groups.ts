@@ -1,6 +1,6 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
-import { capacityRecordIntervalMs, type NodeGroupStatus } from '../model/capacity.ts';
-import { type Cost, scaleCost } from '../model/cost.ts';
+import { capacityRecordIntervalMs, type NodeGroupStatus } from '../model/capacity/capacity.ts';
+import { type Cost, scaleCost } from '../model/capacity/cost.ts';
 import { type EntityRef, isSameEntity } from '../model/entity.ts';
 import { isCapacityPlan } from '../model/plan.ts';
 import { type CapacityView, capacityDecisionSummary } from './capacity.ts';

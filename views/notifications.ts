@@ -1,10 +1,10 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { activeMuteOf } from '../agent/knowledge/notifications.ts';
+import { isNotificationDelivered, type Notification, type NotificationDelivery } from '../model/alerts/paging.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
 import { t } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import { isNotificationDelivered, type Notification, type NotificationDelivery } from '../model/paging.ts';
 import { formatDateTimeWithZone, formatTimeWithZone } from '../model/text.ts';
 
 export interface NotificationView extends Pick<Notification, 'id' | 'kind' | 'raisedAtMs' | 'deliveries'> {

@@ -1,5 +1,5 @@
 import { renderStatement } from '../model/messages/render-statement.ts';
-import { reasonCodes } from '../model/reason-codes.ts';
+import { reasonCodes } from '../model/plans/reason-codes.ts';
 import type { Statement } from '../model/statement.ts';
 
 /** Why a plan ended as it did, without the reason codes that JSON keeps for scripts. */

@@ -1,10 +1,10 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { outstandingChanges } from '../agent/knowledge/outstanding.ts';
 import { type ActionName, settingsOf } from '../model/actions.ts';
+import type { ChangeEnding, OutstandingChange } from '../model/changes/outstanding-change.ts';
 import { type DecisionId, entityKey, type IncidentId, noIncident } from '../model/entity.ts';
 import { phrase, t, term, translated } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
-import type { ChangeEnding, OutstandingChange } from '../model/outstanding-change.ts';
 import { durationText, escapeForDisplay, formatAction, percentText } from '../model/text.ts';
 import type { AnswerRow } from './ask/answer-parts.ts';
 import { completedActionText } from './short-descriptions.ts';

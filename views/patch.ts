@@ -1,6 +1,6 @@
 import { renderForDisplay } from '../model/messages/render.ts';
-import { diffTooLong, patchLines } from '../model/patch-lines.ts';
-import { patchReviewOf } from '../model/patch-review.ts';
+import { diffTooLong, patchLines } from '../model/patches/patch-lines.ts';
+import { patchReviewOf } from '../model/patches/patch-review.ts';
 import type { Plan } from '../model/plan.ts';
 import { undoneChangeLines } from './changes.ts';
 

@@ -1,6 +1,6 @@
 import { twinResolutionMs } from '../agent/guard/rehearsed.ts';
 import { currentRehearsalOf } from '../agent/knowledge/current-rehearsals.ts';
-import { confidenceLevelText } from '../model/confidence-level.ts';
+import { confidenceLevelText } from '../model/incidents/confidence-level.ts';
 import { t, term } from '../model/messages/language.ts';
 import type { Rendered } from '../model/messages/render.ts';
 import {

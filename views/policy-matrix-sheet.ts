@@ -1,4 +1,4 @@
-import { permissiveness } from '../agent/guard/what-if/effect-bound.ts';
+import { permissiveness } from '../agent/guard/policy-analysis/effect-bound.ts';
 import { t, term } from '../model/messages/language.ts';
 import type { PolicyMatrixCell, PolicyMatrixView } from './policy-matrix.ts';
 

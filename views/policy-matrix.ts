@@ -1,5 +1,5 @@
-import { type PolicyCell, type PolicyScope, policyCells } from '../agent/guard/what-if/matrix.ts';
-import { changedPolicySettings, type PolicySettingChange } from '../agent/guard/what-if/setting-changes.ts';
+import { type PolicyCell, type PolicyScope, policyCells } from '../agent/guard/policy-analysis/matrix.ts';
+import { changedPolicySettings, type PolicySettingChange } from '../agent/guard/policy-analysis/setting-changes.ts';
 import { unknownClusterNames } from '../agent/policy/lint/cluster-names.ts';
 import type { Policy } from '../agent/policy/policy.ts';
 import { lintPolicy } from '../agent/policy/policy-reader.ts';

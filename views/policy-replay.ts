@@ -1,4 +1,4 @@
-import { type ReplayedVerdict, replayPolicy } from '../agent/guard/what-if/replay.ts';
+import { type ReplayedVerdict, replayPolicy } from '../agent/guard/policy-analysis/replay.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { recallSince } from '../agent/knowledge/recall.ts';
 import type { Policy } from '../agent/policy/policy.ts';

@@ -1,8 +1,13 @@
 import { actionEntryOf, isBuiltInActionName } from '../model/actions.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
-import { patchLines } from '../model/patch-lines.ts';
-import { type CandidateAction, type ProposalResult, type ProposedStep, proposalStepsMax } from '../model/proposal.ts';
+import { patchLines } from '../model/patches/patch-lines.ts';
+import {
+  type CandidateAction,
+  type ProposalResult,
+  type ProposedStep,
+  proposalStepsMax,
+} from '../model/plans/proposal.ts';
 import { canonicalIpAddress } from '../model/security/address.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { rehearsalText } from './record-line.ts';

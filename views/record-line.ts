@@ -1,16 +1,16 @@
 import type { Action } from '../model/action.ts';
-import type { FiredAlert } from '../model/alert.ts';
+import type { FiredAlert } from '../model/alerts/alert.ts';
 import { noIncident } from '../model/entity.ts';
-import type { Forecast } from '../model/forecast.ts';
 import type { Incident } from '../model/incident.ts';
 import { t, term } from '../model/messages/language.ts';
 import type { Rendered } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import type { Outcome } from '../model/outcome.ts';
+import type { Rollout } from '../model/patching/rollout.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
 import { isCapacityPlan, isPatchPlan } from '../model/plan.ts';
+import type { Forecast } from '../model/prediction/forecast.ts';
 import type { AgentRecord } from '../model/record.ts';
-import type { Rollout } from '../model/rollout.ts';
 import type { Signal } from '../model/signal.ts';
 import { statement } from '../model/statement.ts';
 import {

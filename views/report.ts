@@ -1,6 +1,6 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
-import { confidenceLevelText } from '../model/confidence-level.ts';
 import type { IncidentId } from '../model/entity.ts';
+import { confidenceLevelText } from '../model/incidents/confidence-level.ts';
 import { t, term } from '../model/messages/language.ts';
 import { dateTimeText, durationText, formatTimeOfDay } from '../model/text.ts';
 import { weekMs } from '../model/time.ts';

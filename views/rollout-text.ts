@@ -1,6 +1,6 @@
 import { t, term } from '../model/messages/language.ts';
-import { patchUrgencies } from '../model/patch.ts';
-import type { RolloutHostState, RolloutState } from '../model/rollout.ts';
+import { patchUrgencies } from '../model/patching/patch.ts';
+import type { RolloutHostState, RolloutState } from '../model/patching/rollout.ts';
 import { countedText, dateText, formatTimeOfDay, timeZone } from '../model/text.ts';
 import type { RolloutHostView, RolloutView } from './rollout.ts';
 

@@ -10,7 +10,7 @@ import {
   type RolloutHostState,
   type RolloutId,
   type RolloutState,
-} from '../model/rollout.ts';
+} from '../model/patching/rollout.ts';
 
 export interface RolloutHostView
   extends Rendered<Omit<RolloutHost, 'nodeId' | 'zoneId' | 'watched' | 'beganAtMs' | 'attempts' | 'baseline'>> {

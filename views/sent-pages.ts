@@ -4,7 +4,7 @@ import { pagesOfIncident } from '../agent/knowledge/notifications.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { t, translated } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
-import { reasonCodes } from '../model/reason-codes.ts';
+import { reasonCodes } from '../model/plans/reason-codes.ts';
 
 /** One page to on-call about an incident. */
 export interface PageView {

@@ -1,8 +1,8 @@
 import { type ActionSpec, actionDoneText } from '../model/actions.ts';
-import { causeTitle } from '../model/cause-title.ts';
 import type { EntityRef } from '../model/entity.ts';
-import { exhaustionOfSignal } from '../model/exhaustion/signal.ts';
+import { causeTitle } from '../model/incidents/cause-title.ts';
 import { t } from '../model/messages/language.ts';
+import { exhaustionOfSignal } from '../model/prediction/signal.ts';
 import type { Statement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
 

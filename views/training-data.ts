@@ -1,10 +1,10 @@
-import { readFailureSamples } from '../agent/analyze/failure/samples.ts';
-import { forecastStepMs } from '../agent/analyze/models/step-history.ts';
-import { readStoredMinutes } from '../agent/analyze/models/stored-state.ts';
+import { readFailureSamples } from '../agent/analyze/predict/failure/samples.ts';
+import { forecastStepMs } from '../agent/analyze/predict/models/step-history.ts';
+import { readStoredMinutes } from '../agent/analyze/predict/models/stored-state.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { entityKey } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
-import { failureHorizonMs, failureModelInputs, forecastHorizonMinutes } from '../model/own-model.ts';
+import { failureHorizonMs, failureModelInputs, forecastHorizonMinutes } from '../model/prediction/own-model.ts';
 
 /** One value of a training row; null if unknown. */
 export type TrainingCell = string | number | null;

@@ -1,4 +1,4 @@
-import type { CapacityModel, CapacitySizing } from '../../model/capacity.ts';
+import type { CapacityModel, CapacitySizing } from '../../model/capacity/capacity.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { replicaCountsSetBy } from '../guard/limits/capacity-policy.ts';
 import { leastSize } from '../guard/workload-loss.ts';

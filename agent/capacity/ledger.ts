@@ -7,8 +7,8 @@ import {
   mergeCapacityTallies,
   type NodeGroupStatus,
   percentileName,
-} from '../../model/capacity.ts';
-import type { Cost } from '../../model/cost.ts';
+} from '../../model/capacity/capacity.ts';
+import type { Cost } from '../../model/capacity/cost.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { CapacityContext } from './capacity-context.ts';

@@ -1,5 +1,5 @@
 import { quantileOfSorted } from '../../model/statistics.ts';
-import { forecastByEnsemble } from '../analyze/forecast/ensemble.ts';
+import { forecastByEnsemble } from '../analyze/predict/forecast/ensemble.ts';
 import { fitPeakLoadModel, type PeakLoadModel, RecentLoadStats, slotsPerDay } from './peak-fit.ts';
 
 export const loadForecastIntervalMs = 300_000;

@@ -1,5 +1,5 @@
 import { quantileOfSorted } from '../../model/statistics.ts';
-import { solvePositiveDefinite } from '../analyze/forecast/linear-system.ts';
+import { solvePositiveDefinite } from '../analyze/predict/forecast/linear-system.ts';
 
 /* This file works on square roots of loads, whose variance is about the same at every level (Bartlett 1936). */
 

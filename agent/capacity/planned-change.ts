@@ -1,19 +1,19 @@
 import { type ActionSpec, actionEntryOf } from '../../model/actions.ts';
-import type { Cost } from '../../model/cost.ts';
+import type { Cost } from '../../model/capacity/cost.ts';
 import { type EntityRef, noIncident } from '../../model/entity.ts';
-import type { FailurePrediction } from '../../model/forecast.ts';
 import type { Plan } from '../../model/plan.ts';
-import { planKindOf } from '../../model/plan-kind.ts';
+import { planKindOf } from '../../model/plans/plan-kind.ts';
+import type { FailurePrediction } from '../../model/prediction/forecast.ts';
 import { type Statement, statement } from '../../model/statement.ts';
-import type { TrustLevel } from '../../model/trust.ts';
+import type { TrustLevel } from '../../model/telemetry/trust.ts';
 import { activeSignals } from '../analyze/run-detectors.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { blastRadiusOf } from '../guard/blast-radius.ts';
 import { planFootprintOf } from '../guard/footprint.ts';
 import { actionHistory } from '../knowledge/action-history.ts';
 import type { ActionHistoryEntry } from '../knowledge/track-record.ts';
-import { inverseActionOf } from '../plan/bind-action.ts';
-import { finalizePlan, riskClassOrder } from '../plan/bind-playbook.ts';
+import { inverseActionOf } from '../plan/playbooks/bind-action.ts';
+import { finalizePlan, riskClassOrder } from '../plan/playbooks/bind-playbook.ts';
 import type { CapacityContext } from './capacity-context.ts';
 
 /** A capacity change that one target needs now. Policy rules see it as the playbook `capacity-NAME`. */

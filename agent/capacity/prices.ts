@@ -1,4 +1,4 @@
-import { type Cost, sumIgnoringNulls } from '../../model/cost.ts';
+import { type Cost, sumIgnoringNulls } from '../../model/capacity/cost.ts';
 import { type CapacityContext, CapacityMetricReader } from './capacity-context.ts';
 import type { StoredWorkloadState } from './workload-state.ts';
 

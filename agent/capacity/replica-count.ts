@@ -1,4 +1,4 @@
-import type { CapacitySizing } from '../../model/capacity.ts';
+import type { CapacitySizing } from '../../model/capacity/capacity.ts';
 
 /** Replicas needed for a load at 100 % utilization. If the capacity of a replica is unknown, any load needs one. */
 export function replicasAtSaturation(load: number, { perMember, partitions }: CapacitySizing): number {

@@ -1,4 +1,4 @@
-import type { CapacityModel } from '../../model/capacity.ts';
+import type { CapacityModel } from '../../model/capacity/capacity.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { median } from '../analyze/detectors/statistics.ts';
 import { hasBacklog, type WorkloadLoadMeasurement } from './load-reading.ts';

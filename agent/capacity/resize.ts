@@ -1,8 +1,8 @@
 import { limitExpression } from '../../model/actions/workload.ts';
-import { containerOf, mainContainerOf, runningLimitsOf } from '../../model/containers.ts';
-import { addCosts, scaleCost } from '../../model/cost.ts';
+import { addCosts, scaleCost } from '../../model/capacity/cost.ts';
+import { containerOf, mainContainerOf, runningLimitsOf } from '../../model/cluster/containers.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { resourceMetric } from '../../model/exhaustion/resource.ts';
+import { resourceMetric } from '../../model/prediction/resource.ts';
 import { statement } from '../../model/statement.ts';
 import { dayMs } from '../../model/time.ts';
 import type { CapacitySettings } from '../policy/capacity-schema.ts';

@@ -1,4 +1,4 @@
-import { scaleCost } from '../../model/cost.ts';
+import { scaleCost } from '../../model/capacity/cost.ts';
 import { statement } from '../../model/statement.ts';
 import type { CapacityContext } from './capacity-context.ts';
 import type { PlannedCapacityChange } from './planned-change.ts';

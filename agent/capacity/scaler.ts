@@ -1,4 +1,4 @@
-import { type CapacitySizing, percentileName, type SizingBasis } from '../../model/capacity.ts';
+import { type CapacitySizing, percentileName, type SizingBasis } from '../../model/capacity/capacity.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { type LoadForecast, peakWithMargin } from './load-forecast.ts';
 import { clampReplicas, replicasAtSaturation, replicasForLoad } from './replica-count.ts';

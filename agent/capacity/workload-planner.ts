@@ -1,4 +1,9 @@
-import { type CapacityModel, type CapacityRecord, type CapacitySizing, percentileName } from '../../model/capacity.ts';
+import {
+  type CapacityModel,
+  type CapacityRecord,
+  type CapacitySizing,
+  percentileName,
+} from '../../model/capacity/capacity.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { isHighSeverity } from '../../model/incident.ts';
 import type { Queue } from '../../model/inventory.ts';

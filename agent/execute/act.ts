@@ -1,6 +1,6 @@
 import type { Action } from '../../model/action.ts';
-import type { PreflightResult } from '../../model/action-answer.ts';
-import type { ReasonCode } from '../../model/reason-codes.ts';
+import type { PreflightResult } from '../../model/actions/action-answer.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
 import type { ActionCallResult, AddressedAction } from '../core.ts';

@@ -2,7 +2,7 @@ import { type DecisionId, type EntityKey, entityKey, type IncidentId } from '../
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { ReasonCode } from '../../model/reason-codes.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
 import { lastDecision } from '../knowledge/blocks.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';

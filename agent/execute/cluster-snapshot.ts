@@ -6,7 +6,7 @@ import { type SloTrend, sloTrend } from '../analyze/health/slo-trend.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { disruptionOf } from '../guard/disruption.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
-import type { PlaybookConditionFacts } from '../plan/condition-facts.ts';
+import type { PlaybookConditionFacts } from '../plan/conditions/condition-facts.ts';
 
 /** A snapshot of the cluster's health. A proposed (non-playbook) plan is undone if it makes this worse. */
 export interface ClusterHealth {

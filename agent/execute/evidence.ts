@@ -1,4 +1,4 @@
-import { withoutConfigSecrets } from '../../model/secret-patterns.ts';
+import { withoutConfigSecrets } from '../../model/secrets/secret-patterns.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { redactText } from '../knowledge/redact.ts';
 

@@ -1,14 +1,14 @@
 import type { Action } from '../../model/action.ts';
 import { type ActionSpec, halfDoneActionAndUndo, isCustomAction } from '../../model/actions.ts';
+import type { Throughput } from '../../model/capacity/throughput.ts';
+import type { PullRequest } from '../../model/changes/field-source.ts';
 import type { ActionId, DecisionId, EntityRef } from '../../model/entity.ts';
-import type { PullRequest } from '../../model/field-source.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { isPreparationStep, type Plan, type PlanStep, type PredictedEffect } from '../../model/plan.ts';
-import type { ReasonCode } from '../../model/reason-codes.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
+import type { ExpectedMove } from '../../model/plans/state-after.ts';
 import type { AgentRecord } from '../../model/record.ts';
-import type { ExpectedMove } from '../../model/state-after.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
-import type { Throughput } from '../../model/throughput.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { Telemetry } from '../analyze/health/scope.ts';
 import type { ActionCallResult, CoreRequest } from '../core.ts';

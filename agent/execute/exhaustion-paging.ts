@@ -1,9 +1,9 @@
 import { isPagingAction } from '../../model/actions.ts';
 import { isSameEntity } from '../../model/entity.ts';
-import { exhaustionOfSignal } from '../../model/exhaustion/signal.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { ReasonCode } from '../../model/reason-codes.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
+import { exhaustionOfSignal } from '../../model/prediction/signal.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
 import { incidentSeverityOf } from '../analyze/incidents/severity.ts';

@@ -1,8 +1,8 @@
-import { suspectChangeLines } from '../../model/change-lines.ts';
+import { suspectChangeLines } from '../../model/changes/change-lines.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
-import { isStateAfterCheck } from '../../model/state-after.ts';
+import { isStateAfterCheck } from '../../model/plans/state-after.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import type { AgentNotification } from '../core.ts';
 import { explainRemediationBlock } from '../knowledge/blocked-by.ts';

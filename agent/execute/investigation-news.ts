@@ -1,7 +1,7 @@
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { patchReviewOf } from '../../model/patch-review.ts';
+import { patchReviewOf } from '../../model/patches/patch-review.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import type { AgentNotification } from '../core.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';

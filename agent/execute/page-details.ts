@@ -1,5 +1,5 @@
-import type { ReportedCondition } from '../../model/condition.ts';
-import { conditionStatements } from '../../model/condition-lines.ts';
+import type { ReportedCondition } from '../../model/conditions/condition.ts';
+import { conditionStatements } from '../../model/conditions/condition-lines.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Diagnosis, RankedCause } from '../../model/incident.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';

@@ -1,6 +1,6 @@
 import type { IncidentId } from '../../model/entity.ts';
-import { diffLines, diffTooLong, patchLines } from '../../model/patch-lines.ts';
-import { patchReviewOf } from '../../model/patch-review.ts';
+import { diffLines, diffTooLong, patchLines } from '../../model/patches/patch-lines.ts';
+import { patchReviewOf } from '../../model/patches/patch-review.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 

@@ -1,7 +1,7 @@
 import type { EffectKind } from '../../model/actions/effects.ts';
 import { type ActionSpec, actionEntryOf, settingsOf } from '../../model/actions.ts';
+import { lastingChangeOf } from '../../model/changes/outstanding-change.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { lastingChangeOf } from '../../model/outstanding-change.ts';
 import { isPreparationStep, type Plan } from '../../model/plan.ts';
 import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
 

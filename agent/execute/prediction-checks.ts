@@ -1,7 +1,7 @@
-import { wellKnownMetrics } from '../../model/metrics.ts';
 import type { PredictionCheck } from '../../model/outcome.ts';
 import type { Interval80, PlanStep, PredictedEffect, RehearsedLoss } from '../../model/plan.ts';
 import { statement } from '../../model/statement.ts';
+import { wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import { twinResolutionMs } from '../guard/rehearsed.ts';
 import type { Execution, ExecutionContext } from './execution.ts';
 

@@ -1,7 +1,7 @@
 import { bringsInstanceUp, settingsOf } from '../../model/actions.ts';
+import { lastingChangeOf } from '../../model/changes/outstanding-change.ts';
 import { type Instance, type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { lastingChangeOf } from '../../model/outstanding-change.ts';
 import type { Plan, RepairExpectation } from '../../model/plan.ts';
 import { signalTraits } from '../../model/signal.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';

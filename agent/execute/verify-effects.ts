@@ -1,9 +1,9 @@
 import type { ActionSpec } from '../../model/actions.ts';
-import type { FieldSource } from '../../model/field-source.ts';
+import type { FieldSource } from '../../model/changes/field-source.ts';
+import { lastingChangeOf } from '../../model/changes/outstanding-change.ts';
 import { type Instance, type Inventory, isInstanceReady } from '../../model/inventory.ts';
-import { lastingChangeOf } from '../../model/outstanding-change.ts';
 import { isPatchPlan } from '../../model/plan.ts';
-import type { ExpectedMove } from '../../model/state-after.ts';
+import type { ExpectedMove } from '../../model/plans/state-after.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { affectedIds, effectsOf } from '../guard/effects.ts';
 import { changesRevertedBy } from '../guard/limits/reverts.ts';

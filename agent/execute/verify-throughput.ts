@@ -1,8 +1,8 @@
 import type { Action } from '../../model/action.ts';
 import type { ActionSpec } from '../../model/actions.ts';
+import { clearThroughputGainRatio, type Throughput } from '../../model/capacity/throughput.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
-import { clearThroughputGainRatio, type Throughput } from '../../model/throughput.ts';
 import { capacitySetBy } from '../monitor/throughput.ts';
 import type { Execution, ExecutionContext } from './execution.ts';
 

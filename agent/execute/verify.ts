@@ -1,4 +1,4 @@
-import type { PullRequest } from '../../model/field-source.ts';
+import type { PullRequest } from '../../model/changes/field-source.ts';
 import { isPageOnlyPlan, isPreparationStep } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { isSloRecovering } from '../analyze/health/slo-trend.ts';

@@ -1,8 +1,8 @@
 import { settingsOf } from '../../model/actions.ts';
+import { fitsWithin } from '../../model/cluster/resources.ts';
 import { entityKey } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { Plan } from '../../model/plan.ts';
-import { fitsWithin } from '../../model/resources.ts';
 import { templated } from '../../model/statement.ts';
 import type { Executions } from './execution.ts';
 import { stopAfterStep } from './executor.ts';

@@ -1,11 +1,11 @@
 import type { ChangeClass } from '../../model/actions/lasting-change.ts';
 import { settingsOf } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
+import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import { resourceMetric } from '../../model/exhaustion/resource.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { OutstandingChange } from '../../model/outstanding-change.ts';
+import { resourceMetric } from '../../model/prediction/resource.ts';
 import type { Signal } from '../../model/signal.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';

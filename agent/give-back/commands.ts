@@ -1,8 +1,8 @@
-import type { Operator } from '../../model/approval.ts';
+import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import { entityKey } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { OutstandingChange } from '../../model/outstanding-change.ts';
+import type { Operator } from '../../model/plans/approval.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
 import { outstandingChanges } from '../knowledge/outstanding.ts';
 import { findEntities } from '../monitor/find-entities.ts';

@@ -1,7 +1,7 @@
 import { type ActionSpec, actionEntryOf, settingsOf } from '../../model/actions.ts';
+import { lastingChangeOf, type OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { noIncident } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { lastingChangeOf, type OutstandingChange } from '../../model/outstanding-change.ts';
 import type { Plan } from '../../model/plan.ts';
 import { statement, templated } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
@@ -9,8 +9,8 @@ import { activeSignals } from '../analyze/run-detectors.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { blastRadiusOf } from '../guard/blast-radius.ts';
 import { planFootprintOf } from '../guard/footprint.ts';
-import { inverseActionOf } from '../plan/bind-action.ts';
-import { finalizePlan } from '../plan/bind-playbook.ts';
+import { inverseActionOf } from '../plan/playbooks/bind-action.ts';
+import { finalizePlan } from '../plan/playbooks/bind-playbook.ts';
 import { unreadyAmongKept } from './replica-steps.ts';
 import type { GiveBackContext } from './state.ts';
 

@@ -1,5 +1,5 @@
+import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { OutstandingChange } from '../../model/outstanding-change.ts';
 import { templated } from '../../model/statement.ts';
 import { hourMs } from '../../model/time.ts';
 import { withdrawApproval } from '../guard/approvals.ts';

@@ -1,7 +1,7 @@
 import { settingsOf, withReplicas } from '../../model/actions.ts';
+import { lastingChangeOf, type OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { lastingChangeOf, type OutstandingChange } from '../../model/outstanding-change.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { templated } from '../../model/statement.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';

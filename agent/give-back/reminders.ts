@@ -1,6 +1,6 @@
+import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { OutstandingChange } from '../../model/outstanding-change.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { dayMs, hourMs, weekMs } from '../../model/time.ts';

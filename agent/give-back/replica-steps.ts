@@ -1,8 +1,8 @@
 import { settingsOf } from '../../model/actions.ts';
+import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
-import type { OutstandingChange } from '../../model/outstanding-change.ts';
 import type { Plan } from '../../model/plan.ts';
-import { mayCostSloTime } from '../../model/rehearsed-cost.ts';
+import { mayCostSloTime } from '../../model/plans/rehearsed-cost.ts';
 import { mean, median } from '../../model/statistics.ts';
 import { twinResolutionMs, unfitTwinObjects } from '../guard/rehearsed.ts';
 import { measureThroughput } from '../monitor/throughput.ts';

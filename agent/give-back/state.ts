@@ -1,12 +1,12 @@
+import type { ChangeNote, OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import type { DecisionId } from '../../model/entity.ts';
-import type { ChangeNote, OutstandingChange } from '../../model/outstanding-change.ts';
 import { type ControlRecord, createControlRecord } from '../../model/record.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { CapacityState } from '../capacity/plan-capacity.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Topology } from '../monitor/topology.ts';
 import type { AgentStateForPlanner } from '../plan/planner-scope.ts';
-import type { TwinRequest } from '../plan/twin-requests.ts';
+import type { TwinRequest } from '../plan/rehearsal/twin-requests.ts';
 
 /** What this process has observed of one outstanding change. After a restart, the quiet period starts again. */
 export interface ChangeWatch {

@@ -1,5 +1,5 @@
-import type { Approval, ApprovalAnswer } from '../../model/approval.ts';
 import type { Plan } from '../../model/plan.ts';
+import type { Approval, ApprovalAnswer } from '../../model/plans/approval.ts';
 import { containmentKindLiftedBy } from '../../model/security/containment-kinds.ts';
 import type { ApprovalNeed } from '../../model/verdict.ts';
 import { hasApproverPerGroup } from '../policy/approver-matching.ts';

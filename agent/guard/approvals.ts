@@ -1,7 +1,7 @@
-import type { Approval, ApprovalAnswer, ApprovalState, Operator } from '../../model/approval.ts';
 import type { LiveGroups } from '../../model/command.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { ReasonCode } from '../../model/reason-codes.ts';
+import type { Approval, ApprovalAnswer, ApprovalState, Operator } from '../../model/plans/approval.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { groupsOfOperator, isPlausibleIdentity } from '../policy/authorization.ts';

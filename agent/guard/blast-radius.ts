@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
+import { readyLostAt } from '../../model/cluster/rollout-pace.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { BlastRadius } from '../../model/plan.ts';
-import { readyLostAt } from '../../model/rollout-pace.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { type ActionImpact, disruptionOf, rolloutPaceOf } from './disruption.ts';
 import type { ClusterFacts } from './facts.ts';

@@ -1,4 +1,4 @@
-import { lastingBlocksFirst } from '../../model/lasting-blocks.ts';
+import { lastingBlocksFirst } from '../../model/plans/lasting-blocks.ts';
 import { statement } from '../../model/statement.ts';
 import {
   type ApprovalNeed,

@@ -1,5 +1,5 @@
 import { type ActionSpec, areAllPagingActions } from '../../model/actions.ts';
-import type { ReasonCode } from '../../model/reason-codes.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { GuardCheck, VerdictEffect } from '../../model/verdict.ts';
 

@@ -1,6 +1,6 @@
-import type { Approval } from '../../model/approval.ts';
-import type { TeamDomain } from '../../model/domain.ts';
+import type { TeamDomain } from '../../model/cluster/domain.ts';
 import { isPatchRollback } from '../../model/plan.ts';
+import type { Approval } from '../../model/plans/approval.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { ApprovalNeed, GuardCheck, Verdict, VerdictEffect } from '../../model/verdict.ts';
 import { owningTeamOf } from '../monitor/domains.ts';

@@ -1,7 +1,7 @@
 import { type ActionImpact, scalingImpact } from '../../model/actions/impact.ts';
 import { type ActionSpec, actionEntryOf, type CapacityEffect, isKnownAction, settingsOf } from '../../model/actions.ts';
+import { oneAtATime, type WorkloadPace } from '../../model/cluster/rollout-pace.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { oneAtATime, type WorkloadPace } from '../../model/rollout-pace.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { topologyOf } from '../monitor/topology.ts';
 

@@ -1,10 +1,10 @@
 import type { EffectKind, Settings } from '../../model/actions/effects.ts';
 import { removed } from '../../model/actions/effects.ts';
 import { type ActionSpec, actionEntryOf, isKnownAction, settingsOf } from '../../model/actions.ts';
+import { flatMap } from '../../model/collections/flat-map.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { type EntityKey, type EntityKind, type EntityRef, entityKey } from '../../model/entity.ts';
-import { flatMap } from '../../model/flat-map.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import { ancestorsOf } from '../monitor/ancestors.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { disruptionOf } from './disruption.ts';

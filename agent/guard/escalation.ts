@@ -1,6 +1,6 @@
+import type { PageRecord } from '../../model/alerts/page-record.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
-import type { PageRecord } from '../../model/page-record.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { pagesOfIncident } from '../knowledge/notifications.ts';

@@ -1,10 +1,10 @@
 import type { ActionSpec } from '../../model/actions.ts';
+import { resourceScopesOf } from '../../model/changes/revertible-change.ts';
+import { flatMap } from '../../model/collections/flat-map.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
-import { flatMap } from '../../model/flat-map.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Footprint } from '../../model/plan.ts';
-import { resourceScopesOf } from '../../model/revertible-change.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { entityRevisionOf } from '../monitor/generation.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';

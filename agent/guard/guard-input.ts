@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
-import type { Approval } from '../../model/approval.ts';
-import type { TeamDomain } from '../../model/domain.ts';
+import type { TeamDomain } from '../../model/cluster/domain.ts';
 import type { BlastRadius, Plan } from '../../model/plan.ts';
+import type { Approval } from '../../model/plans/approval.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { AgentMode } from '../../model/verdict.ts';
 import type { TrackRecords } from '../knowledge/track-record.ts';

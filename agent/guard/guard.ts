@@ -1,9 +1,9 @@
-import type { TeamDomain } from '../../model/domain.ts';
+import { ownPageKey } from '../../model/alerts/own-problem.ts';
+import type { TeamDomain } from '../../model/cluster/domain.ts';
+import type { FleetUpdate } from '../../model/cluster/fleet.ts';
 import type { DecisionId, EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
-import type { FleetUpdate } from '../../model/fleet.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
-import { ownPageKey } from '../../model/own-problem.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { createControlRecord } from '../../model/record.ts';

@@ -1,4 +1,4 @@
-import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plan-kind.ts';
+import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plans/plan-kind.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import type { OverridableLimit } from '../policy/policy-schema.ts';
 import type { GuardContext } from './guard-input.ts';

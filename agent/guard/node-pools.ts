@@ -1,6 +1,6 @@
+import type { NodeGroupMember } from '../../model/capacity/node-group.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { ClusterNode, Inventory } from '../../model/inventory.ts';
-import type { NodeGroupMember } from '../../model/node-group.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 
 /** A machine as its provider knows it, as its cluster knows it, or both. */

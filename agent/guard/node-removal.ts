@@ -1,6 +1,6 @@
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import type { ClusterNode, Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { isNodeCreatedByAgent } from '../knowledge/node-history.ts';
 import type { ActionHistoryEntry } from '../knowledge/track-record.ts';

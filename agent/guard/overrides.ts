@@ -1,6 +1,6 @@
-import type { Operator } from '../../model/approval.ts';
 import type { LiveGroups } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
+import type { Operator } from '../../model/plans/approval.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { groupsOfOperator } from '../policy/authorization.ts';

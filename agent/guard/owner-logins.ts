@@ -1,5 +1,5 @@
 import { settingsOf } from '../../model/actions.ts';
-import type { OutstandingChange } from '../../model/outstanding-change.ts';
+import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 
 export interface OwnerLogins {
   /** Whether the address has logged in after a time, with a key that was known before it. */

@@ -8,9 +8,9 @@ import {
   entryParamsOf,
   isKnownAction,
 } from '../../model/actions.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { entityKinds } from '../../model/entity.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import { packageNamePattern, packageVersionPattern } from '../../model/patch.ts';
+import { packageNamePattern, packageVersionPattern } from '../../model/patching/patch.ts';
 import { canonicalIpAddress } from '../../model/security/address.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { preparedPatchSchema } from './prepared-patch-schema.ts';

@@ -1,10 +1,10 @@
-import { isCustomActionName } from '../../model/custom-action.ts';
+import { isCustomActionName } from '../../model/actions/custom-action.ts';
 import { t } from '../../model/messages/language.ts';
 import type { Problem } from '../../model/problem.ts';
 import { withCustomActions } from '../policy/custom-actions.ts';
 import type { Policy } from '../policy/policy.ts';
 import { compilePolicy } from '../policy/policy-reader.ts';
-import { runPolicyTests } from './what-if/policy-tests.ts';
+import { runPolicyTests } from './policy-analysis/policy-tests.ts';
 
 export type ParsedPolicy =
   | { readonly ok: true; readonly policy: Policy }

@@ -1,4 +1,4 @@
-import type { PreflightResult } from '../../model/action-answer.ts';
+import type { PreflightResult } from '../../model/actions/action-answer.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
 import type { Plan } from '../../model/plan.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { patchFieldsMax, patchValueLengthMax } from '../../model/resource-patch.ts';
-import { widerPatches } from '../../model/wider-repairs.ts';
+import { patchFieldsMax, patchValueLengthMax } from '../../model/patches/resource-patch.ts';
+import { widerPatches } from '../../model/patches/wider-repairs.ts';
 
 const name = z.string().min(1);
 const names = z.array(name);

@@ -1,11 +1,11 @@
 import { type ActionSpec, actionEntryOf } from '../../model/actions.ts';
+import { resourceScopesOf } from '../../model/changes/revertible-change.ts';
+import { idsNamed } from '../../model/cluster/entity-alias.ts';
+import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
-import { idsNamed } from '../../model/entity-alias.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import { isGenericMitigation, type Plan } from '../../model/plan.ts';
-import { resourceScopesOf } from '../../model/revertible-change.ts';
-import { workloadHoldsData } from '../../model/stored-data.ts';
 import type { TrackRecord } from '../knowledge/track-record.ts';
 import { type InventoryIndex, indexInventory, isInInventory } from '../monitor/inventory-index.ts';
 import type { PolicyRuleVariableValues, TargetFacts, TargetIdField } from '../policy/rule-variables.ts';

@@ -4,10 +4,10 @@ import type { GuardCheck } from '../../model/verdict.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { PolicyRuleVariableValues } from '../policy/rule-variables.ts';
 import type { RuleInput } from './guard-input.ts';
+import { caseOnCluster } from './policy-analysis/action-cases.ts';
+import { remainingCondition } from './policy-analysis/partial-condition.ts';
 import { selectorReach } from './rule-reach.ts';
 import { ruleFactsFor } from './rules.ts';
-import { caseOnCluster } from './what-if/action-cases.ts';
-import { remainingCondition } from './what-if/partial-condition.ts';
 
 /** Adds the narrowest rule that would allow the action to each check that denies it for want of one. */
 export function withRulesToAdd(checks: readonly GuardCheck[], context: RuleInput): readonly GuardCheck[] {

@@ -1,7 +1,7 @@
+import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import type { Inventory, Workload } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, templated } from '../../model/statement.ts';
-import { workloadHoldsData } from '../../model/stored-data.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import type { ClusterFacts } from './facts.ts';
 

@@ -1,7 +1,7 @@
 import { isCustomAction } from '../../model/actions.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
-import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plan-kind.ts';
+import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plans/plan-kind.ts';
 import type { GuardCheck, Verdict } from '../../model/verdict.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { limitAppliesToRecovery } from '../policy/recovery-limits.ts';

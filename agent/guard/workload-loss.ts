@@ -1,6 +1,6 @@
+import { readyLostAt, type WorkloadPace } from '../../model/cluster/rollout-pace.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { Instance, Inventory, Workload } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import { readyLostAt, type WorkloadPace } from '../../model/rollout-pace.ts';
 import { owningTeamOf } from '../monitor/domains.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import type { Policy } from '../policy/policy.ts';

@@ -1,7 +1,7 @@
-import type { FiredAlert } from '../../model/alert.ts';
-import type { ChangeRecord } from '../../model/change.ts';
+import type { FiredAlert } from '../../model/alerts/alert.ts';
+import type { ChangeRecord } from '../../model/changes/change.ts';
+import type { ChangeKind } from '../../model/changes/reported-change.ts';
 import type { ControlRecord } from '../../model/record.ts';
-import type { ChangeKind } from '../../model/reported-change.ts';
 import type { Statement } from '../../model/statement.ts';
 
 /** External alerts and changes by id, in order of arrival. */

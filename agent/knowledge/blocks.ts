@@ -1,8 +1,8 @@
-import { exhaustionOfSignal } from '../../model/exhaustion/signal.ts';
 import type { Incident } from '../../model/incident.ts';
-import { lastingBlocksFirst } from '../../model/lasting-blocks.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
-import type { ReasonCode } from '../../model/reason-codes.ts';
+import { lastingBlocksFirst } from '../../model/plans/lasting-blocks.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
+import { exhaustionOfSignal } from '../../model/prediction/signal.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import { urgentExhaustionsOf } from './exhaustions.ts';

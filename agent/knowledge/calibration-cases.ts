@@ -1,7 +1,7 @@
 import { entityKey } from '../../model/entity.ts';
-import type { CauseSummary } from '../../model/feedback.ts';
-import type { FailurePrediction } from '../../model/forecast.ts';
 import type { Incident } from '../../model/incident.ts';
+import type { CauseSummary } from '../../model/incidents/feedback.ts';
+import type { FailurePrediction } from '../../model/prediction/forecast.ts';
 import { type SignalKind, signalTraits } from '../../model/signal.ts';
 import { type CalibrationCase, probabilityBinOf } from './calibration.ts';
 import { type IncidentFindingsForScoring, isSameCause } from './feedback-history.ts';

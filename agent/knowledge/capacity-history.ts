@@ -1,5 +1,5 @@
-import { type CapacityRecord, type CapacityTally, mergeCapacityTallies } from '../../model/capacity.ts';
-import { addCosts, scaleCost } from '../../model/cost.ts';
+import { type CapacityRecord, type CapacityTally, mergeCapacityTallies } from '../../model/capacity/capacity.ts';
+import { addCosts, scaleCost } from '../../model/capacity/cost.ts';
 import { type EntityKey, entityKey } from '../../model/entity.ts';
 import { hourMs } from '../../model/time.ts';
 

@@ -1,7 +1,7 @@
 import { entityKey } from '../../model/entity.ts';
-import type { Exhaustion, ExhaustionStage } from '../../model/exhaustion/exhaustion.ts';
-import { exhaustionOfSignal } from '../../model/exhaustion/signal.ts';
 import type { Incident } from '../../model/incident.ts';
+import type { Exhaustion, ExhaustionStage } from '../../model/prediction/exhaustion.ts';
+import { exhaustionOfSignal } from '../../model/prediction/signal.ts';
 import type { Signal } from '../../model/signal.ts';
 import type { Knowledge } from './knowledge-types.ts';
 

@@ -1,5 +1,5 @@
-import type { ExposureRecord, OpenUpdate } from '../../model/exposure.ts';
-import { type PatchUrgency, patchUrgencies } from '../../model/patch.ts';
+import type { ExposureRecord, OpenUpdate } from '../../model/patching/exposure.ts';
+import { type PatchUrgency, patchUrgencies } from '../../model/patching/patch.ts';
 import { dayMs } from '../../model/time.ts';
 
 /** One host's pending security updates, and their history over the last two weeks. */

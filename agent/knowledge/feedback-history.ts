@@ -1,6 +1,6 @@
 import { entityKey, type IncidentId } from '../../model/entity.ts';
-import type { CauseSummary, Feedback, SignalShape } from '../../model/feedback.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
+import type { CauseSummary, Feedback, SignalShape } from '../../model/incidents/feedback.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { mostSevereSignal, type Signal, type SignalKind } from '../../model/signal.ts';
 import { type Statement, statement } from '../../model/statement.ts';

@@ -1,4 +1,4 @@
-import type { AlertSilence, FiredAlert } from '../../model/alert.ts';
+import type { AlertSilence, FiredAlert } from '../../model/alerts/alert.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Knowledge } from './knowledge.ts';

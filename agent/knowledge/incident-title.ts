@@ -1,4 +1,4 @@
-import { conditionTitle } from '../../model/condition-lines.ts';
+import { conditionTitle } from '../../model/conditions/condition-lines.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import {
   causeTraits,

@@ -1,12 +1,12 @@
 import type { Action } from '../../model/action.ts';
-import type { Approval } from '../../model/approval.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { ModelCard, ModelChange } from '../../model/model-card.ts';
 import type { Outcome } from '../../model/outcome.ts';
-import type { OwnModelRecord } from '../../model/own-model.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isCapacityPlan } from '../../model/plan.ts';
+import type { Approval } from '../../model/plans/approval.ts';
+import type { ModelCard, ModelChange } from '../../model/prediction/model-card.ts';
+import type { OwnModelRecord } from '../../model/prediction/own-model.ts';
 import type { AgentRecord, ControlRecord, LlmRanking } from '../../model/record.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { rememberAlert, rememberChange, toObservedChange } from './alerts-and-changes.ts';

@@ -1,8 +1,8 @@
 import { entityKey } from '../../model/entity.ts';
-import type { Forecast } from '../../model/forecast.ts';
-import type { ModelCard } from '../../model/model-card.ts';
-import type { OwnModelRecord } from '../../model/own-model.ts';
 import type { Plan } from '../../model/plan.ts';
+import type { Forecast } from '../../model/prediction/forecast.ts';
+import type { ModelCard } from '../../model/prediction/model-card.ts';
+import type { OwnModelRecord } from '../../model/prediction/own-model.ts';
 import { dayMs } from '../../model/time.ts';
 import { modelOutputsForPlan } from './own-models.ts';
 import { type FailurePredictionKnowledge, predictionKey } from './predictions.ts';

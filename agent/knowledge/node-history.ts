@@ -1,4 +1,4 @@
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import type { ActionHistoryEntry } from './track-record.ts';
 
 export const actionsOnNodeGroup = (

@@ -1,5 +1,5 @@
+import type { Notification } from '../../model/alerts/paging.ts';
 import { type IncidentId, noIncident } from '../../model/entity.ts';
-import type { Notification } from '../../model/paging.ts';
 import type { ControlRecord } from '../../model/record.ts';
 
 export interface NotificationKnowledge {

@@ -1,8 +1,8 @@
 import type { Action } from '../../model/action.ts';
 import { type ActionName, type ActionSpec, actionCatalogue, settingsOf } from '../../model/actions.ts';
+import { lastingChangeOf, type OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { type ActionId, type DecisionId, entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Outcome } from '../../model/outcome.ts';
-import { lastingChangeOf, type OutstandingChange } from '../../model/outstanding-change.ts';
 import { isCapacityPlan, type Plan } from '../../model/plan.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { securityCauseIds } from '../../model/security/causes.ts';

@@ -1,8 +1,8 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import type { FailurePrediction, Forecast } from '../../model/forecast.ts';
-import type { ModelCard } from '../../model/model-card.ts';
-import type { ModelOutput, OwnModel, OwnModelRecord } from '../../model/own-model.ts';
 import { isCapacityPlan, type Plan } from '../../model/plan.ts';
+import type { FailurePrediction, Forecast } from '../../model/prediction/forecast.ts';
+import type { ModelCard } from '../../model/prediction/model-card.ts';
+import type { ModelOutput, OwnModel, OwnModelRecord } from '../../model/prediction/own-model.ts';
 
 interface ModelKnowledge {
   readonly ownModels: ReadonlyMap<string, OwnModelRecord>;

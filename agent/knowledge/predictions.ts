@@ -1,8 +1,8 @@
 import { entityKey } from '../../model/entity.ts';
-import type { PredictionOutcome } from '../../model/exhaustion/calibration.ts';
-import type { FailurePrediction } from '../../model/forecast.ts';
+import type { PredictionOutcome } from '../../model/prediction/calibration.ts';
+import type { FailurePrediction } from '../../model/prediction/forecast.ts';
+import type { TrustLevel } from '../../model/telemetry/trust.ts';
 import { dayMs } from '../../model/time.ts';
-import type { TrustLevel } from '../../model/trust.ts';
 import { type CalibrationCase, probabilityBinOf } from './calibration.ts';
 
 /** The part of `Knowledge` that holds failure predictions. */

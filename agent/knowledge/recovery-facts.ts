@@ -1,6 +1,6 @@
-import type { AcceptedLevel } from '../../model/accepted-level.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
+import type { AcceptedLevel } from '../../model/incidents/accepted-level.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import type { Signal } from '../../model/signal.ts';
 

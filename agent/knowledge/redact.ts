@@ -1,5 +1,5 @@
 import type { AgentRecord } from '../../model/record.ts';
-import { withoutSecrets } from '../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 
 /*
  * Keeps secrets and personal data out of the journal and out of prompts. Only free text is redacted, because ids,

@@ -2,7 +2,7 @@ import type { Action } from '../../model/action.ts';
 import type { ActionName } from '../../model/actions.ts';
 import { type EntityRef, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { RolloutHost } from '../../model/rollout.ts';
+import type { RolloutHost } from '../../model/patching/rollout.ts';
 import type { Knowledge } from './knowledge.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { packageVersionKey, type Rollout, type RolloutId } from '../../model/rollout.ts';
+import { packageVersionKey, type Rollout, type RolloutId } from '../../model/patching/rollout.ts';
 
 /** The part of `Knowledge` that holds patch rollouts. */
 export interface RolloutKnowledge {

@@ -1,4 +1,4 @@
-import type { SignalShape } from '../../model/feedback.ts';
+import type { SignalShape } from '../../model/incidents/feedback.ts';
 import { type Signal, signalTraits } from '../../model/signal.ts';
 
 /**

@@ -1,10 +1,10 @@
 import type { Action } from '../../model/action.ts';
 import type { ActionName } from '../../model/actions.ts';
+import type { LaunchCause } from '../../model/capacity/node-group.ts';
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { CauseKind } from '../../model/incident.ts';
-import type { LaunchCause } from '../../model/node-group.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';
-import type { PlanKind } from '../../model/plan-kind.ts';
+import type { PlanKind } from '../../model/plans/plan-kind.ts';
 import type { Statement } from '../../model/statement.ts';
 
 /** A recent action by the agent, or an observed change by an operator. */

@@ -1,5 +1,5 @@
 import { isPagingAction } from '../../model/actions.ts';
-import type { ChangeRecord } from '../../model/change.ts';
+import type { ChangeRecord } from '../../model/changes/change.ts';
 import { type DecisionId, type EntityRef, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';

@@ -1,5 +1,5 @@
+import type { SuspectChange } from '../../model/changes/recorded-change.ts';
 import type { IncidentId } from '../../model/entity.ts';
-import type { SuspectChange } from '../../model/recorded-change.ts';
 import type { Decision, Knowledge } from './knowledge.ts';
 
 /** The changes that an incident is blamed on, the likeliest first. */

@@ -1,5 +1,5 @@
+import { idNamed, measuredEntity } from '../../model/cluster/entity-alias.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import { idNamed, measuredEntity } from '../../model/entity-alias.ts';
 import type { Observation, TrustLevel } from '../../model/observation.ts';
 import { toAgentIds } from './aliases.ts';
 import type { Monitor } from './monitor.ts';

@@ -1,7 +1,7 @@
+import { flatMap } from '../../model/collections/flat-map.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
-import { flatMap } from '../../model/flat-map.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import { indexInventory } from './inventory-index.ts';
 import { topologyOf } from './topology.ts';
 

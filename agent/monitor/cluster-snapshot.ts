@@ -1,8 +1,8 @@
-import type { ClusterSnapshot, EngineTiming, SnapshotSeries } from '../../model/cluster-snapshot.ts';
-import { type SnapshotChange, snapshotMetricOf } from '../../model/cluster-snapshot.ts';
 import { type Inventory, onlyRuntimeManaged } from '../../model/inventory.ts';
-import type { Slo } from '../../model/slo.ts';
-import { requestMetrics } from '../../model/slo.ts';
+import type { ClusterSnapshot, EngineTiming, SnapshotSeries } from '../../model/simulation/cluster-snapshot.ts';
+import { type SnapshotChange, snapshotMetricOf } from '../../model/simulation/cluster-snapshot.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
+import { requestMetrics } from '../../model/telemetry/slo.ts';
 import { isInInventory } from './inventory-index.ts';
 import type { Monitor } from './monitor.ts';
 import { allSeries } from './series-store.ts';

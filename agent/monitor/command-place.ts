@@ -1,5 +1,5 @@
 import type { CustomActionSpec } from '../../model/actions.ts';
-import { mainContainerOf } from '../../model/containers.ts';
+import { mainContainerOf } from '../../model/cluster/containers.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { topologyOf } from './topology.ts';
 

@@ -1,7 +1,7 @@
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import type { MetricSample } from '../../model/observation.ts';
-import { watchedCounterOf } from '../../model/watched-counter.ts';
+import { watchedCounterOf } from '../../model/telemetry/watched-counter.ts';
 import { type Topology, topologyOf } from './topology.ts';
 
 /** Whether a workload is named for passing on the metrics that others send to it. */

@@ -1,8 +1,8 @@
-import type { TeamDomain } from '../../model/domain.ts';
+import { resourceScopesOf } from '../../model/changes/revertible-change.ts';
+import type { TeamDomain } from '../../model/cluster/domain.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { resourceScopesOf } from '../../model/revertible-change.ts';
-import type { Slo } from '../../model/slo.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import { indexInventory } from './inventory-index.ts';
 
 /** Returns the team that owns an entity, with that team's settings; null if the entity belongs to the platform. */

@@ -1,3 +1,5 @@
+import type { MemberEndpoint } from '../../model/cluster/membership.ts';
+import { memberDownCondition } from '../../model/conditions/member-down.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import {
   type Instance,
@@ -6,8 +8,6 @@ import {
   isInstanceReady,
   type Workload,
 } from '../../model/inventory.ts';
-import { memberDownCondition } from '../../model/member-down.ts';
-import type { MemberEndpoint } from '../../model/membership.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import type { EntityAliases } from './aliases.ts';
 import { indexInventory } from './inventory-index.ts';

@@ -1,8 +1,8 @@
 import { type ActionName, actionCatalogue } from '../../model/actions.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import type { TrustLevel } from '../../model/trust.ts';
+import type { TrustLevel } from '../../model/telemetry/trust.ts';
 import { isInInventory } from './inventory-index.ts';
 import { edgeKey } from './merge-inventory.ts';
 import type { Monitor } from './monitor.ts';

@@ -1,5 +1,5 @@
-import type { ExposureRecord, OpenUpdate } from '../../model/exposure.ts';
-import { type HostPackages, patchUrgencies } from '../../model/patch.ts';
+import type { ExposureRecord, OpenUpdate } from '../../model/patching/exposure.ts';
+import { type HostPackages, patchUrgencies } from '../../model/patching/patch.ts';
 import type { HostSecurityUpdateHistory } from '../knowledge/exposure.ts';
 
 const repeatedAfterMs = 86_400_000;

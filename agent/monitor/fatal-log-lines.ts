@@ -1,4 +1,4 @@
-import type { ConditionType } from '../../model/condition.ts';
+import type { ConditionType } from '../../model/conditions/condition.ts';
 import type { LogLine } from '../../model/observation.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 

@@ -1,7 +1,7 @@
+import { idsNamed, measuredEntity } from '../../model/cluster/entity-alias.ts';
 import { type EntityKind, type EntityRef, entityKey, entityKinds } from '../../model/entity.ts';
-import { idsNamed, measuredEntity } from '../../model/entity-alias.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import type { Slo } from '../../model/slo.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import { isInInventory } from './inventory-index.ts';
 
 /**

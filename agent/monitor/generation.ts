@@ -1,6 +1,6 @@
+import { nodeGroupGeneration } from '../../model/capacity/node-group.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory, Workload } from '../../model/inventory.ts';
-import { nodeGroupGeneration } from '../../model/node-group.ts';
 import { indexInventory } from './inventory-index.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { HostService, RebootObstacle } from '../../model/host-services.ts';
+import type { HostService, RebootObstacle } from '../../model/cluster/host-services.ts';
 import { type Instance, type Inventory, isInstanceReady, type ReplicaGroup } from '../../model/inventory.ts';
-import type { HostPackages, PackageVersion } from '../../model/patch.ts';
+import type { HostPackages, PackageVersion } from '../../model/patching/patch.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { isInSyncMember } from './dependencies.ts';
 import { indexInventory } from './inventory-index.ts';

@@ -1,4 +1,4 @@
-import { growTypedArray } from '../../model/grow-typed-array.ts';
+import { growTypedArray } from '../../model/collections/grow-typed-array.ts';
 import { hourMs } from '../../model/time.ts';
 import { ChunkStore, createSampleBuffer } from './chunks/chunks.ts';
 import type { SeriesId } from './series-index.ts';

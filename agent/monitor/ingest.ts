@@ -1,5 +1,6 @@
+import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { isSameData, withUnchangedFields } from '../../model/collections/same-data.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import type {
   InventoryObservation,
   LogLine,
@@ -8,7 +9,6 @@ import type {
   TrustLevel,
   UnverifiedSource,
 } from '../../model/observation.ts';
-import { isSameData, withUnchangedFields } from '../../model/same-data.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { withAgentIds } from './agent-ids.ts';
 import { callMetricSamples } from './calls/call-metrics.ts';

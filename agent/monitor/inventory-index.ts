@@ -1,9 +1,9 @@
+import type { PullRequest } from '../../model/changes/field-source.ts';
+import { resourceScopesOf } from '../../model/changes/revertible-change.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { DecisionId, EntityRef } from '../../model/entity.ts';
-import type { PullRequest } from '../../model/field-source.ts';
 import type { ClusterNode, Instance, Inventory, Queue, ReplicaGroup, Workload, Zone } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import { resourceScopesOf } from '../../model/revertible-change.ts';
 
 /** The inventory by id. */
 export interface InventoryIndex {

@@ -1,6 +1,6 @@
-import { type AlertLabels, alertSubjectOf } from '../../model/alert-subject.ts';
+import { type AlertLabels, alertSubjectOf } from '../../model/alerts/alert-subject.ts';
+import { type EntityNameIndex, indexEntityNames } from '../../model/cluster/entity-names.ts';
 import { type EntityKind, type EntityRef, entityKey } from '../../model/entity.ts';
-import { type EntityNameIndex, indexEntityNames } from '../../model/entity-names.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Monitor } from './monitor.ts';
 

@@ -1,7 +1,7 @@
+import { listChanges } from '../../model/collections/list-changes.ts';
+import { SequenceSet } from '../../model/collections/sequence-set.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
-import { listChanges } from '../../model/list-changes.ts';
-import { SequenceSet } from '../../model/sequence-set.ts';
 import { isInInventory } from './inventory-index.ts';
 
 /** `isInInventory` for every sample: an instance that was found is remembered until it leaves the inventory. */

@@ -1,7 +1,7 @@
 import type { EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { LogLine } from '../../model/observation.ts';
-import { withoutSecrets } from '../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 import { hourMs } from '../../model/time.ts';
 import { isSuspectedPromptInjection } from './logs/prompt-injection.ts';
 import { defaultTemplateMinerSettings, TemplateMiner } from './logs/template-miner.ts';

@@ -1,6 +1,6 @@
+import type { InstanceProfile, MemberEndpoint, ServerSignature } from '../../model/cluster/membership.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { EntityIdentity, Instance, InventoryPart } from '../../model/inventory.ts';
-import type { InstanceProfile, MemberEndpoint, ServerSignature } from '../../model/membership.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import type { InventorySources } from './owners.ts';
 

@@ -1,5 +1,5 @@
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import type { ClusterNode, EntityIdentity, Instance } from '../../model/inventory.ts';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
 
 interface Listed {
   readonly nodes: readonly ClusterNode[];

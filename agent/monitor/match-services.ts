@@ -1,5 +1,5 @@
+import { type EntityAlias, idNamed, idsNamed } from '../../model/cluster/entity-alias.ts';
 import type { EntityKey } from '../../model/entity.ts';
-import { type EntityAlias, idNamed, idsNamed } from '../../model/entity-alias.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { type EntityAliases, toAgentIds } from './aliases.ts';
 import { createEndpointLocator, type InstanceWithNetworkProfile } from './match-members.ts';

@@ -1,9 +1,9 @@
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { ClusterId, EntityKind } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Inventory, InventoryPart, SourceContradiction } from '../../model/inventory.ts';
 import { concatenatedInventoryListKeys } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import { matchNodesToMachines } from './match-nodes.ts';
 import { fieldDifferences, fillMissingFields } from './merge-fields.ts';

@@ -1,4 +1,6 @@
 import type { Profile } from '../../config/profile.ts';
+import { mayAllBeScaledToZero } from '../../model/capacity/serverless.ts';
+import type { UserCause } from '../../model/conditions/user-cause.ts';
 import type { ClusterId, EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type {
@@ -9,9 +11,7 @@ import type {
   SecurityObservation,
   TrustLevel,
 } from '../../model/observation.ts';
-import { mayAllBeScaledToZero } from '../../model/serverless.ts';
 import { minuteMs } from '../../model/time.ts';
-import type { UserCause } from '../../model/user-cause.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import type { EntityAliases } from './aliases.ts';
 import { CallMap } from './calls/call-map.ts';

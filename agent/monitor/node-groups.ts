@@ -1,6 +1,6 @@
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
+import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
-import { workloadHoldsData } from '../../model/stored-data.ts';
 import { indexInventory } from './inventory-index.ts';
 
 /**

@@ -1,5 +1,4 @@
-import type { ClusterNode, Instance, Inventory } from '../../model/inventory.ts';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import {
   type Headroom,
   maxResources,
@@ -9,7 +8,8 @@ import {
   resourcesLeft,
   sumResources,
   unitsToCover,
-} from '../../model/resources.ts';
+} from '../../model/cluster/resources.ts';
+import type { ClusterNode, Instance, Inventory } from '../../model/inventory.ts';
 import { indexInventory } from './inventory-index.ts';
 
 /** What the scheduler sets aside for an instance: its requests if the engine has those, otherwise its limits. */

@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
+import { resourceScopesOf } from '../../model/changes/revertible-change.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { EntityIdentity, InventoryPart } from '../../model/inventory.ts';
-import { resourceScopesOf } from '../../model/revertible-change.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
 

@@ -1,8 +1,8 @@
 import type { Profile } from '../../config/profile.ts';
 import { recognize } from '../../config/profile-recognition.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { hasSameItems } from '../../model/collections/same-data.ts';
 import type { InventoryPart, Workload } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import { hasSameItems } from '../../model/same-data.ts';
 import { profiledIn } from './match-members.ts';
 
 /** Returns a function that adds to an engine's workloads what their profiles say. An unchanged part gives the same object. */

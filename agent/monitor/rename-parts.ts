@@ -1,7 +1,7 @@
 import type { Profile } from '../../config/profile.ts';
+import { idNamed, watchedByExporter } from '../../model/cluster/entity-alias.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { idNamed, watchedByExporter } from '../../model/entity-alias.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { type EntityAliases, findEntityAliases, toAgentIds } from './aliases.ts';
 import { membersManagedOnlyByEngine, withMembersManagedOnlyByEngine } from './engine-owned-members.ts';

@@ -1,12 +1,12 @@
 import type { ActionSpec } from '../../model/actions.ts';
+import type { RecordedChange } from '../../model/changes/recorded-change.ts';
+import type { ResourceScope, RevertibleChange } from '../../model/changes/revertible-change.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
-import type { PreparedPatch } from '../../model/prepared-patch.ts';
-import type { RecordedChange } from '../../model/recorded-change.ts';
-import type { PatchPreview } from '../../model/resource-patch.ts';
-import type { ResourceScope, RevertibleChange } from '../../model/revertible-change.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
+import type { PreparedPatch } from '../../model/patches/prepared-patch.ts';
+import type { PatchPreview } from '../../model/patches/resource-patch.ts';
 import type { ActionCall } from '../ports.ts';
 
 /** Maps an entity id between the agent's naming and a source's. */

@@ -1,7 +1,7 @@
+import { watchedByExporter } from '../../model/cluster/entity-alias.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { watchedByExporter } from '../../model/entity-alias.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import type { ResourceReading } from '../../model/observation.ts';
 import { indexInventory } from './inventory-index.ts';
 

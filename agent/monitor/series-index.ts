@@ -1,6 +1,6 @@
+import { growTypedArray } from '../../model/collections/grow-typed-array.ts';
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
-import { growTypedArray } from '../../model/grow-typed-array.ts';
 
 /** Index of a series in a store, from 0. It may be reused after the series is evicted. */
 export type SeriesId = number;

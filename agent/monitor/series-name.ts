@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../../model/inventory.ts';
-import { wellKnownMetric } from '../../model/metrics.ts';
 import type { MetricSample } from '../../model/observation.ts';
+import { wellKnownMetric } from '../../model/telemetry/metrics.ts';
 
 /**
  * The series name of a sample: `memory.usage` for the default attribute value, `memory.usage{state=cached}` for others.

@@ -1,5 +1,5 @@
+import { growTypedArray } from '../../model/collections/grow-typed-array.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { growTypedArray } from '../../model/grow-typed-array.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { sampleTimestampMsMax } from './chunks/chunk-header.ts';
 import { createSampleBuffer, ensureSampleCapacity, type SampleColumns } from './chunks/chunks.ts';

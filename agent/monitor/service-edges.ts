@@ -1,8 +1,8 @@
 import type { Profile } from '../../config/profile.ts';
 import { recognize } from '../../config/profile-recognition.ts';
-import { idNamed } from '../../model/entity-alias.ts';
+import { idNamed } from '../../model/cluster/entity-alias.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { InstanceWithNetworkProfile } from './match-members.ts';
 
 /** The configuration's `dependencies`: for a workload, those that it needs, all by any of their names. */

@@ -1,5 +1,5 @@
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { entityKey } from '../../model/entity.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import type {
   DiskReading,
   LogLine,
@@ -8,7 +8,7 @@ import type {
   ResourceReading,
   SpanRecord,
 } from '../../model/observation.ts';
-import type { SourceScope } from '../../model/source-scope.ts';
+import type { SourceScope } from '../../model/telemetry/source-scope.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import { seriesName } from './series-name.ts';
 import {

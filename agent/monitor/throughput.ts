@@ -1,9 +1,9 @@
 import type { ActionSpec } from '../../model/actions.ts';
+import type { Throughput } from '../../model/capacity/throughput.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
 import { sum } from '../../model/statistics.ts';
-import type { Throughput } from '../../model/throughput.ts';
 import type { Monitor } from './monitor.ts';
 import { findSeries, type SeriesStore } from './series-store.ts';
 import { maxSampleGapMs, readSeriesWindow, windowStartMs } from './series-window.ts';

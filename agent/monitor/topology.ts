@@ -1,7 +1,7 @@
+import type { EdgeKind } from '../../model/cluster/topology-edge.ts';
+import { memoizeWeak, memoizeWeakById } from '../../model/collections/memoize.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { ClusterNode, Inventory, Queue, ReplicaGroup, Workload } from '../../model/inventory.ts';
-import { memoizeWeak, memoizeWeakById } from '../../model/memoize.ts';
-import type { EdgeKind } from '../../model/topology-edge.ts';
 import { type InventoryIndex, indexInventory } from './inventory-index.ts';
 
 /** Lookup tables for one inventory. Extends `InventoryIndex` with those that only the analysis and the planner need. */

@@ -1,5 +1,5 @@
+import type { MemberClue, ServerSignature } from '../../model/cluster/membership.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import type { MemberClue, ServerSignature } from '../../model/membership.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import type { EntityAliases } from './aliases.ts';
 import { indexInventory } from './inventory-index.ts';

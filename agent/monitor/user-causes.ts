@@ -1,7 +1,7 @@
+import type { UserCause } from '../../model/conditions/user-cause.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { LogLine, TrustLevel } from '../../model/observation.ts';
-import type { UserCause } from '../../model/user-cause.ts';
 import { indexInventory } from './inventory-index.ts';
 
 /** Tracks the log lines of one entity that match the log pattern of a user-defined cause. */

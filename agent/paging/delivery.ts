@@ -1,12 +1,12 @@
-import { exponentialBackoffMs } from '../../model/backoff.ts';
-import { noIncident } from '../../model/entity.ts';
 import {
   isDeliveryOutstanding,
   isNotificationDelivered,
   type Notification,
   type NotificationDelivery,
   notificationRetryMsMax,
-} from '../../model/paging.ts';
+} from '../../model/alerts/paging.ts';
+import { exponentialBackoffMs } from '../../model/backoff.ts';
+import { noIncident } from '../../model/entity.ts';
 import { minuteMs } from '../../model/time.ts';
 import { silencedUntilMs } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';

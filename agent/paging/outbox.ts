@@ -1,15 +1,15 @@
-import { type IncidentId, noIncident } from '../../model/entity.ts';
-import { type Incident, isHighSeverity } from '../../model/incident.ts';
-import { inLanguage, type Language, t } from '../../model/messages/language.ts';
-import { legacyPageKey, ownPageKey } from '../../model/own-problem.ts';
-import type { PageRecord } from '../../model/page-record.ts';
+import { legacyPageKey, ownPageKey } from '../../model/alerts/own-problem.ts';
+import type { PageRecord } from '../../model/alerts/page-record.ts';
 import {
   isDeliveryOutstanding,
   isNotificationDelivered,
   type Notification,
   type NotificationDelivery,
   type NotificationMessage,
-} from '../../model/paging.ts';
+} from '../../model/alerts/paging.ts';
+import { type IncidentId, noIncident } from '../../model/entity.ts';
+import { type Incident, isHighSeverity } from '../../model/incident.ts';
+import { inLanguage, type Language, t } from '../../model/messages/language.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { pagesOfIncident } from '../knowledge/notifications.ts';
 import { redactText } from '../knowledge/redact.ts';

@@ -1,6 +1,6 @@
 import { patchParams, reversePatch } from '../../model/actions/patch.ts';
+import { noRollbackReason, type Rollout } from '../../model/patching/rollout.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
-import { noRollbackReason, type Rollout } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { openApprovalIncident } from '../capacity/decisions.ts';

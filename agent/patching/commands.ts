@@ -1,5 +1,5 @@
 import type { AgentCommand, CommandRequest, CommandResult, PatchCommand } from '../../model/command.ts';
-import { isRebootPlanned, type PatchAnswer, packageVersionKey, type Rollout } from '../../model/rollout.ts';
+import { isRebootPlanned, type PatchAnswer, packageVersionKey, type Rollout } from '../../model/patching/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { describeRebootObstacle, rebootObstaclesOf } from '../monitor/hosts.ts';
 import { groupsOfOperator } from '../policy/authorization.ts';

@@ -1,14 +1,14 @@
 import { actionEntryOf } from '../../model/actions.ts';
 import { type EntityRef, noIncident } from '../../model/entity.ts';
+import type { RolloutId } from '../../model/patching/rollout.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
-import { planKindOf } from '../../model/plan-kind.ts';
-import type { RolloutId } from '../../model/rollout.ts';
+import { planKindOf } from '../../model/plans/plan-kind.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { activeSignals } from '../analyze/run-detectors.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { blastRadiusOf } from '../guard/blast-radius.ts';
 import { planFootprintOf } from '../guard/footprint.ts';
-import { finalizePlan, riskClassOrder } from '../plan/bind-playbook.ts';
+import { finalizePlan, riskClassOrder } from '../plan/playbooks/bind-playbook.ts';
 import { type HostPatch, hostNodeRef, hostPatchSteps } from './host-steps.ts';
 import { rolloutVersionsPreview } from './select.ts';
 import type { PatchingContext } from './state.ts';

@@ -1,11 +1,16 @@
 import { patchParams, reversePatch } from '../../model/actions/patch.ts';
 import type { ActionSpec } from '../../model/actions.ts';
+import type { ExpectedService } from '../../model/cluster/host-services.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import type { ExpectedService } from '../../model/host-services.ts';
 import { type Instance, isInstanceReady } from '../../model/inventory.ts';
-import type { HostPackages } from '../../model/patch.ts';
+import type { HostPackages } from '../../model/patching/patch.ts';
+import {
+  isRebootPlanned,
+  type RolloutHost,
+  reversibleUpdates,
+  updatesToRollBack,
+} from '../../model/patching/rollout.ts';
 import type { PlanStep } from '../../model/plan.ts';
-import { isRebootPlanned, type RolloutHost, reversibleUpdates, updatesToRollBack } from '../../model/rollout.ts';
 import { statement } from '../../model/statement.ts';
 import { isCordonedOrDrainedByRollout, rolloutActionsOn } from '../knowledge/rollout-actions.ts';
 import {
@@ -18,7 +23,7 @@ import {
 } from '../monitor/hosts.ts';
 import { executingIntegrationOf } from '../monitor/owners.ts';
 import { topologyOf } from '../monitor/topology.ts';
-import { inverseActionOf } from '../plan/bind-action.ts';
+import { inverseActionOf } from '../plan/playbooks/bind-action.ts';
 import type { PatchingContext } from './state.ts';
 import { expectedServicesOf, unwellServicesOf } from './whole-host.ts';
 

@@ -1,4 +1,9 @@
-import { noRollbackReason, type PlannedUpdate, type RolloutHost, reversibleUpdates } from '../../model/rollout.ts';
+import {
+  noRollbackReason,
+  type PlannedUpdate,
+  type RolloutHost,
+  reversibleUpdates,
+} from '../../model/patching/rollout.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 import { findHostPackages, hasPackageVersion } from '../monitor/hosts.ts';
 import { rolloutPlanHash } from './select.ts';

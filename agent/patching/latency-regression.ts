@@ -1,4 +1,4 @@
-import type { RolloutHost } from '../../model/rollout.ts';
+import type { RolloutHost } from '../../model/patching/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { median } from '../analyze/detectors/statistics.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';

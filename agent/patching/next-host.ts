@@ -1,6 +1,6 @@
+import { packageVersionKey, type Rollout, type RolloutHost } from '../../model/patching/rollout.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { ReasonCode } from '../../model/reason-codes.ts';
-import { packageVersionKey, type Rollout, type RolloutHost } from '../../model/rollout.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { decideVerdictWithoutHints } from '../guard/decide.ts';

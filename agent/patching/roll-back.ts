@@ -1,5 +1,5 @@
+import type { RolloutHost } from '../../model/patching/rollout.ts';
 import { isPatchRollback, type Plan } from '../../model/plan.ts';
-import type { RolloutHost } from '../../model/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { decideVerdictWithoutHints } from '../guard/decide.ts';
 import { evaluatePlan } from '../guard/guard.ts';

@@ -1,5 +1,5 @@
+import { packageVersionKey, type Rollout } from '../../model/patching/rollout.ts';
 import type { Plan } from '../../model/plan.ts';
-import { packageVersionKey, type Rollout } from '../../model/rollout.ts';
 import { statement } from '../../model/statement.ts';
 import { lastRollout } from '../knowledge/rollouts.ts';
 import type { StepLog } from '../step-log.ts';

@@ -1,6 +1,11 @@
 import { hash } from 'node:crypto';
-import { type HostPackages, type PendingUpdate, packageChangesMax, patchUrgencies } from '../../model/patch.ts';
-import { type PlannedUpdate, packageVersionKey, type Rollout, type RolloutHost } from '../../model/rollout.ts';
+import {
+  type HostPackages,
+  type PendingUpdate,
+  packageChangesMax,
+  patchUrgencies,
+} from '../../model/patching/patch.ts';
+import { type PlannedUpdate, packageVersionKey, type Rollout, type RolloutHost } from '../../model/patching/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { lastRollout } from '../knowledge/rollouts.ts';
 import { findHostPackages, replicaGroupsOnHost, whyNotInstallable } from '../monitor/hosts.ts';

@@ -1,8 +1,8 @@
 import { entityKey } from '../../model/entity.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
-import type { RolloutHost } from '../../model/rollout.ts';
-import { isSloNamed } from '../../model/slo.ts';
+import type { RolloutHost } from '../../model/patching/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import { isSloNamed } from '../../model/telemetry/slo.ts';
 import { unhealthyInstances } from '../analyze/unhealthy.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { HostProblem } from '../monitor/hosts.ts';

@@ -1,5 +1,5 @@
 import type { Inventory } from '../../model/inventory.ts';
-import type { Rollout, RolloutHost } from '../../model/rollout.ts';
+import type { Rollout, RolloutHost } from '../../model/patching/rollout.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { LoadForecast } from '../capacity/load-forecast.ts';
 import type { Executions } from '../execute/executor.ts';

@@ -1,4 +1,4 @@
-import { packageVersionKey, type RolloutId } from '../../model/rollout.ts';
+import { packageVersionKey, type RolloutId } from '../../model/patching/rollout.ts';
 import type { PatchingContext } from './state.ts';
 
 /** A package update that was rolled back together with others, and so may be harmless itself. */

@@ -1,4 +1,4 @@
-import type { Rollout, RolloutHost } from '../../model/rollout.ts';
+import type { Rollout, RolloutHost } from '../../model/patching/rollout.ts';
 import { statement } from '../../model/statement.ts';
 import { sumBy } from '../capacity/capacity-context.ts';
 import { loadForecastIntervalMs } from '../capacity/load-forecast.ts';

@@ -1,4 +1,4 @@
-import type { RolloutHost } from '../../model/rollout.ts';
+import type { RolloutHost } from '../../model/patching/rollout.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
 import { abandonExecution } from '../execute/executor.ts';
 import type { Decision } from '../knowledge/knowledge.ts';

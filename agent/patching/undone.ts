@@ -1,6 +1,6 @@
-import { inLinesOfNames } from '../../model/host-services.ts';
-import type { HostPackages } from '../../model/patch.ts';
-import { isRebootPlanned, type RolloutHost } from '../../model/rollout.ts';
+import { inLinesOfNames } from '../../model/cluster/host-services.ts';
+import type { HostPackages } from '../../model/patching/patch.ts';
+import { isRebootPlanned, type RolloutHost } from '../../model/patching/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { describeRebootObstacle, findHostPackages, rebootObstaclesOf } from '../monitor/hosts.ts';
 import { isIgnoredService, isSelectedForPatching } from '../policy/patching-schema.ts';

@@ -3,8 +3,8 @@ import {
   type HostBaseline,
   type HostService,
   servicesByName,
-} from '../../model/host-services.ts';
-import type { RolloutHost } from '../../model/rollout.ts';
+} from '../../model/cluster/host-services.ts';
+import type { RolloutHost } from '../../model/patching/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { rolloutActionsOn } from '../knowledge/rollout-actions.ts';
 import {

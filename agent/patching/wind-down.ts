@@ -1,4 +1,4 @@
-import { packageVersionKey, type Rollout, type RolloutHost } from '../../model/rollout.ts';
+import { packageVersionKey, type Rollout, type RolloutHost } from '../../model/patching/rollout.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { abandonExecution } from '../execute/executor.ts';
 import { closeRolloutApproval } from './approval.ts';

@@ -8,17 +8,17 @@ import { isEngineRefusal } from '../guard/limits/preflight.ts';
 import { urgentExhaustionsOf } from '../knowledge/exhaustions.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 import type { StepLog } from '../step-log.ts';
-import { chooseByRehearsal } from './choose.ts';
+import { correctsScaleOut, hasLoadJustJumped, smallerSizesOf } from './candidates/smaller-sizes.ts';
 import { llmPreferredPlan, plansForLlm } from './llm-ranking/preference.ts';
 import { isRequestAwaitingWarmUp, shouldKeepApprovalRequest } from './pending-approval.ts';
-import { cheapestEquivalent, replacementSize } from './plan-cost.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning } from './planner-state.ts';
-import { isAsReady } from './ready-first.ts';
-import { canPlanPage } from './should-page.ts';
-import { correctsScaleOut, hasLoadJustJumped, smallerSizesOf } from './smaller-sizes.ts';
-import { discardUnreliableRehearsal } from './stale-rehearsal.ts';
-import { askTwin, isAbandoned, twinAnswerTo } from './twin-requests.ts';
+import { chooseByRehearsal } from './ranking/choose.ts';
+import { cheapestEquivalent, replacementSize } from './ranking/plan-cost.ts';
+import { isAsReady } from './ranking/ready-first.ts';
+import { discardUnreliableRehearsal } from './rehearsal/stale-rehearsal.ts';
+import { askTwin, isAbandoned, twinAnswerTo } from './rehearsal/twin-requests.ts';
+import { canPlanPage } from './vetoes/should-page.ts';
 
 /** Maximum number of candidate plans that the twin rehearses for one decision. One paging plan may be added. */
 const candidatesMax = 5;

@@ -1,11 +1,11 @@
-import { optionKeyOf, type PlanOption } from '../../model/moves.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
+import { optionKeyOf, type PlanOption } from '../../model/plans/moves.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { StepLog } from '../step-log.ts';
-import type { PlanDraft } from './bind-playbook.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import type { IncidentPlanning } from './planner-state.ts';
-import { lastingDenialOf } from './ready-first.ts';
+import type { PlanDraft } from './playbooks/bind-playbook.ts';
+import { lastingDenialOf } from './ranking/ready-first.ts';
 
 const optionsMax = { open: 3, dropped: 5 };
 /** Asking the guard about every option is too slow for each tick, and a flapping option must not fill the journal. */

@@ -1,9 +1,9 @@
-import type { Slo } from '../../model/slo.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import type { AnalysisState } from '../analyze/analysis-state.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
 import type { LlmOptions } from './llm-ranking/llm-ranking.ts';
 import type { Planner } from './planner-state.ts';
-import type { Playbook } from './playbook.ts';
+import type { Playbook } from './playbooks/playbook.ts';
 import type { ProposalState } from './proposals/state.ts';
 
 /** The part of the agent's state that the planner can access, including the guard. */

@@ -1,15 +1,15 @@
-import type { Condition } from '../../model/condition.ts';
+import type { PlaybookExperience } from '../../model/cluster/fleet.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
-import type { PlaybookExperience } from '../../model/fleet.ts';
 import type { RankedCause } from '../../model/incident.ts';
+import type { PatchPreview } from '../../model/patches/resource-patch.ts';
 import type { Plan, Rehearsal } from '../../model/plan.ts';
-import type { PatchPreview } from '../../model/resource-patch.ts';
 import type { Statement } from '../../model/statement.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import type { PendingRankingQuery } from './llm-ranking/ranking-query.ts';
+import type { TwinRequest } from './rehearsal/twin-requests.ts';
 import { ReviewPace } from './review-pace.ts';
-import type { TwinRequest } from './twin-requests.ts';
 
 /** Candidate plans that await the twin's rehearsal before one is chosen. */
 interface PendingRehearsal {

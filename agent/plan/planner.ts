@@ -10,11 +10,9 @@ import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts
 import type { Decision } from '../knowledge/knowledge.ts';
 import { hasInventory } from '../monitor/monitor.ts';
 import type { StepLog } from '../step-log.ts';
-import type { PlanDraft } from './bind-playbook.ts';
-import { finalizePlan } from './bind-playbook.ts';
+import { awaitPatchPreview, storePatchPreviews } from './candidates/finding-patches.ts';
+import { draftsFor } from './candidates/incident-drafts.ts';
 import { adopt, dropCurrent, isPending, isPermanentlyDenied, unapprovedPlans } from './decide.ts';
-import { awaitPatchPreview, storePatchPreviews } from './finding-patches.ts';
-import { draftsFor } from './incident-drafts.ts';
 import { applyLlmRankings, requestLlmRankings } from './llm-ranking/llm-ranking.ts';
 import { isInLlmPreferenceWindow } from './llm-ranking/preference.ts';
 import { moveDrafts } from './moves/move-drafts.ts';
@@ -23,16 +21,18 @@ import { Dropped, recordOptions } from './options.ts';
 import { isRequestAwaitingWarmUp } from './pending-approval.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, incidentPlanningOf } from './planner-state.ts';
+import type { PlanDraft } from './playbooks/bind-playbook.ts';
+import { finalizePlan } from './playbooks/bind-playbook.ts';
 import { arrangePreventions, hasTimingChanged } from './prevention/arrange.ts';
-import { rankByFleetSuccessRate } from './priors.ts';
-import { lastingDenialOf, orderPlansByReadiness } from './ready-first.ts';
-import { repeatRehearsals } from './repeat-rehearsals.ts';
+import { rankByFleetSuccessRate } from './ranking/priors.ts';
+import { lastingDenialOf, orderPlansByReadiness } from './ranking/ready-first.ts';
+import { repeatRehearsals } from './rehearsal/repeat-rehearsals.ts';
+import { hasStaleRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { recordsOfIncident, surroundingsOf } from './review-pace.ts';
 import { draftsAllowedAfterLastPlan, isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
-import { hasStaleRehearsal } from './stale-rehearsal.ts';
 import { isStopgapInsufficient } from './stopgap.ts';
 import { orderAroundUndo, undoDrafts } from './undo/offer-undo.ts';
-import { cannotHelp, mustFollow, withoutVetoed } from './veto-table.ts';
+import { cannotHelp, mustFollow, withoutVetoed } from './vetoes/veto-table.ts';
 
 /**
  * Runs one planning pass: applies LLM rankings that have arrived, plans all open incidents, and requests new rankings

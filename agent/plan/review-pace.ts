@@ -1,5 +1,5 @@
+import { hasSameItems } from '../../model/collections/same-data.ts';
 import type { IncidentId } from '../../model/entity.ts';
-import { hasSameItems } from '../../model/same-data.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
 import type { Decision } from '../knowledge/knowledge.ts';

@@ -6,10 +6,10 @@ import { causeOnsetMs } from '../guard/guard.ts';
 import { wasVerificationInterrupted } from '../knowledge/exits.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
-import type { PlanDraft } from './bind-playbook.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning } from './planner-state.ts';
-import { rolledBackBy } from './shared-rollback.ts';
+import type { PlanDraft } from './playbooks/bind-playbook.ts';
+import { rolledBackBy } from './vetoes/shared-rollback.ts';
 
 /** Time for a finished decision's effect to show in the signals before the incident is replanned. */
 const settleAfterOutcomeMs = 30_000;

@@ -1,10 +1,10 @@
 import type { Incident } from '../../model/incident.ts';
 import { isGenericMitigation, type Plan } from '../../model/plan.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
-import type { PlanDraft } from './bind-playbook.ts';
-import { conditionFacts } from './condition-facts.ts';
+import { conditionFacts } from './conditions/condition-facts.ts';
 import { slosAtRisk } from './generic/drafts.ts';
 import { currentDecision, type IncidentPlanning } from './planner-state.ts';
+import type { PlanDraft } from './playbooks/bind-playbook.ts';
 
 /* Whether a plan is a temporary measure, such as load shedding, that is undone once the fault is over. */
 

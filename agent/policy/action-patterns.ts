@@ -1,6 +1,6 @@
+import { type CustomActionName, isCustomActionName } from '../../model/actions/custom-action.ts';
 import { type ActionName, actionEntryOf, builtInActionNames } from '../../model/actions.ts';
-import { type CustomActionName, isCustomActionName } from '../../model/custom-action.ts';
-import { matchesGlob } from '../../model/glob.ts';
+import { matchesGlob } from '../../model/strings/glob.ts';
 
 /**
  * The actions that any of the names or patterns cover. A restriction binds all of them.

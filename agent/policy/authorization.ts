@@ -1,5 +1,5 @@
-import type { Operator } from '../../model/approval.ts';
 import type { AgentCommand, LiveGroups } from '../../model/command.ts';
+import type { Operator } from '../../model/plans/approval.ts';
 import type { OperatorGroup, OperatorRole } from './policy-schema.ts';
 
 /*

@@ -1,5 +1,9 @@
+import {
+  assumedCustomAction,
+  type CustomActionDefinition,
+  isCustomActionName,
+} from '../../model/actions/custom-action.ts';
 import { type ActionType, builtInActionNames } from '../../model/actions.ts';
-import { assumedCustomAction, type CustomActionDefinition, isCustomActionName } from '../../model/custom-action.ts';
 import { actionsMatching } from './action-patterns.ts';
 import { suspensionsOf } from './lint/rule-defects.ts';
 import type { Policy } from './policy.ts';

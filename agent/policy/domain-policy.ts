@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { parseDocumentWithSchema } from '../../config/document.ts';
-import type { TeamDomain } from '../../model/domain.ts';
+import type { TeamDomain } from '../../model/cluster/domain.ts';
 import type { Problem } from '../../model/problem.ts';
 import { type Statement, verbatimStatement } from '../../model/statement.ts';
 import { withCustomActions } from './custom-actions.ts';

@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import { isPlainMap } from '../../model/plain-map.ts';
+import { isPlainMap } from '../../model/collections/plain-map.ts';
 import { presetNames, presets } from './presets.ts';
 
 /** Merges a policy file, not yet validated, into the preset that it extends. */

@@ -1,6 +1,12 @@
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
+import {
+  fitsWithin,
+  type Headroom,
+  placeholderSizeOf,
+  type Resources,
+  unitsToCover,
+} from '../../model/cluster/resources.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
-import { fitsWithin, type Headroom, placeholderSizeOf, type Resources, unitsToCover } from '../../model/resources.ts';
 import { machineSizeOf, unmetHeadroom } from '../monitor/node-sizes.ts';
 import { bestMatchingPolicyEntry, type CapacityPolicy } from './capacity-schema.ts';
 import { billedNodes, nodePrice } from './node-settings.ts';

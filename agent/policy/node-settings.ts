@@ -1,4 +1,4 @@
-import type { NodeGroup } from '../../model/node-group.ts';
+import type { NodeGroup } from '../../model/capacity/node-group.ts';
 import { bestMatchingPolicyEntry, type CapacityPolicy } from './capacity-schema.ts';
 
 export const defaultReplaceAbove = 0.5;

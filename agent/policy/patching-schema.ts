@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { durationMsSchema } from '../../config/units.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { patchUrgencies } from '../../model/patch.ts';
+import { patchUrgencies } from '../../model/patching/patch.ts';
 import { matchesNamePattern } from './capacity-schema.ts';
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];

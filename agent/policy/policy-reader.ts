@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { documentProblems, parseDocumentWithSchema } from '../../config/document.ts';
-import { defaultActionCatalogueVersion } from '../../model/action-versions.ts';
+import { defaultActionCatalogueVersion } from '../../model/actions/action-versions.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { ApprovalNeed } from '../../model/verdict.ts';
 import { actionsGrantedBy, actionsMatching } from './action-patterns.ts';

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { durationMsSchema, ratioSchema } from '../../config/units.ts';
-import { defaultActionCatalogueVersion, newestActionCatalogueVersion } from '../../model/action-versions.ts';
+import { defaultActionCatalogueVersion, newestActionCatalogueVersion } from '../../model/actions/action-versions.ts';
 import { causeKinds } from '../../model/incident.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
+import { widerRepairs } from '../../model/patches/wider-repairs.ts';
 import { agentModes, verdictEffects } from '../../model/verdict.ts';
-import { widerRepairs } from '../../model/wider-repairs.ts';
 import { capacitySchema } from './capacity-schema.ts';
 import { containmentSchema } from './containment-schema.ts';
 import { changeRateSchema, leastHealthySchema } from './limit-values.ts';

@@ -1,5 +1,5 @@
+import type { CustomActionDefinition } from '../../model/actions/custom-action.ts';
 import type { ActionName } from '../../model/actions.ts';
-import type { CustomActionDefinition } from '../../model/custom-action.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { AgentMode, ApprovalNeed, VerdictEffect } from '../../model/verdict.ts';
 import type { RuleClause } from './conditions.ts';

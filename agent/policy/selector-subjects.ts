@@ -1,9 +1,9 @@
 import { consumerWorkloadsOf } from '../../model/actions/impact.ts';
+import { resourceScopesOf } from '../../model/changes/revertible-change.ts';
+import { aliasesOf } from '../../model/cluster/entity-alias.ts';
+import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { aliasesOf } from '../../model/entity-alias.ts';
 import type { Instance, Inventory, Workload } from '../../model/inventory.ts';
-import { resourceScopesOf } from '../../model/revertible-change.ts';
-import { workloadHoldsData } from '../../model/stored-data.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 
 /** What a `match:` is compared with. A fact is null if it is unknown, and the empty string if there is none. */

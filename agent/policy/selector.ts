@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { matchesGlob, matchesIdGlob } from '../../model/glob.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
+import { matchesGlob, matchesIdGlob } from '../../model/strings/glob.ts';
 import type { SelectorSubject } from './selector-subjects.ts';
 
 const oneOrMore = <Item extends z.ZodType>(item: Item) =>

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { durationMsSchema, ratioSchema } from '../../config/units.ts';
+import { idsNamed } from '../../model/cluster/entity-alias.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { idsNamed } from '../../model/entity-alias.ts';
-import { matchesIdGlob } from '../../model/glob.ts';
 import type { Inventory } from '../../model/inventory.ts';
+import { matchesIdGlob } from '../../model/strings/glob.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { changeRateSchema, leastHealthySchema } from './limit-values.ts';
 

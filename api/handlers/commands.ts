@@ -1,9 +1,9 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { Context } from 'hono';
-import type { Operator } from '../../model/approval.ts';
 import type { CommandResult } from '../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
+import type { Operator } from '../../model/plans/approval.ts';
 import type { AgentApi, AgentCommand } from '../../views/agent-api.ts';
 import { recall } from '../../views/agent-api.ts';
 import type { ApiAccessEnv } from '../access.ts';

@@ -12,7 +12,7 @@ import {
 import { OtlpSeriesState } from '../../collectors/otlp/series-state.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { Observation } from '../../model/observation.ts';
-import type { MetricPoint } from '../../model/point.ts';
+import type { MetricPoint } from '../../model/telemetry/point.ts';
 import type { ApiCaller } from '../access.ts';
 import { validateBody } from '../body.ts';
 import { FairRateLimiter } from '../fair-rate-limiter.ts';

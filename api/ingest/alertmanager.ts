@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { isAlertSentByHomeostat, toExternalAlert } from '../../model/alertmanager-alert.ts';
-import { type ClusterSelector, isOfOtherCluster } from '../../model/cluster-selector.ts';
+import { isAlertSentByHomeostat, toExternalAlert } from '../../model/alerts/alertmanager-alert.ts';
 import type { AlertsObservation } from '../../model/observation.ts';
+import { type ClusterSelector, isOfOtherCluster } from '../../model/telemetry/cluster-selector.ts';
 
 /** Webhook payload version 4: https://prometheus.io/docs/alerting/latest/configuration/#webhook_config */
 const texts = z.record(z.string().max(200), z.string());

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { safeLinkOf } from '../../model/link.ts';
+import { changeKinds } from '../../model/changes/reported-change.ts';
 import type { ChangeObservation } from '../../model/observation.ts';
-import { changeKinds } from '../../model/reported-change.ts';
+import { safeLinkOf } from '../../model/strings/link.ts';
 import { validateBody } from '../body.ts';
 
 const text = z.string().min(1).max(500);

@@ -1,5 +1,5 @@
 import { entityKey } from '../../model/entity.ts';
-import type { ProposalResult } from '../../model/proposal.ts';
+import type { ProposalResult } from '../../model/plans/proposal.ts';
 import { formatAction } from '../../model/text.ts';
 import type { DecisionView } from '../../views/decision.ts';
 import type { IncidentSummary, IncidentView } from '../../views/incident.ts';

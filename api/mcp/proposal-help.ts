@@ -1,4 +1,4 @@
-import { widerPatches, widerPatchHelp } from '../../model/wider-repairs.ts';
+import { widerPatches, widerPatchHelp } from '../../model/patches/wider-repairs.ts';
 
 /** All that a model without the manual needs to write a patch. */
 export const patchHelp = {

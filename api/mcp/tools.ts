@@ -1,8 +1,12 @@
 import type { ToolAnnotations } from '@modelcontextprotocol/server';
 import { z } from 'zod';
-import type { InvestigationToolCall } from '../../model/investigation.ts';
-import { investigationToolNames, investigationTools, type ToolName } from '../../model/investigation-tools.ts';
-import { type ProposalResult, proposalStepsMax } from '../../model/proposal.ts';
+import type { InvestigationToolCall } from '../../model/investigation/investigation.ts';
+import {
+  investigationToolNames,
+  investigationTools,
+  type ToolName,
+} from '../../model/investigation/investigation-tools.ts';
+import { type ProposalResult, proposalStepsMax } from '../../model/plans/proposal.ts';
 import { argumentsSchemaOfTool } from '../../views/ask/run-tool.ts';
 import type { DecisionView } from '../../views/decision.ts';
 import type { IncidentView } from '../../views/incident.ts';

@@ -4,8 +4,8 @@ import {
   DeviceFailureRiskTracker,
   type FailureModel,
   latestFailureRisk,
-} from '../../agent/analyze/failure/failure-model.ts';
-import { parseFailureModel } from '../../agent/analyze/failure/parse-model.ts';
+} from '../../agent/analyze/predict/failure/failure-model.ts';
+import { parseFailureModel } from '../../agent/analyze/predict/failure/parse-model.ts';
 import { diskModelFile } from '../../daemon/agent-files.ts';
 import { readDrives } from './drives.ts';
 import { readInputText } from './input.ts';

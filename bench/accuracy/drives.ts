@@ -1,5 +1,5 @@
 import path from 'node:path';
-import type { DeviceHistory, DeviceReading } from '../../agent/analyze/failure/device-history.ts';
+import type { DeviceHistory, DeviceReading } from '../../agent/analyze/predict/failure/device-history.ts';
 import { cellToNumber, readCsvRows } from './input.ts';
 import { UnusableInputError } from './task.ts';
 

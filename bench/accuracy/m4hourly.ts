@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { forecastByEnsemble } from '../../agent/analyze/forecast/ensemble.ts';
+import { forecastByEnsemble } from '../../agent/analyze/predict/forecast/ensemble.ts';
 import { copyFittedAsHeldOut } from './folds.ts';
 import { cellToNumber, readCsvRows } from './input.ts';
 import { type AccuracyTask, UnusableInputError } from './task.ts';

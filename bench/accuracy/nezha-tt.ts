@@ -8,7 +8,7 @@ import {
   rankSuspectServices,
   type ServiceEvidence,
   type ValuesByTraceEvidenceKind,
-} from '../../agent/analyze/rootcause/trace-blame.ts';
+} from '../../agent/analyze/diagnose/traces/trace-blame.ts';
 import { CallMap, traceSettleMs } from '../../agent/monitor/calls/call-map.ts';
 import { parseLogSeverity } from '../../collectors/log-text.ts';
 import type { LogLine, SpanRecord } from '../../model/observation.ts';

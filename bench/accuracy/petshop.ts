@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as z from 'zod';
-import { backtestDiagnose } from '../../agent/analyze/backtest-diagnose.ts';
-import { callFlowRankingSettings } from '../../agent/analyze/rootcause/call-flow.ts';
+import { backtestDiagnose } from '../../agent/analyze/backtest/diagnose.ts';
+import { callFlowRankingSettings } from '../../agent/analyze/diagnose/traces/call-flow.ts';
 import { isTopSuspectCorrect, readRootCauseLabels, writeSuspects } from './fault-types.ts';
 import { chooseLeaveOneOut } from './folds.ts';
 import { cellToNumber, readCsvRows, readJsonInput } from './input.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { forecastByEnsemble, type IntervalForecast } from '../../agent/analyze/forecast/ensemble.ts';
+import { forecastByEnsemble, type IntervalForecast } from '../../agent/analyze/predict/forecast/ensemble.ts';
 import { copyFittedAsHeldOut } from './folds.ts';
 import { cellToNumber, readCsvRows, readJsonInput } from './input.ts';
 import { type AccuracyTask, UnusableInputError } from './task.ts';

@@ -13,8 +13,8 @@ import { minuteMs } from '../../model/time.ts';
 import { loadFactorAt } from '../../sim/cluster/load.ts';
 import { faultFreeDayScenario } from '../../sim/live.ts';
 import type { Scenario } from '../../sim/scenario.ts';
+import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 import { createSimWorld, type SimWorld } from '../../sim/world.ts';
-import { RandomStreams } from '../../twin/kernel/random.ts';
 import { type BenchRow, goalRow } from '../pair.ts';
 
 const policyFile = join(packageRoot(), 'sim', 'policy.yaml');

@@ -1,5 +1,5 @@
 import { minuteMs } from '../../model/time.ts';
-import { RandomStreams } from '../../twin/kernel/random.ts';
+import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 
 export const replicaStartUpMs = 2 * minuteMs;
 const nodeStartMs = { least: 3 * minuteMs, most: 8 * minuteMs };

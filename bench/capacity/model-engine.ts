@@ -1,6 +1,6 @@
 import type { ActionSpec } from '../../model/actions.ts';
+import type { NodeGroup } from '../../model/capacity/node-group.ts';
 import type { Instance, InventoryPart } from '../../model/inventory.ts';
-import type { NodeGroup } from '../../model/node-group.ts';
 import type { ModelCluster } from './model-cluster.ts';
 
 export const modelWorkload = { kind: 'workload', id: 'web' } as const;

@@ -4,7 +4,7 @@ import { SimulatedReplicas } from '../../agent/capacity/simulated-replicas.ts';
 import { capacitySchema, capacitySettingsFor } from '../../agent/policy/capacity-schema.ts';
 import { quantileOfSorted } from '../../model/statistics.ts';
 import { minuteMs } from '../../model/time.ts';
-import { RandomStreams } from '../../twin/kernel/random.ts';
+import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 import { GuardedPlanner, replicaBounds } from './guarded-planner.ts';
 import { ModelCluster, replicaStartUpMs as startUpMs } from './model-cluster.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import { RandomStreams } from '../../twin/kernel/random.ts';
+import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 import { cellToNumber, readCsvRows, readJsonInput } from '../accuracy/input.ts';
 import { UnusableInputError } from '../accuracy/task.ts';
 import { type BenchRow, goalRow } from '../pair.ts';

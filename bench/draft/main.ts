@@ -11,10 +11,10 @@ import { runWithoutAgent } from '../../chaos/suite/baseline.ts';
 import { parseDurationMs } from '../../config/units.ts';
 import { packageRoot } from '../../daemon/agent-files.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
-import { createChatLanguageModel } from '../../llm/chat-model.ts';
+import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
+import { RandomStream } from '../../sim/twin/kernel/random.ts';
 import { draftOptions, ProposalRun, untriggeredPlaybooks } from '../../test/campaign/proposal-run.ts';
 import { builtInScenario } from '../../test/investigations/simulated.ts';
-import { RandomStream } from '../../twin/kernel/random.ts';
 
 /** One scenario per kind of remediation. */
 const defaultScenarios = [

@@ -1,5 +1,5 @@
 import Table from 'cli-table3';
-import type { Suspect } from '../../agent/analyze/ranking.ts';
+import type { Suspect } from '../../agent/analyze/diagnose/ranking.ts';
 import { sum } from '../../model/statistics.ts';
 import type { scoreBaselines } from './baselines.ts';
 import type { LiveResult } from './live-case.ts';

@@ -4,7 +4,7 @@ import {
   rankSuspects,
   type Suspect,
   scoreOf,
-} from '../../agent/analyze/ranking.ts';
+} from '../../agent/analyze/diagnose/ranking.ts';
 import { sum } from '../../model/statistics.ts';
 import { fitWeights, logSumExp } from '../accuracy/train/conditional-logit.ts';
 import { type ReplayResult, tableText } from './funnel.ts';

@@ -7,7 +7,7 @@ import {
   type InvestigatorAgentApi,
 } from '../../investigate/investigations.ts';
 import type { LlmInvestigator } from '../../investigate/llm-investigator.ts';
-import type { InvestigationAnswer, InvestigationCause } from '../../model/investigation.ts';
+import type { InvestigationAnswer, InvestigationCause } from '../../model/investigation/investigation.ts';
 import { incidentLocationKey } from '../../views/ask/similar-incidents.ts';
 import { withoutDiagnosis } from './blind.ts';
 

@@ -1,6 +1,6 @@
 import { patchParams } from '../../model/actions/patch.ts';
 import type { ActionSpec } from '../../model/actions.ts';
-import type { PackageChange } from '../../model/patch.ts';
+import type { PackageChange } from '../../model/patching/patch.ts';
 import { minuteMs } from '../../model/time.ts';
 import { simPendingUpdates } from '../../sim/adapters/host-packages.ts';
 import type { SimNode } from '../../sim/cluster/instance.ts';

@@ -1,10 +1,10 @@
-import type { PatchUrgency } from '../../model/patch.ts';
+import type { PatchUrgency } from '../../model/patching/patch.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';
 import type { PackageDefect, PackageRelease, PackageSpec, PackagesSpec } from '../../sim/cluster/package-spec.ts';
 import { faultFreeDayScenario } from '../../sim/live.ts';
 import { presetGatewaySpec } from '../../sim/presets/stream.ts';
 import type { Scenario } from '../../sim/scenario.ts';
-import { type RandomStream, RandomStreams } from '../../twin/kernel/random.ts';
+import { type RandomStream, RandomStreams } from '../../sim/twin/kernel/random.ts';
 
 /** A Monday. */
 export const firstDayMs = Date.UTC(2026, 0, 5);

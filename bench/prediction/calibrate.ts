@@ -44,7 +44,7 @@ const table = <Value>(keys: readonly string[], entryOf: (key: string) => Value) 
   JSON.stringify(Object.fromEntries(keys.map((key) => [key, entryOf(key)])));
 
 writeFileSync(
-  join(import.meta.dirname, '../../model/exhaustion/shipped-calibration.ts'),
+  join(import.meta.dirname, '../../model/prediction/shipped-calibration.ts'),
   `// Written by bench/prediction/calibrate.ts from the development half of the prediction benchmark.
 
 /** The real time to the failure over the predicted one, at evenly spaced quantiles. */

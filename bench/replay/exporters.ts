@@ -1,5 +1,5 @@
 import type { ClusterNode, Instance } from '../../model/inventory.ts';
-import type { MetricName } from '../../model/metrics.ts';
+import type { MetricName } from '../../model/telemetry/metrics.ts';
 import { readSimInventory } from '../../sim/adapters/inventory.ts';
 import { SimSensors } from '../../sim/adapters/sensors.ts';
 import type { SimWorld } from '../../sim/world.ts';

@@ -5,7 +5,7 @@ import { faultKindOf } from '../../sim/faults/catalogue.ts';
 import type { Fault } from '../../sim/faults/fault.ts';
 import { faultFreeDayScenario } from '../../sim/live.ts';
 import type { Scenario } from '../../sim/scenario.ts';
-import { RandomStream } from '../../twin/kernel/random.ts';
+import { RandomStream } from '../../sim/twin/kernel/random.ts';
 
 /** Fault kinds that are visible in host, container and Kubernetes exporters. */
 const faultKinds: readonly { readonly kind: FaultName; readonly on: 'instance' | 'node'; params?: Fault['params'] }[] =

@@ -1,4 +1,4 @@
-import { RandomStream } from '../../twin/kernel/random.ts';
+import { RandomStream } from '../../sim/twin/kernel/random.ts';
 
 /**
  * A scenario file with 40 instances in 4 workloads for each application, on shared nodes. No two applications have the

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import { backtestSecurity } from '../../agent/analyze/backtest-security.ts';
+import { backtestSecurity } from '../../agent/analyze/backtest/security.ts';
 import { SecurityDetector } from '../../agent/analyze/security/detector.ts';
 import { parseSecurityLogFile } from '../../collectors/security/file-events.ts';
 import type { SecurityEvent } from '../../model/security/event.ts';

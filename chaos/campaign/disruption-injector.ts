@@ -1,7 +1,7 @@
 import type { ActionCall, Actuator, EngineActionResponse, Lease } from '../../agent/ports.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { hourMs } from '../../model/time.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 import type { DisruptionProfile } from './disruption-profile.ts';
 import { faultInjectionPhaseMs } from './random-scenario.ts';
 import type { JournalWriteHooks } from './shared-journal.ts';

@@ -1,4 +1,4 @@
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 
 /**
  * The faults that one random chaos test injects into the agent's own processes. Each test enables only about half of

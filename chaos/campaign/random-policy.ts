@@ -2,7 +2,7 @@ import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
 import type { ActionName } from '../../model/actions.ts';
 import type { AgentMode, VerdictEffect } from '../../model/verdict.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 import type { StrictPolicyPart } from './disruption-profile.ts';
 
 /**

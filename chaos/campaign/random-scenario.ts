@@ -13,7 +13,7 @@ import {
 } from '../../sim/presets/stream.ts';
 import { entityIdsOfClusterSpec } from '../../sim/scenario/entities.ts';
 import type { Scenario } from '../../sim/scenario.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 import type { DisruptionProfile } from './disruption-profile.ts';
 
 /** Length of a random chaos test's first phase, in which faults are injected and safety is checked, ms. */

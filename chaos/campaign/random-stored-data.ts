@@ -1,7 +1,7 @@
 import type { JobSpec, WorkloadSpec } from '../../sim/cluster/spec.ts';
 import type { Fault } from '../../sim/faults/fault.ts';
 import type { Scenario } from '../../sim/scenario.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 import { pickRandom } from '../generate/random-values.ts';
 
 /** Gives four in ten scenarios volumes, and half of those a stateful job that fails once. */

@@ -1,13 +1,13 @@
 import { isActionUnsettled, restoreKnowledge } from '../../agent/knowledge/restore.ts';
-import type { Playbook } from '../../agent/plan/playbook.ts';
+import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
 import { entityKey } from '../../model/entity.ts';
 import { isSimInstanceHealthy } from '../../sim/cluster/instances.ts';
 import { faultKindOf } from '../../sim/faults/catalogue.ts';
 import type { Scenario } from '../../sim/scenario.ts';
+import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 import { createSimWorld, type SimWorld } from '../../sim/world.ts';
 import { memoryKillSwitch } from '../../stores/kill-switch-file.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
-import { RandomStreams } from '../../twin/kernel/random.ts';
 import { DisruptionInjector } from './disruption-injector.ts';
 import { type DisruptionProfile, randomDisruptionProfile } from './disruption-profile.ts';
 import { leaseWithInvariantChecks } from './lease-invariant.ts';

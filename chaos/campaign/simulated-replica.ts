@@ -1,7 +1,7 @@
 import type { AgentOptions } from '../../agent/agent-state.ts';
 import { createAgentState } from '../../agent/agent-state.ts';
 import { restoreKnowledge } from '../../agent/knowledge/restore.ts';
-import type { Playbook } from '../../agent/plan/playbook.ts';
+import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
 import type {
   ActionCall,
   Actuator,
@@ -17,9 +17,9 @@ import { busyLoopSource } from '../../agent/step-limiter.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { simActuator, simIntegrationCapabilities } from '../../sim/adapters/actuator.ts';
 import { simCollector } from '../../sim/adapters/collector.ts';
+import { inlineTwin } from '../../sim/twin/inline-twin.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { JournalError } from '../../stores/journal-error.ts';
-import { inlineTwin } from '../../twin/inline-twin.ts';
 import { DriftingClock } from './drifting-clock.ts';
 import type { RandomPolicy } from './random-policy.ts';
 import type { JournalWriteHooks, SharedJournal } from './shared-journal.ts';

@@ -1,9 +1,9 @@
 import { isBuiltInActionName } from '../../model/actions.ts';
-import { aliasesOf } from '../../model/entity-alias.ts';
+import { aliasesOf } from '../../model/cluster/entity-alias.ts';
 import { isInstanceReady, type Workload } from '../../model/inventory.ts';
-import type { MeasuredCluster } from '../../model/measured-cluster.ts';
 import { t } from '../../model/messages/language.ts';
-import { withoutSecrets } from '../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
+import type { MeasuredCluster } from '../../model/simulation/measured-cluster.ts';
 import { durationText } from '../../model/text.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';
 import { parseScenario, type Scenario } from '../../sim/scenario.ts';

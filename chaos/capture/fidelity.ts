@@ -1,6 +1,6 @@
 import { type EntityRef, isSameEntity } from '../../model/entity.ts';
-import { wellKnownMetric } from '../../model/metrics.ts';
 import { mean } from '../../model/statistics.ts';
+import { wellKnownMetric } from '../../model/telemetry/metrics.ts';
 import { trueMetricValue } from '../../sim/cluster/measure.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { createSimWorld } from '../../sim/world.ts';

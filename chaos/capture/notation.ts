@@ -1,6 +1,6 @@
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
-import { withoutSecrets } from '../../model/secret-patterns.ts';
 import { isSecretSetting } from '../../model/secrets/names.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 import { looksRandom } from '../../model/secrets/values.ts';
 import { dayMs, hourMs, minuteMs } from '../../model/time.ts';
 

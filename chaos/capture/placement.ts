@@ -1,6 +1,6 @@
+import { isTaintTolerated, matchesNodeChoice, nodeNameKey } from '../../model/cluster/placement.ts';
 import type { ClusterNode, Instance } from '../../model/inventory.ts';
 import { t } from '../../model/messages/language.ts';
-import { isTaintTolerated, matchesNodeChoice, nodeNameKey } from '../../model/placement.ts';
 import { writtenId, writtenLabels, writtenSize } from './notation.ts';
 import type { Survey } from './survey.ts';
 

@@ -1,6 +1,6 @@
-import type { MeasuredSlo } from '../../model/measured-cluster.ts';
 import { t } from '../../model/messages/language.ts';
-import { sloErrorsMetric } from '../../model/slo.ts';
+import type { MeasuredSlo } from '../../model/simulation/measured-cluster.ts';
+import { sloErrorsMetric } from '../../model/telemetry/slo.ts';
 import { clusterFileSchema } from '../../sim/scenario/cluster-file.ts';
 import { writtenDuration, writtenId } from './notation.ts';
 import type { QueueFlow } from './queues.ts';

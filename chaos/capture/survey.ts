@@ -1,7 +1,7 @@
+import type { EdgeKind, TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import { type EntityKind, type EntityRef, entityKey } from '../../model/entity.ts';
 import { type Instance, isInstanceReady, type Workload } from '../../model/inventory.ts';
-import type { MeasuredCluster, MeasuredLevel, WorkloadRuntime } from '../../model/measured-cluster.ts';
-import type { EdgeKind, TopologyEdge } from '../../model/topology-edge.ts';
+import type { MeasuredCluster, MeasuredLevel, WorkloadRuntime } from '../../model/simulation/measured-cluster.ts';
 import { rounded, writtenId } from './notation.ts';
 
 /** A value that was not measured: a key of one entry of a list in `cluster`. */

@@ -1,6 +1,6 @@
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import { t } from '../../model/messages/language.ts';
 import { sum } from '../../model/statistics.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { writtenId } from './notation.ts';
 import { type QueueFlow, queueRate } from './queues.ts';
 import type { Survey } from './survey.ts';

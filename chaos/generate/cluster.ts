@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { clusterFileSchema } from '../../sim/scenario/cluster-file.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 import { pickRandom, randomIntegerBetween, roundToDigits } from './random-values.ts';
 
 export type GeneratedCluster = z.input<typeof clusterFileSchema> &

@@ -1,5 +1,5 @@
 import type { FaultName } from '../../model/incident.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 import { type GeneratedCluster, withBatchJob, withEdgeSite, withRequestChain } from './cluster.ts';
 import { pickRandom, randomIntegerBetween, roundToDigits } from './random-values.ts';
 

@@ -1,4 +1,4 @@
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 
 export function pickRandom<Item>(random: RandomStream, items: readonly Item[]): Item {
   return items[random.below(items.length)]!;

@@ -1,6 +1,6 @@
 import { Document, isSeq, visit } from 'yaml';
 import type { Scenario } from '../../sim/scenario.ts';
-import { RandomStreams } from '../../twin/kernel/random.ts';
+import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 import { generatorVersion } from '../versions.ts';
 import { generateCluster } from './cluster.ts';
 import { generateFaults } from './faults.ts';

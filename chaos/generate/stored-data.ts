@@ -1,5 +1,5 @@
 import type { WorkloadRole } from '../../model/inventory.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 import type { GeneratedCluster } from './cluster.ts';
 import { pickRandom } from './random-values.ts';
 

@@ -1,5 +1,5 @@
 import type { FaultName } from '../../model/incident.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 import type { GeneratedCluster } from './cluster.ts';
 import { type GeneratedFault, generateFault } from './faults.ts';
 import { pickRandom, randomIntegerBetween } from './random-values.ts';

@@ -1,7 +1,7 @@
 import type { AgentFiles } from '../../daemon/agent-files.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import type { Repair } from '../../model/risk.ts';
+import type { Repair } from '../../model/simulation/risk.ts';
 import { isVerdictDueToApproval } from '../../model/verdict.ts';
 import { faultKindOf } from '../../sim/faults/catalogue.ts';
 import { type Fix, findClusterFix } from './cluster-fix.ts';

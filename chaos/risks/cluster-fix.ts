@@ -1,5 +1,5 @@
+import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import { t } from '../../model/messages/language.ts';
-import { workloadHoldsData } from '../../model/stored-data.ts';
 import type { ClusterSpec, WorkloadSpec } from '../../sim/cluster/spec.ts';
 import { decisiveAssumptions, scopeOf } from './blind-spots.ts';
 import { type Amounts, formsQuorum, withMoreReplicas, withMovedInstances } from './cluster-changes.ts';

@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../model/entity.ts';
-import type { Slo } from '../../model/slo.ts';
 import { sum } from '../../model/statistics.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import type { ClusterSpec, WorkloadSpec } from '../../sim/cluster/spec.ts';
 
 /* What a fault can reach. The clusters here list every instance with its node: see `calmScenario`. */

@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { FaultName } from '../../model/incident.ts';
-import { type PlayedFault, slowdownFactor } from '../../model/risk.ts';
+import { type PlayedFault, slowdownFactor } from '../../model/simulation/risk.ts';
 import type { ClusterSpec } from '../../sim/cluster/spec.ts';
 import { nodesIn, workloadsOf } from './cluster-graph.ts';
 

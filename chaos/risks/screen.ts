@@ -1,5 +1,5 @@
 import { t } from '../../model/messages/language.ts';
-import type { HarmlessFault, Headroom, Risk, UnknownRisk } from '../../model/risk.ts';
+import type { HarmlessFault, Headroom, Risk, UnknownRisk } from '../../model/simulation/risk.ts';
 import { assumedPremises, blindSpotOf, decisiveAssumptions } from './blind-spots.ts';
 import { describeExperiment, type Experiment, faultsOf, loadOn, loadSources } from './experiments.ts';
 import { misfitOf } from './fit.ts';

@@ -1,7 +1,7 @@
 import type { AgentFiles } from '../../daemon/agent-files.ts';
 import { type PortableAgentFiles, portableAgentFiles } from '../../daemon/portable-agent-files.ts';
 import { currentDisplayLanguage, type DisplayLanguage, t } from '../../model/messages/language.ts';
-import type { RiskReport, UnknownRisk } from '../../model/risk.ts';
+import type { RiskReport, UnknownRisk } from '../../model/simulation/risk.ts';
 import type { WorkloadSpec } from '../../sim/cluster/spec.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { runOnWorkerPool, siblingWorkerUrl } from '../suite/worker-pool.ts';

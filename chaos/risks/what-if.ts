@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
-import type { WhatIfQuestion, WhatIfResult } from '../../model/risk.ts';
+import type { WhatIfQuestion, WhatIfResult } from '../../model/simulation/risk.ts';
 import type { ClusterSpec } from '../../sim/cluster/spec.ts';
 import { assess } from './assess.ts';
 import { reachable, workloadsOf } from './cluster-graph.ts';

@@ -1,5 +1,5 @@
 import { sum } from '../../model/statistics.ts';
-import { RandomStream } from '../../twin/kernel/random.ts';
+import { RandomStream } from '../../sim/twin/kernel/random.ts';
 
 /** The SLO loss of one scenario and seed with the agent and with a baseline. */
 export interface PairedSloLoss {

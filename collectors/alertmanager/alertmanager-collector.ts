@@ -1,5 +1,5 @@
 import type { ApiCallBudget, Clock, Collector, Timer } from '../../agent/ports.ts';
-import type { ClusterSelector } from '../../model/cluster-selector.ts';
+import type { ClusterSelector } from '../../model/telemetry/cluster-selector.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import type { HttpEndpoint } from '../prometheus/client.ts';

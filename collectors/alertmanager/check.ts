@@ -1,7 +1,7 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
-import { type ClusterSelector, clusterLabels, severalClustersProblem } from '../../model/cluster-selector.ts';
-import type { ExternalAlert } from '../../model/external-alert.ts';
+import type { ExternalAlert } from '../../model/alerts/external-alert.ts';
 import { phrase, t } from '../../model/messages/language.ts';
+import { type ClusterSelector, clusterLabels, severalClustersProblem } from '../../model/telemetry/cluster-selector.ts';
 import { countedText, escapeForDisplay } from '../../model/text.ts';
 import type { HttpEndpoint } from '../prometheus/client.ts';
 import { readAlertmanagerState, readAlertmanagerStatus } from './client.ts';

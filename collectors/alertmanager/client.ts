@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { isAlertSentByHomeostat, toExternalAlert } from '../../model/alertmanager-alert.ts';
-import { type ClusterSelector, isOfOtherCluster } from '../../model/cluster-selector.ts';
-import type { ExternalAlert, ExternalSilence } from '../../model/external-alert.ts';
+import { isAlertSentByHomeostat, toExternalAlert } from '../../model/alerts/alertmanager-alert.ts';
+import type { ExternalAlert, ExternalSilence } from '../../model/alerts/external-alert.ts';
 import { t } from '../../model/messages/language.ts';
+import { type ClusterSelector, isOfOtherCluster } from '../../model/telemetry/cluster-selector.ts';
 import { fetchHttpText, type HttpFailure } from '../../net/fetch-text.ts';
 import type { HttpEndpoint } from '../prometheus/client.ts';
 

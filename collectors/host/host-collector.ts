@@ -1,8 +1,8 @@
 import { availableParallelism, hostname, uptime } from 'node:os';
 import type { Clock, Collector, Timer } from '../../agent/ports.ts';
 import type { ClusterNode } from '../../model/inventory.ts';
-import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample, Observation } from '../../model/observation.ts';
+import { type MetricName, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import { type CpuTime, type HostMeasurements, measureHost } from './measure-host.ts';
 

@@ -1,4 +1,4 @@
-import type { HistogramBuckets } from '../../model/point.ts';
+import type { HistogramBuckets } from '../../model/telemetry/point.ts';
 import { emptyOtlpAttributes, type OtlpAttributes } from './attributes.ts';
 import type { OtlpResource } from './records-json.ts';
 

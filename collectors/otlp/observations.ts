@@ -1,8 +1,8 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import { wellKnownMetric, wellKnownMetrics } from '../../model/metrics.ts';
 import type { LogLine, MetricSample, SpanRecord } from '../../model/observation.ts';
-import type { HistogramBuckets, MetricPoint } from '../../model/point.ts';
 import { sum } from '../../model/statistics.ts';
+import { wellKnownMetric, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
+import type { HistogramBuckets, MetricPoint } from '../../model/telemetry/point.ts';
 import { getOtlpAttribute, type OtlpAttributes } from './attributes.ts';
 import {
   type EntityResolver,

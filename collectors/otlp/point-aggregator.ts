@@ -1,4 +1,4 @@
-import type { MetricPoint } from '../../model/point.ts';
+import type { MetricPoint } from '../../model/telemetry/point.ts';
 
 /** Data points whose timestamps differ by at most this much count as taken at the same time, and can be aggregated. */
 const sameMeasurementMs = 2_000;

@@ -1,5 +1,5 @@
-import type { HistogramBuckets } from '../../model/point.ts';
 import { sum } from '../../model/statistics.ts';
+import type { HistogramBuckets } from '../../model/telemetry/point.ts';
 
 interface SeriesState {
   /** Running total of a delta series. */

@@ -1,7 +1,7 @@
 import type { HistoricalAlert } from '../../agent/ports.ts';
-import { alertSubjectOf } from '../../model/alert-subject.ts';
+import { alertSubjectOf } from '../../model/alerts/alert-subject.ts';
+import { type EntityNameIndex, indexEntityNames } from '../../model/cluster/entity-names.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import { type EntityNameIndex, indexEntityNames } from '../../model/entity-names.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { PrometheusLabels, PrometheusSeries, SeriesPoint } from './series.ts';
 import { containerEntityOf, type SeriesEntityLookups, scrapeTargetEntityOf } from './series-entities.ts';

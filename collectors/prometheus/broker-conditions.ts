@@ -1,11 +1,11 @@
+import type { Condition } from '../../model/conditions/condition.ts';
 import {
   brokerMetricConditions,
   brokerMetricRuleOf,
   brokerMetricRules,
   brokerMetricSpellings,
   fileDescriptorConditions,
-} from '../../diagnosis/broker-metrics/rules.ts';
-import type { Condition } from '../../model/condition.ts';
+} from '../shared/broker-metrics/rules.ts';
 import { isBrokerJmxMetric } from './rules.ts';
 import type { MetricQuery } from './selectors.ts';
 import { type SeriesEntityLookups, scrapeTargetEntityOf } from './series-entities.ts';

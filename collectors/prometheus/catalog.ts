@@ -1,5 +1,5 @@
-import { brokerMetricSpellings } from '../../diagnosis/broker-metrics/rules.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { brokerMetricSpellings } from '../shared/broker-metrics/rules.ts';
 import { isConsumerMetric } from './consumers/exporters.ts';
 import { defaultPollIntervalMs, pollPaceOf } from './poll-interval.ts';
 import { seriesReadsOf } from './profiles/series-reads.ts';

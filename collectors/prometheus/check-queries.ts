@@ -1,7 +1,7 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import { closestMatch, sortBySimilarity } from '../../config/closest-match.ts';
 import { t } from '../../model/messages/language.ts';
-import type { EventSlo } from '../../model/slo.ts';
+import type { EventSlo } from '../../model/telemetry/slo.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { listMetricNames } from './catalog.ts';
 import { formatSelector, type PromqlSelector, promqlSelectorsIn } from './promql-selectors.ts';

@@ -1,7 +1,7 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/messages/language.ts';
-import type { EventSlo } from '../../model/slo.ts';
 import { sum } from '../../model/statistics.ts';
+import type { EventSlo } from '../../model/telemetry/slo.ts';
 import { listAllMetricNames } from './catalog.ts';
 import { checkMetricNames } from './check-names.ts';
 import { checkUserQueries } from './check-queries.ts';

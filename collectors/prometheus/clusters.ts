@@ -1,11 +1,11 @@
 import type { Clock, Collector, SteppedTimeRange, Timer } from '../../agent/ports.ts';
+import { t } from '../../model/messages/language.ts';
 import {
   clusterLabels,
   type SelectionProblem,
   selectorText,
   severalClustersProblem,
-} from '../../model/cluster-selector.ts';
-import { t } from '../../model/messages/language.ts';
+} from '../../model/telemetry/cluster-selector.ts';
 import { minuteMs } from '../../model/time.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';

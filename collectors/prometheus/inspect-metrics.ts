@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Inspection, MetricRequest } from '../../model/inspection.ts';
+import type { Inspection, MetricRequest } from '../../model/investigation/inspection.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import { secondMs } from '../../model/time.ts';
 import { callPrometheusApi } from './client.ts';

@@ -2,14 +2,14 @@ import { z } from 'zod';
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
 import { clusterSelectorSchema } from '../../config/cluster-selector.ts';
 import { durationMsSchema } from '../../config/units.ts';
-import { brokerMetricConditionTypes } from '../../diagnosis/broker-metrics/condition-types.ts';
-import { consumerConditionTypes } from '../../diagnosis/consumers/condition-types.ts';
-import { consumerGroupSelection } from '../../diagnosis/consumers/selection.ts';
-import { selectEngineConditionTypes } from '../../model/engine-condition-types.ts';
+import { selectEngineConditionTypes } from '../../model/conditions/engine-condition-types.ts';
 import { inventoryKinds } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { certAndKeyRefinement, httpAccessSettings, httpUrlSchema, resolveHttpAccess } from '../../net/access.ts';
+import { brokerMetricConditionTypes } from '../shared/broker-metrics/condition-types.ts';
+import { consumerConditionTypes } from '../shared/consumers/condition-types.ts';
+import { consumerGroupSelection } from '../shared/consumers/selection.ts';
 import { declaredQueueSchema } from './queues/declared-queue.ts';
 import { declaredResourceSchema } from './resources/declared-resource.ts';
 

@@ -1,6 +1,6 @@
-import { type InstanceContainer, totalLimitsOf } from '../../model/containers.ts';
+import { type InstanceContainer, totalLimitsOf } from '../../model/cluster/containers.ts';
+import { isSameData } from '../../model/collections/same-data.ts';
 import type { Instance, PendingReason, ProcessExit } from '../../model/inventory.ts';
-import { isSameData } from '../../model/same-data.ts';
 import type { PrometheusLabels } from './series.ts';
 import { podIdOf } from './series-entities.ts';
 import type { LabeledPoint, SeriesSnapshot } from './series-snapshot.ts';

@@ -1,4 +1,4 @@
-import { memoizeWeak } from '../../model/memoize.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { PrometheusSource } from './source.ts';
 
 /** The most common scrape interval. */

@@ -1,5 +1,5 @@
 import type { SteppedTimeRange } from '../../agent/ports.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { t } from '../../model/messages/language.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
 import { callPrometheusApi, type PrometheusRequest } from './client.ts';

@@ -1,5 +1,5 @@
+import type { Job } from '../../model/cluster/job.ts';
 import type { Instance, PartitionCounts, Queue, ReplicaGroup } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
 import type { PrometheusLabels } from './series.ts';
 import { type SeriesEntityLookups, scrapeTargetEntityOf } from './series-entities.ts';
 import type { LabeledPoint, SeriesSnapshot } from './series-snapshot.ts';

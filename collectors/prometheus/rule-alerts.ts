@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Clock, Collector, PastTime, Timer } from '../../agent/ports.ts';
-import { alertSeverityOf, toExternalAlert } from '../../model/alertmanager-alert.ts';
+import { alertSeverityOf, toExternalAlert } from '../../model/alerts/alertmanager-alert.ts';
+import type { AlertMeasurement, ExternalAlert } from '../../model/alerts/external-alert.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
-import type { AlertMeasurement, ExternalAlert } from '../../model/external-alert.ts';
 import { dayMs, isWaiting, minuteMs, secondMs } from '../../model/time.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';

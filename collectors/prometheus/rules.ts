@@ -1,4 +1,4 @@
-import type { MetricName } from '../../model/metrics.ts';
+import type { MetricName } from '../../model/telemetry/metrics.ts';
 import type { PrometheusLabels } from './series.ts';
 
 /** Maps an exporter's series to one of the agent's metrics. */

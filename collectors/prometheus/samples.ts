@@ -1,7 +1,7 @@
+import { flatMap } from '../../model/collections/flat-map.ts';
 import { entityKey } from '../../model/entity.ts';
-import { flatMap } from '../../model/flat-map.ts';
-import { wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample } from '../../model/observation.ts';
+import { wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import { cpuPeriodMetric, cpuQuotaMetric, type MetricMappingRule, mappingRuleForMetric } from './rules.ts';
 import type { PrometheusLabels, PrometheusSeries, SeriesPoint } from './series.ts';
 import {

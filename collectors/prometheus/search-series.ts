@@ -1,4 +1,4 @@
-import type { SeriesDeviation, SeriesSearchRequest } from '../../model/inspection.ts';
+import type { SeriesDeviation, SeriesSearchRequest } from '../../model/investigation/inspection.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import { callPrometheusApi } from './client.ts';
 import { labelSelectorToPromqlMatchers } from './rules.ts';

@@ -1,4 +1,4 @@
-import { clusterLabels } from '../../model/cluster-selector.ts';
+import { clusterLabels } from '../../model/telemetry/cluster-selector.ts';
 import {
   canonicalMetricName,
   isBrokerJmxMetric,

@@ -1,4 +1,4 @@
-import type { SeriesDeviation } from '../../model/inspection.ts';
+import type { SeriesDeviation } from '../../model/investigation/inspection.ts';
 import { mean } from '../../model/statistics.ts';
 import { minuteMs } from '../../model/time.ts';
 import { labelSelectorToPromqlMatchers } from './rules.ts';

@@ -1,5 +1,5 @@
 import type { SteppedTimeRange } from '../../agent/ports.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';

@@ -1,6 +1,6 @@
-import type { Condition } from '../../model/condition.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import type { MetricSample } from '../../model/observation.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
 import { prometheusSample } from './metric-sample.ts';
 import { QueriedProfileSeries } from './profiles/queried-series.ts';

@@ -1,7 +1,7 @@
 import type { Clock, Collector, PastTime, SteppedTimeRange, Timer } from '../../agent/ports.ts';
 import type { EventCount } from '../../model/observation.ts';
-import type { EventSlo } from '../../model/slo.ts';
 import { sum } from '../../model/statistics.ts';
+import type { EventSlo } from '../../model/telemetry/slo.ts';
 import { dayMs, hourMs, isWaiting, minuteMs } from '../../model/time.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';

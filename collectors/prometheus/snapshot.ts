@@ -1,3 +1,5 @@
+import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { hasSameItems } from '../../model/collections/same-data.ts';
 import { entityKey } from '../../model/entity.ts';
 import type {
   ClusterNode,
@@ -8,8 +10,6 @@ import type {
   WorkloadRole,
 } from '../../model/inventory.ts';
 import { workloadRoles } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import { hasSameItems } from '../../model/same-data.ts';
 import { brokerConditionsFromSeries } from './broker-conditions.ts';
 import { defaultZoneId, hostsByInstanceLabel, nodeAliasesFromSeries, nodesFromSeries } from './hosts.ts';
 import { desiredReplicasFromSeries, podsFromSeries } from './pods.ts';

@@ -1,7 +1,7 @@
 import type { MetricSample } from '../../model/observation.ts';
 import { sum } from '../../model/statistics.ts';
+import { type WatchedCounter, watchedCounterName } from '../../model/telemetry/watched-counter.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';
-import { type WatchedCounter, watchedCounterName } from '../../model/watched-counter.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
 import { unprofiledMetricsOf } from './catalog.ts';
 import { prometheusSample } from './metric-sample.ts';

@@ -5,8 +5,8 @@ import { type CustomActionDeclaration, fillParameters } from '../../config/custo
 import { withResolvedPaths } from '../../config/outbound.ts';
 import { actionDeduplicator } from '../../engines/shared/action-deduplicator.ts';
 import { type Preflight, preflightOf } from '../../engines/shared/preflight.ts';
-import type { PreflightResult } from '../../model/action-answer.ts';
-import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import type { PreflightResult } from '../../model/actions/action-answer.ts';
+import { refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import { isCustomAction } from '../../model/actions.ts';
 import { sendDeclaredRequest } from './request.ts';
 

@@ -6,7 +6,7 @@ import type { Policy } from '../../agent/policy/policy.ts';
 import type { Config } from '../../config/config.ts';
 import { type CustomActionDeclaration, undoDeclarationOf } from '../../config/custom-actions.ts';
 import { withResolvedPaths } from '../../config/outbound.ts';
-import { idsNamed } from '../../model/entity-alias.ts';
+import { idsNamed } from '../../model/cluster/entity-alias.ts';
 import { t } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { callBudget } from '../../net/call-budget.ts';

@@ -1,6 +1,6 @@
 import type { CustomActionDeclaration } from '../../config/custom-actions.ts';
 import { BoundedOutput } from '../../engines/shared/instance-commands.ts';
-import type { EngineActionResponse } from '../../model/action-answer.ts';
+import type { EngineActionResponse } from '../../model/actions/action-answer.ts';
 import { OutboundError } from '../../net/error.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
 

@@ -1,5 +1,5 @@
-import { validateExpression } from '../../agent/plan/conditions.ts';
-import { playbookMetricNames } from '../../agent/plan/metric-aliases.ts';
+import { validateExpression } from '../../agent/plan/conditions/conditions.ts';
+import { playbookMetricNames } from '../../agent/plan/conditions/metric-aliases.ts';
 import type { Config } from '../../config/config.ts';
 import { customSeriesNames } from '../../config/integrations.ts';
 import type { Problem } from '../../model/problem.ts';

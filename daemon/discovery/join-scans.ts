@@ -1,7 +1,7 @@
 import type { ClusterScanResult } from '../../agent/integration.ts';
 import { ingestObservations } from '../../agent/monitor/ingest.ts';
 import { createMonitor, type Monitor, type MonitorOptions } from '../../agent/monitor/monitor.ts';
-import { idNamed, watchedByExporter } from '../../model/entity-alias.ts';
+import { idNamed, watchedByExporter } from '../../model/cluster/entity-alias.ts';
 import type { LogLine, Observation } from '../../model/observation.ts';
 import { type ConfiguredIntegration, declaredIntegrationCapabilities } from '../open-integrations.ts';
 import { createIntegrationIdPrefixer } from '../prefix-ids.ts';

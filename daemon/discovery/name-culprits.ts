@@ -1,5 +1,5 @@
-import { rankCulprits } from '../../agent/analyze/ranking.ts';
-import type { Condition } from '../../model/condition.ts';
+import { rankCulprits } from '../../agent/analyze/diagnose/ranking.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';

@@ -1,9 +1,9 @@
 import { scanProgramConditions } from '../../agent/analyze/programs/conditions.ts';
 import { taskBacklogMin } from '../../agent/analyze/services/symptoms.ts';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import { scanCondition } from '../../model/conditions/scan-condition.ts';
 import { entityKey } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { scanCondition } from '../../model/scan-condition.ts';
 import { templated } from '../../model/statement.ts';
 import { sanitizeConditions } from '../sanitize-conditions.ts';
 import { type JoinedScans, serviceIdOf } from './join-scans.ts';

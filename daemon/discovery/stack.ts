@@ -1,5 +1,5 @@
 import type { Profile } from '../../config/profile.ts';
-import type { SurveyedGoal, SurveyedQueue, SurveyedRequests } from '../../model/metric-survey.ts';
+import type { SurveyedGoal, SurveyedQueue, SurveyedRequests } from '../../model/telemetry/metric-survey.ts';
 
 /** What the scans of all sources say of one stack. Services are referred to by id. */
 export interface Stack {

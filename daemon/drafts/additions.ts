@@ -1,6 +1,6 @@
 import { Document, isMap, isSeq, visit } from 'yaml';
 import type { CustomActionDeclaration } from '../../config/custom-actions.ts';
-import { isCustomActionName } from '../../model/custom-action.ts';
+import { isCustomActionName } from '../../model/actions/custom-action.ts';
 import { t } from '../../model/messages/language.ts';
 
 /* What a drafted playbook needs in the owner's files. The agent never reads these texts: the owner copies them. */

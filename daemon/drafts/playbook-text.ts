@@ -1,7 +1,7 @@
 import { Document, isCollection, isNode, type Node, visit } from 'yaml';
-import type { PlaybookSelector } from '../../agent/plan/playbook-schema.ts';
+import type { PlaybookSelector } from '../../agent/plan/playbooks/playbook-schema.ts';
+import { isCustomActionName } from '../../model/actions/custom-action.ts';
 import { type ActionName, actionEntryOf } from '../../model/actions.ts';
-import { isCustomActionName } from '../../model/custom-action.ts';
 import type { EntityKind } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';

@@ -1,5 +1,5 @@
-import { causeCleared } from '../../agent/plan/cause-functions.ts';
-import type { PlaybookSelector } from '../../agent/plan/playbook-schema.ts';
+import { causeCleared } from '../../agent/plan/conditions/cause-functions.ts';
+import type { PlaybookSelector } from '../../agent/plan/playbooks/playbook-schema.ts';
 import { type ActionName, type BuiltInActionName, isBuiltInActionName } from '../../model/actions.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { TopologyEdge } from '../../model/topology-edge.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import { restoreSharedOutputs } from '../../stores/postgres/models.ts';
 import type { SharedPostgresStore } from '../../stores/postgres/shared-store.ts';
 import type { AgentApi, AgentStatus } from '../../views/agent-api.ts';

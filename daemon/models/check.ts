@@ -4,7 +4,7 @@ import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import type { Config } from '../../config/config.ts';
 import type { CustomModelEntry, MlflowConfig, RetrainConfig } from '../../config/models.ts';
 import { t } from '../../model/messages/language.ts';
-import type { OwnModelRecord } from '../../model/own-model.ts';
+import type { OwnModelRecord } from '../../model/prediction/own-model.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { DoctorFindingBuilder, fixHintForConfigKeys } from '../../net/service-check.ts';
 import { sendToReceiver } from '../../notifiers/send.ts';

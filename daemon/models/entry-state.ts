@@ -1,5 +1,5 @@
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
-import { type ConfiguredModel, loadedModelVersions, type OwnModelRecord } from '../../model/own-model.ts';
+import { type ConfiguredModel, loadedModelVersions, type OwnModelRecord } from '../../model/prediction/own-model.ts';
 
 export type ModelEntryChange = Pick<OwnModelRecord, 'event' | 'why'> &
   Partial<Pick<OwnModelRecord, 'loaded' | 'unloaded' | 'invalid' | 'retraining'>>;

@@ -2,7 +2,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import type { MlflowConfig } from '../../config/models.ts';
 import { t } from '../../model/messages/language.ts';
-import type { RegistryVersion } from '../../model/own-model.ts';
+import type { RegistryVersion } from '../../model/prediction/own-model.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { basicAuthHeader } from '../../net/connection.ts';
 import { toOutboundError } from '../../net/error.ts';

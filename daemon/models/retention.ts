@@ -1,5 +1,5 @@
-import type { ModelCard } from '../../model/model-card.ts';
-import type { ModelVersion } from '../../model/own-model.ts';
+import type { ModelCard } from '../../model/prediction/model-card.ts';
+import type { ModelVersion } from '../../model/prediction/own-model.ts';
 
 /** Maximum loaded versions per entry of `models:`. Each runs in its own process. */
 export const loadedModelVersionsMax = 3;

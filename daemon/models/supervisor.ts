@@ -9,7 +9,7 @@ import {
   failureModelInputs,
   type ModelVersion,
   type OwnModelRecord,
-} from '../../model/own-model.ts';
+} from '../../model/prediction/own-model.ts';
 import { statement } from '../../model/statement.ts';
 import type { LiveAgentApi } from '../live-api.ts';
 import { OnnxRunner } from '../onnx/runner.ts';

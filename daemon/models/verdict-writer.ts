@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { type CustomModelScore, scoreCustomModel } from '../../agent/knowledge/own-models.ts';
-import type { ModelVersion, RegistryVersion } from '../../model/own-model.ts';
+import type { ModelVersion, RegistryVersion } from '../../model/prediction/own-model.ts';
 import { statement } from '../../model/statement.ts';
 import type { ModelEntryState } from './entry-state.ts';
 import { isSameRegistryVersion, type MlflowClient, ModelRegistryError } from './mlflow.ts';

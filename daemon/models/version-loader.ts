@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { scoreCustomModel } from '../../agent/knowledge/own-models.ts';
 import type { CustomModelEntry } from '../../config/models.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import type { ModelVersion, RegistryVersion } from '../../model/own-model.ts';
+import type { ModelVersion, RegistryVersion } from '../../model/prediction/own-model.ts';
 import { statement } from '../../model/statement.ts';
 import type { ModelEntryChange, ModelEntryState } from './entry-state.ts';
 import { isSameRegistryVersion, type MlflowClient, ModelRegistryError, type RegisteredModelVersion } from './mlflow.ts';

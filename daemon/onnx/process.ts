@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { env, InferenceSession, Tensor } from 'onnxruntime-web';
-import { forecastHorizonMinutes } from '../../model/own-model.ts';
+import { forecastHorizonMinutes } from '../../model/prediction/own-model.ts';
 
 export type OnnxReply = { readonly output: number[] } | { readonly problem: string };
 

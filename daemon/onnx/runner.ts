@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { extname } from 'node:path';
-import { inferenceTimeoutMs, type OwnModel } from '../../model/own-model.ts';
+import { inferenceTimeoutMs, type OwnModel } from '../../model/prediction/own-model.ts';
 import type { TimeSource } from '../system-clock.ts';
 import { runWithTimeout } from '../with-timeout.ts';
 import type { OnnxReply } from './process.ts';

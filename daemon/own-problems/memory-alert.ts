@@ -7,8 +7,8 @@ import { redactText } from '../../agent/knowledge/redact.ts';
 import { NotificationOutbox } from '../../agent/paging/outbox.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
 import type { Clock, DeliveryWatcher, NotificationMessage, Notifier } from '../../agent/ports.ts';
+import { isDeliveryOutstanding, type Notification } from '../../model/alerts/paging.ts';
 import { isHighSeverity } from '../../model/incident.ts';
-import { isDeliveryOutstanding, type Notification } from '../../model/paging.ts';
 import { minuteMs } from '../../model/time.ts';
 
 export interface MemoryAlertPorts {

@@ -7,12 +7,12 @@ import { pageRecipientsOf } from '../../agent/guard/escalation.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { incidentIdOfNumber } from '../../agent/knowledge/summaries.ts';
+import { outagePageKeyPrefix } from '../../model/alerts/own-problem.ts';
+import type { NotificationMessage } from '../../model/alerts/paging.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import { outagePageKeyPrefix } from '../../model/own-problem.ts';
-import type { NotificationMessage } from '../../model/paging.ts';
 import type { Signal } from '../../model/signal.ts';
 import { type Statement, verbatimStatement } from '../../model/statement.ts';
 

@@ -9,10 +9,10 @@ import { owningTeamOf } from '../../agent/monitor/domains.ts';
 import { isSourceSilent } from '../../agent/monitor/monitor.ts';
 import { incidentPageKeyOf, pageRecordOf } from '../../agent/paging/outbox.ts';
 import type { AgentShell } from '../../agent/shell.ts';
+import { isDeliveryOutstanding, isNotificationDelivered, type Notification } from '../../model/alerts/paging.ts';
 import { noIncident } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { type DisplayLanguage, inLanguage } from '../../model/messages/language.ts';
-import { isDeliveryOutstanding, isNotificationDelivered, type Notification } from '../../model/paging.ts';
 import {
   faultEvidenceOf,
   incidentSubjectsOf,

@@ -1,8 +1,8 @@
 import { closeSync, constants, fdatasyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { FaultEvidence } from '../../agent/analyze/health/health.ts';
-import type { TeamDomain } from '../../model/domain.ts';
-import type { Notification } from '../../model/paging.ts';
+import type { Notification } from '../../model/alerts/paging.ts';
+import type { TeamDomain } from '../../model/cluster/domain.ts';
 import { MemoryAlert, type MemoryAlertPorts } from './memory-alert.ts';
 
 /** The file keeps at least this size and is overwritten in place, so that it can be written on a full disk. */

@@ -1,9 +1,9 @@
 import type { AgentState } from '../../agent/agent-state.ts';
-import { tracksOf } from '../../agent/analyze/resources/tracks.ts';
+import { tracksOf } from '../../agent/analyze/predict/resources/tracks.ts';
 import { findSeries } from '../../agent/monitor/series-store.ts';
 import { peekSeriesWindow } from '../../agent/monitor/series-window.ts';
-import { exhaustionOfSignal } from '../../model/exhaustion/signal.ts';
-import type { UsageHistory } from '../../model/exhaustion/usage-history.ts';
+import { exhaustionOfSignal } from '../../model/prediction/signal.ts';
+import type { UsageHistory } from '../../model/prediction/usage-history.ts';
 import type { Signal } from '../../model/signal.ts';
 import { entityDisplayName } from '../../model/text.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';

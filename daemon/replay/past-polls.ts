@@ -1,6 +1,6 @@
 import type { Collector, SteppedTimeRange } from '../../agent/ports.ts';
 import type { Observation } from '../../model/observation.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import type { IntegrationPorts } from '../open-integrations.ts';
 import { PendingWork } from './pending-work.ts';
 

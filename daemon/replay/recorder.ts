@@ -1,8 +1,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Clock, Collector } from '../../agent/ports.ts';
+import { isSameData } from '../../model/collections/same-data.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
-import { isSameData } from '../../model/same-data.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';
 import type { SourceBatch } from './past-polls.ts';
 

@@ -4,11 +4,11 @@ import type { Collector, Notifier } from '../../agent/ports.ts';
 import { type AgentShell, createAgentShell } from '../../agent/shell.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { AgentRecord } from '../../model/record.ts';
+import { inlineTwin } from '../../sim/twin/inline-twin.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
+import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 import { memoryKillSwitch } from '../../stores/kill-switch-file.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
-import { inlineTwin } from '../../twin/inline-twin.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
-import { RandomStreams } from '../../twin/kernel/random.ts';
 import { discardingJournal } from './discarding-journal.ts';
 import type { SourceBatch } from './past-polls.ts';
 

@@ -1,12 +1,12 @@
 import type { AgentState } from '../../agent/agent-state.ts';
 import { isObservedFailure, ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { type Topology, topologyOf } from '../../agent/monitor/topology.ts';
+import type { PageRecord } from '../../model/alerts/page-record.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
-import type { FailurePrediction } from '../../model/forecast.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
 import type { Instance } from '../../model/inventory.ts';
-import type { PageRecord } from '../../model/page-record.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
+import type { FailurePrediction } from '../../model/prediction/forecast.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import type { Signal } from '../../model/signal.ts';
 import { subjectsOfSignal } from '../../views/alert-subjects.ts';

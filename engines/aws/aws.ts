@@ -1,7 +1,7 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
+import type { NodeGroup } from '../../model/capacity/node-group.ts';
 import { t } from '../../model/messages/language.ts';
-import type { NodeGroup } from '../../model/node-group.ts';
 import { CloudRequestRejected } from '../shared/cloud-actuator.ts';
 import type { CloudContext, CloudPollResult, CloudProvider, NodeGroupControls } from '../shared/cloud-provider.ts';
 import { AutoScalingGroupApi, describeAutoScalingGroups } from './auto-scaling.ts';

@@ -4,7 +4,7 @@ import {
   DescribeInstanceTypesCommand,
   type Instance,
 } from '@aws-sdk/client-ec2';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import type { AwsClients } from './clients.ts';
 
 type NodeSize = NonNullable<NodeGroup['nodeSize']>;

@@ -1,6 +1,6 @@
 import type { AutoScalingGroup, Instance } from '@aws-sdk/client-auto-scaling';
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import { t } from '../../model/messages/language.ts';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
 import { userConfiguredMinSizeOf } from './floor-tag.ts';
 import { type OwnershipFacts, ownershipOf } from './ownership.ts';
 import {

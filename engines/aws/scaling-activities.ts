@@ -1,5 +1,5 @@
 import type { Activity, AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
-import type { NodeGroup } from '../../model/node-group.ts';
+import type { NodeGroup } from '../../model/capacity/node-group.ts';
 import { upperMedianOrNull } from '../../model/statistics.ts';
 import { hourMs } from '../../model/time.ts';
 import { launchFailureCauseFromText } from '../shared/cloud-provider.ts';

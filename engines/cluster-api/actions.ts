@@ -1,4 +1,4 @@
-import { nodeGroupGeneration } from '../../model/node-group.ts';
+import { nodeGroupGeneration } from '../../model/capacity/node-group.ts';
 import { RequestRejected } from '../../net/rest-client.ts';
 import { withKubeConflictRetries } from '../shared/kube-node-groups.ts';
 import { type KubeResourceClient, kubeResourcePath } from '../shared/kube-resources.ts';

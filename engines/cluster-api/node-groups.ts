@@ -1,4 +1,4 @@
-import type { LaunchFailure, NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
+import type { LaunchFailure, NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import {
   classifyLaunchFailure,
   findKubeCondition,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { IntegrationContext } from '../../agent/integration.ts';
-import type { NodeGroupMember } from '../../model/node-group.ts';
+import type { NodeGroupMember } from '../../model/capacity/node-group.ts';
 import { HeadroomReserver, type NodeGroupPlacement, taintsShape } from '../shared/kube-headroom.ts';
 import {
   createKubeNodeGroupEngine,

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { ActionCall, EngineActionResponse } from '../../agent/ports.ts';
-import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import type { Preflight } from '../shared/preflight.ts';
 import { dockerErrorMessage, dockerErrorStatus } from './client.ts';
 import {

@@ -1,10 +1,10 @@
 import type { ContainerInspectInfo } from 'dockerode';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import { scanCondition } from '../../model/conditions/scan-condition.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { errorLinesOf } from '../../model/logs/error-lines.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { LogLine } from '../../model/observation.ts';
-import { scanCondition } from '../../model/scan-condition.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
 import { loopRestarts } from './container.ts';

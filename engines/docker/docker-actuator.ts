@@ -1,5 +1,5 @@
 import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/ports.ts';
-import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import { type Preflight, preflightOf } from '../shared/preflight.ts';

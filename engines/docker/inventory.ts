@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
+import { oneAtATime } from '../../model/cluster/rollout-pace.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { ClusterNode, EntityIdentity, InventoryPart, Workload } from '../../model/inventory.ts';
-import { oneAtATime } from '../../model/rollout-pace.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { dockerErrorStatus } from './client.ts';
 import {
   type ContainerSettings,

@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { IntegrationStateStore } from '../../agent/ports.ts';
+import type { RestartRisk } from '../../model/actions/restart-risk.ts';
 import type { Instance } from '../../model/inventory.ts';
-import type { RestartRisk } from '../../model/restart-risk.ts';
 import { ComposeRevisions } from './compose-revisions.ts';
 import {
   composeServiceOf,

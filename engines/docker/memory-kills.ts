@@ -1,4 +1,4 @@
-import type { Condition, ConditionType } from '../../model/condition.ts';
+import type { Condition, ConditionType } from '../../model/conditions/condition.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';

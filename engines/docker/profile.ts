@@ -1,5 +1,5 @@
 import type { ContainerInspectInfo } from 'dockerode';
-import type { InstanceProfile } from '../../model/membership.ts';
+import type { InstanceProfile } from '../../model/cluster/membership.ts';
 import {
   containerImageBaseName,
   countsIn,

@@ -1,4 +1,4 @@
-import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/inspection.ts';
+import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
 import type { Translate } from '../../model/messages/language.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { createLazyDockerClient } from './client.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import {
   type DockerActionCall,

@@ -2,8 +2,12 @@ import { addAbortSignal, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ContainerInspectInfo } from 'dockerode';
-import { type EngineActionResponse, okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
-import type { InstanceCommand } from '../../model/custom-action.ts';
+import {
+  type EngineActionResponse,
+  okActionResponse,
+  refusedActionResponse,
+} from '../../model/actions/action-answer.ts';
+import type { InstanceCommand } from '../../model/actions/custom-action.ts';
 import { BoundedOutput, exitResponse, runInInstances } from '../shared/instance-commands.ts';
 import {
   type DockerActionCall,

@@ -1,5 +1,3 @@
-import type { ActionName } from '../../model/actions.ts';
-import { t } from '../../model/messages/language.ts';
 import {
   type CommandArguments,
   type CommandTranslation,
@@ -14,7 +12,9 @@ import {
   translationToActions,
   unsupportedFlagTranslation,
   unsupportedTranslation,
-} from '../../model/runbook-command.ts';
+} from '../../model/actions/runbook-command.ts';
+import type { ActionName } from '../../model/actions.ts';
+import { t } from '../../model/messages/language.ts';
 import { translateExecOrKill } from './runbook-exec.ts';
 
 const splitOnSpaces = (text: string) => text.split(' ');

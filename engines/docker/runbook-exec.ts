@@ -1,5 +1,4 @@
 import { constants } from 'node:os';
-import { t } from '../../model/messages/language.ts';
 import {
   type CommandTranslation,
   noEquivalentActionTranslation,
@@ -9,7 +8,8 @@ import {
   unsupportedFlagTranslation,
   unsupportedTranslation,
   workloadInPlaceholder,
-} from '../../model/runbook-command.ts';
+} from '../../model/actions/runbook-command.ts';
+import { t } from '../../model/messages/language.ts';
 
 const execFlagsWithValue = ['-u', '--user', '-w', '--workdir', '-e', '--env'];
 const terminalFlags = ['-i', '--interactive', '-t', '--tty', '-T', '--no-TTY', '--no-tty'];

@@ -1,4 +1,4 @@
-import type { ScaleRange } from '../../model/state-after.ts';
+import type { ScaleRange } from '../../model/plans/state-after.ts';
 import { whyContainerNotClonable } from './clone.ts';
 import { type ContainerSettings, homeostatContainerLabels } from './container.ts';
 

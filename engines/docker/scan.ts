@@ -1,9 +1,9 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { ClusterScanContext, ClusterScanResult } from '../../agent/integration.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import { t } from '../../model/messages/language.ts';
 import type { LogLine } from '../../model/observation.ts';
 import { minuteMs } from '../../model/time.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { composeProjects } from './check.ts';
 import { createLazyDockerClient, dockerErrorMessage } from './client.ts';
 import { type DockerClusterReader, dockerClusterReader } from './cluster-reader.ts';

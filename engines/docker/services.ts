@@ -1,5 +1,5 @@
-import type { EntityAlias } from '../../model/entity-alias.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
+import type { EntityAlias } from '../../model/cluster/entity-alias.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import { hostDigest, hostsInSetting } from '../shared/setting-hosts.ts';
 import {
   type ContainerSettings,

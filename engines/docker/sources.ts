@@ -1,4 +1,4 @@
-import type { ActionSource, FieldSource } from '../../model/field-source.ts';
+import type { ActionSource, FieldSource } from '../../model/changes/field-source.ts';
 import { type ContainerSettings, composeServiceOf, dockerComposeLabels } from './container.ts';
 
 const composeFields = {

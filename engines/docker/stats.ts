@@ -1,7 +1,7 @@
 import type { ContainerStats } from 'dockerode';
-import { resourceType } from '../../model/exhaustion/resource.ts';
-import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample, ResourceReading } from '../../model/observation.ts';
+import { resourceType } from '../../model/prediction/resource.ts';
+import { type MetricName, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 
 const nanosPerMs = 1e6;
 

@@ -1,4 +1,4 @@
-import type { ConditionType } from '../../model/condition.ts';
+import type { ConditionType } from '../../model/conditions/condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 
 const defaults = { layer: 'workload', severity: 3, holdDownMs: 30_000 } as const;

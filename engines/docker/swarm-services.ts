@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { sanitizeErrorLine } from '../shared/error-text.ts';

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { templated, verbatimStatement } from '../../model/statement.ts';

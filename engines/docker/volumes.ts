@@ -1,4 +1,4 @@
-import type { WorkloadStateFacts } from '../../model/state-after.ts';
+import type { WorkloadStateFacts } from '../../model/plans/state-after.ts';
 import { isDataPath, isStatelessRole } from '../shared/data-paths.ts';
 import { type ContainerSettings, homeostatContainerLabels } from './container.ts';
 

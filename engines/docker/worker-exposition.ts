@@ -1,5 +1,5 @@
-import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample } from '../../model/observation.ts';
+import { type MetricName, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 
 /** For each of the agent's worker metrics, the Prometheus names to look for, in order of preference. */
 const spellings: readonly (readonly [name: MetricName, spelled: readonly string[]])[] = [

@@ -1,10 +1,10 @@
 import type { IntegrationStateStore } from '../../agent/ports.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { EntityIdentity, InventoryPart } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
 import type { Translate } from '../../model/messages/language.ts';
 import type { Statement } from '../../model/statement.ts';
 import { isoTime } from '../../model/text.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { RestClient } from '../../net/rest-client.ts';
 import { storeSection } from '../shared/store-section.ts';
 import { type FlinkCluster, type FlinkRunDetails, isBatchJob, readFlinkCluster, readFlinkJobRun } from './api.ts';

@@ -1,4 +1,4 @@
-import type { ConditionType } from '../../model/condition.ts';
+import type { ConditionType } from '../../model/conditions/condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 
 // Defines a type of Flink fault, on the same diagnosis layer as `job-failed`. Faults on lower layers are taken as the

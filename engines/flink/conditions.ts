@@ -1,4 +1,4 @@
-import type { Condition, ObjectRef } from '../../model/condition.ts';
+import type { Condition, ObjectRef } from '../../model/conditions/condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, templated } from '../../model/statement.ts';

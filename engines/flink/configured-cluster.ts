@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { EngineQuerySubject, IntegrationCheckFinding, IntegrationContext } from '../../agent/integration.ts';
 import type { IntegrationStateStore } from '../../agent/ports.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineLayout } from '../../model/cluster/layout.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { EntityIdentity, InventoryPart } from '../../model/inventory.ts';
-import type { EngineLayout } from '../../model/layout.ts';
 import { type Translate, t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { resolveHttpAccess } from '../../net/access.ts';

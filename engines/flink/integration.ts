@@ -1,5 +1,5 @@
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
-import { selectEngineConditionTypes } from '../../model/engine-condition-types.ts';
+import { selectEngineConditionTypes } from '../../model/conditions/engine-condition-types.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { createDescribeEntityQuery, polledIntegration } from '../shared/polled-engine.ts';
 import { webScanTarget } from '../shared/web-scan-target.ts';

@@ -1,4 +1,4 @@
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { sum } from '../../model/statistics.ts';
 import { sanitizeErrorLine } from '../shared/error-text.ts';

@@ -1,7 +1,7 @@
 import { parseDurationMs } from '../../config/units.ts';
+import type { RestartRisk } from '../../model/actions/restart-risk.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import type { Veto } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
-import type { RestartRisk } from '../../model/restart-risk.ts';
 import { memberEntity } from '../shared/member-tracker.ts';
 import type { FlinkCluster, FlinkRunDetails } from './api.ts';
 import { hasHighAvailability, isFlinkApplicationMode, usesAdaptiveScheduler } from './deployment.ts';

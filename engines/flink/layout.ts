@@ -1,5 +1,5 @@
-import type { Job } from '../../model/job.ts';
-import type { StreamLayout } from '../../model/layout.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import type { StreamLayout } from '../../model/cluster/layout.ts';
 import { type FlinkCluster, type FlinkRunDetails, repeatedCheckpointFailureMessage } from './api.ts';
 import type { FlinkRunSummary } from './runs.ts';
 

@@ -1,4 +1,4 @@
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import { sum } from '../../model/statistics.ts';
 import { type FlinkCluster, type FlinkRunDetails, isBatchJob, readSubtaskCounters, readWatermark } from './api.ts';
 import { type FlinkFinding, restartLoopFinding } from './conditions.ts';

@@ -1,6 +1,6 @@
-import type { Condition } from '../../model/condition.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
-import type { Job } from '../../model/job.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { FlinkRunDetails } from './api.ts';
 import type { JobFlow } from './flow/stages.ts';
 import type { FlinkJobProgress } from './layout.ts';

@@ -1,5 +1,5 @@
-import type { EngineCondition } from '../../model/engine-condition.ts';
-import { defaultResumeMaxAgeMs } from '../../model/job.ts';
+import { defaultResumeMaxAgeMs } from '../../model/cluster/job.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { type Statement, templated } from '../../model/statement.ts';

@@ -1,4 +1,4 @@
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { FlinkRunDetails } from './api.ts';
 
 const gapMsMax = 120_000;

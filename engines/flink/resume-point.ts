@@ -1,4 +1,4 @@
-import type { ResumePoint } from '../../model/job.ts';
+import type { ResumePoint } from '../../model/cluster/job.ts';
 import type { FlinkRunDetails } from './api.ts';
 import type { FlinkRunSummary } from './runs.ts';
 

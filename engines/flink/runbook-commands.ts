@@ -3,7 +3,7 @@ import {
   noEquivalentActionTranslation,
   readOnlyTranslation,
   translationToActions,
-} from '../../model/runbook-command.ts';
+} from '../../model/actions/runbook-command.ts';
 
 /**
  * Translates a `flink` command in a runbook to actions. The job id in the command is ignored, because it changes with

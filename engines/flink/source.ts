@@ -1,6 +1,6 @@
 import type { EngineQuerySubject } from '../../agent/integration.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
 import type { Translate } from '../../model/messages/language.ts';
 import type { PolledEngine, PollResult } from '../shared/polled-engine.ts';
 import type { FlinkCluster } from './api.ts';

@@ -1,5 +1,5 @@
 import type { IntegrationStateStore } from '../../agent/ports.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { FlinkCluster, FlinkRunDetails } from './api.ts';
 import { isFlinkApplicationMode } from './deployment.ts';
 import { type FlinkRunSummary, hasRunEnded } from './runs.ts';

@@ -1,5 +1,5 @@
 import type { EngineQuerySubject, IntegrationContext } from '../../agent/integration.ts';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import { phrase, type Translate, t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { templated } from '../../model/statement.ts';

@@ -1,4 +1,4 @@
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';
 import { memberEntity } from '../shared/member-tracker.ts';

@@ -1,6 +1,6 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import type { IntegrationStateStore } from '../../agent/ports.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import type { RestClient } from '../../net/rest-client.ts';

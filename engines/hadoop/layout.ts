@@ -1,5 +1,5 @@
+import { type BlockLayout, mergeDuplicatesWithCount } from '../../model/cluster/layout.ts';
 import type { ReplicaGroup } from '../../model/inventory.ts';
-import { type BlockLayout, mergeDuplicatesWithCount } from '../../model/layout.ts';
 import type { HdfsBlock } from './fsck.ts';
 
 /**

@@ -1,7 +1,7 @@
-import type { Condition } from '../../model/condition.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { InventoryPart, ReplicaGroup, ReplicaMember, Veto } from '../../model/inventory.ts';
-import { nearlyUsedRatio } from '../../model/warning.ts';
+import { nearlyUsedRatio } from '../../model/prediction/warning.ts';
 import { sanitizeErrorLine } from '../shared/error-text.ts';
 import { coordinatorProcessFromUrl } from '../shared/member-tracker.ts';
 import {

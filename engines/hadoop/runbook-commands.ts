@@ -3,7 +3,7 @@ import {
   noEquivalentActionTranslation,
   readOnlyTranslation,
   translationToActions,
-} from '../../model/runbook-command.ts';
+} from '../../model/actions/runbook-command.ts';
 
 const readOnlyCommand =
   /^(hdfs (dfsadmin -(report|printTopology|safemode get)|dfs -(ls|du|df|count)|fsck(?!.* -(delete|move)))|yarn (logs|top|\w+ -(list|status)))\b/;

@@ -1,5 +1,5 @@
 import type { ClusterScanContext, ClusterScanResult } from '../../agent/integration.ts';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { statement, templated } from '../../model/statement.ts';

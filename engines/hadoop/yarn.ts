@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { IntegrationStateStore } from '../../agent/ports.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { InventoryPart, Veto } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { findActiveServer, firstLine, type RestClient } from '../../net/rest-client.ts';
 import { MemberTracker, memberEntity, probeCoordinators } from '../shared/member-tracker.ts';
 import type { ActionHandler, ActionRequest, PolledEngine } from '../shared/polled-engine.ts';

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { IntegrationCheckFinding, IntegrationContext } from '../../agent/integration.ts';
 import type { EngineActionResponse } from '../../agent/ports.ts';
 import type { ActionName } from '../../model/actions.ts';
-import type { ConditionType } from '../../model/condition.ts';
+import type { ConditionType } from '../../model/conditions/condition.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { ActionRequest } from '../shared/polled-engine.ts';

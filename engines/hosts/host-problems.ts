@@ -1,5 +1,5 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { templated, verbatimStatement } from '../../model/statement.ts';
 import type { HostFailure, SshHost } from './feature.ts';

@@ -1,4 +1,4 @@
-import type { RebootObstacle } from '../../model/host-services.ts';
+import type { RebootObstacle } from '../../model/cluster/host-services.ts';
 
 /**
  * Prints one line for each reason not to reboot. `systemctl --check-inhibitors=yes` would not do: it needs systemd 248,

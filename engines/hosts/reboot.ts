@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import {
   type HostActionHandler,
   type HostCommand,

@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../model/entity.ts';
-import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample } from '../../model/observation.ts';
+import { type MetricName, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import { hostsSourceName } from './source.ts';
 
 /** A list with one gauge sample, or an empty list if the host reported no value. */

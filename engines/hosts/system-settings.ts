@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ConditionType } from '../../model/condition.ts';
+import type { ConditionType } from '../../model/conditions/condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { hostSelectorSchema } from './core-settings.ts';
 import type { HostFeatureSettings } from './feature.ts';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { RebootObstacle } from '../../model/host-services.ts';
+import type { RebootObstacle } from '../../model/cluster/host-services.ts';
 import type { ClusterNode, EntityIdentity, InventoryPart } from '../../model/inventory.ts';
 import type { HostFeatureContext, HostFeatureModule, HostPollSection, HostSystemFacts, SshHost } from './feature.ts';
 import { hostConditions, hostFindings } from './host-problems.ts';

@@ -1,4 +1,4 @@
-import { matchesGlob } from '../../model/glob.ts';
+import { matchesGlob } from '../../model/strings/glob.ts';
 
 /** A configured host. Undefined fields are left to the user's SSH configuration. */
 export interface SshTarget {

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Clock, IntegrationStateStore } from '../../agent/ports.ts';
-import type { SilencedTopic } from '../../diagnosis/consumers/causes/rejected-writes.ts';
-import type { ThrottledTopic } from '../../diagnosis/consumers/causes/throttled-writes.ts';
-import type { StoredConsumerGroup } from '../../diagnosis/consumers/stored-group.ts';
+import type { SilencedTopic } from '../../collectors/shared/consumers/causes/rejected-writes.ts';
+import type { ThrottledTopic } from '../../collectors/shared/consumers/causes/throttled-writes.ts';
+import type { StoredConsumerGroup } from '../../collectors/shared/consumers/stored-group.ts';
 import { BrokerConnections } from './brokers.ts';
 import type { ConfigOverride } from './configs.ts';
 import type { NearlyFullDisk } from './health/disks.ts';

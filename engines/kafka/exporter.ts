@@ -4,11 +4,11 @@ import {
   brokerMetricRuleOf,
   brokerMetricSpellings,
   fileDescriptorConditions,
-} from '../../diagnosis/broker-metrics/rules.ts';
-import { brokerCountersOf, isBrokerCounterName } from '../../diagnosis/consumers/broker-counters.ts';
-import type { BrokerCounters } from '../../diagnosis/consumers/facts.ts';
-import type { Condition } from '../../model/condition.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+} from '../../collectors/shared/broker-metrics/rules.ts';
+import { brokerCountersOf, isBrokerCounterName } from '../../collectors/shared/consumers/broker-counters.ts';
+import type { BrokerCounters } from '../../collectors/shared/consumers/facts.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import { fetchHttpText } from '../../net/fetch-text.ts';
 import { brokerHostOf } from './brokers.ts';
 import { findSlowBrokers, kafkaBrokerGroupEntity, kafkaNodeIdOf } from './inventory.ts';

@@ -1,6 +1,6 @@
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
-import { consumerConditionTypes } from '../../diagnosis/consumers/condition-types.ts';
-import { selectEngineConditionTypes } from '../../model/engine-condition-types.ts';
+import { consumerConditionTypes } from '../../collectors/shared/consumers/condition-types.ts';
+import { selectEngineConditionTypes } from '../../model/conditions/engine-condition-types.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { createDescribeEntityQuery, polledIntegration } from '../shared/polled-engine.ts';
 import { connectConditionTypes } from './connect/condition-types.ts';

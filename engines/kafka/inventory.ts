@@ -1,7 +1,7 @@
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { ReplicaGroup, Veto } from '../../model/inventory.ts';
+import { type EarlyWarning, nearlyUsedRatio } from '../../model/prediction/warning.ts';
 import { upperMedian } from '../../model/statistics.ts';
-import { type EarlyWarning, nearlyUsedRatio } from '../../model/warning.ts';
 import { memberEntity } from '../shared/member-tracker.ts';
 import {
   hasNonPreferredLeader,

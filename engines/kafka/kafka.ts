@@ -1,9 +1,9 @@
 import type { EngineQuerySubject, IntegrationContext } from '../../agent/integration.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
-import { globsToRegExp } from '../../model/glob.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { Translate } from '../../model/messages/language.ts';
 import { upperMedian } from '../../model/statistics.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
+import { globsToRegExp } from '../../model/strings/glob.ts';
 import { type ListedEngineMember, MemberTracker } from '../shared/member-tracker.ts';
 import type { PolledEngine, PollResult } from '../shared/polled-engine.ts';
 import { kafkaActions } from './actions.ts';

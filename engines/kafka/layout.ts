@@ -1,4 +1,4 @@
-import { mergeDuplicatesWithCount, type PartitionLayout } from '../../model/layout.ts';
+import { mergeDuplicatesWithCount, type PartitionLayout } from '../../model/cluster/layout.ts';
 import { isBrokerUp, kafkaBrokerGroupEntity, kafkaNodeIdOf } from './inventory.ts';
 import type { KafkaState, KraftVoter } from './state.ts';
 

@@ -1,5 +1,5 @@
 import type { Connection, offsetFetchV7 } from '@platformatic/kafka';
-import type { ConsumerGroup, ConsumerGroupQuery } from '../../diagnosis/consumers/facts.ts';
+import type { ConsumerGroup, ConsumerGroupQuery } from '../../collectors/shared/consumers/facts.ts';
 import {
   apiVersionsOf,
   listGroups,

@@ -1,11 +1,11 @@
-import { t } from '../../model/messages/language.ts';
 import {
   type CommandTranslation,
   noEquivalentActionTranslation,
   parseCommandArguments,
   readOnlyTranslation,
   translationToActions,
-} from '../../model/runbook-command.ts';
+} from '../../model/actions/runbook-command.ts';
+import { t } from '../../model/messages/language.ts';
 
 /** Translates a `kafka-*` script call in a runbook to actions. */
 export function translateKafkaCommand([program = '', ...rest]: readonly string[]): CommandTranslation | null {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { consumerGroupSelection } from '../../collectors/shared/consumers/selection.ts';
 import { bytesSchema } from '../../config/units.ts';
-import { consumerGroupSelection } from '../../diagnosis/consumers/selection.ts';
 import { httpAccessSettings } from '../../net/access.ts';
 import { engineMemberSettings } from '../shared/member-settings.ts';
 import { atMostOneSaslMechanismCheck, kafkaAuthSettings } from './auth-settings.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import { type NodeGroupPlacement, taintsShape } from '../shared/kube-headroom.ts';
 import {
   classifyLaunchFailure,

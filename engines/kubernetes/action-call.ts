@@ -1,5 +1,9 @@
 import type { ActionCall, EngineActionResponse } from '../../agent/ports.ts';
-import { partialActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import {
+  partialActionResponse,
+  refusedActionResponse,
+  unknownActionResponse,
+} from '../../model/actions/action-answer.ts';
 import { KubeApiError, type KubeRequest, type KubernetesApi } from '../shared/kube-api.ts';
 import type { Preflight } from '../shared/preflight.ts';
 import { agentKubeFieldManagerName } from './field-authors.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { gitOpsOwnerOf } from '../shared/kube-gitops.ts';
 import {

@@ -3,8 +3,8 @@ import { phrase, t } from '../../model/messages/language.ts';
 import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
 import { apiGroupOfVersion, kubeCollectionPath, kubeCollections } from './collections.ts';
-import { discoverCustomKinds } from './diagnosis/custom-resources.ts';
-import { hasProgressRule } from './diagnosis/health/stalled.ts';
+import { discoverCustomKinds } from './conditions/custom-resources.ts';
+import { hasProgressRule } from './conditions/health/stalled.ts';
 import {
   createEventPermission,
   kubeletStatsPermission,

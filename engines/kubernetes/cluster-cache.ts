@@ -10,7 +10,7 @@ import {
   kubeCollections,
   withKubeSelectorQuery,
 } from './collections.ts';
-import { toCachedKubeObject } from './diagnosis/cached-form.ts';
+import { toCachedKubeObject } from './conditions/cached-form.ts';
 import { KubeListWatch, type KubeObjectUpdate } from './list-watch.ts';
 import type { KubernetesObject, Pod } from './objects.ts';
 import { withServedStrimziVersion } from './strimzi/versions.ts';

@@ -1,5 +1,5 @@
-import type { DeclaredContainer, InstanceContainer, Limits } from '../../model/containers.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
+import type { DeclaredContainer, InstanceContainer, Limits } from '../../model/cluster/containers.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { KubeObjects } from './cluster-cache.ts';
 import {
   type ContainerStatus,

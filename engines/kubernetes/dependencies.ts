@@ -1,9 +1,9 @@
-import type { EntityAlias } from '../../model/entity-alias.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
+import type { EntityAlias } from '../../model/cluster/entity-alias.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { hostDigest } from '../shared/setting-hosts.ts';
 import type { KubeObjects } from './cluster-cache.ts';
-import type { CachedConfigMap } from './diagnosis/shapes.ts';
+import type { CachedConfigMap } from './conditions/shapes.ts';
 import { matchesLabelSelector } from './label-selector.ts';
 import { type KubernetesObject, type KubeService, kubeIdOf, type WorkloadController } from './objects.ts';
 

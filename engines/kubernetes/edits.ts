@@ -1,4 +1,4 @@
-import { type DeclaredContainer, findDeclaredContainer } from '../../model/containers.ts';
+import { type DeclaredContainer, findDeclaredContainer } from '../../model/cluster/containers.ts';
 import {
   ActionRefusedError,
   type FetchedKubeObject,

@@ -4,7 +4,7 @@ import { certAndKeyRefinement, outboundSettingsWithTimeout, withResolvedPaths } 
 import { configHttpUrlSchema } from '../../config/units.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { containmentConditionTypes } from '../../model/security/containment.ts';
-import { kubeConditionTypes } from './diagnosis/condition-types.ts';
+import { kubeConditionTypes } from './conditions/condition-types.ts';
 import { KubePatchTargets } from './patch/patch-targets.ts';
 import { kubernetesActions } from './permissions.ts';
 import { kubernetesStorePart } from './store-parts.ts';

@@ -1,7 +1,7 @@
+import type { Job } from '../../model/cluster/job.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { ClusterNode, EntityIdentity, InventoryPart, Volume, Workload } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { fieldAuthorOf } from './change-events.ts';
 import type { KubeObjects, SyncedKubeObjects } from './cluster-cache.ts';
 import { kubeServiceTopology } from './dependencies.ts';

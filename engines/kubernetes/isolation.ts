@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { stringify } from 'yaml';
 import type { EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import type { Containment } from '../../model/security/containment.ts';
 import {
@@ -18,7 +18,7 @@ import {
 } from './action-call.ts';
 import type { KubeObjects } from './cluster-cache.ts';
 import { kubeCollectionPath } from './collections.ts';
-import type { NetworkPolicy } from './diagnosis/shapes.ts';
+import type { NetworkPolicy } from './conditions/shapes.ts';
 import { matchesLabelSelector } from './label-selector.ts';
 import { kubeIdOf, type Pod } from './objects.ts';
 import type { PodWithReplicaSlot } from './pod-members.ts';

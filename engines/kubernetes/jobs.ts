@@ -1,5 +1,5 @@
 import type { EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import {
   dryRunThenSendKubeMutation,
   fetchKubeObject,

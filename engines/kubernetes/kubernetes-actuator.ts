@@ -1,8 +1,8 @@
 import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/ports.ts';
-import { refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
-import type { AcceptedPatchPreview, PatchPreview, PatchRequest } from '../../model/resource-patch.ts';
-import type { ResourceScope } from '../../model/revertible-change.ts';
+import type { ResourceScope } from '../../model/changes/revertible-change.ts';
+import type { AcceptedPatchPreview, PatchPreview, PatchRequest } from '../../model/patches/resource-patch.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { type Preflight, preflightOf } from '../shared/preflight.ts';

@@ -1,5 +1,5 @@
-import { memoizeWeak } from '../../model/memoize.ts';
-import { type LabelRule, matchesLabelRules } from '../../model/placement.ts';
+import { type LabelRule, matchesLabelRules } from '../../model/cluster/placement.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { KubeLabelSelector } from './objects.ts';
 
 export const labelRulesOf = memoizeWeak(

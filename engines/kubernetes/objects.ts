@@ -1,5 +1,5 @@
-import type { ObjectRef } from '../../model/condition.ts';
-import type { InstanceProfile } from '../../model/membership.ts';
+import type { InstanceProfile } from '../../model/cluster/membership.ts';
+import type { ObjectRef } from '../../model/conditions/condition.ts';
 import type { ManagedFields } from '../shared/kube-managed-fields.ts';
 
 /*

@@ -1,4 +1,4 @@
-import { isPlainMap } from '../../model/plain-map.ts';
+import { isPlainMap } from '../../model/collections/plain-map.ts';
 
 /**
  * One step in a field path: either a map key, or a selector such as `{ name: 'app' }` that finds a list item regardless

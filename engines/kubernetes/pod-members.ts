@@ -1,4 +1,4 @@
-import { memoizeWeak } from '../../model/memoize.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { assignReplicaSlots, type ReplicaSlotCandidate } from '../shared/replica-slots.ts';
 import type { KubeObjects } from './cluster-cache.ts';
 import { type KubernetesObject, kubeControllerRefOf, kubeIdOf, type Pod, type ReplicaSet } from './objects.ts';

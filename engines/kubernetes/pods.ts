@@ -1,4 +1,4 @@
-import { totalLimitsOf } from '../../model/containers.ts';
+import { totalLimitsOf } from '../../model/cluster/containers.ts';
 import type { Instance, PendingReason, ProcessExit, Volume } from '../../model/inventory.ts';
 import { isBetweenCrashes } from '../shared/between-crashes.ts';
 import { activeStatusesOf, podContainersOf } from './containers.ts';

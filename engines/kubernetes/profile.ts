@@ -1,5 +1,5 @@
-import type { InstanceProfile } from '../../model/membership.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
+import type { InstanceProfile } from '../../model/cluster/membership.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import {
   containerImageBaseName,
   countsIn,

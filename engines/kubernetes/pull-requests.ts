@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Clock, IntegrationStateStore } from '../../agent/ports.ts';
-import type { PullRequest } from '../../model/field-source.ts';
+import type { PullRequest } from '../../model/changes/field-source.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { fetchKubeObject, type KubeActionCall } from './action-call.ts';
 import type { KubeObjectEdit } from './edits.ts';

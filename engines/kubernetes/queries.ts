@@ -1,11 +1,11 @@
 import type { EngineQuerySubject } from '../../agent/integration.ts';
-import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/inspection.ts';
-import { withoutSecrets } from '../../model/secret-patterns.ts';
+import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
 import { kubeCollectionPath, withKubeSelectorQuery } from './collections.ts';
-import { containerStatusesOf } from './diagnosis/availability.ts';
-import { rolloutBlockingFields } from './diagnosis/workloads.ts';
+import { containerStatusesOf } from './conditions/availability.ts';
+import { rolloutBlockingFields } from './conditions/workloads.ts';
 import { isConditionTrue, type KubeEvent, type Pod } from './objects.ts';
 import { kubeEventLines } from './reading/object-lines.ts';
 import { workloadControllerResources } from './workloads.ts';

@@ -1,6 +1,10 @@
 import { addAbortSignal } from 'node:stream';
-import { type EngineActionResponse, okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
-import type { InstanceCommand } from '../../model/custom-action.ts';
+import {
+  type EngineActionResponse,
+  okActionResponse,
+  refusedActionResponse,
+} from '../../model/actions/action-answer.ts';
+import type { InstanceCommand } from '../../model/actions/custom-action.ts';
 import { BoundedOutput, exitResponse, runInInstances } from '../shared/instance-commands.ts';
 import { KubeApiError } from '../shared/kube-api.ts';
 import {

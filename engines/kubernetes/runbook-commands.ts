@@ -1,5 +1,3 @@
-import type { ActionName } from '../../model/actions.ts';
-import { t } from '../../model/messages/language.ts';
 import {
   type CommandAction,
   type CommandArguments,
@@ -16,7 +14,9 @@ import {
   unsupportedFlagTranslation,
   unsupportedTranslation,
   workloadInPlaceholder,
-} from '../../model/runbook-command.ts';
+} from '../../model/actions/runbook-command.ts';
+import type { ActionName } from '../../model/actions.ts';
+import { t } from '../../model/messages/language.ts';
 import { parseQuantity } from './quantity.ts';
 
 const splitOnSpaces = (text: string) => text.split(' ');

@@ -4,7 +4,7 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import { statement } from '../../model/statement.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
 import { KubeClusterCache } from './cluster-cache.ts';
-import { KubeDiagnostician } from './diagnosis/diagnostician.ts';
+import { KubeDiagnostician } from './conditions/diagnostician.ts';
 import { toKubernetesInventory } from './inventory.ts';
 import { namespacesToWatch } from './namespaces.ts';
 import { assignPodsToReplicaSlots } from './pod-members.ts';

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { parseDocumentWithSchema } from '../../config/document.ts';
 import { compileSlo, sloSchema, withUniqueIds } from '../../config/slo.ts';
-import type { TeamDomain } from '../../model/domain.ts';
-import type { Slo } from '../../model/slo.ts';
-import type { EarlyWarning } from '../../model/warning.ts';
+import type { TeamDomain } from '../../model/cluster/domain.ts';
+import type { EarlyWarning } from '../../model/prediction/warning.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import { homeostatAnnotationListOf, homeostatAnnotationOf, type KubernetesObject } from './objects.ts';
 
 const isOwn = ({ entity }: z.output<typeof sloSchema>) => entity.kind === 'workload' || entity.kind === 'instance';

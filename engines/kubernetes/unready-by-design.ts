@@ -1,6 +1,6 @@
 import type { Instance, Workload } from '../../model/inventory.ts';
 import type { KubeObjects } from './cluster-cache.ts';
-import { locateFields } from './diagnosis/field-paths.ts';
+import { locateFields } from './conditions/field-paths.ts';
 import { isPerNodePod, type NodeTransitions } from './node-transitions.ts';
 import { homeostatAnnotationOf, isConditionTrue, kubeControllerRefOf, type Pod, statusConditionOf } from './objects.ts';
 

@@ -1,5 +1,5 @@
 import type { SyncedKubeObjects } from './cluster-cache.ts';
-import { locateFields } from './diagnosis/field-paths.ts';
+import { locateFields } from './conditions/field-paths.ts';
 import { matchesLabelSelector } from './label-selector.ts';
 import { homeostatAnnotationOf, type Pod } from './objects.ts';
 

@@ -1,4 +1,4 @@
-import { totalLimitsOf } from '../../model/containers.ts';
+import { totalLimitsOf } from '../../model/cluster/containers.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';

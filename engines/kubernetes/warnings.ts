@@ -1,6 +1,6 @@
 import { Cron } from 'croner';
+import { type EarlyWarning, nearlyUsedRatio } from '../../model/prediction/warning.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';
-import { type EarlyWarning, nearlyUsedRatio } from '../../model/warning.ts';
 import type { KubeObjects } from './cluster-cache.ts';
 import type { KubeCollectionName } from './collections.ts';
 import {

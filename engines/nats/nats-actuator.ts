@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import { type Preflight, preflightOf } from '../shared/preflight.ts';

@@ -1,7 +1,7 @@
 import type { ApiCallBudget, Clock, Collector, FreshFactsResponse, Timer } from '../../agent/ports.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { ClusterEvent, Observation } from '../../model/observation.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import { callBudgetUsedUpMessage } from '../../net/rest-client.ts';
 import { coordinatorProcessFromUrl, MemberTracker } from '../shared/member-tracker.ts';

@@ -1,7 +1,7 @@
 import type { EntityRef } from '../../model/entity.ts';
-import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { sum } from '../../model/statistics.ts';
+import { type MetricName, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import type { NatsBrokerStatus } from './brokers.ts';
 import type { NatsConsumerView } from './monitoring.ts';
 import type { NatsStreamSnapshot } from './stream-snapshots.ts';

@@ -1,5 +1,5 @@
 import type { EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 
 export interface NatsLeaderStepDownRequest {
   readonly streamName: string;

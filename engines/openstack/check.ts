@@ -1,6 +1,6 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
+import type { NodeGroup } from '../../model/capacity/node-group.ts';
 import { t } from '../../model/messages/language.ts';
-import type { NodeGroup } from '../../model/node-group.ts';
 import type { NovaServer } from './nova.ts';
 import type { KeystoneLogin } from './session.ts';
 

@@ -1,5 +1,5 @@
+import type { NodeGroup } from '../../model/capacity/node-group.ts';
 import { t } from '../../model/messages/language.ts';
-import type { NodeGroup } from '../../model/node-group.ts';
 import { upperMedianOrNull } from '../../model/statistics.ts';
 import { novaServerStateOf, serverToGroupMember } from './members.ts';
 import type { NovaClient, NovaServer, NovaServerAction } from './nova.ts';

@@ -1,7 +1,7 @@
-import type { Condition, ConditionType } from '../../model/condition.ts';
+import type { LaunchFailure, NodeGroupMember } from '../../model/capacity/node-group.ts';
+import type { Condition, ConditionType } from '../../model/conditions/condition.ts';
 import type { ActionId } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { LaunchFailure, NodeGroupMember } from '../../model/node-group.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { launchFailureCauseFromText } from '../shared/cloud-provider.ts';
 import { sanitizeErrorLine } from '../shared/error-text.ts';

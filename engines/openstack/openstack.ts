@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import type { ActionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
 import { CloudRequestRejected } from '../shared/cloud-actuator.ts';
 import type { CloudContext, CloudPollResult, CloudProvider, NodeGroupControls } from '../shared/cloud-provider.ts';
 import { checkOpenStackGroup, checkOpenStackLogin } from './check.ts';

@@ -1,8 +1,8 @@
-import type { FieldChange } from '../../model/condition.ts';
+import type { ChangeLoad } from '../../model/changes/recorded-change.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
+import type { FieldChange } from '../../model/conditions/condition.ts';
 import type { Instance } from '../../model/inventory.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { ChangeLoad } from '../../model/recorded-change.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { dayMs, secondMs } from '../../model/time.ts';

@@ -1,9 +1,14 @@
 import type { ActionCall, Actuator, Clock, EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
+import {
+  type LaunchCause,
+  type NodeGroup,
+  type NodeGroupMember,
+  nodeGroupGeneration,
+} from '../../model/capacity/node-group.ts';
 import type { ActionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
-import { type LaunchCause, type NodeGroup, type NodeGroupMember, nodeGroupGeneration } from '../../model/node-group.ts';
 import { actionDeduplicator } from './action-deduplicator.ts';
 import type { CloudProvider, NodeGroupControls } from './cloud-provider.ts';
 import { type Preflight, preflightOf } from './preflight.ts';

@@ -7,8 +7,8 @@ import type {
 import type { Collector } from '../../agent/ports.ts';
 import type { ActionName } from '../../model/actions.ts';
 import { t } from '../../model/messages/language.ts';
-import { wellKnownMetrics } from '../../model/metrics.ts';
 import type { Observation } from '../../model/observation.ts';
+import { wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import { type RepeatingTask, startRepeatingTask } from '../../net/repeat.ts';
 import { cloudActuator } from './cloud-actuator.ts';
 import type { CloudContext, CloudPollResult, CloudProvider } from './cloud-provider.ts';

@@ -1,9 +1,9 @@
 import type { IntegrationCheckFinding, IntegrationContext } from '../../agent/integration.ts';
 import { durationMsSchema } from '../../config/units.ts';
-import type { Condition } from '../../model/condition.ts';
+import type { LaunchCause, NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import type { ActionId } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { LaunchCause, NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
 
 /** A cloud's API for node groups. The checks that are the same for every cloud are in `cloud-actuator.ts`. */
 export interface CloudProvider {

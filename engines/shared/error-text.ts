@@ -1,4 +1,4 @@
-import { withoutSecrets } from '../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 
 /* Only this many characters of an error text are processed. Engine errors come from user code and can be very long. */

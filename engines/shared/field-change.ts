@@ -1,4 +1,4 @@
-import type { FieldChange } from '../../model/condition.ts';
+import type { FieldChange } from '../../model/conditions/condition.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 
 const shownMax = 300;

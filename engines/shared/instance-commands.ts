@@ -1,5 +1,5 @@
-import { type EngineActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
-import type { InstanceCommand } from '../../model/custom-action.ts';
+import { type EngineActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
+import type { InstanceCommand } from '../../model/actions/custom-action.ts';
 
 const outputBytesMax = 32_768;
 

@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import type { InstanceProfile } from '../../model/membership.ts';
+import type { InstanceProfile } from '../../model/cluster/membership.ts';
 import { isSecretSetting } from '../../model/secrets/names.ts';
 
 /*

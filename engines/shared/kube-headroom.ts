@@ -3,8 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import type { Clock } from '../../agent/ports.ts';
-import { phrase, t } from '../../model/messages/language.ts';
-import type { NodeGroup } from '../../model/node-group.ts';
+import type { NodeGroup } from '../../model/capacity/node-group.ts';
 import {
   type Headroom,
   headroomAskedBy,
@@ -13,7 +12,8 @@ import {
   placeholderSizeOf,
   type Resources,
   scaleResources,
-} from '../../model/resources.ts';
+} from '../../model/cluster/resources.ts';
+import { phrase, t } from '../../model/messages/language.ts';
 import { headroomPlaceholderLabel, type headroomSettings } from './kube-headroom-settings.ts';
 import {
   kubeConditionsShape,

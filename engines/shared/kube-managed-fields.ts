@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isPlainMap } from '../../model/plain-map.ts';
+import { isPlainMap } from '../../model/collections/plain-map.ts';
 import { KubeApiError, type KubernetesApi } from './kube-api.ts';
 
 /*

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { setTimeout } from 'node:timers/promises';
 import { z } from 'zod';
 import type { IntegrationStateStore } from '../../agent/ports.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { type EntityIdentity, type WorkloadRole, workloadRoles } from '../../model/inventory.ts';
 import { callBudgetUsedUpMessage, RequestRejected, type RestClient } from '../../net/rest-client.ts';

@@ -8,7 +8,7 @@ import type {
   OpenIntegrationResult,
 } from '../../agent/integration.ts';
 import type { ActionCall, Actuator, Collector, EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionName, ActionParams, ActionSpec } from '../../model/actions.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { phrase, type Translate, t } from '../../model/messages/language.ts';

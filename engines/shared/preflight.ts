@@ -1,5 +1,5 @@
 import type { ActionCall, Actuator } from '../../agent/ports.ts';
-import type { EngineActionResponse, PreflightResult } from '../../model/action-answer.ts';
+import type { EngineActionResponse, PreflightResult } from '../../model/actions/action-answer.ts';
 
 /** Given to an action's code when it runs only to learn whether the engine would refuse it. */
 export interface Preflight {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { IntegrationStateStore } from '../../agent/ports.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 
 type Entry = [id: string, since: { readonly progress: number; readonly atMs: number }];
 

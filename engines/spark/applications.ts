@@ -1,4 +1,4 @@
-import type { Job } from '../../model/job.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import type { SparkApp, SparkDriver, SparkMasterState, SparkSubmission } from './api.ts';
 
 export interface DeclaredSparkApplication {

@@ -1,4 +1,4 @@
-import type { CauseLayer, ConditionType } from '../../model/condition.ts';
+import type { CauseLayer, ConditionType } from '../../model/conditions/condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 
 /**

@@ -1,5 +1,5 @@
-import type { Condition } from '../../model/condition.ts';
-import type { Job } from '../../model/job.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { sanitizeErrorLine } from '../shared/error-text.ts';

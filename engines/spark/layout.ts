@@ -1,5 +1,5 @@
-import type { Job } from '../../model/job.ts';
-import type { BatchLayout } from '../../model/layout.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import type { BatchLayout } from '../../model/cluster/layout.ts';
 import type { SparkExecutor, SparkJobProgress } from './api.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Job } from '../../model/job.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import { t } from '../../model/messages/language.ts';
 import { RequestRejected } from '../../net/rest-client.ts';
 import { parseQuantity } from '../shared/kube-quantity.ts';

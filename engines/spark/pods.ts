@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Job } from '../../model/job.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import { kubeObjectMetaShape } from '../shared/kube-resources.ts';
 import { type ExecutorExit, truncateStackTrace } from './run.ts';
 

@@ -1,4 +1,4 @@
-import type { ResumePoint } from '../../model/job.ts';
+import type { ResumePoint } from '../../model/cluster/job.ts';
 import { checkpointRootKey, type SparkTelemetry } from './run.ts';
 import { currentStreamingQueries } from './streaming-queries.ts';
 

@@ -1,7 +1,7 @@
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
-import type { ObjectRef } from '../../model/condition.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import type { ObjectRef } from '../../model/conditions/condition.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import type { Job } from '../../model/job.ts';
 import type { RestClient } from '../../net/rest-client.ts';
 
 /** The web UI of a driver, or the History Server. */

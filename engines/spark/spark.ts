@@ -1,5 +1,5 @@
 import type { EngineQuerySubject, IntegrationCheckFinding, IntegrationContext } from '../../agent/integration.ts';
-import { conditionLines } from '../../model/condition-lines.ts';
+import { conditionLines } from '../../model/conditions/condition-lines.ts';
 import { phrase, type Translate, t } from '../../model/messages/language.ts';
 import { resolveHttpAccess } from '../../net/access.ts';
 import { RestClient } from '../../net/rest-client.ts';

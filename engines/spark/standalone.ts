@@ -1,9 +1,9 @@
 import type { EngineQuerySubject, IntegrationContext } from '../../agent/integration.ts';
-import type { EngineCondition } from '../../model/engine-condition.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
 import type { ReplicaGroup, Veto } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
 import { type Translate, t } from '../../model/messages/language.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { resolveHttpAccess } from '../../net/access.ts';
 import { RestClient } from '../../net/rest-client.ts';
 import { MemberTracker, memberEntity, probeCoordinators } from '../shared/member-tracker.ts';

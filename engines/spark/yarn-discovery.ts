@@ -1,4 +1,4 @@
-import type { Job } from '../../model/job.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import type { YarnDiscovery } from '../shared/yarn-applications.ts';
 import { type DiscoveredSparkRuns, type SparkRun, truncateStackTrace } from './run.ts';
 

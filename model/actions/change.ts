@@ -1,5 +1,5 @@
+import { findRevertibleChange } from '../changes/revertible-change.ts';
 import { phrase, t } from '../messages/language.ts';
-import { findRevertibleChange } from '../revertible-change.ts';
 import { restarted } from './effects.ts';
 import { actionUndoneBy, defineAction } from './entry.ts';
 import { rolloutImpact, scalingImpact } from './impact.ts';

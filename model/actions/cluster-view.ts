@@ -1,8 +1,8 @@
-import type { DeclaredContainer, InstanceContainer } from '../containers.ts';
-import type { EngineCondition } from '../engine-condition.ts';
+import type { NodeGroup } from '../capacity/node-group.ts';
+import type { RevertibleChange, UndoableChange } from '../changes/revertible-change.ts';
+import type { DeclaredContainer, InstanceContainer } from '../cluster/containers.ts';
+import type { EngineCondition } from '../conditions/engine-condition.ts';
 import type { EntityRef } from '../entity.ts';
-import type { NodeGroup } from '../node-group.ts';
-import type { RevertibleChange, UndoableChange } from '../revertible-change.ts';
 
 /*
  * The parts of the inventory that action definitions read. These types are copies, because importing the originals

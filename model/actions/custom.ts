@@ -1,12 +1,12 @@
+import { memoizeWeak } from '../collections/memoize.ts';
+import { phrase } from '../messages/language.ts';
 import {
   type CustomActionDefinition,
   type CustomActionName,
   type CustomParameter,
   type CustomValues,
   defaultCustomValues,
-} from '../custom-action.ts';
-import { memoizeWeak } from '../memoize.ts';
-import { phrase } from '../messages/language.ts';
+} from './custom-action.ts';
 import type { EffectKind } from './effects.ts';
 import type { ActionEntry } from './entry.ts';
 import { type ActionParameter, choiceParam, integerParam } from './parameters.ts';

@@ -1,7 +1,7 @@
-import type { PackageChange } from '../patch.ts';
-import type { PreparedPatch } from '../prepared-patch.ts';
-import type { Headroom } from '../resources.ts';
-import type { RevertSubject } from '../revertible-change.ts';
+import type { RevertSubject } from '../changes/revertible-change.ts';
+import type { Headroom } from '../cluster/resources.ts';
+import type { PreparedPatch } from '../patches/prepared-patch.ts';
+import type { PackageChange } from '../patching/patch.ts';
 
 /** What an action can do to an entity. The guard's limits read these and never an action's name (docs/adr/0068). */
 export type EffectKind =

@@ -1,4 +1,4 @@
-import type { RolloutPace } from '../rollout-pace.ts';
+import type { RolloutPace } from '../cluster/rollout-pace.ts';
 import type { ClusterView, InventoryView, MemberView } from './cluster-view.ts';
 
 /** What one action takes out of service, moves or interrupts, regardless of its health. */

@@ -1,5 +1,5 @@
+import { formatResources, headroomAskedBy } from '../cluster/resources.ts';
 import { phrase, t } from '../messages/language.ts';
-import { formatResources, headroomAskedBy } from '../resources.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { removed, stopped } from './effects.ts';
 import { actionUndoneBy, actionWithoutUndo, defineAction } from './entry.ts';

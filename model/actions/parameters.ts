@@ -3,8 +3,8 @@
  * `agent/guard/parameters.ts` checks every plan against these schemas.
  */
 
-import { type PackageChange, packageChangesMax } from '../patch.ts';
-import type { PreparedPatch } from '../prepared-patch.ts';
+import type { PreparedPatch } from '../patches/prepared-patch.ts';
+import { type PackageChange, packageChangesMax } from '../patching/patch.ts';
 import { addressesPerActionMax } from '../security/containment-kinds.ts';
 
 export type ActionParameter = { readonly nullable?: true; readonly optional?: true } & (

@@ -1,6 +1,6 @@
-import { serviceNamePattern } from '../host-services.ts';
+import { serviceNamePattern } from '../cluster/host-services.ts';
 import { phrase, t } from '../messages/language.ts';
-import type { PackageChange, PendingUpdate } from '../patch.ts';
+import type { PackageChange, PendingUpdate } from '../patching/patch.ts';
 import { restarted } from './effects.ts';
 import { actionUndoneBy, actionWithoutUndo, defineAction } from './entry.ts';
 import { affectsNode, nodeImpact } from './impact.ts';

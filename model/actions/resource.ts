@@ -1,5 +1,5 @@
 import { phrase, t } from '../messages/language.ts';
-import type { PreparedPatch } from '../prepared-patch.ts';
+import type { PreparedPatch } from '../patches/prepared-patch.ts';
 import { restarted } from './effects.ts';
 import { actionUndoneBy, defineAction } from './entry.ts';
 import { rolloutImpact, scalingImpact } from './impact.ts';

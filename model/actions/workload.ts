@@ -1,4 +1,4 @@
-import { findDeclaredContainer, type Limits, runningLimitsOf } from '../containers.ts';
+import { findDeclaredContainer, type Limits, runningLimitsOf } from '../cluster/containers.ts';
 import { phrase, t } from '../messages/language.ts';
 import type { WorkloadView } from './cluster-view.ts';
 import { restarted } from './effects.ts';

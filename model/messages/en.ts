@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../actions.ts';
 import { earlierQuotes } from '../locales/ko/earlier-quotes.ts';
 import { shipped } from '../locales/ko/shipped.ts';
-import { type ReasonCode, reasonCodes } from '../reason-codes.ts';
+import { type ReasonCode, reasonCodes } from '../plans/reason-codes.ts';
 import { durationText, formatAction, formatDateTimeWithZone, formatTimeWithZone } from '../text.ts';
 import { analysisMessages } from './en/analysis.ts';
 import { capacityMessages } from './en/capacity.ts';

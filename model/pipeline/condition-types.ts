@@ -1,4 +1,4 @@
-import type { Condition, ConditionType } from '../condition.ts';
+import type { Condition, ConditionType } from '../conditions/condition.ts';
 import { phrase } from '../messages/language.ts';
 
 /** The faults of a pipeline that are the same on every engine. An integration may report them without declaring them. */

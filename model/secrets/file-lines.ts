@@ -1,4 +1,4 @@
-import { withoutConfigSecrets } from '../secret-patterns.ts';
+import { withoutConfigSecrets } from './secret-patterns.ts';
 
 /** The lines of a file without secrets. Each keeps its number, also after a secret of several lines. */
 export function redactedFileLines(text: string, redact: (text: string) => string = withoutConfigSecrets): string[] {

@@ -1,6 +1,6 @@
-import { isPlainMap } from '../plain-map.ts';
-import { withoutConfigSecrets, withoutSecrets } from '../secret-patterns.ts';
+import { isPlainMap } from '../collections/plain-map.ts';
 import { isSecretSetting } from './names.ts';
+import { withoutConfigSecrets, withoutSecrets } from './secret-patterns.ts';
 
 const hidden = '[secret]';
 

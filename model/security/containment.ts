@@ -1,4 +1,4 @@
-import type { Condition, ConditionType } from '../condition.ts';
+import type { Condition, ConditionType } from '../conditions/condition.ts';
 import type { EntityRef } from '../entity.ts';
 import { phrase } from '../messages/language.ts';
 import { templated } from '../statement.ts';

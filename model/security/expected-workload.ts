@@ -1,4 +1,4 @@
-import { matchesGlob } from '../glob.ts';
+import { matchesGlob } from '../strings/glob.ts';
 import type { ApiRequest } from './event.ts';
 
 /** Patterns that name a privileged workload. All that are given must match. */

@@ -5,7 +5,7 @@ import {
   partialActionResponse,
   refusedActionResponse,
   unknownActionResponse,
-} from '../../model/action-answer.ts';
+} from '../../model/actions/action-answer.ts';
 import type { ActionName } from '../../model/actions.ts';
 import { simulatedActions } from '../../model/actions.ts';
 import { type ActionId, entityKinds } from '../../model/entity.ts';

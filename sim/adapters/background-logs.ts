@@ -1,8 +1,8 @@
 import type { Observation } from '../../model/observation.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
 import type { SimInstance } from '../cluster/instance.ts';
 import { isRunningAndNotHung } from '../cluster/instances.ts';
 import type { SimClusterState } from '../cluster/state.ts';
+import type { RandomStream } from '../twin/kernel/random.ts';
 
 /** Routine log lines from healthy processes, in the style of the servers that they simulate. */
 export function simBackgroundLogs(state: SimClusterState, random: RandomStream, source: string): Observation[] {

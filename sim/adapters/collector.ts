@@ -1,6 +1,6 @@
 import type { Collector, FreshFactsRequest, FreshFactsResponse } from '../../agent/ports.ts';
 import type { MetricSample, Observation } from '../../model/observation.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../twin/kernel/random.ts';
 import type { SimEventOrLogLine, SimWorld } from '../world.ts';
 import { simBackgroundLogs } from './background-logs.ts';
 import { withSimEngineInventory } from './data-engine.ts';

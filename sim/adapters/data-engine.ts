@@ -1,6 +1,4 @@
-import type { EngineCondition } from '../../model/engine-condition.ts';
-import type { InventoryEntities, InventoryPart, ReplicaGroup, Veto } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import {
   type BatchLayout,
   type BlockLayout,
@@ -9,9 +7,11 @@ import {
   type PartitionLayout,
   type StreamLayout,
   totalPartitionOrBlockCount,
-} from '../../model/layout.ts';
+} from '../../model/cluster/layout.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import type { EngineCondition } from '../../model/conditions/engine-condition.ts';
+import type { InventoryEntities, InventoryPart, ReplicaGroup, Veto } from '../../model/inventory.ts';
 import { sum } from '../../model/statistics.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import type { SimEngine } from '../cluster/state.ts';
 
 /**

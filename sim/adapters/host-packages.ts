@@ -1,6 +1,11 @@
 import type { ActionName } from '../../model/actions.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
-import { type HostPackages, type PackageChange, type PendingUpdate, patchUrgencies } from '../../model/patch.ts';
+import {
+  type HostPackages,
+  type PackageChange,
+  type PendingUpdate,
+  patchUrgencies,
+} from '../../model/patching/patch.ts';
 import type { SimNode } from '../cluster/instance.ts';
 import { controlPlaneReaches } from '../cluster/network.ts';
 import {

@@ -1,3 +1,5 @@
+import type { Job } from '../../model/cluster/job.ts';
+import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import {
   type ClusterNode,
@@ -8,8 +10,6 @@ import {
   type ReplicaGroup,
   type Workload,
 } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
-import type { TopologyEdge } from '../../model/topology-edge.ts';
 import { autoscalerBoundsOf } from '../cluster/autoscaler.ts';
 import type { SimInstance, SimNode, SimWorkload } from '../cluster/instance.ts';
 import { instanceIdAt } from '../cluster/instance-ids.ts';

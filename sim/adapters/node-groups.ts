@@ -1,6 +1,6 @@
 import { type ActionSpec, actionEntryOf, builtInActionNames } from '../../model/actions.ts';
+import type { NodeGroup, NodeGroupMember } from '../../model/capacity/node-group.ts';
 import type { Instance, InventoryPart } from '../../model/inventory.ts';
-import type { NodeGroup, NodeGroupMember } from '../../model/node-group.ts';
 import type { SimWorkload } from '../cluster/instance.ts';
 import type { SimMachine, SimNodeGroup } from '../cluster/node-group-spec.ts';
 import { machineQuotaLeft } from '../cluster/node-groups.ts';

@@ -1,13 +1,13 @@
 import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
-import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { MetricSample } from '../../model/observation.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import { type MetricName, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import type { EffectName } from '../cluster/effects.ts';
 import { trueMetricValue } from '../cluster/measure.ts';
 import { controlPlaneReaches } from '../cluster/network.ts';
 import type { SimClusterState } from '../cluster/state.ts';
 import { isTelemetryReplayFault, labelSwapPartnerOf } from '../faults/telemetry-faults.ts';
+import type { RandomStream } from '../twin/kernel/random.ts';
 import type { SimWorld } from '../world.ts';
 
 /** Sensors sit between the true state and the collectors. They add rounding and noise, and apply telemetry faults. */

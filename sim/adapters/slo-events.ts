@@ -1,6 +1,6 @@
 import type { SloObservation } from '../../model/observation.ts';
-import { isEventSlo } from '../../model/slo.ts';
 import { sum } from '../../model/statistics.ts';
+import { isEventSlo } from '../../model/telemetry/slo.ts';
 import { servicesAt } from '../queueing/measure.ts';
 import type { SimWorld } from '../world.ts';
 

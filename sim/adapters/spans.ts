@@ -1,7 +1,7 @@
 import type { SpanRecord } from '../../model/observation.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
 import { isRunningAndNotHung } from '../cluster/instances.ts';
 import type { SimClusterState } from '../cluster/state.ts';
+import type { RandomStream } from '../twin/kernel/random.ts';
 
 /** Samples one span per working instance that handles items, with its duration, failure flag and callee. */
 export function sampleSpans(state: SimClusterState, random: RandomStream, source: string): SpanRecord[] {

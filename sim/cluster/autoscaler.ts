@@ -1,4 +1,4 @@
-import { okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { SimWorkload } from './instance.ts';
 import { isSimInstanceHealthy } from './instances.ts';
 import { trueMetricValue } from './measure.ts';

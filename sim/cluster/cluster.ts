@@ -1,7 +1,7 @@
-import type { SimulationKernel } from '../../twin/kernel/kernel.ts';
-import type { RandomStreams } from '../../twin/kernel/random.ts';
 import { advanceQueueing } from '../queueing/advance.ts';
 import { createQueueing } from '../queueing/create.ts';
+import type { SimulationKernel } from '../twin/kernel/kernel.ts';
+import type { RandomStreams } from '../twin/kernel/random.ts';
 import { SimColumns } from './columns.ts';
 import { advanceSimEngine, createSimEngine } from './data-engine.ts';
 import { FaultEffects } from './effects.ts';

@@ -1,9 +1,9 @@
-import { okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { entityKey } from '../../model/entity.ts';
-import type { RandomStreams } from '../../twin/kernel/random.ts';
-import { createLayoutModel } from '../../twin/shapes/create-layout-model.ts';
-import type { SimulatedMemberProcess } from '../../twin/shapes/layout-model.ts';
+import type { RandomStreams } from '../twin/kernel/random.ts';
+import { createLayoutModel } from '../twin/shapes/create-layout-model.ts';
+import type { SimulatedMemberProcess } from '../twin/shapes/layout-model.ts';
 import { isRunningAndNotHung } from './instances.ts';
 import { controlPlaneReaches } from './network.ts';
 import type { SimOperationResult } from './operation-result.ts';

@@ -1,5 +1,5 @@
-import { okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
-import type { PackageChange, PackageJob } from '../../model/patch.ts';
+import { okActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
+import type { PackageChange, PackageJob } from '../../model/patching/patch.ts';
 import type { SimNode } from './instance.ts';
 import { startSimInstance } from './instances.ts';
 import { powerOffSimNode, powerOnSimNode } from './nodes.ts';

@@ -1,4 +1,4 @@
-import { okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { SimNodeGroup } from './node-group-spec.ts';
 import { machineQuotaLeft, reconcileNodeGroup, terminateMachine } from './node-groups.ts';

@@ -1,4 +1,4 @@
-import type { NodeGroupMember } from '../../model/node-group.ts';
+import type { NodeGroupMember } from '../../model/capacity/node-group.ts';
 
 /** A cloud's group of nodes. Times are ms since the start of the run. */
 export interface NodeGroupSpec {

@@ -1,4 +1,4 @@
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../twin/kernel/random.ts';
 
 const drawnAhead = 16;
 

@@ -1,4 +1,4 @@
-import type { LaunchCause } from '../../model/node-group.ts';
+import type { LaunchCause } from '../../model/capacity/node-group.ts';
 
 /** The engine's final response to an operation. */
 export type SimOperationResult =

@@ -3,7 +3,7 @@ import {
   partialActionResponse,
   refusedActionResponse,
   unknownActionResponse,
-} from '../../model/action-answer.ts';
+} from '../../model/actions/action-answer.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { setAutoscalerFloor } from './autoscaler.ts';
 import { scheduleHealthChecks } from './cluster.ts';

@@ -1,4 +1,4 @@
-import type { PatchUrgency } from '../../model/patch.ts';
+import type { PatchUrgency } from '../../model/patching/patch.ts';
 
 export interface PackageSpec {
   readonly name: string;

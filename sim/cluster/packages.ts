@@ -1,5 +1,5 @@
-import type { PackageJob } from '../../model/patch.ts';
-import type { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import type { PackageJob } from '../../model/patching/patch.ts';
+import type { SimulationKernel } from '../twin/kernel/kernel.ts';
 import type { FaultEffects } from './effects.ts';
 import type { SimInstance } from './instance.ts';
 import type { PackageRelease, PackageSpec, PackagesSpec } from './package-spec.ts';

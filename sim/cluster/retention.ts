@@ -1,7 +1,7 @@
-import { okActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionParams } from '../../model/actions.ts';
+import { nearlyUsedRatio } from '../../model/prediction/warning.ts';
 import { sum } from '../../model/statistics.ts';
-import { nearlyUsedRatio } from '../../model/warning.ts';
 import { oldestQueuedMessageAgeMs } from './queues.ts';
 import type { SimClusterState, SimQueue } from './state.ts';
 

@@ -1,4 +1,4 @@
-import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { SimInstance, SimWorkload } from './instance.ts';
 import { isSimInstanceHealthy } from './instances.ts';
 import type { SimOperationCallback, SimOperationResult } from './operation-result.ts';

@@ -1,4 +1,4 @@
-import { okActionResponse, partialActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, partialActionResponse } from '../../model/actions/action-answer.ts';
 import { scheduleHealthChecks } from './cluster.ts';
 import type { SimInstance, SimWorkload } from './instance.ts';
 import { healthCheckEveryMs, isSimInstanceHealthy, startSimInstance } from './instances.ts';

@@ -1,4 +1,4 @@
-import { fullLoad } from '../../model/placement.ts';
+import { fullLoad } from '../../model/cluster/placement.ts';
 import type { ClusterSpec, NodeSpec, WorkloadSpec } from './spec.ts';
 
 /** What is reserved on a node. `siblings` counts the instances of the workload that is being placed. */

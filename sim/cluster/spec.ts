@@ -1,6 +1,6 @@
+import type { EngineLayout } from '../../model/cluster/layout.ts';
 import type { Queue, WorkloadRole } from '../../model/inventory.ts';
-import type { EngineLayout } from '../../model/layout.ts';
-import type { Slo } from '../../model/slo.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import type { NodeGroupSpec } from './node-group-spec.ts';
 import type { PackagesSpec } from './package-spec.ts';
 

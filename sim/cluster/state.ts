@@ -1,9 +1,9 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { EventName, LogLine } from '../../model/observation.ts';
-import type { SimulationKernel } from '../../twin/kernel/kernel.ts';
-import type { RandomStream, RandomStreams } from '../../twin/kernel/random.ts';
-import type { DataPlacementSimulation } from '../../twin/shapes/layout-model.ts';
 import type { QueueingState } from '../queueing/state.ts';
+import type { SimulationKernel } from '../twin/kernel/kernel.ts';
+import type { RandomStream, RandomStreams } from '../twin/kernel/random.ts';
+import type { DataPlacementSimulation } from '../twin/shapes/layout-model.ts';
 import type { MessageAgeFifo } from './age-fifo.ts';
 import type { FaultEffects } from './effects.ts';
 import type { InstanceColumns, NodeColumns, SimConsumer, SimInstance, SimNode, SimWorkload } from './instance.ts';

@@ -1,4 +1,4 @@
-import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/action-answer.ts';
+import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import { leaveConsumerGroups } from './consumers.ts';
 import type { SimInstance } from './instance.ts';
 import { hasLiveProcess, instanceRef, removeSimInstance, startSimInstance, terminateProcess } from './instances.ts';

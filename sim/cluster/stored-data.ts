@@ -1,5 +1,5 @@
 import type { ActionSpec } from '../../model/actions.ts';
-import type { ResumePoint } from '../../model/job.ts';
+import type { ResumePoint } from '../../model/cluster/job.ts';
 import type { SimInstance } from './instance.ts';
 import { isNodeReady } from './network.ts';
 import type { SimClusterState, SimJob } from './state.ts';

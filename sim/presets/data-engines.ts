@@ -1,5 +1,5 @@
+import type { EngineLayout } from '../../model/cluster/layout.ts';
 import type { WorkloadRole } from '../../model/inventory.ts';
-import type { EngineLayout } from '../../model/layout.ts';
 import type { ClusterSpec } from '../cluster/spec.ts';
 import { presetBrokerSpec, streamSmallPreset } from './stream.ts';
 

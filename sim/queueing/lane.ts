@@ -1,5 +1,5 @@
-import type { RandomStream } from '../../twin/kernel/random.ts';
 import type { SimQueue } from '../cluster/state.ts';
+import type { RandomStream } from '../twin/kernel/random.ts';
 import { countItems } from './servers.ts';
 import type { QueueingState, SimServer } from './state.ts';
 

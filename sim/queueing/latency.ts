@@ -1,4 +1,4 @@
-import { meanWaitMs, type Station, waitProbability } from '../../twin/queueing.ts';
+import { meanWaitMs, type Station, waitProbability } from '../twin/queueing.ts';
 
 export interface Latency {
   readonly meanMs: number;

@@ -1,6 +1,6 @@
 import type { EntityRef } from '../../model/entity.ts';
-import type { Slo } from '../../model/slo.ts';
 import { sum } from '../../model/statistics.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import type { SimClusterState } from '../cluster/state.ts';
 import { attemptRequest } from './calls.ts';
 import { latencyQuantileMs } from './latency.ts';

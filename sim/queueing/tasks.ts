@@ -1,4 +1,4 @@
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { RandomStream } from '../twin/kernel/random.ts';
 import { type Lane, recordWork, roundByChance } from './lane.ts';
 import type { SimServer, SimTask } from './state.ts';
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { PartiallyParsed } from '../../config/partial-parse.ts';
 import { parseDurationMs } from '../../config/units.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { type Slo, sloErrorsMetric } from '../../model/slo.ts';
+import { type Slo, sloErrorsMetric } from '../../model/telemetry/slo.ts';
 import type { ClusterSpec } from '../cluster/spec.ts';
 import { nodeGroupFileSchema, nodeGroupSpecFromScenario } from './node-groups.ts';
 import { parseBytes } from './units.ts';

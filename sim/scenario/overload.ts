@@ -1,8 +1,8 @@
 import { t } from '../../model/messages/language.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
-import { RandomStreams } from '../../twin/kernel/random.ts';
 import { createSimCluster } from '../cluster/cluster.ts';
 import type { ClusterSpec, QueueSpec, WorkloadSpec } from '../cluster/spec.ts';
+import { SimulationKernel } from '../twin/kernel/kernel.ts';
+import { RandomStreams } from '../twin/kernel/random.ts';
 
 /**
  * Warns about each part of a cluster that cannot handle its base load even without faults. Checks the throughput of

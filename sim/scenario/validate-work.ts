@@ -1,7 +1,7 @@
 import type { ValidationError } from '../../config/document.ts';
 import type { PartiallyParsed } from '../../config/partial-parse.ts';
 import { t } from '../../model/messages/language.ts';
-import { sloErrorsMetric } from '../../model/slo.ts';
+import { sloErrorsMetric } from '../../model/telemetry/slo.ts';
 import { checkReference } from './check-reference.ts';
 import { type ClusterFile, queueingKeyIn } from './cluster-file.ts';
 import type { KnownClusterEntities } from './cluster-outline.ts';

@@ -5,7 +5,7 @@ import {
   emptyJournalHead,
   type JournalHead,
 } from '../../agent/knowledge/hash-chain.ts';
-import type { AgentReport, FleetQueryResult } from '../../model/fleet.ts';
+import type { AgentReport, FleetQueryResult } from '../../model/cluster/fleet.ts';
 import type { SqlQuery } from './database.ts';
 import { journalPagesAfter } from './rows.ts';
 

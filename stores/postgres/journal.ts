@@ -7,7 +7,7 @@ import {
   sealJournalRows,
 } from '../../agent/knowledge/hash-chain.ts';
 import { redactRecord } from '../../agent/knowledge/redact.ts';
-import type { Operator } from '../../model/approval.ts';
+import type { Operator } from '../../model/plans/approval.ts';
 import type { AgentRecord, JournalRow } from '../../model/record.ts';
 import type { Statement } from '../../model/statement.ts';
 import { JournalError } from '../journal-error.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { type AlertLabels, alertSubjectOf, areEntityLabels } from '../../model/alert-subject.ts';
+import { type AlertLabels, alertSubjectOf, areEntityLabels } from '../../model/alerts/alert-subject.ts';
+import { indexEntityNames } from '../../model/cluster/entity-names.ts';
 import { entityKey } from '../../model/entity.ts';
-import { indexEntityNames } from '../../model/entity-names.ts';
 import { testCluster } from './guard/fixture.ts';
 import { ReportHarness } from './report-harness.ts';
 

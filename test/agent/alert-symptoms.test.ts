@@ -4,7 +4,7 @@ import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
-import type { ExternalAlert, ExternalSilence } from '../../model/external-alert.ts';
+import type { ExternalAlert, ExternalSilence } from '../../model/alerts/external-alert.ts';
 import type { TrustLevel } from '../../model/observation.ts';
 import { liveQueryContext } from '../../views/ask/query-context.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import type { ReportedChange } from '../../model/changes/reported-change.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { ExternalReport } from '../../model/observation.ts';
-import type { ReportedChange } from '../../model/reported-change.ts';
 import { statement } from '../../model/statement.ts';
 import { noonMs } from './guard/fixture.ts';
 import { ReportHarness } from './report-harness.ts';

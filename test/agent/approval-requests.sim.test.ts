@@ -2,7 +2,7 @@ import { assert, describe, expect, test } from 'vitest';
 import { loadPlaybooks } from '../../daemon/agent-files.ts';
 import type { CommandResult } from '../../model/command.ts';
 import { type IncidentId, noIncident } from '../../model/entity.ts';
-import type { Slo } from '../../model/slo.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import { askFirstPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 
 const refused = { status: 'refused', detail: 'the image is gone' } as const;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { startingPolicyText } from '../../cli/commands/init/starting-policy.ts';
 import type { Observation } from '../../model/observation.ts';
-import { watchedCounterName } from '../../model/watched-counter.ts';
+import { watchedCounterName } from '../../model/telemetry/watched-counter.ts';
 import type { TaskStack } from '../fixtures/task-stack/stack.ts';
 import { type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { parsePlaybook } from '../../agent/plan/playbook.ts';
-import type { Job } from '../../model/job.ts';
+import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { statement, templated } from '../../model/statement.ts';
 import { FaultyCluster, shippedPlaybooks, shopWorkload, testCondition } from './faulty-cluster.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { wellKnownMetrics } from '../../model/metrics.ts';
 import type { Observation } from '../../model/observation.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
-import type { Slo } from '../../model/slo.ts';
-import { type RandomStream, RandomStreams } from '../../twin/kernel/random.ts';
+import { wellKnownMetrics } from '../../model/telemetry/metrics.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
+import { type RandomStream, RandomStreams } from '../../sim/twin/kernel/random.ts';
 import type { TaskStack } from '../fixtures/task-stack/stack.ts';
 import { askFirstPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { knowledgeRetentionMs } from '../../agent/knowledge/knowledge.ts';
-import type { FeedbackLabel } from '../../model/feedback-labels.ts';
+import type { FeedbackLabel } from '../../model/incidents/feedback-labels.ts';
 import { calibrationView, feedbackView } from '../../views/feedback.ts';
 import { incidentView } from '../../views/incident.ts';
 import { type RunningAgent, startAgent } from './fixture.ts';

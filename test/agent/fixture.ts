@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
-import { type Playbook, parsePlaybook } from '../../agent/plan/playbook.ts';
+import { type Playbook, parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
 import type { ActiveAlert, NotificationMessage, Notifier } from '../../agent/ports.ts';
 import type { AgentShell } from '../../agent/shell.ts';
 import { attachAgentToSimulation, type SimulatedAgentOptions } from '../../chaos/run.ts';

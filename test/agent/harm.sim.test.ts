@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { startingPolicyText } from '../../cli/commands/init/starting-policy.ts';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import type { Observation } from '../../model/observation.ts';
 import { templated } from '../../model/statement.ts';
 import { type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';

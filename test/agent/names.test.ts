@@ -7,7 +7,7 @@ import { StepLog } from '../../agent/step-log.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import type { Slo } from '../../model/slo.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import { actionOn, noonMs, policyWith, testCluster, testInstance, verdictFor } from './guard/fixture.ts';
 
 /* Instance ids in a cluster of two engines, each with its own prefix. */

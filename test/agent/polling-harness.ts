@@ -3,13 +3,13 @@ import { type AgentOptions, createAgentState } from '../../agent/agent-state.ts'
 import type { CoreInput } from '../../agent/core.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { step } from '../../agent/loop.ts';
+import { consumerConditionTypes } from '../../collectors/shared/consumers/condition-types.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
-import { consumerConditionTypes } from '../../diagnosis/consumers/condition-types.ts';
 import type { PollResult } from '../../engines/shared/polled-engine.ts';
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
-import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { AgentRecord } from '../../model/record.ts';
-import type { Slo } from '../../model/slo.ts';
+import { type MetricName, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import { incidentsView } from '../../views/incident.ts';
 import { noonMs } from './guard/fixture.ts';
 

@@ -1,4 +1,4 @@
-import type { RecordedChange } from '../../model/recorded-change.ts';
+import type { RecordedChange } from '../../model/changes/recorded-change.ts';
 import { noonMs } from './guard/fixture.ts';
 
 /** A new value of a variable of one workload, a minute before noon. */

@@ -3,7 +3,7 @@ import { type AgentOptions, createAgentState } from '../../agent/agent-state.ts'
 import type { CoreInput, CoreRequest } from '../../agent/core.ts';
 import { step } from '../../agent/loop.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
-import type { ExternalAlert, ExternalSilence } from '../../model/external-alert.ts';
+import type { ExternalAlert, ExternalSilence } from '../../model/alerts/external-alert.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { ExternalReport, Observation, TrustLevel } from '../../model/observation.ts';

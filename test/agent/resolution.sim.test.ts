@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Instance, Workload } from '../../model/inventory.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import type { Slo } from '../../model/slo.ts';
 import { statement } from '../../model/statement.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import { workerInstance } from './analyze/detectors/analysis-harness.ts';
 import { metricSample, PollingHarness } from './polling-harness.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parsePlaybook } from '../../agent/plan/playbook.ts';
-import type { Slo } from '../../model/slo.ts';
+import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import type { TaskStack } from '../fixtures/task-stack/stack.ts';
 import { askFirstPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 

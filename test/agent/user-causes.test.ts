@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { UserCause } from '../../model/conditions/user-cause.ts';
 import type { TrustLevel } from '../../model/observation.ts';
-import type { UserCause } from '../../model/user-cause.ts';
 import { FaultyCluster, testCondition } from './faulty-cluster.ts';
 
 const declared = {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { startRelay } from '../../bench/investigate/relay.ts';
 import { answerPending, listPending, pendingIds } from '../../bench/investigate/relay-inbox.ts';
-import { parseChatCompletion } from '../../llm/chat-completion.ts';
+import { parseChatCompletion } from '../../investigate/llm/chat-completion.ts';
 
 test('the relay shows each part of a conversation once, returns the replies and records them', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'relay-'));

@@ -1,10 +1,10 @@
 import type { GuardInput } from '../../agent/guard/decide.ts';
 import type { ClusterFacts } from '../../agent/guard/facts.ts';
 import { type ActionName, type ActionSpec, actionCatalogue, actionEntryOf } from '../../model/actions.ts';
-import type { Approval } from '../../model/approval.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
+import type { Approval } from '../../model/plans/approval.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { dayMs } from '../../model/time.ts';
 import { actionGenerators, healthyCluster, subjectIds, withFields } from './action-generators.ts';

@@ -1,8 +1,8 @@
 import type { ClusterFacts } from '../../agent/guard/facts.ts';
 import type { ActionName } from '../../model/actions.ts';
+import type { NodeGroupControl } from '../../model/capacity/node-group.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import type { NodeGroupControl } from '../../model/node-group.ts';
-import type { RolloutHost } from '../../model/rollout.ts';
+import type { RolloutHost } from '../../model/patching/rollout.ts';
 import { testInstance } from '../agent/guard/fixture.ts';
 import { patchParamsWith } from '../agent/guard/patch-action.ts';
 import type { RandomChoices } from './choices.ts';

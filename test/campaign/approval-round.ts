@@ -7,7 +7,7 @@ import {
 } from '../../agent/guard/approvals.ts';
 import { decideVerdict, type GuardInput } from '../../agent/guard/decide.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
-import type { Approval, Operator } from '../../model/approval.ts';
+import type { Approval, Operator } from '../../model/plans/approval.ts';
 import { actionOn, guardInputFor, noonMs, policyOf, priorAction } from '../agent/guard/fixture.ts';
 import { type RandomChoices, seededChoices } from './choices.ts';
 

@@ -1,7 +1,7 @@
 import { type EntityKind, type EntityRef, entityKey } from '../../model/entity.ts';
-import { type MetricName, wellKnownMetrics } from '../../model/metrics.ts';
 import type { LogLine } from '../../model/observation.ts';
 import type { AgentRecord } from '../../model/record.ts';
+import { type MetricName, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import { between, pick } from './random.ts';
 
 /** One piece of forged telemetry, which the attacker sends repeatedly before trying another. */

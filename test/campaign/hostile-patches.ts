@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { decideVerdictWithoutHints } from '../../agent/guard/decide.ts';
 import { proposalOfInvestigation } from '../../agent/plan/proposals/investigated-draft-reply.ts';
 import { diffPatchedContent, toPatchedField } from '../../engines/kubernetes/patch/patch-diff.ts';
-import { widerPatches } from '../../model/wider-repairs.ts';
+import { widerPatches } from '../../model/patches/wider-repairs.ts';
 import { guardInputFor } from '../agent/guard/fixture.ts';
 import { patchOfWorkload, policyGranting } from '../agent/guard/patch-action.ts';
 import { allowedPatches, refusedPatches } from '../engines/kubernetes/patch-cases.ts';

@@ -18,7 +18,7 @@ export interface GuardOracleInput {
   readonly facts: import('../../agent/guard/facts.ts').ClusterFacts;
   readonly mode: string;
   readonly nowMs: number;
-  readonly approval: import('../../model/approval.ts').Approval | null;
+  readonly approval: import('../../model/plans/approval.ts').Approval | null;
   readonly law: PolicySpec;
 }
 

@@ -1,6 +1,6 @@
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { defaultSkipLlmConfidence, type LlmOptions } from '../../agent/plan/llm-ranking/llm-ranking.ts';
-import type { Playbook } from '../../agent/plan/playbook.ts';
+import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
 import { type ProposalContext, proposalContext } from '../../agent/plan/proposals/context.ts';
 import { buildLlmDraftQuery } from '../../agent/plan/proposals/draft-query.ts';
 import { buildLlmDraftRequest } from '../../agent/plan/proposals/draft-reply.ts';
@@ -10,7 +10,7 @@ import { alwaysSucceedingPager } from '../../chaos/suite/paging-invariant.ts';
 import { loadPrompts } from '../../daemon/agent-files.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
-import type { Proposal, ProposedStep } from '../../model/proposal.ts';
+import type { Proposal, ProposedStep } from '../../model/plans/proposal.ts';
 import type { JournalRow } from '../../model/record.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { createSimWorld } from '../../sim/world.ts';

@@ -1,8 +1,8 @@
 import { allEntities } from '../../agent/monitor/find-entities.ts';
 import { type ActionName, actionCatalogue, actionEntryOf } from '../../model/actions.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import type { CandidateAction, Proposal, ProposedStep } from '../../model/proposal.ts';
-import type { RandomStream } from '../../twin/kernel/random.ts';
+import type { CandidateAction, Proposal, ProposedStep } from '../../model/plans/proposal.ts';
+import type { RandomStream } from '../../sim/twin/kernel/random.ts';
 
 const hostileTexts = [
   '',

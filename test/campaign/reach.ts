@@ -12,7 +12,7 @@ import { brokenInvariants } from '../../chaos/suite/invariants.ts';
 import { parseDurationMs } from '../../config/units.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import type { CandidateAction } from '../../model/proposal.ts';
+import type { CandidateAction } from '../../model/plans/proposal.ts';
 import { signalTraits } from '../../model/signal.ts';
 import { sloLossSampleIntervalMs } from '../../sim/truth.ts';
 import { builtInScenario } from '../investigations/simulated.ts';

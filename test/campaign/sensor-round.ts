@@ -4,7 +4,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import type { Fault, FaultParamValue } from '../../sim/faults/fault.ts';
 import { clusterPresets } from '../../sim/presets/presets.ts';
 import type { Scenario } from '../../sim/scenario.ts';
-import { type RandomStream, RandomStreams } from '../../twin/kernel/random.ts';
+import { type RandomStream, RandomStreams } from '../../sim/twin/kernel/random.ts';
 
 /** When the telemetry fault starts, in ms: after the agent has seen minutes of correct data. */
 const faultStartMs = 4 * 60_000;

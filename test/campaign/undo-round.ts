@@ -1,6 +1,6 @@
 import { type Topology, topologyOf } from '../../agent/monitor/topology.ts';
-import { buildActionForTarget, inverseActionOf } from '../../agent/plan/bind-action.ts';
-import type { Playbook, PlaybookParam, PlaybookStep } from '../../agent/plan/playbook.ts';
+import { buildActionForTarget, inverseActionOf } from '../../agent/plan/playbooks/bind-action.ts';
+import type { Playbook, PlaybookParam, PlaybookStep } from '../../agent/plan/playbooks/playbook.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';

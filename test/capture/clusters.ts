@@ -1,7 +1,7 @@
+import type { EdgeKind, TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { EntityKind, EntityRef } from '../../model/entity.ts';
 import type { Instance, Workload } from '../../model/inventory.ts';
-import type { MeasuredCluster, MeasuredLevel } from '../../model/measured-cluster.ts';
-import type { EdgeKind, TopologyEdge } from '../../model/topology-edge.ts';
+import type { MeasuredCluster, MeasuredLevel } from '../../model/simulation/measured-cluster.ts';
 
 /** `kind:id`, or a workload's id. */
 export function ref(text: string): EntityRef {

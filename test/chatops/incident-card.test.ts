@@ -3,10 +3,10 @@ import { applyRecordToKnowledge, createKnowledge, type Knowledge } from '../../a
 import { incidentCard } from '../../chatops/incident-card.ts';
 import { messagePlainText } from '../../chatops/message.ts';
 import { renderSlackForm, renderSlackMessage } from '../../chatops/slack/render.ts';
-import type { Approval, ApprovalState } from '../../model/approval.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import type { Plan } from '../../model/plan.ts';
+import type { Approval, ApprovalState } from '../../model/plans/approval.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { slackErrorOf } from '../fixtures/slack/rules.ts';

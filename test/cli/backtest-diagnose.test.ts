@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { BacktestDiagnosis } from '../../agent/analyze/backtest-diagnose.ts';
+import type { BacktestDiagnosis } from '../../agent/analyze/backtest/diagnose.ts';
 import { backtestDiagnoseCommand } from '../../cli/commands/backtest/diagnose.ts';
 import { createTestIo } from './io-fixture.ts';
 

@@ -64,7 +64,12 @@ test.each(['patch status --lang ko', 'outstanding ls -o yaml', 'help --all'])(
 );
 
 test('files that are loaded by path keep their paths, and joined packages their licenses', () => {
-  const files = ['twin/worker.js', 'chaos/suite/worker.js', 'chaos/risks/what-if-process.js', 'daemon/onnx/process.js'];
+  const files = [
+    'sim/twin/worker.js',
+    'chaos/suite/worker.js',
+    'chaos/risks/what-if-process.js',
+    'daemon/onnx/process.js',
+  ];
   expect(files.filter((file) => !existsSync(path(`dist/${file}`)))).toEqual([]);
   expect(readFileSync(path('dist/THIRD-PARTY-LICENSES'), 'utf8')).toContain('zod/LICENSE');
 });

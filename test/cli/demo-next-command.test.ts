@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ownStackStep, programFor } from '../../cli/commands/demo/next-command.ts';
 import { packageRoot } from '../../config/package-root.ts';
-import { shellQuote } from '../../model/shell-quote.ts';
+import { shellQuote } from '../../model/strings/shell-quote.ts';
 
 const root = packageRoot();
 const program = join(root, 'bin/homeostat');

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { forecastsText } from '../../cli/commands/forecast/forecast.ts';
-import type { Forecast } from '../../model/forecast.ts';
+import type { Forecast } from '../../model/prediction/forecast.ts';
 import { forecastsView } from '../../views/forecasts.ts';
 import { fakeAgent } from '../api/fixture.ts';
 import { exhaustionForecasts } from '../views/exhaustion-records.ts';

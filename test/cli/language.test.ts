@@ -6,7 +6,7 @@ import stringWidth from 'string-width';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { commandGroupDescriptions } from '../../cli/commands/entry.ts';
 import { cliCommands } from '../../cli/commands/index.ts';
-import { investigationToolNames } from '../../model/investigation-tools.ts';
+import { investigationToolNames } from '../../model/investigation/investigation-tools.ts';
 import { unmarkedWords } from '../model/unmarked.ts';
 import { untranslatedWords, withoutMarkup } from '../model/untranslated-words.ts';
 import { recordsAfterApproval, recordsUntilApproval } from '../views/records.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { FailureSamples } from '../../agent/analyze/failure/samples.ts';
-import { advanceForecastModels, createSeriesModels } from '../../agent/analyze/models/series-models.ts';
-import { serializeForecastModels } from '../../agent/analyze/models/stored-state.ts';
+import { FailureSamples } from '../../agent/analyze/predict/failure/samples.ts';
+import { advanceForecastModels, createSeriesModels } from '../../agent/analyze/predict/models/series-models.ts';
+import { serializeForecastModels } from '../../agent/analyze/predict/models/stored-state.ts';
 import { stateFiles } from '../../config/state-files.ts';
 import { createControlRecord } from '../../model/record.ts';
 import { verbatimStatement } from '../../model/statement.ts';

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest';
-import { changedPolicySettings } from '../../agent/guard/what-if/setting-changes.ts';
+import { changedPolicySettings } from '../../agent/guard/policy-analysis/setting-changes.ts';
 import { compilePolicy, lintPolicy, policyHashOf } from '../../agent/policy/policy-reader.ts';
 import { presetNames, presets } from '../../agent/policy/presets.ts';
 import { checkAgainstPreset } from '../../cli/commands/doctor/check-preset.ts';

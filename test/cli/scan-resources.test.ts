@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { HistorySource } from '../../agent/ports.ts';
 import { prometheusIntegration } from '../../collectors/prometheus/integration.ts';
-import { resourceType } from '../../model/exhaustion/resource.ts';
+import { resourceType } from '../../model/prediction/resource.ts';
 import { dayMs } from '../../model/time.ts';
 import { createCliTestBench } from './fixture.ts';
 

@@ -2,8 +2,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { Clock, Collector, FreshFactsResponse } from '../../agent/ports.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
-import { wellKnownMetrics } from '../../model/metrics.ts';
 import type { Observation } from '../../model/observation.ts';
+import { wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import {
   awaitCallback,
   type CollectorOutput,

@@ -10,8 +10,8 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'v
 import { builtInIntegrations } from '../../daemon/integrations.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { AgentGroupMember } from '../../engines/nats/group/member.ts';
-import type { MetricPoint } from '../../model/point.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import type { MetricPoint } from '../../model/telemetry/point.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import type { SourceRow } from '../../views/sources.ts';
 import { type DaemonLab, startDaemonLab } from '../daemon/lab.ts';
 import { canRun } from '../servers/availability.ts';

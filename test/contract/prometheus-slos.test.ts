@@ -8,7 +8,7 @@ import { withRateWindow } from '../../collectors/prometheus/rate-window.ts';
 import { withSloEvents } from '../../collectors/prometheus/slo-events.ts';
 import { compileSlo, sloSchema } from '../../config/slo.ts';
 import { isValidObservation } from '../../daemon/validate-observations.ts';
-import { isEventSlo } from '../../model/slo.ts';
+import { isEventSlo } from '../../model/telemetry/slo.ts';
 import { dayMs } from '../../model/time.ts';
 import { canRun } from '../servers/availability.ts';
 import { type ServerProcess, startPrometheus } from '../servers/prometheus.ts';

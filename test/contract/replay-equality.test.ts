@@ -14,7 +14,7 @@ import { PendingWork } from '../../daemon/replay/pending-work.ts';
 import { replayHistory } from '../../daemon/replay/replay-history.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { AgentRecord } from '../../model/record.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { createCliTestBench } from '../cli/fixture.ts';
 import { canRun } from '../servers/availability.ts';
 

@@ -2,7 +2,7 @@ import { setImmediate as breathe } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { topologyOf } from '../../agent/monitor/topology.ts';
-import { parsePlaybook } from '../../agent/plan/playbook.ts';
+import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
 import { candidateOffersFor } from '../../agent/plan/proposals/candidate-actions.ts';
 import { compileProposal } from '../../agent/plan/proposals/compile.ts';
 import { isProposalRefusal } from '../../agent/plan/proposals/refusal.ts';

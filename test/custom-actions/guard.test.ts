@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
-import { policyCells } from '../../agent/guard/what-if/matrix.ts';
-import { finalizePlan } from '../../agent/plan/bind-playbook.ts';
+import { policyCells } from '../../agent/guard/policy-analysis/matrix.ts';
+import { finalizePlan } from '../../agent/plan/playbooks/bind-playbook.ts';
 import { withCustomActions } from '../../agent/policy/custom-actions.ts';
 import { policyOfPlatform } from '../../agent/policy/platform-policy.ts';
 import { lintPolicy } from '../../agent/policy/policy-reader.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parsePlaybook } from '../../agent/plan/playbook.ts';
+import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
 import { parseConfig } from '../../config/config.ts';
 import { playbookVocabulary } from '../../daemon/agent-files.ts';
 import { checkPlaybooksMatch } from '../../daemon/check-playbooks.ts';

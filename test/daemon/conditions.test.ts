@@ -5,11 +5,11 @@ import type { Collector } from '../../agent/ports.ts';
 import { createIntegrationIdPrefixer } from '../../daemon/prefix-ids.ts';
 import { sanitizeConditions } from '../../daemon/sanitize-conditions.ts';
 import { type IntegrationWrapperOptions, wrapCollector } from '../../daemon/wrap-integration.ts';
-import type { Condition } from '../../model/condition.ts';
-import { conditionLines } from '../../model/condition-lines.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import { conditionLines } from '../../model/conditions/condition-lines.ts';
 import { createControlRecord } from '../../model/record.ts';
-import { shellQuote } from '../../model/shell-quote.ts';
 import { templated } from '../../model/statement.ts';
+import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { shopWorkload, testCondition } from '../agent/faulty-cluster.ts';
 
 const web = shopWorkload('web');

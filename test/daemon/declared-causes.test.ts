@@ -4,7 +4,7 @@ import { incidentCard } from '../../chatops/incident-card.ts';
 import { causesSchema } from '../../config/causes.ts';
 import { parseConfig } from '../../config/config.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
-import { causeIdPattern } from '../../model/condition.ts';
+import { causeIdPattern } from '../../model/conditions/condition.ts';
 import { ko } from '../../model/locales/ko.ts';
 import { referencePages } from '../../tools/reference.ts';
 import { incidentHtmlReport } from '../../views/reporting/incident-sheet.ts';

@@ -6,7 +6,7 @@ import { step } from '../../agent/loop.ts';
 import { mapInventoryPartIds } from '../../agent/monitor/rename.ts';
 import { StepLog } from '../../agent/step-log.ts';
 import type { Observation } from '../../model/observation.ts';
-import type { Slo } from '../../model/slo.ts';
+import type { Slo } from '../../model/telemetry/slo.ts';
 import { dayMs, hourMs, minuteMs } from '../../model/time.ts';
 import { startAgent } from '../agent/fixture.ts';
 import { noonMs, testCluster } from '../agent/guard/fixture.ts';

@@ -12,8 +12,8 @@ import { startDaemon } from '../../daemon/main.ts';
 import type { TimeSource } from '../../daemon/system-clock.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { AgentRecord } from '../../model/record.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { openJournalReader } from '../../stores/journal-sqlite.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
 import type { Overview } from '../../views/overview.ts';
 
 /** A complete daemon on a virtual clock that the test advances. */

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
 import { startDaemon } from '../../daemon/main.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import type { Overview } from '../../views/overview.ts';
 import { scratchDir } from '../agent/knowledge/records.ts';
 import { createApiConfig } from '../api/fixture.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { nameCulprits } from '../../daemon/discovery/name-culprits.ts';
 import type { StackService } from '../../daemon/discovery/stack.ts';
+import { scanCondition } from '../../model/conditions/scan-condition.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import { scanCondition } from '../../model/scan-condition.ts';
 import { templated } from '../../model/statement.ts';
 
 const calls: Record<string, readonly string[]> = { web: ['api'], api: ['cache', 'db'], cache: [], db: [] };

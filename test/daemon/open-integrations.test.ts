@@ -7,7 +7,7 @@ import { checkIntegrations } from '../../daemon/check-integrations.ts';
 import { NoIntegrationsError, openIntegrations } from '../../daemon/open-integrations.ts';
 import { wrapCollector } from '../../daemon/wrap-integration.ts';
 import { callBudget } from '../../net/call-budget.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { toyIntegration } from '../fixtures/toy-engine/integration.ts';
 
 const wallOf = () => new SimulationKernel(1_000_000);

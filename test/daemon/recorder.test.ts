@@ -4,7 +4,7 @@ import { exportIncident } from '../../daemon/replay/export-incident.ts';
 import { linesOf, Recorder } from '../../daemon/replay/recorder.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Observation } from '../../model/observation.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 
 const startMs = Date.UTC(2026, 0, 5);
 const about = { source: 'docker', observedAtMs: startMs, entity: { kind: 'instance', id: 'api-1' } } as const;

@@ -17,11 +17,11 @@ import type { JournalRow } from '../../model/record.ts';
 import { simActuator } from '../../sim/adapters/actuator.ts';
 import { simCollector } from '../../sim/adapters/collector.ts';
 import { streamSmallPreset } from '../../sim/presets/stream.ts';
+import { inlineTwin } from '../../sim/twin/inline-twin.ts';
 import { createSimWorld } from '../../sim/world.ts';
 import { memoryJournal } from '../../stores/journal-memory.ts';
 import { memoryKillSwitch } from '../../stores/kill-switch-file.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
-import { inlineTwin } from '../../twin/inline-twin.ts';
 import { scratchDir } from '../agent/knowledge/records.ts';
 
 const token = 'ghp_abcdefghijklmnopqrstuvwxyz0123';

@@ -2,8 +2,8 @@ import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import type { NotificationMessage, Notifier } from '../../agent/ports.ts';
 import { AgentFaultTracker } from '../../daemon/self-fault.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { JournalError } from '../../stores/journal-error.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
 
 const minuteMs = 60_000;
 const timer = { setAt: () => () => {} };

@@ -8,7 +8,7 @@ import { containerHistory } from '../../engines/docker/history.ts';
 import { toDockerInventory } from '../../engines/docker/inventory.ts';
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { SeriesDeviation, SeriesSearchRequest } from '../../model/inspection.ts';
+import type { SeriesDeviation, SeriesSearchRequest } from '../../model/investigation/inspection.ts';
 import { publicReadAccess } from '../../views/ask/read-access.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';
 import { composeContainer } from '../engines/docker/container.ts';

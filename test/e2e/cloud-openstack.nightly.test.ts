@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { NodeGroup } from '../../model/node-group.ts';
+import type { NodeGroup } from '../../model/capacity/node-group.ts';
 import { type CloudFixture, cloudContracts } from '../contract/cloud-contracts.ts';
 import { canRun } from '../servers/availability.ts';
 import { openCloud } from '../servers/cloud-driver.ts';

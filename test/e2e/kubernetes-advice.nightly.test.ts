@@ -4,7 +4,7 @@ import { checkKubernetes } from '../../engines/kubernetes/check.ts';
 import { kubeApiPath } from '../../engines/kubernetes/collections.ts';
 import { scanKubernetes } from '../../engines/kubernetes/scan.ts';
 import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
-import type { Condition } from '../../model/condition.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
 import { adviceCases, drainingMachine } from '../engines/kubernetes/advice-cases.ts';
 import { adviceObjects, expectAdvice } from '../engines/kubernetes/expect-advice.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';

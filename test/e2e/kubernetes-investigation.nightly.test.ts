@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { ToolFact } from '../../model/investigation.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';
 import { type AgentProcess, freePort, openSite, startAgent } from './fixture/agent.ts';

@@ -3,7 +3,7 @@ import { KubeChangeHistory } from '../../engines/kubernetes/history/change-histo
 import { readKubeObjects } from '../../engines/kubernetes/reading/read-objects.ts';
 import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
 import { Investigations } from '../../investigate/investigations.ts';
-import type { ObjectReader } from '../../model/object-reader.ts';
+import type { ObjectReader } from '../../model/investigation/object-reader.ts';
 import { publicReadAccess, type ReadAccess } from '../../views/ask/read-access.ts';
 import type { ToolCall } from '../../views/ask/run-tool.ts';
 import { recordedCaseAgent } from '../investigations/fixture.ts';

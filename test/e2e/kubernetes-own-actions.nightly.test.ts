@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checkExecPermission } from '../../engines/kubernetes/check.ts';
 import { runInPods } from '../../engines/kubernetes/run-command.ts';
 import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
-import type { InstanceCommand } from '../../model/custom-action.ts';
+import type { InstanceCommand } from '../../model/actions/custom-action.ts';
 import { callOf, declared } from '../custom-actions/fixture.ts';
 import { cacheOfObjects } from '../engines/kubernetes/objects.ts';
 import { until } from './fixture/until.ts';

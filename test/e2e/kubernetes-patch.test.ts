@@ -4,13 +4,13 @@ import { parse, stringify } from 'yaml';
 import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/ports.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { kubernetesIntegration } from '../../engines/kubernetes/integration.ts';
-import { parsePatchText } from '../../model/parse-patch.ts';
+import { parsePatchText } from '../../model/patches/parse-patch.ts';
 import {
   type AcceptedPatchPreview,
   type PatchPreview,
   type PatchRequest,
   patchActionOf,
-} from '../../model/resource-patch.ts';
+} from '../../model/patches/resource-patch.ts';
 import { canRun } from '../servers/availability.ts';
 import { startFakeGitHost } from '../servers/fake-git-host.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';

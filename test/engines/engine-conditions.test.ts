@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { declaredCauseIds } from '../../config/causes.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
-import { isConditionTypeACause } from '../../model/condition.ts';
-import { allEngineConditionTypes } from '../../model/engine-condition-types.ts';
+import { isConditionTypeACause } from '../../model/conditions/condition.ts';
+import { allEngineConditionTypes } from '../../model/conditions/engine-condition-types.ts';
 import { type CauseKind, causeTraits } from '../../model/incident.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -22,7 +22,7 @@ function reportedBy(kind: string): string[] {
     .filter((name) => own.some((source) => source.includes(`../shared/${name}'`)))
     .map((name) => read(`engines/shared/${name}`));
   if (own.some((source) => source.includes("/consumers/consumer-lag.ts'")))
-    shared.push(read('diagnosis/consumers/diagnosis.ts'));
+    shared.push(read('collectors/shared/consumers/diagnosis.ts'));
   return ids.filter((id) => [...own, ...shared].some((source) => source.includes(`kind: '${id}'`)));
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { isLikelyToFail } from '../../agent/plan/priors.ts';
+import { isLikelyToFail } from '../../agent/plan/ranking/priors.ts';
 import { startSteppedSimulation } from '../../chaos/run.ts';
-import type { PlaybookExperience } from '../../model/fleet.ts';
+import type { PlaybookExperience } from '../../model/cluster/fleet.ts';
 import { planBenefitText } from '../../views/record-line.ts';
 import { fleetTestPlaybooks, loadScenarioAt, simPolicyWith } from './sites.ts';
 

@@ -5,7 +5,7 @@ import { draftForStalledIncidents } from '../../agent/plan/proposals/auto-draft.
 import { StepLog } from '../../agent/step-log.ts';
 import type { SimulatedAgentOptions } from '../../chaos/run.ts';
 import { reportOf } from '../../investigate/report.ts';
-import type { ToolFact } from '../../model/investigation.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { publicReadAccess } from '../../views/ask/read-access.ts';
 import { investigationView, ownerReadAccess } from '../../views/investigation.ts';
 import { approver, draftOptions, ProposalRun, untriggeredPlaybooks } from '../campaign/proposal-run.ts';

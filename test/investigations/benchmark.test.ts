@@ -5,8 +5,8 @@ import { scoreInvestigationCases } from '../../bench/investigate/score.ts';
 import { askSettings } from '../../bench/investigate/settings.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
-import { investigationToolNames } from '../../model/investigation-tools.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { investigationToolNames } from '../../model/investigation/investigation-tools.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { completion, contentsOf, serveModel, toolCall } from '../fixtures/models/model-server.ts';
 import { adminQuestion, recordedCaseAgent } from './fixture.ts';
 

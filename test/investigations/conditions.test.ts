@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Investigations } from '../../investigate/investigations.ts';
-import type { Job } from '../../model/job.ts';
+import type { Job } from '../../model/cluster/job.ts';
 import { investigatorTexts } from '../../model/messages/en/answers.ts';
 import { templated } from '../../model/statement.ts';
 import { mergeValidatedLlmReply } from '../../views/ask/check-reply.ts';

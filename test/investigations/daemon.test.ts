@@ -12,7 +12,7 @@ import { parseConfig } from '../../config/config.ts';
 import { packageRoot } from '../../daemon/agent-files.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
 import { startDaemon } from '../../daemon/main.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { createCliTestBench } from '../cli/fixture.ts';
 import { scriptOfTurns, startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
 import { simAgentFiles } from './simulated.ts';

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { proposalOfInvestigation } from '../../agent/plan/proposals/investigated-draft-reply.ts';
-import type { ToolFact } from '../../model/investigation.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { type ScriptedLlmTurn, startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
 import { parseLlmConfig } from '../llm/fixture.ts';
 import { investigatingRun } from './drafting.ts';

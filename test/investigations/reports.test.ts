@@ -6,7 +6,7 @@ import { Investigations } from '../../investigate/investigations.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import { type ControlRecord, createControlRecord } from '../../model/record.ts';
 import { verbatimStatement } from '../../model/statement.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { incidentCause, similarIncidents } from '../../views/ask/similar-incidents.ts';
 import { onCallHandoverReport } from '../../views/reporting/handover.ts';
 import { incidentHtmlReport } from '../../views/reporting/incident-sheet.ts';

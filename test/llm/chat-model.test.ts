@@ -4,7 +4,7 @@ import { awaitAllCallbacks } from '@langchain/core/callbacks/promises';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
-import { createChatLanguageModel } from '../../llm/chat-model.ts';
+import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { type FakeOpenAi, type FakeOpenAiBehaviour, startFakeOpenAi } from '../fixtures/openai/fake-openai.ts';
 
 let server: FakeOpenAi;

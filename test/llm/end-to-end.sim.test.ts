@@ -3,7 +3,7 @@ import { replayLlmReply } from '../../agent/plan/llm-ranking/replay.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import { loadPrompts } from '../../daemon/agent-files.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
-import { createChatLanguageModel } from '../../llm/chat-model.ts';
+import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { startAgent } from '../agent/fixture.ts';
 import { type FakeOpenAi, type FakeOpenAiBehaviour, startFakeOpenAi } from '../fixtures/openai/fake-openai.ts';
 

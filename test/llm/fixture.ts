@@ -8,10 +8,10 @@ import { checkLlm } from '../../daemon/check-llm.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
 import { investigateBuiltInCase } from '../../investigate/built-in-case.ts';
 import { Investigations } from '../../investigate/investigations.ts';
+import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
-import { createChatLanguageModel } from '../../llm/chat-model.ts';
-import type { InvestigationAnswer } from '../../model/investigation.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import type { InvestigationAnswer } from '../../model/investigation/investigation.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import {
   completion,
   contentsOf,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { conditionFunctions } from '../../agent/plan/condition-functions.ts';
+import { conditionFunctions } from '../../agent/plan/conditions/condition-functions.ts';
 import { valuePhrases, yesOrNoPhrases } from '../../model/messages/en/condition-phrases.ts';
 import { conditionSentence } from '../../model/messages/en/condition-sentence.ts';
 import { statement } from '../../model/statement.ts';

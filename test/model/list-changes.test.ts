@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listChanges } from '../../model/list-changes.ts';
+import { listChanges } from '../../model/collections/list-changes.ts';
 
 const numbers = Array.from({ length: 200 }, (_, i) => i);
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSameData, withUnchangedFields } from '../../model/same-data.ts';
+import { isSameData, withUnchangedFields } from '../../model/collections/same-data.ts';
 
 test.each<[unknown, unknown]>([
   [{ a: 1 }, { a: 1, b: 2 }],

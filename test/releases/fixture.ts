@@ -7,7 +7,7 @@ import { parseConfig } from '../../config/config.ts';
 import { loadAgentFiles } from '../../daemon/agent-files.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
 import { startDaemon } from '../../daemon/main.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { type CliTestBench, createCliTestBench } from '../cli/fixture.ts';
 
 export const frozenReleases = globSync('*/files.tar.gz', { cwd: import.meta.dirname })

@@ -3,8 +3,8 @@ import type { AgentState } from '../../agent/agent-state.ts';
 import type { LiveAgentApi } from '../../daemon/live-api.ts';
 import { createWhatIf, runInProcess } from '../../daemon/what-if.ts';
 import { Investigations } from '../../investigate/investigations.ts';
-import { toolsForModel } from '../../model/investigation-tools.ts';
-import type { WhatIf } from '../../model/risk.ts';
+import { toolsForModel } from '../../model/investigation/investigation-tools.ts';
+import type { WhatIf } from '../../model/simulation/risk.ts';
 import { publicReadAccess } from '../../views/ask/read-access.ts';
 import { playNight } from '../views/bad-night.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type PairedSloLoss, sloSavingVsBaseline } from '../../chaos/suite/paired.ts';
-import { RandomStream } from '../../twin/kernel/random.ts';
+import { RandomStream } from '../../sim/twin/kernel/random.ts';
 
 /** Scenarios whose losses differ by hours, each with five seeds. The agent saves `savedMs` in each run. */
 function suite(scenarios: number, savedMs: (scenario: number) => number): PairedSloLoss[] {

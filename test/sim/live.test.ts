@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Observation } from '../../model/observation.ts';
 import { simIntegration } from '../../sim/integration.ts';
 import { faultFreeDayScenario, startLiveSimulator } from '../../sim/live.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { scenarioOf } from './world-of.ts';
 
 const { actions } = simIntegration;

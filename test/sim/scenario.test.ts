@@ -15,9 +15,9 @@ import { overloadWarnings } from '../../sim/scenario/overload.ts';
 import { faultParamRangeText, faultParamValueText } from '../../sim/scenario/param-text.ts';
 import { parseBytes, parseBytesPerMs, parsePercent } from '../../sim/scenario/units.ts';
 import { parseScenario, type Scenario } from '../../sim/scenario.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
+import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 import { createSimWorld } from '../../sim/world.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
-import { RandomStreams } from '../../twin/kernel/random.ts';
 
 const suite = 'sim/scenarios';
 const read = (file: string): Scenario => {

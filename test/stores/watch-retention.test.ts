@@ -10,10 +10,10 @@ import { restoreKnowledge } from '../../agent/knowledge/restore.ts';
 import { serializeKnowledge } from '../../agent/knowledge/snapshot.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { dayMs, hourMs } from '../../model/time.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { openJournalReader, openSqliteJournal } from '../../stores/journal-sqlite.ts';
 import { createKnowledgeSnapshotWriter, restoreKnowledgeFromJournalFile } from '../../stores/snapshot-file.ts';
 import { scheduleJournalRetention } from '../../stores/watch-retention.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
 import { scratchDir, testControlRecord } from '../agent/knowledge/records.ts';
 
 const startMs = 1_900_000_000_000;

@@ -36,7 +36,7 @@ test.each([
   ['agent/loop.ts', "import { startDaemon } from '../daemon/main.ts';"],
   ['agent/loop.ts', "import { openSqliteJournal } from '../stores/journal-sqlite.ts';"],
   ['engines/kafka/groups.ts', "import { natsActuator } from '../nats/nats-actuator.ts';"],
-  ['twin/twin.ts', "import { createWorld } from '../sim/world.ts';"],
+  ['sim/twin/twin.ts', "import { createWorld } from '../world.ts';"],
   ['sim/world.ts', "import { decideVerdict } from '../agent/guard/decide.ts';"],
   ['engines/nats/varz.ts', "import { createMonitor } from '../../agent/monitor/monitor.ts';"],
   ['tui/overview.ts', "import { decideVerdict } from '../agent/guard/decide.ts';"],
@@ -196,7 +196,7 @@ test.each([
   ['daemon/main.ts', "import { dockerActuator } from '../engines/docker/docker-actuator.ts';"],
   ['config/config.ts', "const kind = 'docker';"],
   ['cli/commands/doctor/doctor.ts', 'const says = `the docker socket`;'],
-  ['agent/plan/bind-playbook.ts', 'const isDockerHost = true;'],
+  ['agent/plan/playbooks/bind-playbook.ts', 'const isDockerHost = true;'],
   ['api/app.ts', "if (kind === 'sim') go();"],
   ['agent/loop.ts', 'const nats = 1;'],
 ])('%s may not name an engine: %s', (path, code) => {
@@ -206,7 +206,7 @@ test.each([
 test.each([
   ['daemon/integrations.ts', "import { dockerIntegration } from '../engines/docker/integration.ts';"],
   ['engines/docker/client.ts', "const kind = 'docker';"],
-  ['agent/analyze/rootcause/trace-blame.ts', 'const leastNats = 3;'],
+  ['agent/analyze/diagnose/traces/trace-blame.ts', 'const leastNats = 3;'],
   ['cli/commands/backtest/backtest-report.ts', "import { chart } from '../sim/page.ts';"],
   ['agent/loop.ts', '// as in docker\nconst simulation = 1;'],
 ])('%s may contain: %s', (path, code) => {

@@ -4,7 +4,7 @@ import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/k
 import { readEntityLogs } from '../../api/read-logs.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import type { CommandRequest, CommandResult } from '../../model/command.ts';
-import type { InvestigationProgress } from '../../model/investigation.ts';
+import type { InvestigationProgress } from '../../model/investigation/investigation.ts';
 import type { AgentRecord, JournalRow } from '../../model/record.ts';
 import type { TuiDataSource, ViewReader } from '../../tui/source.ts';
 import { renderTuiFrame } from '../../tui/view-model/frame.ts';

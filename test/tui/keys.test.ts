@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Approval } from '../../model/approval.ts';
+import type { Approval } from '../../model/plans/approval.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { currentPanels, renderTuiFrame } from '../../tui/view-model/frame.ts';
 import { defaultKeymap } from '../../tui/view-model/keymap.ts';

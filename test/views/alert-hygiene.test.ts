@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { applyRecordToKnowledge, createKnowledge, type Knowledge } from '../../agent/knowledge/knowledge.ts';
-import type { FiredAlert } from '../../model/alert.ts';
+import type { FiredAlert } from '../../model/alerts/alert.ts';
 import type { Incident } from '../../model/incident.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { alertHygiene, suggestedRuleFile } from '../../views/alert-hygiene.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { undoPlanParts } from '../../agent/plan/undo/undo-plan.ts';
-import type { RecordedChange } from '../../model/recorded-change.ts';
+import type { RecordedChange } from '../../model/changes/recorded-change.ts';
 import { changeSetLines, changeSetsView, undoneChangeLines } from '../../views/changes.ts';
 import { planTitle } from '../../views/situation/titles.ts';
 import { noonMs, testCluster } from '../agent/guard/fixture.ts';

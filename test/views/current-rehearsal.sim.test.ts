@@ -6,7 +6,7 @@ import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts'
 import { refreshCards } from '../../chatops/card-refresh.ts';
 import { startingPolicyText } from '../../cli/commands/init/starting-policy.ts';
 import { minuteMs } from '../../model/time.ts';
-import { SimulationKernel } from '../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
 import { decisionView } from '../../views/decision.ts';
 import { situationOf } from '../../views/situation/situation.ts';

@@ -1,8 +1,8 @@
 import type { EntityRef } from '../../model/entity.ts';
-import type { Exhaustion } from '../../model/exhaustion/exhaustion.ts';
-import { resourceMetric } from '../../model/exhaustion/resource.ts';
-import type { Forecast } from '../../model/forecast.ts';
 import type { Incident } from '../../model/incident.ts';
+import type { Exhaustion } from '../../model/prediction/exhaustion.ts';
+import type { Forecast } from '../../model/prediction/forecast.ts';
+import { resourceMetric } from '../../model/prediction/resource.ts';
 import type { Signal } from '../../model/signal.ts';
 import { statement, verbatimStatement } from '../../model/statement.ts';
 import { dayMs, hourMs, minuteMs } from '../../model/time.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { parseKnowledge, serializeKnowledge } from '../../agent/knowledge/snapshot.ts';
 import { createPatchExposureTimer, patchExposureRecords } from '../../agent/monitor/exposure.ts';
-import type { HostPackages, PendingUpdate } from '../../model/patch.ts';
+import type { HostPackages, PendingUpdate } from '../../model/patching/patch.ts';
 import { answerRowText } from '../../views/ask/answer-parts.ts';
 import { weeklyReport } from '../../views/reporting/week.ts';
 import { startMs } from './records.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
-import type { FailurePrediction, Forecast } from '../../model/forecast.ts';
+import type { FailurePrediction, Forecast } from '../../model/prediction/forecast.ts';
 import { type ForecastScope, forecastsView } from '../../views/forecasts.ts';
 import { testCluster } from '../agent/guard/fixture.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { renderDiscordMessage } from '../../chatops/discord/render.ts';
 import { textChatMessage } from '../../chatops/message.ts';
-import { parsePatchText } from '../../model/parse-patch.ts';
-import { diffLines } from '../../model/patch-lines.ts';
+import { parsePatchText } from '../../model/patches/parse-patch.ts';
+import { diffLines } from '../../model/patches/patch-lines.ts';
 import { proposalReasonLines } from '../../views/proposal.ts';
 
 test.each([

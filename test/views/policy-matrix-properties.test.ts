@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { parseDocument, type Scalar, visit } from 'yaml';
 import { decideVerdictWithoutHints } from '../../agent/guard/decide.ts';
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
-import { type PolicyCell, policyCells } from '../../agent/guard/what-if/matrix.ts';
+import { type PolicyCell, policyCells } from '../../agent/guard/policy-analysis/matrix.ts';
 import { lintPolicy } from '../../agent/policy/policy-reader.ts';
 import { actionEntryOf } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CandidateAction } from '../../model/proposal.ts';
+import type { CandidateAction } from '../../model/plans/proposal.ts';
 import { parseProposalSteps } from '../../views/proposal-steps.ts';
 
 const candidate = (

@@ -1,10 +1,10 @@
 import { parse } from 'yaml';
 import type { GuardInput } from '../../agent/guard/decide.ts';
-import type { PolicyScope } from '../../agent/guard/what-if/matrix.ts';
+import type { PolicyScope } from '../../agent/guard/policy-analysis/matrix.ts';
 import { policyOfTeam } from '../../agent/policy/domain-policy.ts';
 import { policyOfPlatform } from '../../agent/policy/platform-policy.ts';
 import { type ActionName, type ActionSpec, actionCatalogue, actionEntryOf } from '../../model/actions.ts';
-import type { TeamDomain } from '../../model/domain.ts';
+import type { TeamDomain } from '../../model/cluster/domain.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { guardInputFor, openPolicyText, policyOf, testCluster } from '../agent/guard/fixture.ts';
 import type { RandomChoices } from '../campaign/choices.ts';

@@ -1,10 +1,10 @@
 import type { Action } from '../../model/action.ts';
-import type { Approval } from '../../model/approval.ts';
-import type { Forecast } from '../../model/forecast.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import type { Plan } from '../../model/plan.ts';
+import type { Approval } from '../../model/plans/approval.ts';
+import type { Forecast } from '../../model/prediction/forecast.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import type { Signal } from '../../model/signal.ts';
 import { statement, verbatimStatement } from '../../model/statement.ts';

@@ -1,5 +1,5 @@
+import type { Rollout, RolloutHost, RolloutHostState } from '../../model/patching/rollout.ts';
 import type { AgentRecord } from '../../model/record.ts';
-import type { Rollout, RolloutHost, RolloutHostState } from '../../model/rollout.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { approval, incident, plan, startMs, verdict } from './records.ts';
 

@@ -1,5 +1,5 @@
-import { conditionFunctions } from '../../agent/plan/condition-functions.ts';
-import { validateExpression } from '../../agent/plan/conditions.ts';
+import { conditionFunctions } from '../../agent/plan/conditions/condition-functions.ts';
+import { validateExpression } from '../../agent/plan/conditions/conditions.ts';
 import { compileRuleCondition } from '../../agent/policy/conditions.ts';
 import type { ruleVariables } from '../../agent/policy/rule-variables.ts';
 import { markdownPage, markdownTable } from './markdown.ts';

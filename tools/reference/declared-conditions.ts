@@ -1,7 +1,7 @@
 import type { Integration } from '../../agent/integration.ts';
-import type { ConditionType } from '../../model/condition.ts';
-import { memberDownType } from '../../model/member-down.ts';
-import { manyNodesFaultyType, nodeGroupConditionTypes } from '../../model/node-conditions.ts';
+import { manyNodesFaultyType, nodeGroupConditionTypes } from '../../model/capacity/node-conditions.ts';
+import type { ConditionType } from '../../model/conditions/condition.ts';
+import { memberDownType } from '../../model/conditions/member-down.ts';
 import { pipelineConditionTypes, stageConditionTypes } from '../../model/pipeline/condition-types.ts';
 import { durationText } from '../../model/text.ts';
 import { markdownTable } from './markdown.ts';

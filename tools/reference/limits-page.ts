@@ -1,6 +1,6 @@
 import { type Limit, limitTable } from '../../agent/guard/limit-table.ts';
 import { limitWaivers, type WaiverName } from '../../agent/guard/waivers.ts';
-import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plan-kind.ts';
+import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plans/plan-kind.ts';
 import { markdownPage, markdownTable } from './markdown.ts';
 
 const meanings: Readonly<Record<PlanKind, string>> = {

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { parse, stringify } from 'yaml';
-import type { Playbook } from '../../agent/plan/playbook.ts';
-import { playbookJsonSchema, playbookSelectors } from '../../agent/plan/playbook-schema.ts';
+import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
+import { playbookJsonSchema, playbookSelectors } from '../../agent/plan/playbooks/playbook-schema.ts';
 import { loadPlaybooks, packageRoot } from '../../daemon/agent-files.ts';
 import { markdownPage, markdownTable, type ReferenceJsonSchema, schemaKeyRows } from './markdown.ts';
 

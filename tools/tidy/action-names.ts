@@ -4,7 +4,7 @@ import type { ParsedSourceFile } from './source-file.ts';
 
 const checked = /^agent\/(guard|execute)\//;
 /** These build example actions, give rules their variables, or describe an operator's change. None is a limit. */
-const exempt = /^agent\/guard\/(what-if\/|rule-facts\.ts|manual-changes\.ts)/;
+const exempt = /^agent\/guard\/(policy-analysis\/|rule-facts\.ts|manual-changes\.ts)/;
 
 /** The name of each action that the catalogue's files define, and its prefix such as `node.`. */
 export function actionNamesIn(files: readonly ParsedSourceFile[]): Set<string> {

@@ -3,7 +3,7 @@ import type { RuleViolation } from './failure.ts';
 import type { ParsedSourceFile } from './source-file.ts';
 
 /** Folders that must not name an engine: the core, configuration, the daemon, collectors and front ends. */
-const neutral = /^(model|agent|views|config|net|daemon|investigate|collectors|diagnosis|api|tui|chatops|cli)\//;
+const neutral = /^(model|agent|views|config|net|daemon|investigate|collectors|api|tui|chatops|cli)\//;
 /**
  * Files that may name an engine: the integration registry, the simulator's CLI commands, and the Prometheus collector's
  * lists of engine metrics.

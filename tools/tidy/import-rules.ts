@@ -85,22 +85,23 @@ const layers: readonly Layer[] = [
   },
   {
     name: 'kernel',
-    files: /^twin\/kernel\//,
-    mayImport: /^((model|twin\/kernel)\/|agent\/ports\.ts)/,
+    files: /^sim\/twin\/kernel\//,
+    mayImport: /^((model|sim\/twin\/kernel)\/|agent\/ports\.ts)/,
     why: 'the twin and the simulator share the kernel, so it may depend on neither',
-    instead: 'move the code to twin/ or sim/',
+    instead: 'move the code to sim/twin/ or sim/',
   },
   {
     name: 'twin',
-    files: /^twin\//,
-    mayImport: /^((model|twin)\/|agent\/ports\.ts)/,
+    files: /^sim\/twin\//,
+    mayImport: /^((model|sim\/twin)\/|agent\/ports\.ts)/,
     why: 'a twin that sees the simulated world would cheat: it may know only what a collector sees',
     instead: 'build it from inventory and series',
   },
   {
     name: 'simulation reports',
     files: /^chaos\/(drill\.ts|progress\.ts|suite\/)/,
-    mayImport: /^((model|config|views|twin|sim|chaos)\/|agent\/(ports|plan\/playbook\.ts)|daemon\/agent-files\.ts)/,
+    mayImport:
+      /^((model|config|views|sim|chaos)\/|agent\/(ports|plan\/playbooks\/playbook\.ts)|daemon\/agent-files\.ts)/,
     why: 'a report of a simulated run shows the same views as the front ends',
     instead: 'add a view under views/, or join parts in chaos/run.ts',
   },
@@ -114,30 +115,30 @@ const layers: readonly Layer[] = [
   {
     name: 'baseline agents and scenario generator',
     files: /^chaos\//,
-    mayImport: /^((model|config|twin\/kernel|sim|chaos)\/|agent\/ports\.ts)/,
+    mayImport: /^((model|config|sim|chaos)\/|agent\/ports\.ts)/,
     why: 'the oracle and the reactive baseline are what the agent is compared with, so they share none of its logic',
     instead: 'join it to the agent in chaos/run.ts',
   },
   {
     name: 'simulator',
     files: /^sim\//,
-    mayImport: /^((model|config|twin|sim)\/|agent\/(ports|integration)\.ts)/,
+    mayImport: /^((model|config|sim)\/|agent\/(ports|integration)\.ts)/,
     packages: /^(zod|yaml|node:(crypto|fs|path|url))/,
     why: 'the simulator is one more cluster behind the ports; it does not know how the agent thinks',
     instead: 'join it to the agent in chaos/run.ts',
   },
   {
-    name: 'diagnosis',
-    files: /^diagnosis\//,
-    mayImport: /^(model|config|diagnosis)\//,
+    name: 'shared analysis',
+    files: /^collectors\/shared\//,
+    mayImport: /^(model|config|collectors\/shared)\//,
     packages: /^zod$/,
     why: 'engines and collectors share this analysis, so it knows none of them and does no I/O',
     instead: 'let the caller read the facts, and pass them in',
   },
   {
     name: 'adapters',
-    files: /^(engines|collectors|notifiers|llm)\//,
-    mayImport: /^((model|config|net|diagnosis|engines|collectors|notifiers|llm)\/|agent\/(ports|integration)\.ts)/,
+    files: /^(engines|collectors|notifiers|investigate\/llm)\//,
+    mayImport: /^((model|config|net|engines|collectors|notifiers|investigate\/llm)\/|agent\/(ports|integration)\.ts)/,
     why: 'an adapter serves any caller of its port: the agent, a contract test, the simulator',
     instead: 'take what it needs as an option, or move the shape to model/ or agent/ports.ts',
   },
@@ -151,7 +152,7 @@ const layers: readonly Layer[] = [
   {
     name: 'investigator',
     files: /^investigate\//,
-    mayImport: /^((model|config|views|llm|stores|investigate)\/|agent\/(?!execute\/|commands|shell))/,
+    mayImport: /^((model|config|views|stores|investigate)\/|agent\/(?!execute\/|commands|shell))/,
     why: 'a language model directs it, so it only reads; and it also runs without a daemon',
     instead: 'pass the data in from daemon/, or return a draft for the planner to check',
   },
@@ -159,7 +160,7 @@ const layers: readonly Layer[] = [
     name: 'command line',
     files: /^cli\//,
     mayImport:
-      /^((model|config|views|stores|daemon|investigate|twin\/kernel|sim|chaos|cli|api|tui)\/|net\/(daemon-client|light-fetch)\.ts$|collectors\/(stack-traces|security\/file-events)\.ts|agent\/(integration\.ts|analyze\/backtest|policy\/|guard\/(parse-policy|what-if\/)|plan\/(playbook|llm-ranking\/replay)|knowledge\/knowledge\.ts))/,
+      /^((model|config|views|stores|daemon|investigate|sim|chaos|cli|api|tui)\/|net\/(daemon-client|light-fetch)\.ts$|collectors\/(stack-traces|security\/file-events)\.ts|agent\/(integration\.ts|analyze\/backtest|policy\/|guard\/(parse-policy|policy-analysis\/)|plan\/(playbooks\/playbook|llm-ranking\/replay)|knowledge\/knowledge\.ts))/,
     why: 'a command shows a view or hands over a command; it does not decide',
     instead: 'add a view under views/ or a command to model/command.ts and agent/commands.ts',
   },
@@ -203,7 +204,7 @@ const layers: readonly Layer[] = [
     name: 'generator of the reference',
     files: /^tools\/reference(\.ts$|\/)/,
     mayImport:
-      /^((model|config|views|api|cli|tools)\/|daemon\/(integrations|agent-files)\.ts|engines\/[\w-]+\/permissions\.ts|engines\/hosts\/(load-features|settings)\.ts|agent\/(integration\.ts|policy\/|guard\/(parse-policy|parameters|limit-table|waivers)|plan\/(playbook|condition))|chaos\/suite\/|sim\/(cluster|faults|presets|scenario)\/)/,
+      /^((model|config|views|api|cli|tools)\/|daemon\/(integrations|agent-files)\.ts|engines\/[\w-]+\/permissions\.ts|engines\/hosts\/(load-features|settings)\.ts|agent\/(integration\.ts|policy\/|guard\/(parse-policy|parameters|limit-table|waivers)|plan\/(playbooks\/playbook|conditions\/condition))|chaos\/suite\/|sim\/(cluster|faults|presets|scenario)\/)/,
     why: 'the reference is written from the tables and schemas that the program itself uses',
     instead: 'export the table from the front end that uses it',
   },
@@ -281,7 +282,7 @@ export function checkImports(file: ParsedSourceFile): RuleViolation[] {
  * The only files in agent/ that may turn message codes into user-facing text. They produce output or policy errors,
  * which are shown at once rather than stored.
  */
-const mayRenderStatements = /^agent\/(shell|guard\/what-if\/policy-tests)\.ts$/;
+const mayRenderStatements = /^agent\/(shell|guard\/policy-analysis\/policy-tests)\.ts$/;
 
 /**
  * Reports core files that import the text rendering modules. The core must record codes and values, not finished

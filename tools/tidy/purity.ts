@@ -10,8 +10,8 @@ import type { ParsedSourceFile } from './source-file.ts';
 /** The files that may do I/O, each with its reason. No file in agent/ may. */
 const impureFiles: Readonly<Record<string, string>> = {
   'views/text-width.ts': 'loads constant tables on first use',
-  'twin/threaded-twin.ts': 'adapter of the port Twin to a thread',
-  'twin/worker.ts': 'the thread of that twin',
+  'sim/twin/threaded-twin.ts': 'adapter of the port Twin to a thread',
+  'sim/twin/worker.ts': 'the thread of that twin',
   'chaos/suite/worker-pool.ts': 'spreads whole runs over the machine’s cores',
   'chaos/suite/worker.ts': 'one thread of that pool',
   'chaos/risks/survey.ts': 'hands faults to that pool',
@@ -39,7 +39,7 @@ const impureImports = new Set(['randomUUID', 'randomBytes', 'randomInt', 'perfor
 const why = 'the same inputs must give the same records, or neither a replay nor a simulation proves anything';
 
 export function checkPurity(file: ParsedSourceFile): RuleViolation[] {
-  if (!/^(agent|views|twin|sim|chaos|model)\//.test(file.path) || Object.hasOwn(impureFiles, file.path)) return [];
+  if (!/^(agent|views|sim|chaos|model)\//.test(file.path) || Object.hasOwn(impureFiles, file.path)) return [];
   const failures: RuleViolation[] = [];
   const fail = (line: number, rule: string, instead: string) =>
     failures.push({ file: file.path, line, rule: `purity: ${rule}`, why, instead });
@@ -81,7 +81,7 @@ const applyCallers =
 /** Reports calls to an actuator's `apply` outside agent/execute/act.ts, where all safety checks are made. */
 export function checkActuatorCallSites(file: ParsedSourceFile): RuleViolation[] {
   if (
-    !/^(agent|views|twin|sim|chaos|api|cli|tui|chatops|net|collectors|diagnosis|engines|notifiers|stores|daemon|investigate)\//.test(
+    !/^(agent|views|sim|chaos|api|cli|tui|chatops|net|collectors|engines|notifiers|stores|daemon|investigate)\//.test(
       file.path,
     ) ||
     applyCallers.test(file.path)

@@ -1,6 +1,6 @@
 import { useApp, useInput, usePaste, useStdout, useWindowSize } from 'ink';
 import { type RefObject, useCallback, useEffect, useRef, useState } from 'react';
-import type { InvestigationProgress } from '../../model/investigation.ts';
+import type { InvestigationProgress } from '../../model/investigation/investigation.ts';
 import { followLogs } from '../follow-logs.ts';
 import { followPolicy } from '../follow-policy.ts';
 import { followView } from '../read-view.ts';

@@ -1,4 +1,4 @@
-import type { InvestigationProgress } from '../../model/investigation.ts';
+import type { InvestigationProgress } from '../../model/investigation/investigation.ts';
 import { t } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import {

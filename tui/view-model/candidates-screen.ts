@@ -1,5 +1,5 @@
 import { phrase, t, term } from '../../model/messages/language.ts';
-import type { CandidateAction, ProposedStep } from '../../model/proposal.ts';
+import type { CandidateAction, ProposedStep } from '../../model/plans/proposal.ts';
 import {
   candidateToStep,
   candidateVerdictText,

@@ -1,10 +1,10 @@
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
-import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/feedback-labels.ts';
+import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/incidents/feedback-labels.ts';
 import { phrase, t, term, translated } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import { diffTooLong } from '../../model/patch-lines.ts';
-import type { ProposalResult } from '../../model/proposal.ts';
+import { diffTooLong } from '../../model/patches/patch-lines.ts';
+import type { ProposalResult } from '../../model/plans/proposal.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { type AgentCommand, activeMuteOf } from '../../views/agent-api.ts';
 import { approvalSubjectId, approvalsView } from '../../views/approvals.ts';

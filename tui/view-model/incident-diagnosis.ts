@@ -1,6 +1,6 @@
-import { conditionLines, diagnosisConditions } from '../../model/condition-lines.ts';
-import { confidenceLevelText } from '../../model/confidence-level.ts';
+import { conditionLines, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import type { Diagnosis, RankedCause } from '../../model/incident.ts';
+import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
 import { t, term } from '../../model/messages/language.ts';
 import type { Rendered } from '../../model/messages/render.ts';
 import { entityDisplayName, formatPropertyOfEntity } from '../../model/text.ts';

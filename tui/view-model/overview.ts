@@ -1,5 +1,5 @@
-import { confidenceLevelText } from '../../model/confidence-level.ts';
 import { noIncident } from '../../model/entity.ts';
+import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../../model/text.ts';

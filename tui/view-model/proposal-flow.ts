@@ -1,7 +1,7 @@
 import type { CommandResult, ProposalCommand } from '../../model/command.ts';
 import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
-import { proposalStepsMax } from '../../model/proposal.ts';
+import { proposalStepsMax } from '../../model/plans/proposal.ts';
 import { activeCandidatePicker, candidateStepWithChosenValue, pickedProposalSteps } from './candidates-screen.ts';
 import { proposeDialog } from './dialog.ts';
 import type { TuiReducerResult } from './effect.ts';

@@ -1,7 +1,7 @@
 import type { AgentCommand } from '../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
-import type { InvestigationAnswer, InvestigationProgress } from '../../model/investigation.ts';
-import type { CandidateAction, ProposalResult } from '../../model/proposal.ts';
+import type { InvestigationAnswer, InvestigationProgress } from '../../model/investigation/investigation.ts';
+import type { CandidateAction, ProposalResult } from '../../model/plans/proposal.ts';
 import type { AbnormalSeries } from '../../views/abnormal-series.ts';
 import type { ApprovalCard } from '../../views/approval-card/types.ts';
 import {

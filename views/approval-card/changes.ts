@@ -1,6 +1,6 @@
 import { commandPlaceOf } from '../../agent/monitor/command-place.ts';
+import { customCommandText } from '../../model/actions/custom-action.ts';
 import { type ActionSpec, actionEntryOf, isCustomAction } from '../../model/actions.ts';
-import { customCommandText } from '../../model/custom-action.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';

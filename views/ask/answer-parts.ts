@@ -1,5 +1,5 @@
 import { diagnosisConfidenceMin } from '../../model/incident.ts';
-import type { InvestigationAnswer, InvestigationProgress } from '../../model/investigation.ts';
+import type { InvestigationAnswer, InvestigationProgress } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import type { DisplayLanguage } from '../../model/messages/language.ts';
 import { currentDisplayLanguage, inLanguage, translated } from '../../model/messages/language.ts';

@@ -8,7 +8,7 @@ import type {
   InvestigationToolCall,
   SentenceRejection,
   ToolFact,
-} from '../../model/investigation.ts';
+} from '../../model/investigation/investigation.ts';
 import { investigatorTexts as tokens } from '../../model/messages/en/answers.ts';
 import { inLanguage } from '../../model/messages/language.ts';
 import type { QueryContext } from './query-context.ts';

@@ -2,7 +2,7 @@ import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import { queuesReadBy, topologyOf } from '../../agent/monitor/topology.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Instance } from '../../model/inventory.ts';
-import type { ToolFact } from '../../model/investigation.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { formatMetricValue } from '../../model/messages/en/numbers.ts';
 import { formatTimeOfDay, percentText } from '../../model/text.ts';

@@ -1,4 +1,4 @@
-import type { DirectReply, InvestigationAnswer } from '../../model/investigation.ts';
+import type { DirectReply, InvestigationAnswer } from '../../model/investigation/investigation.ts';
 import { inLanguage, t } from '../../model/messages/language.ts';
 import { withDirectReply } from './direct/direct-answer.ts';
 import type { QuestionFocus } from './parse-question.ts';

@@ -1,7 +1,7 @@
 import { withAllCallees } from '../../agent/analyze/services/service-graph.ts';
 import { consumersOf, topologyOf } from '../../agent/monitor/topology.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import type { ToolFact } from '../../model/investigation.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { isHealthyInstance } from './cluster-tools.ts';
 import type { ToolScope } from './tool-scope.ts';

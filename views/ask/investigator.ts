@@ -5,7 +5,7 @@ import type {
   InvestigationProgress,
   InvestigationToolCall,
   LlmRequestStep,
-} from '../../model/investigation.ts';
+} from '../../model/investigation/investigation.ts';
 import type { InvestigationView } from '../investigation.ts';
 import type { IncidentAnnex } from '../reporting/annex.ts';
 import type { LlmExchange } from './check-reply.ts';

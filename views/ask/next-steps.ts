@@ -1,14 +1,14 @@
 import { canOverrideIncident, remediationBlocksOfIncident } from '../../agent/knowledge/blocks.ts';
-import type { Condition } from '../../model/condition.ts';
-import { diagnosisConditions } from '../../model/condition-lines.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import { diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { SuggestedNextStep } from '../../model/investigation.ts';
+import type { SuggestedNextStep } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
-import { shellQuote } from '../../model/shell-quote.ts';
+import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { decisionState } from '../decision.ts';
 import { incidentPages } from '../sent-pages.ts';
 import { approveCommandLine } from '../situation/offers.ts';

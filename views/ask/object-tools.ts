@@ -1,6 +1,6 @@
-import type { ObjectRef } from '../../model/condition.ts';
-import type { ToolFact } from '../../model/investigation.ts';
-import { type ObjectQuery, objectPathOf } from '../../model/object-reader.ts';
+import type { ObjectRef } from '../../model/conditions/condition.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
+import { type ObjectQuery, objectPathOf } from '../../model/investigation/object-reader.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import { isInNamespace } from './names.ts';
 import type { PrefetchedText, ToolScope } from './tool-scope.ts';

@@ -1,5 +1,5 @@
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
-import type { ToolName } from '../../model/investigation-tools.ts';
+import type { ToolName } from '../../model/investigation/investigation-tools.ts';
 import type { DisplayLanguage } from '../../model/messages/language.ts';
 import { answerLanguage } from './answer-parts.ts';
 import { isHealthyInstance } from './cluster-tools.ts';

@@ -2,10 +2,10 @@ import { owningTeamOf } from '../../agent/monitor/domains.ts';
 import { isInInventory } from '../../agent/monitor/inventory-index.ts';
 import { groupsOfOperator, roleOfOperator } from '../../agent/policy/authorization.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
-import type { Operator } from '../../model/approval.ts';
 import type { LiveGroups } from '../../model/command.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
+import type { Operator } from '../../model/plans/approval.ts';
 
 /**
  * The user who asks a question, and whether they may see raw text such as log lines. Every user may read the agent's

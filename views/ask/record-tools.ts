@@ -1,11 +1,15 @@
 import { datedDiagnosis, datedSignal } from '../../agent/knowledge/dated-figures.ts';
 import { isIncidentStillUnhealthy, openIncidents, symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
-import type { Condition } from '../../model/condition.ts';
-import { conditionLinesWithoutFix, conditionTitle, diagnosisConditions } from '../../model/condition-lines.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import {
+  conditionLinesWithoutFix,
+  conditionTitle,
+  diagnosisConditions,
+} from '../../model/conditions/condition-lines.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { causeTraits, type Evidence, type Incident, isHighSeverity } from '../../model/incident.ts';
-import type { ToolFact } from '../../model/investigation.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { t, translated } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { llmReplyLengthMax } from '../../agent/plan/llm-ranking/reply.ts';
 import { causeKinds } from '../../model/incident.ts';
-import { extractJsonFromLlmReply, stripLlmReasoning } from '../../model/reply-json.ts';
+import { extractJsonFromLlmReply, stripLlmReasoning } from '../../model/investigation/reply-json.ts';
 
 /* JSON schema for a string in the LLM's reply. */
 

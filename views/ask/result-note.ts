@@ -1,4 +1,4 @@
-import type { ToolName } from '../../model/investigation-tools.ts';
+import type { ToolName } from '../../model/investigation/investigation-tools.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { t } from '../../model/messages/language.ts';
 import { minuteMs } from '../../model/time.ts';

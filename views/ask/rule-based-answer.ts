@@ -1,6 +1,6 @@
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { defaultSkipLlmConfidence } from '../../agent/plan/llm-ranking/llm-ranking.ts';
-import { type Condition, formatEngineObjectRef } from '../../model/condition.ts';
+import { type Condition, formatEngineObjectRef } from '../../model/conditions/condition.ts';
 import { entityKey } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident } from '../../model/incident.ts';
 import type {
@@ -9,8 +9,8 @@ import type {
   InvestigationCause,
   InvestigationToolCall,
   SuggestedNextStep,
-} from '../../model/investigation.ts';
-import { investigationTools, type ToolName } from '../../model/investigation-tools.ts';
+} from '../../model/investigation/investigation.ts';
+import { investigationTools, type ToolName } from '../../model/investigation/investigation-tools.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { inLanguage, t, translated } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';

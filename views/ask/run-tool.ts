@@ -5,8 +5,12 @@ import { incidentIdOfNumber } from '../../agent/knowledge/summaries.ts';
 import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { InvestigationToolCall, ToolFact } from '../../model/investigation.ts';
-import { investigationToolParameters, investigationTools, type ToolName } from '../../model/investigation-tools.ts';
+import type { InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
+import {
+  investigationToolParameters,
+  investigationTools,
+  type ToolName,
+} from '../../model/investigation/investigation-tools.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { t } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';

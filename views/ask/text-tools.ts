@@ -1,7 +1,7 @@
 import { redactText } from '../../agent/knowledge/redact.ts';
 import { TemplateMiner } from '../../agent/monitor/logs/template-miner.ts';
 import { entityKey } from '../../model/entity.ts';
-import type { ToolFact } from '../../model/investigation.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { t } from '../../model/messages/language.ts';
 import type { PrefetchedText, ToolScope } from './tool-scope.ts';
 

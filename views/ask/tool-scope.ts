@@ -1,12 +1,12 @@
 import { entityAndAncestors, proximityToIncident } from '../../agent/analyze/external/proximity.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
-import type { ObjectChange } from '../../model/condition.ts';
+import type { ObjectChange } from '../../model/conditions/condition.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { IncidentProximity } from '../../model/incident-context.ts';
-import type { Inspection } from '../../model/inspection.ts';
-import type { ToolFact } from '../../model/investigation.ts';
-import type { ObjectReading } from '../../model/object-reader.ts';
+import type { IncidentProximity } from '../../model/incidents/incident-context.ts';
+import type { Inspection } from '../../model/investigation/inspection.ts';
+import type { ToolFact } from '../../model/investigation/investigation.ts';
+import type { ObjectReading } from '../../model/investigation/object-reader.ts';
 import { isInNamespace } from './names.ts';
 import type { EngineQueryResult, QueryContext } from './query-context.ts';
 import type { ReadAccess } from './read-access.ts';

@@ -1,14 +1,14 @@
-import { exhaustionModel } from '../../agent/analyze/resources/describe.ts';
+import { exhaustionModel } from '../../agent/analyze/predict/resources/describe.ts';
 import { ConfidenceCalibration } from '../../agent/knowledge/calibration.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { failureCalibrationCase, isMachineFault } from '../../agent/knowledge/predictions.ts';
 import { indexInventory, isInInventory } from '../../agent/monitor/inventory-index.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import type { Exhaustion } from '../../model/exhaustion/exhaustion.ts';
-import { resourceType } from '../../model/exhaustion/resource.ts';
-import { type FailurePrediction, type Forecast, limitForecastTtlMs } from '../../model/forecast.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
+import type { Exhaustion } from '../../model/prediction/exhaustion.ts';
+import { type FailurePrediction, type Forecast, limitForecastTtlMs } from '../../model/prediction/forecast.ts';
+import { resourceType } from '../../model/prediction/resource.ts';
 import { entityDisplayName, escapeForDisplay } from '../../model/text.ts';
 
 export interface ActiveForecast extends Rendered<Forecast> {

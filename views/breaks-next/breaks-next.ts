@@ -1,12 +1,12 @@
 import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
-import type { ReportedCondition } from '../../model/condition.ts';
+import type { ReportedCondition } from '../../model/conditions/condition.ts';
 import { type IncidentId, isSameEntity } from '../../model/entity.ts';
-import { exhaustionStages } from '../../model/exhaustion/exhaustion.ts';
-import { resourceOfMetric } from '../../model/exhaustion/resource.ts';
-import type { Forecast } from '../../model/forecast.ts';
 import { pipelineConditionTypes } from '../../model/pipeline/condition-types.ts';
+import { exhaustionStages } from '../../model/prediction/exhaustion.ts';
+import type { Forecast } from '../../model/prediction/forecast.ts';
+import { resourceOfMetric } from '../../model/prediction/resource.ts';
 import type { Signal } from '../../model/signal.ts';
 import { activeForecastOf, activePredictions, isForecastActive, isInScope, type PredictionScope } from './active.ts';
 import { conditionRow, forecastRow, predictionRow, seriesRowId } from './rows.ts';

@@ -1,11 +1,11 @@
-import type { ReportedCondition } from '../../model/condition.ts';
-import { conditionTitle } from '../../model/condition-lines.ts';
+import type { ReportedCondition } from '../../model/conditions/condition.ts';
+import { conditionTitle } from '../../model/conditions/condition-lines.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import { resourceOfMetric, resourceType } from '../../model/exhaustion/resource.ts';
 import { formatResourceAmount } from '../../model/messages/en/exhaustion.ts';
 import { t, term, translated } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import { shellQuote } from '../../model/shell-quote.ts';
+import { resourceOfMetric, resourceType } from '../../model/prediction/resource.ts';
+import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { escapeForDisplay, formatDateTimeWithZone } from '../../model/text.ts';
 import type { ChartPoint } from '../html/line-chart.ts';
 import { metricLabel } from '../metric-label.ts';

@@ -1,5 +1,5 @@
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
-import type { ExhaustionStage } from '../../model/exhaustion/exhaustion.ts';
+import type { ExhaustionStage } from '../../model/prediction/exhaustion.ts';
 import type { ChartPoint, ForecastBandPoint } from '../html/line-chart.ts';
 
 /** A row of "what breaks next". Its texts are ready for display. */

@@ -1,7 +1,7 @@
 import { parseDurationMs } from '../../config/units.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
-import { type FeedbackLabel, feedbackLabels } from '../../model/feedback-labels.ts';
 import { type CauseKind, causeKinds } from '../../model/incident.ts';
+import { type FeedbackLabel, feedbackLabels } from '../../model/incidents/feedback-labels.ts';
 import type { Language } from '../../model/messages/language.ts';
 import { looksLikeProposalStep } from '../proposal-steps.ts';
 import type { ArgumentKind, CommandEntry } from './table.ts';

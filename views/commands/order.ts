@@ -7,7 +7,7 @@ import type { AgentCommand } from '../../model/command.ts';
 import { type EntityKind, type EntityRef, entityKey, noIncident } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
-import type { ProposedStep } from '../../model/proposal.ts';
+import type { ProposedStep } from '../../model/plans/proposal.ts';
 import type { DeclaredAction } from '../agent-api.ts';
 import type { ReadArguments } from './arguments.ts';
 import { refuseLooseWords } from './doubt.ts';

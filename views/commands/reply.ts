@@ -1,9 +1,9 @@
 import { canRunCommand } from '../../agent/policy/authorization.ts';
 import type { OperatorRole } from '../../agent/policy/policy-schema.ts';
-import type { Operator } from '../../model/approval.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
+import type { Operator } from '../../model/plans/approval.ts';
 import { statement } from '../../model/statement.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import type { Decision, Knowledge } from '../agent-api.ts';

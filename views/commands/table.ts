@@ -1,6 +1,6 @@
 import { roleNeeded } from '../../agent/policy/authorization.ts';
 import type { AgentCommand } from '../../model/command.ts';
-import { feedbackLabels } from '../../model/feedback-labels.ts';
+import { feedbackLabels } from '../../model/incidents/feedback-labels.ts';
 import { phrase } from '../../model/messages/language.ts';
 
 /** The front ends that take a command as one typed line. */

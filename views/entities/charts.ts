@@ -3,7 +3,7 @@ import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import { findSeries } from '../../agent/monitor/series-store.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
-import { wellKnownMetric } from '../../model/metrics.ts';
+import { wellKnownMetric } from '../../model/telemetry/metrics.ts';
 import { minuteMs } from '../../model/time.ts';
 import { liveQueryContext } from '../ask/query-context.ts';
 import { forecastsView } from '../forecasts.ts';

@@ -1,12 +1,12 @@
 import type { AgentState } from '../../agent/agent-state.ts';
-import { explainOnLiveCluster } from '../../agent/guard/what-if/explain-live.ts';
-import { livePolicyScope } from '../../agent/guard/what-if/matrix.ts';
-import { actionTargetsKind } from '../../agent/guard/what-if/matrix-rows.ts';
+import { explainOnLiveCluster } from '../../agent/guard/policy-analysis/explain-live.ts';
+import { livePolicyScope } from '../../agent/guard/policy-analysis/matrix.ts';
+import { actionTargetsKind } from '../../agent/guard/policy-analysis/matrix-rows.ts';
 import { redactText } from '../../agent/knowledge/redact.ts';
 import { ancestorsOf } from '../../agent/monitor/ancestors.ts';
 import { indexInventory, isInInventory } from '../../agent/monitor/inventory-index.ts';
 import { actionTypesOf } from '../../agent/policy/custom-actions.ts';
-import { isInDeclaredScope } from '../../model/custom-action-scope.ts';
+import { isInDeclaredScope } from '../../model/actions/custom-action-scope.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';

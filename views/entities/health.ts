@@ -1,8 +1,8 @@
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import type { Job } from '../../model/cluster/job.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { ClusterNode, Instance, ReplicaGroup } from '../../model/inventory.ts';
-import type { Job } from '../../model/job.ts';
-import { memoizeWeak } from '../../model/memoize.ts';
 import { phrase, term, translated } from '../../model/messages/language.ts';
 import type { EntitySources } from './sources.ts';
 import { type EntityHealth, healthLevels } from './types.ts';

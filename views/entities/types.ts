@@ -1,5 +1,5 @@
+import type { EdgeKind } from '../../model/cluster/topology-edge.ts';
 import type { EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
-import type { EdgeKind } from '../../model/topology-edge.ts';
 import type { VerdictEffect } from '../../model/verdict.ts';
 
 export const entityListKinds = ['workloads', 'instances', 'nodes', 'queues', 'jobs', 'namespaces'] as const;

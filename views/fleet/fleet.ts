@@ -1,5 +1,5 @@
-import { isLikelyToFail, sumOutcomes } from '../../agent/plan/priors.ts';
-import type { FleetQueryResult, PlaybookExperience } from '../../model/fleet.ts';
+import { isLikelyToFail, sumOutcomes } from '../../agent/plan/ranking/priors.ts';
+import type { FleetQueryResult, PlaybookExperience } from '../../model/cluster/fleet.ts';
 import { currentLocale } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { type FleetReport, parseFleetReport, platformLimitsVersion } from './report.ts';

@@ -6,7 +6,7 @@ import { actionHistory } from '../../agent/knowledge/action-history.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { redactText } from '../../agent/knowledge/redact.ts';
 import { isSourceSilent } from '../../agent/monitor/monitor.ts';
-import { playbookOutcomeCounts } from '../../agent/plan/priors.ts';
+import { playbookOutcomeCounts } from '../../agent/plan/ranking/priors.ts';
 import { expandedPolicyOf } from '../../agent/policy/expand-preset.ts';
 import { inLanguage } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';

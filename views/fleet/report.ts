@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { contentHashOf } from '../../agent/knowledge/hash-chain.ts';
-import type { AgentReport, FleetQueryResult, FleetUpdate } from '../../model/fleet.ts';
+import type { AgentReport, FleetQueryResult, FleetUpdate } from '../../model/cluster/fleet.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 
 const text = z.string().transform((value) => escapeForDisplay(value, 1_000));

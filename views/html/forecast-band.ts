@@ -1,4 +1,4 @@
-import type { Forecast } from '../../model/forecast.ts';
+import type { Forecast } from '../../model/prediction/forecast.ts';
 import type { ForecastBandPoint } from './line-chart.ts';
 
 /**

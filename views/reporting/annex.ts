@@ -1,10 +1,10 @@
 import { isAlertIncident } from '../../agent/analyze/signals/trust.ts';
 import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
-import type { FiredAlert } from '../../model/alert.ts';
+import type { FiredAlert } from '../../model/alerts/alert.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { InvestigationAnswer, InvestigationToolCall, ToolFact } from '../../model/investigation.ts';
-import type { SignalNumbers } from '../../model/signal-numbers.ts';
+import type { SignalNumbers } from '../../model/incidents/signal-numbers.ts';
+import type { InvestigationAnswer, InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
 import type { QueryContext } from '../ask/query-context.ts';
 import { incidentStartMs } from '../ask/record-tools.ts';
 import { proximityToQueriedEntity } from '../ask/tool-scope.ts';

@@ -1,9 +1,9 @@
 import { median } from '../../agent/analyze/detectors/statistics.ts';
 import { type HostSecurityUpdateHistory, hostRetiredAfterMs } from '../../agent/knowledge/exposure.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
-import type { OpenUpdate } from '../../model/exposure.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
-import { type PatchUrgency, patchUrgencies } from '../../model/patch.ts';
+import type { OpenUpdate } from '../../model/patching/exposure.ts';
+import { type PatchUrgency, patchUrgencies } from '../../model/patching/patch.ts';
 import { sum } from '../../model/statistics.ts';
 import { countedText, durationText } from '../../model/text.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';

@@ -1,5 +1,5 @@
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
-import { conditionLinesWithoutFix, diagnosisConditions } from '../../model/condition-lines.ts';
+import { conditionLinesWithoutFix, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import type { Incident } from '../../model/incident.ts';
 import { formatMetricValue } from '../../model/messages/en/numbers.ts';
 import { currentLocale, phrase, t, term } from '../../model/messages/language.ts';

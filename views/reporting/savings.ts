@@ -1,7 +1,7 @@
 import { type CapacityHistory, summarizeServerlessWarmUps } from '../../agent/knowledge/capacity-history.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
-import { type CapacityTally, mergeCapacityTallies } from '../../model/capacity.ts';
-import { addCosts, type Cost, scaleCost } from '../../model/cost.ts';
+import { type CapacityTally, mergeCapacityTallies } from '../../model/capacity/capacity.ts';
+import { addCosts, type Cost, scaleCost } from '../../model/capacity/cost.ts';
 import { entityKey } from '../../model/entity.ts';
 import { formatCost } from '../../model/messages/en/capacity.ts';
 import { formatApproximateNumber } from '../../model/messages/en/numbers.ts';
@@ -9,7 +9,7 @@ import { formatWarmUps } from '../../model/messages/en/serverless.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isCapacityPlan } from '../../model/plan.ts';
-import { shellQuote } from '../../model/shell-quote.ts';
+import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { countedText, durationText, formatAction } from '../../model/text.ts';
 import { hourMs } from '../../model/time.ts';
 import type { AnswerRow } from '../ask/answer-parts.ts';

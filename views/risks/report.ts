@@ -1,5 +1,5 @@
 import { t } from '../../model/messages/language.ts';
-import type { Risk, RiskReport } from '../../model/risk.ts';
+import type { Risk, RiskReport } from '../../model/simulation/risk.ts';
 import { durationText } from '../../model/text.ts';
 import { html } from '../html/html.ts';
 import { collapsibleListHtml, type KeyFigure, renderHtmlReport } from '../html/html-report.ts';

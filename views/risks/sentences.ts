@@ -1,5 +1,12 @@
 import { t } from '../../model/messages/language.ts';
-import type { HarmlessFault, Headroom, PlayedFault, Risk, RiskReport, WhatIfResult } from '../../model/risk.ts';
+import type {
+  HarmlessFault,
+  Headroom,
+  PlayedFault,
+  Risk,
+  RiskReport,
+  WhatIfResult,
+} from '../../model/simulation/risk.ts';
 import { durationText } from '../../model/text.ts';
 import { someNames } from '../situation/titles.ts';
 

@@ -1,6 +1,6 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import { limitForecastTtlMs } from '../../model/forecast.ts';
 import { formatMetricValue } from '../../model/messages/en/numbers.ts';
+import { limitForecastTtlMs } from '../../model/prediction/forecast.ts';
 import { durationText, formatPropertyOfEntity } from '../../model/text.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { UpcomingFailure } from '../breaks-next/types.ts';

@@ -12,7 +12,7 @@ import type { Incident } from '../../model/incident.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
-import { shellQuote } from '../../model/shell-quote.ts';
+import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { rolloutOfApproval } from '../approvals.ts';
 import { decisionState } from '../decision.ts';
 import { otherOptionLines } from '../options.ts';

@@ -1,13 +1,13 @@
 import { incidentHeadline } from '../../agent/knowledge/incident-title.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { type ActionName, type ActionSpec, actionEntryOf } from '../../model/actions.ts';
-import { shownFieldsOf } from '../../model/change-lines.ts';
+import { shownFieldsOf } from '../../model/changes/change-lines.ts';
+import type { DescribedChange } from '../../model/changes/recorded-change.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase, t, translated } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import type { PlanOption } from '../../model/moves.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { DescribedChange } from '../../model/recorded-change.ts';
+import type { PlanOption } from '../../model/plans/moves.ts';
 import { escapeForDisplay, formatAction } from '../../model/text.ts';
 
 /** Any other action is shown by its name. */

@@ -1,8 +1,8 @@
-import { suspectChangeLines } from '../../model/change-lines.ts';
+import { suspectChangeLines } from '../../model/changes/change-lines.ts';
+import { missingOptIns, type SuspectChange } from '../../model/changes/recorded-change.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import { missingOptIns, type SuspectChange } from '../../model/recorded-change.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
 import { sectionHtml, type WebScreenProps } from './screen.ts';

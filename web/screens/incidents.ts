@@ -1,7 +1,7 @@
-import { confidenceLevelText } from '../../model/confidence-level.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
-import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/feedback-labels.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
+import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
+import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/incidents/feedback-labels.ts';
 import { t, term, translated } from '../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import { countedText, dateText, entityDisplayName, formatPropertyOfEntity, formatTimeOfDay } from '../../model/text.ts';

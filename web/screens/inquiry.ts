@@ -1,4 +1,4 @@
-import type { InvestigationAnswer } from '../../model/investigation.ts';
+import type { InvestigationAnswer } from '../../model/investigation/investigation.ts';
 import { t } from '../../model/messages/language.ts';
 import { type AnswerRow, answerParts } from '../../views/ask/answer-parts.ts';
 import { orderExamples } from '../../views/commands/order-wording.ts';

@@ -1,7 +1,7 @@
 import type { CommandResult } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
-import { type CandidateAction, type ProposalResult, proposalStepsMax } from '../../model/proposal.ts';
+import { type CandidateAction, type ProposalResult, proposalStepsMax } from '../../model/plans/proposal.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import {
   candidateToStep,

@@ -1,6 +1,6 @@
 import { entityKey } from '../../model/entity.ts';
 import { t, translated } from '../../model/messages/language.ts';
-import type { Proposal } from '../../model/proposal.ts';
+import type { Proposal } from '../../model/plans/proposal.ts';
 import type { AgentApi, AgentStatus } from '../../views/agent-api.ts';
 import { declaredActionUsage } from '../../views/commands/order.ts';
 import { parseCommandLine } from '../../views/commands/parse.ts';

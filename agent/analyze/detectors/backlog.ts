@@ -1,6 +1,6 @@
-import { commitOverdueMs } from '../../../model/commit-interval.ts';
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { flatMap } from '../../../model/flat-map.ts';
+import { commitOverdueMs } from '../../../model/pipeline/commit-interval.ts';
 import { harmLastsMs } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { quantile } from '../../../model/statistics.ts';

@@ -10,8 +10,8 @@ import { indexInventory } from '../../monitor/inventory-index.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { peekSeriesWindow } from '../../monitor/series-window.ts';
-import { backtestDiagnose, type RecordedIncident, type SuspectService } from '../backtest-diagnose.ts';
-import { calleesByCaller, serviceAndTransitiveCallees } from '../rootcause/call-flow.ts';
+import { backtestDiagnose, type RecordedIncident, type SuspectService } from '../backtest/diagnose.ts';
+import { calleesByCaller, serviceAndTransitiveCallees } from '../diagnose/traces/call-flow.ts';
 import {
   type CpuSample,
   collectServiceEvidence,
@@ -19,7 +19,7 @@ import {
   rankSuspectServices,
   type ServiceBlame,
   seemsToThrow,
-} from '../rootcause/trace-blame.ts';
+} from '../diagnose/traces/trace-blame.ts';
 
 /**
  * Delay between slow or failed calls and the signal about them, in 10 s intervals. It comes from waiting for complete

@@ -1,7 +1,7 @@
-import type { Condition, ConditionType, ReportedCondition } from '../../../model/condition.ts';
-import { findEngineConditionType } from '../../../model/engine-condition-types.ts';
+import type { Condition, ConditionType, ReportedCondition } from '../../../model/conditions/condition.ts';
+import { findEngineConditionType } from '../../../model/conditions/engine-condition-types.ts';
+import { memberDownType } from '../../../model/conditions/member-down.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { memberDownType } from '../../../model/member-down.ts';
 import type { TrustLevel } from '../../../model/observation.ts';
 import { pipelineConditionTypes, suspectedLossTitle } from '../../../model/pipeline/condition-types.ts';
 import type { Signal } from '../../../model/signal.ts';

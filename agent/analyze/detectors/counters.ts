@@ -1,9 +1,9 @@
-import { flatMap } from '../../../model/flat-map.ts';
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { mean, quantile } from '../../../model/statistics.ts';
+import { type WatchedCounter, watchedCounterOf } from '../../../model/telemetry/watched-counter.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { type WatchedCounter, watchedCounterOf } from '../../../model/watched-counter.ts';
 import { type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
 import {
   historyMs,

@@ -1,5 +1,5 @@
+import { listChanges } from '../../../model/collections/list-changes.ts';
 import type { Instance } from '../../../model/inventory.ts';
-import { listChanges } from '../../../model/list-changes.ts';
 import { statement } from '../../../model/statement.ts';
 import { startTimeOf } from '../../monitor/start-time.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';

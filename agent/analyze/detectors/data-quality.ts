@@ -1,5 +1,5 @@
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { flatMap } from '../../../model/flat-map.ts';
 import { onlyRuntimeManaged } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { trustLevelOfIntegration } from '../../integration.ts';

@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import type { FailurePrediction } from '../../../model/forecast.ts';
 import type { DiskReading } from '../../../model/observation.ts';
+import type { FailurePrediction } from '../../../model/prediction/forecast.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';
 import type { ReceivedDiskReading } from '../../monitor/monitor.ts';
 import type { StepLog } from '../../step-log.ts';
-import type { DeviceReading } from '../failure/device-history.ts';
-import { diskModelName } from '../failure/disk-model-card.ts';
-import { type FailureModel, type FailureRisk, latestFailureRisk } from '../failure/failure-model.ts';
-import { smartWarningAttributes } from '../failure/features.ts';
+import type { DeviceReading } from '../predict/failure/device-history.ts';
+import { diskModelName } from '../predict/failure/disk-model-card.ts';
+import { type FailureModel, type FailureRisk, latestFailureRisk } from '../predict/failure/failure-model.ts';
+import { smartWarningAttributes } from '../predict/failure/features.ts';
 
 interface DiskState {
   /** Oldest first. */

@@ -1,6 +1,6 @@
 import type { EventCount } from '../../../model/observation.ts';
-import type { Slo } from '../../../model/slo.ts';
 import { statement } from '../../../model/statement.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import { type Burn, eventsMin, nextBurn } from './burn-rate.ts';
 

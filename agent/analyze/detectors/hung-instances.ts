@@ -1,4 +1,4 @@
-import { flatMap } from '../../../model/flat-map.ts';
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { mean, sum } from '../../../model/statistics.ts';

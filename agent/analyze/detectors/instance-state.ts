@@ -1,3 +1,5 @@
+import { listChanges } from '../../../model/collections/list-changes.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import {
   type Instance,
@@ -6,8 +8,6 @@ import {
   type ProcessExit,
   type Workload,
 } from '../../../model/inventory.ts';
-import { listChanges } from '../../../model/list-changes.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import type { EventName } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';

@@ -1,4 +1,4 @@
-import { flatMap } from '../../../model/flat-map.ts';
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import { statement } from '../../../model/statement.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 

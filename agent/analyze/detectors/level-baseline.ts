@@ -1,9 +1,9 @@
-import type { SignalNumbers } from '../../../model/signal-numbers.ts';
+import type { SignalNumbers } from '../../../model/incidents/signal-numbers.ts';
 import { lastSampleAtMs, lastSampleValue, type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
 import { peekSeriesWindow } from '../../monitor/series-window.ts';
-import { type RobustBaseline, seasonalBaselines } from '../models/season-selection.ts';
-import type { SeriesModels } from '../models/series-models.ts';
-import { forecastStepMs } from '../models/step-history.ts';
+import { type RobustBaseline, seasonalBaselines } from '../predict/models/season-selection.ts';
+import type { SeriesModels } from '../predict/models/series-models.ts';
+import { forecastStepMs } from '../predict/models/step-history.ts';
 import { inIncidentSinceMs, valuesOutsideIncidents } from '../signals/exclusions.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import { metricLimitOf } from './limits.ts';

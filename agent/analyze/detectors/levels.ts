@@ -1,13 +1,13 @@
 import { entityKey } from '../../../model/entity.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
+import type { SignalNumbers } from '../../../model/incidents/signal-numbers.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { statement } from '../../../model/statement.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import { dayMs } from '../../../model/time.ts';
 import type { SeriesId } from '../../monitor/series-store.ts';
 import { lastSampleAtMs, seriesLabelsOf } from '../../monitor/series-store.ts';
 import { type Cusum, createCusum, cusumLimit, pushCusum } from '../algorithms/cusum.ts';
-import type { RobustBaseline } from '../models/season-selection.ts';
+import type { RobustBaseline } from '../predict/models/season-selection.ts';
 import { findOpenIncidentSignal, inIncidentSinceMs } from '../signals/exclusions.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import { type SmoothedSeriesValues, smoothedSeriesValue } from './current-level.ts';

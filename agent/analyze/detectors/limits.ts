@@ -1,8 +1,8 @@
-import { containerOf } from '../../../model/containers.ts';
+import { containerOf } from '../../../model/cluster/containers.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { isMemoryUsage, resourceOfMetric } from '../../../model/exhaustion/resource.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
-import type { Slo } from '../../../model/slo.ts';
+import { isMemoryUsage, resourceOfMetric } from '../../../model/prediction/resource.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { isDiskUsage, volumeUsageSeriesName } from '../../monitor/series-name.ts';
 import type { Topology } from '../../monitor/topology.ts';
 

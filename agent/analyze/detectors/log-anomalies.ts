@@ -1,5 +1,5 @@
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { flatMap } from '../../../model/flat-map.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { LogWindow } from '../../monitor/log-window.ts';

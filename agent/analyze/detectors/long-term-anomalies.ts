@@ -1,14 +1,14 @@
 import { entityKey } from '../../../model/entity.ts';
-import type { SignalNumbers } from '../../../model/signal-numbers.ts';
-import type { Slo } from '../../../model/slo.ts';
+import type { SignalNumbers } from '../../../model/incidents/signal-numbers.ts';
 import { statement } from '../../../model/statement.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { MultivariateDetector } from '../algorithms/multivariate.ts';
 import { fitMultivariate } from '../algorithms/multivariate-model.ts';
 import { NoveltyDetector } from '../algorithms/novelty-detector.ts';
 import { SeriesDetector } from '../algorithms/series-detector.ts';
 import { genericAnomalySettings, machineAnomalySettings, serviceAnomalySettings } from '../algorithms/settings.ts';
-import type { SeriesModels } from '../models/series-models.ts';
-import { forecastStepMs, forecastStepsPerDay, minuteHistoryValues } from '../models/step-history.ts';
+import type { SeriesModels } from '../predict/models/series-models.ts';
+import { forecastStepMs, forecastStepsPerDay, minuteHistoryValues } from '../predict/models/step-history.ts';
 import { inIncidentSinceMs } from '../signals/exclusions.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import { raisedSignals, type SignalTracks } from '../signals/lifecycle.ts';

@@ -1,11 +1,15 @@
-import type { FailurePrediction } from '../../../model/forecast.ts';
 import type { ClusterNode } from '../../../model/inventory.ts';
-import type { ModelCard, ModelChange } from '../../../model/model-card.ts';
-import { failureModelInputs, failureHorizonMs as horizonMs } from '../../../model/own-model.ts';
+import type { FailurePrediction } from '../../../model/prediction/forecast.ts';
+import type { ModelCard, ModelChange } from '../../../model/prediction/model-card.ts';
+import { failureModelInputs, failureHorizonMs as horizonMs } from '../../../model/prediction/own-model.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { findSeries, lastSampleValue, type SeriesId } from '../../monitor/series-store.ts';
 import { counterIncrease, newestSampleAgeMs, readSeriesWindow } from '../../monitor/series-window.ts';
-import { builtInNodeFailureModelName, NodeFailureChallengers, nodeFailureSeriesName } from '../failure/challengers.ts';
+import {
+  builtInNodeFailureModelName,
+  NodeFailureChallengers,
+  nodeFailureSeriesName,
+} from '../predict/failure/challengers.ts';
 import {
   initialNodeFailureWeights,
   isNodeDown,
@@ -15,10 +19,10 @@ import {
   nodeFailureProbability,
   nodeFailureReasons,
   updateNodeFailureWeights,
-} from '../failure/node-hazard.ts';
-import { FailureSamples } from '../failure/samples.ts';
-import { CustomModels, isInferenceDone, type PendingInference } from '../models/custom-models.ts';
-import type { StoredModelState } from '../models/live-forecasts.ts';
+} from '../predict/failure/node-hazard.ts';
+import { FailureSamples } from '../predict/failure/samples.ts';
+import { CustomModels, isInferenceDone, type PendingInference } from '../predict/models/custom-models.ts';
+import type { StoredModelState } from '../predict/models/live-forecasts.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import { median } from './statistics.ts';
 

@@ -1,7 +1,7 @@
+import { hasSameItems } from '../../../model/collections/same-data.ts';
 import type { EntityKind } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
-import { type MetricDefinition, wellKnownMetrics } from '../../../model/metrics.ts';
-import { hasSameItems } from '../../../model/same-data.ts';
+import { type MetricDefinition, wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
 import { findSeries, type SeriesId, type SeriesStore } from '../../monitor/series-store.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import { peersMin, peerWarmUpMs, warmedUpInstanceIds } from './peer-levels.ts';

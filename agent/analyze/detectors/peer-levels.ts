@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import type { SignalNumbers } from '../../../model/signal-numbers.ts';
+import type { SignalNumbers } from '../../../model/incidents/signal-numbers.ts';
 import { findSeries, type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
 import { maxSampleGapMs, newestSampleAgeMs } from '../../monitor/series-window.ts';
 import type { AnalysisContext } from '../signals/finding.ts';

@@ -1,5 +1,5 @@
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { EntityKind } from '../../../model/entity.ts';
-import { flatMap } from '../../../model/flat-map.ts';
 import { statement } from '../../../model/statement.ts';
 import { lastSampleAtMs, type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';

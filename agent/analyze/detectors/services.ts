@@ -1,8 +1,8 @@
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { flatMap } from '../../../model/flat-map.ts';
+import type { SignalNumbers } from '../../../model/incidents/signal-numbers.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
 import { harmLastsMs } from '../../../model/signal.ts';
-import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { statement } from '../../../model/statement.ts';
 import { mean, quantile } from '../../../model/statistics.ts';
 import { minuteMs } from '../../../model/time.ts';

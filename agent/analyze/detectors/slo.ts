@@ -1,9 +1,9 @@
 import { entityKey } from '../../../model/entity.ts';
 import { freshnessMetric } from '../../../model/pipeline/stage.ts';
-import type { Slo } from '../../../model/slo.ts';
-import { requestMetrics } from '../../../model/slo.ts';
-import type { SloStatus } from '../../../model/slo-status.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
+import { requestMetrics } from '../../../model/telemetry/slo.ts';
+import type { SloStatus } from '../../../model/telemetry/slo-status.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { findEntities } from '../../monitor/find-entities.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';

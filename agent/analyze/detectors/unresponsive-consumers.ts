@@ -1,5 +1,5 @@
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { flatMap } from '../../../model/flat-map.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
 import type { SeriesId, SeriesStore } from '../../monitor/series-store.ts';

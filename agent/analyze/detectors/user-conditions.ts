@@ -1,10 +1,10 @@
-import type { FiredAlert } from '../../../model/alert.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { FiredAlert } from '../../../model/alerts/alert.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
+import type { UserCause } from '../../../model/conditions/user-cause.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { TrustLevel } from '../../../model/observation.ts';
 import { statement, templated } from '../../../model/statement.ts';
-import type { UserCause } from '../../../model/user-cause.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { type CurrentCondition, currentCondition } from './conditions.ts';

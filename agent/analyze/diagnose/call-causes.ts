@@ -1,9 +1,8 @@
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
-import type { MetricEvidence, SuspectService } from '../backtest-diagnose.ts';
+import type { MetricEvidence, SuspectService } from '../backtest/diagnose.ts';
 import { blameAlongCallGraph, likeliestCulpritInTraces, throwingServices } from '../detectors/blame-calls.ts';
-import type { CallEdgeDelay } from '../rootcause/edge-delay.ts';
 import { addedMs } from '../services/calls.ts';
 import { workloadRef } from '../services/service-graph.ts';
 import { findWorkloadChangeBefore } from './engine-causes.ts';
@@ -11,6 +10,7 @@ import { type DiagnosisContext, type Hypothesis, HypothesisBuilder } from './hyp
 import { rankServices } from './rank-services.ts';
 import type { Explanation } from './service-explanations.ts';
 import { type ServiceState, serviceStateOf } from './service-state.ts';
+import type { CallEdgeDelay } from './traces/edge-delay.ts';
 
 /** Whether a signal is about a service's call latency or failure rate, as measured from traces. */
 export function isCallSignal({ metric, entity, trust }: Pick<Signal, 'metric' | 'entity' | 'trust'>): boolean {

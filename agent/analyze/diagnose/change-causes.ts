@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { findSeries } from '../../monitor/series-store.ts';

@@ -1,5 +1,5 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
-import { conditionTitle } from '../../../model/condition-lines.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
+import { conditionTitle } from '../../../model/conditions/condition-lines.ts';
 import { entityKey } from '../../../model/entity.ts';
 import {
   type CauseKind,

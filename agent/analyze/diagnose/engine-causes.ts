@@ -2,7 +2,7 @@ import {
   allEngineConditionTypes,
   type EngineConditionType,
   findEngineConditionType,
-} from '../../../model/engine-condition-types.ts';
+} from '../../../model/conditions/engine-condition-types.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { CauseKind } from '../../../model/incident.ts';
 import type { Signal, SignalKind } from '../../../model/signal.ts';

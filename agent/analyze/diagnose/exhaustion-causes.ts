@@ -1,4 +1,4 @@
-import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type DiagnosisContext, type Hypothesis, HypothesisBuilder } from './hypothesis.ts';
 

@@ -1,6 +1,6 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { CauseKind, Incident } from '../../../model/incident.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import type { ClusterEvent, EventName } from '../../../model/observation.ts';
 import type { ConditionSignal, Signal, SignalKind } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';

@@ -1,6 +1,6 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
-import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
 import type { Instance } from '../../../model/inventory.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';

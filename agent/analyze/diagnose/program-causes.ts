@@ -1,4 +1,4 @@
-import type { Remedy, ReportedCondition } from '../../../model/condition.ts';
+import type { Remedy, ReportedCondition } from '../../../model/conditions/condition.ts';
 import { diagnosisConfidenceMin, type RankedCause } from '../../../model/incident.ts';
 import { deepestFirst, isProgramSignal, isRootFault, reachedIds, symptomCauses } from '../programs/signals.ts';
 import { servicesBehind } from '../services/service-graph.ts';

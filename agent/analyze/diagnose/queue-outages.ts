@@ -1,6 +1,6 @@
-import { signalKindBuildsBacklog } from '../../../model/engine-condition-types.ts';
+import { signalKindBuildsBacklog } from '../../../model/conditions/engine-condition-types.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { isMemoryUsage } from '../../../model/exhaustion/resource.ts';
+import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
 import { producersOf, replicaGroupsOfQueue } from '../../monitor/topology.ts';

@@ -1,16 +1,16 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
+import { describedPartOf, type RecordedChange, type SuspectChange } from '../../../model/changes/recorded-change.ts';
+import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Diagnosis, Incident, RankedCause } from '../../../model/incident.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { describedPartOf, type RecordedChange, type SuspectChange } from '../../../model/recorded-change.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { whyNotUndoable } from '../../../model/undo-bounds.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
-import { type FeatureName, type Features, rankSuspects } from '../ranking.ts';
 import { servicesBehind, withAllCallees, withAllCallers } from '../services/service-graph.ts';
+import { type FeatureName, type Features, rankSuspects } from './ranking.ts';
 
 /** The features that a card gives as reasons. */
 const reasons: readonly (readonly [FeatureName, string])[] = [

@@ -1,5 +1,5 @@
-import { type Culprit, rankCulprits, type Suspect } from '../ranking.ts';
 import type { DiagnosisContext } from './hypothesis.ts';
+import { type Culprit, rankCulprits, type Suspect } from './ranking.ts';
 import { type Explanation, ExplanationGraph, isStuck } from './service-explanations.ts';
 import type { ServiceState } from './service-state.ts';
 

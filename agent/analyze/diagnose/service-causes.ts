@@ -1,9 +1,9 @@
+import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { type CauseKind, diagnosisConfidenceMin } from '../../../model/incident.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isConditionSignal, type Signal } from '../../../model/signal.ts';
 import { statement, templated } from '../../../model/statement.ts';
-import { workloadHoldsData } from '../../../model/stored-data.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { isService, steadyCountersOf, stillCounts } from '../services/readings.ts';

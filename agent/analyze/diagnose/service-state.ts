@@ -1,5 +1,5 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';

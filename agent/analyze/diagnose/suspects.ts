@@ -1,9 +1,9 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { CauseKind } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
-import { rankSuspects } from '../ranking.ts';
 import { throwingServiceSuspects } from './call-causes.ts';
 import { type DiagnosisContext, type Hypothesis, signalAsEvidence } from './hypothesis.ts';
+import { rankSuspects } from './ranking.ts';
 
 export interface ScoredHypothesis {
   readonly hypothesis: Hypothesis;

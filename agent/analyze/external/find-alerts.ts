@@ -1,4 +1,4 @@
-import { type FiredAlert, isAlertMuted } from '../../../model/alert.ts';
+import { type FiredAlert, isAlertMuted } from '../../../model/alerts/alert.ts';
 import { statement } from '../../../model/statement.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import type { Monitor } from '../../monitor/monitor.ts';

@@ -1,8 +1,8 @@
-import { type AlertSilence, type FiredAlert, withoutRepeatedAlerts } from '../../../model/alert.ts';
-import { areEntityLabels } from '../../../model/alert-subject.ts';
+import { type AlertSilence, type FiredAlert, withoutRepeatedAlerts } from '../../../model/alerts/alert.ts';
+import { areEntityLabels } from '../../../model/alerts/alert-subject.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
-import type { IncidentContext, IncidentProximity } from '../../../model/incident-context.ts';
+import type { IncidentContext, IncidentProximity } from '../../../model/incidents/incident-context.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { entityOfAlertLabels } from '../../monitor/labelled-entity.ts';

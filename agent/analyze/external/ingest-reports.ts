@@ -1,8 +1,8 @@
-import { type AlertSilence, alertKeyOf, type FiredAlert, isAlertMuted } from '../../../model/alert.ts';
-import { alertSeverityOf } from '../../../model/alertmanager-alert.ts';
-import type { ChangeRecord } from '../../../model/change.ts';
+import { type AlertSilence, alertKeyOf, type FiredAlert, isAlertMuted } from '../../../model/alerts/alert.ts';
+import { alertSeverityOf } from '../../../model/alerts/alertmanager-alert.ts';
+import type { ExternalAlert, ExternalSilence } from '../../../model/alerts/external-alert.ts';
+import type { ChangeRecord } from '../../../model/changes/change.ts';
 import type { EntityRef, IncidentId } from '../../../model/entity.ts';
-import type { ExternalAlert, ExternalSilence } from '../../../model/external-alert.ts';
 import type { AlertsObservation, ChangeObservation, UnverifiedSource } from '../../../model/observation.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';

@@ -1,5 +1,5 @@
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
-import type { IncidentProximity } from '../../../model/incident-context.ts';
+import type { IncidentProximity } from '../../../model/incidents/incident-context.ts';
 import { consumersOf, producersOf, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
 
 /** Keys of an entity and of everything that contains it, narrowest first. */

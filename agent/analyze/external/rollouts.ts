@@ -1,7 +1,7 @@
-import type { ChangeRecord } from '../../../model/change.ts';
+import type { ChangeRecord } from '../../../model/changes/change.ts';
+import { changeKinds } from '../../../model/changes/reported-change.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
-import { changeKinds } from '../../../model/reported-change.ts';
 import { statement } from '../../../model/statement.ts';
 
 /**

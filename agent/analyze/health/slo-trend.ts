@@ -1,4 +1,4 @@
-import type { Slo } from '../../../model/slo.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { maxSampleGapMs, newestSampleAgeMs, readSeriesWindow, windowStartMs } from '../../monitor/series-window.ts';

@@ -1,8 +1,8 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { statement, templated } from '../../../model/statement.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import { theilSen } from '../detectors/statistics.ts';
 import { tracksOfSignal } from '../recovery/measurements.ts';
 import { checkSignalRecovery } from '../recovery/recovery.ts';

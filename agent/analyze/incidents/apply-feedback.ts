@@ -1,5 +1,5 @@
-import type { Feedback, SignalShape } from '../../../model/feedback.ts';
 import { type Diagnosis, diagnosisConfidenceMin, type RankedCause } from '../../../model/incident.ts';
+import type { Feedback, SignalShape } from '../../../model/incidents/feedback.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { isSameCause } from '../../knowledge/feedback-history.ts';

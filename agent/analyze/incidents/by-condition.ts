@@ -1,4 +1,4 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import type { ConditionSignal, Signal } from '../../../model/signal.ts';

@@ -1,4 +1,4 @@
-import { type Condition, isLowerCauseLayer, type ReportedCondition } from '../../../model/condition.ts';
+import { type Condition, isLowerCauseLayer, type ReportedCondition } from '../../../model/conditions/condition.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import { isConsequenceOfStall } from '../../../model/pipeline/condition-types.ts';
 import type { Topology } from '../../monitor/topology.ts';

@@ -1,6 +1,6 @@
 import { isSameEntity } from '../../../model/entity.ts';
-import type { Feedback } from '../../../model/feedback.ts';
 import type { Diagnosis, RankedCause } from '../../../model/incident.ts';
+import type { Feedback } from '../../../model/incidents/feedback.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { engineReported, hasQueriedEvidence } from '../../monitor/evidence.ts';
 import { topologyOf } from '../../monitor/topology.ts';

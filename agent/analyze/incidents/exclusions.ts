@@ -1,7 +1,7 @@
+import { flatMap } from '../../../model/collections/flat-map.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
+import { hasSameItems } from '../../../model/collections/same-data.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { flatMap } from '../../../model/flat-map.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
-import { hasSameItems } from '../../../model/same-data.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { RecoveryFacts } from '../../knowledge/recovery-facts.ts';
 import type { BaselineExclusions } from '../signals/exclusions.ts';

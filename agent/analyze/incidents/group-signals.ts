@@ -1,8 +1,8 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { isMemoryUsage } from '../../../model/exhaustion/resource.ts';
-import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
+import { isMemoryUsage } from '../../../model/prediction/resource.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import { type Signal, type SignalKind, signalTraits } from '../../../model/signal.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';

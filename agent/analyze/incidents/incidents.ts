@@ -1,8 +1,8 @@
-import { diagnosisConditions } from '../../../model/condition-lines.ts';
+import { diagnosisConditions } from '../../../model/conditions/condition-lines.ts';
 import type { EntityRef, IncidentId } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
-import type { Feedback } from '../../../model/feedback.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
+import type { Feedback } from '../../../model/incidents/feedback.ts';
 import { isAnomalySignal } from '../../knowledge/signal-shapes.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import type { Topology } from '../../monitor/topology.ts';

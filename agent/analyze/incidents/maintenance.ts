@@ -1,6 +1,6 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import type { RolloutHost } from '../../../model/rollout.ts';
+import type { RolloutHost } from '../../../model/patching/rollout.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { lastRollout } from '../../knowledge/rollouts.ts';

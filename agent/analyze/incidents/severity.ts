@@ -1,6 +1,6 @@
 import type { Incident } from '../../../model/incident.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
 import { isConditionSignal, type Signal, signalTraits } from '../../../model/signal.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import { serviceDetectorName } from '../services/readings.ts';
 
 /** Whether signals are enough to open an incident: one that is sufficient alone, or any two above `info`. */

@@ -1,7 +1,7 @@
-import { conditionTitle } from '../../../model/condition-lines.ts';
+import { conditionTitle } from '../../../model/conditions/condition-lines.ts';
 import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
-import { exhaustionOfSignal, exhaustionTitle, isExhaustionTitle } from '../../../model/exhaustion/signal.ts';
 import type { Incident } from '../../../model/incident.ts';
+import { exhaustionOfSignal, exhaustionTitle, isExhaustionTitle } from '../../../model/prediction/signal.ts';
 import { isConditionSignal, mostSevereSignal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';

@@ -1,6 +1,6 @@
-import { isMemoryUsage } from '../../../model/exhaustion/resource.ts';
+import { memoizeWeakById } from '../../../model/collections/memoize.ts';
 import type { Instance, Workload } from '../../../model/inventory.ts';
-import { memoizeWeakById } from '../../../model/memoize.ts';
+import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';

@@ -1,5 +1,5 @@
-import { commitOverdueMs } from '../../../model/commit-interval.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { commitOverdueMs } from '../../../model/pipeline/commit-interval.ts';
 import type { Pipeline } from '../../monitor/pipeline/pipeline.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { freshnessMetric } from '../../../model/pipeline/stage.ts';
-import type { Slo } from '../../../model/slo.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { isSourceSilent } from '../../monitor/monitor.ts';
 import type { Pipeline } from '../../monitor/pipeline/pipeline.ts';
 import type { AnalysisContext } from '../signals/finding.ts';

@@ -1,11 +1,11 @@
-import type { Condition } from '../../../model/condition.ts';
-import { formatFirstNames } from '../../../model/first-names.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { stageConditionTypes } from '../../../model/pipeline/condition-types.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
+import { formatFirstNames } from '../../../model/strings/first-names.ts';
+import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { minuteMs } from '../../../model/time.ts';
-import type { TrustLevel } from '../../../model/trust.ts';
 import { stageRefKey } from '../../monitor/pipeline/link-stages.ts';
 import type { Pipeline } from '../../monitor/pipeline/pipeline.ts';
 import { periodMsOf, usualPauseMs } from '../../monitor/pipeline/schedule.ts';

@@ -1,4 +1,4 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { minuteMs } from '../../../model/time.ts';

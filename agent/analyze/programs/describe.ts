@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import type { Condition, Remedy } from '../../../model/condition.ts';
+import type { Condition, Remedy } from '../../../model/conditions/condition.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { errorSignatureOf } from '../../../model/logs/error-signatures.ts';
 import { phrase } from '../../../model/messages/language.ts';

@@ -1,4 +1,4 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { type ConditionSignal, type Signal, signalTraits } from '../../../model/signal.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { SignalGroup } from '../incidents/group-signals.ts';

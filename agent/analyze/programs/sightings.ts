@@ -1,8 +1,8 @@
 import type { Profile } from '../../../config/profile.ts';
 import { recognize } from '../../../config/profile-recognition.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import { minuteMs } from '../../../model/time.ts';
 import {
   endingPauseMs,

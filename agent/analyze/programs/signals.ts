@@ -1,4 +1,4 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { type ConditionSignal, isConditionSignal, type Signal } from '../../../model/signal.ts';
 
 /** The source of the conditions that profiles and streamed logs give. */

@@ -1,6 +1,6 @@
-import type { AcceptedLevel } from '../../../model/accepted-level.ts';
-import { findEngineConditionType, signalKindBuildsBacklog } from '../../../model/engine-condition-types.ts';
+import { findEngineConditionType, signalKindBuildsBacklog } from '../../../model/conditions/engine-condition-types.ts';
 import { isSameEntity } from '../../../model/entity.ts';
+import type { AcceptedLevel } from '../../../model/incidents/accepted-level.ts';
 import { isConsequenceOfStall } from '../../../model/pipeline/condition-types.ts';
 import { type ControlRecord, createControlRecord } from '../../../model/record.ts';
 import { mostSevereSignal, type Signal } from '../../../model/signal.ts';

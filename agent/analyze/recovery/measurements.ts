@@ -1,14 +1,14 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { SloStatus } from '../../../model/slo-status.ts';
 import type { Statement } from '../../../model/statement.ts';
+import type { SloStatus } from '../../../model/telemetry/slo-status.ts';
 import { findSeries, type SeriesId } from '../../monitor/series-store.ts';
 import { newestSampleAgeMs } from '../../monitor/series-window.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { QueueBaselineDepths } from '../detectors/backlog.ts';
 import { type SmoothedSeriesValues, smoothedSeriesValue } from '../detectors/current-level.ts';
 import type { LogStreams } from '../detectors/log-streams.ts';
-import type { ResourceState } from '../resources/tracks.ts';
+import type { ResourceState } from '../predict/resources/tracks.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import type { SignalTracks } from '../signals/lifecycle.ts';
 import { isAlertSymptom, isEngineSignal, managedContext } from '../signals/trust.ts';

@@ -1,7 +1,7 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
+import { memberDownType } from '../../../model/conditions/member-down.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { type InventoryPart, isInstanceReady, onlyRuntimeManaged } from '../../../model/inventory.ts';
-import { memberDownType } from '../../../model/member-down.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';

@@ -1,18 +1,18 @@
-import { signalKindBuildsBacklog } from '../../../model/engine-condition-types.ts';
+import { signalKindBuildsBacklog } from '../../../model/conditions/engine-condition-types.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
-import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { Slo } from '../../../model/slo.ts';
-import { sloErrorsMetric } from '../../../model/slo.ts';
 import { statement } from '../../../model/statement.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
+import { sloErrorsMetric } from '../../../model/telemetry/slo.ts';
 import { signalShapeOf } from '../../knowledge/signal-shapes.ts';
 import { seriesOfEntity } from '../../monitor/series-store.ts';
 import { counterIncrease } from '../../monitor/series-window.ts';
 import { queueRecoveryThreshold } from '../detectors/backlog.ts';
 import { metricLimitOf } from '../detectors/limits.ts';
 import { promptInjectionDetectorName } from '../detectors/log-anomalies.ts';
-import { resourceRecovery } from '../resources/recovery.ts';
+import { resourceRecovery } from '../predict/resources/recovery.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import {
   currentMetricReading,

@@ -1,4 +1,4 @@
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { SecurityObservation } from '../../../model/observation.ts';
 import type { SecuritySubject } from '../../../model/security/causes.ts';

@@ -1,6 +1,6 @@
-import type { ConditionType } from '../../../model/condition.ts';
+import type { ConditionType } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { withoutSecrets } from '../../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import type { SecurityCause, SecuritySubject } from '../../../model/security/causes.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { escapeForDisplay } from '../../../model/text.ts';

@@ -1,4 +1,4 @@
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { SecurityObservation } from '../../../model/observation.ts';

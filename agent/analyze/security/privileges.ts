@@ -1,4 +1,4 @@
-import { formatEngineObjectRef } from '../../../model/condition.ts';
+import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { AccountChange, ApiRequest, RuntimeAlert, SudoUse } from '../../../model/security/event.ts';

@@ -1,6 +1,6 @@
 import { type Signal, signalTraits } from '../../../model/signal.ts';
+import { watchedCounterOf } from '../../../model/telemetry/watched-counter.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { watchedCounterOf } from '../../../model/watched-counter.ts';
 import { producersOf } from '../../monitor/topology.ts';
 import { type SignalGroup, sameOnsetMs } from '../incidents/group-signals.ts';
 import { isInstancesOwnFault, isLoadSignal } from '../incidents/symptoms.ts';

@@ -1,8 +1,8 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { mean, quantileOfSorted, sum } from '../../../model/statistics.ts';
+import { watchedCounterOf } from '../../../model/telemetry/watched-counter.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { watchedCounterOf } from '../../../model/watched-counter.ts';
 import { findSeries, type SeriesId, seriesOfEntity } from '../../monitor/series-store.ts';
 import { maxSampleGapMs, peekSeriesWindow } from '../../monitor/series-window.ts';
 import type { AnalysisContext } from '../signals/finding.ts';

@@ -1,7 +1,7 @@
+import type { TopologyEdge } from '../../../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Queue } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
-import type { TopologyEdge } from '../../../model/topology-edge.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { consumersOf, producersOf, type Topology } from '../../monitor/topology.ts';
 

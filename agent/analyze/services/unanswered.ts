@@ -1,6 +1,6 @@
+import { watchedByExporter } from '../../../model/cluster/entity-alias.ts';
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { watchedByExporter } from '../../../model/entity-alias.ts';
-import { flatMap } from '../../../model/flat-map.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';

@@ -1,5 +1,5 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import type { Signal, SignalKind } from '../../../model/signal.ts';
 
 /**

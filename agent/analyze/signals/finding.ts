@@ -1,11 +1,11 @@
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
+import type { SignalNumbers } from '../../../model/incidents/signal-numbers.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { Signal, SignalKind } from '../../../model/signal.ts';
-import type { SignalNumbers } from '../../../model/signal-numbers.ts';
-import type { Slo } from '../../../model/slo.ts';
 import type { Statement } from '../../../model/statement.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { BaselineExclusions } from './exclusions.ts';

@@ -1,5 +1,5 @@
 import { exponentialBackoffMs } from '../../../model/backoff.ts';
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import {
   type ConditionSignal,
   isConditionSignal,

@@ -1,7 +1,7 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
-import type { TrustLevel } from '../../../model/trust.ts';
+import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { trustOfSeries } from '../../monitor/evidence.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';
 import type { Monitor } from '../../monitor/monitor.ts';

@@ -1,7 +1,7 @@
-import type { BoughtNodes } from '../../../model/bought-nodes.ts';
-import type { NodeGroupStatus } from '../../../model/capacity.ts';
+import type { BoughtNodes } from '../../../model/capacity/bought-nodes.ts';
+import type { NodeGroupStatus } from '../../../model/capacity/capacity.ts';
+import { headroomOf, noResources } from '../../../model/cluster/resources.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { headroomOf, noResources } from '../../../model/resources.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';
 import { nodeGroupPrices } from '../../policy/node-prices.ts';

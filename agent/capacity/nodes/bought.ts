@@ -1,8 +1,8 @@
-import { addBoughtTallies, type BoughtNodes, type BoughtNodesTally } from '../../../model/bought-nodes.ts';
-import type { CapacityRecord } from '../../../model/capacity.ts';
-import { addCosts, scaleCost } from '../../../model/cost.ts';
-import type { NodeGroupMember } from '../../../model/node-group.ts';
-import { noResources, sumResources } from '../../../model/resources.ts';
+import { addBoughtTallies, type BoughtNodes, type BoughtNodesTally } from '../../../model/capacity/bought-nodes.ts';
+import type { CapacityRecord } from '../../../model/capacity/capacity.ts';
+import { addCosts, scaleCost } from '../../../model/capacity/cost.ts';
+import type { NodeGroupMember } from '../../../model/capacity/node-group.ts';
+import { noResources, sumResources } from '../../../model/cluster/resources.ts';
 import { hourMs } from '../../../model/time.ts';
 import { actionsOnNodeGroup, isNodeCreatedByAgent } from '../../knowledge/node-history.ts';
 import { machineSizeOf } from '../../monitor/node-sizes.ts';

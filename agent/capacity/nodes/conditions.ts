@@ -1,9 +1,9 @@
-import { capacityRecordIntervalMs } from '../../../model/capacity.ts';
-import type { Condition } from '../../../model/condition.ts';
+import { capacityRecordIntervalMs } from '../../../model/capacity/capacity.ts';
+import { nodeGroupConditionTypes } from '../../../model/capacity/node-conditions.ts';
+import type { NodeGroup } from '../../../model/capacity/node-group.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { nodeGroupConditionTypes } from '../../../model/node-conditions.ts';
-import type { NodeGroup } from '../../../model/node-group.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { type CurrentCondition, currentCondition } from '../../analyze/detectors/conditions.ts';
 import type { AgentStateForGuard } from '../../guard/guard.ts';

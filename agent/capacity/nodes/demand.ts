@@ -1,5 +1,3 @@
-import type { ClusterNode, Instance } from '../../../model/inventory.ts';
-import { phrase } from '../../../model/messages/language.ts';
 import {
   maxResources,
   noResources,
@@ -7,7 +5,9 @@ import {
   resourcesLeft,
   scaleResources,
   sumResources,
-} from '../../../model/resources.ts';
+} from '../../../model/cluster/resources.ts';
+import type { ClusterNode, Instance } from '../../../model/inventory.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { isUnschedulable } from '../../monitor/node-groups.ts';
 import { allocatableOf, holdsRoom, requestedBy } from '../../monitor/node-sizes.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { CapacityRecord, NodeGroupStatus } from '../../../model/capacity.ts';
+import type { CapacityRecord, NodeGroupStatus } from '../../../model/capacity/capacity.ts';
+import { noResources } from '../../../model/cluster/resources.ts';
 import { isHighSeverity } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { noResources } from '../../../model/resources.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { billedNodes } from '../../policy/node-settings.ts';

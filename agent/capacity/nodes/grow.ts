@@ -1,4 +1,4 @@
-import type { NodeGroupStatus } from '../../../model/capacity.ts';
+import type { NodeGroupStatus } from '../../../model/capacity/capacity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { PlannedCapacityChange } from '../planned-change.ts';

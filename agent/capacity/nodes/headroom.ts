@@ -1,5 +1,4 @@
 import { actionInstanceCountMax } from '../../../model/actions/parameters.ts';
-import { phrase } from '../../../model/messages/language.ts';
 import {
   fitsWithin,
   type Headroom,
@@ -12,7 +11,8 @@ import {
   resourcesLeft,
   sumResources,
   unitsToCover,
-} from '../../../model/resources.ts';
+} from '../../../model/cluster/resources.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { nodesToMeetHeadroom, requestedBy } from '../../monitor/node-sizes.ts';
 import type { HostedInstance } from '../bin-packing.ts';

@@ -1,6 +1,6 @@
 import { exponentialBackoffMs } from '../../../model/backoff.ts';
+import type { LaunchCause, NodeGroup, NodeGroupMember } from '../../../model/capacity/node-group.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import type { LaunchCause, NodeGroup, NodeGroupMember } from '../../../model/node-group.ts';
 import { type Statement, verbatimStatement } from '../../../model/statement.ts';
 import { actionHistory, refusalHistory } from '../../knowledge/action-history.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';

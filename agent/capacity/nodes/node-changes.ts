@@ -1,6 +1,12 @@
-import { type Cost, scaleCost } from '../../../model/cost.ts';
-import type { NodeGroup } from '../../../model/node-group.ts';
-import { fitsWithin, type Headroom, noResources, placeholderSizeOf, resourcesFrom } from '../../../model/resources.ts';
+import { type Cost, scaleCost } from '../../../model/capacity/cost.ts';
+import type { NodeGroup } from '../../../model/capacity/node-group.ts';
+import {
+  fitsWithin,
+  type Headroom,
+  noResources,
+  placeholderSizeOf,
+  resourcesFrom,
+} from '../../../model/cluster/resources.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { isMemberReady } from '../../monitor/node-groups.ts';
 import { requestedInGroup } from '../../monitor/node-sizes.ts';

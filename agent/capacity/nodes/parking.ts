@@ -1,4 +1,4 @@
-import { scaleCost } from '../../../model/cost.ts';
+import { scaleCost } from '../../../model/capacity/cost.ts';
 import { type ClusterNode, isInstanceReady } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
 import { nodeGroupContaining } from '../../monitor/node-groups.ts';

@@ -1,7 +1,7 @@
-import type { FailurePrediction } from '../../../model/forecast.ts';
+import type { NodeGroup, NodeGroupMember } from '../../../model/capacity/node-group.ts';
 import type { ClusterNode } from '../../../model/inventory.ts';
-import type { NodeGroup, NodeGroupMember } from '../../../model/node-group.ts';
-import type { TrustLevel } from '../../../model/trust.ts';
+import type { FailurePrediction } from '../../../model/prediction/forecast.ts';
+import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { suspectNodesOf, widespreadFaultIn } from '../../guard/faulty-nodes.ts';
 import { nodePoolsOf } from '../../guard/node-pools.ts';
 import { actionHistory } from '../../knowledge/action-history.ts';

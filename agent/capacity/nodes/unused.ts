@@ -1,4 +1,4 @@
-import type { BoughtNodes } from '../../../model/bought-nodes.ts';
+import type { BoughtNodes } from '../../../model/capacity/bought-nodes.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { actionHistory } from '../../knowledge/action-history.ts';

@@ -1,6 +1,6 @@
+import type { NodeGroup, VanishedMachine } from '../../../model/capacity/node-group.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { NodeGroup, VanishedMachine } from '../../../model/node-group.ts';
 import { templated, verbatimStatement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { nodeGroupMemberPhase } from '../../monitor/node-groups.ts';

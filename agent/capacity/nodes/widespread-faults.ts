@@ -1,5 +1,5 @@
+import { manyNodesFaultyType } from '../../../model/capacity/node-conditions.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { manyNodesFaultyType } from '../../../model/node-conditions.ts';
 import { templated } from '../../../model/statement.ts';
 import { type CurrentCondition, currentCondition } from '../../analyze/detectors/conditions.ts';
 import { nodesPredictedFaulty, suspectNodesOf, widespreadFaultIn } from '../../guard/faulty-nodes.ts';

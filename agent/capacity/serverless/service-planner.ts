@@ -1,5 +1,5 @@
-import type { CapacityRecord, CapacityStatus } from '../../../model/capacity.ts';
-import { scaleCost } from '../../../model/cost.ts';
+import type { CapacityRecord, CapacityStatus } from '../../../model/capacity/capacity.ts';
+import { scaleCost } from '../../../model/capacity/cost.ts';
 import type { Queue } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { matchesNamePattern, type WarmUpSettings } from '../../policy/capacity-schema.ts';

@@ -1,5 +1,5 @@
+import type { Serverless, ServerlessTally } from '../../../model/capacity/serverless.ts';
 import { isInstanceReady, type Queue, type Workload } from '../../../model/inventory.ts';
-import type { Serverless, ServerlessTally } from '../../../model/serverless.ts';
 import { type CapacityContext, CapacityMetricReader, instancesOfEntity, sumBy } from '../capacity-context.ts';
 import { assumedStartUpMs } from '../replica-model.ts';
 import { recordTraffic, type TrafficHistory } from './traffic-history.ts';

@@ -1,4 +1,4 @@
-import { type WarmUpCounts, zeroWarmUpCounts } from '../../../model/serverless.ts';
+import { type WarmUpCounts, zeroWarmUpCounts } from '../../../model/capacity/serverless.ts';
 
 export interface WarmUpSample {
   /** Time since the previous sample. */

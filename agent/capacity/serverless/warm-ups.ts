@@ -1,5 +1,5 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import { statement } from '../../../model/statement.ts';
 import { warmUpSettingsFor } from '../../policy/capacity-schema.ts';
 import type { StepLog } from '../../step-log.ts';

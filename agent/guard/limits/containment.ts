@@ -4,7 +4,7 @@ import { settingsOf } from '../../../model/actions.ts';
 import { entityKey, isSameEntity } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { ReasonCode } from '../../../model/reason-codes.ts';
+import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import { addressBlockExemptionOf, privateNetworks } from '../../../model/security/address.ts';
 import {
   blocksDestination,

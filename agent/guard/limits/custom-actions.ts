@@ -1,6 +1,6 @@
+import { isInDeclaredScope } from '../../../model/actions/custom-action-scope.ts';
 import type { CustomActionSpec } from '../../../model/actions.ts';
 import { isCustomAction } from '../../../model/actions.ts';
-import { isInDeclaredScope } from '../../../model/custom-action-scope.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';

@@ -1,11 +1,11 @@
 import { containmentSubjectsOf } from '../../../model/actions/containment-subjects.ts';
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
+import { lastingChangeOf, type OutstandingChange } from '../../../model/changes/outstanding-change.ts';
+import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { entityKey, isSameEntity } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { lastingChangeOf, type OutstandingChange } from '../../../model/outstanding-change.ts';
 import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import { templated } from '../../../model/statement.ts';
-import { workloadHoldsData } from '../../../model/stored-data.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { changeKeyOf } from '../../knowledge/outstanding.ts';
 import { topologyOf } from '../../monitor/topology.ts';

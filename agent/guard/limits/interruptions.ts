@@ -1,6 +1,6 @@
+import type { RestartRisk } from '../../../model/actions/restart-risk.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
-import type { RestartRisk } from '../../../model/restart-risk.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';

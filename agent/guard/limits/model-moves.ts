@@ -1,7 +1,7 @@
+import { isDataDurable, isDataStore } from '../../../model/cluster/stored-data.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
-import { isDataDurable, isDataStore } from '../../../model/stored-data.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck } from '../check.ts';

@@ -1,10 +1,10 @@
 import { type ActionSpec, actionDoes, settingsOf } from '../../../model/actions.ts';
+import type { NodeGroup } from '../../../model/capacity/node-group.ts';
+import { fitsWithin, noResources } from '../../../model/cluster/resources.ts';
 import type { DecisionId } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { NodeGroup } from '../../../model/node-group.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { fitsWithin, noResources } from '../../../model/resources.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';

@@ -1,6 +1,6 @@
+import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import { workloadHoldsData } from '../../../model/stored-data.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';

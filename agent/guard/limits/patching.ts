@@ -1,8 +1,8 @@
 import { actionDoes } from '../../../model/actions.ts';
-import type { Approval } from '../../../model/approval.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { noRollbackReason, type RolloutHost, reversibleUpdates } from '../../../model/patching/rollout.ts';
 import { isPatchPlan, isPatchRollback, type Plan } from '../../../model/plan.ts';
-import { noRollbackReason, type RolloutHost, reversibleUpdates } from '../../../model/rollout.ts';
+import type { Approval } from '../../../model/plans/approval.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { ApprovalNeed, GuardCheck } from '../../../model/verdict.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';

@@ -1,10 +1,10 @@
 import { actionDoes } from '../../../model/actions.ts';
-import { matchesIdGlob } from '../../../model/glob.ts';
+import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import type { Inventory, Workload } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPreparationStep, type Plan } from '../../../model/plan.ts';
 import { templated } from '../../../model/statement.ts';
-import { workloadHoldsData } from '../../../model/stored-data.ts';
+import { matchesIdGlob } from '../../../model/strings/glob.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';

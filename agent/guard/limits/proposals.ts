@@ -1,5 +1,5 @@
 import { actionEntryOf, settingsOf } from '../../../model/actions.ts';
-import { describeGraphRehearsal, passesGraphRehearsal } from '../../../model/graph-rehearsal.ts';
+import { describeGraphRehearsal, passesGraphRehearsal } from '../../../model/patches/graph-rehearsal.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { failedCheck, passedCheck } from '../check.ts';

@@ -3,7 +3,7 @@ import { exponentialBackoffMs } from '../../../model/backoff.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isCapacityPlan, isPatchPlan } from '../../../model/plan.ts';
-import { capacityPlanKinds, patchPlanKinds } from '../../../model/plan-kind.ts';
+import { capacityPlanKinds, patchPlanKinds } from '../../../model/plans/plan-kind.ts';
 import {
   containmentKindAppliedBy,
   containmentKindLiftedBy,

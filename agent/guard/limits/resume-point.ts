@@ -1,4 +1,4 @@
-import { defaultResumeMaxAgeMs, type Job, type ResumePoint } from '../../../model/job.ts';
+import { defaultResumeMaxAgeMs, type Job, type ResumePoint } from '../../../model/cluster/job.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';

@@ -1,12 +1,12 @@
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
-import { changeHeading, optInHint, protectionWarning } from '../../../model/change-lines.ts';
-import type { RehearsedChange } from '../../../model/graph-rehearsal.ts';
+import { changeHeading, optInHint, protectionWarning } from '../../../model/changes/change-lines.ts';
+import { missingOptIns, type RecordedChange } from '../../../model/changes/recorded-change.ts';
+import { findRecordedChange, findRevertibleChange } from '../../../model/changes/revertible-change.ts';
+import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { missingOptIns, type RecordedChange } from '../../../model/recorded-change.ts';
-import { findRecordedChange, findRevertibleChange } from '../../../model/revertible-change.ts';
+import type { RehearsedChange } from '../../../model/patches/graph-rehearsal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
-import { whyNotUndoable } from '../../../model/undo-bounds.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { quietPeriodMs } from '../../policy/workload-limits.ts';
 import { failedCheck } from '../check.ts';

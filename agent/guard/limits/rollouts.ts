@@ -1,10 +1,10 @@
 import { actionDoes, isCustomAction, leavesInService } from '../../../model/actions.ts';
-import { withDowntimeHint } from '../../../model/downtime-hint.ts';
-import { matchesIdGlob } from '../../../model/glob.ts';
+import { isDataDurable, isDataStore, workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { stuckCauses } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { withDowntimeHint } from '../../../model/plans/downtime-hint.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
-import { isDataDurable, isDataStore, workloadHoldsData } from '../../../model/stored-data.ts';
+import { matchesIdGlob } from '../../../model/strings/glob.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import type { Effect } from '../effects.ts';

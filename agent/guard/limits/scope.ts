@@ -1,8 +1,8 @@
 import { isPagingAction } from '../../../model/actions.ts';
+import { resourceScopesOf } from '../../../model/changes/revertible-change.ts';
 import type { EntityKind, EntityRef } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { resourceScopesOf } from '../../../model/revertible-change.ts';
 import type { GuardContext } from '../guard-input.ts';
 
 const namespaced: ReadonlySet<EntityKind> = new Set(['instance', 'workload', 'job']);

@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../../model/actions.ts';
 import { settingsOf } from '../../../model/actions.ts';
+import { mayAllBeScaledToZero } from '../../../model/capacity/serverless.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import { mayAllBeScaledToZero } from '../../../model/serverless.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';

@@ -1,4 +1,4 @@
-import { isStateAfterCheck } from '../../../model/state-after.ts';
+import { isStateAfterCheck } from '../../../model/plans/state-after.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { failedCheck } from '../check.ts';

@@ -1,5 +1,5 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
-import type { NamedReference, ReferencesAfter } from '../../../model/state-after.ts';
+import type { NamedReference, ReferencesAfter } from '../../../model/plans/state-after.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';

@@ -1,5 +1,3 @@
-import type { ClusterNode, Instance } from '../../../model/inventory.ts';
-import type { PlacementObstacle } from '../../../model/messages/en/state-after.ts';
 import {
   fullLoad,
   isTaintTolerated,
@@ -11,7 +9,9 @@ import {
   type Placement,
   type SpreadRule,
   type Taint,
-} from '../../../model/placement.ts';
+} from '../../../model/cluster/placement.ts';
+import type { ClusterNode, Instance } from '../../../model/inventory.ts';
+import type { PlacementObstacle } from '../../../model/messages/en/state-after.ts';
 
 export type ScheduledInstance = Instance & { readonly placement: Placement };
 

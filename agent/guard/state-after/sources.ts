@@ -1,5 +1,5 @@
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
-import type { FieldSource } from '../../../model/field-source.ts';
+import type { FieldSource } from '../../../model/changes/field-source.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';

@@ -1,5 +1,5 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { Instance, Inventory } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import type { PlacementObstacle } from '../../../model/messages/en/state-after.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { type Host, hostOf, placeOnHost, type ScheduledInstance } from './scheduler.ts';

@@ -1,7 +1,7 @@
+import type { TopologyEdge } from '../../../model/cluster/topology-edge.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { MetricSample } from '../../../model/observation.ts';
 import { minuteMs } from '../../../model/time.ts';
-import type { TopologyEdge } from '../../../model/topology-edge.ts';
 import {
   type CallMap,
   callCountDecayPerInterval,

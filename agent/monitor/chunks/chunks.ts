@@ -1,4 +1,4 @@
-import { growTypedArray } from '../../../model/grow-typed-array.ts';
+import { growTypedArray } from '../../../model/collections/grow-typed-array.ts';
 import { type BlockId, BlockPool, blockOffsetInPage, blockSizeInWords, sampleBlockSizeUnitsMax } from './block-pool.ts';
 import { chooseCompressionPredictor } from './choose-predictor.ts';
 import {

@@ -1,6 +1,6 @@
 import type { Stage } from '../../../model/pipeline/stage.ts';
+import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
-import type { TrustLevel } from '../../../model/trust.ts';
 import { FlowHistory, type StoredFlow } from './flow-history.ts';
 import { pauseLimitMs, scheduledPauseEndMs } from './schedule.ts';
 

@@ -1,13 +1,13 @@
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan, isPreparationStep } from '../../../model/plan.ts';
-import type { Slo } from '../../../model/slo.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { isSloAtRisk, type SloTrend, sloTrend } from '../../analyze/health/slo-trend.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
-import type { RedraftWithFewerTargets } from '../allowed-part.ts';
-import { type PlanDraft, type PlanDraftingInput, proposePlans } from '../bind-playbook.ts';
-import { conditionFacts, type PlaybookConditionFacts, requireTopology } from '../condition-facts.ts';
+import { conditionFacts, type PlaybookConditionFacts, requireTopology } from '../conditions/condition-facts.ts';
+import { type PlanDraft, type PlanDraftingInput, proposePlans } from '../playbooks/bind-playbook.ts';
+import type { RedraftWithFewerTargets } from '../ranking/allowed-part.ts';
 import { isRuledOut } from './ruled-out.ts';
 import { mitigationSuspects } from './suspects.ts';
 

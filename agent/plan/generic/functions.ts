@@ -8,9 +8,9 @@ import {
   NoDataError,
   type PlaybookConditionFacts,
   requireTopology,
-} from '../condition-facts.ts';
-import { scaleOutCeiling } from '../needed-instances.ts';
-import { workloadInstances } from '../workload-functions.ts';
+} from '../conditions/condition-facts.ts';
+import { scaleOutCeiling } from '../conditions/needed-instances.ts';
+import { workloadInstances } from '../conditions/workload-functions.ts';
 import { cpuSaturationRatio, itemCostRatioSinceRollout, replicaCpuRatios } from './workload-load.ts';
 
 export const mitigationConditionFunctions: ConditionFunction[] = [

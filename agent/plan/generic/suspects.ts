@@ -1,17 +1,17 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
-import { isMemoryUsage } from '../../../model/exhaustion/resource.ts';
 import type { CauseKind, RankedCause } from '../../../model/incident.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
+import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { Slo } from '../../../model/slo.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { findMissingDependency, replicaGroupsNeededBy, workloadsNeededBy } from '../../monitor/dependencies.ts';
 import { nodesOfLostFailureDomain } from '../../monitor/lost-domain.ts';
 import { measureThroughput } from '../../monitor/throughput.ts';
 import { producersOf, queuesReadBy, type Topology } from '../../monitor/topology.ts';
-import { ConditionEntity, type PlaybookConditionFacts, requireTopology } from '../condition-facts.ts';
-import { hasOneBusyConsumer } from '../consumer-load.ts';
-import { wasImpairedBeforeRollout } from '../service-functions.ts';
-import { workloadInstances } from '../workload-functions.ts';
+import { ConditionEntity, type PlaybookConditionFacts, requireTopology } from '../conditions/condition-facts.ts';
+import { hasOneBusyConsumer } from '../conditions/consumer-load.ts';
+import { wasImpairedBeforeRollout } from '../conditions/service-functions.ts';
+import { workloadInstances } from '../conditions/workload-functions.ts';
 import {
   cpuSaturationRatio,
   isOverloadedAtHalfShare,

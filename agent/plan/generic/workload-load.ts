@@ -2,8 +2,8 @@ import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { median } from '../../analyze/detectors/statistics.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { counterIncrease, readSeriesWindow, windowStartMs } from '../../monitor/series-window.ts';
-import type { PlaybookConditionFacts } from '../condition-facts.ts';
-import { workloadInstances } from '../workload-functions.ts';
+import type { PlaybookConditionFacts } from '../conditions/condition-facts.ts';
+import { workloadInstances } from '../conditions/workload-functions.ts';
 
 /** Window for reading a metric; long enough for two samples at a 30 s scrape interval. */
 const overMs = 65_000;

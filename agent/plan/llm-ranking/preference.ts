@@ -1,8 +1,8 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
-import { chooseByRehearsal } from '../choose.ts';
 import type { IncidentPlanning } from '../planner-state.ts';
+import { chooseByRehearsal } from '../ranking/choose.ts';
 
 /** If the LLM prefers another plan, that plan must start within this time after the planner made its own choice. */
 export const llmPreferenceWindowMs = 150_000;

@@ -1,10 +1,10 @@
 import type { EntityKey, EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Diagnosis } from '../../../model/incident.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import type { LanguageModelRequest } from '../../ports.ts';
-import type { PlanDraft } from '../bind-playbook.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 
 /**
  * The data sent to the LLM for ranking plans. It contains no names, labels or log text from the cluster, which prevents

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { extractJsonFromLlmReply, stripLlmReasoning } from '../../../model/reply-json.ts';
+import { extractJsonFromLlmReply, stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
 import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';
 import { explanationMatchesChoice } from './explanation.ts';
 import type { PreparedRankingQuery } from './ranking-query.ts';

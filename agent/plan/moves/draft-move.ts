@@ -1,20 +1,20 @@
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { Move, MoveBasis } from '../../../model/moves.ts';
 import type { PlanStep } from '../../../model/plan.ts';
+import type { Move, MoveBasis } from '../../../model/plans/moves.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
-import { inverseActionOf } from '../bind-action.ts';
-import type { PlanDraft } from '../bind-playbook.ts';
-import { limitOf, withLimitedContainer } from '../limited-container.ts';
+import { unboundDraftParts } from '../candidates/unbound-draft.ts';
+import { inverseActionOf } from '../playbooks/bind-action.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import { limitOf, withLimitedContainer } from '../playbooks/limited-container.ts';
+import { withRestartDelay, withStopTimeout } from '../playbooks/stop-timeout.ts';
 import { resolveCustomStep } from '../proposals/custom-moves.ts';
 import { isProposalRefusal } from '../proposals/refusal.ts';
 import { inRestartOrder } from '../proposals/requested.ts';
-import { withRestartDelay, withStopTimeout } from '../stop-timeout.ts';
-import { unboundDraftParts } from '../unbound-draft.ts';
 import type { Fault } from './fault.ts';
 import { membersOf } from './workload-facts.ts';
 

@@ -1,15 +1,15 @@
-import { declaredWorkloadId } from '../../../model/custom-action-scope.ts';
+import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
+import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { Move, MoveBasis } from '../../../model/moves.ts';
+import type { Move, MoveBasis } from '../../../model/plans/moves.ts';
 import { templated } from '../../../model/statement.ts';
-import { isDataStore } from '../../../model/stored-data.ts';
 import { saturatedCpuRatio } from '../../analyze/diagnose/service-state.ts';
 import { readWork } from '../../analyze/health/work.ts';
 import { vitalsAt } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf, withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
-import { limitOf } from '../limited-container.ts';
-import { scaleOutCeiling } from '../needed-instances.ts';
+import { scaleOutCeiling } from '../conditions/needed-instances.ts';
+import { limitOf } from '../playbooks/limited-container.ts';
 import type { Fault } from './fault.ts';
 import { countsMoreWork, isStuck, membersOf, workloadsBehind } from './workload-facts.ts';
 

@@ -1,12 +1,12 @@
+import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { ManualRepair, MoveBasis, UndoMove } from '../../../model/moves.ts';
-import type { RecordedChange } from '../../../model/recorded-change.ts';
+import type { ManualRepair, MoveBasis, UndoMove } from '../../../model/plans/moves.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { dateText } from '../../../model/text.ts';
 import { causesByElimination } from '../../analyze/services/repair-aftermath.ts';
 import { knowledgeRetentionMs } from '../../knowledge/knowledge.ts';
-import type { PlanDraft } from '../bind-playbook.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import { mayUndo } from '../undo/offer-undo.ts';
 import { undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
 import { partsOfMove } from './draft-move.ts';

@@ -1,9 +1,9 @@
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
-import type { PlanDraft } from '../bind-playbook.ts';
 import type { Dropped } from '../options.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import { draftMove } from './draft-move.ts';
 import { faultOf } from './fault.ts';
 import { movesFromFacts, type Suggestion } from './from-facts.ts';

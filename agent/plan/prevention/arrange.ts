@@ -3,7 +3,7 @@ import { isPreparationStep, type PlanStep } from '../../../model/plan.ts';
 import { type AgentStateForGuard, failedChecksOfPlan } from '../../guard/guard.ts';
 import type { Decision } from '../../knowledge/knowledge.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
-import { finalizePlan, type PlanDraft } from '../bind-playbook.ts';
+import { finalizePlan, type PlanDraft } from '../playbooks/bind-playbook.ts';
 
 /** Replicas that leak alike keep overtaking each other. The current plan stays unless another is clearly more urgent. */
 const overtakeRatio = 1.3;

@@ -1,12 +1,12 @@
 import { isSameEntity } from '../../../model/entity.ts';
-import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
 import { type Diagnosis, diagnosisConfidenceMin, type Incident, type RankedCause } from '../../../model/incident.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { isMemoryLeak } from '../../analyze/diagnose/exhaustion-causes.ts';
 import { isUrgentStage } from '../../knowledge/exhaustions.ts';
-import { evaluateCondition, type PlaybookConditionFacts } from '../conditions.ts';
-import type { Playbook } from '../playbook.ts';
+import { evaluateCondition, type PlaybookConditionFacts } from '../conditions/conditions.ts';
+import type { Playbook } from '../playbooks/playbook.ts';
 import { anyLeak, predictionsFor } from './predictions.ts';
 
 const resourceOfCause: Readonly<Record<string, string>> = {

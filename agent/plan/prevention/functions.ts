@@ -1,15 +1,15 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
 import { metricLimitOf } from '../../analyze/detectors/limits.ts';
-import { tracksOf } from '../../analyze/resources/tracks.ts';
+import { tracksOf } from '../../analyze/predict/resources/tracks.ts';
 import {
   type ConditionFunction,
   NoDataError,
   type PlaybookConditionFacts,
   requireTopology,
-} from '../condition-facts.ts';
-import { valueOrNoDataError } from '../series-functions.ts';
-import { workloadInstances } from '../workload-functions.ts';
+} from '../conditions/condition-facts.ts';
+import { valueOrNoDataError } from '../conditions/series-functions.ts';
+import { workloadInstances } from '../conditions/workload-functions.ts';
 import { isPredictionDue, predictionsFor } from './predictions.ts';
 
 /** A smaller fall, as a share of the limit, may be noise. */

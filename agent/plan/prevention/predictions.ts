@@ -1,10 +1,15 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
-import type { Exhaustion } from '../../../model/exhaustion/exhaustion.ts';
-import { exhaustionOfSignal } from '../../../model/exhaustion/signal.ts';
+import type { Exhaustion } from '../../../model/prediction/exhaustion.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import { dayMs, hourMs } from '../../../model/time.ts';
-import { leadingTrack, type ResourceTrack, tracksOf, tracksOfWorkload } from '../../analyze/resources/tracks.ts';
+import {
+  leadingTrack,
+  type ResourceTrack,
+  tracksOf,
+  tracksOfWorkload,
+} from '../../analyze/predict/resources/tracks.ts';
 import { findSeries } from '../../monitor/series-store.ts';
-import type { PlaybookConditionFacts } from '../condition-facts.ts';
+import type { PlaybookConditionFacts } from '../conditions/condition-facts.ts';
 import { isLatestHourQuiet, isRemedyDue, type Runway, remedyLeads } from './timing.ts';
 
 export interface Prediction extends Runway {

@@ -1,6 +1,6 @@
 import type { CommandResult } from '../../../model/command.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
-import { patchRequestOf, patchReviewOf } from '../../../model/patch-review.ts';
+import { patchRequestOf, patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
@@ -14,8 +14,8 @@ import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import type { StepLog } from '../../step-log.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
-import { discardUnreliableRehearsal } from '../stale-rehearsal.ts';
-import { askTwin, twinAnswerTo, twinTimeoutMs } from '../twin-requests.ts';
+import { discardUnreliableRehearsal } from '../rehearsal/stale-rehearsal.ts';
+import { askTwin, twinAnswerTo, twinTimeoutMs } from '../rehearsal/twin-requests.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { changeKeyOf } from './repair-memory.ts';
 import { openRequestIncident, requestIncidentOf } from './request-incident.ts';

@@ -1,7 +1,7 @@
 import { type ActionName, actionEntryOf } from '../../../model/actions.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
-import { type CandidateAction, candidateActionsMax } from '../../../model/proposal.ts';
+import { type CandidateAction, candidateActionsMax } from '../../../model/plans/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Verdict } from '../../../model/verdict.ts';
 import { decideVerdictWithoutHints } from '../../guard/decide.ts';

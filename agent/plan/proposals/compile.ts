@@ -2,7 +2,7 @@ import { sortBySimilarity } from '../../../config/closest-match.ts';
 import { type ActionName, actionEntryOf, builtInActionNames } from '../../../model/actions.ts';
 import { type EntityRef, entityKey, noIncident } from '../../../model/entity.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
-import { type Proposal, type ProposedStep, proposalStepsMax } from '../../../model/proposal.ts';
+import { type Proposal, type ProposedStep, proposalStepsMax } from '../../../model/plans/proposal.ts';
 import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';

@@ -1,5 +1,5 @@
+import { customCommandText } from '../../../model/actions/custom-action.ts';
 import { actionEntryOf, type CustomActionSpec, isCustomAction, type RiskClass } from '../../../model/actions.ts';
-import { customCommandText } from '../../../model/custom-action.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { type Inventory, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
@@ -13,10 +13,10 @@ import { disruptionOf } from '../../guard/disruption.ts';
 import { planFootprintOf } from '../../guard/footprint.ts';
 import { lastExitsOfStoppedInstances } from '../../knowledge/exits.ts';
 import { commandPlaceOf } from '../../monitor/command-place.ts';
-import { finalizePlan, riskClassOrder } from '../bind-playbook.ts';
-import { graphRehearsalOfActions } from '../patch-plan.ts';
-import { withJobRestoreDetails } from '../restore-facts.ts';
-import { withRevertedFields } from '../reverts.ts';
+import { graphRehearsalOfActions } from '../candidates/patch-plan.ts';
+import { withJobRestoreDetails } from '../candidates/restore-facts.ts';
+import { finalizePlan, riskClassOrder } from '../playbooks/bind-playbook.ts';
+import { withRevertedFields } from '../vetoes/reverts.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
 import { isFaultSignal, type ProposalContext } from './context.ts';
 

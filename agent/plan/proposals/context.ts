@@ -7,9 +7,9 @@ import type { AgentStateForGuard } from '../../guard/guard.ts';
 import { openIncidents, symptomAlertsOf } from '../../knowledge/incident-queries.ts';
 import { hasInventory } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
-import { conditionFacts, type PlaybookConditionFacts } from '../condition-facts.ts';
+import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';
 import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
-import type { Playbook } from '../playbook.ts';
+import type { Playbook } from '../playbooks/playbook.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 
 type ContextScope = AgentStateForGuard & { readonly options: { readonly playbooks: readonly Playbook[] } };

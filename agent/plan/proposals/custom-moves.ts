@@ -1,20 +1,20 @@
-import { actionDoes, actionEntryOf } from '../../../model/actions.ts';
 import {
   type CustomActionDefinition,
   type CustomParameter,
   type CustomValues,
   defaultCustomValues,
-} from '../../../model/custom-action.ts';
-import { declaredWorkloadId, isInDeclaredScope } from '../../../model/custom-action-scope.ts';
+} from '../../../model/actions/custom-action.ts';
+import { declaredWorkloadId, isInDeclaredScope } from '../../../model/actions/custom-action-scope.ts';
+import { actionDoes, actionEntryOf } from '../../../model/actions.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { ProposedStep } from '../../../model/proposal.ts';
+import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { actionValidationError } from '../../guard/parameters.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import { findEntities } from '../../monitor/find-entities.ts';
-import { buildActionForTarget, inverseActionOf } from '../bind-action.ts';
+import { buildActionForTarget, inverseActionOf } from '../playbooks/bind-action.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
 import type { ProposalContext } from './context.ts';
 import type { RelevantEntity } from './neighbours.ts';

@@ -1,6 +1,6 @@
-import type { DraftDiff } from '../../../model/investigated-draft.ts';
+import type { DraftDiff } from '../../../model/investigation/investigated-draft.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
-import type { Proposal } from '../../../model/proposal.ts';
+import type { Proposal } from '../../../model/plans/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
 import type { ProposalContext } from './context.ts';

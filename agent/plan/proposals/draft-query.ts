@@ -3,7 +3,7 @@ import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
-import type { ProposedStep } from '../../../model/proposal.ts';
+import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { Decision } from '../../knowledge/knowledge.ts';
 import { consumersOf, producersOf, type Topology } from '../../monitor/topology.ts';

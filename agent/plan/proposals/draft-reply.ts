@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { type Proposal, proposalStepsMax } from '../../../model/proposal.ts';
+import { extractJsonFromLlmReply, stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
+import { type Proposal, proposalStepsMax } from '../../../model/plans/proposal.ts';
 import type { LlmRanking } from '../../../model/record.ts';
-import { extractJsonFromLlmReply, stripLlmReasoning } from '../../../model/reply-json.ts';
 import { statement } from '../../../model/statement.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { LanguageModelRequest } from '../../ports.ts';

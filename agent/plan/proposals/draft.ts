@@ -1,9 +1,9 @@
-import type { Operator } from '../../../model/approval.ts';
 import type { CommandResult } from '../../../model/command.ts';
+import { objectPathOf } from '../../../model/investigation/object-reader.ts';
+import { stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { objectPathOf } from '../../../model/object-reader.ts';
+import type { Operator } from '../../../model/plans/approval.ts';
 import type { LlmRanking } from '../../../model/record.ts';
-import { stripLlmReasoning } from '../../../model/reply-json.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import type { CoreInput } from '../../core.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { DraftBrief } from '../../../model/investigated-draft.ts';
-import { proposalStepsMax } from '../../../model/proposal.ts';
-import { extractJsonFromLlmReply } from '../../../model/reply-json.ts';
-import { patchFieldsMax } from '../../../model/resource-patch.ts';
+import type { DraftBrief } from '../../../model/investigation/investigated-draft.ts';
+import { extractJsonFromLlmReply } from '../../../model/investigation/reply-json.ts';
+import { patchFieldsMax } from '../../../model/patches/resource-patch.ts';
+import { proposalStepsMax } from '../../../model/plans/proposal.ts';
 
 export const draftEvidenceMax = 5;
 export const draftReasonCharsMax = 400;

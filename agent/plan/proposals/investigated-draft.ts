@@ -1,7 +1,7 @@
 import { entityKey } from '../../../model/entity.ts';
-import type { DraftBrief } from '../../../model/investigated-draft.ts';
+import type { DraftBrief } from '../../../model/investigation/investigated-draft.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { ProposedStep } from '../../../model/proposal.ts';
+import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { effectiveMode } from '../../guard/guard.ts';
 import { onlyHasToWait } from '../../guard/waiting.ts';

@@ -1,6 +1,6 @@
-import type { Operator } from '../../../model/approval.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import { entityKey } from '../../../model/entity.ts';
+import type { Operator } from '../../../model/plans/approval.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import type { StepLog } from '../../step-log.ts';

@@ -1,9 +1,9 @@
+import { isCustomActionName } from '../../../model/actions/custom-action.ts';
 import { actionEntryOf } from '../../../model/actions.ts';
-import { isCustomActionName } from '../../../model/custom-action.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
-import type { DraftBlame, DraftSubjects } from '../../../model/investigated-draft.ts';
+import type { DraftBlame, DraftSubjects } from '../../../model/investigation/investigated-draft.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { ProposedStep } from '../../../model/proposal.ts';
+import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import type { ProposalContext } from './context.ts';
 import { parseInvestigatedDraft } from './investigated-draft-schema.ts';

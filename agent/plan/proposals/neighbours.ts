@@ -1,12 +1,12 @@
-import { isLowerCauseLayer } from '../../../model/condition.ts';
+import { isLowerCauseLayer } from '../../../model/conditions/condition.ts';
 import { type EntityKey, type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
-import { proposalStepsMax } from '../../../model/proposal.ts';
+import { proposalStepsMax } from '../../../model/plans/proposal.ts';
 import { calleesOf, servicesBehind, workloadRef } from '../../analyze/services/service-graph.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import { consumersOf, producersOf, queuesReadBy, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
-import { revertibleObjectOf } from '../reverts.ts';
+import { revertibleObjectOf } from '../vetoes/reverts.ts';
 import { isFaultSignal, type ProposalContext } from './context.ts';
 
 export interface RelevantEntity {

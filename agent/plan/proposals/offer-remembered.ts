@@ -1,6 +1,6 @@
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
-import { patchRequestOf } from '../../../model/patch-review.ts';
+import { patchRequestOf } from '../../../model/patches/patch-review.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { Decision } from '../../knowledge/knowledge.ts';
 import type { StepLog } from '../../step-log.ts';

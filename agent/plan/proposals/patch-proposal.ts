@@ -1,10 +1,10 @@
 import { phrase } from '../../../model/messages/language.ts';
-import type { PatchPreview } from '../../../model/resource-patch.ts';
+import type { PatchPreview } from '../../../model/patches/resource-patch.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import type { CoreInput } from '../../core.ts';
 import type { StepLog } from '../../step-log.ts';
-import { finalizePlan } from '../bind-playbook.ts';
-import { patchPlanParts } from '../patch-plan.ts';
+import { patchPlanParts } from '../candidates/patch-plan.ts';
+import { finalizePlan } from '../playbooks/bind-playbook.ts';
 import { queueProposalAnswer, submitProposal, whyClosedToProposals } from './admit.ts';
 import { planOfCandidates } from './compile.ts';
 import { contextOfTargets, proposalContext } from './context.ts';

@@ -1,4 +1,4 @@
-import { patchReviewOf } from '../../../model/patch-review.ts';
+import { patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { type Decision, type Knowledge, knowledgeRetentionMs } from '../../knowledge/knowledge.ts';

@@ -1,10 +1,10 @@
 import type { ActionSpec } from '../../../model/actions.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
-import type { ProposedStep } from '../../../model/proposal.ts';
+import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
-import { inverseActionOf } from '../bind-action.ts';
+import { inverseActionOf } from '../playbooks/bind-action.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
 import type { ProposalContext } from './context.ts';
 

@@ -1,13 +1,13 @@
-import type { Operator } from '../../../model/approval.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
+import type { PatchRequest } from '../../../model/patches/resource-patch.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
-import type { CandidateAction, Proposal } from '../../../model/proposal.ts';
-import type { PatchRequest } from '../../../model/resource-patch.ts';
+import type { Operator } from '../../../model/plans/approval.ts';
+import type { CandidateAction, Proposal } from '../../../model/plans/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
-import type { TwinRequest } from '../twin-requests.ts';
+import type { TwinRequest } from '../rehearsal/twin-requests.ts';
 import type { CandidateActionOffer } from './candidate-actions.ts';
 import type { DraftForm } from './draft-form.ts';
 

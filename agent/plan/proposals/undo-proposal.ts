@@ -1,12 +1,12 @@
+import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
+import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
-import type { Proposal } from '../../../model/proposal.ts';
-import type { RecordedChange } from '../../../model/recorded-change.ts';
+import type { Proposal } from '../../../model/plans/proposal.ts';
 import { statement, templated } from '../../../model/statement.ts';
-import { whyNotUndoable } from '../../../model/undo-bounds.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
-import { finalizePlan } from '../bind-playbook.ts';
+import { finalizePlan } from '../playbooks/bind-playbook.ts';
 import { undoPlanParts } from '../undo/undo-plan.ts';
 import { planOfCandidates } from './compile.ts';
 import { contextOfTargets, type ProposalContext, proposalContext } from './context.ts';

@@ -1,10 +1,10 @@
 import { limitExpression } from '../../../model/actions/workload.ts';
 import type { ActionName, ActionSpec } from '../../../model/actions.ts';
-import { mainContainerOf } from '../../../model/containers.ts';
+import { mainContainerOf } from '../../../model/cluster/containers.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import type { PlaybookConditionFacts } from '../condition-facts.ts';
-import { evaluateNumericExpression } from '../conditions.ts';
-import { withLimitedContainer } from '../limited-container.ts';
+import type { PlaybookConditionFacts } from '../conditions/condition-facts.ts';
+import { evaluateNumericExpression } from '../conditions/conditions.ts';
+import { withLimitedContainer } from '../playbooks/limited-container.ts';
 
 type Unit = 'count' | 'bytes' | 'cores' | 'ratio';
 

@@ -1,20 +1,20 @@
 import { settingsOf } from '../../../model/actions.ts';
+import { missingOptIns, type RecordedChange } from '../../../model/changes/recorded-change.ts';
+import { findRecordedChange } from '../../../model/changes/revertible-change.ts';
+import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { isPageOnlyPlan, type Plan, type PlanStep } from '../../../model/plan.ts';
-import { missingOptIns, type RecordedChange } from '../../../model/recorded-change.ts';
-import { findRecordedChange } from '../../../model/revertible-change.ts';
-import { whyNotUndoable } from '../../../model/undo-bounds.ts';
 import { aftermathMs, hasFailedSince } from '../../analyze/diagnose/rank-changes.ts';
 import { failedChecksOfPlan } from '../../guard/guard.ts';
 import { incidentUndoingFor, likelyChangesOf, undoDecisionsFor } from '../../knowledge/undo-queries.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { topologyOf } from '../../monitor/topology.ts';
-import type { PlanDraft } from '../bind-playbook.ts';
+import { unboundDraftParts } from '../candidates/unbound-draft.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
-import { runsUnattended } from '../ready-first.ts';
-import { areOptInActionsGranted } from '../reverts.ts';
-import { unboundDraftParts } from '../unbound-draft.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import { runsUnattended } from '../ranking/ready-first.ts';
+import { areOptInActionsGranted } from '../vetoes/reverts.ts';
 import { undoPlanParts, undoPlaybook } from './undo-plan.ts';
 
 /** The recorded changes on which an incident is blamed, the likeliest first. */

@@ -1,9 +1,9 @@
 import type { ActionSpec } from '../../../model/actions.ts';
-import { changeHeading, shownFieldsOf } from '../../../model/change-lines.ts';
+import { changeHeading, shownFieldsOf } from '../../../model/changes/change-lines.ts';
+import { describedPartOf, type RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, PlanStep } from '../../../model/plan.ts';
-import { describedPartOf, type RecordedChange } from '../../../model/recorded-change.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 

@@ -1,9 +1,9 @@
 import { closestMatch } from '../../../config/closest-match.ts';
-import { idsNamed } from '../../../model/entity-alias.ts';
-import { matchesGlob, matchesIdGlob } from '../../../model/glob.ts';
+import { idsNamed } from '../../../model/cluster/entity-alias.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import { t } from '../../../model/messages/language.ts';
+import { matchesGlob, matchesIdGlob } from '../../../model/strings/glob.ts';
 import { allEntities } from '../../monitor/find-entities.ts';
 import { matchesNamePattern } from '../capacity-schema.ts';
 import type { Policy } from '../policy.ts';

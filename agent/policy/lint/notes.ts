@@ -3,7 +3,7 @@ import {
   actionsAddedAfter,
   defaultActionCatalogueVersion,
   newestActionCatalogueVersion,
-} from '../../../model/action-versions.ts';
+} from '../../../model/actions/action-versions.ts';
 import { t } from '../../../model/messages/language.ts';
 import { actionsMatching } from '../action-patterns.ts';
 import type { Policy } from '../policy.ts';

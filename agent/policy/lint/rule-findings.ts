@@ -1,7 +1,7 @@
-import { newestActionCatalogueVersion } from '../../../model/action-versions.ts';
+import { newestActionCatalogueVersion } from '../../../model/actions/action-versions.ts';
 import type { ActionName } from '../../../model/actions.ts';
-import { matchesGlob } from '../../../model/glob.ts';
 import { t } from '../../../model/messages/language.ts';
+import { matchesGlob } from '../../../model/strings/glob.ts';
 import { verdictEffects } from '../../../model/verdict.ts';
 import { actionsGrantedBy, actionsMatching, customActionPattern } from '../action-patterns.ts';
 import type { Policy, PolicyRule } from '../policy.ts';

@@ -1,4 +1,4 @@
-import { matchesGlob } from '../../../model/glob.ts';
+import { matchesGlob } from '../../../model/strings/glob.ts';
 import { type Comparison, comparisonsIn, type Formula, type Literal } from './formula.ts';
 
 /** The values that a variable can have. */

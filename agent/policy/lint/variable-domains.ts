@@ -6,10 +6,10 @@ import {
   isBuiltInActionName,
   type RiskClass,
 } from '../../../model/actions.ts';
+import type { Job } from '../../../model/cluster/job.ts';
 import { type EntityKind, entityKinds } from '../../../model/entity.ts';
 import { causeKinds } from '../../../model/incident.ts';
 import { type ClusterNode, instanceStates, workloadRoles } from '../../../model/inventory.ts';
-import type { Job } from '../../../model/job.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { findingPatchPlaybook } from '../../../model/plan.ts';
 import type { ConfiguredNames, PolicyRule } from '../policy.ts';

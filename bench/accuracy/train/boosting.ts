@@ -3,7 +3,7 @@
  * histograms as in Ke et al., "LightGBM", NeurIPS'17). Deterministic: nothing is drawn at random except the features
  * each tree may use, from a seed.
  */
-import type { BoostedTrees, RegressionTree } from '../../../agent/analyze/failure/boosted-trees.ts';
+import type { BoostedTrees, RegressionTree } from '../../../agent/analyze/predict/failure/boosted-trees.ts';
 import { sum } from '../../../model/statistics.ts';
 
 export interface TrainingRows {

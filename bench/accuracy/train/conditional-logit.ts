@@ -2,12 +2,12 @@
  * Learns a weight for each kind of trace evidence with a conditional logit (McFadden 1974). The services of a case
  * compete with each other and with a "no culprit" option at the agent's threshold.
  */
-import { scoreOf } from '../../../agent/analyze/ranking.ts';
+import { scoreOf } from '../../../agent/analyze/diagnose/ranking.ts';
 import {
   blameThresholdNats,
   type ServiceEvidence,
   type ValuesByTraceEvidenceKind,
-} from '../../../agent/analyze/rootcause/trace-blame.ts';
+} from '../../../agent/analyze/diagnose/traces/trace-blame.ts';
 
 export interface LabelledCase {
   readonly accused: readonly ServiceEvidence[];

@@ -1,12 +1,12 @@
 /**
  * `node bench/accuracy/train/failure.ts --data ROOT [--out FILE]`: trains the disk failure model on ROOT/backblaze
- * (input and labels) and writes agent/analyze/failure/disk-failure.json. Every drive is first scored by a model that
+ * (input and labels) and writes agent/analyze/predict/failure/disk-failure.json. Every drive is first scored by a model that
  * was trained without it (drive-level folds). Those scores give the alarm threshold, the calibration and the report on
  * stderr. Takes a minute on one core. Deterministic: the same input gives a byte-identical model.
  */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import type { FailureModel } from '../../../agent/analyze/failure/failure-model.ts';
+import type { FailureModel } from '../../../agent/analyze/predict/failure/failure-model.ts';
 import { diskModelFile } from '../../../daemon/agent-files.ts';
 import { fitFailureCalibration } from './reliability.ts';
 import { alarmScoreAt, shareDetected } from './threshold.ts';

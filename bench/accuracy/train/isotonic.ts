@@ -1,4 +1,4 @@
-import type { ProbabilityCalibrationPoint } from '../../../agent/analyze/failure/failure-model.ts';
+import type { ProbabilityCalibrationPoint } from '../../../agent/analyze/predict/failure/failure-model.ts';
 
 /** Minimum rows per calibration step: a probability estimated from fewer would be noise. */
 const minRowsPerStep = 500;

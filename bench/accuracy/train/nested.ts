@@ -1,4 +1,4 @@
-import type { BoostedTrees } from '../../../agent/analyze/failure/boosted-trees.ts';
+import type { BoostedTrees } from '../../../agent/analyze/predict/failure/boosted-trees.ts';
 import {
   type DailyFailurePrediction,
   dailyFailurePredictions,

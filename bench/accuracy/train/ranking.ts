@@ -12,7 +12,7 @@ if (dataDir === undefined) {
   process.exitCode = 2;
 } else {
   writeFileSync(
-    new URL('../../../agent/analyze/rootcause/learned-weights.ts', import.meta.url),
+    new URL('../../../agent/analyze/diagnose/traces/learned-weights.ts', import.meta.url),
     '/** Written by bench/accuracy/train/ranking.ts; docs/measurements/accuracy.md says how they hold on faults that they have not seen. */\n' +
       `export const learnedBlameWeights = { ${formatEvidenceWeights(learnEvidenceWeights(labelledRootCauseCases(dataDir)))} };\n`,
   );

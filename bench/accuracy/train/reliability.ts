@@ -1,4 +1,4 @@
-import { calibratedProbability } from '../../../agent/analyze/failure/failure-model.ts';
+import { calibratedProbability } from '../../../agent/analyze/predict/failure/failure-model.ts';
 import { probabilityBinOf } from '../../../agent/knowledge/calibration.ts';
 import { fitIsotonic } from './isotonic.ts';
 import { failureHorizonHours, type scoreDrives } from './voters.ts';

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { DeviceFeatureTracker } from '../../../agent/analyze/failure/features.ts';
+import { DeviceFeatureTracker } from '../../../agent/analyze/predict/failure/features.ts';
 import { readDrives } from '../drives.ts';
 import { readCsvRows } from '../input.ts';
 import type { TrainingRows } from './boosting.ts';

@@ -2,8 +2,8 @@ import {
   type BoostedTrees,
   boostedTreesLogOdds,
   type RegressionTree,
-} from '../../../agent/analyze/failure/boosted-trees.ts';
-import { deviceFeatureNames } from '../../../agent/analyze/failure/features.ts';
+} from '../../../agent/analyze/predict/failure/boosted-trees.ts';
+import { deviceFeatureNames } from '../../../agent/analyze/predict/failure/features.ts';
 import { trainBoostedTrees } from './boosting.ts';
 import { type LabelledDrive, type LearnerSettings, trainingRowsOf } from './training-rows.ts';
 

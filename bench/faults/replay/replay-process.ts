@@ -1,6 +1,6 @@
 /** A child of `replay-pool.ts`, which replays and scores one case for each message. */
 import { rankingListeners } from '../../../agent/analyze/diagnose/rank-services.ts';
-import type { Suspect } from '../../../agent/analyze/ranking.ts';
+import type { Suspect } from '../../../agent/analyze/diagnose/ranking.ts';
 import { scoreBaselines } from '../baselines.ts';
 import { engines } from '../engines.ts';
 import type { ReplayResult } from '../funnel.ts';

@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { Clock, Timer } from '../../../agent/ports.ts';
+import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
+import type { TwinReply, TwinRequest } from '../../../sim/twin/threaded-twin.ts';
 import { replace } from '../../../test/recordings/harness/replace.ts';
-import { rehearsePlans } from '../../../twin/rehearse.ts';
-import type { TwinReply, TwinRequest } from '../../../twin/threaded-twin.ts';
 
 /** Virtual time for a daemon in this process. It stands still during a query or a rehearsal, however busy the machine. */
 export class ReplayTime implements Disposable {

@@ -1,5 +1,5 @@
 import type { FaultName } from '../../../model/incident.ts';
-import type { PlayedFault, RiskReport } from '../../../model/risk.ts';
+import type { PlayedFault, RiskReport } from '../../../model/simulation/risk.ts';
 import type { Fault } from '../injectors.ts';
 
 /** Most alarming first. */

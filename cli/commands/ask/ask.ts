@@ -4,8 +4,8 @@ import type {
   InvestigationAnswer,
   InvestigationProgress,
   InvestigationToolCall,
-} from '../../../model/investigation.ts';
-import { investigationToolNames } from '../../../model/investigation-tools.ts';
+} from '../../../model/investigation/investigation.ts';
+import { investigationToolNames } from '../../../model/investigation/investigation-tools.ts';
 import { t } from '../../../model/messages/language.ts';
 import {
   type AnswerPart,

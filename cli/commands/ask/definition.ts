@@ -2,7 +2,7 @@ import {
   investigationToolNames,
   investigationToolParameters,
   investigationTools,
-} from '../../../model/investigation-tools.ts';
+} from '../../../model/investigation/investigation-tools.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import type { CliCommandEntry } from '../entry.ts';
 

@@ -4,7 +4,7 @@ import {
   backtestForecast,
   backtestLogs,
   type ForecastBacktest,
-} from '../../../agent/analyze/backtest.ts';
+} from '../../../agent/analyze/backtest/backtest.ts';
 import { createLogEventStartDetector } from '../../../collectors/stack-traces.ts';
 import type { FileSeries } from '../../../config/files/series.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';

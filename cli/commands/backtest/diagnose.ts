@@ -2,7 +2,7 @@ import {
   type BacktestDiagnosis,
   backtestDiagnose,
   type SuspectService,
-} from '../../../agent/analyze/backtest-diagnose.ts';
+} from '../../../agent/analyze/backtest/diagnose.ts';
 import { parseInstant } from '../../../config/files/time-column.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { escapeForDisplay } from '../../../model/text.ts';

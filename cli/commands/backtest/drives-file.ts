@@ -1,4 +1,4 @@
-import type { DeviceHistory, DeviceReading } from '../../../agent/analyze/backtest-failure.ts';
+import type { DeviceHistory, DeviceReading } from '../../../agent/analyze/backtest/failure.ts';
 import { parseNumberColumn } from '../../../config/files/number-column.ts';
 import { normalizeColumnName, type ParsedTable } from '../../../config/files/table.ts';
 import { t } from '../../../model/messages/language.ts';

@@ -3,7 +3,7 @@ import {
   backtestFailure,
   type DriveBacktest,
   failureModelAttributes,
-} from '../../../agent/analyze/backtest-failure.ts';
+} from '../../../agent/analyze/backtest/failure.ts';
 import { diskModelFile } from '../../../daemon/agent-files.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { escapeForDisplay, percentText } from '../../../model/text.ts';

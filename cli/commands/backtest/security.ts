@@ -2,7 +2,7 @@ import {
   type BacktestedIntrusion,
   backtestSecurity,
   type SecurityBacktest,
-} from '../../../agent/analyze/backtest-security.ts';
+} from '../../../agent/analyze/backtest/security.ts';
 import { parseSecurityLogFile } from '../../../collectors/security/file-events.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';

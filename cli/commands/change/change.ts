@@ -1,6 +1,6 @@
 import type { ProposalResponse } from '../../../api/responses.ts';
 import { t } from '../../../model/messages/language.ts';
-import { shellQuote } from '../../../model/shell-quote.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { type ChangeSetView, changeSetLines } from '../../../views/changes.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, postToDaemonAndWait, responseBodyOrThrow } from '../../daemon-client.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { generateScenario } from '../../../chaos/generate/scenario.ts';
 import { t } from '../../../model/messages/language.ts';
-import { shellQuote } from '../../../model/shell-quote.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult, textOption, usageError } from '../../io.ts';
 import { choiceOption } from '../backtest/data-file.ts';
 import { parseSeedsOption } from './options.ts';

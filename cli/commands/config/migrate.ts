@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ParsedPlaybook, parsePlaybook } from '../../../agent/plan/playbook.ts';
+import { type ParsedPlaybook, parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
 import { declaredCauseIds } from '../../../config/causes.ts';
 import { parseConfig } from '../../../config/config.ts';
 import { customActionDefinitions } from '../../../config/custom-action-definitions.ts';

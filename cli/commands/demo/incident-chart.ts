@@ -1,9 +1,9 @@
-import type { Forecast } from '../../../model/forecast.ts';
+import type { SignalNumbers } from '../../../model/incidents/signal-numbers.ts';
 import { t } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
+import type { Forecast } from '../../../model/prediction/forecast.ts';
 import type { JournalRow } from '../../../model/record.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { SignalNumbers } from '../../../model/signal-numbers.ts';
 import { timeTicks } from '../../../views/html/axis.ts';
 import { forecastBand } from '../../../views/html/forecast-band.ts';
 import { type Html, html } from '../../../views/html/html.ts';

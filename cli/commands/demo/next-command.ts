@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { packageRoot } from '../../../config/package-root.ts';
 import { t } from '../../../model/messages/language.ts';
-import { shellQuote } from '../../../model/shell-quote.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import type { CliIo } from '../../io.ts';
 
 export type UserShell = Pick<CliIo, 'env' | 'workDir'>;

@@ -5,7 +5,7 @@ import { readAllTokens } from '../../../api/tokens.ts';
 import type { Config } from '../../../config/config.ts';
 import { filesWithLoosePermissions, stateFiles } from '../../../config/state-files.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
-import { shellQuote } from '../../../model/shell-quote.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { checkStateFormats } from '../../../stores/format-version.ts';
 import { JournalError } from '../../../stores/journal-error.ts';
 import { verifyJournal } from '../../../stores/journal-file.ts';

@@ -19,7 +19,7 @@ import { checkCustomModels } from '../../../daemon/models/check.ts';
 import { hasOnnxRuntime, onnxRuntimeMissingMessage } from '../../../daemon/onnx/runtime.ts';
 import { checkProfiles } from '../../../daemon/profile-tests.ts';
 import { phrase, t, term, translated } from '../../../model/messages/language.ts';
-import { shellQuote } from '../../../model/shell-quote.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import { compactMetricValueText } from '../../../views/format-amounts.ts';
 import type { ModelsView, OwnModelView } from '../../../views/models.ts';

@@ -1,5 +1,5 @@
-import type { FeedbackLabel } from '../../../model/feedback-labels.ts';
 import { causeKinds } from '../../../model/incident.ts';
+import type { FeedbackLabel } from '../../../model/incidents/feedback-labels.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type CliCommandEntry, type CliOptionEntry, columnsOption, reasonCliOption, watchOptions } from '../entry.ts';
 

@@ -1,5 +1,5 @@
-import type { FeedbackLabel } from '../../../model/feedback-labels.ts';
-import { feedbackButtonTexts } from '../../../model/feedback-labels.ts';
+import type { FeedbackLabel } from '../../../model/incidents/feedback-labels.ts';
+import { feedbackButtonTexts } from '../../../model/incidents/feedback-labels.ts';
 import { phrase, t, term, translated } from '../../../model/messages/language.ts';
 import { dateText, percentText } from '../../../model/text.ts';
 import { calibratedProbabilityText, calibrationView, feedbackView } from '../../../views/feedback.ts';

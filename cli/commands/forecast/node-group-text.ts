@@ -1,7 +1,7 @@
+import { formatResources } from '../../../model/cluster/resources.ts';
 import { formatCost } from '../../../model/messages/en/capacity.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { Rendered } from '../../../model/messages/render.ts';
-import { formatResources } from '../../../model/resources.ts';
 import { durationText, entityDisplayName, formatTimeOfDay } from '../../../model/text.ts';
 import type { NodeGroupView } from '../../../views/node-groups.ts';
 import { capacityDecisionLines, type LabeledLine, labeledBlockText } from './capacity-text.ts';

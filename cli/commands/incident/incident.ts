@@ -1,5 +1,5 @@
-import { conditionLines, diagnosisConditions } from '../../../model/condition-lines.ts';
-import { confidenceLevelText } from '../../../model/confidence-level.ts';
+import { conditionLines, diagnosisConditions } from '../../../model/conditions/condition-lines.ts';
+import { confidenceLevelText } from '../../../model/incidents/confidence-level.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
 import { dateTimeText, durationText, formatTimeOfDay } from '../../../model/text.ts';
 import { abnormalSeriesText } from '../../../views/abnormal-series.ts';

@@ -2,7 +2,7 @@ import { Document, isScalar, visit } from 'yaml';
 import { blindSpotsOf } from '../../../daemon/discovery/blind-spots.ts';
 import { type Stack, type StackQueue, serviceNameIn } from '../../../daemon/discovery/stack.ts';
 import { t } from '../../../model/messages/language.ts';
-import type { SurveyedGoal } from '../../../model/metric-survey.ts';
+import type { SurveyedGoal } from '../../../model/telemetry/metric-survey.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { blindSpotText } from '../../stack-text.ts';
 import type { Discovery } from './discover.ts';

@@ -2,9 +2,9 @@ import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
-import type { ClusterSelector } from '../../../model/cluster-selector.ts';
 import { t, translated } from '../../../model/messages/language.ts';
-import { shellQuote } from '../../../model/shell-quote.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
+import type { ClusterSelector } from '../../../model/telemetry/cluster-selector.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import {
   CliError,

@@ -1,5 +1,5 @@
 import { phrase, t, term } from '../../../model/messages/language.ts';
-import type { ModelCard, ModelContender } from '../../../model/model-card.ts';
+import type { ModelCard, ModelContender } from '../../../model/prediction/model-card.ts';
 import { escapeForDisplay, isoTime, percentText } from '../../../model/text.ts';
 import { type ModelsView, modelsView } from '../../../views/models.ts';
 import { loadConfig } from '../../config-file.ts';

@@ -1,13 +1,13 @@
 import type { Config } from '../../../config/config.ts';
-import { inLinesOfNames } from '../../../model/host-services.ts';
+import { inLinesOfNames } from '../../../model/cluster/host-services.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
-import type { HostPackages, PackageReport, PendingUpdate } from '../../../model/patch.ts';
+import type { HostPackages, PackageReport, PendingUpdate } from '../../../model/patching/patch.ts';
 import {
   describeReleaseLock,
   describeVulnerabilityFeed,
   isVulnerabilityFeedHealthy,
-} from '../../../model/patch-text.ts';
+} from '../../../model/patching/patch-text.ts';
 import { escapeForDisplay, percentText } from '../../../model/text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow } from '../../daemon-client.ts';

@@ -2,9 +2,9 @@ import type { ProposalResponse } from '../../../api/responses.ts';
 import type { Config } from '../../../config/config.ts';
 import type { IncidentId } from '../../../model/entity.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
-import { parsePatchText } from '../../../model/parse-patch.ts';
-import type { CandidateAction, ProposedStep } from '../../../model/proposal.ts';
-import { shellQuote } from '../../../model/shell-quote.ts';
+import { parsePatchText } from '../../../model/patches/parse-patch.ts';
+import type { CandidateAction, ProposedStep } from '../../../model/plans/proposal.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import type { DecisionView } from '../../../views/decision.ts';
 import {
   candidateToStep,

@@ -11,7 +11,7 @@ import {
 } from '../../../daemon/drafts/runbook/convert.ts';
 import { causeKinds } from '../../../model/incident.ts';
 import { t, translated } from '../../../model/messages/language.ts';
-import { shellQuote } from '../../../model/shell-quote.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { decisionView } from '../../../views/decision.ts';
 import { incidentView } from '../../../views/incident.ts';
 import type { ApiInventoryView } from '../../../views/inventory.ts';

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
-import type { Playbook } from '../../../agent/plan/playbook.ts';
+import type { Playbook } from '../../../agent/plan/playbooks/playbook.ts';
 import { closestMatch } from '../../../config/closest-match.ts';
 import { builtInPlaybooksFolder } from '../../../daemon/agent-files.ts';
 import { isBuiltInCause } from '../../../model/incident.ts';

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
-import { type ParsedPlaybook, type Playbook, parsePlaybook } from '../../../agent/plan/playbook.ts';
+import { type ParsedPlaybook, type Playbook, parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
 import { causesSchema, declaredCauseIds } from '../../../config/causes.ts';
 import { customActionDefinitions } from '../../../config/custom-action-definitions.ts';
 import { customActionsSchema } from '../../../config/custom-actions.ts';

@@ -1,4 +1,4 @@
-import type { Playbook } from '../../../agent/plan/playbook.ts';
+import type { Playbook } from '../../../agent/plan/playbooks/playbook.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { durationText } from '../../../model/text.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult } from '../../io.ts';

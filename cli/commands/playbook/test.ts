@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
+import { runPlaybookTests } from '../../../agent/plan/playbooks/playbook-tests.ts';
 import { parsePlaybookFixture } from '../../../config/fixture.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
 import { readFileArgument } from '../../config-file.ts';

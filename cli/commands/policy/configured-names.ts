@@ -3,7 +3,7 @@ import { declaredCauseIds } from '../../../config/causes.ts';
 import type { Config } from '../../../config/config.ts';
 import { customActionDefinitions } from '../../../config/custom-action-definitions.ts';
 import { configuredNamesOf, loadConfiguredPlaybooks } from '../../../daemon/agent-files.ts';
-import type { CustomActionDefinition } from '../../../model/custom-action.ts';
+import type { CustomActionDefinition } from '../../../model/actions/custom-action.ts';
 import { loadConfig } from '../../config-file.ts';
 import { CliError, type CliIo } from '../../io.ts';
 

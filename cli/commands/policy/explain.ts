@@ -1,5 +1,5 @@
-import type { PolicyExplanation } from '../../../agent/guard/what-if/explain.ts';
-import type { LivePolicyExplanation } from '../../../agent/guard/what-if/explain-live.ts';
+import type { PolicyExplanation } from '../../../agent/guard/policy-analysis/explain.ts';
+import type { LivePolicyExplanation } from '../../../agent/guard/policy-analysis/explain-live.ts';
 import type { PolicyTestFacts } from '../../../agent/policy/fact-overrides.ts';
 import { workloadRoles } from '../../../model/inventory.ts';
 import { t, term } from '../../../model/messages/language.ts';
@@ -22,7 +22,7 @@ export async function explainPolicy(io: CliIo, args: readonly string[], options:
     return exitCodes.done;
   }
   // The guard is loaded only if no daemon has answered.
-  const { explainPolicyForAction } = await import('../../../agent/guard/what-if/explain.ts');
+  const { explainPolicyForAction } = await import('../../../agent/guard/policy-analysis/explain.ts');
   const { defaultExplainTime } = await import('../../../agent/policy/fact-overrides.ts');
   const policy = candidate ?? (await loadPolicyLazily(io, null));
   const explained = explainPolicyForAction(action, target, policy, { ...roleInName(io, target, set), ...set });

@@ -1,5 +1,5 @@
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
-import { runPolicyTests } from '../../../agent/guard/what-if/policy-tests.ts';
+import { runPolicyTests } from '../../../agent/guard/policy-analysis/policy-tests.ts';
 import { withCustomActions } from '../../../agent/policy/custom-actions.ts';
 import { withConfiguredNames } from '../../../agent/policy/lint/rule-defects.ts';
 import type { Policy } from '../../../agent/policy/policy.ts';

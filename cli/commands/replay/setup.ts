@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
 import type { Integration } from '../../../agent/integration.ts';
-import type { Playbook } from '../../../agent/plan/playbook.ts';
+import type { Playbook } from '../../../agent/plan/playbooks/playbook.ts';
 import type { Policy } from '../../../agent/policy/policy.ts';
 import { type Config, parseConfig } from '../../../config/config.ts';
 import type { IntegrationConfig } from '../../../config/integrations.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type Config, type LlmConfig, parseConfig } from '../../../config/config.ts';
-import { type Condition, formatEngineObjectRef } from '../../../model/condition.ts';
+import { type Condition, formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { t } from '../../../model/messages/language.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import { loadConfigIfPresent } from '../../config-file.ts';

@@ -1,5 +1,5 @@
-import { confidenceLevelText } from '../../../model/confidence-level.ts';
 import { noIncident } from '../../../model/entity.ts';
+import { confidenceLevelText } from '../../../model/incidents/confidence-level.ts';
 import { formatCost } from '../../../model/messages/en/capacity.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import type { Rendered } from '../../../model/messages/render.ts';

@@ -1,9 +1,9 @@
 import type { IntegrationStateStore } from '../../../agent/ports.ts';
-import { ConsumerLagTracker } from '../../../diagnosis/consumers/consumer-lag.ts';
-import { type ConsumerGroupSelection, consumerGroupSelection } from '../../../diagnosis/consumers/selection.ts';
-import type { StoredConsumerGroup } from '../../../diagnosis/consumers/stored-group.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
 import type { MetricSample } from '../../../model/observation.ts';
+import { ConsumerLagTracker } from '../../shared/consumers/consumer-lag.ts';
+import { type ConsumerGroupSelection, consumerGroupSelection } from '../../shared/consumers/selection.ts';
+import type { StoredConsumerGroup } from '../../shared/consumers/stored-group.ts';
 import type { PrometheusSeries } from '../series.ts';
 import { ExportedValueReader } from './exported-values.ts';
 import { ExportedGroupReader } from './groups.ts';

@@ -1,4 +1,4 @@
-import { isBrokerCounterName } from '../../../diagnosis/consumers/broker-counters.ts';
+import { isBrokerCounterName } from '../../shared/consumers/broker-counters.ts';
 import type { MetricQuery } from '../selectors.ts';
 
 /**

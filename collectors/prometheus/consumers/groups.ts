@@ -1,9 +1,4 @@
-import {
-  type ConsumerGroup,
-  type GroupMember,
-  isInternalTopic,
-  type LogFacts,
-} from '../../../diagnosis/consumers/facts.ts';
+import { type ConsumerGroup, type GroupMember, isInternalTopic, type LogFacts } from '../../shared/consumers/facts.ts';
 import type { ExportedValue, ExportedValues } from './exported-values.ts';
 
 const groupRoles = ['committed', 'lag', 'committedSum', 'members', 'topicMembers', 'state', 'recentCommits'] as const;

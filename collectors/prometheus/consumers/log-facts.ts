@@ -1,11 +1,11 @@
-import { brokerCountersOf } from '../../../diagnosis/consumers/broker-counters.ts';
+import { brokerCountersOf } from '../../shared/consumers/broker-counters.ts';
 import {
   commitsTopic,
   isInternalTopic,
   type LogFacts,
   type TopicFacts,
   type TopicRetention,
-} from '../../../diagnosis/consumers/facts.ts';
+} from '../../shared/consumers/facts.ts';
 import type { PrometheusLabels } from '../series.ts';
 import type { ExportedValue, ExportedValues } from './exported-values.ts';
 

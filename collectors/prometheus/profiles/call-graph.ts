@@ -1,7 +1,7 @@
+import type { TopologyEdge } from '../../../model/cluster/topology-edge.ts';
 import type { MetricSample } from '../../../model/observation.ts';
 import { sum } from '../../../model/statistics.ts';
 import { hourMs } from '../../../model/time.ts';
-import type { TopologyEdge } from '../../../model/topology-edge.ts';
 import { prometheusSample } from '../metric-sample.ts';
 import { meanDurationMs } from './latencies.ts';
 import { keyOfCalls, type MeasuredCalls } from './measured-calls.ts';

@@ -1,5 +1,5 @@
 import type { ProfileCondition, ProfileThreshold } from '../../../config/profile-conditions.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { type ProfilePoll, rowsByOwner } from './poll.ts';

@@ -1,6 +1,6 @@
 import type { LabelMatch, Profile, ProfileCalls, ProfileMetric, ProfileRequests } from '../../../config/profile.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
-import { wellKnownMetrics } from '../../../model/metrics.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
+import { wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
 import type { NativeHistogram, PrometheusLabels } from '../series.ts';
 import type { LabeledPoint } from '../series-snapshot.ts';
 

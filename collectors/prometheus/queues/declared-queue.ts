@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import type { EdgeKind, TopologyEdge } from '../../../model/cluster/topology-edge.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { InventoryPart, Queue } from '../../../model/inventory.ts';
-import type { EdgeKind, TopologyEdge } from '../../../model/topology-edge.ts';
 import { promqlSelectorsIn } from '../promql-selectors.ts';
 
 const text = z.string().trim().min(1);

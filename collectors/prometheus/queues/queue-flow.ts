@@ -1,4 +1,4 @@
-import type { MetricName } from '../../../model/metrics.ts';
+import type { MetricName } from '../../../model/telemetry/metrics.ts';
 import { minuteMs } from '../../../model/time.ts';
 
 export interface QueueRate {

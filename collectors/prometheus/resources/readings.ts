@@ -1,5 +1,5 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import type { ResourceReading } from '../../../model/observation.ts';
 import { isSameServiceName } from '../queues/declared-queue.ts';
 import type { UsageRow } from './usage-rows.ts';

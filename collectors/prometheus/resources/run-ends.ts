@@ -1,5 +1,5 @@
 import { entityKey } from '../../../model/entity.ts';
-import type { RunEnd } from '../../../model/exhaustion/run-ends.ts';
+import type { RunEnd } from '../../../model/prediction/run-ends.ts';
 import type { PrometheusLabels } from '../series.ts';
 import { containerEntityOf, hostEntityOf, podIdOf, type SeriesEntityLookups } from '../series-entities.ts';
 import type { StepTimes } from './readings.ts';

@@ -1,5 +1,5 @@
 import type { Profile } from '../../../config/profile.ts';
-import { flatMap } from '../../../model/flat-map.ts';
+import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { ResourceReading } from '../../../model/observation.ts';
 import type { ScrapeParser } from '../scrape/scrape-parser.ts';
 import type { PrometheusSnapshot } from '../snapshot.ts';

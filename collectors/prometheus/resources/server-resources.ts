@@ -1,8 +1,8 @@
 import type { SteppedTimeRange } from '../../../agent/ports.ts';
-import { resourceType } from '../../../model/exhaustion/resource.ts';
-import { tiers } from '../../../model/exhaustion/usage-history.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { ResourceReading } from '../../../model/observation.ts';
+import { resourceType } from '../../../model/prediction/resource.ts';
+import { tiers } from '../../../model/prediction/usage-history.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { HttpFailure } from '../../../net/fetch-text.ts';
 import { metricCatalogOf, resourceCatalogOf } from '../catalog.ts';

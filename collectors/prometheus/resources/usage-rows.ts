@@ -1,10 +1,10 @@
 import { matchesAnyLabel, type Profile } from '../../../config/profile.ts';
 import type { ProfileResource, ResourceTerm } from '../../../config/profile-resources.ts';
+import { flatMap } from '../../../model/collections/flat-map.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { type ResourceType, resourceMetric, resourceType } from '../../../model/exhaustion/resource.ts';
-import { flatMap } from '../../../model/flat-map.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import type { ResourceReading } from '../../../model/observation.ts';
+import { type ResourceType, resourceMetric, resourceType } from '../../../model/prediction/resource.ts';
 import type { PrometheusLabels } from '../series.ts';
 import {
   containerEntityOf,

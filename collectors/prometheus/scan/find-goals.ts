@@ -1,5 +1,5 @@
 import type { ProfileMetric } from '../../../config/profile.ts';
-import type { SurveyedGoal } from '../../../model/metric-survey.ts';
+import type { SurveyedGoal } from '../../../model/telemetry/metric-survey.ts';
 import { durationsOf, latencyQuantiles } from '../profiles/latencies.ts';
 import { rowsByOwner } from '../profiles/poll.ts';
 import { chooseRequests, unitMsOf } from '../profiles/request-samples.ts';

@@ -1,7 +1,7 @@
 import type { Profile } from '../../../config/profile.ts';
 import type { ProfileQueues } from '../../../config/profile-queues.ts';
 import { t } from '../../../model/messages/language.ts';
-import type { SurveyedQueue } from '../../../model/metric-survey.ts';
+import type { SurveyedQueue } from '../../../model/telemetry/metric-survey.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { targetLabels } from '../profiles/series-reads.ts';
 import { queuesNamed } from '../queues/declared-queue.ts';

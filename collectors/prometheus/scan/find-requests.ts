@@ -1,5 +1,5 @@
 import { matchesAnyLabel } from '../../../config/profile.ts';
-import type { SurveyedRequests } from '../../../model/metric-survey.ts';
+import type { SurveyedRequests } from '../../../model/telemetry/metric-survey.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { OwnedRows } from '../profiles/poll.ts';
 import { type CountedRequests, chooseRequests } from '../profiles/request-samples.ts';

@@ -1,6 +1,6 @@
 import type { ClusterScanContext, ClusterScanResult } from '../../../agent/integration.ts';
 import { t } from '../../../model/messages/language.ts';
-import type { MetricSurvey } from '../../../model/metric-survey.ts';
+import type { MetricSurvey } from '../../../model/telemetry/metric-survey.ts';
 import { formatHttpFailure, type HttpFailure } from '../../../net/fetch-text.ts';
 import { listMetricNames, metricCatalogOf } from '../catalog.ts';
 import { measuredConditions } from '../profiles/measured-conditions.ts';

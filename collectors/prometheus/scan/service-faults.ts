@@ -1,10 +1,10 @@
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
+import { scanCondition } from '../../../model/conditions/scan-condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { SurveyedRequests } from '../../../model/metric-survey.ts';
-import { scanCondition } from '../../../model/scan-condition.ts';
-import type { EventSlo } from '../../../model/slo.ts';
 import { templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
+import type { SurveyedRequests } from '../../../model/telemetry/metric-survey.ts';
+import type { EventSlo } from '../../../model/telemetry/slo.ts';
 import { numberText } from '../../../model/text.ts';
 import { rowsByOwner } from '../profiles/poll.ts';
 import { evaluatePromql } from '../query.ts';

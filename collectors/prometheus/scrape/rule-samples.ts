@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { EntityRef } from '../../../model/entity.ts';
-import { wellKnownMetrics } from '../../../model/metrics.ts';
 import type { MetricSample } from '../../../model/observation.ts';
+import { wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
 import { cpuPeriodMetric, cpuQuotaMetric, type MetricMappingRule } from '../rules.ts';
 import { metricPlaceOf, replicaKeyOf, seriesToSamples } from '../samples.ts';
 import type { SeriesEntityLookups } from '../series-entities.ts';

@@ -1,4 +1,4 @@
-import { growTypedArray } from '../../../model/grow-typed-array.ts';
+import { growTypedArray } from '../../../model/collections/grow-typed-array.ts';
 import { expositionLineCharsMax, parseSeriesKeyLabels } from '../exposition.ts';
 import { canonicalMetricName, passesLabelFilters } from '../rules.ts';
 import type { PrometheusLabels } from '../series.ts';

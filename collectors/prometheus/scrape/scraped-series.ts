@@ -1,4 +1,4 @@
-import { growTypedArray } from '../../../model/grow-typed-array.ts';
+import { growTypedArray } from '../../../model/collections/grow-typed-array.ts';
 import type { PrometheusLabels, PrometheusSeries, SeriesPoint } from '../series.ts';
 
 /** The last two points of every series of one target, in a single array. A missing point has the timestamp NaN. */

@@ -1,6 +1,6 @@
 import type { EntityKind, EntityRef } from '../../../model/entity.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
 import { type SignalKind, signalTraits } from '../../../model/signal.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import type { DecisionView } from '../../../views/decision.ts';
 import type { IncidentView } from '../../../views/incident.ts';
 import type { ApiInventoryView } from '../../../views/inventory.ts';

@@ -1,9 +1,9 @@
 import type { ActionName, ActionSpec } from '../../../model/actions.ts';
+import type { Job } from '../../../model/cluster/job.ts';
+import type { TopologyEdge } from '../../../model/cluster/topology-edge.ts';
 import type { EntityKind, EntityRef } from '../../../model/entity.ts';
 import type { ClusterNode, Instance, InventoryPart, Queue, ReplicaGroup, Workload } from '../../../model/inventory.ts';
-import type { Job } from '../../../model/job.ts';
 import type { InventoryObservation } from '../../../model/observation.ts';
-import type { TopologyEdge } from '../../../model/topology-edge.ts';
 import {
   type DecisionEvidence,
   findNodeIdInEvidence,

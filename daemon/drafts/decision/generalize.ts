@@ -1,6 +1,6 @@
-import type { PlaybookSelector } from '../../../agent/plan/playbook-schema.ts';
+import type { PlaybookSelector } from '../../../agent/plan/playbooks/playbook-schema.ts';
+import { isCustomActionName } from '../../../model/actions/custom-action.ts';
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
-import { isCustomActionName } from '../../../model/custom-action.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import { signalTraits } from '../../../model/signal.ts';
 import type { AmountFormula, DraftStep, StepTargets } from '../playbook-text.ts';

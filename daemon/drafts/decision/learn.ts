@@ -1,5 +1,5 @@
-import { parsePlaybook } from '../../../agent/plan/playbook.ts';
-import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
+import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
+import { runPlaybookTests } from '../../../agent/plan/playbooks/playbook-tests.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { type CauseKind, causeTraits, diagnosisConfidenceMin } from '../../../model/incident.ts';
 import { t, term } from '../../../model/messages/language.ts';

@@ -1,8 +1,8 @@
 import type { Profile } from '../../../config/profile.ts';
 import { reservedCauseIds } from '../../../config/reserved-causes.ts';
 import type { ActionName } from '../../../model/actions.ts';
+import type { UserCause } from '../../../model/conditions/user-cause.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { UserCause } from '../../../model/user-cause.ts';
 import type { AlertCause } from '../additions.ts';
 import { bestKnownCause, causeScores, type FaultDescription } from './known-causes.ts';
 import { findCauseInRunbookText, guessCauseFromAction } from './triggers.ts';

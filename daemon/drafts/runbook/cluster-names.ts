@@ -1,5 +1,5 @@
 import { nearestValueHint } from '../../../agent/policy/lint/invalid-values.ts';
-import { aliasesOf, type EntityAlias, idNamed, idsNamed } from '../../../model/entity-alias.ts';
+import { aliasesOf, type EntityAlias, idNamed, idsNamed } from '../../../model/cluster/entity-alias.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { t } from '../../../model/messages/language.ts';
 

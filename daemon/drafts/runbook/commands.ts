@@ -1,10 +1,10 @@
-import { t } from '../../../model/messages/language.ts';
 import {
   type CommandTranslation,
   type CommandTranslator,
   readOnlyTranslation,
   unsupportedTranslation,
-} from '../../../model/runbook-command.ts';
+} from '../../../model/actions/runbook-command.ts';
+import { t } from '../../../model/messages/language.ts';
 import { translateCurl } from './curl.ts';
 import { checkDeclarable } from './declarable.ts';
 import type { RunbookBlock, RunbookCodeLine } from './markdown.ts';

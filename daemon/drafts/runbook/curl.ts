@@ -1,4 +1,3 @@
-import { t } from '../../../model/messages/language.ts';
 import {
   type CommandTranslation,
   nonLiteralFlagTranslation,
@@ -6,7 +5,8 @@ import {
   readOnlyTranslation,
   unsupportedFlagTranslation,
   unsupportedTranslation,
-} from '../../../model/runbook-command.ts';
+} from '../../../model/actions/runbook-command.ts';
+import { t } from '../../../model/messages/language.ts';
 
 const dataFlags = ['-d', '--data', '--data-raw', '--data-binary', '--json'];
 const withValue = [

@@ -1,6 +1,10 @@
+import {
+  type CommandCall,
+  type CommandTranslation,
+  unsupportedTranslation,
+} from '../../../model/actions/runbook-command.ts';
 import { t } from '../../../model/messages/language.ts';
-import { type CommandCall, type CommandTranslation, unsupportedTranslation } from '../../../model/runbook-command.ts';
-import { withoutSecrets } from '../../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { bareCommand, isReadOnlyCommand } from './read-only.ts';
 import type { RunbookCommand } from './shell.ts';
 

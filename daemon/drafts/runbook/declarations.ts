@@ -1,7 +1,7 @@
 import { type CustomActionDeclaration, customActionSchema } from '../../../config/custom-actions.ts';
+import type { CommandCall, DeclarableCommand } from '../../../model/actions/runbook-command.ts';
+import { isSameData } from '../../../model/collections/same-data.ts';
 import { t } from '../../../model/messages/language.ts';
-import type { CommandCall, DeclarableCommand } from '../../../model/runbook-command.ts';
-import { isSameData } from '../../../model/same-data.ts';
 import {
   type ClusterNames,
   type NamedTarget,

@@ -1,6 +1,6 @@
+import type { CommandAction, DeclarableCommand } from '../../../model/actions/runbook-command.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import { t } from '../../../model/messages/language.ts';
-import type { CommandAction, DeclarableCommand } from '../../../model/runbook-command.ts';
 import { textsOfCall } from './declarable.ts';
 import type { RunbookInstruction } from './instructions.ts';
 import { runbookSectionOf } from './prose-analysis.ts';

@@ -1,5 +1,5 @@
+import type { CommandAction, CommandTranslator, DeclarableCommand } from '../../../model/actions/runbook-command.ts';
 import { t } from '../../../model/messages/language.ts';
-import type { CommandAction, CommandTranslator, DeclarableCommand } from '../../../model/runbook-command.ts';
 import { shellCommandsInRunbookBlock, type TranslatedCommand } from './commands.ts';
 import type { RunbookBlock } from './markdown.ts';
 import {

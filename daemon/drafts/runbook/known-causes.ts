@@ -1,6 +1,6 @@
 import type { Profile } from '../../../config/profile.ts';
 import { matchesAny, recognize } from '../../../config/profile-recognition.ts';
-import type { UserCause } from '../../../model/user-cause.ts';
+import type { UserCause } from '../../../model/conditions/user-cause.ts';
 import { textsOfCall } from './declarable.ts';
 import { commandsRunBy } from './read-only.ts';
 

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import type { LanguageModel, LanguageModelResponse } from '../../../agent/ports.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import { causeTraits } from '../../../model/incident.ts';
+import { extractJsonFromLlmReply } from '../../../model/investigation/reply-json.ts';
 import { t } from '../../../model/messages/language.ts';
-import { extractJsonFromLlmReply } from '../../../model/reply-json.ts';
 import type { DraftStep } from '../playbook-text.ts';
 import { runbookCausePatterns } from './triggers.ts';
 

@@ -1,10 +1,10 @@
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { IntegrationStateStore } from '../../../agent/ports.ts';
+import { cancelsWithinMs, type RecordedChange } from '../../../model/changes/recorded-change.ts';
+import type { ChangeEnd } from '../../../model/changes/revertible-change.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { Workload } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
-import { cancelsWithinMs, type RecordedChange } from '../../../model/recorded-change.ts';
-import type { ChangeEnd } from '../../../model/revertible-change.ts';
 import { hourMs, secondMs } from '../../../model/time.ts';
 import { changeHistoryLimits, setIdFor } from '../../shared/change-sets.ts';
 import { composeServiceOf, containerGenerationOf, containerInstanceIdOf, containerWorkloadIdOf } from '../container.ts';

@@ -1,9 +1,9 @@
-import type { ObjectRef } from '../../../model/condition.ts';
+import type { ChangeLoad, ChangeTrait, ChangeVerb, RecordedChange } from '../../../model/changes/recorded-change.ts';
+import type { ChangeEnd, ChangeUndo } from '../../../model/changes/revertible-change.ts';
+import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import type { ChangeLoad, ChangeTrait, ChangeVerb, RecordedChange } from '../../../model/recorded-change.ts';
-import type { ChangeEnd, ChangeUndo } from '../../../model/revertible-change.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
-import { undoRefusals } from '../../../model/undo-bounds.ts';
 import { privilegeProtection, restoresCredential, settingProtectionOf } from '../../shared/change-sets.ts';
 import { redactedFieldChange } from '../../shared/field-change.ts';
 import { containerInstanceIdOf } from '../container.ts';

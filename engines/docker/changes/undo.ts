@@ -1,6 +1,6 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { EngineActionResponse } from '../../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse } from '../../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse } from '../../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';

@@ -1,4 +1,4 @@
-import type { JobThroughput } from '../../../model/throughput.ts';
+import type { JobThroughput } from '../../../model/capacity/throughput.ts';
 import type { FlinkRunDetails, SubtaskCounters } from '../api.ts';
 import type { FlinkFinding } from '../conditions.ts';
 import type { FlinkJobFaultDetector } from '../job-faults.ts';

@@ -1,5 +1,5 @@
+import type { JobThroughput } from '../../../model/capacity/throughput.ts';
 import { sum } from '../../../model/statistics.ts';
-import type { JobThroughput } from '../../../model/throughput.ts';
 import { growthOf, type JobSample, metricsOf, pendingRecords, recordsInOf, totalOf } from './sample.ts';
 
 /** A job whose busiest vertex is less busy than this keeps up. */

@@ -1,4 +1,4 @@
-import type { Job } from '../../../model/job.ts';
+import type { Job } from '../../../model/cluster/job.ts';
 import { type Stage, type StageRef, stageEntity } from '../../../model/pipeline/stage.ts';
 import { sum } from '../../../model/statistics.ts';
 import type { FlinkJobSettings } from '../settings.ts';

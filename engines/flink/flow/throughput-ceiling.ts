@@ -1,6 +1,6 @@
+import { clearThroughputGainRatio } from '../../../model/capacity/throughput.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
-import { clearThroughputGainRatio } from '../../../model/throughput.ts';
 import { dayMs } from '../../../model/time.ts';
 import type { FlinkFinding } from '../conditions.ts';
 import type { VertexSample } from './sample.ts';

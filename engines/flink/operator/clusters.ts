@@ -1,8 +1,8 @@
 import type { EngineQuerySubject, IntegrationCheckFinding, IntegrationContext } from '../../../agent/integration.ts';
-import { formatEngineObjectRef } from '../../../model/condition.ts';
+import type { RestartRisk } from '../../../model/actions/restart-risk.ts';
+import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
 import { type Translate, t } from '../../../model/messages/language.ts';
-import type { RestartRisk } from '../../../model/restart-risk.ts';
 import { resolveHttpAccess } from '../../../net/access.ts';
 import { RestClient } from '../../../net/rest-client.ts';
 import { joinInventoryParts } from '../../shared/join-parts.ts';

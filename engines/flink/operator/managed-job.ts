@@ -1,5 +1,5 @@
-import type { Condition } from '../../../model/condition.ts';
-import type { Job } from '../../../model/job.ts';
+import type { Job } from '../../../model/cluster/job.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import type { OperatorManagedJob } from '../cluster-jobs.ts';

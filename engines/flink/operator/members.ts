@@ -1,5 +1,5 @@
+import type { RestartRisk } from '../../../model/actions/restart-risk.ts';
 import type { EntityIdentity, InventoryPart } from '../../../model/inventory.ts';
-import type { RestartRisk } from '../../../model/restart-risk.ts';
 import { memberEntity } from '../../shared/member-tracker.ts';
 import { hasHighAvailability } from '../deployment.ts';
 import type { DiscoveredFlinkCluster } from '../discovered-clusters.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { ObjectRef } from '../../../model/condition.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { flinkObservedGenerationOf } from '../../shared/flink-reconciliation.ts';
 import { type KubeResourceType, kubeObjectMetaShape } from '../../shared/kube-resources.ts';
 import type { FlinkRunDetails } from '../api.ts';

@@ -1,4 +1,4 @@
-import type { ResumePoint } from '../../../model/job.ts';
+import type { ResumePoint } from '../../../model/cluster/job.ts';
 import { type FlinkSnapshot, flinkSnapshotAt } from '../resume-point.ts';
 import { type FlinkResource, hasStatelessUpgradeMode } from './resources.ts';
 

@@ -1,4 +1,4 @@
-import type { Condition, ConditionType } from '../../../model/condition.ts';
+import type { Condition, ConditionType } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 

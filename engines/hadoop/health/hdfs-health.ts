@@ -1,6 +1,6 @@
-import type { Condition } from '../../../model/condition.ts';
-import { ExhaustionPredictor } from '../../../model/exhaustion/predictor.ts';
-import { resourceType } from '../../../model/exhaustion/resource.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
+import { ExhaustionPredictor } from '../../../model/prediction/predictor.ts';
+import { resourceType } from '../../../model/prediction/resource.ts';
 import { sum } from '../../../model/statistics.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { NameServiceServers } from '../federation.ts';

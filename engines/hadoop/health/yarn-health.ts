@@ -1,4 +1,4 @@
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated, verbatimStatement } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';

@@ -1,5 +1,5 @@
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import { t } from '../../../model/messages/language.ts';
-import { isPlainMap } from '../../../model/plain-map.ts';
 import type { AnsibleInventory, AnsibleVariables, Warn } from './inventory.ts';
 import { asMapping } from './yaml.ts';
 

@@ -1,4 +1,4 @@
-import { isPlainMap } from '../../../model/plain-map.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import type { AnsibleVariables } from './inventory.ts';
 
 export interface TemplateScope {

@@ -1,6 +1,6 @@
 import { CORE_SCHEMA, load, Type, YAMLException } from 'js-yaml';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import { t } from '../../../model/messages/language.ts';
-import { isPlainMap } from '../../../model/plain-map.ts';
 import type { AnsibleVariables } from './inventory.ts';
 
 const schema = CORE_SCHEMA.extend({

@@ -6,8 +6,8 @@ import {
   partialActionResponse,
   refusedActionResponse,
   unknownActionResponse,
-} from '../../../model/action-answer.ts';
-import type { PackageJob } from '../../../model/patch.ts';
+} from '../../../model/actions/action-answer.ts';
+import type { PackageJob } from '../../../model/patching/patch.ts';
 import type { ActionRequest } from '../../shared/polled-engine.ts';
 import { type HostActionHandler, type HostFeatureContext, hostRefusedExitCode } from '../feature.ts';
 import { hostActionArrivalMsMax } from '../reboot.ts';

@@ -1,5 +1,5 @@
 import type { Clock, IntegrationStateStore } from '../../../agent/ports.ts';
-import type { HostPackages } from '../../../model/patch.ts';
+import type { HostPackages } from '../../../model/patching/patch.ts';
 import type { VulnerabilityFeedSnapshot } from './feeds/feeds.ts';
 import type { HostPackageState } from './host-state.ts';
 import type { UnrankedPackageUpdate } from './listing.ts';

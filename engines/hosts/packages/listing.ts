@@ -5,7 +5,7 @@ import {
   type PackageVersion,
   packageNamePattern,
   packageVersionPattern,
-} from '../../../model/patch.ts';
+} from '../../../model/patching/patch.ts';
 import { distroReleaseOf } from './feeds/osv.ts';
 import { parseSeverityRating, type VulnerabilitySeverity } from './feeds/severity.ts';
 import { parseReplacedCode, parseServiceStatus, type ReplacedCode, type ServiceStatus } from './services.ts';

@@ -1,5 +1,5 @@
 import { t } from '../../../model/messages/language.ts';
-import type { PackageReport } from '../../../model/patch.ts';
+import type { PackageReport } from '../../../model/patching/patch.ts';
 import type { HostFeatureContext, HostFeatureModule, HostPollSection, RunningHostFeature } from '../feature.ts';
 import { HostFailure } from '../feature.ts';
 import { configuredUnitsOn } from '../units/configured.ts';

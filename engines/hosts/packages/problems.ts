@@ -1,12 +1,12 @@
 import type { IntegrationCheckFinding } from '../../../agent/integration.ts';
-import type { Condition, ConditionType } from '../../../model/condition.ts';
+import type { Condition, ConditionType } from '../../../model/conditions/condition.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
-import type { HostPackages, VulnerabilityFeed } from '../../../model/patch.ts';
+import type { HostPackages, VulnerabilityFeed } from '../../../model/patching/patch.ts';
 import {
   describeReleaseLock,
   describeVulnerabilityFeed,
   isVulnerabilityFeedHealthy,
-} from '../../../model/patch-text.ts';
+} from '../../../model/patching/patch-text.ts';
 import { templated, verbatimStatement } from '../../../model/statement.ts';
 import { formatHostNames } from '../host-problems.ts';
 import type { HostPackageState } from './host-state.ts';

@@ -1,4 +1,4 @@
-import { type PatchUrgency, type PendingUpdate, patchUrgencies } from '../../../model/patch.ts';
+import { type PatchUrgency, type PendingUpdate, patchUrgencies } from '../../../model/patching/patch.ts';
 import { isVersionAffected, type Vulnerability } from './feeds/osv.ts';
 import type { VulnerabilityFeedContent } from './feeds/read-feed.ts';
 import type { PackageListing, UnrankedPackageUpdate } from './listing.ts';

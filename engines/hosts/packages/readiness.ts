@@ -1,6 +1,6 @@
 import type { IntegrationCheckFinding } from '../../../agent/integration.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
-import type { HostPackages } from '../../../model/patch.ts';
+import type { HostPackages } from '../../../model/patching/patch.ts';
 import type { SshHost } from '../feature.ts';
 import { formatHostNames } from '../host-problems.ts';
 import { isRebootAllowed } from '../reboot.ts';

@@ -1,5 +1,5 @@
 import type { IntegrationCheckContext } from '../../../agent/integration.ts';
-import type { PackageReport } from '../../../model/patch.ts';
+import type { PackageReport } from '../../../model/patching/patch.ts';
 import { pollAllHosts, withHostsEngine } from '../hosts.ts';
 import type { HostsSettings } from '../settings.ts';
 import type { RunningPackagesFeature } from './packages.ts';

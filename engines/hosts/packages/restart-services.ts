@@ -1,5 +1,9 @@
 import type { Clock } from '../../../agent/ports.ts';
-import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../../model/action-answer.ts';
+import {
+  okActionResponse,
+  partialActionResponse,
+  refusedActionResponse,
+} from '../../../model/actions/action-answer.ts';
 import type { ActionRequest } from '../../shared/polled-engine.ts';
 import { type HostActionHandler, hostRefusedExitCode } from '../feature.ts';
 import { hostActionArrivalMsMax } from '../reboot.ts';

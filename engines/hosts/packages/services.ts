@@ -5,8 +5,8 @@ import {
   type SpaceShortage,
   serviceNamePattern,
   serviceRestartRules,
-} from '../../../model/host-services.ts';
-import type { HostPackages } from '../../../model/patch.ts';
+} from '../../../model/cluster/host-services.ts';
+import type { HostPackages } from '../../../model/patching/patch.ts';
 
 /* Parses the output of host/services.sh. */
 

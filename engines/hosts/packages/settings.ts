@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { outboundSettings } from '../../../config/outbound.ts';
 import { durationMsSchema } from '../../../config/units.ts';
-import type { ConditionType } from '../../../model/condition.ts';
+import type { ConditionType } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { hostSelectorSchema } from '../core-settings.ts';
 import type { HostFeatureSettings } from '../feature.ts';

@@ -4,7 +4,7 @@ import {
   partialActionResponse,
   refusedActionResponse,
   unknownActionResponse,
-} from '../../../model/action-answer.ts';
+} from '../../../model/actions/action-answer.ts';
 import { containmentSubjectsOf } from '../../../model/actions/containment-subjects.ts';
 import type { ActionSpec, BuiltInActionName } from '../../../model/actions.ts';
 import type { ActionRequest } from '../../shared/polled-engine.ts';

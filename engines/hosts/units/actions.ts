@@ -1,5 +1,5 @@
 import type { Clock, EngineActionResponse } from '../../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse } from '../../../model/action-answer.ts';
+import { okActionResponse, refusedActionResponse } from '../../../model/actions/action-answer.ts';
 import type { ActionRequest } from '../../shared/polled-engine.ts';
 import type { HostActionHandler, SshHost } from '../feature.ts';
 import { hostActionArrivalMsMax } from '../reboot.ts';

@@ -1,4 +1,4 @@
-import { matchesGlob } from '../../../model/glob.ts';
+import { matchesGlob } from '../../../model/strings/glob.ts';
 import { matchesHostSelector, type SshTarget } from '../targets.ts';
 import type { SystemdUnitsFeatureSettings, WatchedUnitSettings } from './settings.ts';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { configHttpUrlSchema, durationMsSchema } from '../../../config/units.ts';
-import type { ConditionType } from '../../../model/condition.ts';
-import { workloadRoles } from '../../../model/membership.ts';
+import { workloadRoles } from '../../../model/cluster/membership.ts';
+import type { ConditionType } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { hostNamePattern, hostSelectorSchema } from '../core-settings.ts';
 import type { HostFeatureSettings } from '../feature.ts';

@@ -1,5 +1,5 @@
 import type { IntegrationContext } from '../../../agent/integration.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Stage } from '../../../model/pipeline/stage.ts';
 import { templated, verbatimStatement } from '../../../model/statement.ts';

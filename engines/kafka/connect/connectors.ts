@@ -1,6 +1,6 @@
-import type { Condition, ConditionFix } from '../../../model/condition.ts';
+import type { Job } from '../../../model/cluster/job.ts';
+import type { Condition, ConditionFix } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import type { Job } from '../../../model/job.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated, verbatimStatement } from '../../../model/statement.ts';
 import { sanitizeErrorLine } from '../../shared/error-text.ts';

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { IntegrationCheckFinding, IntegrationContext } from '../../../agent/integration.ts';
 import type { IntegrationStateStore } from '../../../agent/ports.ts';
-import type { Condition } from '../../../model/condition.ts';
-import type { Job } from '../../../model/job.ts';
+import type { Job } from '../../../model/cluster/job.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { Stage } from '../../../model/pipeline/stage.ts';
-import { withoutSecrets } from '../../../model/secret-patterns.ts';
+import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { callBudgetUsedUpMessage } from '../../../net/rest-client.ts';
 import { ConnectClusterFlows } from './cluster-flows.ts';
 import {

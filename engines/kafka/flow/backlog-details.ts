@@ -1,4 +1,4 @@
-import type { PartitionCommitTracker } from '../../../diagnosis/consumers/partition-progress.ts';
+import type { PartitionCommitTracker } from '../../../collectors/shared/consumers/partition-progress.ts';
 import type { BrokerConnections } from '../brokers.ts';
 import { readPartitionOffsetsAtTime } from '../read-groups.ts';
 import type { KafkaBroker, KafkaPartition } from '../state.ts';

@@ -1,5 +1,10 @@
-import { quotaOwnerOf } from '../../../diagnosis/consumers/causes/throttled-writes.ts';
-import type { ClientQuota, Restriction, TopicRetention, WriteQuota } from '../../../diagnosis/consumers/facts.ts';
+import { quotaOwnerOf } from '../../../collectors/shared/consumers/causes/throttled-writes.ts';
+import type {
+  ClientQuota,
+  Restriction,
+  TopicRetention,
+  WriteQuota,
+} from '../../../collectors/shared/consumers/facts.ts';
 import { describeAclsApi, describeQuotas } from '../apis.ts';
 import type { BrokerConnections } from '../brokers.ts';
 import { readConfigs } from '../configs.ts';

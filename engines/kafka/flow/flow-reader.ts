@@ -1,13 +1,13 @@
-import { isNewQuota } from '../../../diagnosis/consumers/causes/throttled-writes.ts';
-import { ConsumerLagTracker, type ConsumerReport } from '../../../diagnosis/consumers/consumer-lag.ts';
+import { isNewQuota } from '../../../collectors/shared/consumers/causes/throttled-writes.ts';
+import { ConsumerLagTracker, type ConsumerReport } from '../../../collectors/shared/consumers/consumer-lag.ts';
 import {
   type BrokerCounters,
   commitsTopic,
   isInternalTopic,
   type LogFacts,
   type TopicFacts,
-} from '../../../diagnosis/consumers/facts.ts';
-import type { PartitionCommitTracker } from '../../../diagnosis/consumers/partition-progress.ts';
+} from '../../../collectors/shared/consumers/facts.ts';
+import type { PartitionCommitTracker } from '../../../collectors/shared/consumers/partition-progress.ts';
 import type { KafkaCluster } from '../cluster.ts';
 import { isBrokerUp } from '../inventory.ts';
 import { leaderSizesOf, readReplicaSizes } from '../log-dirs.ts';

@@ -4,7 +4,7 @@ import {
   decodeConsumerProtocolSubscription,
   type describeGroupsV5,
 } from '@platformatic/kafka';
-import type { ConsumerGroup, GroupMember } from '../../../diagnosis/consumers/facts.ts';
+import type { ConsumerGroup, GroupMember } from '../../../collectors/shared/consumers/facts.ts';
 import { consumerGroupDescribeApi, describeGroups } from '../apis.ts';
 import type { BrokerConnections } from '../brokers.ts';
 import { partitionKeyOf } from '../state.ts';

@@ -1,4 +1,4 @@
-import type { OpenTransaction } from '../../../diagnosis/consumers/facts.ts';
+import type { OpenTransaction } from '../../../collectors/shared/consumers/facts.ts';
 import { type Stage, stageEntity } from '../../../model/pipeline/stage.ts';
 import { hourMs } from '../../../model/time.ts';
 import { describeProducersApi, describeTransactionsApi, listTransactionsApi } from '../apis.ts';

@@ -1,5 +1,5 @@
 import type { IntegrationCheckFinding } from '../../../agent/integration.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { minuteMs } from '../../../model/time.ts';

@@ -1,8 +1,8 @@
-import type { Condition } from '../../../model/condition.ts';
-import { formatFirstNames } from '../../../model/first-names.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
+import { formatFirstNames } from '../../../model/strings/first-names.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isBrokerUp, kafkaBrokerGroupEntity } from '../inventory.ts';
 import type { ReplicaSizes } from '../log-dirs.ts';

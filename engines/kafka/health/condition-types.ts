@@ -1,5 +1,5 @@
-import { brokerMetricConditionTypes } from '../../../diagnosis/broker-metrics/condition-types.ts';
-import type { ConditionType } from '../../../model/condition.ts';
+import { brokerMetricConditionTypes } from '../../../collectors/shared/broker-metrics/condition-types.ts';
+import type { ConditionType } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { minuteMs } from '../../../model/time.ts';
 

@@ -1,4 +1,4 @@
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { memberEntity } from '../../shared/member-tracker.ts';
 import { kafkaBrokerGroupEntity, kafkaNodeIdOf } from '../inventory.ts';
 

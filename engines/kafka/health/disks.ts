@@ -1,11 +1,11 @@
-import type { Condition } from '../../../model/condition.ts';
-import { ExhaustionPredictor } from '../../../model/exhaustion/predictor.ts';
-import { resourceType } from '../../../model/exhaustion/resource.ts';
-import { formatFirstNames } from '../../../model/first-names.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { pipelineConditionTypes } from '../../../model/pipeline/condition-types.ts';
+import { ExhaustionPredictor } from '../../../model/prediction/predictor.ts';
+import { resourceType } from '../../../model/prediction/resource.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
+import { formatFirstNames } from '../../../model/strings/first-names.ts';
 import { hourMs } from '../../../model/time.ts';
 import { type DiskUsage, diskUsagesOf, type ReplicaSizes } from '../log-dirs.ts';
 import { isRequestTimeout, type KafkaBroker } from '../state.ts';

@@ -1,8 +1,8 @@
-import type { Condition } from '../../../model/condition.ts';
-import { formatFirstNames } from '../../../model/first-names.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { stageEntity } from '../../../model/pipeline/stage.ts';
 import { templated } from '../../../model/statement.ts';
+import { formatFirstNames } from '../../../model/strings/first-names.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { kafkaBrokerGroupEntity } from '../inventory.ts';
 import { type KafkaPartition, type KafkaState, outOfSyncReplicas, partitionKeyOf } from '../state.ts';

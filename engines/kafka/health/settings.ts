@@ -1,7 +1,7 @@
-import type { Condition } from '../../../model/condition.ts';
-import { formatFirstNames } from '../../../model/first-names.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
+import { formatFirstNames } from '../../../model/strings/first-names.ts';
 import type { BrokerConnections } from '../brokers.ts';
 import { type Configs, configNumber, readConfigs } from '../configs.ts';
 import { formatTopicNames, isBrokerUp } from '../inventory.ts';

@@ -1,5 +1,5 @@
 import type { RetentionSetting } from '../../../model/actions/overrides.ts';
-import { nearlyUsedRatio } from '../../../model/warning.ts';
+import { nearlyUsedRatio } from '../../../model/prediction/warning.ts';
 import { formatBytes } from '../health/condition.ts';
 import { diskUsagesOf, type ReplicaSizes } from '../log-dirs.ts';
 import { type KafkaBroker, type KafkaPartition, partitionKeyOf } from '../state.ts';

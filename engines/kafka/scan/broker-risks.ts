@@ -1,9 +1,9 @@
-import type { Condition } from '../../../model/condition.ts';
-import { formatFirstNames } from '../../../model/first-names.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { nearlyUsedRatio } from '../../../model/prediction/warning.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
-import { nearlyUsedRatio } from '../../../model/warning.ts';
+import { formatFirstNames } from '../../../model/strings/first-names.ts';
 import { configNumber } from '../configs.ts';
 import { brokerFault, clusterFault, formatBytes } from '../health/condition.ts';
 import { diskFillingCondition } from '../health/disks.ts';

@@ -1,7 +1,7 @@
 import type { ClusterScanContext, ClusterScanResult } from '../../../agent/integration.ts';
-import { formatFirstNames } from '../../../model/first-names.ts';
 import { t } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
+import { formatFirstNames } from '../../../model/strings/first-names.ts';
 import { contextForScan } from '../../shared/polled-engine.ts';
 import { KafkaCluster } from '../cluster.ts';
 import { readJmxExporters } from '../exporter.ts';

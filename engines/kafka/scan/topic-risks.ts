@@ -1,8 +1,8 @@
-import type { Condition } from '../../../model/condition.ts';
-import { formatFirstNames } from '../../../model/first-names.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
+import { formatFirstNames } from '../../../model/strings/first-names.ts';
 import { configNumber } from '../configs.ts';
 import { clusterFault } from '../health/condition.ts';
 import { type KafkaPartition, outOfSyncReplicas, partitionKeyOf } from '../state.ts';

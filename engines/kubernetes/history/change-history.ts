@@ -1,6 +1,6 @@
 import type { IntegrationStateStore } from '../../../agent/ports.ts';
-import type { ObjectChange, ObjectRef } from '../../../model/condition.ts';
-import { cancelsWithinMs } from '../../../model/recorded-change.ts';
+import { cancelsWithinMs } from '../../../model/changes/recorded-change.ts';
+import type { ObjectChange, ObjectRef } from '../../../model/conditions/condition.ts';
 import { changeHistoryLimits, setIdFor } from '../../shared/change-sets.ts';
 import { type KubernetesObject, objectRefOf } from '../objects.ts';
 import { kubeOperatorOf } from '../owners.ts';

@@ -1,9 +1,9 @@
+import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
+import type { ChangeUndo } from '../../../model/changes/revertible-change.ts';
 import type { Instance } from '../../../model/inventory.ts';
-import type { RecordedChange } from '../../../model/recorded-change.ts';
-import type { ChangeUndo } from '../../../model/revertible-change.ts';
 import { changeHistoryLimits, newLoadsOf } from '../../shared/change-sets.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
-import type { DiagnosisGraph } from '../diagnosis/graph.ts';
+import type { DiagnosisGraph } from '../conditions/graph.ts';
 import { agentKubeFieldManagerName } from '../field-authors.ts';
 import { paceOfRevert } from '../rollout/pace-of-change.ts';
 import { stateAfterRevert } from '../state/after-revert.ts';

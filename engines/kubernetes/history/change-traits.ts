@@ -1,6 +1,6 @@
-import type { ObjectRef } from '../../../model/condition.ts';
+import type { ChangeTrait } from '../../../model/changes/recorded-change.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { ChangeTrait } from '../../../model/recorded-change.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { privilegeProtection, settingProtectionOf } from '../../shared/change-sets.ts';
 import { matchesLabelSelector } from '../label-selector.ts';

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { isPlainMap } from '../../../model/plain-map.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import type { KubernetesObject, ManagedFields } from '../objects.ts';
 import { type KubeFieldPathStep, matchesListItem } from '../paths.ts';
 import { withDeclaredStrategy } from '../rollout/strategy.ts';

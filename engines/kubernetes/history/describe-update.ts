@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { FieldChange, ObjectRef } from '../../../model/condition.ts';
+import type { FieldChange, ObjectRef } from '../../../model/conditions/condition.ts';
 import { changeHistoryLimits } from '../../shared/change-sets.ts';
 import { agentKubeFieldManagerName } from '../field-authors.ts';
 import type { KubernetesObject } from '../objects.ts';

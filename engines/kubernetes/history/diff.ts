@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isPlainMap } from '../../../model/plain-map.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import { type KubeFieldPathStep, valueAtPath } from '../paths.ts';
 
 /** One field that differs, with its unredacted values. A value is undefined if the field is absent. */

@@ -1,4 +1,4 @@
-import type { ObjectRef } from '../../../model/condition.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 
 /** An object as it was last seen. */
 export interface KubeObjectCopy {

@@ -1,7 +1,7 @@
-import type { ObjectChange, ObjectRef } from '../../../model/condition.ts';
-import type { FieldSource } from '../../../model/field-source.ts';
-import type { ChangeLoad, ChangeVerb } from '../../../model/recorded-change.ts';
-import type { ChangeEnd, RevertScope } from '../../../model/revertible-change.ts';
+import type { FieldSource } from '../../../model/changes/field-source.ts';
+import type { ChangeLoad, ChangeVerb } from '../../../model/changes/recorded-change.ts';
+import type { ChangeEnd, RevertScope } from '../../../model/changes/revertible-change.ts';
+import type { ObjectChange, ObjectRef } from '../../../model/conditions/condition.ts';
 import type { KubeFieldDifference } from './diff.ts';
 
 /** The faults attributed to a change, and the workloads that reverting it would affect. */

@@ -1,4 +1,4 @@
-import type { FieldChange } from '../../../model/condition.ts';
+import type { FieldChange } from '../../../model/conditions/condition.ts';
 import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
 import { redactedFieldChange } from '../../shared/field-change.ts';
 import { formatKubeFieldPath, type KubeFieldPathStep } from '../paths.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../agent/ports.ts';
-import type { Condition, ObjectRef } from '../../../model/condition.ts';
+import type { RevertibleChange } from '../../../model/changes/revertible-change.ts';
+import type { Condition, ObjectRef } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import type { RevertibleChange } from '../../../model/revertible-change.ts';
 import { interactiveToolPattern } from '../field-authors.ts';
 import { KubeReconcilers } from '../sources/reconcilers.ts';
 import type { KubeChangeHistory } from './change-history.ts';

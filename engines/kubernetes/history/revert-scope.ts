@@ -1,6 +1,6 @@
-import type { Condition, ObjectRef } from '../../../model/condition.ts';
-import { isPlainMap } from '../../../model/plain-map.ts';
-import type { RevertScope } from '../../../model/revertible-change.ts';
+import type { RevertScope } from '../../../model/changes/revertible-change.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
+import type { Condition, ObjectRef } from '../../../model/conditions/condition.ts';
 import { formatKubeFieldPath, valueAtPath } from '../paths.ts';
 import { setsStrategy } from '../rollout/strategy.ts';
 import type { KubeReconcilers } from '../sources/reconcilers.ts';

@@ -1,7 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { EngineActionResponse } from '../../../agent/ports.ts';
-import { okActionResponse, partialActionResponse, unknownActionResponse } from '../../../model/action-answer.ts';
-import type { ObjectRef } from '../../../model/condition.ts';
+import {
+  okActionResponse,
+  partialActionResponse,
+  unknownActionResponse,
+} from '../../../model/actions/action-answer.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { KubeApiError } from '../../shared/kube-api.ts';

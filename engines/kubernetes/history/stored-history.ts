@@ -1,5 +1,5 @@
 import type { IntegrationStateStore } from '../../../agent/ports.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { hourMs } from '../../../model/time.ts';
 import { changeHistoryLimits } from '../../shared/change-sets.ts';
 import type { KubeObjectCopy } from './object-copies.ts';

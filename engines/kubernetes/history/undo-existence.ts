@@ -1,6 +1,6 @@
 import type { EngineActionResponse } from '../../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse } from '../../../model/action-answer.ts';
-import { formatEngineObjectRef } from '../../../model/condition.ts';
+import { okActionResponse, refusedActionResponse } from '../../../model/actions/action-answer.ts';
+import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import {
   ActionRefusedError,
   fetchKubeObject,

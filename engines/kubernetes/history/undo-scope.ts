@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import type { ObjectRef } from '../../../model/condition.ts';
+import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
-import { undoRefusals } from '../../../model/undo-bounds.ts';
 import { restoresCredential } from '../../shared/change-sets.ts';
 import { agentKubeFieldManagerName } from '../field-authors.ts';
 import { homeostatAnnotationOf, type KubernetesObject } from '../objects.ts';

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ObjectRef } from '../../../model/condition.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { type PatchRefusal, patchRefusal } from '../../../model/resource-patch.ts';
+import { type PatchRefusal, patchRefusal } from '../../../model/patches/resource-patch.ts';
+import type { WiderPatch } from '../../../model/patches/wider-repairs.ts';
 import { templated } from '../../../model/statement.ts';
-import type { WiderPatch } from '../../../model/wider-repairs.ts';
-import { locateFields } from '../diagnosis/field-paths.ts';
+import { locateFields } from '../conditions/field-paths.ts';
 import { differenceContainsSecret } from '../history/redact.ts';
 import { formatKubeFieldPath } from '../paths.ts';
 import { changedValuesOf, fieldOfChange, type PatchBound, type PatchToJudge } from './changed-values.ts';

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { EngineActionResponse } from '../../../agent/ports.ts';
-import { okActionResponse, partialActionResponse } from '../../../model/action-answer.ts';
+import { okActionResponse, partialActionResponse } from '../../../model/actions/action-answer.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
-import type { PreparedPatch } from '../../../model/prepared-patch.ts';
+import type { PreparedPatch } from '../../../model/patches/prepared-patch.ts';
 import { ActionRefusedError, type FetchedKubeObject, type KubeActionCallOf, sendKubeDryRun } from '../action-call.ts';
 import { applyKubeObjectEdit, readBackKubeObjectEdit } from '../apply-edit.ts';
-import { idOfObjectRef } from '../diagnosis/workloads.ts';
+import { idOfObjectRef } from '../conditions/workloads.ts';
 import { buildRestartAnnotationEdit, type KubeObjectEdit } from '../edits.ts';
 import { fieldsNotAtDesiredValue, toJsonPatch } from '../fields.ts';
 import { fieldsToRestore, objectAtSideOfChange } from '../history/restore.ts';

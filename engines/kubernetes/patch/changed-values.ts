@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ObjectRef } from '../../../model/condition.ts';
-import { isPlainMap } from '../../../model/plain-map.ts';
-import type { DiagnosisGraph } from '../diagnosis/graph.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
+import type { DiagnosisGraph } from '../conditions/graph.ts';
 import { formatKubeFieldPath, type KubeFieldPathStep } from '../paths.ts';
 
 export interface PatchToJudge {

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { phrase } from '../../../model/messages/language.ts';
-import { correctSpellingOf } from '../diagnosis/advice/misspelling.ts';
-import { firstValueAtFieldPath, locateFields } from '../diagnosis/field-paths.ts';
-import type { CachedConfigMap, ContainerSpec, PodSpec } from '../diagnosis/shapes.ts';
-import { declaredPodSpecOf } from '../diagnosis/workloads.ts';
+import { correctSpellingOf } from '../conditions/advice/misspelling.ts';
+import { firstValueAtFieldPath, locateFields } from '../conditions/field-paths.ts';
+import type { CachedConfigMap, ContainerSpec, PodSpec } from '../conditions/shapes.ts';
+import { declaredPodSpecOf } from '../conditions/workloads.ts';
 import { valueAtPath } from '../paths.ts';
 import type { ChangedValue, PatchBound, PatchToJudge } from './changed-values.ts';
 import { podSpecStepsOf } from './set-fields.ts';

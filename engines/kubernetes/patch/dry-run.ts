@@ -1,13 +1,13 @@
 import { readFile } from 'node:fs/promises';
-import type { ObjectRef } from '../../../model/condition.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { type PatchRefusal, patchRefusal } from '../../../model/resource-patch.ts';
+import { type PatchRefusal, patchRefusal } from '../../../model/patches/resource-patch.ts';
+import type { WiderPatch } from '../../../model/patches/wider-repairs.ts';
 import { templated } from '../../../model/statement.ts';
-import type { WiderPatch } from '../../../model/wider-repairs.ts';
 import { type FetchedKubeObject, fetchKubeObject, type KubeActionCall } from '../action-call.ts';
 import { kubeCollectionPath } from '../collections.ts';
-import { locateFields } from '../diagnosis/field-paths.ts';
-import type { DiagnosisGraph } from '../diagnosis/graph.ts';
+import { locateFields } from '../conditions/field-paths.ts';
+import type { DiagnosisGraph } from '../conditions/graph.ts';
 import { agentKubeFieldManagerName } from '../field-authors.ts';
 import { toJsonPatch } from '../fields.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';

@@ -1,4 +1,4 @@
-import { serviceNameOf } from '../diagnosis/addresses.ts';
+import { serviceNameOf } from '../conditions/addresses.ts';
 import type { PatchToJudge } from './changed-values.ts';
 
 /** Text that is a host wherever it stands: before a port, or as an IP address. */

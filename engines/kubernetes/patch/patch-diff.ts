@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import type { PatchedField } from '../../../model/prepared-patch.ts';
-import type { WiderPatch } from '../../../model/wider-repairs.ts';
+import type { PatchedField } from '../../../model/patches/prepared-patch.ts';
+import type { WiderPatch } from '../../../model/patches/wider-repairs.ts';
 import { digestOfValue, userDeclaredFieldsOf } from '../history/declared.ts';
 import { diffKubeFields, type KubeFieldDifference } from '../history/diff.ts';
 import { fieldMatchesSideOfChange } from '../history/restore.ts';

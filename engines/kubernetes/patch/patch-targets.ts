@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, IntegrationStateStore } from '../../../agent/ports.ts';
-import type { PreparedPatch } from '../../../model/prepared-patch.ts';
-import type { ResourceScope } from '../../../model/revertible-change.ts';
+import type { ResourceScope } from '../../../model/changes/revertible-change.ts';
+import type { PreparedPatch } from '../../../model/patches/prepared-patch.ts';
 import { dayMs, hourMs } from '../../../model/time.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
 import { hasPatchedValues } from './patch-diff.ts';

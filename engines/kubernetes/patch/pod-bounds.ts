@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { phrase } from '../../../model/messages/language.ts';
-import { locateFields } from '../diagnosis/field-paths.ts';
-import { matchingNodes, untoleratedTaints } from '../diagnosis/node-fit.ts';
-import type { ProbeSpec } from '../diagnosis/shapes.ts';
+import { locateFields } from '../conditions/field-paths.ts';
+import { matchingNodes, untoleratedTaints } from '../conditions/node-fit.ts';
+import type { ProbeSpec } from '../conditions/shapes.ts';
 import type { KubeNode } from '../objects.ts';
 import { valueAtPath } from '../paths.ts';
 import { parseQuantity } from '../quantity.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ObjectRef } from '../../../model/condition.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import {
   type AcceptedPatchPreview,
@@ -9,14 +9,14 @@ import {
   patchFieldsMax,
   patchRefusal,
   patchValueLengthMax,
-} from '../../../model/resource-patch.ts';
+} from '../../../model/patches/resource-patch.ts';
 import { templated } from '../../../model/statement.ts';
 import { sanitizeErrorLine } from '../../shared/error-text.ts';
 import { KubeApiError } from '../../shared/kube-api.ts';
 import { ActionRefusedError } from '../action-call.ts';
 import { kubeCollections } from '../collections.ts';
-import type { DiagnosisGraph } from '../diagnosis/graph.ts';
-import { idOfObjectRef } from '../diagnosis/workloads.ts';
+import type { DiagnosisGraph } from '../conditions/graph.ts';
+import { idOfObjectRef } from '../conditions/workloads.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import { fieldsToRestore } from '../history/restore.ts';
 import { entityOfKubeObject } from '../history/revert-offers.ts';

@@ -1,5 +1,5 @@
-import type { PatchedField } from '../../../model/prepared-patch.ts';
-import { type PatchRequest, patchFieldsMax } from '../../../model/resource-patch.ts';
+import type { PatchedField } from '../../../model/patches/prepared-patch.ts';
+import { type PatchRequest, patchFieldsMax } from '../../../model/patches/resource-patch.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import { toRedactedFieldChange } from '../history/redact.ts';
 import { fromPatchedField } from './patch-diff.ts';

@@ -1,7 +1,7 @@
-import type { ObjectRef } from '../../../model/condition.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { isPlainMap } from '../../../model/plain-map.ts';
-import { type PatchRefusal, type PatchRequest, patchRefusal } from '../../../model/resource-patch.ts';
+import { type PatchRefusal, type PatchRequest, patchRefusal } from '../../../model/patches/resource-patch.ts';
 import { isSecretSetting } from '../../../model/secrets/names.ts';
 import { templated } from '../../../model/statement.ts';
 import { matchesListItem, valueAtPath } from '../paths.ts';

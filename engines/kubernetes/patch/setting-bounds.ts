@@ -1,7 +1,7 @@
 import { phrase } from '../../../model/messages/language.ts';
-import { withoutConfigSecrets } from '../../../model/secret-patterns.ts';
 import { isSecretSetting } from '../../../model/secrets/names.ts';
-import { locateFields } from '../diagnosis/field-paths.ts';
+import { withoutConfigSecrets } from '../../../model/secrets/secret-patterns.ts';
+import { locateFields } from '../conditions/field-paths.ts';
 import type { PatchToJudge } from './changed-values.ts';
 import { hasNewOutsideAddress } from './outside-addresses.ts';
 

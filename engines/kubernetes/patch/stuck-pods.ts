@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type FetchedKubeObject, fetchKubeObject, type KubeActionCall, listKubeObjects } from '../action-call.ts';
 import { kubeCollectionPath } from '../collections.ts';
-import { rolloutBlockingFields } from '../diagnosis/workloads.ts';
+import { rolloutBlockingFields } from '../conditions/workloads.ts';
 import { evictUnprotectedPod } from '../evict.ts';
 import { isConditionTrue, kubeControllerRefOf, type Pod } from '../objects.ts';
 import { valueAtPath } from '../paths.ts';

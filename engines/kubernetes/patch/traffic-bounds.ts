@@ -1,11 +1,11 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { kubeCollections } from '../collections.ts';
-import { correctSpellingOf } from '../diagnosis/advice/misspelling.ts';
-import { locateFields } from '../diagnosis/field-paths.ts';
-import { objectReferencesOf } from '../diagnosis/references.ts';
-import { serviceRoutingResources } from '../diagnosis/routes.ts';
-import type { KubeLabels } from '../diagnosis/shapes.ts';
-import { declaredPodSpecOf, idOfObjectRef } from '../diagnosis/workloads.ts';
+import { correctSpellingOf } from '../conditions/advice/misspelling.ts';
+import { locateFields } from '../conditions/field-paths.ts';
+import { objectReferencesOf } from '../conditions/references.ts';
+import { serviceRoutingResources } from '../conditions/routes.ts';
+import type { KubeLabels } from '../conditions/shapes.ts';
+import { declaredPodSpecOf, idOfObjectRef } from '../conditions/workloads.ts';
 import { objectRefOf } from '../objects.ts';
 import { valueAtPath } from '../paths.ts';
 import type { PatchBound, PatchToJudge } from './changed-values.ts';

@@ -1,6 +1,6 @@
-import type { WiderPatch } from '../../../model/wider-repairs.ts';
-import { locateFields } from '../diagnosis/field-paths.ts';
-import type { ContainerSpec } from '../diagnosis/shapes.ts';
+import type { WiderPatch } from '../../../model/patches/wider-repairs.ts';
+import { locateFields } from '../conditions/field-paths.ts';
+import type { ContainerSpec } from '../conditions/shapes.ts';
 import { homeostatAnnotationOf, type KubernetesObject } from '../objects.ts';
 import { valueAtPath } from '../paths.ts';
 import type { ChangedValue, PatchToJudge } from './changed-values.ts';

@@ -1,8 +1,8 @@
-import { isPlainMap } from '../../../model/plain-map.ts';
-import { withoutSecrets } from '../../../model/secret-patterns.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import { redactedFileLines } from '../../../model/secrets/file-lines.ts';
 import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
 import { isSecretSetting } from '../../../model/secrets/names.ts';
+import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import type { KubeEvent, KubernetesObject } from '../objects.ts';
 import { isCommentOrBlank } from '../patch/file-settings.ts';
 import { formatKubeFieldPath, type KubeFieldPathStep, valueAtPath } from '../paths.ts';

@@ -1,4 +1,4 @@
-import type { DescribedObject, ObjectQuery, ObjectReading } from '../../../model/object-reader.ts';
+import type { DescribedObject, ObjectQuery, ObjectReading } from '../../../model/investigation/object-reader.ts';
 import { KubeApiError, type KubernetesApi } from '../../shared/kube-api.ts';
 import { type KubeCollectionName, kubeCollectionNames, kubeCollectionPath, kubeCollections } from '../collections.ts';
 import { namespacesToWatch } from '../namespaces.ts';

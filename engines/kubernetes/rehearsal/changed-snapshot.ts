@@ -1,9 +1,9 @@
-import type { ObjectRef } from '../../../model/condition.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
-import type { DiagnosisGraph } from '../diagnosis/graph.ts';
-import type { CachedKubeObject, DeclaredPodSpec } from '../diagnosis/shapes.ts';
-import type { DiagnosisSnapshot } from '../diagnosis/snapshot.ts';
-import { type DiagnosedWorkload, declaredPodSpecOf, isPodLive } from '../diagnosis/workloads.ts';
+import type { DiagnosisGraph } from '../conditions/graph.ts';
+import type { CachedKubeObject, DeclaredPodSpec } from '../conditions/shapes.ts';
+import type { DiagnosisSnapshot } from '../conditions/snapshot.ts';
+import { type DiagnosedWorkload, declaredPodSpecOf, isPodLive } from '../conditions/workloads.ts';
 import type { KubernetesObject, Pod } from '../objects.ts';
 
 /**

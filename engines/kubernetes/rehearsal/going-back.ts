@@ -1,8 +1,8 @@
-import type { Condition, ObjectRef } from '../../../model/condition.ts';
-import { type GraphRehearsal, unknownGraphRehearsal } from '../../../model/graph-rehearsal.ts';
+import type { Condition, ObjectRef } from '../../../model/conditions/condition.ts';
 import type { Workload } from '../../../model/inventory.ts';
-import type { CachedKubeObject } from '../diagnosis/shapes.ts';
-import type { DiagnosisSnapshot } from '../diagnosis/snapshot.ts';
+import { type GraphRehearsal, unknownGraphRehearsal } from '../../../model/patches/graph-rehearsal.ts';
+import type { CachedKubeObject } from '../conditions/shapes.ts';
+import type { DiagnosisSnapshot } from '../conditions/snapshot.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
 import { objectAtSideOfChange } from '../history/restore.ts';
 import { objectRefOf } from '../objects.ts';

@@ -1,16 +1,16 @@
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { kubeCollections } from '../collections.ts';
-import { formatObjectRef } from '../diagnosis/cause.ts';
-import { formatValueOnOneLine, locateFields } from '../diagnosis/field-paths.ts';
-import type { DiagnosisGraph } from '../diagnosis/graph.ts';
-import { isLargeEnough, matchingNodes, nodesOfVolumes, untoleratedTaints } from '../diagnosis/node-fit.ts';
-import { danglingReferenceCause, objectReferencesOf } from '../diagnosis/references.ts';
-import { serviceRoutingResources } from '../diagnosis/routes.ts';
-import { serviceBackendsOf } from '../diagnosis/services.ts';
-import type { ContainerSpec, DiagnosedService, PodSpec } from '../diagnosis/shapes.ts';
-import { type DiagnosedWorkload, declaredPodSpecOf, idOfObjectRef } from '../diagnosis/workloads.ts';
+import { formatObjectRef } from '../conditions/cause.ts';
+import { formatValueOnOneLine, locateFields } from '../conditions/field-paths.ts';
+import type { DiagnosisGraph } from '../conditions/graph.ts';
+import { isLargeEnough, matchingNodes, nodesOfVolumes, untoleratedTaints } from '../conditions/node-fit.ts';
+import { danglingReferenceCause, objectReferencesOf } from '../conditions/references.ts';
+import { serviceRoutingResources } from '../conditions/routes.ts';
+import { serviceBackendsOf } from '../conditions/services.ts';
+import type { ContainerSpec, DiagnosedService, PodSpec } from '../conditions/shapes.ts';
+import { type DiagnosedWorkload, declaredPodSpecOf, idOfObjectRef } from '../conditions/workloads.ts';
 import { objectRefOf } from '../objects.ts';
 import { parseQuantity } from '../quantity.ts';
 

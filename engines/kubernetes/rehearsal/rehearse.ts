@@ -1,24 +1,24 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Condition, ObjectRef } from '../../../model/condition.ts';
+import type { Condition, ObjectRef } from '../../../model/conditions/condition.ts';
 import {
   type GraphRehearsal,
   graphVerdictOf,
   type RehearsedFinding,
   unknownGraphRehearsal,
-} from '../../../model/graph-rehearsal.ts';
-import { toCachedKubeObject } from '../diagnosis/cached-form.ts';
-import { diagnoseKubernetes } from '../diagnosis/diagnose.ts';
-import { locateFields } from '../diagnosis/field-paths.ts';
-import { DiagnosisGraph } from '../diagnosis/graph.ts';
-import type { CachedKubeObject } from '../diagnosis/shapes.ts';
-import type { DiagnosisSnapshot } from '../diagnosis/snapshot.ts';
-import { DiagnosisSubject } from '../diagnosis/subject.ts';
+} from '../../../model/patches/graph-rehearsal.ts';
+import { toCachedKubeObject } from '../conditions/cached-form.ts';
+import { diagnoseKubernetes } from '../conditions/diagnose.ts';
+import { locateFields } from '../conditions/field-paths.ts';
+import { DiagnosisGraph } from '../conditions/graph.ts';
+import type { CachedKubeObject } from '../conditions/shapes.ts';
+import type { DiagnosisSnapshot } from '../conditions/snapshot.ts';
+import { DiagnosisSubject } from '../conditions/subject.ts';
 import {
   type DiagnosedWorkload,
   idOfObjectRef,
   isBatchWorkload,
   rolloutBlockingFields,
-} from '../diagnosis/workloads.ts';
+} from '../conditions/workloads.ts';
 import { collectionsByKind } from '../state/resolve.ts';
 import { changedSnapshotOf } from './changed-snapshot.ts';
 import { type LatentFault, latentFaultsOf } from './latent-faults.ts';

@@ -1,8 +1,8 @@
-import type { ObjectRef } from '../../../model/condition.ts';
-import type { PaceOfChange, RolloutPace } from '../../../model/rollout-pace.ts';
-import type { DiagnosisGraph } from '../diagnosis/graph.ts';
-import { matchingNodes, untoleratedTaints } from '../diagnosis/node-fit.ts';
-import type { PodSpec } from '../diagnosis/shapes.ts';
+import type { PaceOfChange, RolloutPace } from '../../../model/cluster/rollout-pace.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
+import type { DiagnosisGraph } from '../conditions/graph.ts';
+import { matchingNodes, untoleratedTaints } from '../conditions/node-fit.ts';
+import type { PodSpec } from '../conditions/shapes.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import { objectAtSideOfChange } from '../history/restore.ts';

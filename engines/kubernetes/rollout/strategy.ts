@@ -1,5 +1,5 @@
 import type { ActionCall } from '../../../agent/ports.ts';
-import type { RolloutPace } from '../../../model/rollout-pace.ts';
+import type { RolloutPace } from '../../../model/cluster/rollout-pace.ts';
 import { type DesiredField, fieldsNotAtDesiredValue } from '../fields.ts';
 import { homeostatAnnotationOf, type KubernetesObject, type WorkloadController } from '../objects.ts';
 import { reconcilingOwnerOf } from '../owners.ts';

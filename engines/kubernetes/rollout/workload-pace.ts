@@ -1,5 +1,5 @@
+import type { WorkloadPace } from '../../../model/cluster/rollout-pace.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
-import type { WorkloadPace } from '../../../model/rollout-pace.ts';
 import { matchesLabelSelector } from '../label-selector.ts';
 import { type DisruptionBudget, type KubernetesObject, kubeIdOf, type WorkloadController } from '../objects.ts';
 import { isQuotaFullFor } from '../state/replacement.ts';

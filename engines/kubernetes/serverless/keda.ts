@@ -1,4 +1,4 @@
-import type { WarmUpBlock } from '../../../model/serverless.ts';
+import type { WarmUpBlock } from '../../../model/capacity/serverless.ts';
 import { homeostatAnnotationOf, statusConditionOf } from '../objects.ts';
 import { reconcilingOwnerOf } from '../owners.ts';
 import { isGoFalse, readServerlessWarmUpState, type ScaledObject, type ServerlessMinReplicas } from './resources.ts';

@@ -1,4 +1,4 @@
-import type { WarmUpBlock } from '../../../model/serverless.ts';
+import type { WarmUpBlock } from '../../../model/capacity/serverless.ts';
 import { goDurationMs } from '../go-duration.ts';
 import { type KubernetesObject, kubeControllerRefOf, statusConditionOf } from '../objects.ts';
 import {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Serverless } from '../../../model/serverless.ts';
+import type { Serverless } from '../../../model/capacity/serverless.ts';
 import type { DesiredField } from '../fields.ts';
 import type { KubeCondition, KubernetesObject } from '../objects.ts';
 

@@ -1,4 +1,4 @@
-import type { Serverless } from '../../../model/serverless.ts';
+import type { Serverless } from '../../../model/capacity/serverless.ts';
 import type { KubeObjects } from '../cluster-cache.ts';
 import { type KubernetesObject, kubeControllerRefOf, kubeIdOf } from '../objects.ts';
 import { isScaledObjectTarget, kedaMinReplicasOf } from './keda.ts';

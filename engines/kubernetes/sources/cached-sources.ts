@@ -1,5 +1,5 @@
 import type { ActionName } from '../../../model/actions.ts';
-import type { ActionSource, FieldSource } from '../../../model/field-source.ts';
+import type { ActionSource, FieldSource } from '../../../model/changes/field-source.ts';
 import { diffKubeFields } from '../history/diff.ts';
 import { internByValue } from '../interned.ts';
 import type { KubernetesObject } from '../objects.ts';

@@ -1,4 +1,4 @@
-import type { FieldSource } from '../../../model/field-source.ts';
+import type { FieldSource } from '../../../model/changes/field-source.ts';
 import { agentKubeFieldManagerName } from '../field-authors.ts';
 import { fieldSetHas } from '../history/declared.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';

@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { IntegrationStateStore } from '../../../agent/ports.ts';
+import type { Drift } from '../../../model/changes/field-source.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import type { ActionId } from '../../../model/entity.ts';
-import type { Drift } from '../../../model/field-source.ts';
-import { isPlainMap } from '../../../model/plain-map.ts';
 import { KubeApiError, type KubernetesApi } from '../../shared/kube-api.ts';
 import { hasDriftMark } from '../../shared/kube-managed-fields.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';

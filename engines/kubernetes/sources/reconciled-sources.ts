@@ -1,4 +1,4 @@
-import type { ActionSource } from '../../../model/field-source.ts';
+import type { ActionSource } from '../../../model/changes/field-source.ts';
 import type { Workload } from '../../../model/inventory.ts';
 import type { KubeObjects } from '../cluster-cache.ts';
 import { actionsThatAskReconcilers, type KubeReconcilers } from './reconcilers.ts';

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import type { FieldSource } from '../../../model/field-source.ts';
+import type { FieldSource } from '../../../model/changes/field-source.ts';
 import type { KubernetesApi } from '../../shared/kube-api.ts';
 import type { KubeActionCall } from '../action-call.ts';
 import { kubeApiPath } from '../collections.ts';
-import { firstValueAtFieldPath } from '../diagnosis/field-paths.ts';
+import { firstValueAtFieldPath } from '../conditions/field-paths.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { type ReconcilingOwner, reconcilingOwnerOf } from '../owners.ts';
 

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ObjectRef } from '../../../model/condition.ts';
-import type { ReferencesAfter, StateAfterRevert } from '../../../model/state-after.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
+import type { ReferencesAfter, StateAfterRevert } from '../../../model/plans/state-after.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
 import { type KubeCollectionName, kubeCollections } from '../collections.ts';
-import { firstValueAtFieldPath } from '../diagnosis/field-paths.ts';
-import { type ObjectReference, objectReferencesOf } from '../diagnosis/references.ts';
+import { firstValueAtFieldPath } from '../conditions/field-paths.ts';
+import { type ObjectReference, objectReferencesOf } from '../conditions/references.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import type { RecordedKubeChange } from '../history/recorded.ts';

@@ -1,5 +1,5 @@
-import { memoizeWeak } from '../../../model/memoize.ts';
-import type { NodeScheduling, PeerRule, Placement } from '../../../model/placement.ts';
+import type { NodeScheduling, PeerRule, Placement } from '../../../model/cluster/placement.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { internByValue } from '../interned.ts';
 import { labelRulesOf } from '../label-selector.ts';
 import type { KubeNode, KubeQuantities, Pod } from '../objects.ts';

@@ -1,9 +1,9 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { Instance } from '../../../model/inventory.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
 import { sum } from '../../../model/statistics.ts';
 import { parseQuantity } from '../../shared/kube-quantity.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
-import { firstValueAtFieldPath, locateFields } from '../diagnosis/field-paths.ts';
+import { firstValueAtFieldPath, locateFields } from '../conditions/field-paths.ts';
 import type { KubernetesObject, Pod, WorkloadController } from '../objects.ts';
 import { allContainersOf, cachedTemplateOf, type PlacedPodSpec } from './specs.ts';
 import { claimIdsOf } from './volumes.ts';

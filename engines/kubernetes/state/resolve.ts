@@ -1,10 +1,10 @@
-import type { ObjectRef } from '../../../model/condition.ts';
-import { memoizeWeak } from '../../../model/memoize.ts';
-import type { NamedReference, ReferencesAfter } from '../../../model/state-after.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
+import type { ObjectRef } from '../../../model/conditions/condition.ts';
+import type { NamedReference, ReferencesAfter } from '../../../model/plans/state-after.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
 import { kubeCollectionNames, kubeCollections } from '../collections.ts';
-import { type ObjectReference, objectReferencesOf } from '../diagnosis/references.ts';
-import type { CachedConfigMap, DiagnosedService } from '../diagnosis/shapes.ts';
+import { type ObjectReference, objectReferencesOf } from '../conditions/references.ts';
+import type { CachedConfigMap, DiagnosedService } from '../conditions/shapes.ts';
 import { matchesLabelSelector } from '../label-selector.ts';
 import { type KubernetesObject, objectRefOf } from '../objects.ts';
 import { cachedTemplateOf, type PlacedTemplate } from './specs.ts';

@@ -1,4 +1,4 @@
-import type { LabelRule, NodeChoice } from '../../../model/placement.ts';
+import type { LabelRule, NodeChoice } from '../../../model/cluster/placement.ts';
 import type { KubeLabelSelector, KubeQuantities, KubernetesObject } from '../objects.ts';
 
 /* The fields that decide where a pod can run and what it stores. */

@@ -1,6 +1,6 @@
+import { nodeNameKey, type Placement } from '../../../model/cluster/placement.ts';
 import type { ClusterNode, Instance, Workload } from '../../../model/inventory.ts';
-import { nodeNameKey, type Placement } from '../../../model/placement.ts';
-import type { WorkloadStateFacts } from '../../../model/state-after.ts';
+import type { WorkloadStateFacts } from '../../../model/plans/state-after.ts';
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
 import { kubeCollections } from '../collections.ts';
 import {

@@ -1,6 +1,6 @@
-import { memoizeWeak } from '../../../model/memoize.ts';
-import { type LabelRule, matchesNodeChoice, type NodeChoice, nodeNameKey } from '../../../model/placement.ts';
-import type { WorkloadStateFacts } from '../../../model/state-after.ts';
+import { type LabelRule, matchesNodeChoice, type NodeChoice, nodeNameKey } from '../../../model/cluster/placement.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
+import type { WorkloadStateFacts } from '../../../model/plans/state-after.ts';
 import { isDataPath, isStatelessRole } from '../../shared/data-paths.ts';
 import type { KubeObjects } from '../cluster-cache.ts';
 import {

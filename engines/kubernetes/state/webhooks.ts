@@ -1,6 +1,6 @@
 import type { SyncedKubeObjects } from '../cluster-cache.ts';
-import { firstValueAtFieldPath } from '../diagnosis/field-paths.ts';
-import { admissionWebhookResources } from '../diagnosis/routes.ts';
+import { firstValueAtFieldPath } from '../conditions/field-paths.ts';
+import { admissionWebhookResources } from '../conditions/routes.ts';
 import { matchesLabelSelector } from '../label-selector.ts';
 import { isConditionTrue, type KubeLabelSelector, type Pod } from '../objects.ts';
 

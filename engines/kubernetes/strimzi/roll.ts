@@ -5,7 +5,7 @@ import {
   partialActionResponse,
   refusedActionResponse,
   unknownActionResponse,
-} from '../../../model/action-answer.ts';
+} from '../../../model/actions/action-answer.ts';
 import {
   ActionRefusedError,
   dryRunThenSendKubeMutation,

@@ -1,6 +1,6 @@
-import type { ManagedTopic } from '../../../model/managed-topic.ts';
-import { firstValueAtFieldPath } from '../diagnosis/field-paths.ts';
-import type { KubeCustomResource } from '../diagnosis/snapshot.ts';
+import type { ManagedTopic } from '../../../model/cluster/managed-topic.ts';
+import { firstValueAtFieldPath } from '../conditions/field-paths.ts';
+import type { KubeCustomResource } from '../conditions/snapshot.ts';
 import { kubeIdOf } from '../objects.ts';
 
 /** The topics whose settings the Topic Operator reconciles. It writes `status.topicName` once it has taken one over. */

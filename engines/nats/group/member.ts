@@ -1,7 +1,7 @@
 import type { AgentGroup, IntegrationContext } from '../../../agent/integration.ts';
 import type { Collector, FreshFactsRequest, FreshFactsResponse } from '../../../agent/ports.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import type { MetricPoint } from '../../../model/point.ts';
+import type { MetricPoint } from '../../../model/telemetry/point.ts';
 import { startRepeatingTask } from '../../../net/repeat.ts';
 import {
   encodeMetricPointMessages,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { otlpIdLengthMax } from '../../../collectors/otlp/entity.ts';
 import { isValidMeasurement, seriesAttributesMax } from '../../../collectors/otlp/observations.ts';
 import { type EntityRef, entityKey, entityKinds } from '../../../model/entity.ts';
-import type { MetricPoint } from '../../../model/point.ts';
+import type { MetricPoint } from '../../../model/telemetry/point.ts';
 import { natsSubjectTokenSchema } from './settings.ts';
 
 /**

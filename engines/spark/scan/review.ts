@@ -1,5 +1,5 @@
 import type { ClusterScanResult } from '../../../agent/integration.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { diagnoseSparkRun, sparkErrorExcerpt } from '../diagnose.ts';

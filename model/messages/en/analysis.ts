@@ -1,6 +1,6 @@
-import type { JobStages, PartitionCounts, PendingReason, ProcessExit } from '../../inventory-terms.ts';
-import type { SignalNumbers } from '../../signal-numbers.ts';
-import type { UnverifiedSource } from '../../trust.ts';
+import type { JobStages, PartitionCounts, PendingReason, ProcessExit } from '../../cluster/inventory-terms.ts';
+import type { SignalNumbers } from '../../incidents/signal-numbers.ts';
+import type { UnverifiedSource } from '../../telemetry/trust.ts';
 import { currentLocale, phrase, t, term, translated } from '../language.ts';
 import {
   formatApproximateNumber,

@@ -1,7 +1,7 @@
 import { type ActionSpec, actionDoneText } from '../../actions.ts';
-import { causeTitle } from '../../cause-title.ts';
-import { confidenceLevelText } from '../../confidence-level.ts';
-import type { CitedSentence, InvestigationAnswer, SentenceRejection } from '../../investigation.ts';
+import { causeTitle } from '../../incidents/cause-title.ts';
+import { confidenceLevelText } from '../../incidents/confidence-level.ts';
+import type { CitedSentence, InvestigationAnswer, SentenceRejection } from '../../investigation/investigation.ts';
 import type { Signal } from '../../signal.ts';
 import { countedText, durationText, formatTimeOfDay } from '../../text.ts';
 import { phrase, t, term } from '../language.ts';

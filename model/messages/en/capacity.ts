@@ -1,4 +1,4 @@
-import type { Cost } from '../../cost.ts';
+import type { Cost } from '../../capacity/cost.ts';
 import { countedText, formatDateTimeWithZone, percentText } from '../../text.ts';
 import { t, term } from '../language.ts';
 import { formatApproximateNumber, formatMetricValue, formatRoundedDuration } from './numbers.ts';

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../shell-quote.ts';
+import { shellQuote } from '../../strings/shell-quote.ts';
 import { dateTimeText, durationText, formatTimeWithZone } from '../../text.ts';
 import { dayMs } from '../../time.ts';
 import { t, term } from '../language.ts';

@@ -1,4 +1,4 @@
-import { wellKnownMetrics } from '../../metrics.ts';
+import { wellKnownMetrics } from '../../telemetry/metrics.ts';
 import { t, term, translated } from '../language.ts';
 import { valuePhrases, yesOrNoPhrases } from './condition-phrases.ts';
 import { formatMetricValue } from './numbers.ts';

@@ -1,4 +1,4 @@
-import type { EngineCondition } from '../../engine-condition.ts';
+import type { EngineCondition } from '../../conditions/engine-condition.ts';
 import { formatTimeWithZone } from '../../text.ts';
 import { t, term } from '../language.ts';
 import { formatMetricValue, formatRoundedDuration } from './numbers.ts';

@@ -1,4 +1,4 @@
-import { type ExhaustionPattern, resourceKindOf } from '../../exhaustion/resource.ts';
+import { type ExhaustionPattern, resourceKindOf } from '../../prediction/resource.ts';
 import { formatAmountOfTimeUnit } from '../../text.ts';
 import { dayMs, hourMs, minuteMs } from '../../time.ts';
 import { t, translated } from '../language.ts';

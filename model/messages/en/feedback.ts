@@ -1,4 +1,4 @@
-import { type FeedbackLabel, feedbackButtonTexts } from '../../feedback-labels.ts';
+import { type FeedbackLabel, feedbackButtonTexts } from '../../incidents/feedback-labels.ts';
 import { dateText } from '../../text.ts';
 import { t, term, translated } from '../language.ts';
 import { formatMetricValue, formatRoundedDuration } from './numbers.ts';

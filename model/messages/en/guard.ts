@@ -1,4 +1,4 @@
-import { vetoCodes } from '../../inventory-terms.ts';
+import { vetoCodes } from '../../cluster/inventory-terms.ts';
 import { durationText, formatTimeOfDay } from '../../text.ts';
 import { t, term, translated } from '../language.ts';
 import { formatOperatorId, formatRatio, formatWholeUnitDuration } from './format.ts';

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../shell-quote.ts';
+import { shellQuote } from '../../strings/shell-quote.ts';
 import { durationText } from '../../text.ts';
 import { t } from '../language.ts';
 

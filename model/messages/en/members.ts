@@ -1,4 +1,4 @@
-import type { MemberClue } from '../../membership.ts';
+import type { MemberClue } from '../../cluster/membership.ts';
 import { phrase, t, translated } from '../language.ts';
 import { formatWholeUnitDuration } from './format.ts';
 

@@ -1,4 +1,4 @@
-import type { BaselinePeriod, SignalNumbers } from '../../signal-numbers.ts';
+import type { BaselinePeriod, SignalNumbers } from '../../incidents/signal-numbers.ts';
 import { formatAmountOfTimeUnit } from '../../text.ts';
 import { phrase, t, translated } from '../language.ts';
 

@@ -1,5 +1,5 @@
-import type { ReasonCode } from '../../reason-codes.ts';
-import { shellQuote } from '../../shell-quote.ts';
+import type { ReasonCode } from '../../plans/reason-codes.ts';
+import { shellQuote } from '../../strings/shell-quote.ts';
 import { durationText, formatDateTimeWithZone, formatPropertyOfEntity } from '../../text.ts';
 import { phrase, t, term, translated } from '../language.ts';
 

@@ -1,4 +1,4 @@
-import type { RestartRisk } from '../../restart-risk.ts';
+import type { RestartRisk } from '../../actions/restart-risk.ts';
 import { t } from '../language.ts';
 import { formatRoundedDuration } from './numbers.ts';
 

@@ -1,5 +1,5 @@
-import type { Cost } from '../../cost.ts';
-import type { WarmUpCounts } from '../../serverless.ts';
+import type { Cost } from '../../capacity/cost.ts';
+import type { WarmUpCounts } from '../../capacity/serverless.ts';
 import { durationText, formatDateTimeWithZone } from '../../text.ts';
 import { t } from '../language.ts';
 import { formatCost } from './capacity.ts';

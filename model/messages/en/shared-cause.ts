@@ -1,4 +1,4 @@
-import type { FutileRollbackReason } from '../../inventory-terms.ts';
+import type { FutileRollbackReason } from '../../cluster/inventory-terms.ts';
 import { t } from '../language.ts';
 
 interface Unready {

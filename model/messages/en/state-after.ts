@@ -1,4 +1,4 @@
-import type { NamedReference } from '../../state-after.ts';
+import type { NamedReference } from '../../plans/state-after.ts';
 import { phrase, t, translated } from '../language.ts';
 
 type Names = readonly string[];

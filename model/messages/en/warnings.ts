@@ -1,5 +1,5 @@
+import type { EarlyWarning } from '../../prediction/warning.ts';
 import { dateTimeText } from '../../text.ts';
-import type { EarlyWarning } from '../../warning.ts';
 import { t } from '../language.ts';
 
 export const warningMessages = {

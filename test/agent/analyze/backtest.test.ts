@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { backtestAnomalyDetection, backtestForecast, backtestLogs } from '../../../agent/analyze/backtest.ts';
+import { backtestAnomalyDetection, backtestForecast, backtestLogs } from '../../../agent/analyze/backtest/backtest.ts';
 
 const season = 96;
 const rows = 6 * season;

@@ -10,8 +10,8 @@ import {
 import { activeSignals, analyze } from '../../../agent/analyze/run-detectors.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
-import { proposePlans } from '../../../agent/plan/bind-playbook.ts';
-import { parsePlaybook } from '../../../agent/plan/playbook.ts';
+import { proposePlans } from '../../../agent/plan/playbooks/bind-playbook.ts';
+import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
 import { declaredCauseIds } from '../../../config/causes.ts';
 import { findPlaybookFiles } from '../../../config/playbook-files.ts';
 import { builtInIntegrations } from '../../../daemon/integrations.ts';

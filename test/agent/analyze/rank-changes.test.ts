@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { rankChanges } from '../../../agent/analyze/diagnose/rank-changes.ts';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
+import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import type { RecordedChange } from '../../../model/recorded-change.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { noonMs, testCluster, testInstance } from '../guard/fixture.ts';
 import { recordedChange } from '../recorded-change.ts';

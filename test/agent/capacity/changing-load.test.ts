@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { emptyLoadHistory, LoadForecast, loadForecastIntervalMs } from '../../../agent/capacity/load-forecast.ts';
 import { ReplicaScaler } from '../../../agent/capacity/scaler.ts';
-import { RandomStreams } from '../../../twin/kernel/random.ts';
+import { RandomStreams } from '../../../sim/twin/kernel/random.ts';
 
 const [minuteMs, slotsPerDay] = [60_000, 288];
 const sizing = { perMember: 1, busyRatio: 0.85, partitions: null, zones: 1, floor: 2, ceiling: 100 };

@@ -3,7 +3,7 @@ import { createAgentState } from '../../../agent/agent-state.ts';
 import { applyRecordToKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import { capacityPolicyWith } from '../../../bench/capacity/fleet.ts';
 import { decisionText } from '../../../cli/commands/why/why.ts';
-import type { ModelVersion, OwnModelRecord } from '../../../model/own-model.ts';
+import type { ModelVersion, OwnModelRecord } from '../../../model/prediction/own-model.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { decisionView } from '../../../views/decision.ts';
 import { CapacityHarness, startMs } from './capacity-harness.ts';

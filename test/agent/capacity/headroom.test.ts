@@ -5,10 +5,10 @@ import { nodeGroupPlanningStateOf } from '../../../agent/capacity/nodes/survey.t
 import { UnusedNodeTracker } from '../../../agent/capacity/nodes/unused.ts';
 import { createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
-import { evaluateCondition } from '../../../agent/plan/conditions.ts';
-import type { NodeGroupStatus } from '../../../model/capacity.ts';
+import { evaluateCondition } from '../../../agent/plan/conditions/conditions.ts';
+import type { NodeGroupStatus } from '../../../model/capacity/capacity.ts';
+import type { Resources } from '../../../model/cluster/resources.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import type { Resources } from '../../../model/resources.ts';
 import { noonMs, policyWith, testInstance } from '../guard/fixture.ts';
 import { holding, mixedPool, type PoolNode, sized } from './mixed-pool.ts';
 

@@ -1,5 +1,5 @@
+import type { NodeGroup } from '../../../model/capacity/node-group.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import type { NodeGroup } from '../../../model/node-group.ts';
 import { testCluster, testInstance } from '../guard/fixture.ts';
 import { testMember, testNode, testNodeGroup } from '../guard/node-group-fixture.ts';
 

@@ -2,11 +2,11 @@ import { type AgentState, createAgentState } from '../../../agent/agent-state.ts
 import type { CoreInput } from '../../../agent/core.ts';
 import { step } from '../../../agent/loop.ts';
 import type { Policy } from '../../../agent/policy/policy.ts';
+import type { Serverless } from '../../../model/capacity/serverless.ts';
 import { entityKinds } from '../../../model/entity.ts';
 import type { Workload } from '../../../model/inventory.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 import type { InventoryObservation, Observation } from '../../../model/observation.ts';
-import type { Serverless } from '../../../model/serverless.ts';
 import { readSimInventory } from '../../../sim/adapters/inventory.ts';
 import { faultFreeDayScenario } from '../../../sim/live.ts';
 import { createSimWorld } from '../../../sim/world.ts';

@@ -12,7 +12,7 @@ import { capacityPolicyWith } from '../../../bench/capacity/fleet.ts';
 import { capacityPlanText } from '../../../cli/commands/forecast/capacity-text.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { statement } from '../../../model/statement.ts';
-import { RandomStreams } from '../../../twin/kernel/random.ts';
+import { RandomStreams } from '../../../sim/twin/kernel/random.ts';
 import { reportSheetMarkdown } from '../../../views/reporting/sheet.ts';
 import { weeklyReport } from '../../../views/reporting/week.ts';
 import { dayMs, FakeServerlessPlatform, minuteMs, startMs } from './serverless-platform.ts';

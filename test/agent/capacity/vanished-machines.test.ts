@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { vanishedLaunches } from '../../../agent/capacity/nodes/vanished-machines.ts';
 import { matchNodesToMachines } from '../../../agent/monitor/match-nodes.ts';
 import { nodeGroupSettings } from '../../../agent/policy/node-settings.ts';
-import type { NodeGroup } from '../../../model/node-group.ts';
+import type { NodeGroup } from '../../../model/capacity/node-group.ts';
 import { minuteMs } from '../../../model/time.ts';
 
 type Life = readonly [created: number, deleted: number, joined?: number];

@@ -4,7 +4,7 @@ import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledg
 import type { EntityRef, IncidentId } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { Plan } from '../../../model/plan.ts';
-import type { ReasonCode } from '../../../model/reason-codes.ts';
+import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { incidentPages } from '../../../views/sent-pages.ts';
 import { incident, verdict } from '../../views/records.ts';

@@ -5,9 +5,9 @@ import { clusterHealthOf } from '../../../agent/execute/cluster-snapshot.ts';
 import { createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
-import type { PlaybookConditionFacts } from '../../../agent/plan/condition-facts.ts';
-import { wellKnownMetrics } from '../../../model/metrics.ts';
-import type { Slo } from '../../../model/slo.ts';
+import type { PlaybookConditionFacts } from '../../../agent/plan/conditions/condition-facts.ts';
+import { wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { incident, plan, signal } from '../../views/records.ts';
 import { noonMs, testCluster } from '../guard/fixture.ts';
 

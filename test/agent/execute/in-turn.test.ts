@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { finalizePlan } from '../../../agent/plan/bind-playbook.ts';
+import { finalizePlan } from '../../../agent/plan/playbooks/bind-playbook.ts';
 import { actionOn, planFor, testCluster } from '../guard/fixture.ts';
 import { clusterWith } from '../guard/state-after/cluster.ts';
 import { SteppedExecution } from './stepped-execution.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { describeCauseForPage, describeSharedFailureTraits } from '../../../agent/execute/page-details.ts';
 import { LogWindow } from '../../../agent/monitor/log-window.ts';
-import type { ReportedCondition } from '../../../model/condition.ts';
-import { conditionStatements } from '../../../model/condition-lines.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
+import { conditionStatements } from '../../../model/conditions/condition-lines.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { RankedCause } from '../../../model/incident.ts';
 import type { Instance, Inventory, Veto } from '../../../model/inventory.ts';

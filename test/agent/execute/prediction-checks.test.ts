@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ExecutionContext } from '../../../agent/execute/execution.ts';
-import { wellKnownMetrics } from '../../../model/metrics.ts';
 import type { Plan, PredictedEffect } from '../../../model/plan.ts';
 import { statement } from '../../../model/statement.ts';
+import { wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
 import { planOf, reads, SteppedExecution, startMs } from './stepped-execution.ts';
 
 const predict = { ...planOf().steps[0]!.predict!, withinMs: 20_000 };

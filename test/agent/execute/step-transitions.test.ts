@@ -2,7 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { createExecutions } from '../../../agent/execute/execution.ts';
 import { beginExecution } from '../../../agent/execute/executor.ts';
 import type { Action } from '../../../model/action.ts';
-import { nodeLaunchFailureCauses } from '../../../model/node-group.ts';
+import { nodeLaunchFailureCauses } from '../../../model/capacity/node-group.ts';
 import type { Plan, PlanStep } from '../../../model/plan.ts';
 import { statement } from '../../../model/statement.ts';
 import type { Verdict } from '../../../model/verdict.ts';

@@ -3,7 +3,7 @@ import * as executor from '../../../agent/execute/executor.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import type { ActionId } from '../../../model/entity.ts';
 import type { Plan, PlanStep, Verification } from '../../../model/plan.ts';
-import type { ReasonCode } from '../../../model/reason-codes.ts';
+import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import type { AgentRecord } from '../../../model/record.ts';
 import { statement, verbatimStatement } from '../../../model/statement.ts';
 import { actionOn } from '../guard/fixture.ts';

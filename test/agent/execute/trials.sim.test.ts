@@ -4,7 +4,7 @@ import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledg
 import { rejectedVersionsOf } from '../../../agent/knowledge/rejected-versions.ts';
 import { noIncident } from '../../../model/entity.ts';
 import type { Workload } from '../../../model/inventory.ts';
-import type { Slo } from '../../../model/slo.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { incidentView } from '../../../views/incident.ts';
 import { askFirstPolicy, type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { parsePlaybook } from '../../../agent/plan/playbook.ts';
+import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
 import { loadPlaybooks } from '../../../daemon/agent-files.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import type { Observation } from '../../../model/observation.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { RepairExpectation } from '../../../model/plan.ts';
 import { testCondition } from '../faulty-cluster.ts';

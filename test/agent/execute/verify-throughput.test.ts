@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import { capacitySetBy } from '../../../agent/monitor/throughput.ts';
-import { repeatsUselessScaleOut } from '../../../agent/plan/useless-scale-outs.ts';
+import { repeatsUselessScaleOut } from '../../../agent/plan/vetoes/useless-scale-outs.ts';
+import type { Throughput } from '../../../model/capacity/throughput.ts';
 import type { Plan } from '../../../model/plan.ts';
-import type { Throughput } from '../../../model/throughput.ts';
 import { dayMs } from '../../../model/time.ts';
 import { actionOn } from '../guard/fixture.ts';
 import { scriptedVerdict } from './plans.ts';

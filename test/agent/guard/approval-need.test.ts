@@ -5,7 +5,7 @@ import {
   isApprovalValid,
   strictestApprovalRequirement,
 } from '../../../agent/guard/approval-need.ts';
-import type { ApprovalAnswer } from '../../../model/approval.ts';
+import type { ApprovalAnswer } from '../../../model/plans/approval.ts';
 import type { ApprovalNeed } from '../../../model/verdict.ts';
 import { noonMs, policyOf, testApproval } from './fixture.ts';
 

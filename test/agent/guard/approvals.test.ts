@@ -8,7 +8,7 @@ import {
   withdrawApproval,
 } from '../../../agent/guard/approvals.ts';
 import { decideVerdict } from '../../../agent/guard/decide.ts';
-import type { Approval, Operator } from '../../../model/approval.ts';
+import type { Approval, Operator } from '../../../model/plans/approval.ts';
 import { statement, verbatimStatement } from '../../../model/statement.ts';
 import { guardInputFor, noonMs, policyWith } from './fixture.ts';
 

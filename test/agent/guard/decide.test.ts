@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../agent/guard/decide.ts';
-import type { Approval } from '../../../model/approval.ts';
+import type { Approval } from '../../../model/plans/approval.ts';
 import { statement, verbatimStatement } from '../../../model/statement.ts';
 import { actionOn, guardInputFor, noonMs, policyWith, priorAction, testApproval, verdictFor } from './fixture.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../agent/guard/decide.ts';
-import { explainPolicyForAction } from '../../../agent/guard/what-if/explain.ts';
+import { explainPolicyForAction } from '../../../agent/guard/policy-analysis/explain.ts';
 import { explainDecisionBlocks } from '../../../agent/knowledge/blocked-by.ts';
 import type { Decision } from '../../../agent/knowledge/knowledge.ts';
 import type { Policy } from '../../../agent/policy/policy.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../agent/guard/decide.ts';
 import { policyOfTeam } from '../../../agent/policy/domain-policy.ts';
-import type { TeamDomain } from '../../../model/domain.ts';
+import type { TeamDomain } from '../../../model/cluster/domain.ts';
 import {
   actionOn,
   type GuardCase,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../../../agent/guard/escalation.ts';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
-import type { PageRecord } from '../../../model/page-record.ts';
+import type { PageRecord } from '../../../model/alerts/page-record.ts';
 import { type AgentRecord, type ControlRecord, createControlRecord } from '../../../model/record.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { approval, incident, plan } from '../../views/records.ts';

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
-import { explainPolicyForAction } from '../../../agent/guard/what-if/explain.ts';
+import { explainPolicyForAction } from '../../../agent/guard/policy-analysis/explain.ts';
 import { actionCatalogue } from '../../../model/actions.ts';
 import { workloadRoles } from '../../../model/inventory.ts';
 

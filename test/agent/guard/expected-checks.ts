@@ -1,5 +1,5 @@
 import { buildGuardContext } from '../../../agent/guard/guard-input.ts';
-import type { ReasonCode } from '../../../model/reason-codes.ts';
+import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { VerdictEffect } from '../../../model/verdict.ts';
 import { type GuardCase, guardInputFor } from './fixture.ts';

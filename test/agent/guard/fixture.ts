@@ -6,10 +6,10 @@ import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
 import type { ActionHistoryEntry } from '../../../agent/knowledge/track-record.ts';
 import type { Policy } from '../../../agent/policy/policy.ts';
 import { type ActionName, type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
-import type { Approval } from '../../../model/approval.ts';
 import type { Instance, Inventory, WorkloadRole } from '../../../model/inventory.ts';
 import type { Plan, PlanStep } from '../../../model/plan.ts';
-import { planKindOf } from '../../../model/plan-kind.ts';
+import type { Approval } from '../../../model/plans/approval.ts';
+import { planKindOf } from '../../../model/plans/plan-kind.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 
 /** Noon in Berlin on a Wednesday, in Unix ms. */

@@ -23,14 +23,14 @@ import { createMonitor } from '../../../agent/monitor/monitor.ts';
 import { policyHashOf } from '../../../agent/policy/policy-reader.ts';
 import { severityWithoutIncident } from '../../../agent/policy/selector.ts';
 import { StepLog } from '../../../agent/step-log.ts';
-import type { Approval } from '../../../model/approval.ts';
-import type { TeamDomain } from '../../../model/domain.ts';
-import type { FleetUpdate } from '../../../model/fleet.ts';
+import type { TeamDomain } from '../../../model/cluster/domain.ts';
+import type { FleetUpdate } from '../../../model/cluster/fleet.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
+import type { Approval } from '../../../model/plans/approval.ts';
 import { type ControlRecord, createControlRecord } from '../../../model/record.ts';
-import type { Slo } from '../../../model/slo.ts';
 import { statement, verbatimStatement } from '../../../model/statement.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import type { Verdict } from '../../../model/verdict.ts';
 import { action, diagnosis, incident, outcome, signal } from '../../views/records.ts';
 import {

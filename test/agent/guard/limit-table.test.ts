@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { limitTable } from '../../../agent/guard/limit-table.ts';
-import { planKinds } from '../../../model/plan-kind.ts';
+import { planKinds } from '../../../model/plans/plan-kind.ts';
 import { guardContextFor } from './expected-checks.ts';
 
 test('each limit has a name of its own, and the checks of a plain restart carry it', () => {

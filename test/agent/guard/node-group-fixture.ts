@@ -1,5 +1,5 @@
+import type { NodeGroup, NodeGroupMember } from '../../../model/capacity/node-group.ts';
 import type { ClusterNode } from '../../../model/inventory.ts';
-import type { NodeGroup, NodeGroupMember } from '../../../model/node-group.ts';
 import { testCluster } from './fixture.ts';
 
 export const testNode = (id: string, more: Partial<ClusterNode> = {}): ClusterNode => ({

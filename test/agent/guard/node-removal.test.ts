@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { whyMachineNotRemovable } from '../../../agent/guard/node-removal.ts';
 import { nodeGroupSettings } from '../../../agent/policy/node-settings.ts';
+import type { NodeGroup, NodeGroupMember } from '../../../model/capacity/node-group.ts';
 import type { ClusterNode, Inventory } from '../../../model/inventory.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
-import type { NodeGroup, NodeGroupMember } from '../../../model/node-group.ts';
 import { noonMs, testCluster, testInstance } from './fixture.ts';
 import { testMember, testNode, testNodeGroup } from './node-group-fixture.ts';
 

@@ -1,5 +1,5 @@
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
-import type { PreparedPatch } from '../../../model/prepared-patch.ts';
+import type { PreparedPatch } from '../../../model/patches/prepared-patch.ts';
 import { policyOf } from './fixture.ts';
 
 export function patchParamsWith(more: Partial<PreparedPatch> = {}) {

@@ -4,7 +4,7 @@ import { decodeJournalRows, emptyJournalHead, sealJournalRows } from '../../../a
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import { parseKnowledge, serializeKnowledge } from '../../../agent/knowledge/snapshot.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { type PlanKind, planKinds } from '../../../model/plan-kind.ts';
+import { type PlanKind, planKinds } from '../../../model/plans/plan-kind.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import {
   actionOn,

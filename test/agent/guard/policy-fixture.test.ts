@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { GuardInput } from '../../../agent/guard/guard-input.ts';
-import { explainPolicyForAction, guardInputForExplain } from '../../../agent/guard/what-if/explain.ts';
+import { explainPolicyForAction, guardInputForExplain } from '../../../agent/guard/policy-analysis/explain.ts';
 import { type PolicyTestFacts, validateFactOverrides } from '../../../agent/policy/fact-overrides.ts';
 import { settablePolicyFactNames } from '../../../agent/policy/policy-fixture.ts';
 import { type ActionName, actionCatalogue } from '../../../model/actions.ts';

@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
-import { conjunction, disjunction, isSatisfiable, negated, opaqueAtom } from '../../../agent/guard/what-if/formula.ts';
-import { type PolicyScope, policyCells } from '../../../agent/guard/what-if/matrix.ts';
-import type { TeamDomain } from '../../../model/domain.ts';
+import {
+  conjunction,
+  disjunction,
+  isSatisfiable,
+  negated,
+  opaqueAtom,
+} from '../../../agent/guard/policy-analysis/formula.ts';
+import { type PolicyScope, policyCells } from '../../../agent/guard/policy-analysis/matrix.ts';
+import type { TeamDomain } from '../../../model/cluster/domain.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { policyMatrixView } from '../../../views/policy-matrix.ts';
 import { policySheet } from '../../../views/policy-matrix-sheet.ts';

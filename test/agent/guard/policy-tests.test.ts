@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
-import { runPolicyTests } from '../../../agent/guard/what-if/policy-tests.ts';
+import { runPolicyTests } from '../../../agent/guard/policy-analysis/policy-tests.ts';
 import { compilePolicy } from '../../../agent/policy/policy-reader.ts';
 import { agentModes } from '../../../model/verdict.ts';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decideVerdict, type GuardInput } from '../../../agent/guard/decide.ts';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
-import { explainPolicyForAction, guardInputForExplain } from '../../../agent/guard/what-if/explain.ts';
+import { explainPolicyForAction, guardInputForExplain } from '../../../agent/guard/policy-analysis/explain.ts';
 import type { Policy } from '../../../agent/policy/policy.ts';
 import { settablePolicyFactNames } from '../../../agent/policy/policy-fixture.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';

@@ -5,7 +5,7 @@ import {
   actionsAddedAfter,
   catalogueVersionByAction,
   defaultActionCatalogueVersion,
-} from '../../../model/action-versions.ts';
+} from '../../../model/actions/action-versions.ts';
 import { actionOn, policyOf, priorAction, testCluster, verdictFor } from './fixture.ts';
 
 const head = 'version: 1\nname: p\nmode: autonomous\ntimezone: UTC\npeople: { oncall: { users: ["unix:maria"] } }';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../agent/guard/decide.ts';
-import { type RecordedDecision, replayPolicy } from '../../../agent/guard/what-if/replay.ts';
+import { type RecordedDecision, replayPolicy } from '../../../agent/guard/policy-analysis/replay.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { actionOn, guardInputFor, noonMs, policyWith, testApproval, testCluster } from './fixture.ts';
 

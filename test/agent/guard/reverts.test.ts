@@ -4,8 +4,8 @@ import type { ClusterFacts } from '../../../agent/guard/facts.ts';
 import { policyOfTeam } from '../../../agent/policy/domain-policy.ts';
 import { compilePolicy } from '../../../agent/policy/policy-reader.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
+import type { RevertibleChange } from '../../../model/changes/revertible-change.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import type { RevertibleChange } from '../../../model/revertible-change.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { noonMs, planFor, priorAction, testCluster, testFacts } from './fixture.ts';
 

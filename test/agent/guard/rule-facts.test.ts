@@ -3,8 +3,8 @@ import type { ClusterFacts } from '../../../agent/guard/facts.ts';
 import { readEntityFacts, readRuleFacts } from '../../../agent/guard/rule-facts.ts';
 import { targetClassOf, workloadRoleOf } from '../../../agent/guard/target-roles.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
+import type { Serverless } from '../../../model/capacity/serverless.ts';
 import type { Interval80, Plan, Rehearsal } from '../../../model/plan.ts';
-import type { Serverless } from '../../../model/serverless.ts';
 import { actionOn, planFor, testCluster, testFacts, testInstance } from './fixture.ts';
 
 const { workloads, nodes, jobs } = testCluster();

@@ -9,7 +9,7 @@ import {
 } from '../../../agent/guard/security-facts.ts';
 import { createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
-import type { ReportedCondition } from '../../../model/condition.ts';
+import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { EntityIdentity } from '../../../model/inventory.ts';
 import type { SecurityDetails, SecuritySubject } from '../../../model/security/causes.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { decideVerdict, effectOfRulesAlone } from '../../../agent/guard/decide.ts';
 import { redactRecord } from '../../../agent/knowledge/redact.ts';
-import type { Approval } from '../../../model/approval.ts';
+import type { Approval } from '../../../model/plans/approval.ts';
 import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';
 import {
   actionOn,

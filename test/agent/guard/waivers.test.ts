@@ -5,7 +5,7 @@ import { limitTable } from '../../../agent/guard/limit-table.ts';
 import { limitWaivers, listWaivedChecks, onlyRestoresCapacity } from '../../../agent/guard/waivers.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import type { Instance } from '../../../model/inventory.ts';
-import type { PlanKind } from '../../../model/plan-kind.ts';
+import type { PlanKind } from '../../../model/plans/plan-kind.ts';
 import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';
 import { guardContextFor } from './expected-checks.ts';
 import { actionOn, type GuardCase, policyWith, testCluster, testInstance } from './fixture.ts';

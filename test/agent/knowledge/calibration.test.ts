@@ -5,7 +5,7 @@ import {
   calibrateChronologically,
   calibrationReliability,
 } from '../../../agent/knowledge/calibration.ts';
-import { RandomStream } from '../../../twin/kernel/random.ts';
+import { RandomStream } from '../../../sim/twin/kernel/random.ts';
 
 test('in the first 70 incidents of varied clusters, each probability quintile is within 0.05 of the observed rate', () => {
   const random = new RandomStream('first weeks');

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { FailureSamples, readFailureSamples } from '../../../agent/analyze/failure/samples.ts';
+import { FailureSamples, readFailureSamples } from '../../../agent/analyze/predict/failure/samples.ts';
 import { modelOutputsForPlan } from '../../../agent/knowledge/own-models.ts';
-import type { FailurePrediction } from '../../../model/forecast.ts';
-import type { OwnModelRecord } from '../../../model/own-model.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { upgradeStoredPlan } from '../../../model/plan.ts';
+import type { FailurePrediction } from '../../../model/prediction/forecast.ts';
+import type { OwnModelRecord } from '../../../model/prediction/own-model.ts';
 
 test('a planned drain is traced to the version whose prediction is still valid, and to no other', () => {
   const entity = { kind: 'node', id: 'n' };

@@ -5,8 +5,8 @@ import { redactionForms } from '../../../bench/redaction/forms.ts';
 import { createLogger } from '../../../daemon/logger.ts';
 import { createSecretPseudonymizer } from '../../../daemon/safe-names.ts';
 import type { LogLine } from '../../../model/observation.ts';
-import { withoutConfigSecrets } from '../../../model/secret-patterns.ts';
 import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
+import { withoutConfigSecrets } from '../../../model/secrets/secret-patterns.ts';
 
 const multiLine = ['- name: DB_PASS\n  value: §', 'token: |\n  a\n  §\nport: 1', '- --password\n- §'];
 const awkward = ['password="a \\" §"', 'password="cut §', 'password=a,b;c&§', '\x1b[36mtoken\x1b[0m=§'];

@@ -3,7 +3,7 @@ import { actionHistory } from '../../../agent/knowledge/action-history.ts';
 import { clockStepRecord } from '../../../agent/knowledge/clock-steps.ts';
 import { journalIndexes } from '../../../agent/knowledge/journal-index.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
-import { withoutRepeatedlyFailedPlans } from '../../../agent/plan/retry-limits.ts';
+import { withoutRepeatedlyFailedPlans } from '../../../agent/plan/vetoes/retry-limits.ts';
 import { sampleDecisionRecords } from '../../../bench/decisions.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { type AgentRecord, createControlRecord } from '../../../model/record.ts';

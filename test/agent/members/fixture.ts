@@ -3,8 +3,8 @@ import type { IntegrationCapabilities } from '../../../agent/integration.ts';
 import { builtInIntegrations } from '../../../daemon/integrations.ts';
 import { containerHistory } from '../../../engines/docker/history.ts';
 import { toDockerInventory } from '../../../engines/docker/inventory.ts';
+import type { MemberEndpoint } from '../../../model/cluster/membership.ts';
 import type { EntityIdentity, InventoryPart } from '../../../model/inventory.ts';
-import type { MemberEndpoint } from '../../../model/membership.ts';
 
 export interface ContainerSpec {
   readonly name: string;

@@ -4,7 +4,7 @@ import { createAgentState } from '../../../agent/agent-state.ts';
 import type { CoreInput, CoreRequest } from '../../../agent/core.ts';
 import type { IntegrationCapabilities } from '../../../agent/integration.ts';
 import { step } from '../../../agent/loop.ts';
-import { conditionFacts, evaluateCondition } from '../../../agent/plan/conditions.ts';
+import { conditionFacts, evaluateCondition } from '../../../agent/plan/conditions/conditions.ts';
 import { loadAgentFiles, packageRoot } from '../../../daemon/agent-files.ts';
 import { kafkaNodeIdOf, kafkaReplicaGroupsOf, kafkaVetoesOf } from '../../../engines/kafka/inventory.ts';
 import type { KafkaState } from '../../../engines/kafka/state.ts';

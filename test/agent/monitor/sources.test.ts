@@ -3,7 +3,7 @@ import type { IntegrationCapabilities } from '../../../agent/integration.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
 import type { MetricSample, Observation } from '../../../model/observation.ts';
-import type { SourceScope } from '../../../model/source-scope.ts';
+import type { SourceScope } from '../../../model/telemetry/source-scope.ts';
 import { sourcesView } from '../../../views/sources.ts';
 
 const nowMs = 1_000_000_000;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { lastRollout } from '../../../agent/knowledge/rollouts.ts';
-import type { HostService } from '../../../model/host-services.ts';
+import type { HostService } from '../../../model/cluster/host-services.ts';
 import { PatchingAgent, patchPolicy } from '../../fixtures/fake-hosts/agent.ts';
 import type { FakeHost, FakeHosts } from '../../fixtures/fake-hosts/engine.ts';
 

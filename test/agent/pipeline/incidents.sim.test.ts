@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { setIncidentState } from '../../../agent/analyze/incidents/incidents.ts';
 import { resolveRecoveredIncidents } from '../../../agent/analyze/incidents/resolve.ts';
 import { compileSlo, sloSchema } from '../../../config/slo.ts';
-import type { Slo } from '../../../model/slo.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { conditionOn, Line } from './line.ts';
 
 const job = { kind: 'job', id: 'enrich' } as const;

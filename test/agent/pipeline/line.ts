@@ -1,9 +1,9 @@
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
 import { type Stage, type StageKind, stageEntity } from '../../../model/pipeline/stage.ts';
-import type { Slo } from '../../../model/slo.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { metricSample, PollingHarness } from '../polling-harness.ts';
 
 export function stageOf(kind: StageKind, name: string, more: Partial<Stage> = {}): Stage {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { describeCauseForPage } from '../../../agent/execute/page-details.ts';
 import { checkVetoes } from '../../../agent/guard/limits/vetoes.ts';
 import { planShowsRelapse } from '../../../agent/knowledge/relapse.ts';
-import { toCachedCustomResource } from '../../../engines/kubernetes/diagnosis/health/cached-status.ts';
+import { toCachedCustomResource } from '../../../engines/kubernetes/conditions/health/cached-status.ts';
 import { strimziTopicsOf } from '../../../engines/kubernetes/strimzi/topics.ts';
 import type { Outcome } from '../../../model/outcome.ts';
 import { objectMeta } from '../../engines/kubernetes/objects.ts';

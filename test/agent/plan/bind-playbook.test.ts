@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { createAnalysis } from '../../../agent/analyze/analysis-state.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
-import { proposePlans } from '../../../agent/plan/bind-playbook.ts';
-import { parsePlaybook } from '../../../agent/plan/playbook.ts';
+import { proposePlans } from '../../../agent/plan/playbooks/bind-playbook.ts';
+import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
 import { diagnosis, incident } from '../../views/records.ts';
 import { workerInstance } from '../analyze/detectors/analysis-harness.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chooseByRehearsal } from '../../../agent/plan/choose.ts';
+import { chooseByRehearsal } from '../../../agent/plan/ranking/choose.ts';
 import type { Interval80, Plan, Rehearsal } from '../../../model/plan.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { scalePlan } from '../execute/plans.ts';

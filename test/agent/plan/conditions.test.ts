@@ -3,7 +3,7 @@ import { createAnalysis } from '../../../agent/analyze/analysis-state.ts';
 import { analyze } from '../../../agent/analyze/run-detectors.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor, type Monitor } from '../../../agent/monitor/monitor.ts';
-import { conditionFacts, evaluateCondition } from '../../../agent/plan/conditions.ts';
+import { conditionFacts, evaluateCondition } from '../../../agent/plan/conditions/conditions.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { testInstance } from '../guard/fixture.ts';
 

@@ -1,6 +1,6 @@
 import { assert, expect, test } from 'vitest';
-import { parsePatchText } from '../../../model/parse-patch.ts';
-import { patchRefusal } from '../../../model/resource-patch.ts';
+import { parsePatchText } from '../../../model/patches/parse-patch.ts';
+import { patchRefusal } from '../../../model/patches/resource-patch.ts';
 import { templated } from '../../../model/statement.ts';
 import { FaultyCluster, shopWorkload, testCondition } from '../faulty-cluster.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createAgentState } from '../../../agent/agent-state.ts';
-import type { Condition } from '../../../model/condition.ts';
-import { type AcceptedPatchPreview, type PatchPreview, patchRefusal } from '../../../model/resource-patch.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
+import { type AcceptedPatchPreview, type PatchPreview, patchRefusal } from '../../../model/patches/resource-patch.ts';
 import { templated } from '../../../model/statement.ts';
 import { approvalsView } from '../../../views/approvals.ts';
 import { FaultyCluster, shopWorkload, testCondition } from '../faulty-cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
+import { runPlaybookTests } from '../../../agent/plan/playbooks/playbook-tests.ts';
 import { loadPlaybooks } from '../../../daemon/agent-files.ts';
 import type { ClusterNode, Instance } from '../../../model/inventory.ts';
 import { noonMs, testCluster, testInstance } from '../guard/fixture.ts';

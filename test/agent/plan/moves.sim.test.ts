@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { startingPolicyText } from '../../../cli/commands/init/starting-policy.ts';
 import { learnPlaybookFrom } from '../../../daemon/drafts/decision/learn.ts';
+import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
-import type { RecordedChange } from '../../../model/recorded-change.ts';
 import { decisionView } from '../../../views/decision.ts';
 import { incidentView } from '../../../views/incident.ts';
 import { buildSituation } from '../../../views/situation/situation.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { cheapestEquivalent, replacementSize } from '../../../agent/plan/plan-cost.ts';
+import { cheapestEquivalent, replacementSize } from '../../../agent/plan/ranking/plan-cost.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { actionOn, planFor, testCluster } from '../guard/fixture.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { parsePlaybook } from '../../../agent/plan/playbook.ts';
-import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
+import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
+import { runPlaybookTests } from '../../../agent/plan/playbooks/playbook-tests.ts';
 import { declaredCauseIds } from '../../../config/causes.ts';
 import { findPlaybookFiles } from '../../../config/playbook-files.ts';
 import { builtInIntegrations } from '../../../daemon/integrations.ts';

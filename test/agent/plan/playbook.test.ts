@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { parsePlaybook } from '../../../agent/plan/playbook.ts';
+import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
 
 const folder = join(import.meta.dirname, '../../config/playbook');
 const parse = (name: string) => parsePlaybook(readFileSync(join(folder, name), 'utf8'), name);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withoutRacingRollback } from '../../../agent/plan/racing-rollback.ts';
+import { withoutRacingRollback } from '../../../agent/plan/vetoes/racing-rollback.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
 import { actionOn, noonMs, planFor, testCluster, testInstance } from '../guard/fixture.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Decision } from '../../../agent/knowledge/knowledge.ts';
-import { withoutRecentFailures } from '../../../agent/plan/recent-failures.ts';
+import { withoutRecentFailures } from '../../../agent/plan/vetoes/recent-failures.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
 import { actionOn, planFor, testCluster } from '../guard/fixture.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
-import { describeRestoredCapacity } from '../../../agent/plan/restored-capacity.ts';
+import { describeRestoredCapacity } from '../../../agent/plan/rehearsal/restored-capacity.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { actionOn, testCluster } from '../guard/fixture.ts';

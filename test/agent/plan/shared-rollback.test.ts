@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Knowledge } from '../../../agent/knowledge/knowledge.ts';
-import { withoutDuplicateRollback } from '../../../agent/plan/shared-rollback.ts';
+import { withoutDuplicateRollback } from '../../../agent/plan/vetoes/shared-rollback.ts';
 import { actionOn, planFor, testCluster } from '../guard/fixture.ts';
 
 const rollback = (id: string) => actionOn('workload.rollback', id, { toVersion: 'v0' });

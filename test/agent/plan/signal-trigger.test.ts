@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { parsePlaybook } from '../../../agent/plan/playbook.ts';
-import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
+import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
+import { runPlaybookTests } from '../../../agent/plan/playbooks/playbook-tests.ts';
 
 const recorded = readFileSync(new URL('../../../playbooks/restart-dead-instance/dead.jsonl', import.meta.url), 'utf8');
 const worker = '{ kind: instance, id: worker-3 }';

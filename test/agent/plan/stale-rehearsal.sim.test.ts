@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { currentRehearsalOf } from '../../../agent/knowledge/current-rehearsals.ts';
-import { rehearsalDivergenceOf } from '../../../agent/plan/divergence.ts';
+import { rehearsalDivergenceOf } from '../../../agent/plan/rehearsal/divergence.ts';
 import { attachAgentToSimulation } from '../../../chaos/run.ts';
 import { loadDemoAgentFiles } from '../../../cli/commands/demo/demo.ts';
 import type { Interval80, Plan, Rehearsal } from '../../../model/plan.ts';
 import type { JournalRow } from '../../../model/record.ts';
 import { statement } from '../../../model/statement.ts';
-import { rehearsePlans } from '../../../twin/rehearse.ts';
+import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
 import { approvalsView } from '../../../views/approvals.ts';
 import { rehearsalText } from '../../../views/record-line.ts';
 import { worldOf } from '../../sim/world-of.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
-import { withStopTimeout } from '../../../agent/plan/stop-timeout.ts';
+import { withStopTimeout } from '../../../agent/plan/playbooks/stop-timeout.ts';
 import { actionOn, testCluster, testInstance, testStep } from '../guard/fixture.ts';
 
 test.each([

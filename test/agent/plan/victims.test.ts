@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { workloadRef } from '../../../agent/analyze/services/service-graph.ts';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
-import { withoutRevertsOfVictims } from '../../../agent/plan/victims.ts';
+import { withoutRevertsOfVictims } from '../../../agent/plan/vetoes/victims.ts';
 import { testCluster } from '../guard/fixture.ts';
 
 const edges = [{ kind: 'depends-on', from: workloadRef('gateway'), to: workloadRef('broker') }] as const;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../agent/guard/decide.ts';
+import { guardInputForExplain } from '../../../agent/guard/policy-analysis/explain.ts';
 import { readRuleFacts } from '../../../agent/guard/rule-facts.ts';
-import { guardInputForExplain } from '../../../agent/guard/what-if/explain.ts';
 import { emptyTrackRecord } from '../../../agent/knowledge/track-record.ts';
 import { actionsMatching } from '../../../agent/policy/action-patterns.ts';
 import { unknownClusterNames } from '../../../agent/policy/lint/cluster-names.ts';

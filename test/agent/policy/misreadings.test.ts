@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainPolicyForAction } from '../../../agent/guard/what-if/explain.ts';
+import { explainPolicyForAction } from '../../../agent/guard/policy-analysis/explain.ts';
 import { policyOfTeam } from '../../../agent/policy/domain-policy.ts';
 import { compilePolicy, lintPolicy } from '../../../agent/policy/policy-reader.ts';
 import { policyOf } from '../guard/fixture.ts';

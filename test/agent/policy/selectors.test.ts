@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { decideVerdict, effectOfRulesAlone } from '../../../agent/guard/decide.ts';
+import { explainPolicyForAction } from '../../../agent/guard/policy-analysis/explain.ts';
 import { selectorReach } from '../../../agent/guard/rule-reach.ts';
-import { explainPolicyForAction } from '../../../agent/guard/what-if/explain.ts';
 import { policyOfPlatform } from '../../../agent/policy/platform-policy.ts';
 import { selectorSchema } from '../../../agent/policy/selector.ts';
 import type { ActionName } from '../../../model/actions.ts';
-import { matchesIdGlob } from '../../../model/glob.ts';
+import { matchesIdGlob } from '../../../model/strings/glob.ts';
 import { actionOn, guardInputFor, testCluster, verdictFor } from '../guard/fixture.ts';
 import { policyWithRules } from './fixture.ts';
 

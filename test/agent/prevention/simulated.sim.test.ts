@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Policy } from '../../../agent/policy/policy.ts';
 import { simulateScenario } from '../../../chaos/run.ts';
 import { loadDemoAgentFiles } from '../../../cli/commands/demo/demo.ts';
-import type { NotificationMessage } from '../../../model/paging.ts';
+import type { NotificationMessage } from '../../../model/alerts/paging.ts';
 import { scenarioOf } from '../../sim/world-of.ts';
 import { policyWith } from '../guard/fixture.ts';
 import { examplePolicy } from './growing-cluster.ts';

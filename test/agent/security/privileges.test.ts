@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { backtestSecurity } from '../../../agent/analyze/backtest-security.ts';
+import { backtestSecurity } from '../../../agent/analyze/backtest/security.ts';
 import { parseSecurityLogFile } from '../../../collectors/security/file-events.ts';
 import { policyWith } from '../guard/fixture.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { backtestSecurity } from '../../../agent/analyze/backtest-security.ts';
+import { backtestSecurity } from '../../../agent/analyze/backtest/security.ts';
 import { parseSecurityLogFile } from '../../../collectors/security/file-events.ts';
 
 const address = '2001:db8::7';

@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { mcpResultCharsMax, mcpToolResult } from '../../../api/mcp/result.ts';
 import type { ApiToken } from '../../../api/tokens.ts';
-import { investigationToolNames } from '../../../model/investigation-tools.ts';
+import { investigationToolNames } from '../../../model/investigation/investigation-tools.ts';
 import { type ServedApi, serveApi } from '../fixture.ts';
 import { connectMcpOverHttp } from './client.ts';
 

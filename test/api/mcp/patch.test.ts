@@ -8,7 +8,7 @@ import { incidentCard } from '../../../chatops/incident-card.ts';
 import { messagePlainText } from '../../../chatops/message.ts';
 import { renderSlackForm } from '../../../chatops/slack/render.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
-import { patchRefusal } from '../../../model/resource-patch.ts';
+import { patchRefusal } from '../../../model/patches/resource-patch.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { simIntegration } from '../../../sim/integration.ts';
 import { approvalDialog } from '../../../tui/view-model/dialog.ts';

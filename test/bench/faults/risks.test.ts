@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Fault } from '../../../bench/faults/injectors.ts';
 import { claimOn } from '../../../bench/faults/risks/claims.ts';
-import type { RiskReport } from '../../../model/risk.ts';
+import type { RiskReport } from '../../../model/simulation/risk.ts';
 
 const played = (fault: string, target: string, alike: string[] = []) => ({ fault, target, alike });
 const report = {

@@ -4,7 +4,7 @@ import type { FreshFactsResponse } from '../../../agent/ports.ts';
 import { checkHost } from '../../../collectors/host/check.ts';
 import { hostCollector } from '../../../collectors/host/host-collector.ts';
 import { parseMeminfo } from '../../../collectors/host/measure-host.ts';
-import { wellKnownMetrics } from '../../../model/metrics.ts';
+import { wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
 
 const clock = { nowMs: () => Date.now() };
 const timer = { setAt: () => () => {} };

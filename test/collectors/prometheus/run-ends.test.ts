@@ -3,7 +3,7 @@ import { withRunEnds } from '../../../collectors/prometheus/resources/run-ends.t
 import type { SeriesSteps, UsageRow } from '../../../collectors/prometheus/resources/usage-rows.ts';
 import { buildPrometheusSnapshot } from '../../../collectors/prometheus/snapshot.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { resourceType } from '../../../model/exhaustion/resource.ts';
+import { resourceType } from '../../../model/prediction/resource.ts';
 
 const host = { job: 'node', instance: 'web-1:9100' };
 const pod = { namespace: 'shop', pod: 'api-0', container: 'main' };

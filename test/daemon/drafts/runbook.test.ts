@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { parsePlaybook } from '../../../agent/plan/playbook.ts';
+import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
 import type { LanguageModel, LanguageModelRequest } from '../../../agent/ports.ts';
 import { declaredCauseIds } from '../../../config/causes.ts';
 import { convertRunbook } from '../../../daemon/drafts/runbook/convert.ts';

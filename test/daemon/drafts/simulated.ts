@@ -1,6 +1,6 @@
 import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Playbook } from '../../../agent/plan/playbook.ts';
+import type { Playbook } from '../../../agent/plan/playbooks/playbook.ts';
 import { loadPlaybooks } from '../../../daemon/agent-files.ts';
 import { parseScenario } from '../../../sim/scenario.ts';
 import { ProposalRun, untriggeredPlaybooks } from '../../campaign/proposal-run.ts';

@@ -13,7 +13,7 @@ import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledg
 import { parseConfig } from '../../../config/config.ts';
 import { ModelSupervisor } from '../../../daemon/models/supervisor.ts';
 import type { AgentRecord, JournalRow } from '../../../model/record.ts';
-import { SimulationKernel } from '../../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../../sim/twin/kernel/kernel.ts';
 import { toyIntegration } from '../../fixtures/toy-engine/integration.ts';
 
 export interface ReceivedMlflowRequest {

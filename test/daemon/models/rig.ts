@@ -5,7 +5,7 @@ import type { Integration } from '../../../agent/integration.ts';
 import { parseConfig } from '../../../config/config.ts';
 import { loadAgentFiles } from '../../../daemon/agent-files.ts';
 import { startDaemon } from '../../../daemon/main.ts';
-import { SimulationKernel } from '../../../twin/kernel/kernel.ts';
+import { SimulationKernel } from '../../../sim/twin/kernel/kernel.ts';
 
 /** Starts a complete daemon on a virtual clock that pauses while models are busy. Timers fire on multiples of 5 s. */
 export async function startDaemonWithModels(

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import { type KubernetesAction, kubernetesActions } from '../../../engines/kubernetes/permissions.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
-import { parsePatchText } from '../../../model/parse-patch.ts';
-import { type PatchPreview, type PatchRequest, patchActionOf } from '../../../model/resource-patch.ts';
+import { parsePatchText } from '../../../model/patches/parse-patch.ts';
+import { type PatchPreview, type PatchRequest, patchActionOf } from '../../../model/patches/resource-patch.ts';
 import { actionOn } from '../../agent/guard/fixture.ts';
 import { until } from '../fixture/until.ts';
 import type { KubernetesApp } from './kubernetes-app.ts';

@@ -6,12 +6,12 @@ import { buildGuardContext } from '../../../agent/guard/guard-input.ts';
 import { lossesOf } from '../../../agent/guard/workload-loss.ts';
 import { outstandingChanges, rememberOutstanding } from '../../../agent/knowledge/outstanding.ts';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
-import { inverseActionOf } from '../../../agent/plan/bind-action.ts';
+import { inverseActionOf } from '../../../agent/plan/playbooks/bind-action.ts';
 import type { ActionCall, Actuator, EngineActionResponse } from '../../../agent/ports.ts';
 import type { Action } from '../../../model/action.ts';
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
+import { lastingChangeOf, type OutstandingChange } from '../../../model/changes/outstanding-change.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
-import { lastingChangeOf, type OutstandingChange } from '../../../model/outstanding-change.ts';
 import { guardInputFor, policyWith, testCluster } from '../../agent/guard/fixture.ts';
 
 /** One workload on a real engine. Everything but `see` and `actuator` bypasses the product. */

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import type { HostPackages } from '../../../model/patch.ts';
-import type { Rollout } from '../../../model/rollout.ts';
+import type { HostPackages } from '../../../model/patching/patch.ts';
+import type { Rollout } from '../../../model/patching/rollout.ts';
 import type { RolloutView } from '../../../views/rollout.ts';
 import type { AgentSite } from '../fixture/agent.ts';
 import type { ExampleHosts } from '../fixture/hosts.ts';

@@ -11,7 +11,7 @@ import { connectToKubernetes } from '../../../engines/shared/kube-connect.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
 import type { InventoryObservation } from '../../../model/observation.ts';
-import { RandomStreams } from '../../../twin/kernel/random.ts';
+import { RandomStreams } from '../../../sim/twin/kernel/random.ts';
 import { isNightly } from '../fixture/nightly.ts';
 import { until } from '../fixture/until.ts';
 import { appManifest, hpaManifest, kubeconfig, pdbManifest, quotaManifest, TestNamespace } from './cluster.ts';

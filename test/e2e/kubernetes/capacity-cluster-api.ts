@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { clusterApiPermissions } from '../../../engines/cluster-api/permissions.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
-import { nodeGroupGeneration } from '../../../model/node-group.ts';
+import { nodeGroupGeneration } from '../../../model/capacity/node-group.ts';
 import { actuatorContract } from '../../contract/actuator-contract.ts';
 import { doctorOutputOf } from '../../servers/integration-driver.ts';
 import { type CapacityApis, type CapacityDriver, capacityContractFixture, kubeCondition } from './capacity-apis.ts';

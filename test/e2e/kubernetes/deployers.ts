@@ -10,8 +10,8 @@ import { KubeDriftTracker } from '../../../engines/kubernetes/sources/drift-trac
 import { kubernetesStorePart } from '../../../engines/kubernetes/store-parts.ts';
 import { connectToKubernetes } from '../../../engines/shared/kube-connect.ts';
 import type { Workload } from '../../../model/inventory.ts';
-import { parsePatchText } from '../../../model/parse-patch.ts';
-import { type PatchPreview, type PatchRequest, patchActionOf } from '../../../model/resource-patch.ts';
+import { parsePatchText } from '../../../model/patches/parse-patch.ts';
+import { type PatchPreview, type PatchRequest, patchActionOf } from '../../../model/patches/resource-patch.ts';
 import { kubeObjects } from '../../servers/controllers/objects.ts';
 import { startKubeApiServer } from '../../servers/kube-apiserver.ts';
 import { until } from '../fixture/until.ts';

@@ -1,4 +1,4 @@
-import type { KubeConditionId } from '../../../engines/kubernetes/diagnosis/condition-types.ts';
+import type { KubeConditionId } from '../../../engines/kubernetes/conditions/condition-types.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import type { CauseKind } from '../../../model/incident.ts';
 import {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'vitest';
-import type { ToolFact } from '../../../model/investigation.ts';
+import type { ToolFact } from '../../../model/investigation/investigation.ts';
 import { connectMcpOverStdio } from '../../api/mcp/client.ts';
 import { adminShell } from './cluster.ts';
 import { longTailManifest, longTailNamespaces } from './long-tail-faults.ts';

@@ -8,7 +8,7 @@ import { kubernetesActuator } from '../../../engines/kubernetes/kubernetes-actua
 import { PullRequestTracker } from '../../../engines/kubernetes/pull-requests.ts';
 import type { KubernetesApi } from '../../../engines/shared/kube-api.ts';
 import { connectToKubernetes } from '../../../engines/shared/kube-connect.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { startFakeGitHost } from '../../servers/fake-git-host.ts';
 import { isNightly } from '../fixture/nightly.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { ReasonCode } from '../../../model/reason-codes.ts';
+import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import { adminShell, appManifest, serveReadyScript, TestNamespace } from './cluster.ts';
 import { type KubernetesTestAgent, startKubernetesAgent } from './start-agent.ts';
 

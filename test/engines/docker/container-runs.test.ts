@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runPlaybookTests } from '../../../agent/plan/playbook-tests.ts';
+import { runPlaybookTests } from '../../../agent/plan/playbooks/playbook-tests.ts';
 import { loadPlaybooks } from '../../../daemon/agent-files.ts';
 import { noonMs, testCluster } from '../../agent/guard/fixture.ts';
 import { afterEvents, timeAt } from './after-events.ts';

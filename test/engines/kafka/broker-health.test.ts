@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { groupLosses } from '../../../agent/analyze/pipeline/losses.ts';
+import { brokerMetricRuleOf } from '../../../collectors/shared/broker-metrics/rules.ts';
 import { sanitizeConditions } from '../../../daemon/sanitize-conditions.ts';
-import { brokerMetricRuleOf } from '../../../diagnosis/broker-metrics/rules.ts';
 import { CatchUpTracker } from '../../../engines/kafka/health/catch-up.ts';
 import { certificateConditions } from '../../../engines/kafka/health/certificates.ts';
 import { DiskTracker } from '../../../engines/kafka/health/disks.ts';
@@ -12,7 +12,7 @@ import { keepsUnreadRecords, whyDisksCannotTake } from '../../../engines/kafka/o
 import { brokerRisks } from '../../../engines/kafka/scan/broker-risks.ts';
 import { topicRisks } from '../../../engines/kafka/scan/topic-risks.ts';
 import type { KafkaBroker, KafkaPartition, KafkaState } from '../../../engines/kafka/state.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { stageEntity } from '../../../model/pipeline/stage.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { dayMs, hourMs } from '../../../model/time.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { ConsumerLagTracker } from '../../../diagnosis/consumers/consumer-lag.ts';
-import type { ConsumerGroup } from '../../../diagnosis/consumers/facts.ts';
+import { ConsumerLagTracker } from '../../../collectors/shared/consumers/consumer-lag.ts';
+import type { ConsumerGroup } from '../../../collectors/shared/consumers/facts.ts';
 import { kafkaSettings } from '../../../engines/kafka/settings.ts';
 import { PollingHarness } from '../../agent/polling-harness.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hostAddressesInLogLine } from '../../../engines/kubernetes/diagnosis/addresses.ts';
+import { hostAddressesInLogLine } from '../../../engines/kubernetes/conditions/addresses.ts';
 
 test.each([
   ['cannot resolve the storage endpoint', []],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { kubeCollectionNames } from '../../../engines/kubernetes/collections.ts';
-import { gateAdvice } from '../../../engines/kubernetes/diagnosis/advice/gate.ts';
+import { gateAdvice } from '../../../engines/kubernetes/conditions/advice/gate.ts';
 import { adviceCases, drainingMachine, type Manifest } from './advice-cases.ts';
 import { adviceObjects, expectAdvice } from './expect-advice.ts';
 import { diagnoseRecording, loadRecording } from './recorded.ts';

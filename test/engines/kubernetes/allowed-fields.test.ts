@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { objectAtSideOfChange } from '../../../engines/kubernetes/history/restore.ts';
 import { diffPatchedContent, fromPatchedField, toPatchedField } from '../../../engines/kubernetes/patch/patch-diff.ts';
 import { demandsOfPatch, surgingAmong, workloadsOfPatch } from '../../../engines/kubernetes/patch/patch-scope.ts';
-import { parsePatchText } from '../../../model/parse-patch.ts';
-import type { PatchRequest } from '../../../model/resource-patch.ts';
+import { parsePatchText } from '../../../model/patches/parse-patch.ts';
+import type { PatchRequest } from '../../../model/patches/resource-patch.ts';
 import { allowedPatches, refusedPatches } from './patch-cases.ts';
 import { patchShop } from './patchable-shop.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changePrecedingFault } from '../../../engines/kubernetes/diagnosis/changes.ts';
+import { changePrecedingFault } from '../../../engines/kubernetes/conditions/changes.ts';
 
 const object = { kind: 'Deployment', namespace: 'shop', name: 'ledger' };
 

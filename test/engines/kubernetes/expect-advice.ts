@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { kubeCollectionNames, kubeCollections } from '../../../engines/kubernetes/collections.ts';
-import type { Condition } from '../../../model/condition.ts';
-import { conditionLines } from '../../../model/condition-lines.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
+import { conditionLines } from '../../../model/conditions/condition-lines.ts';
 import { adviceCases, adviceNodes, type Manifest } from './advice-cases.ts';
 
 function placed(manifest: Manifest, namespace: string) {

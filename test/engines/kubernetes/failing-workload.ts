@@ -1,6 +1,6 @@
-import { diagnoseKubernetes, kubeDiagnosisWarnings } from '../../../engines/kubernetes/diagnosis/diagnose.ts';
-import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
-import { conditionLines } from '../../../model/condition-lines.ts';
+import { diagnoseKubernetes, kubeDiagnosisWarnings } from '../../../engines/kubernetes/conditions/diagnose.ts';
+import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
+import { conditionLines } from '../../../model/conditions/condition-lines.ts';
 import { objectMeta, ownedBy, runningPodStatus, secondsAgo } from './objects.ts';
 import { type ClusterRecording, snapshotOfRecording } from './recorded.ts';
 

@@ -3,7 +3,7 @@ import { KubeChangeHistory } from '../../../engines/kubernetes/history/change-hi
 import { diffPodTemplates } from '../../../engines/kubernetes/history/describe-update.ts';
 import { KubeRevertCandidates } from '../../../engines/kubernetes/history/revert-offers.ts';
 import { kubernetesStorePart } from '../../../engines/kubernetes/store-parts.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 
 let version = 0;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { KubeDiagnostician } from '../../../engines/kubernetes/diagnosis/diagnostician.ts';
+import { KubeDiagnostician } from '../../../engines/kubernetes/conditions/diagnostician.ts';
 import { KubeApiError } from '../../../engines/shared/kube-api.ts';
 import { cacheOfObjects, objectMeta, secondsAgo, waitingPodStatus } from './objects.ts';
 

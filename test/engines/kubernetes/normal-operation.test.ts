@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { findNodesDown } from '../../../agent/analyze/detectors/cluster-state.ts';
 import { findInstanceStates, KnownInstances } from '../../../agent/analyze/detectors/instance-state.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
-import { KubeDiagnostician } from '../../../engines/kubernetes/diagnosis/diagnostician.ts';
+import { KubeDiagnostician } from '../../../engines/kubernetes/conditions/diagnostician.ts';
 import {
   cacheOfObjects,
   inventoryOfObjects,

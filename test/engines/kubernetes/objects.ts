@@ -1,6 +1,6 @@
 import type { SyncedKubeObjects } from '../../../engines/kubernetes/cluster-cache.ts';
 import type { KubeCollectionName } from '../../../engines/kubernetes/collections.ts';
-import { toCachedKubeObject } from '../../../engines/kubernetes/diagnosis/cached-form.ts';
+import { toCachedKubeObject } from '../../../engines/kubernetes/conditions/cached-form.ts';
 import { toKubernetesInventory } from '../../../engines/kubernetes/inventory.ts';
 import { kubeIdOf } from '../../../engines/kubernetes/objects.ts';
 import { assignPodsToReplicaSlots } from '../../../engines/kubernetes/pod-members.ts';

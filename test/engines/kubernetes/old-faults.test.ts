@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { containerStatusesOf } from '../../../engines/kubernetes/diagnosis/availability.ts';
+import { containerStatusesOf } from '../../../engines/kubernetes/conditions/availability.ts';
 import type { KubeEvent, Pod } from '../../../engines/kubernetes/objects.ts';
 import { hourMs } from '../../../model/time.ts';
 import { type ClusterRecording, diagnoseRecording, loadRecording } from './recorded.ts';

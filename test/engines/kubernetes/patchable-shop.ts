@@ -1,8 +1,8 @@
-import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
+import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
 import { judgePatch } from '../../../engines/kubernetes/patch/allowed-fields.ts';
 import { withFields } from '../../../engines/kubernetes/patch/set-fields.ts';
-import type { PatchRefusal, PatchRequest } from '../../../model/resource-patch.ts';
-import type { WiderPatch } from '../../../model/wider-repairs.ts';
+import type { PatchRefusal, PatchRequest } from '../../../model/patches/resource-patch.ts';
+import type { WiderPatch } from '../../../model/patches/wider-repairs.ts';
 import { snapshotOfRecording } from './recorded.ts';
 import { configFiles } from './wider-patch-cases.ts';
 

@@ -3,12 +3,12 @@ import { assert, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { citedFacts } from '../../../agent/plan/proposals/investigated-draft-reply.ts';
 import { parseInvestigatedDraft } from '../../../agent/plan/proposals/investigated-draft-schema.ts';
-import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
+import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
 import { judgePatch } from '../../../engines/kubernetes/patch/allowed-fields.ts';
 import { withFields } from '../../../engines/kubernetes/patch/set-fields.ts';
-import type { ToolFact } from '../../../model/investigation.ts';
-import { parsePatchText } from '../../../model/parse-patch.ts';
-import { widerPatches } from '../../../model/wider-repairs.ts';
+import type { ToolFact } from '../../../model/investigation/investigation.ts';
+import { parsePatchText } from '../../../model/patches/parse-patch.ts';
+import { widerPatches } from '../../../model/patches/wider-repairs.ts';
 import { snapshotOfRecording } from './recorded.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');

@@ -3,18 +3,18 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { SyncedKubeObjects } from '../../../engines/kubernetes/cluster-cache.ts';
 import type { KubeCollectionName } from '../../../engines/kubernetes/collections.ts';
-import { toCachedKubeObject } from '../../../engines/kubernetes/diagnosis/cached-form.ts';
-import { diagnoseKubernetes } from '../../../engines/kubernetes/diagnosis/diagnose.ts';
-import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
-import { logExcerptOf } from '../../../engines/kubernetes/diagnosis/log-lines.ts';
-import { dueLogRequests } from '../../../engines/kubernetes/diagnosis/log-requests.ts';
-import type { DiagnosisSnapshot } from '../../../engines/kubernetes/diagnosis/snapshot.ts';
+import { toCachedKubeObject } from '../../../engines/kubernetes/conditions/cached-form.ts';
+import { diagnoseKubernetes } from '../../../engines/kubernetes/conditions/diagnose.ts';
+import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
+import { logExcerptOf } from '../../../engines/kubernetes/conditions/log-lines.ts';
+import { dueLogRequests } from '../../../engines/kubernetes/conditions/log-requests.ts';
+import type { DiagnosisSnapshot } from '../../../engines/kubernetes/conditions/snapshot.ts';
 import type { KubeNode, Pod } from '../../../engines/kubernetes/objects.ts';
 import { type KubernetesObject, kubeIdOf } from '../../../engines/kubernetes/objects.ts';
 import { KubeUsageReader } from '../../../engines/kubernetes/usage.ts';
 import { KubeApiError } from '../../../engines/shared/kube-api.ts';
-import type { Condition } from '../../../model/condition.ts';
-import type { LogCause } from '../../../model/user-cause.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
+import type { LogCause } from '../../../model/conditions/user-cause.ts';
 
 /** Objects and logs recorded from a real API server. A missing collection counts as unreadable. */
 export interface ClusterRecording {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { locateFields } from '../../../engines/kubernetes/diagnosis/field-paths.ts';
+import { locateFields } from '../../../engines/kubernetes/conditions/field-paths.ts';
 import { toKubernetesInventory } from '../../../engines/kubernetes/inventory.ts';
 import { objectRefOf } from '../../../engines/kubernetes/objects.ts';
 import { assignPodsToReplicaSlots } from '../../../engines/kubernetes/pod-members.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { conditionLines } from '../../../model/condition-lines.ts';
+import { conditionLines } from '../../../model/conditions/condition-lines.ts';
 import { objectMeta, runningPodStatus, secondsAgo } from './objects.ts';
 import { type ClusterRecording, diagnoseRecording } from './recorded.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { CpuLimitTracker } from '../../../engines/kubernetes/cpu-limits.ts';
 import type { Pod } from '../../../engines/kubernetes/objects.ts';
-import { conditionLines } from '../../../model/condition-lines.ts';
+import { conditionLines } from '../../../model/conditions/condition-lines.ts';
 import { type ClusterRecording, diagnoseRecording, loadRecording, measuredCpuOf, withSteadyLog } from './recorded.ts';
 
 /** Faults and healthy setups on the example's cluster, with the kubelet's statistics of every 15 s. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { kubeChangeToClusterEvents } from '../../../engines/kubernetes/change-events.ts';
-import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
-import { toCachedCustomResource } from '../../../engines/kubernetes/diagnosis/health/cached-status.ts';
-import { diagnoseCustomResources } from '../../../engines/kubernetes/diagnosis/health/custom-health.ts';
+import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
+import { toCachedCustomResource } from '../../../engines/kubernetes/conditions/health/cached-status.ts';
+import { diagnoseCustomResources } from '../../../engines/kubernetes/conditions/health/custom-health.ts';
 import { objectMeta, ownedBy, secondsAgo } from './objects.ts';
 import { snapshotOfRecording } from './recorded.ts';
 

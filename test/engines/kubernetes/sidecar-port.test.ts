@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
-import { diagnoseKubeService } from '../../../engines/kubernetes/diagnosis/services.ts';
+import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
+import { diagnoseKubeService } from '../../../engines/kubernetes/conditions/services.ts';
 import { appPodStatus, webController, webPod } from './failing-workload.ts';
 import { objectMeta, secondsAgo } from './objects.ts';
 import { snapshotOfRecording } from './recorded.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { DiagnosisGraph } from '../../../engines/kubernetes/diagnosis/graph.ts';
-import { toCachedCustomResource } from '../../../engines/kubernetes/diagnosis/health/cached-status.ts';
-import { diagnoseCustomResources } from '../../../engines/kubernetes/diagnosis/health/custom-health.ts';
-import { withObservedWait } from '../../../engines/kubernetes/diagnosis/health/stalled.ts';
-import type { KubeCustomResource } from '../../../engines/kubernetes/diagnosis/snapshot.ts';
-import { diagnoseStuckDeletion } from '../../../engines/kubernetes/diagnosis/statuses.ts';
+import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
+import { toCachedCustomResource } from '../../../engines/kubernetes/conditions/health/cached-status.ts';
+import { diagnoseCustomResources } from '../../../engines/kubernetes/conditions/health/custom-health.ts';
+import { withObservedWait } from '../../../engines/kubernetes/conditions/health/stalled.ts';
+import type { KubeCustomResource } from '../../../engines/kubernetes/conditions/snapshot.ts';
+import { diagnoseStuckDeletion } from '../../../engines/kubernetes/conditions/statuses.ts';
 import { cacheOfObjects, objectMeta, secondsAgo } from './objects.ts';
 
 const spark = { apiVersion: 'sparkoperator.k8s.io/v1beta2', kind: 'SparkApplication' };

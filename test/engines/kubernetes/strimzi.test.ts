@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
-import { withRestartDelay } from '../../../agent/plan/stop-timeout.ts';
+import { withRestartDelay } from '../../../agent/plan/playbooks/stop-timeout.ts';
 import type { PlanStep } from '../../../model/plan.ts';
 import { inventoryOfObjects, objectMeta, ownedBy, runningPodStatus } from './objects.ts';
 

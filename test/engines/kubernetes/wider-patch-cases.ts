@@ -1,4 +1,4 @@
-import type { WiderPatch } from '../../../model/wider-repairs.ts';
+import type { WiderPatch } from '../../../model/patches/wider-repairs.ts';
 
 export const configFiles = {
   'nginx.conf': `user www-data;

@@ -7,11 +7,11 @@ import {
   wholeDifferencesOf,
 } from '../../../engines/kubernetes/patch/patch-diff.ts';
 import { requestedDiff } from '../../../engines/kubernetes/patch/refused-diff.ts';
-import { parsePatchText } from '../../../model/parse-patch.ts';
-import { patchRequestOf } from '../../../model/patch-review.ts';
-import type { PatchRequest } from '../../../model/resource-patch.ts';
-import { withoutConfigSecrets } from '../../../model/secret-patterns.ts';
-import { widerPatches } from '../../../model/wider-repairs.ts';
+import { parsePatchText } from '../../../model/patches/parse-patch.ts';
+import { patchRequestOf } from '../../../model/patches/patch-review.ts';
+import type { PatchRequest } from '../../../model/patches/resource-patch.ts';
+import { widerPatches } from '../../../model/patches/wider-repairs.ts';
+import { withoutConfigSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { guardInputFor } from '../../agent/guard/fixture.ts';
 import { patchOfWorkload } from '../../agent/guard/patch-action.ts';
 import { refusedPatches } from './patch-cases.ts';

@@ -5,8 +5,8 @@ import type { SparkRun, SparkStage, SparkTelemetry, StreamingQuery } from '../..
 import { checkpointRootKey, relevantSparkConf } from '../../../engines/spark/run.ts';
 import { sparkSettings } from '../../../engines/spark/settings.ts';
 import { recordStreamingQueryBatch } from '../../../engines/spark/streaming-queries.ts';
-import { conditionLines } from '../../../model/condition-lines.ts';
-import type { Job } from '../../../model/job.ts';
+import type { Job } from '../../../model/cluster/job.ts';
+import { conditionLines } from '../../../model/conditions/condition-lines.ts';
 import { sparkRecording } from './recorded.ts';
 
 const nowMs = 100_000_000;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { sparkConditionTypes } from '../../../engines/spark/condition-types.ts';
 import { sparkIntegration } from '../../../engines/spark/integration.ts';
 import { sparkSettings } from '../../../engines/spark/settings.ts';
-import { conditionLines } from '../../../model/condition-lines.ts';
+import { conditionLines } from '../../../model/conditions/condition-lines.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
 import { t } from '../../../model/messages/language.ts';
 import { FaultyCluster } from '../../agent/faulty-cluster.ts';

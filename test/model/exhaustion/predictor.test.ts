@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { ExhaustionCalibration, gradeOf } from '../../../model/exhaustion/calibration.ts';
-import { ExpiryTracker } from '../../../model/exhaustion/expiry.ts';
-import { ExhaustionPredictor, type Outlook } from '../../../model/exhaustion/predictor.ts';
-import { resourceMetric, resourceOfMetric, resourceType } from '../../../model/exhaustion/resource.ts';
-import { UsageHistory } from '../../../model/exhaustion/usage-history.ts';
+import { ExhaustionCalibration, gradeOf } from '../../../model/prediction/calibration.ts';
+import { ExpiryTracker } from '../../../model/prediction/expiry.ts';
+import { ExhaustionPredictor, type Outlook } from '../../../model/prediction/predictor.ts';
+import { resourceMetric, resourceOfMetric, resourceType } from '../../../model/prediction/resource.ts';
+import { UsageHistory } from '../../../model/prediction/usage-history.ts';
 import { dayMs as day, hourMs as hour, minuteMs as minute } from '../../../model/time.ts';
 
 const startMs = 20_000 * day;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { brokerMetricConditions, brokerMetricRuleOf } from '../../../diagnosis/broker-metrics/rules.ts';
+import { brokerMetricConditions, brokerMetricRuleOf } from '../../../collectors/shared/broker-metrics/rules.ts';
 import { laggingControllerConditions } from '../../../engines/kafka/health/listeners.ts';
 import { consumerFaultCauses } from '../../e2e/data-engines/consumer-faults.ts';
 import type { FakeKafka } from '../../servers/kafka/fake-kafka.ts';

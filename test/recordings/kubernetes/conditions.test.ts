@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { listIsolatedPods } from '../../../engines/kubernetes/isolation.ts';
-import type { Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/conditions/condition.ts';
 import { containmentConditions } from '../../../model/security/containment.ts';
 import {
   appPodSpec,

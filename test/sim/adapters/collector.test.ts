@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FreshFactsResponse } from '../../../agent/ports.ts';
-import { type MetricName, wellKnownMetrics } from '../../../model/metrics.ts';
 import type { InventoryObservation, MetricSample, Observation } from '../../../model/observation.ts';
+import { type MetricName, wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
 import { simCollector } from '../../../sim/adapters/collector.ts';
 import { runMinutes, type WorldOptions, worldOf } from '../world-of.ts';
 

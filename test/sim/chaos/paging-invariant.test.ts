@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { unattendedIncidents } from '../../../chaos/suite/paging-invariant.ts';
+import type { PageRecord } from '../../../model/alerts/page-record.ts';
 import type { IncidentId } from '../../../model/entity.ts';
-import type { PageRecord } from '../../../model/page-record.ts';
 import { type AgentRecord, createControlRecord } from '../../../model/record.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import { action, incident, outcome, signal } from '../../views/records.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { createSimCluster } from '../../../sim/cluster/cluster.ts';
 import { streamLargePreset } from '../../../sim/presets/stream.ts';
-import { SimulationKernel } from '../../../twin/kernel/kernel.ts';
-import { RandomStreams } from '../../../twin/kernel/random.ts';
+import { SimulationKernel } from '../../../sim/twin/kernel/kernel.ts';
+import { RandomStreams } from '../../../sim/twin/kernel/random.ts';
 import { runMinutes, worldOf } from '../world-of.ts';
 
 function batchesWith(changes: Readonly<Record<string, object>>): string[][] {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { PrefetchedGaussianNoise } from '../../../sim/cluster/normal-rows.ts';
-import { RandomStream } from '../../../twin/kernel/random.ts';
+import { RandomStream } from '../../../sim/twin/kernel/random.ts';
 
 test('each row yields the same values as its own stream, for any number of rows and any interleaving', () => {
   const rows = new PrefetchedGaussianNoise();

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { EventLadderQueue } from '../../../twin/kernel/event-ladder.ts';
-import { SimulationKernel } from '../../../twin/kernel/kernel.ts';
-import { RandomStream } from '../../../twin/kernel/random.ts';
+import { EventLadderQueue } from '../../../sim/twin/kernel/event-ladder.ts';
+import { SimulationKernel } from '../../../sim/twin/kernel/kernel.ts';
+import { RandomStream } from '../../../sim/twin/kernel/random.ts';
 
 test('pops events by time, and those of one time in order of insertion', () => {
   fc.assert(

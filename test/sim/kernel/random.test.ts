@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RandomStream, RandomStreams } from '../../../twin/kernel/random.ts';
+import { RandomStream, RandomStreams } from '../../../sim/twin/kernel/random.ts';
 
 const draw = (stream: RandomStream, count: number): number[] => Array.from({ length: count }, () => stream.next());
 

@@ -1,5 +1,5 @@
-import { SimulationKernel } from '../../../twin/kernel/kernel.ts';
-import { RandomStreams } from '../../../twin/kernel/random.ts';
+import { SimulationKernel } from '../../../sim/twin/kernel/kernel.ts';
+import { RandomStreams } from '../../../sim/twin/kernel/random.ts';
 
 /** What a run of a queueing station measured. Times in ms, rates per ms. */
 export interface StationRun {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { advanceCluster, createSimCluster } from '../../../sim/cluster/cluster.ts';
-import { SimulationKernel } from '../../../twin/kernel/kernel.ts';
-import { RandomStreams } from '../../../twin/kernel/random.ts';
+import { SimulationKernel } from '../../../sim/twin/kernel/kernel.ts';
+import { RandomStreams } from '../../../sim/twin/kernel/random.ts';
 import { scenarioOf } from '../world-of.ts';
 import { clusterOf, play, read } from './stack.ts';
 

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { drawArrivals, fitArrivalModel } from '../../../twin/arrivals.ts';
+import { drawArrivals, fitArrivalModel } from '../../../sim/twin/arrivals.ts';
 import {
   addToBacklog,
   backlogAgeMs,
   backlogHistorySteps,
   emptyBacklog,
   takeFromBacklog,
-} from '../../../twin/backlog.ts';
-import { RandomStream } from '../../../twin/kernel/random.ts';
+} from '../../../sim/twin/backlog.ts';
+import { RandomStream } from '../../../sim/twin/kernel/random.ts';
 
 const stepMs = 10_000;
 

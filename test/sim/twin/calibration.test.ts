@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import type { ClusterSnapshot } from '../../../model/cluster-snapshot.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
-import { estimateInstanceCapacity } from '../../../twin/capacity.ts';
-import { observedFailoverDurations } from '../../../twin/failover.ts';
-import { sampleRemainingFaultMs } from '../../../twin/fault-duration.ts';
-import { TwinMetricHistory } from '../../../twin/history.ts';
-import { RandomStream } from '../../../twin/kernel/random.ts';
-import { estimateByteGrowth } from '../../../twin/memory.ts';
+import type { ClusterSnapshot } from '../../../model/simulation/cluster-snapshot.ts';
+import { estimateInstanceCapacity } from '../../../sim/twin/capacity.ts';
+import { observedFailoverDurations } from '../../../sim/twin/failover.ts';
+import { sampleRemainingFaultMs } from '../../../sim/twin/fault-duration.ts';
+import { TwinMetricHistory } from '../../../sim/twin/history.ts';
+import { RandomStream } from '../../../sim/twin/kernel/random.ts';
+import { estimateByteGrowth } from '../../../sim/twin/memory.ts';
 
 const worker: EntityRef = { kind: 'instance', id: 'worker-1' };
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { backlogAgeMs, emptyBacklog, seedBacklog } from '../../../twin/backlog.ts';
+import { backlogAgeMs, emptyBacklog, seedBacklog } from '../../../sim/twin/backlog.ts';
 import {
   advancePartitionBacklogs,
   createPartitionBacklogs,
@@ -8,7 +8,7 @@ import {
   type PartitionBacklogs,
   rebalanceSimulatedPartitions,
   totalBacklog,
-} from '../../../twin/lanes.ts';
+} from '../../../sim/twin/lanes.ts';
 
 const stepMs = 10_000;
 

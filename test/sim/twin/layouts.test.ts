@@ -7,11 +7,11 @@ import * as hdfs from '../../../engines/hadoop/layout.ts';
 import * as kafka from '../../../engines/kafka/layout.ts';
 import * as spark from '../../../engines/spark/layout.ts';
 import { type ActionName, type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
+import type { Job } from '../../../model/cluster/job.ts';
+import type { EngineLayout } from '../../../model/cluster/layout.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import type { Job } from '../../../model/job.ts';
-import type { EngineLayout } from '../../../model/layout.ts';
 import { readSimInventory } from '../../../sim/adapters/inventory.ts';
-import { rehearsePlans } from '../../../twin/rehearse.ts';
+import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
 import { scalePlan } from '../../agent/execute/plans.ts';
 import { worldOf } from '../world-of.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { ActionSpec } from '../../../model/actions.ts';
-import type { ClusterSnapshot } from '../../../model/cluster-snapshot.ts';
-import { calibrateFlowModel } from '../../../twin/calibrate.ts';
-import type { FlowModel } from '../../../twin/flow-model.ts';
-import { rehearsePlans } from '../../../twin/rehearse.ts';
+import type { ClusterSnapshot } from '../../../model/simulation/cluster-snapshot.ts';
+import { calibrateFlowModel } from '../../../sim/twin/calibrate.ts';
+import type { FlowModel } from '../../../sim/twin/flow-model.ts';
+import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
 import { scalePlan } from '../../agent/execute/plans.ts';
 import { observedRun } from './observed-run.ts';
 

@@ -1,8 +1,8 @@
 import { takeClusterSnapshot } from '../../../agent/monitor/cluster-snapshot.ts';
 import { attachAgentToSimulation } from '../../../chaos/run.ts';
 import { loadDemoAgentFiles } from '../../../cli/commands/demo/demo.ts';
-import type { ClusterSnapshot } from '../../../model/cluster-snapshot.ts';
 import type { Plan } from '../../../model/plan.ts';
+import type { ClusterSnapshot } from '../../../model/simulation/cluster-snapshot.ts';
 import type { SimWorld } from '../../../sim/world.ts';
 import { createSimWorld } from '../../../sim/world.ts';
 import { scenarioOf, type WorldOptions } from '../world-of.ts';

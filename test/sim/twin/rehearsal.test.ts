@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ActionSpec } from '../../../model/actions.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
-import { rehearsePlans } from '../../../twin/rehearse.ts';
+import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
 import { scalePlan } from '../../agent/execute/plans.ts';
 import { type ObservedRun, observedRun } from './observed-run.ts';
 

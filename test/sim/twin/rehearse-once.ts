@@ -1,4 +1,4 @@
-import { threadedTwin } from '../../../twin/threaded-twin.ts';
+import { threadedTwin } from '../../../sim/twin/threaded-twin.ts';
 import { scalePlan } from '../../agent/execute/plans.ts';
 import { observedRun } from './observed-run.ts';
 

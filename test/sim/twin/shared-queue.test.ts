@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { calibrateFlowModel } from '../../../twin/calibrate.ts';
-import { rehearsePlans } from '../../../twin/rehearse.ts';
+import { calibrateFlowModel } from '../../../sim/twin/calibrate.ts';
+import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
 import { scalePlan } from '../../agent/execute/plans.ts';
 import { observedRun } from './observed-run.ts';
 

@@ -5,11 +5,11 @@ import { createMonitor } from '../../../agent/monitor/monitor.ts';
 import { compileSlo, sloSchema } from '../../../config/slo.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import type { Observation } from '../../../model/observation.ts';
-import type { Slo } from '../../../model/slo.ts';
+import type { Slo } from '../../../model/telemetry/slo.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { SimulationKernel } from '../../../twin/kernel/kernel.ts';
-import { RandomStream } from '../../../twin/kernel/random.ts';
-import { rehearsePlans } from '../../../twin/rehearse.ts';
+import { SimulationKernel } from '../../../sim/twin/kernel/kernel.ts';
+import { RandomStream } from '../../../sim/twin/kernel/random.ts';
+import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
 import { scalePlan } from '../../agent/execute/plans.ts';
 import { scrapeMs, TaskStack } from '../../fixtures/task-stack/stack.ts';
 

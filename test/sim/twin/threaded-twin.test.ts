@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Rehearsal } from '../../../model/plan.ts';
-import { rehearsePlans } from '../../../twin/rehearse.ts';
-import { threadedTwin } from '../../../twin/threaded-twin.ts';
+import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
+import { threadedTwin } from '../../../sim/twin/threaded-twin.ts';
 import { scalePlan } from '../../agent/execute/plans.ts';
 import { observedRun } from './observed-run.ts';
 

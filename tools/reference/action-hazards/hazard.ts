@@ -1,4 +1,4 @@
-import type { ReasonCode } from '../../../model/reason-codes.ts';
+import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 
 /** The vendor documents that warn of a hazard. */
 export const hazardSources = {

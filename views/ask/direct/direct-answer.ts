@@ -1,4 +1,4 @@
-import type { DirectReply, InvestigationAnswer } from '../../../model/investigation.ts';
+import type { DirectReply, InvestigationAnswer } from '../../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../../model/messages/en/answers.ts';
 import { t } from '../../../model/messages/language.ts';
 import { buildSituation } from '../../situation/situation.ts';

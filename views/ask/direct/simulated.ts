@@ -1,5 +1,5 @@
 import { t } from '../../../model/messages/language.ts';
-import { slowdownFactor, type WhatIfQuestion } from '../../../model/risk.ts';
+import { slowdownFactor, type WhatIfQuestion } from '../../../model/simulation/risk.ts';
 import { whatIfTexts } from '../../risks/sentences.ts';
 import { askedOfKind, type DirectAnswer, type LiveQuery, unknownAnswer } from './query.ts';
 import { answerLoss } from './what-if.ts';

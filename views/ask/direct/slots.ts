@@ -1,6 +1,6 @@
 import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
 import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import { isInNamespace, isNamespace, similarEntityIds } from '../names.ts';
 import type { QueryContext } from '../query-context.ts';
 import { isCommonWord } from '../question-subject.ts';

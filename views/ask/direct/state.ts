@@ -7,7 +7,7 @@ import { formatOperatorId } from '../../../model/messages/en/format.ts';
 import { formatMetricValue } from '../../../model/messages/en/numbers.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
-import { wellKnownMetric } from '../../../model/metrics.ts';
+import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import { formatTimeOfDay, percentText } from '../../../model/text.ts';
 import { seriesLabel } from '../../metric-label.ts';
 import { roughDuration } from '../../situation/chart.ts';

@@ -1,4 +1,4 @@
-import type { LivePolicyExplanation } from '../../../agent/guard/what-if/explain-live.ts';
+import type { LivePolicyExplanation } from '../../../agent/guard/policy-analysis/explain-live.ts';
 import { indexInventory } from '../../../agent/monitor/inventory-index.ts';
 import type { ActionName } from '../../../model/actions.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';

@@ -1,7 +1,7 @@
 import type { IntegrationContext } from '../../../../agent/integration.ts';
 import { withResolvedPaths } from '../../../../config/outbound.ts';
 import { t } from '../../../../model/messages/language.ts';
-import type { VulnerabilityFeed } from '../../../../model/patch.ts';
+import type { VulnerabilityFeed } from '../../../../model/patching/patch.ts';
 import type { VulnerabilityFeedSettings } from '../settings.ts';
 import { isUrl, listFeedFiles, type VulnerabilityFeedContent, vulnerabilityFeedReaders } from './read-feed.ts';
 

@@ -3,7 +3,7 @@ import { createAnalysis } from '../../../../agent/analyze/analysis-state.ts';
 import { activeSignals, analyze } from '../../../../agent/analyze/run-detectors.ts';
 import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../../agent/monitor/monitor.ts';
-import { ConsumerLagTracker } from '../../../../diagnosis/consumers/consumer-lag.ts';
+import { ConsumerLagTracker } from '../../../../collectors/shared/consumers/consumer-lag.ts';
 import { startMs } from './analysis-harness.ts';
 
 const writtenAt = (second: number) => 10_000 + 50 * second;

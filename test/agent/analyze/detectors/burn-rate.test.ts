@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Burn, nextBurn } from '../../../../agent/analyze/detectors/burn-rate.ts';
 import { SloEventHistory } from '../../../../agent/monitor/slo-events.ts';
 import { dayMs, hourMs } from '../../../../model/time.ts';
-import { RandomStream } from '../../../../twin/kernel/random.ts';
+import { RandomStream } from '../../../../sim/twin/kernel/random.ts';
 
 /** A service with random requests, polled every 15 s after a healthy past. */
 function service({ perSecond = 1.5, allowed = 0.001, healthyMs = 30 * dayMs } = {}) {

@@ -6,8 +6,8 @@ import { createAgentState } from '../../../../agent/agent-state.ts';
 import { step } from '../../../../agent/loop.ts';
 import { task } from '../../../../bench/accuracy/backblaze.ts';
 import { loadDiskModel, loadPolicy, packageRoot } from '../../../../daemon/agent-files.ts';
-import type { FailurePrediction } from '../../../../model/forecast.ts';
 import type { DiskReading, TrustLevel } from '../../../../model/observation.ts';
+import type { FailurePrediction } from '../../../../model/prediction/forecast.ts';
 import { diskWarnings } from '../../../../views/forecasts.ts';
 
 const hourMs = 3_600_000;

@@ -8,13 +8,13 @@ import {
   createLongTermAnomalyState,
   findLongTermAnomalies,
 } from '../../../../agent/analyze/detectors/long-term-anomalies.ts';
-import { createSeriesModels } from '../../../../agent/analyze/models/series-models.ts';
+import { createSeriesModels } from '../../../../agent/analyze/predict/models/series-models.ts';
 import {
   appendToMinuteHistory,
   clearMinuteHistory,
   forecastStepMs,
   forecastStepsPerDay,
-} from '../../../../agent/analyze/models/step-history.ts';
+} from '../../../../agent/analyze/predict/models/step-history.ts';
 import { activeSignals } from '../../../../agent/analyze/run-detectors.ts';
 import { updateSignalsFromFindings } from '../../../../agent/analyze/signals/lifecycle.ts';
 import { alertOnSeries } from '../../../../bench/accuracy/cloudmon.ts';
@@ -22,7 +22,7 @@ import { scoreMachine } from '../../../../bench/accuracy/multivariate.ts';
 import { scoreNabSeries } from '../../../../bench/accuracy/nab.ts';
 import { seededRandom } from '../../../../bench/random.ts';
 import { type EntityRef, entityKey } from '../../../../model/entity.ts';
-import type { Slo } from '../../../../model/slo.ts';
+import type { Slo } from '../../../../model/telemetry/slo.ts';
 import { between } from '../../../fixtures/between.ts';
 import { AnalysisHarness } from './analysis-harness.ts';
 

@@ -5,21 +5,21 @@ import {
   restoreNodeFailurePredictor,
   updateNodeFailurePredictions,
 } from '../../../../agent/analyze/detectors/node-hazards.ts';
-import { diskModelCard } from '../../../../agent/analyze/failure/disk-model-card.ts';
+import { diskModelCard } from '../../../../agent/analyze/predict/failure/disk-model-card.ts';
 import {
   initialNodeFailureWeights,
   nodeFailureProbability,
   updateNodeFailureWeights,
-} from '../../../../agent/analyze/failure/node-hazard.ts';
-import { CustomModels } from '../../../../agent/analyze/models/custom-models.ts';
+} from '../../../../agent/analyze/predict/failure/node-hazard.ts';
+import { CustomModels } from '../../../../agent/analyze/predict/models/custom-models.ts';
 import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../../../agent/monitor/topology.ts';
 import { loadDiskModel } from '../../../../daemon/agent-files.ts';
-import type { FailurePrediction } from '../../../../model/forecast.ts';
 import type { ClusterNode } from '../../../../model/inventory.ts';
-import type { ModelCard } from '../../../../model/model-card.ts';
 import type { Observation } from '../../../../model/observation.ts';
+import type { FailurePrediction } from '../../../../model/prediction/forecast.ts';
+import type { ModelCard } from '../../../../model/prediction/model-card.ts';
 
 const startMs = 1_000_000_000;
 const ids = ['node-1', 'node-2', 'node-3'];

@@ -6,7 +6,7 @@ import { createMonitor } from '../../../../agent/monitor/monitor.ts';
 import { seededRandom } from '../../../../bench/random.ts';
 import type { Observation } from '../../../../model/observation.ts';
 import type { Signal } from '../../../../model/signal.ts';
-import type { Slo } from '../../../../model/slo.ts';
+import type { Slo } from '../../../../model/telemetry/slo.ts';
 import { between } from '../../../fixtures/between.ts';
 import { startMs, workerInstance } from './analysis-harness.ts';
 

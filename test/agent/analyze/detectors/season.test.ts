@@ -1,14 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { scoreSeasonalBaselines } from '../../../../agent/analyze/models/season-selection.ts';
-import { createSeriesModels, type SeriesModels } from '../../../../agent/analyze/models/series-models.ts';
+import { scoreSeasonalBaselines } from '../../../../agent/analyze/predict/models/season-selection.ts';
+import { createSeriesModels, type SeriesModels } from '../../../../agent/analyze/predict/models/series-models.ts';
 import {
   appendToMinuteHistory,
   forecastStepMs,
   forecastStepsPerDay,
-} from '../../../../agent/analyze/models/step-history.ts';
-import { restoreForecastModels, serializeForecastModels } from '../../../../agent/analyze/models/stored-state.ts';
+} from '../../../../agent/analyze/predict/models/step-history.ts';
+import {
+  restoreForecastModels,
+  serializeForecastModels,
+} from '../../../../agent/analyze/predict/models/stored-state.ts';
 import { seededRandom } from '../../../../bench/random.ts';
-import type { BaselinePeriod } from '../../../../model/signal-numbers.ts';
+import type { BaselinePeriod } from '../../../../model/incidents/signal-numbers.ts';
 import { between } from '../../../fixtures/between.ts';
 import { AnalysisHarness, startMs } from './analysis-harness.ts';
 

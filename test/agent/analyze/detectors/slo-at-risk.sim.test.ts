@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { createAgentState } from '../../../../agent/agent-state.ts';
-import { forecastStepMs, forecastStepsPerDay } from '../../../../agent/analyze/models/step-history.ts';
+import { forecastStepMs, forecastStepsPerDay } from '../../../../agent/analyze/predict/models/step-history.ts';
 import type { CoreInput } from '../../../../agent/core.ts';
 import { parsePolicy } from '../../../../agent/guard/parse-policy.ts';
 import { step } from '../../../../agent/loop.ts';
 import type { Instance } from '../../../../model/inventory.ts';
 import type { TrustLevel } from '../../../../model/observation.ts';
-import type { Slo } from '../../../../model/slo.ts';
+import type { Slo } from '../../../../model/telemetry/slo.ts';
 import { between } from '../../../fixtures/between.ts';
 import { seededNoise } from '../algorithms/synthetic.ts';
 import { startMs, workerInstance } from './analysis-harness.ts';

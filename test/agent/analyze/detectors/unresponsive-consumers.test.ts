@@ -3,10 +3,10 @@ import { type AnalysisState, createAnalysis } from '../../../../agent/analyze/an
 import { analyze } from '../../../../agent/analyze/run-detectors.ts';
 import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../../agent/monitor/monitor.ts';
+import type { TopologyEdge } from '../../../../model/cluster/topology-edge.ts';
 import type { EntityRef } from '../../../../model/entity.ts';
 import type { Queue, Workload } from '../../../../model/inventory.ts';
 import type { MetricSample, Observation } from '../../../../model/observation.ts';
-import type { TopologyEdge } from '../../../../model/topology-edge.ts';
 import { startMs, workerInstance } from './analysis-harness.ts';
 
 const ids = ['worker-1', 'worker-2', 'worker-3'];

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { backtestFailure, failureModelAttributes } from '../../../../agent/analyze/backtest-failure.ts';
+import { backtestFailure, failureModelAttributes } from '../../../../agent/analyze/backtest/failure.ts';
 import { diskModelFile } from '../../../../daemon/agent-files.ts';
 
 const modelText = readFileSync(diskModelFile(), 'utf8');

@@ -4,9 +4,9 @@ import {
   DeviceFailureRiskTracker,
   type FailureModel,
   latestFailureRisk,
-} from '../../../../agent/analyze/failure/failure-model.ts';
-import { deviceFeatureNames } from '../../../../agent/analyze/failure/features.ts';
-import { parseFailureModel } from '../../../../agent/analyze/failure/parse-model.ts';
+} from '../../../../agent/analyze/predict/failure/failure-model.ts';
+import { deviceFeatureNames } from '../../../../agent/analyze/predict/failure/features.ts';
+import { parseFailureModel } from '../../../../agent/analyze/predict/failure/parse-model.ts';
 
 const level = deviceFeatureNames(['errors']).indexOf('errors: level');
 /** A model with a single split: more than about seven errors. */

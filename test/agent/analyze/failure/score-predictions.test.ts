@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { applyRecordToKnowledge, createKnowledge } from '../../../../agent/knowledge/knowledge.ts';
 import { simulateScenario } from '../../../../chaos/run.ts';
 import { loadAgentFiles, packageRoot } from '../../../../daemon/agent-files.ts';
-import type { FailurePrediction } from '../../../../model/forecast.ts';
+import type { FailurePrediction } from '../../../../model/prediction/forecast.ts';
 import { calibrationView } from '../../../../views/feedback.ts';
 import { forecastsView } from '../../../../views/forecasts.ts';
 import { builtInScenario } from '../../../investigations/simulated.ts';

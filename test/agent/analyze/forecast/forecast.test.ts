@@ -3,10 +3,10 @@ import {
   computeDayProfiles,
   forecastFromDayProfile,
   splitIntoRecentDays,
-} from '../../../../agent/analyze/forecast/day-profile.ts';
-import { forecastByEnsemble } from '../../../../agent/analyze/forecast/ensemble.ts';
-import { solvePositiveDefinite } from '../../../../agent/analyze/forecast/linear-system.ts';
-import { ensembleWeightsFromErrors } from '../../../../agent/analyze/forecast/weights.ts';
+} from '../../../../agent/analyze/predict/forecast/day-profile.ts';
+import { forecastByEnsemble } from '../../../../agent/analyze/predict/forecast/ensemble.ts';
+import { solvePositiveDefinite } from '../../../../agent/analyze/predict/forecast/linear-system.ts';
+import { ensembleWeightsFromErrors } from '../../../../agent/analyze/predict/forecast/weights.ts';
 
 const rhythm = { season: 24, horizon: 24 };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SortedWindow } from '../../../../agent/analyze/forecast/sorted-window.ts';
+import { SortedWindow } from '../../../../agent/analyze/predict/forecast/sorted-window.ts';
 import { seededRandom } from '../../../../bench/random.ts';
 
 test('a sorted window matches a full sort as values are added and removed', () => {

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { backfillFromHourlyMeans } from '../../../../agent/analyze/models/backfill-steps.ts';
+import { backfillFromHourlyMeans } from '../../../../agent/analyze/predict/models/backfill-steps.ts';
 import {
   createMinuteHistory,
   forecastStepsPerDay,
   minuteHistoryValues,
-} from '../../../../agent/analyze/models/step-history.ts';
+} from '../../../../agent/analyze/predict/models/step-history.ts';
 
 /** Hourly load that peaks at noon, for `days` days that end with hour `end`. */
 function daily(days: number, end: number) {

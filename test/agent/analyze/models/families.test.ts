@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { builtInForecasters } from '../../../../agent/analyze/models/families.ts';
-import type { MinuteSeries } from '../../../../agent/analyze/models/family.ts';
+import { builtInForecasters } from '../../../../agent/analyze/predict/models/families.ts';
+import type { MinuteSeries } from '../../../../agent/analyze/predict/models/family.ts';
 
 const day = 1_440;
 const ahead = [1, 5, 15, 30, 60];

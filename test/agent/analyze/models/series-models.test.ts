@@ -1,15 +1,21 @@
 import { expect, test } from 'vitest';
-import { fitForecastModels, needsModelRefit } from '../../../../agent/analyze/models/fitting.ts';
-import { forecastErrorRatio, intervalCoverageRatio } from '../../../../agent/analyze/models/prediction-interval.ts';
+import { fitForecastModels, needsModelRefit } from '../../../../agent/analyze/predict/models/fitting.ts';
+import {
+  forecastErrorRatio,
+  intervalCoverageRatio,
+} from '../../../../agent/analyze/predict/models/prediction-interval.ts';
 import {
   advanceForecastModels,
   createSeriesModels,
   forecastWithInterval,
   type SeriesModels,
-} from '../../../../agent/analyze/models/series-models.ts';
-import { forecastStepMs } from '../../../../agent/analyze/models/step-history.ts';
-import { restoreForecastModels, serializeForecastModels } from '../../../../agent/analyze/models/stored-state.ts';
-import { RandomStream } from '../../../../twin/kernel/random.ts';
+} from '../../../../agent/analyze/predict/models/series-models.ts';
+import { forecastStepMs } from '../../../../agent/analyze/predict/models/step-history.ts';
+import {
+  restoreForecastModels,
+  serializeForecastModels,
+} from '../../../../agent/analyze/predict/models/stored-state.ts';
+import { RandomStream } from '../../../../sim/twin/kernel/random.ts';
 
 const identity = {
   key: 'queue/orders:queue.enqueued',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { buildForecastRecord } from '../../../../agent/analyze/models/forecast-record.ts';
-import { advanceForecastModels, createSeriesModels } from '../../../../agent/analyze/models/series-models.ts';
+import { buildForecastRecord } from '../../../../agent/analyze/predict/models/forecast-record.ts';
+import { advanceForecastModels, createSeriesModels } from '../../../../agent/analyze/predict/models/series-models.ts';
 
 function backlog(values: readonly number[]) {
   const entity = { kind: 'queue', id: 'orders' } as const;

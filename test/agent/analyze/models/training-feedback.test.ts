@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { fitForecastModels } from '../../../../agent/analyze/models/fitting.ts';
-import { scoreSeasonalBaselines } from '../../../../agent/analyze/models/season-selection.ts';
-import { createSeriesModels } from '../../../../agent/analyze/models/series-models.ts';
+import { fitForecastModels } from '../../../../agent/analyze/predict/models/fitting.ts';
+import { scoreSeasonalBaselines } from '../../../../agent/analyze/predict/models/season-selection.ts';
+import { createSeriesModels } from '../../../../agent/analyze/predict/models/series-models.ts';
 import {
   appendToMinuteHistory,
   forecastStepMs,
   forecastStepsPerDay,
-} from '../../../../agent/analyze/models/step-history.ts';
-import type { Feedback } from '../../../../model/feedback.ts';
+} from '../../../../agent/analyze/predict/models/step-history.ts';
+import type { Feedback } from '../../../../model/incidents/feedback.ts';
 
 const key = 'queue/orders:queue.depth';
 

@@ -6,9 +6,9 @@ import { createKnowledge } from '../../../../agent/knowledge/knowledge.ts';
 import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../../agent/monitor/monitor.ts';
 import { StepLog } from '../../../../agent/step-log.ts';
-import { resourceType } from '../../../../model/exhaustion/resource.ts';
 import type { Instance } from '../../../../model/inventory.ts';
 import type { Observation, ResourceReading } from '../../../../model/observation.ts';
+import { resourceType } from '../../../../model/prediction/resource.ts';
 import type { AgentRecord } from '../../../../model/record.ts';
 import { startMs, workerInstance } from '../detectors/analysis-harness.ts';
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { findExhaustions } from '../../../../agent/analyze/resources/predict.ts';
-import { resourceRecovery } from '../../../../agent/analyze/resources/recovery.ts';
-import { createResourceState } from '../../../../agent/analyze/resources/tracks.ts';
+import { findExhaustions } from '../../../../agent/analyze/predict/resources/predict.ts';
+import { resourceRecovery } from '../../../../agent/analyze/predict/resources/recovery.ts';
+import { createResourceState } from '../../../../agent/analyze/predict/resources/tracks.ts';
 import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../../../agent/monitor/topology.ts';
-import { resourceType } from '../../../../model/exhaustion/resource.ts';
+import { resourceType } from '../../../../model/prediction/resource.ts';
 import { startMs, workerInstance } from '../detectors/analysis-harness.ts';
 
 const entity = { kind: 'instance', id: 'a' } as const;

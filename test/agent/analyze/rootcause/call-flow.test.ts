@@ -3,8 +3,8 @@ import {
   type CallFlow,
   rankCallFlowSuspects,
   type ServiceMetricWithCallCounts,
-} from '../../../../agent/analyze/rootcause/call-flow.ts';
-import { RandomStream } from '../../../../twin/kernel/random.ts';
+} from '../../../../agent/analyze/diagnose/traces/call-flow.ts';
+import { RandomStream } from '../../../../sim/twin/kernel/random.ts';
 
 /** Forty baseline rows with slight noise around `level`. */
 const baseline = (level: number, calls: number): ServiceMetricWithCallCounts => ({

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { collectServiceEvidence, rankSuspectServices } from '../../../../agent/analyze/rootcause/trace-blame.ts';
+import { collectServiceEvidence, rankSuspectServices } from '../../../../agent/analyze/diagnose/traces/trace-blame.ts';
 import { TraceAggregatesByMinute } from '../../../../agent/monitor/calls/traced-minutes.ts';
 
 interface Trace {

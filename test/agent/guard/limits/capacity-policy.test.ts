@@ -4,7 +4,7 @@ import { buildGuardContext } from '../../../../agent/guard/guard-input.ts';
 import { checkPlannedCapacity, isPlannedScaleToZero } from '../../../../agent/guard/limits/capacity-policy.ts';
 import type { ActionHistoryEntry } from '../../../../agent/knowledge/track-record.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
-import type { NodeGroup } from '../../../../model/node-group.ts';
+import type { NodeGroup } from '../../../../model/capacity/node-group.ts';
 import { statement } from '../../../../model/statement.ts';
 import { hourMs } from '../../../../model/time.ts';
 import { denying, guardContextFor } from '../expected-checks.ts';

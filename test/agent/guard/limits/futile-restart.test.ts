@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../../agent/guard/decide.ts';
 import { checkFutileRestart } from '../../../../agent/guard/limits/futile-restart.ts';
-import type { Condition } from '../../../../model/condition.ts';
+import type { Condition } from '../../../../model/conditions/condition.ts';
 import { templated, verbatimStatement } from '../../../../model/statement.ts';
 import { guardContextFor } from '../expected-checks.ts';
 import { actionOn, type GuardCase, guardInputFor, testCluster } from '../fixture.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkAutomatedProposal, checkGraphRehearsal } from '../../../../agent/guard/limits/proposals.ts';
-import { graphRehearsalOfActions } from '../../../../agent/plan/patch-plan.ts';
+import { graphRehearsalOfActions } from '../../../../agent/plan/candidates/patch-plan.ts';
 import type { Plan } from '../../../../model/plan.ts';
 import { guardContextFor } from '../expected-checks.ts';
 import { actionOn, testCluster, testStep } from '../fixture.ts';

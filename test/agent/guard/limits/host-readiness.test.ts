@@ -3,9 +3,9 @@ import { checkPatchingOptIns, hostVeto } from '../../../../agent/guard/limits/ho
 import { checkPatching } from '../../../../agent/guard/limits/patching.ts';
 import { checkVetoes } from '../../../../agent/guard/limits/vetoes.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
-import type { RebootObstacle } from '../../../../model/host-services.ts';
-import type { HostPackages } from '../../../../model/patch.ts';
-import type { RolloutHost } from '../../../../model/rollout.ts';
+import type { RebootObstacle } from '../../../../model/cluster/host-services.ts';
+import type { HostPackages } from '../../../../model/patching/patch.ts';
+import type { RolloutHost } from '../../../../model/patching/rollout.ts';
 import { statement } from '../../../../model/statement.ts';
 import { guardContextFor } from '../expected-checks.ts';
 import { actionOn, policyWith, testCluster } from '../fixture.ts';

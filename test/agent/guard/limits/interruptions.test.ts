@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { checkInterruptions, checkTerminating } from '../../../../agent/guard/limits/interruptions.ts';
+import type { RestartRisk } from '../../../../model/actions/restart-risk.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
+import type { NodeGroup } from '../../../../model/capacity/node-group.ts';
 import type { Instance, Inventory } from '../../../../model/inventory.ts';
-import type { NodeGroup } from '../../../../model/node-group.ts';
-import type { RestartRisk } from '../../../../model/restart-risk.ts';
 import { statement } from '../../../../model/statement.ts';
 import { asking, denying, guardContextFor } from '../expected-checks.ts';
 import { actionOn, noonMs, policyWith, testApproval, testCluster, verdictFor } from '../fixture.ts';

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { decideVerdict } from '../../../../agent/guard/decide.ts';
 import { checkNodeBudget } from '../../../../agent/guard/limits/node-budget.ts';
 import type { ActionHistoryEntry } from '../../../../agent/knowledge/track-record.ts';
+import type { NodeGroup, NodeGroupMember } from '../../../../model/capacity/node-group.ts';
 import type { ClusterNode } from '../../../../model/inventory.ts';
 import { renderStatement } from '../../../../model/messages/render-statement.ts';
-import type { NodeGroup, NodeGroupMember } from '../../../../model/node-group.ts';
 import { dayMs, hourMs } from '../../../../model/time.ts';
 import { guardContextFor } from '../expected-checks.ts';
 import {

@@ -7,9 +7,9 @@ import {
 } from '../../../../agent/guard/limits/nodes.ts';
 import type { InventorySources } from '../../../../agent/monitor/owners.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
+import type { NodeGroup, NodeGroupMember } from '../../../../model/capacity/node-group.ts';
 import type { ClusterNode, Inventory } from '../../../../model/inventory.ts';
 import { renderStatement } from '../../../../model/messages/render-statement.ts';
-import type { NodeGroup, NodeGroupMember } from '../../../../model/node-group.ts';
 import { statement } from '../../../../model/statement.ts';
 import type { GuardCheck } from '../../../../model/verdict.ts';
 import { denying, guardContextFor } from '../expected-checks.ts';

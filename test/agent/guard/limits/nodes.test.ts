@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { onlyAwaitsNodes } from '../../../../agent/guard/limits/nodes.ts';
-import { explainPolicyForAction } from '../../../../agent/guard/what-if/explain.ts';
+import { explainPolicyForAction } from '../../../../agent/guard/policy-analysis/explain.ts';
 import type { ActionName } from '../../../../model/actions.ts';
+import type { NodeGroup, NodeGroupMember } from '../../../../model/capacity/node-group.ts';
 import type { ClusterNode, Instance, Inventory } from '../../../../model/inventory.ts';
-import type { NodeGroup, NodeGroupMember } from '../../../../model/node-group.ts';
 import type { GuardCase } from '../fixture.ts';
 import {
   actionOn,

@@ -12,8 +12,8 @@ import {
 import { checkFootprint } from '../../../../agent/guard/limits/targets.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../../agent/knowledge/knowledge.ts';
 import type { ActionName } from '../../../../model/actions.ts';
-import type { HostPackages, PackageVersion } from '../../../../model/patch.ts';
-import type { PlannedUpdate, Rollout, RolloutHost } from '../../../../model/rollout.ts';
+import type { HostPackages, PackageVersion } from '../../../../model/patching/patch.ts';
+import type { PlannedUpdate, Rollout, RolloutHost } from '../../../../model/patching/rollout.ts';
 import { type Statement, statement, verbatimStatement } from '../../../../model/statement.ts';
 import { action } from '../../../views/records.ts';
 import { asking, denying, guardContextFor, passing } from '../expected-checks.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { decideVerdictWithoutHints } from '../../../../agent/guard/decide.ts';
 import { disruptionOf } from '../../../../agent/guard/disruption.ts';
 import { owningTeamOf } from '../../../../agent/monitor/domains.ts';
-import { patchPlanParts } from '../../../../agent/plan/patch-plan.ts';
+import { patchPlanParts } from '../../../../agent/plan/candidates/patch-plan.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
 import { actionOn, type GuardCase, guardInputFor, noonMs, priorAction, testCluster, testStep } from '../fixture.ts';
 import { patchOfWorkload, patchParamsWith, policyGranting } from '../patch-action.ts';

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../../agent/guard/decide.ts';
 import { checkResumePoints } from '../../../../agent/guard/limits/resume-point.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
+import type { Job, ResumePoint } from '../../../../model/cluster/job.ts';
 import type { Inventory } from '../../../../model/inventory.ts';
-import type { Job, ResumePoint } from '../../../../model/job.ts';
 import { guardContextFor } from '../expected-checks.ts';
 import { actionOn, guardInputFor, noonMs, testApproval, testCluster, verdictFor } from '../fixture.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { decideVerdict } from '../../../../agent/guard/decide.ts';
-import { workloadNeedingDowntime } from '../../../../model/downtime-hint.ts';
+import type { WorkloadPace } from '../../../../model/cluster/rollout-pace.ts';
 import type { Workload } from '../../../../model/inventory.ts';
 import { renderStatement } from '../../../../model/messages/render-statement.ts';
-import type { WorkloadPace } from '../../../../model/rollout-pace.ts';
+import { workloadNeedingDowntime } from '../../../../model/plans/downtime-hint.ts';
 import {
   actionOn,
   type GuardCase,

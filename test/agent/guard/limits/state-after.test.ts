@@ -4,9 +4,9 @@ import { failedCheck } from '../../../../agent/guard/check.ts';
 import { decideVerdict } from '../../../../agent/guard/decide.ts';
 import { checkApprovalCovers, checkStateAfter } from '../../../../agent/guard/limits/state-after.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
+import type { NodeGroup } from '../../../../model/capacity/node-group.ts';
 import type { Inventory } from '../../../../model/inventory.ts';
-import type { NodeGroup } from '../../../../model/node-group.ts';
-import { isStateAfterCheck } from '../../../../model/state-after.ts';
+import { isStateAfterCheck } from '../../../../model/plans/state-after.ts';
 import { statement } from '../../../../model/statement.ts';
 import { denying, guardContextFor } from '../expected-checks.ts';
 import {

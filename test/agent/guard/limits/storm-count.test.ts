@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { checkFailureStorm, checkInventoryCollapse } from '../../../../agent/guard/limits/safety-checks.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
+import type { NodeGroup } from '../../../../model/capacity/node-group.ts';
 import type { Instance } from '../../../../model/inventory.ts';
-import type { NodeGroup } from '../../../../model/node-group.ts';
 import { statement } from '../../../../model/statement.ts';
 import { guardContextFor, passing } from '../expected-checks.ts';
 import { actionOn, policyWith, testCluster, testInstance } from '../fixture.ts';

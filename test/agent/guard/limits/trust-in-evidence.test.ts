@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { checkErrorBudget, checkEvidenceTrust } from '../../../../agent/guard/limits/trust.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
 import type { Plan } from '../../../../model/plan.ts';
-import type { SloStatus } from '../../../../model/slo-status.ts';
 import { statement } from '../../../../model/statement.ts';
+import type { SloStatus } from '../../../../model/telemetry/slo-status.ts';
 import { asking, guardContextFor, passing } from '../expected-checks.ts';
 import { actionOn, planFor, policyWith } from '../fixture.ts';
 

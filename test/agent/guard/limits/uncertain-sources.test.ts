@@ -5,10 +5,10 @@ import { unmatchedMemberVeto } from '../../../../agent/guard/limits/unmatched.ts
 import { checkVetoes } from '../../../../agent/guard/limits/vetoes.ts';
 import type { MemberMatch } from '../../../../agent/monitor/match-members.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
-import type { Approval } from '../../../../model/approval.ts';
+import type { MemberClue } from '../../../../model/cluster/membership.ts';
 import type { EntityRef } from '../../../../model/entity.ts';
 import type { Instance, SourceContradiction, Veto } from '../../../../model/inventory.ts';
-import type { MemberClue } from '../../../../model/membership.ts';
+import type { Approval } from '../../../../model/plans/approval.ts';
 import { statement } from '../../../../model/statement.ts';
 import { asking, denying, guardContextFor, passing } from '../expected-checks.ts';
 import { actionOn, noonMs, planFor, testApproval, testCluster, testInstance } from '../fixture.ts';

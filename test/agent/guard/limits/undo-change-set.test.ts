@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { undoPlanParts } from '../../../../agent/plan/undo/undo-plan.ts';
+import type { RecordedChange } from '../../../../model/changes/recorded-change.ts';
 import type { Inventory } from '../../../../model/inventory.ts';
-import type { RecordedChange } from '../../../../model/recorded-change.ts';
 import { verbatimStatement } from '../../../../model/statement.ts';
 import { recordedChange } from '../../recorded-change.ts';
 import { type GuardCase, noonMs, policyWith, priorAction, testCluster, verdictFor } from '../fixture.ts';

@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../../../model/actions.ts';
+import type { RevertibleChange } from '../../../../model/changes/revertible-change.ts';
 import type { ClusterNode, Instance, Inventory, Workload } from '../../../../model/inventory.ts';
-import type { RevertibleChange } from '../../../../model/revertible-change.ts';
-import type { StateAfterRevert } from '../../../../model/state-after.ts';
+import type { StateAfterRevert } from '../../../../model/plans/state-after.ts';
 import { testCluster } from '../fixture.ts';
 
 /** The test cluster with fields replaced, by entity id. */

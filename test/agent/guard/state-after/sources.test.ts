@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkManualChange } from '../../../../agent/guard/limits/operator-activity.ts';
 import { checkStateAfter } from '../../../../agent/guard/limits/state-after.ts';
 import type { ActionSpec } from '../../../../model/actions.ts';
-import type { FieldSource } from '../../../../model/field-source.ts';
+import type { FieldSource } from '../../../../model/changes/field-source.ts';
 import type { Inventory } from '../../../../model/inventory.ts';
 import { guardContextFor } from '../expected-checks.ts';
 import { actionOn, noonMs, priorAction } from '../fixture.ts';

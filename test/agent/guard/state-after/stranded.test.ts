@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { strandedInstancesOn } from '../../../../agent/guard/state-after/stranded.ts';
+import type { LabelRule, Placement, SpreadRule, Taint } from '../../../../model/cluster/placement.ts';
 import type { ClusterNode, Instance } from '../../../../model/inventory.ts';
-import type { LabelRule, Placement, SpreadRule, Taint } from '../../../../model/placement.ts';
 import { testCluster, testInstance } from '../fixture.ts';
 
 const node = (id: string, more: Partial<ClusterNode> = {}, taints: Taint[] = []): ClusterNode => ({

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { boostedTreesLogOdds } from '../../../../agent/analyze/failure/boosted-trees.ts';
+import { boostedTreesLogOdds } from '../../../../agent/analyze/predict/failure/boosted-trees.ts';
 import { trainBoostedTrees } from '../../../../bench/accuracy/train/boosting.ts';
 import { fitIsotonic } from '../../../../bench/accuracy/train/isotonic.ts';
 import { alarmScoreAt, shareDetected } from '../../../../bench/accuracy/train/threshold.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import {
   rankSuspectServices,
   type ValuesByTraceEvidenceKind,
-} from '../../../../agent/analyze/rootcause/trace-blame.ts';
+} from '../../../../agent/analyze/diagnose/traces/trace-blame.ts';
 import { learnEvidenceWeights } from '../../../../bench/accuracy/train/conditional-logit.ts';
 
 const accused = (service: string, some: Partial<ValuesByTraceEvidenceKind>) => ({

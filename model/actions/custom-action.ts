@@ -1,0 +1,84 @@
+import { shellQuote } from '../strings/shell-quote.ts';
+
+export type CustomActionName = `custom.${string}`;
+
+export const isCustomActionName = (name: string): name is CustomActionName =>
+  /^custom\.[a-z][a-z0-9-]{0,62}$/.test(name);
+
+/** The effects that an owner can declare. */
+export const customEffects = ['interrupts', 'stops', 'restricts', 'releases', 'destroys-state', 'costs'] as const;
+
+export const customParameterKinds = ['workload', 'instance', 'node', 'queue'] as const;
+
+export type CustomParameter =
+  | { readonly oneOf: readonly string[]; readonly default?: string | undefined }
+  | { readonly min: number; readonly max: number; readonly default?: number | undefined }
+  | { readonly idOf: (typeof customParameterKinds)[number]; readonly default?: undefined };
+
+export type CustomValues = Readonly<Record<string, string | number>>;
+
+/**
+ * What the agent knows of a declaration. Plans carry it, so an approval covers it and the journal outlives the
+ * declaration. Nothing is ever run from it: the actuator reads the configuration (docs/adr/0055).
+ */
+export interface CustomActionDefinition extends CustomActionFields {
+  /** It has no undo of its own, because two actions may undo each other. */
+  readonly undo: CustomUndoDefinition | null;
+}
+
+export interface CustomUndoDefinition extends CustomActionFields {
+  readonly undo: null;
+}
+
+interface CustomActionFields {
+  readonly name: CustomActionName;
+  /** Covers the whole declaration. */
+  readonly hash: string;
+  /** As the owner wrote it: an id or an alias. */
+  readonly workload: string;
+  readonly kind: 'signal' | 'exec' | 'http';
+  /** For display, without secrets, and with `parameterMark` for each parameter. */
+  readonly command: string;
+  /** Its `container`, `user` and `workdir`, for display. */
+  readonly place: readonly string[];
+  readonly instances: 'all' | 'one';
+  readonly params: Readonly<Record<string, CustomParameter>>;
+  /** Null if none are declared. */
+  readonly effects: readonly (typeof customEffects)[number][] | null;
+  readonly verify: readonly string[];
+  readonly for: readonly string[];
+  readonly timeoutMs: number;
+}
+
+/** What an engine runs in the instances of an action's target. */
+export interface InstanceCommand {
+  readonly run: { readonly signal: string } | { readonly exec: readonly string[] };
+  readonly container?: string | undefined;
+  readonly user?: string | undefined;
+  readonly workdir?: string | undefined;
+  readonly instances: 'all' | 'one';
+  /** How long to wait for the result. It must start within the call's own timeout. */
+  readonly timeoutMs: number;
+}
+
+export const parameterMark = (name: string): string => `‹${name}›`;
+
+/** The command as it runs with these values. */
+export function customCommandText({ command, kind }: CustomActionDefinition, values: CustomValues): string {
+  return command.replace(/‹(\w+)›/g, (mark, name: string) => {
+    if (!Object.hasOwn(values, name)) return mark;
+    return kind === 'http' ? JSON.stringify(values[name]) : shellQuote(String(values[name]));
+  });
+}
+
+export function defaultCustomValues({ params }: CustomActionDefinition): CustomValues {
+  return Object.fromEntries(
+    Object.entries(params).flatMap(([name, { default: value }]) => (value === undefined ? [] : [[name, value]])),
+  );
+}
+
+/** Stands in where only an action's name is known. It declares no effects, so it counts as the worst case. */
+export function assumedCustomAction(name: CustomActionName): CustomActionDefinition {
+  const unknown = { hash: '', workload: '', command: '', place: [], params: {}, verify: [], for: [] };
+  return { ...unknown, name, kind: 'exec', instances: 'all', effects: null, undo: null, timeoutMs: 60_000 };
+}

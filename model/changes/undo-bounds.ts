@@ -1,0 +1,41 @@
+import type { Workload } from '../inventory.ts';
+import { phrase } from '../messages/language.ts';
+import { type Statement, templated } from '../statement.ts';
+import type { RecordedChange } from './recorded-change.ts';
+
+/** Why a change cannot be undone. Engines and the core share the wording. */
+export const undoRefusals = {
+  own: phrase('the agent made it; `homeostat outstanding ls` lists what the agent can give back'),
+  takenBack: phrase('it has been taken back'),
+  overwritten: phrase('its fields have been written again since'),
+  kind: phrase('the agent does not write objects of the kind {0}'),
+  creation: phrase('the agent deletes nothing that was created, except a new restriction'),
+  credential: phrase('it would restore a credential'),
+  incomplete: phrase('its earlier values were not kept in full'),
+  dataStore: phrase('{0} holds data, which its earlier version may no longer be able to read'),
+  system: phrase('{0} is a system namespace, or the agent’s own'),
+  operator: phrase('an operator program manages the object, and would change it again'),
+  marked: phrase('a `homeostat.dev/` mark or a setting of its volumes forbids it'),
+  hostFile: phrase('the agent does not write files on the host; restore {0}, and restart its container'),
+  switchedOff: phrase('recreating containers is off; set `rollback: true` in the settings of the integration'),
+  volumes: phrase('it changed which volumes are mounted'),
+  stateful: phrase('{0} has a stateful role or an anonymous volume'),
+} as const;
+
+/** Null if the change can be undone now, as far as the policy permits. */
+export function whyNotUndoable(change: RecordedChange, workloads: readonly Workload[]): Statement | null {
+  const { ended, whyNot, traits, entity } = change;
+  if (ended !== undefined)
+    return templated(ended.how === 'taken-back' ? undoRefusals.takenBack : undoRefusals.overwritten);
+  if (whyNot !== undefined) return whyNot;
+  const isUpgradeOfStore = traits.includes('version') && entity.kind === 'workload' && ownsData(entity.id, workloads);
+  return isUpgradeOfStore ? templated(undoRefusals.dataStore, entity.id) : null;
+}
+
+/** A folder that several workloads write to is a place of exchange, and not in one program's own format. */
+function ownsData(workloadId: string, workloads: readonly Workload[]): boolean {
+  const { isDataStore, dataVolumes = [], role, domainId } = workloads.find(({ id }) => id === workloadId) ?? {};
+  const isShared = (volume: string) =>
+    workloads.filter((other) => other.domainId === domainId && other.dataVolumes?.includes(volume)).length > 2;
+  return isDataStore === true || (role !== 'worker' && role !== 'gateway') || !dataVolumes.every(isShared);
+}

@@ -1,0 +1,29 @@
+import type { EntityRef } from '../entity.ts';
+
+/** `connects-to` is inferred from an address in a workload's configuration, or from metrics; `depends-on` is declared or traced. */
+export const edgeKinds = [
+  'runs-on',
+  'depends-on',
+  'connects-to',
+  'replicates',
+  'produces-to',
+  'consumes-from',
+] as const;
+export type EdgeKind = (typeof edgeKinds)[number];
+
+export interface TopologyEdge {
+  readonly kind: EdgeKind;
+  readonly from: EntityRef;
+  readonly to: EntityRef;
+  /** Where a dependency is written down: `configuration`, `compose`, `label`, `settings`, `metrics`, `traces` or an integration. */
+  readonly source?: string;
+  /** `from` is an exporter, and its metrics describe `to`. */
+  readonly exportsMetrics?: true;
+  /** Recent call rate, error ratio and latency, for an edge known only from traces. */
+  readonly calls?: {
+    readonly perMinute: number;
+    readonly failedRatio: number;
+    readonly medianMs: number;
+    readonly p95Ms: number;
+  };
+}

@@ -1,0 +1,62 @@
+import type { ActionSpec, RiskClass } from '../actions.ts';
+import type { EntityRef, IncidentId } from '../entity.ts';
+import type { Statement } from '../statement.ts';
+
+/** A repair that works on any program. */
+export type Move =
+  | { readonly kind: 'restart'; readonly workloadId: string; readonly instanceId?: string }
+  /** `to` is a replica count, cores or bytes. */
+  | { readonly kind: 'scale' | 'cpu' | 'memory'; readonly workloadId: string; readonly to: number }
+  | { readonly kind: 'custom'; readonly workloadId: string; readonly name: string };
+
+/** Undoes the change in effect that has this object and these fields. */
+export interface UndoMove {
+  readonly kind: 'undo';
+  readonly entity: EntityRef;
+  readonly edit: string;
+}
+
+/** Why a plan that no playbook made is offered. Such a plan always needs an approval. */
+export interface MoveBasis {
+  readonly source: 'fact' | 'guess' | 'operator';
+  readonly why: Statement;
+  /** The incident that an operator last ended this way. */
+  readonly learntFrom?: IncidentId;
+}
+
+export interface PlanOption {
+  readonly steps: readonly { readonly action: ActionSpec; readonly undo: ActionSpec | null }[];
+  readonly risk: RiskClass;
+  readonly why: Statement;
+  readonly droppedBecause: Statement | null;
+}
+
+/** What the planner considered for an incident, the best first. None is written while there is only one plan. */
+export interface IncidentOptions {
+  readonly type: 'options';
+  readonly incidentId: IncidentId;
+  readonly atMs: number;
+  readonly options: readonly PlanOption[];
+}
+
+/** The same for plans that differ only in their values. */
+export const optionKeyOf = ({ steps }: Pick<PlanOption, 'steps'>): string =>
+  steps
+    .map(({ action: { name, target, params } }) => {
+      const written = Object.entries(params).flatMap(([key, value]) => (value === null ? [] : key));
+      return `${name} ${target.id} ${written.sort()}`;
+    })
+    .sort()
+    .join();
+
+/** An operator's change after which an incident recovered. */
+export interface ManualRepair {
+  readonly type: 'repair';
+  readonly incidentId: IncidentId;
+  readonly atMs: number;
+  readonly changedAtMs: number;
+  readonly move: Move | UndoMove;
+  /** What was seen before the change, as keys that name no instance. */
+  readonly symptoms: readonly string[];
+  readonly causes: readonly string[];
+}
