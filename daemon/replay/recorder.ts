@@ -19,6 +19,7 @@ const defaultLimits = { keptBytes: 8 * 2 ** 20, charsPerMinute: 16 * 2 ** 20 };
 const chunkCharsMax = 2 * 2 ** 20;
 /** Tells that a batch is too large before time is spent on writing it. */
 const observationCharsMin = 100;
+const usualSampleChars = 200;
 
 export const linesOf = ({ packed }: RecordedChunk): string[] =>
   gunzipSync(packed).toString().split('\n').filter(Boolean);
@@ -33,6 +34,9 @@ export class Recorder {
   readonly #parts = new Map<string, InventoryPart>();
   #open: ReturnType<typeof emptyChunk> | null = null;
   #keptBytes = 0;
+  /** How many new samples each source has reported in this minute. */
+  readonly #sampleCounts = new Map<string, number>();
+  #oversized = new Set<string>();
   #budget = { minute: 0, chars: 0 };
 
   constructor(clock: Clock, limits = defaultLimits) {
@@ -60,14 +64,14 @@ export class Recorder {
     const minute = Math.floor(atMs / minuteMs);
     const { charsPerMinute } = this.#limits;
     if (minute !== this.#budget.minute || (this.#open?.chars ?? 0) > chunkCharsMax) this.#close();
-    if (minute !== this.#budget.minute) this.#budget = { minute, chars: charsPerMinute };
+    if (minute !== this.#budget.minute) this.#beginMinute(minute);
     this.#open ??= emptyChunk(atMs);
     this.#open.toMs = atMs;
     // A flood of text or of pushed data must leave room for the rest.
     const isExpendable = batch.isPushed || batch.observations.every(({ kind }) => kind === 'log' || kind === 'span');
-    const recent = batch.observations.filter(
-      ({ kind, observedAtMs }) => kind !== 'metric' || atMs - observedAtMs < hourMs,
-    );
+    const wanted = this.#withoutOversized(batch, atMs);
+    this.#open.omitted += batch.observations.length - wanted.length;
+    const recent = wanted.filter(({ kind, observedAtMs }) => kind !== 'metric' || atMs - observedAtMs < hourMs);
     if (recent.length === 0) return;
     if (observationCharsMin * recent.length > this.#budget.chars - (isExpendable ? charsPerMinute / 2 : 0)) {
       this.#open.omitted += recent.length;
@@ -82,6 +86,24 @@ export class Recorder {
   chunks(): RecordedChunk[] {
     this.#close();
     return [...this.#chunks];
+  }
+
+  #beginMinute(minute: number): void {
+    const chars = this.#limits.charsPerMinute;
+    this.#budget = { minute, chars };
+    this.#oversized = new Set(
+      [...this.#sampleCounts].flatMap(([source, count]) => (count * usualSampleChars > chars ? source : [])),
+    );
+    this.#sampleCounts.clear();
+  }
+
+  /** A source that alone exceeds the budget would have a gap in every minute, and leave no room for the others. */
+  #withoutOversized({ source, observations }: SourceBatch, atMs: number): readonly Observation[] {
+    let count = this.#sampleCounts.get(source) ?? 0;
+    for (const { kind, observedAtMs } of observations) if (kind === 'metric' && atMs - observedAtMs < minuteMs) count++;
+    this.#sampleCounts.set(source, count);
+    if (!this.#oversized.has(source)) return observations;
+    return observations.filter(({ kind }) => kind !== 'metric' && kind !== 'inventory');
   }
 
   /** An inventory without a `part` repeats the source's last one. */

@@ -65,3 +65,16 @@ test('the oldest observations give way, and their incident can no longer be expo
   expect(await exported(recorder, startMs)).toBeNull();
   expect(await exported(recorder, kernel.nowMs())).toMatchObject({ toMs: kernel.nowMs(), omitted: 0 });
 });
+
+test('a source with more samples than fit leaves room for the others, and is recorded again once it fits', () => {
+  let nowMs = startMs;
+  const recorder = new Recorder({ nowMs: () => nowMs } as never, { keptBytes: 100_000, charsPerMinute: 10_000 });
+  for (const count of [200, 200, 1, 1]) {
+    const sample = { ...event, kind: 'metric', observedAtMs: nowMs } as never;
+    for (const source of [...Array(count).fill('large'), 'small']) recorder.add({ source, observations: [sample] });
+    nowMs += 60_000;
+  }
+  const sources = recorder.chunks().map((chunk) => [...new Set(linesOf(chunk).map((text) => JSON.parse(text).source))]);
+  expect(sources).toEqual([['large'], ['small'], ['small'], ['large', 'small']]);
+  expect(recorder.chunks()[1]?.omitted).toBe(200);
+});
