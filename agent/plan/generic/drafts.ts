@@ -22,7 +22,7 @@ interface SloAtRisk {
  * Wait this long before mitigating an at-risk SLO, in case the problem is transient. There is no wait if the SLO is
  * violated or a recent change is suspected.
  */
-const transientMs = 60_000;
+export const transientMs = 60_000;
 
 /** The at-risk SLOs whose signals belong to an incident, earliest onset first. */
 export function slosAtRisk(facts: PlaybookConditionFacts, incident: Incident): SloAtRisk[] {

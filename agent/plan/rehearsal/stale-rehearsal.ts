@@ -7,7 +7,7 @@ import { twinResolutionMs } from '../../guard/rehearsed.ts';
 import type { Decision } from '../../knowledge/knowledge.ts';
 import type { StepLog } from '../../step-log.ts';
 import { conditionFacts } from '../conditions/condition-facts.ts';
-import { slosAtRisk } from '../generic/drafts.ts';
+import { slosAtRisk, transientMs } from '../generic/drafts.ts';
 import { currentDecision, type IncidentPlanning, type Planner } from '../planner-state.ts';
 import { measuredWithinMs, rehearsalDivergenceOf } from './divergence.ts';
 import { askTwin } from './twin-requests.ts';
@@ -20,8 +20,6 @@ type Scope = AgentStateForGuard & { readonly planner: Planner };
 const firstRepeatMs = 30_000;
 /** The same for a rehearsal that only lacked the first samples of a new version. */
 const earlyRepeatMs = 10_000;
-/** An SLO that has been at risk for this long contradicts a rehearsal that predicts no loss. */
-const transientMs = 60_000;
 
 /**
  * Whether an incident's waiting plan should be dropped and planned again because its rehearsal is outdated. A plan that

@@ -1,9 +1,8 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
-import { isGenericMitigation, isPageOnlyPlan } from '../../../model/plan.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
-import { rolledBackBy } from './shared-rollback.ts';
+import { awaitingRollbacks } from './shared-rollback.ts';
 
 /** Versions that are still mixed after this long may stay so, as with a canary. */
 const waitMsMax = 30_000;
@@ -12,18 +11,14 @@ type Observed = Pick<Monitor, 'inventory' | 'events'>;
 
 /**
  * Defers a rollback while an outside tool is still deploying, if one replica down for each of them would leave less than
- * half. The guard cannot count the replica that the tool stops next. Guesses and pages must not overtake the rollback.
+ * half. The guard cannot count the replica that the tool stops next.
  */
 export function withoutRacingRollback(
   monitor: Observed,
   drafts: readonly PlanDraft[],
   nowMs: number,
 ): readonly PlanDraft[] {
-  const racing = drafts.filter((draft) => rolledBackBy(draft).some((id) => racesDeploy(monitor, id, nowMs)));
-  if (racing.length === 0) return drafts;
-  return drafts.filter(
-    (draft) => !racing.includes(draft) && !isGenericMitigation(draft) && !draft.move && !isPageOnlyPlan(draft),
-  );
+  return awaitingRollbacks(drafts, (id) => racesDeploy(monitor, id, nowMs));
 }
 
 function racesDeploy({ inventory, events }: Observed, id: string, nowMs: number): boolean {

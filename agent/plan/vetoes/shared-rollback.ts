@@ -5,18 +5,21 @@ import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 export const rolledBackBy = ({ steps }: PlanDraft): string[] =>
   steps.flatMap(({ action }) => (action.name === 'workload.rollback' ? action.target.id : []));
 
-/**
- * Drops drafts that repeat a rollback which is already running, since one bad version can cause several incidents. That
- * rollback also makes paging and mitigations without a diagnosis unnecessary.
- */
+/** One bad version can cause several incidents, and is rolled back once. */
 export function withoutDuplicateRollback({ decisions }: Knowledge, drafts: readonly PlanDraft[]): readonly PlanDraft[] {
   const isUnderWay = (id: string) =>
     decisions
       .values()
       .some(({ plan, actions, outcome }) => outcome === null && actions.size > 0 && rolledBackBy(plan).includes(id));
-  const shared = drafts.filter((draft) => rolledBackBy(draft).some(isUnderWay));
-  if (shared.length === 0) return drafts;
-  return drafts.filter(
-    (draft) => !shared.includes(draft) && !isGenericMitigation(draft) && !draft.move && !isPageOnlyPlan(draft),
-  );
+  return awaitingRollbacks(drafts, isUnderWay);
+}
+
+/** Drops the rollbacks of these workloads, and with them the guesses and pages, which must not overtake them. */
+export function awaitingRollbacks(
+  drafts: readonly PlanDraft[],
+  mustWait: (workloadId: string) => boolean,
+): readonly PlanDraft[] {
+  const others = drafts.filter((draft) => !rolledBackBy(draft).some(mustWait));
+  if (others.length === drafts.length) return drafts;
+  return others.filter((draft) => !isGenericMitigation(draft) && !draft.move && !isPageOnlyPlan(draft));
 }
