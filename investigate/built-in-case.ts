@@ -1,4 +1,4 @@
-import type { ToolCall } from '../views/ask/run-tool.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 import { DraftSession, explainOnly } from './draft-session.ts';
 import type { LlmInvestigator } from './llm-investigator.ts';
 

@@ -3,13 +3,8 @@ import { investigationTools, isObjectTool } from '../model/investigation/investi
 import { type DisplayLanguage, inLanguage } from '../model/messages/language.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';
-import {
-  entitiesToQuery,
-  eventSubjects,
-  resolveToolScope,
-  runInvestigatorTool,
-  type ToolCall,
-} from '../views/ask/run-tool.ts';
+import { entitiesToQuery, eventSubjects, resolveToolScope, runInvestigatorTool } from '../views/ask/run-tool.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 import type { PrefetchedText, ToolScope } from '../views/ask/tool-scope.ts';
 import { fetchLogSearch, fetchMetrics, fetchSettings, type Inspectors } from './fetch-inspections.ts';
 import { fetchObjectChanges, fetchObjects, type ObjectSource } from './fetch-objects.ts';

@@ -5,7 +5,7 @@ import type { StoredInvestigationReport } from '../model/investigation/investiga
 import { dayMs } from '../model/time.ts';
 import type { QueryContext } from '../views/ask/query-context.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';
-import { incidentEntities } from '../views/ask/record-tools.ts';
+import { incidentEntities } from '../views/ask/related-incidents.ts';
 import { investigationView } from '../views/investigation.ts';
 
 const findingsMax = 2;

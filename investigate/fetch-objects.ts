@@ -1,6 +1,6 @@
 import type { ObjectQuery, ObjectReader, ObjectReading } from '../model/investigation/object-reader.ts';
 import { mayReadObject, objectQueryOf } from '../views/ask/object-tools.ts';
-import type { ToolCall } from '../views/ask/run-tool.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 import type { PrefetchedText, ToolScope } from '../views/ask/tool-scope.ts';
 
 export interface ObjectSource {

@@ -6,7 +6,8 @@ import type { InvestigationToolCall, LlmUsage } from '../model/investigation/inv
 import { type ToolName, toolsForModel } from '../model/investigation/investigation-tools.ts';
 import { isWaiting } from '../model/time.ts';
 import { investigatorReplySchema, parseInvestigatorReply } from '../views/ask/reply.ts';
-import { sanitizeText, type ToolCall } from '../views/ask/run-tool.ts';
+import { sanitizeText } from '../views/ask/sanitize.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 import { totalLlmUsage } from './llm/budget.ts';
 import type { ClockAndTimer, LlmClient } from './llm/llm-client.ts';
 import type { ToolLoopResult } from './llm/tool-loop.ts';

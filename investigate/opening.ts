@@ -2,7 +2,7 @@ import { workloadOrSelf } from '../agent/plan/proposals/hard-incidents.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
 import { type Inventory, isInstanceReady } from '../model/inventory.ts';
 import type { InvestigationToolCall } from '../model/investigation/investigation.ts';
-import type { ToolCall } from '../views/ask/run-tool.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 
 /* What is read before the first request. It saves turns, and is all that a model without tool calls gets. */
 

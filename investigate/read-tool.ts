@@ -1,11 +1,7 @@
 import { z } from 'zod';
 import type { InvestigationToolCall } from '../model/investigation/investigation.ts';
-import {
-  investigationToolParameters,
-  investigationTools,
-  type ToolName,
-} from '../model/investigation/investigation-tools.ts';
-import { argumentsSchemaOfTool, type ToolCall } from '../views/ask/run-tool.ts';
+import { investigationToolParameters, investigationTools, type ToolName } from '../model/investigation/investigation-tools.ts';
+import { argumentsSchemaOfTool, type ToolCall } from '../views/ask/tool-call.ts';
 import type { LlmConversation } from './llm/turns.ts';
 import { formatToolResult } from './prompts.ts';
 

@@ -6,7 +6,7 @@ import { directReply } from '../views/ask/direct/direct-answer.ts';
 import type { LiveQueries } from '../views/ask/direct/query.ts';
 import type { QuestionSlots } from '../views/ask/direct/slots.ts';
 import type { QueryContext } from '../views/ask/query-context.ts';
-import type { ToolCall } from '../views/ask/run-tool.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 import type { PrefetchedText, ToolScope } from '../views/ask/tool-scope.ts';
 import { whatIfTexts } from '../views/risks/sentences.ts';
 

@@ -9,7 +9,7 @@ import type { ToolFact } from '../model/investigation/investigation.ts';
 import { inLanguage } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import type { ReadAccess } from '../views/ask/read-access.ts';
-import { sanitizeText } from '../views/ask/run-tool.ts';
+import { sanitizeText } from '../views/ask/sanitize.ts';
 
 const changesMax = 12;
 const fieldsMax = 3;

@@ -1,9 +1,8 @@
 import { redactText } from '../agent/knowledge/redact.ts';
 import { findEntities } from '../agent/monitor/find-entities.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
-import type { Instance, Inventory } from '../model/inventory.ts';
+import { type Instance, type Inventory, isInstanceReady } from '../model/inventory.ts';
 import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
-import { isHealthyInstance } from './ask/cluster-tools.ts';
 import type { QueryContext } from './ask/query-context.ts';
 import type { PrefetchedText } from './ask/tool-scope.ts';
 
@@ -20,7 +19,7 @@ export function logSourcesOf({ inventory }: QueryContext, name: string): EntityR
   const [entity] = inventory === null ? [] : findEntities(inventory, name);
   if (inventory === null || entity === undefined) return [];
   const instances = instancesOf(entity, inventory).toSorted(
-    (a, b) => Number(isHealthyInstance(a)) - Number(isHealthyInstance(b)),
+    (a, b) => Number(isInstanceReady(a)) - Number(isInstanceReady(b)),
   );
   return [entity, ...instances.map(({ id }): EntityRef => ({ kind: 'instance', id }))];
 }

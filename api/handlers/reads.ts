@@ -5,7 +5,7 @@ import { escapeKeepingNewlines } from '../../model/text.ts';
 import { alertHygiene } from '../../views/alert-hygiene.ts';
 import { withCard } from '../../views/approval-card/approval-card.ts';
 import { approvalsView } from '../../views/approvals.ts';
-import { resolveEntityName } from '../../views/ask/run-tool.ts';
+import { resolveEntityName } from '../../views/ask/names.ts';
 import { changeSetsView } from '../../views/changes.ts';
 import { decisionView } from '../../views/decision.ts';
 import { calibrationView, feedbackView } from '../../views/feedback.ts';
@@ -23,12 +23,12 @@ import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { statusText } from '../../views/status-text.ts';
 import type { ApiCaller } from '../access.ts';
 import { commandFilterOf, investigationsFor, readerOf } from '../caller-access.ts';
-
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { openApiDocument } from '../openapi.ts';
 import { HttpProblem } from '../problems.ts';
 import { hasScope } from '../tokens.ts';
 import { version } from '../version.ts';
+
 
 type ReadNames =
   | 'healthz'

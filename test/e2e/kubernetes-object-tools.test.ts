@@ -5,7 +5,7 @@ import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import type { ObjectReader } from '../../model/investigation/object-reader.ts';
 import { publicReadAccess, type ReadAccess } from '../../views/ask/read-access.ts';
-import type { ToolCall } from '../../views/ask/run-tool.ts';
+import type { ToolCall } from '../../views/ask/tool-call.ts';
 import { recordedCaseAgent } from '../investigations/fixture.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';
 

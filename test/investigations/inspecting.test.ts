@@ -5,7 +5,8 @@ import type { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import { searchLog } from '../../investigate/search-logs.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { readableNamespaces } from '../../views/ask/read-access.ts';
-import { resolveEntityName, resolveToolScope, runInvestigatorTool } from '../../views/ask/run-tool.ts';
+import { resolveEntityName } from '../../views/ask/names.ts';
+import { resolveToolScope, runInvestigatorTool } from '../../views/ask/run-tool.ts';
 import { searchWords } from '../../views/ask/search-words.ts';
 import { recordedCaseAgent } from './fixture.ts';
 

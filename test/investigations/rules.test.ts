@@ -9,7 +9,7 @@ import { investigatorTexts } from '../../model/messages/en/answers.ts';
 import { safeShellArgument } from '../../views/ask/next-steps.ts';
 import type { QueryContext } from '../../views/ask/query-context.ts';
 import { publicReadAccess, readAccessOf } from '../../views/ask/read-access.ts';
-import type { ToolCall } from '../../views/ask/run-tool.ts';
+import type { ToolCall } from '../../views/ask/tool-call.ts';
 import { adminQuestion, adminReader, recordedCaseAgent } from './fixture.ts';
 
 const deploy = recordedCaseAgent('sim-bad-deploy');

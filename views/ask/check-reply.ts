@@ -1,20 +1,14 @@
 import { isSuspectedPromptInjection } from '../../agent/monitor/logs/prompt-injection.ts';
 import { entityKinds } from '../../model/entity.ts';
 import { causeKinds, isBuiltInCause } from '../../model/incident.ts';
-import type {
-  CitedSentence,
-  InvestigationAnswer,
-  InvestigationCause,
-  InvestigationToolCall,
-  SentenceRejection,
-  ToolFact,
-} from '../../model/investigation/investigation.ts';
+import type { CitedSentence, InvestigationAnswer, InvestigationCause, InvestigationToolCall, SentenceRejection, ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as tokens } from '../../model/messages/en/answers.ts';
 import { inLanguage } from '../../model/messages/language.ts';
-import type { QueryContext } from './query-context.ts';
 import { isEngineReportedProblemFact } from './record-tools.ts';
 import { type InvestigatorReply, parseInvestigatorReply } from './reply.ts';
-import { hasQuotedText, isQuotedFact, sanitizeText } from './run-tool.ts';
+import { hasQuotedText, isQuotedFact } from './run-tool.ts';
+import { sanitizeText } from './sanitize.ts';
+import type { LlmExchange } from './investigator.ts';
 
 /*
  * Maximum number of sentences taken from an LLM reply. Each must cite tool results and take its numbers from them. That
@@ -22,16 +16,6 @@ import { hasQuotedText, isQuotedFact, sanitizeText } from './run-tool.ts';
  */
 
 const claimsMax = 8;
-
-/** All inputs needed to check an LLM reply. Stored in the transcript. */
-export interface LlmExchange {
-  readonly ruled: InvestigationAnswer;
-  readonly looks: readonly InvestigationToolCall[];
-  readonly playbooks: readonly Pick<QueryContext['playbooks'][number], 'name' | 'causes'>[];
-  readonly model: string;
-  /** The model's final reply, or an error code if there is none. */
-  readonly reply: { readonly text: string } | { readonly problem: string; readonly reason?: string };
-}
 
 /** The rule-based answer, extended with the parts of the LLM reply that pass the checks. */
 export function mergeValidatedLlmReply({ ruled, looks, playbooks, model, reply }: LlmExchange): InvestigationAnswer {

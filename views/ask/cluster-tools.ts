@@ -1,19 +1,13 @@
 import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import { queuesReadBy, topologyOf } from '../../agent/monitor/topology.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import type { Instance } from '../../model/inventory.ts';
+import { type Instance, isInstanceReady } from '../../model/inventory.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { formatMetricValue } from '../../model/messages/en/numbers.ts';
 import { formatTimeOfDay, percentText } from '../../model/text.ts';
 import { impactView } from '../impact.ts';
 import { filterNearQueriedEntity, proximityToQueriedEntity, type ToolScope } from './tool-scope.ts';
-
-/* Whether the instance is running, ready and attached to the network. */
-
-export function isHealthyInstance({ state, ready, networkAttached }: Instance): boolean {
-  return state === 'running' && ready !== false && networkAttached;
-}
 
 export function metricSeriesTool(scope: ToolScope): ToolFact[] {
   const { fromMs, nowMs } = scope;
@@ -41,7 +35,7 @@ export function inventoryTool(scope: ToolScope): ToolFact[] {
   const { entity } = scope;
   const { workloads, instances, nodes, replicaGroups, queues, jobs } = scope.inventory;
   const near = proximityToQueriedEntity(scope);
-  const healthyByWorkload = Map.groupBy(instances.filter(isHealthyInstance), ({ workloadId }) => workloadId);
+  const healthyByWorkload = Map.groupBy(instances.filter(isInstanceReady), ({ workloadId }) => workloadId);
   const of = <Item extends { id: string }>(
     kind: EntityRef['kind'],
     items: readonly Item[],
@@ -66,7 +60,7 @@ export function inventoryTool(scope: ToolScope): ToolFact[] {
   return [
     ...of(
       'instance',
-      instances.filter((one) => !isHealthyInstance(one)),
+      instances.filter((one) => !isInstanceReady(one)),
       instance,
     ),
     ...of('workload', workloads, ({ id, desired }) =>
@@ -79,7 +73,7 @@ export function inventoryTool(scope: ToolScope): ToolFact[] {
     ...of('job', jobs, (one) =>
       state(one.id, one.state, one.reason, one.stages && `stages=${one.stages.done}/${one.stages.all}`),
     ),
-    ...of('instance', entity === null && scope.namespace === null ? [] : instances.filter(isHealthyInstance), instance),
+    ...of('instance', entity === null && scope.namespace === null ? [] : instances.filter(isInstanceReady), instance),
     ...of('node', nodes, (one) => state(one.id, one.state, one.zoneId, one.cordoned && words.term('cordoned'))),
   ];
 }

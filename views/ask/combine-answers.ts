@@ -1,7 +1,7 @@
 import type { DirectReply, InvestigationAnswer } from '../../model/investigation/investigation.ts';
 import { inLanguage, t } from '../../model/messages/language.ts';
 import { withDirectReply } from './direct/direct-answer.ts';
-import type { QuestionFocus } from './parse-question.ts';
+import type { QuestionFocus } from './investigator.ts';
 
 /** Whether the rules have neither the cause nor the fact that was asked for. */
 export function rulesLackAnswer(

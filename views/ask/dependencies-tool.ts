@@ -3,8 +3,8 @@ import { consumersOf, topologyOf } from '../../agent/monitor/topology.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
-import { isHealthyInstance } from './cluster-tools.ts';
 import type { ToolScope } from './tool-scope.ts';
+import { isInstanceReady } from '../../model/inventory.ts';
 
 /** The edges into an entity and all those below it, its own first, each with its source and the state of its far end. */
 export function dependenciesTool({ inventory, entity }: ToolScope): ToolFact[] {
@@ -17,7 +17,7 @@ export function dependenciesTool({ inventory, entity }: ToolScope): ToolFact[] {
   for (const { from, to } of edges) if (to.kind === 'queue' && below.has(from.id)) below.add(to.id);
   const stateOf = ({ kind, id }: EntityRef) => {
     const workload = kind === 'workload' ? topology.workloads.get(id) : undefined;
-    const healthy = topology.instancesOfWorkload.get(id)?.filter(isHealthyInstance).length ?? 0;
+    const healthy = topology.instancesOfWorkload.get(id)?.filter(isInstanceReady).length ?? 0;
     return workload === undefined ? '' : `; ${words.members(id, healthy, workload.desired)}`;
   };
   return edges

@@ -1,17 +1,12 @@
-import type { IncidentId } from '../../model/entity.ts';
-import type {
-  DirectReply,
-  InvestigationAnswer,
-  InvestigationProgress,
-  InvestigationToolCall,
-  LlmRequestStep,
-} from '../../model/investigation/investigation.ts';
+import type { IncidentId, EntityRef } from '../../model/entity.ts';
+import type { DirectReply, InvestigationAnswer, InvestigationProgress, InvestigationToolCall, LlmRequestStep } from '../../model/investigation/investigation.ts';
 import type { InvestigationView } from '../investigation.ts';
 import type { IncidentAnnex } from '../reporting/annex.ts';
-import type { LlmExchange } from './check-reply.ts';
-import type { QuestionFocus } from './parse-question.ts';
 import type { ReadAccess } from './read-access.ts';
-import type { ToolCall } from './run-tool.ts';
+import type { ToolCall } from './tool-call.ts';
+import type { ToolName } from '../../model/investigation/investigation-tools.ts';
+import type { DisplayLanguage } from '../../model/messages/language.ts';
+import type { QueryContext } from './query-context.ts';
 
 export interface AskRequest {
   readonly text: string;
@@ -52,4 +47,31 @@ export interface Investigator {
   annex(id: IncidentId): IncidentAnnex;
   /** Calls the listener after each investigation; returns a function that unsubscribes it. */
   onTranscript(listener: (transcript: InvestigationTranscript) => void): () => void;
+}
+
+/** The subject and intent of a user's question, as parsed by rules. */
+export interface QuestionFocus {
+  readonly language: DisplayLanguage;
+  readonly entity: EntityRef | null;
+  /** Set if the question is about a whole namespace rather than an entity in it. */
+  readonly namespace?: string;
+  readonly incidentId: IncidentId | null;
+  /** A component in the question that is no entity, so the incident found may have nothing to do with it. */
+  readonly unmatched?: string;
+  /** The subject is a guess, or a word was passed over, so the answer may be to another question. */
+  readonly isLoose?: true;
+  /** The one investigation tool that answers the question, such as `logs`. Null if a full investigation is needed. */
+  readonly wants: ToolName | null;
+  /** Set if a name in the question is unknown or ambiguous. */
+  readonly unclear: { readonly name: string; readonly candidates: readonly string[] } | null;
+}
+
+/** All inputs needed to check an LLM reply. Stored in the transcript. */
+export interface LlmExchange {
+  readonly ruled: InvestigationAnswer;
+  readonly looks: readonly InvestigationToolCall[];
+  readonly playbooks: readonly Pick<QueryContext['playbooks'][number], 'name' | 'causes'>[];
+  readonly model: string;
+  /** The model's final reply, or an error code if there is none. */
+  readonly reply: { readonly text: string } | { readonly problem: string; readonly reason?: string };
 }

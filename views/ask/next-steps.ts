@@ -12,8 +12,8 @@ import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { decisionState } from '../decision.ts';
 import { incidentPages } from '../sent-pages.ts';
 import { approveCommandLine } from '../situation/offers.ts';
-import { decisionStepsText } from './record-tools.ts';
-import { sanitizeText } from './run-tool.ts';
+import { decisionStepsText } from './related-incidents.ts';
+import { sanitizeText } from './sanitize.ts';
 import { incidentCause, incidentDecisions } from './similar-incidents.ts';
 import type { ToolScope } from './tool-scope.ts';
 

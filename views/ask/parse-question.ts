@@ -1,31 +1,14 @@
-import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
+import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { ToolName } from '../../model/investigation/investigation-tools.ts';
-import type { DisplayLanguage } from '../../model/messages/language.ts';
 import { answerLanguage } from './answer-parts.ts';
-import { isHealthyInstance } from './cluster-tools.ts';
 import { type QuestionSlots, readSlots } from './direct/slots.ts';
-import { isInNamespace, isNamespace } from './names.ts';
+import { isInNamespace, isNamespace, isCommonWord } from './names.ts';
 import type { QueryContext } from './query-context.ts';
-import { isCommonWord, questionSubject } from './question-subject.ts';
-import { incidentEntities, relatedIncidents } from './record-tools.ts';
+import { questionSubject } from './question-subject.ts';
+import { incidentEntities, relatedIncidents } from './related-incidents.ts';
 import { findIncidentByReference } from './run-tool.ts';
-
-/** The subject and intent of a user's question, as parsed by rules. */
-export interface QuestionFocus {
-  readonly language: DisplayLanguage;
-  readonly entity: EntityRef | null;
-  /** Set if the question is about a whole namespace rather than an entity in it. */
-  readonly namespace?: string;
-  readonly incidentId: IncidentId | null;
-  /** A component in the question that is no entity, so the incident found may have nothing to do with it. */
-  readonly unmatched?: string;
-  /** The subject is a guess, or a word was passed over, so the answer may be to another question. */
-  readonly isLoose?: true;
-  /** The one investigation tool that answers the question, such as `logs`. Null if a full investigation is needed. */
-  readonly wants: ToolName | null;
-  /** Set if a name in the question is unknown or ambiguous. */
-  readonly unclear: { readonly name: string; readonly candidates: readonly string[] } | null;
-}
+import { isInstanceReady } from '../../model/inventory.ts';
+import type { QuestionFocus } from './investigator.ts';
 
 /** Maps keywords in a question to a tool. The first match wins. */
 const intentPatterns: readonly (readonly [ToolName | null, RegExp])[] = [
@@ -117,7 +100,7 @@ function aboutNamespace(context: QueryContext, namespace: string, wants: ToolNam
   if (incident !== undefined && wants === null) return { incidentId: incident.id, namespace };
   // Investigation tools accept one entity, not a namespace. Pick an entity in the namespace that has a problem.
   const unhealthy = inventory?.instances.find(
-    (one) => !isHealthyInstance(one) && isOwn({ kind: 'instance', id: one.id }),
+    (one) => !isInstanceReady(one) && isOwn({ kind: 'instance', id: one.id }),
   );
   const entity =
     incident?.entity ??

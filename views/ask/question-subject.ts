@@ -1,24 +1,4 @@
-/** Common words that are not treated as a name, unless an entity has that name. */
-const commonWords = new Set(
-  `a an the my our your this that these those it its there they we i you he she one all any some every each no not so very
-  anything everything something nothing anyone anybody everyone somebody someone nobody things thing stuff else
-  new old last latest first whole entire other same many much more most still now today yesterday here just really
-  cluster system platform agent homeostat production prod infrastructure infra site zone region network namespace
-  pod container node host machine server instance replica member worker workload deployment statefulset daemonset job cronjob
-  service ingress pvc volume app application queue topic consumer producer broker database pipeline version release rollout deploy
-  latency error traffic load lag backlog throughput performance processing request response message data memory cpu disk storage
-  capacity slo sla alert incident page problem issue failure outage change log event trace metric forecast runbook playbook plan
-  action restart start slow late down up wrong well ok okay fine healthy broken high low going happening happened failing
-  be been being to of in on at for with and or about time dns tls oom http api write read`.split(/\s+/),
-);
-
-export function isCommonWord(word: string): boolean {
-  const lower = word.toLowerCase();
-  return (
-    /^\d/.test(lower) || [lower, lower.replace(/s$/, ''), lower.replace(/es$/, '')].some((one) => commonWords.has(one))
-  );
-}
-
+import { isCommonWord } from './names.ts';
 /** Phrases that precede the subject of a question. */
 const lead =
   /(?:\bwhy (?:is|are|was|were|does|do|did|has|have|can|cannot|ca|wo|will)(?:n['’]t)?|^(?:is|are)|\bhow (?:is|are)|\b(?:wrong|up|happening|happened|matter|going on) (?:with|to|in)|\b(?:status|state|health|logs?|events?) (?:of|for|from)|\b(?:what|me) about|\b(?:reach|diagnose|investigate|explain|check))\s+(?=(.*))/gi;

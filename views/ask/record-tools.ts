@@ -1,29 +1,23 @@
 import { datedDiagnosis, datedSignal } from '../../agent/knowledge/dated-figures.ts';
-import { isIncidentStillUnhealthy, openIncidents, symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
-import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
+import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
+import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
-import {
-  conditionLinesWithoutFix,
-  conditionTitle,
-  diagnosisConditions,
-} from '../../model/conditions/condition-lines.ts';
-import { type EntityRef, entityKey } from '../../model/entity.ts';
-import { causeTraits, type Evidence, type Incident, isHighSeverity } from '../../model/incident.ts';
+import { conditionLinesWithoutFix, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
+import { entityKey } from '../../model/entity.ts';
+import type { Evidence, Incident } from '../../model/incident.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { t, translated } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { Signal } from '../../model/signal.ts';
-import { formatAction, formatTimeOfDay } from '../../model/text.ts';
-import { dayMs } from '../../model/time.ts';
+import { formatTimeOfDay } from '../../model/text.ts';
 import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
 import { upcomingFailureFactId, upcomingFailureSentence } from '../breaks-next/text.ts';
 import { decisionState } from '../decision.ts';
 import { alertDetailLines, relatedAlertOf, relatedAlertText } from '../incident-background.ts';
-import { causeText } from '../short-descriptions.ts';
-import { incidentCause, incidentDecisions, recallWithSimilar, similarIncidents } from './similar-incidents.ts';
+import { incidentDecisions } from './similar-incidents.ts';
 import { filterNearQueriedEntity, proximityToQueriedEntity, type ToolScope } from './tool-scope.ts';
+import { relatedIncidents, incidentCauseText, incidentStartMs, decisionStepsText } from './related-incidents.ts';
 
 /* Investigation tools that read the agent's own records, such as incidents, decisions and forecasts. */
 
@@ -35,64 +29,6 @@ export const isEngineReportedProblemFact = ({ id }: ToolFact): boolean => /^((si
 
 const evidenceMax = 3;
 const alertsMax = 3;
-
-/**
- * The open incidents related to the entity, most relevant first. If none is open, returns those resolved in the last
- * day.
- */
-export function relatedIncidents(scope: Pick<ToolScope, 'knowledge' | 'inventory' | 'entity' | 'nowMs'>): Incident[] {
-  const { knowledge, entity, nowMs } = scope;
-  const near = proximityToQueriedEntity(scope);
-  const isHere = (one: Incident) =>
-    [one.entity, ...conditionEntitiesOf(knowledge, one)].some((other) => near(other) === 'here');
-  const touches = (one: Incident) =>
-    isHere(one) ||
-    (near(one.entity) !== 'elsewhere' && !isInOtherNamespace(one.entity, entity)) ||
-    (entity !== null && one.signalIds.some((id) => knowledge.signals.get(id)?.entity.id === entity.id));
-  const open = openIncidents(knowledge).filter(touches);
-  const roots = openIncidents(knowledge).filter(({ id }) => open.some(({ waitsFor }) => waitsFor === id));
-  const criteria = [
-    (one: Incident) => isIncidentStillUnhealthy(knowledge, one),
-    (one: Incident) => one.waitsFor == null,
-    (one: Incident) => incidentCause(knowledge, one) !== null,
-    (one: Incident) => entity?.kind !== 'queue' || !isRehearsedAsCostless(knowledge, one),
-    isHere,
-  ];
-  const byRelevance = (a: Incident, b: Incident) =>
-    criteria.reduce((order, has) => order || Number(has(b)) - Number(has(a)), 0);
-  if (open.length > 0) return [...new Set([...open, ...roots])].toSorted(byRelevance);
-  return [...knowledge.incidents.values()]
-    .filter(
-      (one) =>
-        nowMs - (one.resolvedAtMs ?? 0) < dayMs && (incidentCause(knowledge, one) !== null || isHighSeverity(one)),
-    )
-    .filter((one) => near(one.entity) === 'here' || (isHighSeverity(one) && touches(one)))
-    .toReversed();
-}
-
-/** A fault that costs no SLO time if it is left alone does not explain a late queue. */
-function isRehearsedAsCostless(knowledge: Knowledge, incident: Incident): boolean {
-  const rehearsal = incidentDecisions(knowledge, incident).findLast(({ plan }) => !isPageOnlyPlan(plan))?.plan
-    .rehearsal;
-  return rehearsal?.status === 'rehearsed' && rehearsal.doNothing[1] === 0;
-}
-
-/** The entities involved in the problems that engines reported for this incident: those at fault and those affected. */
-function conditionEntitiesOf({ signals }: Knowledge, { signalIds }: Incident): EntityRef[] {
-  return signalIds.flatMap((id) => signals.get(id)?.condition ?? []).flatMap((one) => [one.entity, ...one.explains]);
-}
-
-/** All entities involved in an incident. */
-export function incidentEntities(knowledge: Knowledge, incident: Incident): EntityRef[] {
-  const signalled = incident.signalIds.flatMap((id) => knowledge.signals.get(id)?.entity ?? []);
-  return [incident.entity, ...signalled, ...conditionEntitiesOf(knowledge, incident)];
-}
-
-/** Whether two instances are in different namespaces. Such instances count as unrelated even if they share a node. */
-function isInOtherNamespace(one: EntityRef, asked: EntityRef | null): boolean {
-  const namespaceOf = ({ id }: EntityRef) => id.slice(0, id.lastIndexOf('/') + 1);
-  return one.kind === 'instance' && asked?.kind === 'instance' && namespaceOf(one) !== namespaceOf(asked);
-}
 
 /**
  * Problems that an engine reports for the entity, but that have not raised a signal yet. Problems of the entity itself
@@ -107,21 +43,6 @@ export function engineProblemsWithoutSignal(scope: Pick<ToolScope, 'knowledge' |
       ({ key, entity, explains }) => !raised.has(key) && [entity, ...explains].some((one) => near(one) === 'here'),
     )
     .toSorted((a, b) => isOwn(b) - isOwn(a) || b.confidence - a.confidence);
-}
-
-export function incidentCauseText({ knowledge }: Pick<ToolScope, 'knowledge'>, incident: Incident): string {
-  const cause = incidentCause(knowledge, incident);
-  if (cause === null) return words.unexplained(incident.entity.id);
-  const { kind, entity, condition } = cause;
-  if (kind === 'disk-fill' && condition === undefined) return causeText(cause);
-  // If the diagnosed cause is only a symptom, show the underlying problem that the engine reported instead.
-  const isSymptom = causeTraits[kind]?.symptomOn !== undefined && condition !== undefined && !condition.suspected;
-  return isSymptom ? renderStatement(conditionTitle(condition)) : words.cause(kind, entity.id, condition);
-}
-
-/** When the incident began: its opening time or the start of its earliest signal. */
-export function incidentStartMs({ signals }: Knowledge, { openedAtMs, signalIds }: Incident): number {
-  return Math.min(openedAtMs, ...signalIds.flatMap((id) => signals.get(id)?.sinceMs ?? []));
 }
 
 export function incidentsTool(scope: ToolScope): ToolFact[] {
@@ -194,10 +115,6 @@ export function anomaliesTool(scope: ToolScope): ToolFact[] {
   return [...early, ...raised.map((one) => ({ id: idOf(one), text: words.signal(datedSignal(one, scope.nowMs)) }))];
 }
 
-export function decisionStepsText({ plan }: Decision): string {
-  return plan.steps.map(({ action }) => formatAction(action)).join(', ');
-}
-
 /**
  * The policy rule that decided the verdict. Null if the agent's operating mode decided it, since the decision's state
  * already shows that.
@@ -241,38 +158,6 @@ export function changesTool(scope: ToolScope): ToolFact[] {
     return {
       id: `change:${entityKey(entity)}:${formatTimeOfDay(atMs)}`,
       text: [`${formatTimeOfDay(atMs)} ${entity.id}: ${renderStatement(what)}`, ...more].join(', '),
-    };
-  });
-}
-
-export function similarIncidentsTool(
-  scope: Pick<ToolScope, 'knowledge' | 'inventory' | 'entity' | 'nowMs' | 'incident'>,
-): ToolFact[] {
-  const to = scope.incident ?? relatedIncidents(scope)[0];
-  if (to === undefined) return [];
-  const knowledge = recallWithSimilar(scope.knowledge, to.id);
-  return similarIncidents(knowledge, to).map(({ incident, alike }) => {
-    const { id, entity, openedAtMs, resolvedAtMs } = incident;
-    const byAgent = incidentDecisions(knowledge, incident)
-      .filter(({ actions, plan }) => actions.size > 0 && !isPageOnlyPlan(plan))
-      .map(
-        (one) =>
-          `${one.plan.steps.map(({ action }) => words.done(action)).join(', ')} (${words.term(decisionState(one))})`,
-      );
-    const byOperator = knowledge.controls
-      .filter((one) => one.event === 'person-change-seen' && one.entity?.id === entity.id)
-      .filter(({ atMs }) => atMs >= openedAtMs && atMs <= resolvedAtMs!)
-      .map(({ why }) => renderStatement(why));
-    const cause = incidentCauseText({ ...scope, knowledge }, incident);
-    return {
-      id,
-      text: words.similar(
-        cause,
-        to.openedAtMs - openedAtMs,
-        alike.map(words.term),
-        [...byAgent, ...byOperator],
-        resolvedAtMs! - openedAtMs,
-      ),
     };
   });
 }

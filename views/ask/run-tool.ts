@@ -1,52 +1,28 @@
-import { z } from 'zod';
 import { recall } from '../../agent/knowledge/recall.ts';
 import { redactText } from '../../agent/knowledge/redact.ts';
 import { incidentIdOfNumber } from '../../agent/knowledge/summaries.ts';
-import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
-import {
-  investigationToolParameters,
-  investigationTools,
-  type ToolName,
-} from '../../model/investigation/investigation-tools.ts';
+import { investigationTools, type ToolName } from '../../model/investigation/investigation-tools.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { t } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';
-import {
-  dependencyMapTool,
-  eventsTool,
-  inventoryTool,
-  isHealthyInstance,
-  metricSeriesTool,
-  tracesTool,
-} from './cluster-tools.ts';
+import { dependencyMapTool, eventsTool, inventoryTool, metricSeriesTool, tracesTool } from './cluster-tools.ts';
 import { dependenciesTool } from './dependencies-tool.ts';
-import {
-  findByEngineName,
-  findConditionEntitiesByName,
-  isInNamespace,
-  lastJobRuns,
-  similarEntityIds,
-} from './names.ts';
+import { isInNamespace, similarEntityIds, resolveEntityName } from './names.ts';
 import { fieldChangeFacts, objectsTool } from './object-tools.ts';
 import type { QueryContext } from './query-context.ts';
-import { isCommonWord } from './question-subject.ts';
 import { type ReadAccess, readableNamespaces } from './read-access.ts';
-import {
-  anomaliesTool,
-  changesTool,
-  forecastsTool,
-  incidentsTool,
-  journalTool,
-  playbooksTool,
-  similarIncidentsTool,
-} from './record-tools.ts';
+import { anomaliesTool, changesTool, forecastsTool, incidentsTool, journalTool, playbooksTool } from './record-tools.ts';
+import { similarIncidentsTool } from './related-incidents.ts';
 import { resultNote } from './result-note.ts';
 import { excerptOf, searchWords } from './search-words.ts';
 import { engineDiagnosticsTool, engineEventFacts, logsTool, runbooksTool } from './text-tools.ts';
 import type { InvestigatorTool, PrefetchedText, ToolScope } from './tool-scope.ts';
+import { isInstanceReady } from '../../model/inventory.ts';
+import type { ToolCall } from './tool-call.ts';
+import { factCharsMax, sanitizeText } from './sanitize.ts';
 
 const inspectedFacts: InvestigatorTool = (_scope, { inspected }) => [...(inspected?.found ?? [])];
 
@@ -89,62 +65,8 @@ const detailedFactsMax: Partial<Record<ToolName, number>> = {
   metrics: 40,
 };
 const eventSubjectsMax = 5;
-const factCharsMax = 500;
 /** Maximum number of instances queried on behalf of a workload. */
 const sampledInstancesMax = 2;
-
-export const investigatorToolArgumentsSchema = z
-  .object({
-    entity: z.string().max(300).describe(investigationToolParameters.entity),
-    incident: z.string().max(20).describe(investigationToolParameters.incident),
-    search: z.string().max(300).describe(investigationToolParameters.search),
-    minutes: z.coerce.number().min(1).max(10_080).describe(investigationToolParameters.minutes),
-    namespace: z.string().max(100).describe(investigationToolParameters.namespace),
-    kind: z.string().max(100).describe(investigationToolParameters.kind),
-    object: z.string().max(400).describe(investigationToolParameters.object),
-    query: z.string().max(1_000).describe(investigationToolParameters.query),
-    load: z.coerce.number().positive().max(100).describe(investigationToolParameters.load),
-  })
-  .partial();
-
-export type ToolCall = { readonly tool: ToolName } & z.output<typeof investigatorToolArgumentsSchema>;
-
-/** The schema of the arguments that the given tool accepts. */
-export function argumentsSchemaOfTool(tool: ToolName): z.ZodObject {
-  return z.object(
-    Object.fromEntries(
-      investigationTools[tool].takes.map((name) => [name, investigatorToolArgumentsSchema.shape[name]]),
-    ),
-  );
-}
-
-/**
- * Finds the entities that a name refers to, including past ones that only the journal still knows. If a queue and its
- * replica group both match, returns the queue.
- */
-export function resolveEntityName(
-  { inventory: seen, knowledge, stagesNamed }: QueryContext,
-  name: string,
-): EntityRef[] {
-  const found = seen === null ? [] : findEntities(seen, name);
-  const queues = found.filter(({ kind }) => kind === 'queue');
-  if (queues.length > 0) return queues;
-  // A job, or a pod without a controller, also appears as a workload with the same id. Drop that duplicate.
-  const isDuplicate = ({ kind, id }: EntityRef) =>
-    kind === 'workload' &&
-    found.some((one) => (one.kind === 'job' || (one.kind === 'instance' && id.includes('/'))) && one.id === id);
-  if (found.length > 0) return found.filter((one) => !isDuplicate(one));
-  const others =
-    seen && [findConditionEntitiesByName(seen, name), lastJobRuns(seen, name)].find(({ length }) => length > 0);
-  if (others) return others;
-  const spelled = seen === null ? [] : findByEngineName(seen, name);
-  if (spelled.length > 0) return spelled;
-  // A topic named `events` must not capture every question about events.
-  const stages = isCommonWord(name) ? undefined : stagesNamed?.(name);
-  if (stages?.length) return stages;
-  const historical = [...knowledge.incidents.values(), ...knowledge.signals.values()].map(({ entity }) => entity);
-  return historical.filter((entity) => `/${entityKey(entity)}`.endsWith(`/${name}`)).slice(-1);
-}
 
 export function findIncidentByReference({ knowledge }: QueryContext, name: string): Incident | null {
   const id = idOfReference(name);
@@ -218,14 +140,14 @@ export function entitiesToQuery(
   const hasMembers = entity.kind === 'workload' || entity.kind === 'job';
   const all = (seen?.instances ?? []).filter(({ workloadId }) => hasMembers && workloadId === entity.id);
   // Prefer unhealthy instances, because the logs of healthy ones do not explain the failure.
-  const instances = all.every(isHealthyInstance) ? all : all.filter((one) => !isHealthyInstance(one));
+  const instances = all.every(isInstanceReady) ? all : all.filter((one) => !isInstanceReady(one));
   return [entity, ...instances.slice(0, instancesMax).map(({ id }): EntityRef => ({ kind: 'instance', id }))];
 }
 
 /** Whose events the engines are asked for: the entity's, or else those of a few workloads, unhealthy ones first. */
 export function eventSubjects({ entity, namespace, inventory, reader }: ToolScope): EntityRef[] {
   if (entity !== null || inventory === null) return entity === null ? [] : [entity];
-  const unhealthy = inventory.instances.filter((one) => !isHealthyInstance(one)).map(({ workloadId }) => workloadId);
+  const unhealthy = inventory.instances.filter((one) => !isInstanceReady(one)).map(({ workloadId }) => workloadId);
   return [...new Set([...unhealthy, ...(namespace === null ? [] : inventory.workloads.map(({ id }) => id))])]
     .map((id): EntityRef => ({ kind: 'workload', id }))
     .filter((one) => (namespace === null || isInNamespace(one, namespace)) && reader.mayRead(one))
@@ -239,11 +161,6 @@ export function hasQuotedText(toolResults: readonly InvestigationToolCall[]): bo
 /** `changes` and `events` add quoted text for a caller who may read it. */
 export function isQuotedFact(tool: ToolName, { id }: ToolFact): boolean {
   return investigationTools[tool].quotes === true || /^(diff|engine-event):/.test(id);
-}
-
-/** Redacts, escapes and truncates text, so that it is safe to display and to put in a prompt. */
-export function sanitizeText(text: string): string {
-  return escapeForDisplay(redactText(text), factCharsMax);
 }
 
 /**

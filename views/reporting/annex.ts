@@ -6,7 +6,7 @@ import type { Incident } from '../../model/incident.ts';
 import type { SignalNumbers } from '../../model/incidents/signal-numbers.ts';
 import type { InvestigationAnswer, InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
 import type { QueryContext } from '../ask/query-context.ts';
-import { incidentStartMs } from '../ask/record-tools.ts';
+import { incidentStartMs } from '../ask/related-incidents.ts';
 import { proximityToQueriedEntity } from '../ask/tool-scope.ts';
 import { forecastBand } from '../html/forecast-band.ts';
 import type { ChartPoint, ForecastBandPoint } from '../html/line-chart.ts';

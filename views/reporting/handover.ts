@@ -13,7 +13,7 @@ import { countedText, durationText } from '../../model/text.ts';
 import { hourMs, weekMs } from '../../model/time.ts';
 import type { AnswerRow } from '../ask/answer-parts.ts';
 import { nextStepsForOpenIncident, safeShellArgument } from '../ask/next-steps.ts';
-import { incidentCauseText } from '../ask/record-tools.ts';
+import { incidentCauseText } from '../ask/related-incidents.ts';
 import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
 import { breaksNextReportRows } from '../breaks-next/text.ts';
 import { outstandingChangeRows } from '../outstanding.ts';

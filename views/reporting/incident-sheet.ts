@@ -7,7 +7,7 @@ import { renderForDisplay } from '../../model/messages/render.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
 import { countedText, durationText, formatTimeOfDay, timeZone } from '../../model/text.ts';
 import { nextStepsForOpenIncident } from '../ask/next-steps.ts';
-import { incidentCauseText, similarIncidentsTool } from '../ask/record-tools.ts';
+import { incidentCauseText, similarIncidentsTool } from '../ask/related-incidents.ts';
 import { incidentDecisions, similarIncidents } from '../ask/similar-incidents.ts';
 import { timeTicks } from '../html/axis.ts';
 import { type Html, html } from '../html/html.ts';

@@ -14,7 +14,7 @@ import { incidentPages } from '../../sent-pages.ts';
 import { causeText } from '../../short-descriptions.ts';
 import { roughDuration } from '../../situation/chart.ts';
 import { planTitle } from '../../situation/titles.ts';
-import { decisionStepsText, incidentCauseText, relatedIncidents } from '../record-tools.ts';
+import { decisionStepsText, incidentCauseText, relatedIncidents } from '../related-incidents.ts';
 import { findIncidentByReference } from '../run-tool.ts';
 import { proximityToQueriedEntity } from '../tool-scope.ts';
 import { type DirectAnswer, isInScope, listText, type RecordQuery, subjectText, unknownAnswer } from './query.ts';

@@ -1,8 +1,9 @@
 import { t } from '../../../model/messages/language.ts';
 import { slowdownFactor, type WhatIfQuestion } from '../../../model/simulation/risk.ts';
 import { whatIfTexts } from '../../risks/sentences.ts';
-import { askedOfKind, type DirectAnswer, type LiveQuery, unknownAnswer } from './query.ts';
-import { answerLoss } from './what-if.ts';
+import { askedOfKind, type DirectAnswer, type LiveQuery, unknownAnswer, listText, subjectText } from './query.ts';
+import { entityKey } from '../../../model/entity.ts';
+import { impactView } from '../../impact.ts';
 
 /* What-if questions that the engine of `chaos risks` answers. */
 
@@ -78,5 +79,33 @@ export function answerSimulatedLoss(query: LiveQuery): DirectAnswer {
     ...effect,
     answer: `${stops.answer} ${effect.answer}`,
     details: [...(stops.details ?? []), ...(effect.details ?? [])],
+  };
+}
+
+function answerLoss(query: LiveQuery): DirectAnswer {
+  const [first, ...others] = query.entities;
+  if (
+    first === undefined ||
+    (first.kind === 'workload' && /\b(a|an|one|two|another|\d+|more|half( the)?) @/.test(query.text))
+  )
+    return unknownAnswer(t`That depends on which one: name the instance, node or zone.`);
+  const { instances, workloads, replicaGroups, dependents } = impactView(query.inventory, first, ...others);
+  const parts = [
+    ...replicaGroups
+      .filter(({ keepsQuorum }) => !keepsQuorum)
+      .map(({ id, onlineAfter, quorum }) => t`${id} has no quorum (${onlineAfter} in sync, ${quorum} needed)`),
+    ...workloads
+      .toSorted((a, b) => a.healthyAfter / a.desired - b.healthyAfter / b.desired)
+      .map(({ id, healthyAfter, desired }) => t`${id} has ${healthyAfter} of ${desired} ready`),
+    ...replicaGroups.filter(({ keepsQuorum }) => keepsQuorum).map(({ id }) => t`${id} keeps its quorum`),
+  ];
+  const stops =
+    [...instances, ...dependents].length === 0
+      ? []
+      : [t`these stop or lose a dependency: ${listText([...instances, ...dependents], ', ', 12)}`];
+  const effect = listText(parts.length > 0 ? parts : stops, '; ') || t`nothing that the agent knows of stops`;
+  return {
+    answer: t`Without ${subjectText(query)}, ${effect}.`,
+    details: stops.map((text) => ({ from: 'map', id: `map:${entityKey(first)}`, text })),
   };
 }

@@ -12,22 +12,13 @@ import { formatTimeOfDay, percentText } from '../../../model/text.ts';
 import { seriesLabel } from '../../metric-label.ts';
 import { roughDuration } from '../../situation/chart.ts';
 import type { NextStep, SituationCause, SituationImpact } from '../../situation/types.ts';
-import { engineProblemsWithoutSignal, incidentCauseText, relatedIncidents } from '../record-tools.ts';
+import { engineProblemsWithoutSignal } from '../record-tools.ts';
+import { incidentCauseText, relatedIncidents } from '../related-incidents.ts';
 import { findIncidentByReference } from '../run-tool.ts';
 import { proximityToQueriedEntity } from '../tool-scope.ts';
 import { groupsOf, instanceDetails, stateProblemOf } from './cluster-facts.ts';
 import { answerWhyNot, askedDecisions } from './history.ts';
-import {
-  askedInstances,
-  type DirectAnswer,
-  instanceStateText,
-  isInScope,
-  type LiveQuery,
-  listText,
-  membersOf,
-  subjectText,
-  unknownAnswer,
-} from './query.ts';
+import { askedInstances, type DirectAnswer, instanceStateText, isInScope, type LiveQuery, listText, membersOf, subjectText, unknownAnswer } from './query.ts';
 import { healthyWords, unhealthyWords } from './vocabulary.ts';
 
 /* Answers from the situation that every front end shows. */

@@ -5,40 +5,12 @@ import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { verdictEffects } from '../../../model/verdict.ts';
-import { impactView } from '../../impact.ts';
 import { actionTitleOn, someNames } from '../../situation/titles.ts';
 import { safeShellArgument } from '../next-steps.ts';
 import { type DirectAnswer, idsText, type LiveQuery, listText, subjectText, unknownAnswer } from './query.ts';
+import { answerLoss } from './simulated.ts';
 
-/* Answers about what has not happened: the loss of an entity, the guard's verdict, and what the policy allows. */
-
-export function answerLoss(query: LiveQuery): DirectAnswer {
-  const [first, ...others] = query.entities;
-  if (
-    first === undefined ||
-    (first.kind === 'workload' && /\b(a|an|one|two|another|\d+|more|half( the)?) @/.test(query.text))
-  )
-    return unknownAnswer(t`That depends on which one: name the instance, node or zone.`);
-  const { instances, workloads, replicaGroups, dependents } = impactView(query.inventory, first, ...others);
-  const parts = [
-    ...replicaGroups
-      .filter(({ keepsQuorum }) => !keepsQuorum)
-      .map(({ id, onlineAfter, quorum }) => t`${id} has no quorum (${onlineAfter} in sync, ${quorum} needed)`),
-    ...workloads
-      .toSorted((a, b) => a.healthyAfter / a.desired - b.healthyAfter / b.desired)
-      .map(({ id, healthyAfter, desired }) => t`${id} has ${healthyAfter} of ${desired} ready`),
-    ...replicaGroups.filter(({ keepsQuorum }) => keepsQuorum).map(({ id }) => t`${id} keeps its quorum`),
-  ];
-  const stops =
-    [...instances, ...dependents].length === 0
-      ? []
-      : [t`these stop or lose a dependency: ${listText([...instances, ...dependents], ', ', 12)}`];
-  const effect = listText(parts.length > 0 ? parts : stops, '; ') || t`nothing that the agent knows of stops`;
-  return {
-    answer: t`Without ${subjectText(query)}, ${effect}.`,
-    details: stops.map((text) => ({ from: 'map', id: `map:${entityKey(first)}`, text })),
-  };
-}
+/* Answers about an action: the guard's verdict, and what the policy allows. */
 
 /** These checks say who may act and how often, and nothing about harm. */
 const permissionCheck =
