@@ -9,22 +9,7 @@ import { incidentEntities, relatedIncidents } from './related-incidents.ts';
 import { findIncidentByReference } from './run-tool.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 import type { QuestionFocus } from './investigator.ts';
-
-/** Maps keywords in a question to a tool. The first match wins. */
-const intentPatterns: readonly (readonly [ToolName | null, RegExp])[] = [
-  ['similar', /last time|similar|in common|(happen|seen).* before\W*$|지난번|예전|이전에도|전에도|비슷/],
-  [null, /\bwhy\b|wrong|\bhow come|\b(caus(e|es|ed|ing)|reason)\b|왜|이유|원인|문제/],
-  ['changes', /\bchange|\bdeploy(s|ed)?\b|변경|바뀌|바뀐|배포/],
-  ['map', /depend|impact|affect|\bif .* (stops|fails|dies)|영향|의존/],
-  ['runbooks', /runbook|런북/],
-  ['playbooks', /playbook|플레이북/],
-  ['logs', /\blog(s|ged)?\b|로그/],
-  ['traces', /\btraces?\b|\bcalls\b|트레이스|호출/],
-  ['events', /\bevents?\b|이벤트/],
-  ['forecasts', /forecast|\bwill\b|run out|예측|예상|언제쯤/],
-  ['journal', /\bdone\b|did (you|it|the agent) do|조치.*했/],
-  ['series', /how (much|high|full)|metric|memory|\bcpu\b|지표|메모리|사용량/],
-];
+import { intents } from './direct/cluster-intents.ts';
 
 /**
  * Works out what a question is about, using keyword rules.
@@ -48,7 +33,7 @@ function focusOf(
   const language = answerLanguage(question);
   const named = namedIn(question, slots, context);
   const rest = question.replace(named?.name ?? '', '').toLowerCase();
-  const wants = intentPatterns.find(([, pattern]) => pattern.test(rest))?.[0] ?? null;
+  const wants = intents.find(({ tool, pattern, keywords = pattern }) => tool !== undefined && keywords?.test(rest))?.tool ?? null;
   const nothing = { language, wants, entity: null, incidentId: null, unclear: null } as const;
   const id = slots.reference;
   if (id !== null) {

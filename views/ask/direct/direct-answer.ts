@@ -6,11 +6,10 @@ import type { QueryContext } from '../query-context.ts';
 import { hasFreshInventory } from '../rule-based-answer.ts';
 import { findIncidentByReference, unknownNameText } from '../run-tool.ts';
 import { sanitizeText } from '../sanitize.ts';
-import { aboutTheAgent } from './agent-intents.ts';
-import { aboutTheCluster } from './cluster-intents.ts';
 import type { Intent } from './intent.ts';
 import { type DirectAnswer, type LiveQueries, listText, type RecordQuery, unknownAnswer } from './query.ts';
 import type { QuestionSlots } from './slots.ts';
+import { intents } from './cluster-intents.ts';
 
 const detailsMax = 10;
 
@@ -32,17 +31,8 @@ export function directReply(slots: QuestionSlots, context: QueryContext, live: L
   };
 }
 
-/** The first match wins. */
-function intentOf(slots: QuestionSlots): Intent | null {
-  return (
-    [...aboutTheAgent, ...aboutTheCluster].find(
-      ({ pattern, needs }) => pattern.test(slots.text) && (needs === undefined || needs(slots)),
-    ) ?? null
-  );
-}
-
 function singleReply(slots: QuestionSlots, context: QueryContext, live: LiveQueries | null): DirectReply | null {
-  const intent = intentOf(slots);
+  const intent = intents.find(({ pattern, needs }) => pattern?.test(slots.text) && (!needs || needs(slots))) ?? null;
   const query = { ...context, ...slots };
   if (intent !== null && !intent.live && !intent.recorded) return null;
   // The journal alone still knows the incidents.

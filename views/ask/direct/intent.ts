@@ -1,10 +1,15 @@
 import type { DirectAnswer, LiveQuery, RecordQuery } from './query.ts';
 import type { QuestionSlots } from './slots.ts';
+import type { ToolName } from '../../../model/investigation/investigation-tools.ts';
 
 /** A kind of question. One without an answer of its own goes to the investigator's tools. */
 export interface Intent {
-  readonly name: string;
-  readonly pattern: RegExp;
+  readonly name?: string;
+  readonly pattern?: RegExp;
+  /** The one tool to read, also where another intent gives the answer; null for a full investigation. */
+  readonly tool?: ToolName | null;
+  /** What selects the tool, if not the pattern. */
+  readonly keywords?: RegExp;
   readonly needs?: (slots: QuestionSlots) => unknown;
   /** Null leaves the question to the investigator's tools. */
   readonly live?: (query: LiveQuery) => DirectAnswer | null;

@@ -9,6 +9,8 @@ import { actionTitleOn, someNames } from '../../situation/titles.ts';
 import { safeShellArgument } from '../next-steps.ts';
 import { type DirectAnswer, idsText, type LiveQuery, listText, subjectText, unknownAnswer } from './query.ts';
 import { answerLoss } from './simulated.ts';
+import { answerBenefit } from './state.ts';
+import { askedDecisions } from './history.ts';
 
 /* Answers about an action: the guard's verdict, and what the policy allows. */
 
@@ -41,7 +43,7 @@ function verdictOn(query: LiveQuery, target: EntityRef): (LivePolicyExplanation 
   return null;
 }
 
-export function answerVerdict(query: LiveQuery): DirectAnswer {
+function answerVerdict(query: LiveQuery): DirectAnswer {
   const [target, ...others] = query.entities;
   if (target === undefined) return unknownAnswer(t`That depends on the target: name it.`);
   const verdict = others.length === 0 ? verdictOn(query, target) : null;
@@ -144,4 +146,33 @@ export function answerAllowed(query: LiveQuery): DirectAnswer {
       .map(({ line, rule }) => ({ from: 'journal', id: `policy:${rule}`, text: line })),
     nextSteps: [{ text: t`See the whole table`, command: 'homeostat policy matrix' }],
   };
+}
+
+export function answerOrder(query: LiveQuery): DirectAnswer {
+  return {
+    ...unknownAnswer(t`Nothing has changed: questions only read.`),
+    nextSteps: [
+      {
+        text: t`Give a command instead`,
+        command: query.actions ? 'homeostat plan propose --help' : 'homeostat --help',
+      },
+    ],
+  };
+}
+
+/** "Should I" asks for the benefit and the risk. */
+export function answerAdvice(query: LiveQuery): DirectAnswer {
+  const verdict = query.entities.length > 0 && query.actions ? answerVerdict(query) : null;
+  if (verdict?.isHarmful) return verdict;
+  return answerBenefit(query);
+}
+
+/** "The rollback" and `D-2` mean the target of that plan. */
+export function answerSafety(query: LiveQuery): DirectAnswer {
+  if (query.entities.length > 0 && query.actions) return answerVerdict(query);
+  const steps = askedDecisions(query)[0]?.plan.steps ?? [];
+  if (steps.length !== 1 || query.kind !== null) return answerVerdict({ ...query, entities: [] });
+  const { name, target, params } = steps[0]!.action;
+  const text = 'to' in params ? `${query.text} to ${params.to}` : query.text;
+  return answerVerdict({ ...query, text, actions: [name], entities: [target] });
 }
