@@ -1,12 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { redactText } from '../agent/knowledge/redact.ts';
 import { llmLanguageNames } from '../agent/plan/llm-ranking/prompt.ts';
 import { refusalIn } from '../agent/plan/proposals/draft.ts';
 import { investigatedDraftSchema, parseInvestigatedDraft } from '../agent/plan/proposals/investigated-draft-schema.ts';
 import { blameIn } from '../agent/plan/proposals/named-moves.ts';
 import type { DraftChecker } from '../agent/ports.ts';
-import { packageRoot } from '../config/package-root.ts';
 import { noIncident } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
 import type { DraftBrief, DraftSubjects, InvestigationReport } from '../model/investigation/investigated-draft.ts';
@@ -24,7 +21,7 @@ import { callsPerStepMax } from './llm/budget.ts';
 import type { PromptOptions } from './llm/turns.ts';
 import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
 import { followUpCalls, type InvestigationSubject, openingCalls } from './opening.ts';
-import { promptWithFacts, serializeForLlm } from './prompts.ts';
+import { promptWithFacts, serializeForLlm, promptText } from './prompts.ts';
 import { reportOf } from './report.ts';
 
 /** The share of the budget that the first draft may use. The rest is kept for a correction. */
@@ -226,8 +223,6 @@ function eachBudget(of: (what: keyof LlmUsage) => number): LlmUsage {
 
 /** The brief of an investigation that only explains. */
 export const explainOnly: DraftBrief = { incidentId: noIncident, moves: [], mayPatch: false, tried: [], refused: null };
-
-const promptText = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
 
 function patchHelp({ mayPatch, widerRepairs = [] }: DraftBrief): string {
   const use = mayPatch

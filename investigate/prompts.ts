@@ -41,7 +41,7 @@ export function investigationSystemPrompt(
     ? `Use the tool look where that leaves the question open or looks wrong. You have ${allowed.steps} turns at most, each with up to ${callsPerStepMax} calls.`
     : 'This is your last turn, and you have no tools: answer now from the facts that you are given.';
   const repair = rejected === null ? '' : ' Your previous reply was not the JSON object described below.';
-  return readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', 'investigate.md'), 'utf8')
+  return promptText('investigate.md')
     .replace('{{turn}}', turn + repair)
     .replace('{{language}}', llmLanguageNames[inLanguage(ruled.language, currentLocale)])
     .replace('{{causes}}', causeKinds.join(', '));
@@ -136,3 +136,5 @@ export function serializeForLlm(data: object): string {
     typeof value === 'string' && looksLikePromptInjection(value) ? '[withheld: it addresses its reader]' : value,
   );
 }
+
+export const promptText = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');

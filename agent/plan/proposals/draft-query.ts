@@ -1,15 +1,13 @@
 import { actionEntryOf } from '../../../model/actions.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { entityKey } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
-import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { Decision } from '../../knowledge/knowledge.ts';
 import { consumersOf, producersOf, type Topology } from '../../monitor/topology.ts';
 import { createEntityPseudonymizer, createMetricPseudonymizer } from '../llm-ranking/ranking-query.ts';
 import { type CandidateActionOffer, candidateOffersFor } from './candidate-actions.ts';
 import { isFaultSignal, type ProposalContext } from './context.ts';
+import { mayBeDrafted, triedFor, stepsOfOffer } from './draft-offers.ts';
 
 /**
  * The data sent to the LLM to draft a plan. To prevent prompt injection, it has only placeholder ids, fixed terms and
@@ -49,7 +47,7 @@ export interface PreparedLlmDraftQuery {
 }
 
 /** With at most 20 candidate actions, these limits keep the prompt and the reply within 4,096 tokens. */
-const shownMax = { causes: 3, evidence: 10, tried: 4, entities: 20, values: 3 };
+const shownMax = { causes: 3, evidence: 10, entities: 20 };
 
 /** Builds the query that asks the LLM to draft a plan; null if the guard would deny every available action. */
 export function buildLlmDraftQuery(context: ProposalContext): PreparedLlmDraftQuery | null {
@@ -82,21 +80,15 @@ export function buildLlmDraftQuery(context: ProposalContext): PreparedLlmDraftQu
       seconds: Math.round((nowMs - sinceMs) / 1_000),
     })),
     moves: offers.map((offer, index) => describeCandidate(offer, `A${index + 1}`, handle, steps)),
-    tried: triedFor(context).map((decision) => ({
-      steps: decision.plan.steps.slice(0, 3).map(({ action }) => `${action.name} ${handle(action.target)}`),
-      result: decision.outcome?.result ?? decision.approval?.state ?? 'denied',
+    tried: triedFor(context).map(({ plan, result }) => ({
+      steps: plan.steps.slice(0, 3).map(({ action }) => `${action.name} ${handle(action.target)}`),
+      result,
     })),
   };
   const shown = [...named].slice(0, shownMax.entities);
   const entities = Object.fromEntries(shown.map(([name, entity]) => [name, factsOf(entity, topology, bare)]));
   const signalIds = new Map(signals.map(({ id }, index) => [`E${index + 1}`, id]));
   return { query: { ...query, entities }, steps, signalIds };
-}
-
-export function mayBeDrafted({ variants: [{ step }], verdict }: CandidateActionOffer): boolean {
-  const denials = verdict.checks.filter(({ effect, retryAfterMs }) => effect === 'deny' && retryAfterMs === null);
-  const lacksCapacity = denials.length > 0 && denials.every(({ code }) => code === 'GUARD_CAPACITY');
-  return actionEntryOf(step.action).risk !== 'severe' && (verdict.effect !== 'deny' || lacksCapacity);
 }
 
 /**
@@ -107,15 +99,15 @@ function rank(signal: Signal): number {
 }
 
 function describeCandidate(
-  { variants, verdict }: CandidateActionOffer,
+  offer: CandidateActionOffer,
   id: string,
   handle: (entity: EntityRef) => string,
   steps: Map<string, ProposedStep>,
 ): LlmDraftQuery['moves'][number] {
-  const { action, undo } = variants[0].step;
-  const choices = variants.slice(0, shownMax.values).map(({ value }) => {
-    const choice = value === null ? id : `${id}:${value}`;
-    steps.set(choice, { action: action.name, target: entityKey(action.target), value });
+  const { action, undo } = offer.variants[0].step;
+  const choices = stepsOfOffer(offer).map((step) => {
+    const choice = step.value === null ? id : `${id}:${step.value}`;
+    steps.set(choice, step);
     return choice;
   });
   return {
@@ -124,18 +116,8 @@ function describeCandidate(
     target: handle(action.target),
     risk: actionEntryOf(action).risk,
     undo: undo !== null,
-    ...(verdict.effect === 'deny' && { needsCapacityFirst: true as const }),
+    ...(offer.verdict.effect === 'deny' && { needsCapacityFirst: true as const }),
   };
-}
-
-export function triedFor({ agent, incident }: ProposalContext): Decision[] {
-  const isSettled = ({ outcome, approval, verdict }: Decision) =>
-    outcome !== null || approval?.state === 'rejected' || (approval === null && verdict?.effect === 'deny');
-  return [...agent.knowledge.decisions.values()]
-    .filter(
-      (decision) => decision.plan.incidentId === incident.id && !isPageOnlyPlan(decision.plan) && isSettled(decision),
-    )
-    .slice(-shownMax.tried);
 }
 
 function factsOf({ kind, id }: EntityRef, topology: Topology, handle: (entity: EntityRef) => string) {

@@ -9,41 +9,22 @@ import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
 import { rankingSystemPrompt } from '../llm-ranking/prompt.ts';
 import { llmReplyLengthMax, sanitizeLlmText } from '../llm-ranking/reply.ts';
 import type { LlmDraftQuery, PreparedLlmDraftQuery } from './draft-query.ts';
+import { anonymisedDraftSchema, draftReasonCharsMax } from './investigated-draft-schema.ts';
 
-const reasonMax = 400;
-const clearsMax = 5;
 const completionTokensMax = 400;
 
 const choicesOf = ({ moves: candidates }: LlmDraftQuery) => candidates.flatMap(({ choices }) => choices);
 const evidenceOf = ({ evidence }: LlmDraftQuery) => evidence.map(({ id }) => id);
 
-/**
- * Builds the LLM request for a plan draft. The reply schema uses only features that both OpenAI's strict mode and
- * llama.cpp support.
- */
 export function buildLlmDraftRequest(
   query: LlmDraftQuery,
   { prompts, language, timeoutMs }: Pick<LlmOptions, 'prompts' | 'language' | 'timeoutMs'>,
 ): LanguageModelRequest {
-  const listOf = (values: readonly string[], maxItems: number) => ({
-    type: 'array',
-    items: { type: 'string', enum: values },
-    maxItems,
-  });
   return {
     decisionId: 'D-0',
     system: rankingSystemPrompt({ system: prompts.draft ?? '' }, language),
     user: redactText(JSON.stringify(query)),
-    replySchema: {
-      type: 'object',
-      additionalProperties: false,
-      required: ['steps', 'clears', 'reason'],
-      properties: {
-        steps: listOf(choicesOf(query), proposalStepsMax),
-        clears: listOf(evidenceOf(query), clearsMax),
-        reason: { type: 'string', maxLength: reasonMax },
-      },
-    },
+    replySchema: anonymisedDraftSchema(choicesOf(query), evidenceOf(query)),
     timeoutMs,
     maxCompletionTokens: completionTokensMax,
   };
@@ -65,7 +46,7 @@ export function validateDraftReply(text: string, query: LlmDraftQuery): LlmDraft
   if (!steps.every((step) => choicesOf(query).includes(step))) return { error: 'STEP_NOT_OFFERED' };
   if (!clears.every((id) => evidenceOf(query).includes(id))) return { error: 'EVIDENCE_UNKNOWN' };
   // Remove duplicates, which small models produce and the reply schema cannot forbid.
-  return { steps: [...new Set(steps)], clears: [...new Set(clears)], reason: reason.slice(0, reasonMax) };
+  return { steps: [...new Set(steps)], clears: [...new Set(clears)], reason: reason.slice(0, draftReasonCharsMax) };
 }
 
 /**

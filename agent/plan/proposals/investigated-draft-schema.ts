@@ -82,33 +82,42 @@ export function parseInvestigatedDraft(text: string) {
   };
 }
 
-/** Uses only what both OpenAI's strict mode and llama.cpp support. */
+/* The reply schemas use only what both OpenAI's strict mode and llama.cpp support. */
+
+const shortText = { type: 'string', maxLength: draftReasonCharsMax };
+const arrayOf = (items: object, maxItems: number) => ({ type: 'array', items, maxItems });
+const record = (properties: object) => ({
+  type: 'object',
+  additionalProperties: false,
+  required: Object.keys(properties),
+  properties,
+});
+
+export const anonymisedDraftSchema = (choices: readonly string[], evidence: readonly string[]) =>
+  record({
+    steps: arrayOf({ type: 'string', enum: choices }, proposalStepsMax),
+    clears: arrayOf({ type: 'string', enum: evidence }, draftEvidenceMax),
+    reason: shortText,
+  });
+
 export function investigatedDraftSchema({
   moves,
   mayPatch,
   actions,
 }: Pick<DraftBrief, 'moves' | 'mayPatch' | 'actions'>) {
-  const text = { type: 'string', maxLength: draftReasonCharsMax };
-  const list = (items: object, maxItems: number) => ({ type: 'array', items, maxItems });
-  const record = (properties: object) => ({
-    type: 'object',
-    additionalProperties: false,
-    required: Object.keys(properties),
-    properties,
-  });
-  const textOrNull = { anyOf: [text, { type: 'null' }] };
+  const textOrNull = { anyOf: [shortText, { type: 'null' }] };
   return record({
-    evidence: list(text, draftEvidenceMax),
-    cause: { ...text, maxLength: draftCauseCharsMax },
-    ruledOut: list(text, draftListMax),
-    nextSteps: list(text, draftListMax),
-    ...(moves.length > 0 && { steps: list({ type: 'string', enum: moves }, proposalStepsMax) }),
+    evidence: arrayOf(shortText, draftEvidenceMax),
+    cause: { ...shortText, maxLength: draftCauseCharsMax },
+    ruledOut: arrayOf(shortText, draftListMax),
+    nextSteps: arrayOf(shortText, draftListMax),
+    ...(moves.length > 0 && { steps: arrayOf({ type: 'string', enum: moves }, proposalStepsMax) }),
     ...(actions && { culprit: textOrNull, change: textOrNull }),
-    ...(actions?.length && { steps: list(text, proposalStepsMax) }),
+    ...(actions?.length && { steps: arrayOf(shortText, proposalStepsMax) }),
     ...(mayPatch && {
       patch: {
         anyOf: [
-          record({ object: text, set: list({ ...text, maxLength: assignmentCharsMax }, patchFieldsMax) }),
+          record({ object: shortText, set: arrayOf({ ...shortText, maxLength: assignmentCharsMax }, patchFieldsMax) }),
           { type: 'null' },
         ],
       },

@@ -1,4 +1,3 @@
-import { entityKey } from '../../../model/entity.ts';
 import type { DraftBrief } from '../../../model/investigation/investigated-draft.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { ProposedStep } from '../../../model/plans/proposal.ts';
@@ -9,13 +8,11 @@ import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
 import { type CandidateActionOffer, candidateOffersFor } from './candidate-actions.ts';
 import type { ProposalContext } from './context.ts';
 import type { DraftForm } from './draft-form.ts';
-import { mayBeDrafted, triedFor } from './draft-query.ts';
+import { mayBeDrafted, triedFor, stepsOfOffer } from './draft-offers.ts';
 import { proposalOfInvestigation } from './investigated-draft-reply.ts';
 import { investigatedDraftSchema, parseInvestigatedDraft } from './investigated-draft-schema.ts';
 import { actionsForModel } from './named-moves.ts';
 import { isProposalRefusal, proposalRefusal } from './refusal.ts';
-
-const valuesMax = 3;
 
 interface Offer {
   readonly steps: ReadonlyMap<string, ProposedStep>;
@@ -38,10 +35,7 @@ export function investigatedDraftForm(
   const mayAct = mayDraft && !context.explainsOnly && effectiveMode(guard) !== 'observe';
   const actions = guard.policy.modelMoves && mayAct ? actionsForModel(context) : [];
   if (!isAlways && steps.size + actions.length === 0 && whyNoPatch !== null) return null;
-  const tried = triedFor(context).map(({ plan, outcome, approval }) => ({
-    plan: plan.summary,
-    result: outcome?.result ?? approval?.state ?? 'denied',
-  }));
+  const tried = triedFor(context).map(({ plan, result }) => ({ plan: plan.summary, result }));
   const { widerRepairs = [] } = guard.policy.limits;
   const brief = { incidentId: context.incident.id, moves: [...steps.keys()], mayPatch: whyNoPatch === null };
   return formOf(
@@ -68,8 +62,7 @@ function offeredSteps(context: ProposalContext, isAlways: boolean): Map<string, 
   const steps = candidateOffersFor(context)
     .map(afterWaiting)
     .filter(mayBeDrafted)
-    .flatMap(({ variants }) => variants.slice(0, valuesMax))
-    .map(({ step: { action }, value }) => ({ action: action.name, target: entityKey(action.target), value }));
+    .flatMap(stepsOfOffer);
   return new Map(steps.map((step) => [[step.action, step.target, step.value].filter(Boolean).join(':'), step]));
 }
 
