@@ -29,7 +29,6 @@ import { HttpProblem } from '../problems.ts';
 import { hasScope } from '../tokens.ts';
 import { version } from '../version.ts';
 
-
 type ReadNames =
   | 'healthz'
   | 'readyz'

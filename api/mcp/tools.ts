@@ -1,7 +1,11 @@
 import type { ToolAnnotations } from '@modelcontextprotocol/server';
 import { z } from 'zod';
 import type { InvestigationToolCall } from '../../model/investigation/investigation.ts';
-import { investigationToolNames, investigationTools, type ToolName } from '../../model/investigation/investigation-tools.ts';
+import {
+  investigationToolNames,
+  investigationTools,
+  type ToolName,
+} from '../../model/investigation/investigation-tools.ts';
 import { type ProposalResult, proposalStepsMax } from '../../model/plans/proposal.ts';
 import { argumentsSchemaOfTool } from '../../views/ask/tool-call.ts';
 import type { DecisionView } from '../../views/decision.ts';
@@ -9,7 +13,13 @@ import type { IncidentView } from '../../views/incident.ts';
 import type { IncidentPage } from '../../views/incident-page.ts';
 import type { Overview } from '../../views/overview.ts';
 import { type McpApiClient, McpToolError } from './api-client.ts';
-import { mcpDecisionSummary, mcpIncidentPage, mcpIncidentSummary, mcpProposalSummary, mcpStatusSummary } from './briefs.ts';
+import {
+  mcpDecisionSummary,
+  mcpIncidentPage,
+  mcpIncidentSummary,
+  mcpProposalSummary,
+  mcpStatusSummary,
+} from './briefs.ts';
 import { patchHelp } from './proposal-help.ts';
 
 /* An MCP tool definition. Its description is read by an LLM, so it is not translated. */

@@ -1,14 +1,21 @@
 import { isSuspectedPromptInjection } from '../../agent/monitor/logs/prompt-injection.ts';
 import { entityKinds } from '../../model/entity.ts';
 import { causeKinds, isBuiltInCause } from '../../model/incident.ts';
-import type { CitedSentence, InvestigationAnswer, InvestigationCause, InvestigationToolCall, SentenceRejection, ToolFact } from '../../model/investigation/investigation.ts';
+import type {
+  CitedSentence,
+  InvestigationAnswer,
+  InvestigationCause,
+  InvestigationToolCall,
+  SentenceRejection,
+  ToolFact,
+} from '../../model/investigation/investigation.ts';
 import { investigatorTexts as tokens } from '../../model/messages/en/answers.ts';
 import { inLanguage } from '../../model/messages/language.ts';
+import type { LlmExchange } from './investigator.ts';
 import { isEngineReportedProblemFact } from './record-tools.ts';
 import { type InvestigatorReply, parseInvestigatorReply } from './reply.ts';
 import { hasQuotedText, isQuotedFact } from './run-tool.ts';
 import { sanitizeText } from './sanitize.ts';
-import type { LlmExchange } from './investigator.ts';
 
 /*
  * Maximum number of sentences taken from an LLM reply. Each must cite tool results and take its numbers from them. That

@@ -1,10 +1,10 @@
 import { withAllCallees } from '../../agent/analyze/services/service-graph.ts';
 import { consumersOf, topologyOf } from '../../agent/monitor/topology.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
+import { isInstanceReady } from '../../model/inventory.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import type { ToolScope } from './tool-scope.ts';
-import { isInstanceReady } from '../../model/inventory.ts';
 
 /** The edges into an entity and all those below it, its own first, each with its source and the state of its far end. */
 export function dependenciesTool({ inventory, entity }: ToolScope): ToolFact[] {

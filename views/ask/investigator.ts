@@ -1,12 +1,18 @@
-import type { IncidentId, EntityRef } from '../../model/entity.ts';
-import type { DirectReply, InvestigationAnswer, InvestigationProgress, InvestigationToolCall, LlmRequestStep } from '../../model/investigation/investigation.ts';
-import type { InvestigationView } from '../investigation.ts';
-import type { IncidentAnnex } from '../reporting/annex.ts';
-import type { ReadAccess } from './read-access.ts';
-import type { ToolCall } from './tool-call.ts';
+import type { EntityRef, IncidentId } from '../../model/entity.ts';
+import type {
+  DirectReply,
+  InvestigationAnswer,
+  InvestigationProgress,
+  InvestigationToolCall,
+  LlmRequestStep,
+} from '../../model/investigation/investigation.ts';
 import type { ToolName } from '../../model/investigation/investigation-tools.ts';
 import type { DisplayLanguage } from '../../model/messages/language.ts';
+import type { InvestigationView } from '../investigation.ts';
+import type { IncidentAnnex } from '../reporting/annex.ts';
 import type { QueryContext } from './query-context.ts';
+import type { ReadAccess } from './read-access.ts';
+import type { ToolCall } from './tool-call.ts';
 
 export interface AskRequest {
   readonly text: string;

@@ -1,15 +1,15 @@
 import { type EntityRef, entityKey } from '../../model/entity.ts';
+import { isInstanceReady } from '../../model/inventory.ts';
 import type { ToolName } from '../../model/investigation/investigation-tools.ts';
 import { answerLanguage } from './answer-parts.ts';
+import { intents } from './direct/cluster-intents.ts';
 import { type QuestionSlots, readSlots } from './direct/slots.ts';
-import { isInNamespace, isNamespace, isCommonWord } from './names.ts';
+import type { QuestionFocus } from './investigator.ts';
+import { isCommonWord, isInNamespace, isNamespace } from './names.ts';
 import type { QueryContext } from './query-context.ts';
 import { questionSubject } from './question-subject.ts';
 import { incidentEntities, relatedIncidents } from './related-incidents.ts';
 import { findIncidentByReference } from './run-tool.ts';
-import { isInstanceReady } from '../../model/inventory.ts';
-import type { QuestionFocus } from './investigator.ts';
-import { intents } from './direct/cluster-intents.ts';
 
 /**
  * Works out what a question is about, using keyword rules.
@@ -33,7 +33,8 @@ function focusOf(
   const language = answerLanguage(question);
   const named = namedIn(question, slots, context);
   const rest = question.replace(named?.name ?? '', '').toLowerCase();
-  const wants = intents.find(({ tool, pattern, keywords = pattern }) => tool !== undefined && keywords?.test(rest))?.tool ?? null;
+  const wants =
+    intents.find(({ tool, pattern, keywords = pattern }) => tool !== undefined && keywords?.test(rest))?.tool ?? null;
   const nothing = { language, wants, entity: null, incidentId: null, unclear: null } as const;
   const id = slots.reference;
   if (id !== null) {

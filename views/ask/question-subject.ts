@@ -1,4 +1,5 @@
 import { isCommonWord } from './names.ts';
+
 /** Phrases that precede the subject of a question. */
 const lead =
   /(?:\bwhy (?:is|are|was|were|does|do|did|has|have|can|cannot|ca|wo|will)(?:n['’]t)?|^(?:is|are)|\bhow (?:is|are)|\b(?:wrong|up|happening|happened|matter|going on) (?:with|to|in)|\b(?:status|state|health|logs?|events?) (?:of|for|from)|\b(?:what|me) about|\b(?:reach|diagnose|investigate|explain|check))\s+(?=(.*))/gi;

@@ -15,9 +15,9 @@ import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
 import { upcomingFailureFactId, upcomingFailureSentence } from '../breaks-next/text.ts';
 import { decisionState } from '../decision.ts';
 import { alertDetailLines, relatedAlertOf, relatedAlertText } from '../incident-background.ts';
+import { decisionStepsText, incidentCauseText, incidentStartMs, relatedIncidents } from './related-incidents.ts';
 import { incidentDecisions } from './similar-incidents.ts';
 import { filterNearQueriedEntity, proximityToQueriedEntity, type ToolScope } from './tool-scope.ts';
-import { relatedIncidents, incidentCauseText, incidentStartMs, decisionStepsText } from './related-incidents.ts';
 
 /* Investigation tools that read the agent's own records, such as incidents, decisions and forecasts. */
 

@@ -3,22 +3,28 @@ import { defaultSkipLlmConfidence } from '../../agent/plan/llm-ranking/llm-ranki
 import { type Condition, formatEngineObjectRef } from '../../model/conditions/condition.ts';
 import { entityKey } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident } from '../../model/incident.ts';
-import type { CitedSentence, InvestigationAnswer, InvestigationCause, InvestigationToolCall, SuggestedNextStep } from '../../model/investigation/investigation.ts';
+import type {
+  CitedSentence,
+  InvestigationAnswer,
+  InvestigationCause,
+  InvestigationToolCall,
+  SuggestedNextStep,
+} from '../../model/investigation/investigation.ts';
 import { investigationTools, type ToolName } from '../../model/investigation/investigation-tools.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { inLanguage, t, translated } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { listText } from './direct/query.ts';
-import { conditionFixSteps, nextStepsForOpenIncident } from './next-steps.ts';
 import type { QuestionFocus } from './investigator.ts';
+import { conditionFixSteps, nextStepsForOpenIncident } from './next-steps.ts';
 import type { QueryContext } from './query-context.ts';
 import { engineProblemsWithoutSignal } from './record-tools.ts';
 import { incidentCauseText, incidentEntities, incidentStartMs, relatedIncidents } from './related-incidents.ts';
 import { hasQuotedText, unknownNameText } from './run-tool.ts';
 import { sanitizeText } from './sanitize.ts';
-import type { ToolCall } from './tool-call.ts';
 import { incidentCause, incidentLocationKey } from './similar-incidents.ts';
 import { mentionsErrorOrWarning } from './text-tools.ts';
+import type { ToolCall } from './tool-call.ts';
 import { proximityToQueriedEntity } from './tool-scope.ts';
 
 /*

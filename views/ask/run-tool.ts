@@ -3,6 +3,7 @@ import { redactText } from '../../agent/knowledge/redact.ts';
 import { incidentIdOfNumber } from '../../agent/knowledge/summaries.ts';
 import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
+import { isInstanceReady } from '../../model/inventory.ts';
 import type { InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
 import { investigationTools, type ToolName } from '../../model/investigation/investigation-tools.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
@@ -10,19 +11,25 @@ import { t } from '../../model/messages/language.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { dependencyMapTool, eventsTool, inventoryTool, metricSeriesTool, tracesTool } from './cluster-tools.ts';
 import { dependenciesTool } from './dependencies-tool.ts';
-import { isInNamespace, similarEntityIds, resolveEntityName } from './names.ts';
+import { isInNamespace, resolveEntityName, similarEntityIds } from './names.ts';
 import { fieldChangeFacts, objectsTool } from './object-tools.ts';
 import type { QueryContext } from './query-context.ts';
 import { type ReadAccess, readableNamespaces } from './read-access.ts';
-import { anomaliesTool, changesTool, forecastsTool, incidentsTool, journalTool, playbooksTool } from './record-tools.ts';
+import {
+  anomaliesTool,
+  changesTool,
+  forecastsTool,
+  incidentsTool,
+  journalTool,
+  playbooksTool,
+} from './record-tools.ts';
 import { similarIncidentsTool } from './related-incidents.ts';
 import { resultNote } from './result-note.ts';
+import { factCharsMax, sanitizeText } from './sanitize.ts';
 import { excerptOf, searchWords } from './search-words.ts';
 import { engineDiagnosticsTool, engineEventFacts, logsTool, runbooksTool } from './text-tools.ts';
-import type { InvestigatorTool, PrefetchedText, ToolScope } from './tool-scope.ts';
-import { isInstanceReady } from '../../model/inventory.ts';
 import type { ToolCall } from './tool-call.ts';
-import { factCharsMax, sanitizeText } from './sanitize.ts';
+import type { InvestigatorTool, PrefetchedText, ToolScope } from './tool-scope.ts';
 
 const inspectedFacts: InvestigatorTool = (_scope, { inspected }) => [...(inspected?.found ?? [])];
 

@@ -1,5 +1,9 @@
 import { z } from 'zod';
-import { investigationToolParameters, investigationTools, type ToolName } from '../../model/investigation/investigation-tools.ts';
+import {
+  investigationToolParameters,
+  investigationTools,
+  type ToolName,
+} from '../../model/investigation/investigation-tools.ts';
 
 export const investigatorToolArgumentsSchema = z
   .object({

@@ -7,7 +7,7 @@ import { consumersOf, producersOf, type Topology } from '../../monitor/topology.
 import { createEntityPseudonymizer, createMetricPseudonymizer } from '../llm-ranking/ranking-query.ts';
 import { type CandidateActionOffer, candidateOffersFor } from './candidate-actions.ts';
 import { isFaultSignal, type ProposalContext } from './context.ts';
-import { mayBeDrafted, triedFor, stepsOfOffer } from './draft-offers.ts';
+import { mayBeDrafted, stepsOfOffer, triedFor } from './draft-offers.ts';
 
 /**
  * The data sent to the LLM to draft a plan. To prevent prompt injection, it has only placeholder ids, fixed terms and

@@ -1,15 +1,15 @@
 import { t } from '../../../model/messages/language.ts';
+import * as cluster from './cluster-facts.ts';
+import * as history from './history.ts';
 import { anyOf, type Intent } from './intent.ts';
+import * as measurements from './measurements.ts';
+import * as outlook from './outlook.ts';
 import { unknownAnswer } from './query.ts';
 import { answerLoadChange, answerSimulatedLoss, answerSlowdown } from './simulated.ts';
 import type { QuestionSlots } from './slots.ts';
-import { healthyWords, unhealthyWords } from './vocabulary.ts';
-import { answerAllowed, answerOrder, answerAdvice, answerSafety } from './what-if.ts';
-import * as cluster from './cluster-facts.ts';
-import * as history from './history.ts';
-import * as measurements from './measurements.ts';
-import * as outlook from './outlook.ts';
 import * as state from './state.ts';
+import { healthyWords, unhealthyWords } from './vocabulary.ts';
+import { answerAdvice, answerAllowed, answerOrder, answerSafety } from './what-if.ts';
 import * as workloads from './workload-facts.ts';
 
 const action = ({ actions }: QuestionSlots) => actions;
@@ -183,7 +183,11 @@ export const intents: readonly Intent[] = [
   { tool: 'events', pattern: /\bevents?\b|이벤트/ },
   { tool: 'forecasts', keywords: /forecast|\bwill\b|run out|예측|예상|언제쯤/ },
   { tool: 'journal', keywords: /\bdone\b|did (you|it|the agent) do|조치.*했/ },
-  { tool: 'series', pattern: /\bmetrics\b|지표/, keywords: /how (much|high|full)|metric|memory|\bcpu\b|지표|메모리|사용량/ },
+  {
+    tool: 'series',
+    pattern: /\bmetrics\b|지표/,
+    keywords: /how (much|high|full)|metric|memory|\bcpu\b|지표|메모리|사용량/,
+  },
   {
     name: 'crash-loops',
     pattern: /^(is|are|any\w*|which|what|who|how many|list|show)\b.*\bcrash[- ]?loop|크래시 ?루프/,

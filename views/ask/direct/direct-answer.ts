@@ -6,10 +6,10 @@ import type { QueryContext } from '../query-context.ts';
 import { hasFreshInventory } from '../rule-based-answer.ts';
 import { findIncidentByReference, unknownNameText } from '../run-tool.ts';
 import { sanitizeText } from '../sanitize.ts';
+import { intents } from './cluster-intents.ts';
 import type { Intent } from './intent.ts';
 import { type DirectAnswer, type LiveQueries, listText, type RecordQuery, unknownAnswer } from './query.ts';
 import type { QuestionSlots } from './slots.ts';
-import { intents } from './cluster-intents.ts';
 
 const detailsMax = 10;
 

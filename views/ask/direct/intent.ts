@@ -1,6 +1,6 @@
+import type { ToolName } from '../../../model/investigation/investigation-tools.ts';
 import type { DirectAnswer, LiveQuery, RecordQuery } from './query.ts';
 import type { QuestionSlots } from './slots.ts';
-import type { ToolName } from '../../../model/investigation/investigation-tools.ts';
 
 /** A kind of question. One without an answer of its own goes to the investigator's tools. */
 export interface Intent {

@@ -1,9 +1,9 @@
+import { entityKey } from '../../../model/entity.ts';
 import { t } from '../../../model/messages/language.ts';
 import { slowdownFactor, type WhatIfQuestion } from '../../../model/simulation/risk.ts';
-import { whatIfTexts } from '../../risks/sentences.ts';
-import { askedOfKind, type DirectAnswer, type LiveQuery, unknownAnswer, listText, subjectText } from './query.ts';
-import { entityKey } from '../../../model/entity.ts';
 import { impactView } from '../../impact.ts';
+import { whatIfTexts } from '../../risks/sentences.ts';
+import { askedOfKind, type DirectAnswer, type LiveQuery, listText, subjectText, unknownAnswer } from './query.ts';
 
 /* What-if questions that the engine of `chaos risks` answers. */
 
@@ -82,7 +82,7 @@ export function answerSimulatedLoss(query: LiveQuery): DirectAnswer {
   };
 }
 
-function answerLoss(query: LiveQuery): DirectAnswer {
+export function answerLoss(query: LiveQuery): DirectAnswer {
   const [first, ...others] = query.entities;
   if (
     first === undefined ||

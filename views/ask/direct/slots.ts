@@ -1,7 +1,7 @@
 import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
 import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
 import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
-import { isInNamespace, isNamespace, similarEntityIds, isCommonWord, resolveEntityName } from '../names.ts';
+import { isCommonWord, isInNamespace, isNamespace, resolveEntityName, similarEntityIds } from '../names.ts';
 import type { QueryContext } from '../query-context.ts';
 import { correctedWord, isQuestionWord, unknownKoreanSubject } from './question-words.ts';
 import { actionWords, kindWords, loanWords, meaningOf, metricWords, paraphrases } from './vocabulary.ts';

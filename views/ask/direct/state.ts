@@ -18,7 +18,17 @@ import { findIncidentByReference } from '../run-tool.ts';
 import { proximityToQueriedEntity } from '../tool-scope.ts';
 import { groupsOf, instanceDetails, stateProblemOf } from './cluster-facts.ts';
 import { answerWhyNot, askedDecisions } from './history.ts';
-import { askedInstances, type DirectAnswer, instanceStateText, isInScope, type LiveQuery, listText, membersOf, subjectText, unknownAnswer } from './query.ts';
+import {
+  askedInstances,
+  type DirectAnswer,
+  instanceStateText,
+  isInScope,
+  type LiveQuery,
+  listText,
+  membersOf,
+  subjectText,
+  unknownAnswer,
+} from './query.ts';
 import { healthyWords, unhealthyWords } from './vocabulary.ts';
 
 /* Answers from the situation that every front end shows. */

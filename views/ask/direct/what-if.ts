@@ -7,10 +7,10 @@ import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { verdictEffects } from '../../../model/verdict.ts';
 import { actionTitleOn, someNames } from '../../situation/titles.ts';
 import { safeShellArgument } from '../next-steps.ts';
+import { askedDecisions } from './history.ts';
 import { type DirectAnswer, idsText, type LiveQuery, listText, subjectText, unknownAnswer } from './query.ts';
 import { answerLoss } from './simulated.ts';
 import { answerBenefit } from './state.ts';
-import { askedDecisions } from './history.ts';
 
 /* Answers about an action: the guard's verdict, and what the policy allows. */
 
