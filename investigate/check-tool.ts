@@ -1,4 +1,8 @@
 import { z } from 'zod';
+import type { ProposalRefusal } from '../agent/plan/proposals/refusal.ts';
+import { inLanguage } from '../model/messages/language.ts';
+import { renderStatement } from '../model/messages/render-statement.ts';
+import { sanitizeText } from '../views/ask/sanitize.ts';
 import type { LlmConversation } from './llm/turns.ts';
 
 type Tool = LlmConversation['tool'];
@@ -30,5 +34,19 @@ export function withCheck(tool: Tool, check: (change: object) => Promise<string>
       if (name !== 'check' && chosen !== 'check') return tool.read(name, args, bytesMax);
       return check({ steps, ...(Boolean(object) && { patch: { object, set } }) });
     },
+  };
+}
+
+/** The limits that only delay a draft are left out, since they read like a refusal. */
+export function checkResult(refusal: ProposalRefusal | null): object {
+  if (refusal === null) return { accepted: true };
+  const { code, message } = refusal;
+  if (code === 'DRAFT_WAITING')
+    return { accepted: true, next: 'You may draft it as it is. It is proposed once a temporary limit has passed.' };
+  return {
+    accepted: false,
+    code,
+    why: sanitizeText(inLanguage('en', () => renderStatement(message))),
+    ...(code === 'DRAFT_DENIED' && { next: 'Do not draft it. If it is still the cure, put it in nextSteps.' }),
   };
 }

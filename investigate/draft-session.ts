@@ -16,12 +16,13 @@ import type { Statement } from '../model/statement.ts';
 import type { InvestigationTranscript } from '../views/ask/investigator.ts';
 import { sanitizeText } from '../views/ask/sanitize.ts';
 import type { ToolCall } from '../views/ask/tool-call.ts';
-import { withCheck } from './check-tool.ts';
+import { checkResult, withCheck } from './check-tool.ts';
+import { withCompactFacts } from './compact-facts.ts';
 import { callsPerStepMax } from './llm/budget.ts';
 import type { PromptOptions } from './llm/turns.ts';
 import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
-import { followUpCalls, type InvestigationSubject, openingCalls } from './opening.ts';
-import { promptWithFacts, serializeForLlm, promptText } from './prompts.ts';
+import { followUpCalls, type InvestigationSubject, openingCalls, shortenQuietLog } from './opening.ts';
+import { promptText, promptWithFacts, serializeForLlm } from './prompts.ts';
 import { reportOf } from './report.ts';
 
 /** The share of the budget that the first draft may use. The rest is kept for a correction. */
@@ -79,7 +80,9 @@ export class DraftSession {
   async open(subject: InvestigationSubject, inventory: Inventory | null): Promise<void> {
     const { isAlways } = this.#consultant;
     await this.#readAhead(openingCalls(subject, inventory, isAlways));
-    if (isAlways) await this.#readAhead(followUpCalls(subject, inventory, this.looks));
+    if (!isAlways) return;
+    const calls = followUpCalls(subject, inventory, this.looks, this.#naming !== undefined);
+    await this.#readAhead(calls, this.#naming && shortenQuietLog);
   }
 
   /** Notes why the planner sent the change back. */
@@ -118,8 +121,8 @@ export class DraftSession {
         systemPrompt(form, allowed.steps, language, wantsPatch ? patchHelp(brief) : 'The patch must be null.') +
         (brief.actions ? promptText('name-moves.md') : ''),
       user: ({ rejected }, bytesMax) =>
-        this.#noteShown(promptWithFacts(this.#task(brief, rejected, bytesMax), this.looks, bytesMax)),
-      tool: { ...tool, read: async (...call) => this.#noteShown(await tool.read(...call)) },
+        this.#show(promptWithFacts(this.#task(brief, rejected, bytesMax), this.looks, bytesMax)),
+      tool: { ...tool, read: async (...call) => this.#show(await tool.read(...call)) },
       replySchema: investigatedDraftSchema({ ...brief, mayPatch: wantsPatch }),
       isValid: (text) => this.#take(text),
       ...(isAlways && { replyTokens: reportTokens }),
@@ -143,15 +146,8 @@ export class DraftSession {
     const reply = JSON.stringify({ cause: 'check', evidence: read.shown[0]?.id, ...change });
     const usage = { model: this.#consultant.access.model, promptTokens: 0, completionTokens: 0 };
     const refusal = refusalIn(await new Promise((done) => checker({ ok: true, reply, ...read, ...usage }, done)));
-    const result = {
-      draft: sanitizeText(JSON.stringify(change)),
-      accepted: refusal === null || refusal.code === 'DRAFT_WAITING',
-      ...(refusal && {
-        code: refusal.code,
-        why: sanitizeText(inLanguage('en', () => renderStatement(refusal.message))),
-      }),
-    };
-    this.#checked.push(result);
+    const result = checkResult(refusal);
+    this.#checked.push({ draft: sanitizeText(JSON.stringify(change)), ...result });
     return serializeForLlm(result);
   }
 
@@ -168,12 +164,13 @@ export class DraftSession {
   }
 
   /** Keeps the order of the calls, so that the same cluster gives the same request. */
-  async #readAhead(calls: readonly ToolCall[]): Promise<void> {
+  async #readAhead(calls: readonly ToolCall[], shorten = (found: InvestigationToolCall) => found): Promise<void> {
     const startMs = this.#consultant.nowMs();
-    // A read that failed must not look like one that found nothing.
+    // A read that failed must not look like one that found nothing. That nothing has changed is a finding too.
+    const isTelling = ({ tool, facts, problem }: InvestigationToolCall) =>
+      facts.length > 0 || (problem !== null && this.#consultant.isAlways) || (this.#naming && tool === 'changes');
     for (const found of await Promise.all(calls.map((call) => this.#callTool(call))))
-      if (found.facts.length > 0 || (found.problem !== null && this.#consultant.isAlways))
-        this.#keep({ ...found, by: 'rules' }, startMs);
+      if (isTelling(found)) this.#keep({ ...shorten(found), by: 'rules' }, startMs);
   }
 
   async #look(call: ToolCall): Promise<InvestigationToolCall> {
@@ -190,10 +187,10 @@ export class DraftSession {
   }
 
   /** A fact that did not fit, or was withheld as an order, cannot be cited. */
-  #noteShown(message: string): string {
+  #show(message: string): string {
     for (const fact of this.looks.flatMap(({ facts }) => facts))
       if (message.includes(JSON.stringify(fact))) this.#shown.add(fact);
-    return message;
+    return this.#naming ? withCompactFacts(message) : message;
   }
 
   #task(

@@ -23,7 +23,7 @@ import { DraftSession } from './draft-session.ts';
 import { earlierFindings } from './earlier-findings.ts';
 import type { LlmInvestigator } from './llm-investigator.ts';
 import { failingInstances } from './opening.ts';
-import { recordedChangeFacts, subjectsOf } from './subjects.ts';
+import { subjectsOf, withRecordedChanges } from './subjects.ts';
 
 interface DrafterParts {
   readonly consultant: LlmInvestigator | null;
@@ -134,7 +134,12 @@ export class Drafter {
     const look = async (call: ToolCall) => {
       const found = await callTool(call, reader());
       if (!naming || call.tool !== 'changes') return found;
-      return { ...found, facts: [...recordedChangeFacts(context().inventory, reader()), ...found.facts] };
+      const changed =
+        context()
+          .knowledge.contexts.get(incident.id)
+          ?.suspects?.map(({ entity }) => entity) ?? [];
+      const suspects = [...changed, ...incidentEntities(knowledge, incident)];
+      return withRecordedChanges(found, context().inventory, reader(), { search: call.search, suspects });
     };
     const session = new DraftSession(consultant, look, naming);
     this.#open.set(incident.id, { session, teams });

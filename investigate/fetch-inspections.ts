@@ -4,8 +4,8 @@ import type { Inspection } from '../model/investigation/inspection.ts';
 import type { ToolFact } from '../model/investigation/investigation.ts';
 import { readableNamespaces } from '../views/ask/read-access.ts';
 import { entitiesToQuery } from '../views/ask/run-tool.ts';
-import type { ToolCall } from '../views/ask/tool-call.ts';
 import { mentionsErrorOrWarning } from '../views/ask/text-tools.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 import type { ToolScope } from '../views/ask/tool-scope.ts';
 import { searchLog } from './search-logs.ts';
 

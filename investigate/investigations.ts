@@ -2,9 +2,13 @@ import { recallSince } from '../agent/knowledge/recall.ts';
 import type { DraftChecker, LanguageModel, LanguageModelResponse } from '../agent/ports.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { DraftBrief } from '../model/investigation/investigated-draft.ts';
-import type { InvestigationAnswer, InvestigationProgress, InvestigationToolCall } from '../model/investigation/investigation.ts';
+import type {
+  InvestigationAnswer,
+  InvestigationProgress,
+  InvestigationToolCall,
+} from '../model/investigation/investigation.ts';
 import { investigatorTexts } from '../model/messages/en/answers.ts';
-import { type Language, currentDisplayLanguage, inLanguage } from '../model/messages/language.ts';
+import { currentDisplayLanguage, inLanguage, type Language } from '../model/messages/language.ts';
 import { dayMs } from '../model/time.ts';
 import { InvestigationStore } from '../stores/investigations-sqlite.ts';
 import type { AgentApi } from '../views/agent-api.ts';
@@ -15,11 +19,16 @@ import type { AskRequest, InvestigationTranscript, Investigator } from '../views
 import { parseQuestion } from '../views/ask/parse-question.ts';
 import { publicReadAccess, type ReadAccess } from '../views/ask/read-access.ts';
 import { plannedToolCalls, ruleBasedAnswer } from '../views/ask/rule-based-answer.ts';
-import { sanitizeText } from '../views/ask/sanitize.ts';
 import { withNamedHistory } from '../views/ask/run-tool.ts';
+import { sanitizeText } from '../views/ask/sanitize.ts';
 import type { ToolCall } from '../views/ask/tool-call.ts';
 import type { InvestigationView } from '../views/investigation.ts';
-import { type IncidentAnnex, type IncidentChart, incidentReportLlmDraft, updateIncidentChart } from '../views/reporting/annex.ts';
+import {
+  type IncidentAnnex,
+  type IncidentChart,
+  incidentReportLlmDraft,
+  updateIncidentChart,
+} from '../views/reporting/annex.ts';
 import { callTool, type ToolSources } from './call-tool.ts';
 import { Drafter } from './drafter.ts';
 import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';

@@ -1,8 +1,12 @@
+import { workloadsNamedIn } from '../agent/monitor/counter-subjects.ts';
+import { topologyOf } from '../agent/monitor/topology.ts';
 import { workloadOrSelf } from '../agent/plan/proposals/hard-incidents.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
 import { type Inventory, isInstanceReady } from '../model/inventory.ts';
-import type { InvestigationToolCall } from '../model/investigation/investigation.ts';
+import type { InvestigationToolCall, ToolFact } from '../model/investigation/investigation.ts';
+import { mentionsErrorOrWarning } from '../views/ask/text-tools.ts';
 import type { ToolCall } from '../views/ask/tool-call.ts';
+import { truncateFacts } from './prompts.ts';
 
 /* What is read before the first request. It saves turns, and is all that a model without tool calls gets. */
 
@@ -20,6 +24,9 @@ export interface InvestigationSubject {
 const objectsMax = 5;
 const neighboursMax = 3;
 const runbooksMax = 3;
+const quietLinesMax = 4;
+
+const nameOf = (id: string) => id.slice(id.lastIndexOf('/') + 1);
 
 /** One instance of each of these workloads that is down, or else has restarted: a crash loop is ready between its exits. */
 export function failingInstances(entities: readonly EntityRef[], inventory: Inventory | null): EntityRef[] {
@@ -68,10 +75,13 @@ export function followUpCalls(
   { entity }: InvestigationSubject,
   inventory: Inventory | null,
   looks: readonly InvestigationToolCall[],
+  followsErrors: boolean,
 ): ToolCall[] {
   const own = looks.filter(({ tool }) => tool !== 'objects' && tool !== 'inventory').flatMap(({ facts }) => facts);
   const words = new Set(own.flatMap(({ text }) => text.split(/[^\w-]+/)));
-  const isNamed = (id: string) => words.has(id.slice(id.lastIndexOf('/') + 1));
+  const named = followsErrors && inventory !== null ? namesInErrors(own, inventory) : [];
+  const errorsAbout = (id: string) => named.filter((names) => names.has(nameOf(id))).length;
+  const isNamed = (id: string) => words.has(nameOf(id)) || errorsAbout(id) > 0;
   const parentOf = (id: string) => id.slice(0, id.lastIndexOf('/') + 1);
   const objects = looks
     .flatMap(({ tool, facts }) => (tool === 'objects' ? facts : []))
@@ -83,6 +93,7 @@ export function followUpCalls(
     .filter(
       ({ id }) => id !== self.id && isNamed(id) && (self.kind !== 'workload' || parentOf(id) === parentOf(self.id)),
     )
+    .toSorted((a, b) => errorsAbout(b.id) - errorsAbout(a.id))
     .slice(0, neighboursMax);
   return [
     ...[...new Set(objects)].slice(0, objectsMax).flatMap((object) =>
@@ -93,4 +104,19 @@ export function followUpCalls(
     ),
     ...neighbours.map(({ id }): ToolCall => ({ tool: 'logs', entity: `workload/${id}` })),
   ];
+}
+
+/** The names in each logged error. A host name may be only the end of its workload's name, as under Compose. */
+function namesInErrors(facts: readonly ToolFact[], inventory: Inventory): Set<string>[] {
+  return facts
+    .filter(({ id, text }) => /^(log|condition):/.test(id) && mentionsErrorOrWarning(text))
+    .map(
+      ({ text }) => new Set([...text.split(/[^\w-]+/), ...workloadsNamedIn(topologyOf(inventory), text).map(nameOf)]),
+    );
+}
+
+/** Of a neighbour that logs no error, the newest lines show whether it still works. */
+export function shortenQuietLog(found: InvestigationToolCall): InvestigationToolCall {
+  const isQuiet = found.tool === 'logs' && !found.facts.some(({ text }) => mentionsErrorOrWarning(text));
+  return isQuiet ? truncateFacts(found, quietLinesMax) : found;
 }

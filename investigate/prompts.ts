@@ -115,7 +115,7 @@ function fitToBudget(results: readonly InvestigationToolCall[], bytesMax: number
   return items.map(({ result }) => result);
 }
 
-function truncateFacts(result: InvestigationToolCall, factsMax: number): InvestigationToolCall {
+export function truncateFacts(result: InvestigationToolCall, factsMax: number): InvestigationToolCall {
   const facts = result.facts.slice(0, factsMax);
   return { ...result, facts, leftOut: result.leftOut + result.facts.length - facts.length };
 }
@@ -137,4 +137,5 @@ export function serializeForLlm(data: object): string {
   );
 }
 
-export const promptText = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
+export const promptText = (name: string) =>
+  readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');

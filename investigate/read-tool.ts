@@ -1,6 +1,10 @@
 import { z } from 'zod';
 import type { InvestigationToolCall } from '../model/investigation/investigation.ts';
-import { investigationToolParameters, investigationTools, type ToolName } from '../model/investigation/investigation-tools.ts';
+import {
+  investigationToolParameters,
+  investigationTools,
+  type ToolName,
+} from '../model/investigation/investigation-tools.ts';
 import { argumentsSchemaOfTool, type ToolCall } from '../views/ask/tool-call.ts';
 import type { LlmConversation } from './llm/turns.ts';
 import { formatToolResult } from './prompts.ts';

@@ -1,7 +1,12 @@
 import { redactText } from '../agent/knowledge/redact.ts';
 import { sanitizeLlmText } from '../agent/plan/llm-ranking/reply.ts';
 import { citationOf, citedFacts } from '../agent/plan/proposals/investigated-draft-reply.ts';
-import { draftCauseCharsMax, draftListMax, type InvestigatedDraft, parseInvestigatedDraft } from '../agent/plan/proposals/investigated-draft-schema.ts';
+import {
+  draftCauseCharsMax,
+  draftListMax,
+  type InvestigatedDraft,
+  parseInvestigatedDraft,
+} from '../agent/plan/proposals/investigated-draft-schema.ts';
 import type { InvestigationReport } from '../model/investigation/investigated-draft.ts';
 import type { ToolFact } from '../model/investigation/investigation.ts';
 import { parsePatchText } from '../model/patches/parse-patch.ts';

@@ -3,9 +3,17 @@ import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { sharedInvestigationRecord } from '../../agent/plan/proposals/hard-incidents.ts';
 import { proposalOfInvestigation } from '../../agent/plan/proposals/investigated-draft-reply.ts';
 import { blameIn } from '../../agent/plan/proposals/named-moves.ts';
+import { proposalRefusal } from '../../agent/plan/proposals/refusal.ts';
+import { checkResult } from '../../investigate/check-tool.ts';
+import { withCompactFacts } from '../../investigate/compact-facts.ts';
 import { earlierFindings } from '../../investigate/earlier-findings.ts';
-import { recordedChangeFacts, subjectsOf } from '../../investigate/subjects.ts';
+import { followUpCalls, shortenQuietLog } from '../../investigate/opening.ts';
+import { subjectsOf, withRecordedChanges } from '../../investigate/subjects.ts';
 import type { Incident } from '../../model/incident.ts';
+import type { InvestigationToolCall } from '../../model/investigation/investigation.ts';
+import type { ToolName } from '../../model/investigation/investigation-tools.ts';
+import { verbatimStatement } from '../../model/statement.ts';
+import { formatTimeOfDay } from '../../model/text.ts';
 import { liveQueryContext } from '../../views/ask/query-context.ts';
 import { publicReadAccess, type ReadAccess } from '../../views/ask/read-access.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';
@@ -22,11 +30,15 @@ afterAll(() => server.close());
 const findings = { cause: 'The licence has run out.', evidence: ['#1'], culprit: 'workload/gateway' };
 const taskOf = (index: number) => JSON.parse(String(server.requests.at(index)?.messages[1]?.content));
 
-async function investigate(turns: readonly ScriptedLlmTurn[], modelMoves = true) {
+async function investigate(
+  turns: readonly ScriptedLlmTurn[],
+  modelMoves = true,
+  rules = untriggeredPlaybooks.policy.rules,
+) {
   server.setScript(scriptOfTurns(...turns));
   const parsed = parseLlmConfig(server.baseUrl, { investigate: 'always', contextTokens: 32_768 });
   if (!parsed.ok || !parsed.config.llm) throw new Error(JSON.stringify(parsed));
-  const policy = { ...untriggeredPlaybooks.policy, modelMoves };
+  const policy = { ...untriggeredPlaybooks.policy, modelMoves, rules };
   const started = investigatingRun(parsed.config.llm, ['fatal: licence expired'], { ...untriggeredPlaybooks, policy });
   await started.until(() => started.records().length > 0);
   started.run.run(5_000);
@@ -95,12 +107,21 @@ test('findings carry over to the culprit’s incident and to a repeat, for those
   expect([sharedWith('worker'), sharedWith('worker', 3_600_000)]).toEqual([first.id, undefined]);
 });
 
+const resultOf = (tool: ToolName, ...facts: (readonly [string, string])[]): InvestigationToolCall => ({
+  by: 'rules',
+  tool,
+  about: '',
+  facts: facts.map(([id, text]) => ({ id, text })),
+  leftOut: 0,
+  problem: null,
+});
+
 const inventory = testCluster({ recordedChanges: [recordedChange('worker'), recordedChange('broker')] });
 const team: ReadAccess = { id: 'team', mayRead: (entity) => !entity?.id.startsWith('broker') };
 const shown = [
   { id: 'log:instance/worker-1#1', text: 'restart inventory:workload/gateway' },
   { id: 'inventory:workload/broker#2', text: 'of another team' },
-  ...recordedChangeFacts(inventory, team),
+  ...withRecordedChanges(resultOf('changes'), inventory, team).facts,
 ];
 const subjects = subjectsOf(shown, inventory, team);
 const notRead = { code: 'OBJECT_NOT_READ' };
@@ -128,4 +149,73 @@ test('only what was read can be blamed', () => {
   const culprit = { kind: 'workload', id: 'worker' };
   expect(blamed(culprit, 'C-worker')).toEqual({ culprit, changeId: 'C-worker' });
   expect([blamed('broker', 'C-broker'), blamed([1], null)]).toEqual([{}, {}]);
+});
+
+test('a granted patch is not explained where no integration can apply one', async () => {
+  const rules = untriggeredPlaybooks.policy.rules.map((rule) => ({
+    ...rule,
+    grants: rule.grants.union(new Set(['resource.patch'] as const)),
+  }));
+  await investigate([{ says: findings }], true, rules);
+  expect(taskOf(0).mayPatch).toBe(false);
+  expect(JSON.stringify(server.requests[0])).not.toContain('Kubernetes object');
+});
+
+test('a check that only has to wait lists no denial', () => {
+  expect(checkResult(proposalRefusal('DRAFT_WAITING', verbatimStatement('cooldown')))).toEqual({
+    accepted: true,
+    next: expect.any(String),
+  });
+});
+
+test.each(['shop-', 'shop/'])('the workload that errors name is read first, under the prefix %s', (prefix) => {
+  const ids = ['api', 'auth', 'cart', 'mail', 'store'].map((name) => prefix + name);
+  const workloads = inventory.workloads.slice(0, 1).flatMap((workload) => ids.map((id) => ({ ...workload, id })));
+  const looks = [resultOf('logs', ['log:a#1', ids.join(' ')], ['log:a#2', 'dial store:5432: timeout'])];
+  const first = (followsErrors: boolean) =>
+    followUpCalls(
+      { entity: { kind: 'workload', id: `${prefix}api` } },
+      { ...inventory, workloads },
+      looks,
+      followsErrors,
+    )[0]?.entity;
+  expect([first(true), first(false)]).toEqual([`workload/${prefix}store`, `workload/${prefix}auth`]);
+});
+
+test('a neighbour’s log is shortened only if it has no error', () => {
+  const leftOut = (text: string) => shortenQuietLog(resultOf('logs', ...Array(6).fill(['log:a', text]))).leftOut;
+  expect(['saved', 'save failed'].map(leftOut)).toEqual([2, 0]);
+});
+
+test('a change is listed once, and an unrelated one only if it is suspected or searched for', () => {
+  const own = recordedChange('worker');
+  const role = recordedChange('role', {
+    object: { kind: 'ClusterRole', namespace: null, name: 'role' },
+    workloadIds: [],
+  });
+  const list = (found: InvestigationToolCall, wanted = {}) =>
+    withRecordedChanges(found, testCluster({ recordedChanges: [own, role] }), { ...team, mayInspect: true }, wanted);
+  const diff = `${formatTimeOfDay(own.atMs)} Deployment worker env.PORT: "8025" -> "8026"`;
+  expect(
+    list(resultOf('changes', ['diff:Deployment/worker', diff], ['diff:ClusterRole/role', 'rules'])).facts,
+  ).toMatchObject([{ id: 'diff:change/C-worker' }]);
+  const empty = { ...resultOf('changes'), note: 'None was seen.' };
+  expect(list(empty).note).toMatch(/^Left out: 1 .*ClusterRole/);
+  expect(list(empty, { search: 'ClusterRole' }).facts).toMatchObject([{ id: 'diff:change/C-role' }]);
+  expect(list(empty, { suspects: [role.entity] }).facts).toHaveLength(2);
+});
+
+test('compact facts keep their numbers, and every value that differs', () => {
+  const found = resultOf(
+    'logs',
+    ['log:a#1', 'pool of db has 9 waiting (newest of 5 similar; oldest: pool of db has 2 waiting)'],
+    ['log:a#2', '2026-01-01T10:00:00.123456789Z up'],
+    ['object:Pod/b#3', 'event Unhealthy'],
+    ['kubernetes:events:instance/b#4', 'Unhealthy'],
+  );
+  expect(JSON.parse(withCompactFacts(JSON.stringify(found))).facts).toEqual([
+    ['log:a#1', 'pool of db has 9 waiting (newest of 5 similar; oldest: … 2 waiting)'],
+    ['#2', '2026-01-01T10:00:00.123Z up'],
+    ['object:Pod/b#3', 'event Unhealthy'],
+  ]);
 });

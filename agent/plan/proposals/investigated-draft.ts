@@ -8,7 +8,7 @@ import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
 import { type CandidateActionOffer, candidateOffersFor } from './candidate-actions.ts';
 import type { ProposalContext } from './context.ts';
 import type { DraftForm } from './draft-form.ts';
-import { mayBeDrafted, triedFor, stepsOfOffer } from './draft-offers.ts';
+import { mayBeDrafted, stepsOfOffer, triedFor } from './draft-offers.ts';
 import { proposalOfInvestigation } from './investigated-draft-reply.ts';
 import { investigatedDraftSchema, parseInvestigatedDraft } from './investigated-draft-schema.ts';
 import { actionsForModel } from './named-moves.ts';
@@ -45,10 +45,15 @@ export function investigatedDraftForm(
   );
 }
 
-function whyNoPatchIn({ agent: { guard }, explainsOnly }: ProposalContext, mayDraft: boolean): Statement | null {
+function whyNoPatchIn(
+  { agent: { guard, monitor }, incident, explainsOnly }: ProposalContext,
+  mayDraft: boolean,
+): Statement | null {
   if (explainsOnly) return templated(phrase('no engine reports anything to act on'));
   if (!mayDraft) return templated(phrase('llm.draft is not auto'));
   if (effectiveMode(guard) === 'observe') return templated(phrase('mode observe permits no change'));
+  if (guard.policy.modelMoves && !monitor.integrations.some(({ actions }) => actions.includes('resource.patch')))
+    return templated(phrase('No integration can patch {0}'), incident.entity.id);
   const isGranted = guard.policy.rules.some(({ effect, grants }) => effect !== 'deny' && grants.has('resource.patch'));
   return isGranted ? null : templated(phrase('no rule of the policy grants resource.patch'));
 }
@@ -59,10 +64,7 @@ function offeredSteps(context: ProposalContext, isAlways: boolean): Map<string, 
     isAlways && onlyHasToWait(context.agent, offer.plan, offer.verdict)
       ? { ...offer, verdict: { ...offer.verdict, effect: 'ask' } }
       : offer;
-  const steps = candidateOffersFor(context)
-    .map(afterWaiting)
-    .filter(mayBeDrafted)
-    .flatMap(stepsOfOffer);
+  const steps = candidateOffersFor(context).map(afterWaiting).filter(mayBeDrafted).flatMap(stepsOfOffer);
   return new Map(steps.map((step) => [[step.action, step.target, step.value].filter(Boolean).join(':'), step]));
 }
 
