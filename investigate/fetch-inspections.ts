@@ -3,8 +3,9 @@ import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { Inspection } from '../model/investigation/inspection.ts';
 import type { ToolFact } from '../model/investigation/investigation.ts';
 import { readableNamespaces } from '../views/ask/read-access.ts';
-import { entitiesToQuery, type ToolCall } from '../views/ask/run-tool.ts';
+import { entitiesToQuery } from '../views/ask/run-tool.ts';
 import { mentionsErrorOrWarning } from '../views/ask/text-tools.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 import type { ToolScope } from '../views/ask/tool-scope.ts';
 import { searchLog } from './search-logs.ts';
 
