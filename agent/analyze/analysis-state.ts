@@ -28,8 +28,8 @@ import type { ServiceFindings } from './detectors/services.ts';
 import type { SloState } from './detectors/slo.ts';
 import { createSloState } from './detectors/slo.ts';
 import type { IncidentRegistry } from './incidents/incident-registry.ts';
+import { trackIncident } from './incidents/incident-registry.ts';
 import { createIncidentRegistry } from './incidents/incidents.ts';
-import { restoreIncident } from './incidents/restore.ts';
 import { StageConditions } from './pipeline/stage-conditions.ts';
 import type { UnscoredPredictions } from './predict/failure/score-predictions.ts';
 import { CustomModels } from './predict/models/custom-models.ts';
@@ -135,7 +135,7 @@ export function restoreAnalysis(
   for (const incident of openIncidents(knowledge).filter((one) => !isRolloutApprovalIncident(knowledge, one))) {
     if (isRequestIncident(incident)) continue;
     const diagnosis = knowledge.diagnoses.get(incident.id) ?? null;
-    restoreIncident(analysis.incidents, incident, diagnosis, signals);
+    trackIncident(analysis.incidents, incident, diagnosis, signals);
     for (const signal of analysis.incidents.cases.get(incident.id)!.signals.values()) analysis.security.restore(signal);
   }
   for (const card of knowledge.models.values())

@@ -1,7 +1,7 @@
 import type { EdgeKind } from '../../model/cluster/topology-edge.ts';
 import { memoizeWeak, memoizeWeakById } from '../../model/collections/memoize.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import type { ClusterNode, Inventory, Queue, ReplicaGroup, Workload } from '../../model/inventory.ts';
+import type { ClusterNode, Instance, Inventory, Queue, ReplicaGroup, Workload } from '../../model/inventory.ts';
 import { type InventoryIndex, indexInventory } from './inventory-index.ts';
 
 /** Lookup tables for one inventory. Extends `InventoryIndex` with those that only the analysis and the planner need. */
@@ -57,6 +57,16 @@ export const producersOf = memoizeWeakById((topology: Topology, queueId: string)
   if (declared.length > 0) return declared;
   return topology.inventory.workloads.filter((workload) => workload.role === 'gateway');
 });
+
+export const replicasOf = (topology: Topology, workloads: readonly Pick<Workload, 'id'>[]): Instance[] =>
+  workloads.flatMap(({ id }) => topology.instancesOfWorkload.get(id) ?? []);
+
+/** The nodes of a zone or a site. */
+export function nodesIn({ inventory, nodesOfZone }: Topology, { kind, id }: EntityRef): readonly ClusterNode[] {
+  if (kind === 'zone') return nodesOfZone.get(id) ?? [];
+  const zones = kind === 'site' ? inventory.zones.filter(({ siteId }) => siteId === id) : [];
+  return zones.flatMap((zone) => nodesOfZone.get(zone.id) ?? []);
+}
 
 export const queuesReadBy = memoizeWeakById((topology: Topology, workloadId: string): readonly Queue[] => {
   return topology.inventory.queues.filter((queue) => consumersOf(topology, queue.id).some((w) => w.id === workloadId));

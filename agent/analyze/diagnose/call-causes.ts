@@ -3,6 +3,7 @@ import { statement } from '../../../model/statement.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import type { MetricEvidence, SuspectService } from '../backtest/diagnose.ts';
 import { blameAlongCallGraph, likeliestCulpritInTraces, throwingServices } from '../detectors/blame-calls.ts';
+import { onsetMsOf } from '../incidents/timing.ts';
 import { addedMs } from '../services/calls.ts';
 import { workloadRef } from '../services/service-graph.ts';
 import { findWorkloadChangeBefore } from './engine-causes.ts';
@@ -70,7 +71,7 @@ function causesAt(context: DiagnosisContext, id: string, blamed: readonly CallBl
   );
   if (harm === undefined) return [];
   const callers = [...new Set(blamed.map(({ caller }) => caller))].filter((caller) => caller !== id).toSorted();
-  const sinceMs = Math.min(...blamed.map((blame) => blame.sinceMs));
+  const sinceMs = onsetMsOf(blamed);
   const changeOf = (workloadId: string) => findWorkloadChangeBefore(context, workloadRef(workloadId), { sinceMs });
   const traced = likeliestCulpritInTraces(context.monitor, id, sinceMs);
   const hasNewCodePaths = traced?.mostly === 'newWays' || traced?.mostly === 'shiftedWays';

@@ -10,9 +10,10 @@ import { isWaitingForCapacity, whyRollbackCannotHelp } from './engine-causes.ts'
 import {
   type DiagnosisContext,
   findRaisedSignal,
+  followsChange,
   type Hypothesis,
   HypothesisBuilder,
-  wasWorkloadChangedWithin,
+  wasWorkloadChanged,
 } from './hypothesis.ts';
 
 // Share of a workload's instances that must show a symptom for it to count as workload-wide.
@@ -25,7 +26,7 @@ export function workloadChangeHypotheses(context: DiagnosisContext): Hypothesis[
       if (entity.kind === 'workload') return [entity.id];
       if (entity.kind === 'queue')
         return consumersOf(context.topology, entity.id).flatMap(({ id }) =>
-          wasWorkloadChangedWithin(context, id, symptomWithinMs) ? id : [],
+          wasWorkloadChanged(context, id) ? id : [],
         );
       return entity.kind === 'instance' ? (context.topology.instances.get(entity.id)?.workloadId ?? []) : [];
     }),
@@ -88,13 +89,9 @@ function changeHypothesis(
     ).hypothesis;
 }
 
-// A change's symptoms appear within this time, except for leaks, which take longer.
-const symptomWithinMs = 600_000;
-
-function mayFollow(symptom: Signal, changedAtMs: number): boolean {
-  if (symptom.sinceMs < changedAtMs - 5_000) return false;
-  const isGradual = symptom.kind === 'trend-to-limit' || symptom.kind === 'killed-for-memory';
-  return isGradual || symptom.sinceMs <= changedAtMs + symptomWithinMs;
+function mayFollow({ kind, sinceMs }: Signal, changedAtMs: number): boolean {
+  const isGradual = kind === 'trend-to-limit' || kind === 'killed-for-memory';
+  return followsChange(sinceMs, changedAtMs, isGradual ? Infinity : undefined);
 }
 
 const slowerFactorMin = 1.25;

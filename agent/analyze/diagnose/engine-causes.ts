@@ -7,23 +7,23 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { CauseKind } from '../../../model/incident.ts';
 import type { Signal, SignalKind } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import { queuesReadBy } from '../../monitor/topology.ts';
 import {
   type DiagnosisContext,
   findRaisedOrClearedSignal,
   findRaisedSignal,
+  followsChange,
   type Hypothesis,
   HypothesisBuilder,
+  raisedSignalsOf,
 } from './hypothesis.ts';
-import { consumersCrashOnRedelivery } from './poison-message.ts';
+import { consumesPoisonMessage } from './poison-message.ts';
 
 /**
  * Hypotheses from engine-reported state: crash loops, instances that cannot start or were removed, and failed or late
  * jobs.
  */
 export function engineStateHypotheses(context: DiagnosisContext): Hypothesis[] {
-  const raised = new Set(context.all.map(({ id }) => id));
-  const active = context.own.filter(({ id }) => raised.has(id));
+  const active = raisedSignalsOf(context);
   const of = (kind: SignalKind) => active.filter((signal) => signal.kind === kind);
   const provenBy = (type: EngineConditionType) => of(type.id as SignalKind).map(certainCause(causeOf(type)));
   // The order breaks ties between equally likely causes.
@@ -95,9 +95,7 @@ export function whyRollbackCannotHelp({ topology }: DiagnosisContext, workload: 
 
 function stuckWithoutChange(context: DiagnosisContext, signal: Signal): Hypothesis[] {
   const why = whyRollbackCannotHelp(context, signal.entity.id);
-  const isExplained = context.all.some(
-    (one) => (one.kind === 'pending' || one.kind === 'crash-looping') && context.own.some(({ id }) => id === one.id),
-  );
+  const isExplained = raisedSignalsOf(context).some(({ kind }) => kind === 'pending' || kind === 'crash-looping');
   if (why === undefined || isExplained) return [];
   return [new HypothesisBuilder('cannot-start', signal.entity).signal(signal, 4).fact(true, 0.5, why).hypothesis];
 }
@@ -112,7 +110,6 @@ function startCauses(
   const together = incidentEntity.kind === 'workload' && signals.length > 1;
   return (together ? signals.slice(0, 1) : signals).map((signal) => {
     const workloadId = context.topology.instances.get(signal.entity.id)?.workloadId ?? '';
-    const queues = queuesReadBy(context.topology, workloadId);
     const change = findWorkloadChangeBefore(context, { kind: 'workload', id: workloadId }, signal);
     const sameDefect = change && whyRollbackCannotHelp(context, workloadId);
     const weighing = new HypothesisBuilder(kind, together ? incidentEntity : signal.entity).signal(signal, 5);
@@ -121,16 +118,13 @@ function startCauses(
       .fact(together, 0.5, statement('instances-alike', { instances: signals.length, of: incidentEntity.id }))
       .signal(change, sameDefect !== undefined || isWaitingForCapacity(context, workloadId) ? 0 : -5)
       .fact(
-        kind === 'crash-loop' && queues.some(({ id }) => consumersCrashOnRedelivery(context, { kind: 'queue', id })),
+        kind === 'crash-loop' && consumesPoisonMessage(context, signal.entity.id),
         -4,
         statement('readers-end-in-turn'),
       )
       .missing(kind === 'crash-loop', statement('see-last-lines')).hypothesis;
   });
 }
-
-// A start failure is blamed on a change only within this time, which allows for the rollout to reach the instance.
-const symptomWithinMs = 600_000;
 
 /** Finds a deploy or configuration change of the workload shortly before `sinceMs`. */
 export function findWorkloadChangeBefore(
@@ -141,10 +135,7 @@ export function findWorkloadChangeBefore(
   const changes = ['workload.deployed', 'config.changed'].map((event) =>
     findRaisedSignal(context, workload, 'changed', event),
   );
-  return changes.find(
-    (change) =>
-      change !== undefined && sinceMs >= change.sinceMs - 5_000 && sinceMs <= change.sinceMs + symptomWithinMs,
-  );
+  return changes.find((change) => change !== undefined && followsChange(sinceMs, change.sinceMs));
 }
 
 /**

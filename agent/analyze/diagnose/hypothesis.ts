@@ -4,7 +4,9 @@ import type { CauseKind, Incident } from '../../../model/incident.ts';
 import type { ClusterEvent, EventName } from '../../../model/observation.ts';
 import type { ConditionSignal, Signal, SignalKind } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import { changeShowsWithinMs } from '../incidents/timing.ts';
 import type { ServiceScope } from '../services/readings.ts';
+import { rolloutsOf } from '../services/symptoms.ts';
 
 /** The inputs available to a diagnosis rule. */
 export interface DiagnosisContext extends ServiceScope {
@@ -74,45 +76,38 @@ export function hypothesisConfidence(hypothesis: Hypothesis): number {
 }
 
 /** Whether a workload had a deploy or configuration change within the last `overMs`. */
-export function wasWorkloadChangedWithin(context: DiagnosisContext, workloadId: string, overMs: number): boolean {
-  const workload: EntityRef = { kind: 'workload', id: workloadId };
-  return (
-    findRecentEvent(context, workload, 'workload.deployed', overMs) !== undefined ||
-    findRecentEvent(context, workload, 'config.changed', overMs) !== undefined
-  );
-}
+export const wasWorkloadChanged = (context: DiagnosisContext, id: string, overMs = changeShowsWithinMs): boolean =>
+  rolloutsOf(context, id).some(({ observedAtMs }) => context.nowMs - observedAtMs <= overMs);
+
+/** Whether a symptom began when a change could have caused it. An engine may date the change a little late. */
+export const followsChange = (sinceMs: number, changedAtMs: number, withinMs = changeShowsWithinMs): boolean =>
+  sinceMs >= changedAtMs - 5_000 && sinceMs <= changedAtMs + withinMs;
 
 const byEntityId = memoizeWeak((signals: readonly Signal[]) => Map.groupBy(signals, ({ entity }) => entity.id));
 
-export function findRaisedSignal(
-  context: DiagnosisContext,
-  entity: EntityRef,
-  kind: SignalKind,
-  metric?: string,
-): Signal | undefined {
+type SignalQuery = [entity: EntityRef, kind: SignalKind, metric?: string];
+
+function findAmong(signals: readonly Signal[], [entity, kind, metric]: SignalQuery): Signal | undefined {
   const matches = (s: Signal) =>
     s.kind === kind && s.entity.kind === entity.kind && (metric === undefined || s.metric === metric);
-  return byEntityId(context.all).get(entity.id)?.find(matches);
+  return byEntityId(signals).get(entity.id)?.find(matches);
 }
 
+export const findRaisedSignal = ({ all }: DiagnosisContext, ...query: SignalQuery) => findAmong(all, query);
+
 /** Finds a signal that is raised now, or that belonged to this incident and has cleared. */
-export function findRaisedOrClearedSignal(
-  context: DiagnosisContext,
-  entity: EntityRef,
-  kind: SignalKind,
-  metric?: string,
-): Signal | undefined {
-  return (
-    findRaisedSignal(context, entity, kind, metric) ??
-    context.own.find(
-      (s) =>
-        s.kind === kind &&
-        s.entity.kind === entity.kind &&
-        s.entity.id === entity.id &&
-        (metric === undefined || s.metric === metric),
-    )
-  );
-}
+export const findRaisedOrClearedSignal = ({ all, own }: DiagnosisContext, ...query: SignalQuery) =>
+  findAmong(all, query) ?? findAmong(own, query);
+
+/** The incident's signals that are still raised. */
+export const raisedSignalsOf = memoizeWeak(({ all, own }: DiagnosisContext): readonly Signal[] => {
+  const raised = new Set(all.map(({ id }) => id));
+  return own.filter(({ id }) => raised.has(id));
+});
+
+/** The entities of one kind that the incident's signals are about. */
+export const signalledEntities = ({ own }: DiagnosisContext, kind: EntityRef['kind']): EntityRef[] =>
+  [...new Set(own.flatMap(({ entity }) => (entity.kind === kind ? entity.id : [])))].map((id) => ({ kind, id }));
 
 /** Finds the newest event with this name for an entity, not older than `withinMs`. */
 export function findRecentEvent(

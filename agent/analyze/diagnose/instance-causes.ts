@@ -3,9 +3,9 @@ import type { Instance } from '../../../model/inventory.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
-import { queuesReadBy } from '../../monitor/topology.ts';
 import { lastExitOfStoppedInstance } from '../detectors/instance-state.ts';
 import { brokenDependencyOf, lostDependencyOf, quorumAwaitedBy } from '../incidents/symptoms.ts';
+import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { isMemoryLeak } from './exhaustion-causes.ts';
 import {
   type DiagnosisContext,
@@ -14,31 +14,17 @@ import {
   findRecentEvent,
   type Hypothesis,
   HypothesisBuilder,
+  signalledEntities,
 } from './hypothesis.ts';
-import { consumersCrashOnRedelivery } from './poison-message.ts';
+import { consumesPoisonMessage } from './poison-message.ts';
 
-// A change up to this long ago may still be the cause.
-const changeMs = 600_000;
 // Exit codes of a graceful shutdown: 0, and 128 + SIGINT or SIGTERM.
 const gracefulExitCodes = new Set([0, 130, 143]);
 
-/** Whether the instance consumes a queue with a poison message. */
-function consumesPoisonMessage(context: DiagnosisContext, id: string): boolean {
-  const workloadId = context.topology.instances.get(id)?.workloadId;
-  return (
-    workloadId !== undefined &&
-    queuesReadBy(context.topology, workloadId).some((queue) =>
-      consumersCrashOnRedelivery(context, { kind: 'queue', id: queue.id }),
-    )
-  );
-}
-
 /** Hypotheses about a single instance: crash, hang, memory leak, network partition, or an operator's change. */
 export function instanceHypotheses(context: DiagnosisContext): Hypothesis[] {
-  const ids = new Set(context.own.filter((s) => s.entity.kind === 'instance').map((s) => s.entity.id));
-  return [...ids].flatMap((id) => {
-    const entity: EntityRef = { kind: 'instance', id };
-    const instance = context.topology.instances.get(id);
+  return signalledEntities(context, 'instance').flatMap((entity) => {
+    const instance = context.topology.instances.get(entity.id);
     return [
       crash(context, entity, instance),
       hang(context, entity, instance),
@@ -137,15 +123,18 @@ function deployOf(context: DiagnosisContext, entity: EntityRef): Signal | undefi
 function partition(context: DiagnosisContext, entity: EntityRef): Hypothesis {
   return new HypothesisBuilder('partition', entity)
     .signal(findRaisedSignal(context, entity, 'unreachable'), 6)
-    .fact(findRecentEvent(context, entity, 'network.disconnected', changeMs) !== undefined, 1, statement('network-cut'))
-    .hypothesis;
+    .fact(
+      findRecentEvent(context, entity, 'network.disconnected', changeShowsWithinMs) !== undefined,
+      1,
+      statement('network-cut'),
+    ).hypothesis;
 }
 
 /** Whether an operator acted recently, or shortly before an ongoing outage began, however long ago that was. */
 function hasOperatorActed(context: DiagnosisContext, entity: EntityRef): boolean {
   const down = findRaisedSignal(context, entity, 'missing') ?? findRaisedSignal(context, entity, 'paused');
   const sinceMs = Math.min(context.nowMs, down?.sinceMs ?? context.nowMs);
-  return findRecentEvent(context, entity, 'person.acted', context.nowMs - sinceMs + changeMs) !== undefined;
+  return findRecentEvent(context, entity, 'person.acted', context.nowMs - sinceMs + changeShowsWithinMs) !== undefined;
 }
 
 /** Hypothesis that an operator's action on this instance is the cause. */
@@ -153,7 +142,7 @@ function changedByOperator(context: DiagnosisContext, entity: EntityRef, instanc
   const acted = hasOperatorActed(context, entity);
   const exit = lastExitOfStoppedInstance(instance)?.code ?? null;
   return new HypothesisBuilder('human-action', entity)
-    .fact(acted, 4, statement('person-acted-before', { entity: entity.id, withinMs: changeMs }))
+    .fact(acted, 4, statement('person-acted-before', { entity: entity.id, withinMs: changeShowsWithinMs }))
     .signal(findRaisedSignal(context, entity, 'missing'), exit !== null && gracefulExitCodes.has(exit) ? 2 : -0.5)
     .signal(findRaisedSignal(context, entity, 'killed-for-memory'), -3)
     .missing(!acted, statement('see-who-acted')).hypothesis;

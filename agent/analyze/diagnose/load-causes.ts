@@ -6,10 +6,12 @@ import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { isConsumerGroupFallingBehind } from '../../monitor/falling-behind.ts';
 import { findSeries, lastSampleAtMs, seriesOfEntity } from '../../monitor/series-store.ts';
 import { counterIncrease, ratePerSecond } from '../../monitor/series-window.ts';
-import { consumersOf, producersOf } from '../../monitor/topology.ts';
+import { consumersOf, producersOf, replicasOf } from '../../monitor/topology.ts';
 import { upwardDriftDetectorName } from '../detectors/levels.ts';
 import { median } from '../detectors/statistics.ts';
 import { areProducersCatchingUp } from '../incidents/symptoms.ts';
+import { catchUpMs } from '../incidents/timing.ts';
+import { recentMs } from '../services/readings.ts';
 import {
   type DiagnosisContext,
   findRaisedOrClearedSignal,
@@ -17,7 +19,8 @@ import {
   findRecentEvent,
   type Hypothesis,
   HypothesisBuilder,
-  wasWorkloadChangedWithin,
+  signalledEntities,
+  wasWorkloadChanged,
 } from './hypothesis.ts';
 import {
   consumersCrashOnRedelivery,
@@ -31,9 +34,7 @@ import { waitingConsumersOf } from './slow-sink.ts';
 
 /** Hypotheses about a queue's traffic: load surge, hot key, poison message or retry storm. */
 export function queueTrafficCauses(context: DiagnosisContext): Hypothesis[] {
-  const queues = new Set(context.own.filter((s) => s.entity.kind === 'queue').map((s) => s.entity.id));
-  return [...queues].flatMap((id) => {
-    const queue: EntityRef = { kind: 'queue', id };
+  return signalledEntities(context, 'queue').flatMap((queue) => {
     const evidence = collectQueueEvidence(context, queue);
     return [
       surge(queue, evidence),
@@ -83,9 +84,8 @@ interface QueueEvidence {
 
 function collectQueueEvidence(context: DiagnosisContext, queue: EntityRef): QueueEvidence {
   const workloads = consumersOf(context.topology, queue.id);
-  const consumers = new Set(
-    workloads.flatMap((w) => (context.topology.instancesOfWorkload.get(w.id) ?? []).map((i) => i.id)),
-  );
+  const replicas = replicasOf(context.topology, workloads);
+  const consumers = new Set(replicas.map(({ id }) => id));
   const consumerSignals = context.all.filter((s) => s.entity.kind === 'instance' && consumers.has(s.entity.id));
   const busiest = consumerSignals.filter((s) => s.kind === 'peer-outlier' && s.metric === 'cpu.utilization');
   const backlog = findRaisedSignal(context, queue, 'backlog-growing');
@@ -111,7 +111,7 @@ function collectQueueEvidence(context: DiagnosisContext, queue: EntityRef): Queu
     ),
     dead: consumerSignals.filter((s) => s.kind === 'missing'),
     hasCrashingConsumers: consumersCrashOnRedelivery(context, queue),
-    consumersChanged: workloads.some(({ id }) => wasWorkloadChangedWithin(context, id, changeMs)),
+    consumersChanged: workloads.some(({ id }) => wasWorkloadChanged(context, id)),
     busiestDoesMore: busiest.length > 0 && hasHigherThroughput(context, busiest[0]!.entity, consumers),
     busiestWasSlow: busiest.some(
       ({ entity }) =>
@@ -119,24 +119,14 @@ function collectQueueEvidence(context: DiagnosisContext, queue: EntityRef): Queu
         slownessAmongPeers(context, entity.id) > slowerRatio,
     ),
     busiestWasHeldUp: busiest.some(({ entity }) => wasHeldUp(context, entity)),
-    hasNewConsumer: workloads.some((w) =>
-      (context.topology.instancesOfWorkload.get(w.id) ?? []).some(
-        ({ startedAtMs }) => startedAtMs !== null && context.nowMs - startedAtMs <= newConsumerMs,
-      ),
-    ),
+    hasNewConsumer: replicas.some(({ startedAtMs: atMs }) => atMs !== null && context.nowMs - atMs <= catchUpMs),
     producersWereUnreachable:
       areProducersCatchingUp(queue.id, context.topology, context.nowMs) ||
-      producersOf(context.topology, queue.id).some((w) =>
-        (context.topology.instancesOfWorkload.get(w.id) ?? []).some(({ nodeId }) => {
-          const down = findRaisedOrClearedSignal(context, { kind: 'node', id: nodeId ?? '' }, 'node-down');
-          return down !== undefined && !arrivalsRoseDespite(context, down, queue);
-        }),
-      ),
-    hasRestartedConsumer: workloads.some((w) =>
-      (context.topology.instancesOfWorkload.get(w.id) ?? []).some((consumer) =>
-        hasJustRestarted(context, consumer, enqueued),
-      ),
-    ),
+      replicasOf(context.topology, producersOf(context.topology, queue.id)).some(({ nodeId }) => {
+        const down = findRaisedOrClearedSignal(context, { kind: 'node', id: nodeId ?? '' }, 'node-down');
+        return down !== undefined && !arrivalsRoseDespite(context, down, queue);
+      }),
+    hasRestartedConsumer: replicas.some((consumer) => hasJustRestarted(context, consumer, enqueued)),
     resentRatio: first === undefined ? null : resentRatio(context, queue, first.sinceMs),
     consumers: consumers.size,
     isFallingBehind:
@@ -161,7 +151,6 @@ function wasHeldUp(context: DiagnosisContext, consumer: EntityRef): boolean {
 }
 
 const restartedWithinMs = 60_000;
-const newConsumerMs = 120_000;
 
 /**
  * True if the consumer died and restarted recently. False if arrivals rose before it died, because the restart cannot
@@ -179,9 +168,6 @@ function risingSignal(context: DiagnosisContext, entity: EntityRef, metric: stri
   return drift?.model === upwardDriftDetectorName ? drift : undefined;
 }
 
-const changeMs = 600_000;
-
-const rateOverMs = 30_000;
 const moreRatio = 1.1;
 
 function hasHigherThroughput(
@@ -191,7 +177,7 @@ function hasHigherThroughput(
 ): boolean {
   const rateOf = (id: string) => {
     const series = findSeries(monitor.series, { kind: 'instance', id }, 'work.completed');
-    return series === null ? null : ratePerSecond(monitor.series, series, nowMs, rateOverMs);
+    return series === null ? null : ratePerSecond(monitor.series, series, nowMs, recentMs);
   };
   const own = rateOf(busiest.id);
   const others = [...consumers].filter((id) => id !== busiest.id).flatMap((id) => rateOf(id) ?? []);
@@ -293,13 +279,9 @@ function poison(context: DiagnosisContext, queue: EntityRef, evidence: QueueEvid
 }
 
 export function replicaGroupHypotheses(context: DiagnosisContext): Hypothesis[] {
-  const groups = new Set(context.own.filter((s) => s.entity.kind === 'replica-group').map((s) => s.entity.id));
-  return [...groups].map((id) => {
-    const group: EntityRef = { kind: 'replica-group', id };
-    return new HypothesisBuilder('leader-flapping', group).signal(
-      findRaisedSignal(context, group, 'leader-flapping'),
-      5,
-    ).hypothesis;
+  return signalledEntities(context, 'replica-group').map((group) => {
+    const flapping = findRaisedSignal(context, group, 'leader-flapping');
+    return new HypothesisBuilder('leader-flapping', group).signal(flapping, 5).hypothesis;
   });
 }
 

@@ -2,14 +2,20 @@ import { entityKey } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { promptInjectionDetectorName } from '../detectors/log-anomalies.ts';
-import { type DiagnosisContext, type Hypothesis, HypothesisBuilder, signalAsEvidence } from './hypothesis.ts';
+import {
+  type DiagnosisContext,
+  type Hypothesis,
+  HypothesisBuilder,
+  raisedSignalsOf,
+  signalAsEvidence,
+} from './hypothesis.ts';
 
 /**
  * Hypotheses for suspected prompt injection in log lines. Any real fault outweighs them, because text is easy to forge.
  */
 export function promptInjectionHypotheses(context: DiagnosisContext): Hypothesis[] {
-  return context.own
-    .filter((signal) => signal.model === promptInjectionDetectorName && context.all.some(({ id }) => id === signal.id))
+  return raisedSignalsOf(context)
+    .filter((signal) => signal.model === promptInjectionDetectorName)
     .map(
       (signal) =>
         new HypothesisBuilder('hostile-text', signal.entity)

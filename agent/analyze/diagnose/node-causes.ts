@@ -1,10 +1,11 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import type { ClusterNode } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { readSeriesWindow } from '../../monitor/series-window.ts';
 import { showsSignsOfLife } from '../../monitor/signs-of-life.ts';
+import { nodesIn } from '../../monitor/topology.ts';
+import { changeShowsWithinMs } from '../incidents/timing.ts';
 import {
   type DiagnosisContext,
   findRaisedOrClearedSignal,
@@ -41,7 +42,7 @@ export function nodeHypotheses(context: DiagnosisContext): Hypothesis[] {
 export function zoneHypotheses(context: DiagnosisContext): Hypothesis[] {
   const { entity } = context.incident;
   if (entity.kind !== 'zone' && entity.kind !== 'site') return [];
-  const nodes = nodesOfZoneOrSite(context, entity);
+  const nodes = nodesIn(context.topology, entity);
   const down = nodes.filter(
     (node) => findRaisedOrClearedSignal(context, { kind: 'node', id: node.id }, 'node-down') !== undefined,
   );
@@ -82,7 +83,7 @@ function zoneWideHypothesis(
   metric: string,
   what: 'nodes-hot' | 'nodes-lose-packets',
 ): Hypothesis {
-  const nodes = nodesOfZoneOrSite(context, zone);
+  const nodes = nodesIn(context.topology, zone);
   const shown = nodes.flatMap(({ id }) => {
     const node: EntityRef = { kind: 'node', id };
     return (
@@ -94,13 +95,6 @@ function zoneWideHypothesis(
   const all = shown.length === nodes.length && nodes.length >= 2;
   const text = statement(what, { some: shown.length, nodes: nodes.length, of: zone.id });
   return new HypothesisBuilder(cause, zone).signal(shown[0], 3).fact(all, 4, text).fact(!all, -3, text).hypothesis;
-}
-
-function nodesOfZoneOrSite({ topology }: DiagnosisContext, location: EntityRef): readonly ClusterNode[] {
-  if (location.kind === 'zone') return topology.nodesOfZone.get(location.id) ?? [];
-  return topology.inventory.zones
-    .filter((zone) => zone.siteId === location.id)
-    .flatMap((zone) => topology.nodesOfZone.get(zone.id) ?? []);
 }
 
 /** Nodes that have a signal of their own or host an instance with a signal. */
@@ -260,6 +254,9 @@ function wasRecentlyDeployed(context: DiagnosisContext, workloadIds: readonly st
     const differ = replicas.some(
       ({ version, startedAtMs }) => version !== replicas[0]!.version || context.nowMs - (startedAtMs ?? 0) < 180_000,
     );
-    return differ && findRecentEvent(context, { kind: 'workload', id }, 'workload.deployed', 600_000) !== undefined;
+    return (
+      differ &&
+      findRecentEvent(context, { kind: 'workload', id }, 'workload.deployed', changeShowsWithinMs) !== undefined
+    );
   });
 }

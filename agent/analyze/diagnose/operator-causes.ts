@@ -4,16 +4,18 @@ import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { consumersOf, producersOf } from '../../monitor/topology.ts';
 import { conflictingChangesDetectorName } from '../detectors/cluster-state.ts';
-import { type DiagnosisContext, findRaisedOrClearedSignal, type Hypothesis, HypothesisBuilder } from './hypothesis.ts';
-
-// The effect of an operator's change to a workload or node appears within this time.
-const symptomWithinMs = 600_000;
+import { changeShowsWithinMs } from '../incidents/timing.ts';
+import {
+  type DiagnosisContext,
+  findRaisedOrClearedSignal,
+  type Hypothesis,
+  HypothesisBuilder,
+  signalledEntities,
+} from './hypothesis.ts';
 
 /** Hypotheses that an operator's change caused a queue's backlog, or that two operators keep reverting each other. */
 export function operatorActionHypotheses(context: DiagnosisContext): Hypothesis[] {
-  const queues = new Set(context.own.filter((s) => s.entity.kind === 'queue').map((s) => s.entity.id));
-  const queueHypotheses = [...queues].flatMap((id) => {
-    const queue: EntityRef = { kind: 'queue', id };
+  const queueHypotheses = signalledEntities(context, 'queue').flatMap((queue) => {
     const symptom = earliestQueueSignal(context, queue);
     return symptom === undefined
       ? []
@@ -43,7 +45,7 @@ function recentlyChangedEntities(
       ((entity.kind === 'node' && topology.nodes.has(entity.id)) ||
         (entity.kind === 'workload' && around.has(entity.id))) &&
       observedAtMs <= symptom.sinceMs &&
-      symptom.sinceMs - observedAtMs <= symptomWithinMs,
+      symptom.sinceMs - observedAtMs <= changeShowsWithinMs,
   );
   return [...new Map(actions.map(({ entity }) => [entityKey(entity), entity])).values()];
 }

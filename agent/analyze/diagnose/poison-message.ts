@@ -2,15 +2,14 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { findSeries, lastSampleAtMs } from '../../monitor/series-store.ts';
 import { counterIncrease } from '../../monitor/series-window.ts';
-import { consumersOf } from '../../monitor/topology.ts';
-import { type DiagnosisContext, findRaisedOrClearedSignal, wasWorkloadChangedWithin } from './hypothesis.ts';
+import { consumersOf, queuesReadBy, replicasOf } from '../../monitor/topology.ts';
+import { sameFaultMs } from '../incidents/timing.ts';
+import { type DiagnosisContext, findRaisedOrClearedSignal, wasWorkloadChanged } from './hypothesis.ts';
 
 // For this long after a rollout, consumer crashes are not blamed on a poison message. The rollout stops every consumer
 // and may itself be faulty.
 const rollOutMs = 900_000;
 
-// Crashes within this time count as related.
-const withinMs = 300_000;
 // Number of consumer crashes that indicates a common cause; three may be coincidence. One consumer crashing twice also
 // counts.
 const crashesMin = 4;
@@ -45,25 +44,26 @@ export function consumersCrashOnRedelivery(context: DiagnosisContext, queue: Ent
   if (redelivered === undefined && !hasStuckMessage(context, queue)) return false;
   if (hasRedeliveryStopped(context, queue)) return false;
   const workloads = consumersOf(context.topology, queue.id);
-  if (workloads.some(({ id }) => wasWorkloadChangedWithin(context, id, rollOutMs))) return false;
-  const consumers = new Set(
-    workloads.flatMap(({ id }) => (context.topology.instancesOfWorkload.get(id) ?? []).map((consumer) => consumer.id)),
-  );
+  if (workloads.some(({ id }) => wasWorkloadChanged(context, id, rollOutMs))) return false;
+  const consumers = new Set(replicasOf(context.topology, workloads).map(({ id }) => id));
   const all = context.monitor.events.filter(
     ({ name, entity }) => name === 'instance.died' && entity.kind === 'instance' && consumers.has(entity.id),
   );
   const lastMs = Math.max(...all.map(({ observedAtMs }) => observedAtMs));
   const areDown = context.all.some(({ kind, entity }) => kind === 'missing' && consumers.has(entity.id));
-  if (!areDown && context.nowMs - lastMs > withinMs) return false;
-  const crashes = all.filter(({ observedAtMs }) => lastMs - observedAtMs <= withinMs);
+  if (!areDown && context.nowMs - lastMs > sameFaultMs) return false;
+  const crashes = all.filter(({ observedAtMs }) => lastMs - observedAtMs <= sameFaultMs);
   return crashes.length >= crashesMin || new Set(crashes.map(({ entity }) => entity.id)).size < crashes.length;
+}
+
+export function consumesPoisonMessage(context: DiagnosisContext, instanceId: string): boolean {
+  const queues = queuesReadBy(context.topology, context.topology.instances.get(instanceId)?.workloadId ?? '');
+  return queues.some(({ id }) => consumersCrashOnRedelivery(context, { kind: 'queue', id }));
 }
 
 /** Whether the consumers were changed around the time that redelivery began, however long ago that is by now. */
 export function redeliveryFollowsChange(context: DiagnosisContext, redelivered: Signal | undefined): boolean {
   if (redelivered === undefined) return false;
-  const overMs = context.nowMs - redelivered.sinceMs + withinMs;
-  return consumersOf(context.topology, redelivered.entity.id).some(({ id }) =>
-    wasWorkloadChangedWithin(context, id, overMs),
-  );
+  const overMs = context.nowMs - redelivered.sinceMs + sameFaultMs;
+  return consumersOf(context.topology, redelivered.entity.id).some(({ id }) => wasWorkloadChanged(context, id, overMs));
 }

@@ -3,7 +3,7 @@ import { diagnosisConfidenceMin, type RankedCause } from '../../../model/inciden
 import { deepestFirst, isProgramSignal, isRootFault, reachedIds, symptomCauses } from '../programs/signals.ts';
 import { servicesBehind } from '../services/service-graph.ts';
 import { causeOf, demotedBy, type EvidenceNumberer, explainedRatio } from './condition-causes.ts';
-import type { DiagnosisContext } from './hypothesis.ts';
+import { type DiagnosisContext, raisedSignalsOf } from './hypothesis.ts';
 
 const listedMax = 3;
 
@@ -43,9 +43,8 @@ export function withProgramCauses(
   context: DiagnosisContext,
   number: EvidenceNumberer,
 ): readonly RankedCause[] {
-  const raised = context.own
+  const raised = raisedSignalsOf(context)
     .filter(isProgramSignal)
-    .filter(({ id }) => context.all.some((signal) => signal.id === id))
     .sort(deepestFirst)
     .filter(({ condition }, index, all) => all.findIndex((other) => other.condition.key === condition.key) === index)
     .slice(0, listedMax);

@@ -3,9 +3,9 @@ import type { EntityRef } from '../../../model/entity.ts';
 import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
-import { producersOf, replicaGroupsOfQueue } from '../../monitor/topology.ts';
+import { producersOf, replicaGroupsOfQueue, replicasOf } from '../../monitor/topology.ts';
 import { canFaultAffectEntity } from '../incidents/group-signals.ts';
-import { outageShowsWithinMs } from '../incidents/symptoms.ts';
+import { sameOnsetMs } from '../incidents/timing.ts';
 import { type DiagnosisContext, findRaisedSignal, findRecentEvent } from './hypothesis.ts';
 
 /** A current or past outage that explains a queue's backlog by itself. */
@@ -28,11 +28,11 @@ export function outageBehindBacklog(context: DiagnosisContext, queue: EntityRef)
 export function arrivalsRoseDespite(context: DiagnosisContext, outage: Signal, queue: EntityRef): boolean {
   const { all, topology } = context;
   const rise = findRaisedSignal(context, queue, 'level-high', 'queue.enqueued');
-  if (rise === undefined || rise.sinceMs - outage.sinceMs <= outageShowsWithinMs) return false;
+  if (rise === undefined || rise.sinceMs - outage.sinceMs <= sameOnsetMs) return false;
   if (outage.entity.kind !== 'instance' && outage.entity.kind !== 'node') return false;
-  const producers = producersOf(topology, queue.id).flatMap(({ id }) => topology.instancesOfWorkload.get(id) ?? []);
+  const producers = replicasOf(topology, producersOf(topology, queue.id));
   const mayFlush = producers.some(
-    ({ id, startedAtMs }) => id === outage.entity.id || (startedAtMs ?? 0) > rise.sinceMs - outageShowsWithinMs,
+    ({ id, startedAtMs }) => id === outage.entity.id || (startedAtMs ?? 0) > rise.sinceMs - sameOnsetMs,
   );
   return producers.length > 0 && !mayFlush && all.some(({ id }) => id === outage.id);
 }
@@ -42,7 +42,7 @@ function mayHoldUp({ all, own, topology }: DiagnosisContext, outage: Signal, que
   const { id, entity, sinceMs } = outage;
   if (own.some((one) => one.id === id) || (entity.kind !== 'instance' && entity.kind !== 'node')) return true;
   const symptoms = all.filter((one) => one.entity.id === queue.id && one.severity !== 'info');
-  const isLongBefore = symptoms.every((one) => one.sinceMs - sinceMs > outageShowsWithinMs);
+  const isLongBefore = symptoms.every((one) => one.sinceMs - sinceMs > sameOnsetMs);
   return !isLongBefore && canFaultAffectEntity(entity, queue, topology);
 }
 

@@ -3,18 +3,17 @@ import { signalTraits } from '../../../model/signal.ts';
 import { servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import { rolloutSeenWithinMs } from '../services/symptoms.ts';
 import { whyRollbackCannotHelp } from './engine-causes.ts';
-import { type DiagnosisContext, findRaisedSignal } from './hypothesis.ts';
+import { type DiagnosisContext, findRaisedSignal, raisedSignalsOf } from './hypothesis.ts';
 import { regressingRolloutOf, type ServiceState } from './service-state.ts';
 
 /** Rates are averages, so they show the whole of a change only after this long. */
 export const settlesMs = 75_000;
 
-export function hasLostReplica({ own, all, topology }: DiagnosisContext, service: ServiceState): boolean {
-  return own.some(
-    ({ id, kind, entity, model }) =>
+export function hasLostReplica(context: DiagnosisContext, service: ServiceState): boolean {
+  return raisedSignalsOf(context).some(
+    ({ kind, entity, model }) =>
       ((signalTraits[kind].instance !== undefined && model !== 'progress') || kind === 'members-missing') &&
-      servicesBehind(topology, entity).includes(service.id) &&
-      all.some((signal) => signal.id === id),
+      servicesBehind(context.topology, entity).includes(service.id),
   );
 }
 

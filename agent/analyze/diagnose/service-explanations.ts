@@ -5,7 +5,7 @@ import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls
 import { recentLevels, steadyCountersOf } from '../services/readings.ts';
 import { calleesOf, callersOf, sendersOf, servicesBehind, suppliersOf } from '../services/service-graph.ts';
 import { isOutage } from '../services/symptoms.ts';
-import type { DiagnosisContext } from './hypothesis.ts';
+import { type DiagnosisContext, raisedSignalsOf } from './hypothesis.ts';
 import { changeBehind, hasLostReplica, isJustReplaced } from './service-changes.ts';
 import {
   countsFailures,
@@ -120,8 +120,8 @@ export class ExplanationGraph {
 
   /** An outage of the same incident accounts for counters, even if no edge is known. */
   #amongOutages(effect: ServiceState): Explanation[] {
-    const { own, all, topology } = this.#context;
-    const outages = own.filter((signal) => isOutage(signal) && all.some(({ id }) => id === signal.id));
+    const { topology } = this.#context;
+    const outages = raisedSignalsOf(this.#context).filter(isOutage);
     return [...new Set(outages.flatMap(({ entity }) => servicesBehind(topology, entity)))].map((id) => ({
       effect,
       cause: this.#stateOf(id, effect),

@@ -5,9 +5,11 @@ import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
+import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls.ts';
 import { wasDuringPastOutage } from '../services/past-outage.ts';
 import { type ServiceScope, type Vitals, vitalsAt, vitalsBefore } from '../services/readings.ts';
+import { measuredAfterMs } from '../services/repair-aftermath.ts';
 import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import {
   failingAbove,
@@ -17,7 +19,7 @@ import {
   rolloutsOf,
 } from '../services/symptoms.ts';
 import { isUnreachedByExporter } from '../services/unanswered.ts';
-import { type DiagnosisContext, findRaisedSignal } from './hypothesis.ts';
+import { type DiagnosisContext, findRaisedSignal, raisedSignalsOf } from './hypothesis.ts';
 
 /** A service now, compared with the time before an incident's symptoms began. */
 export interface ServiceState {
@@ -80,9 +82,8 @@ export function firstSymptomOf(context: DiagnosisContext, workloadId: string): S
 
 /** The incident's symptoms that are still raised. */
 export const symptomsByService = memoizeWeak((context: DiagnosisContext): ReadonlyMap<string, readonly Signal[]> => {
-  const raised = new Set(context.all.map(({ id }) => id));
   const symptoms = new Map<string, Signal[]>();
-  for (const signal of context.own.filter((own) => raised.has(own.id) && isServiceSymptom(context, own)))
+  for (const signal of raisedSignalsOf(context).filter((own) => isServiceSymptom(context, own)))
     for (const id of servicesBehind(context.topology, signal.entity))
       symptoms.set(id, [...(symptoms.get(id) ?? []), signal]);
   return symptoms;
@@ -234,11 +235,6 @@ function impairmentOf(
   return isThrottled ? { kind: 'slow', text: statement('cpu-saturated', { ratio: now.cpuRatio }) } : null;
 }
 
-/** A slightly slower version needs minutes to build a backlog. */
-const symptomWithinMs = 10 * minuteMs;
-/** By then, the samples are those of the new version. */
-const measuredAfterMs = 90_000;
-
 /** The rollout since which a service has been impaired. A version that first ran well is not blamed. */
 export function regressingRolloutOf(
   context: DiagnosisContext,
@@ -249,7 +245,7 @@ export function regressingRolloutOf(
   const afterMs = onsetMs - rollout.observedAtMs;
   if (afterMs < -rolloutSeenWithinMs)
     return impairment !== null && wasDuringPastOutage(context, id, rollout.observedAtMs, onsetMs) ? rollout : undefined;
-  if (afterMs > symptomWithinMs && !wasIdleSince(context, id, rollout.observedAtMs, onsetMs)) return undefined;
+  if (afterMs > changeShowsWithinMs && !wasIdleSince(context, id, rollout.observedAtMs, onsetMs)) return undefined;
   if (impairment === null) return afterMs <= 2 * measuredAfterMs ? rollout : undefined;
   const early = vitalsAt(context, id, Math.min(context.nowMs, rollout.observedAtMs + measuredAfterMs));
   const isRolling = context.topology.workloads.get(id)?.rollout !== undefined;

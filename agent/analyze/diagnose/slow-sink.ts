@@ -5,11 +5,10 @@ import { findSeries } from '../../monitor/series-store.ts';
 import { readSeriesWindow } from '../../monitor/series-window.ts';
 import { consumersOf } from '../../monitor/topology.ts';
 import { median } from '../detectors/statistics.ts';
-import { type DiagnosisContext, type Hypothesis, HypothesisBuilder, wasWorkloadChangedWithin } from './hypothesis.ts';
+import { recentMs } from '../services/readings.ts';
+import { type DiagnosisContext, type Hypothesis, HypothesisBuilder, wasWorkloadChanged } from './hypothesis.ts';
 
-const recentMs = 30_000;
 const baselineMs = 300_000;
-const changeMs = 600_000;
 
 /** Consumers with a backlog use all the CPU that they can. If they slow down and use less, they wait for their sink. */
 export function slowSinkHypotheses(context: DiagnosisContext): Hypothesis[] {
@@ -33,7 +32,7 @@ export function waitingConsumersOf(context: DiagnosisContext, workloadId: string
   // An instance that started during the incident has no baseline.
   const known = ready.filter(({ startedAtMs }) => (startedAtMs ?? 0) < context.incident.openedAtMs);
   const waiting = known.filter(({ id }) => isWaiting(context, { kind: 'instance', id })).length;
-  const isSink = waiting > known.length / 2 && !wasWorkloadChangedWithin(context, workloadId, changeMs);
+  const isSink = waiting > known.length / 2 && !wasWorkloadChanged(context, workloadId);
   return isSink ? { waiting, consumers: known.length } : null;
 }
 

@@ -1,13 +1,16 @@
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { type Diagnosis, diagnosisConfidenceMin, type RankedCause } from '../../../model/incident.ts';
-import { type Signal, signalTraits } from '../../../model/signal.ts';
+import { isConditionSignal, type Signal, signalTraits } from '../../../model/signal.ts';
 import { consumersOf, producersOf, queuesReadBy, type Topology } from '../../monitor/topology.ts';
+import { programSource } from '../programs/signals.ts';
 import { withAllCallers } from '../services/service-graph.ts';
 import { isPushed } from '../signals/trust.ts';
 import { isOfSameTier, isPushedGroup, tierOfIncident } from './by-trust.ts';
+import { entitiesCoveredBy, entityAndOwnerKeys } from './condition-coverage.ts';
 import { isConsequence, isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
-import { catchUpMs, isLoadSignal, outageShowsWithinMs } from './symptoms.ts';
+import { isLoadSignal } from './symptoms.ts';
+import { catchUpMs, onsetMsOf, sameOnsetMs } from './timing.ts';
 
 /** The leading cause that the rules found. Conditions have their own keys, and are grouped by those. */
 export function diagnosedCause({ diagnosis }: TrackedIncident): RankedCause | undefined {
@@ -98,48 +101,48 @@ function explains({ kind, entity }: RankedCause, signal: Signal, topology: Topol
 }
 
 /**
- * Two faults that share only a symptom, such as a backlog, stay two incidents. Takes the group's symptoms out of the
- * incidents that have a fault of their own, and returns the other incidents.
+ * Of the incidents that share signals with a group, returns those that it continues. The others are about another fault,
+ * and lose those signals.
+ * @param isRollout the group is the backlog of a rollout
  */
-export function takeOverSymptoms(held: readonly TrackedIncident[], group: SignalGroup): readonly TrackedIncident[] {
-  const own = group.signals.filter((signal) => !isConsequence(signal));
-  if (group.lead !== undefined || group.symptoms !== undefined || !own.some(isFault)) return held;
-  const others = held.filter(
-    (one) =>
-      ((diagnosedCause(one)?.entity.kind ?? 'queue') !== 'queue' || hasSecondFault(one)) &&
-      !isSameEntity(one.incident.entity, group.anchor) &&
-      !own.some(({ id }) => one.signals.has(id)) &&
-      one.signals.values().some(isFault),
+export function claimIncidents(held: TrackedIncident[], group: SignalGroup, topology: Topology, isRollout: boolean) {
+  const ids = new Set(group.signals.map(({ id }) => id));
+  const others = held.filter((tracked) => {
+    if (group.lead !== undefined) return isBeyondCondition(tracked, group, ids, topology);
+    return isRollout ? isOlderOutage(tracked, group) : sharesOnlySymptoms(tracked, group);
+  });
+  for (const other of others) {
+    for (const id of ids) other.signals.delete(id);
+    other.incident = { ...other.incident, signalIds: other.incident.signalIds.filter((id) => !ids.has(id)) };
+  }
+  return held.filter((tracked) => !others.includes(tracked));
+}
+
+/** A condition does not continue a broader incident, or all faults on a busy node would merge into one. */
+function isBeyondCondition(held: TrackedIncident, group: SignalGroup, ids: Set<string>, topology: Topology): boolean {
+  if (group.lead?.security !== undefined || group.lead?.source === programSource) return false;
+  const conditions = group.signals.filter(isConditionSignal);
+  if (conditions.some(({ id }) => held.signals.has(id)) || ids.isSupersetOf(held.signals)) return false;
+  const reach = [entityKey(group.anchor), ...conditions.flatMap(({ condition }) => entitiesCoveredBy(condition))];
+  const isReached = entityAndOwnerKeys(held.incident.entity, topology).some((key) => reach.includes(key));
+  return !isReached && !group.symptoms?.some(({ entity }) => isSameEntity(entity, held.incident.entity));
+}
+
+/** Two faults that share only a symptom, such as a backlog, stay two incidents. */
+function sharesOnlySymptoms(held: TrackedIncident, { anchor, signals, symptoms }: SignalGroup): boolean {
+  if (symptoms !== undefined || isSameEntity(held.incident.entity, anchor) || !signals.some(isFault)) return false;
+  return (
+    ((diagnosedCause(held)?.entity.kind ?? 'queue') !== 'queue' || hasSecondFault(held)) &&
+    signals.every((signal) => isConsequence(signal) || !held.signals.has(signal.id)) &&
+    held.signals.values().some(isFault)
   );
-  return release(held, others, group);
 }
 
 /** The backlog of a rollout is not the return of the one that a node's or an instance's fault caused long before. */
-export function takeOverRolloutBacklog(
-  held: readonly TrackedIncident[],
-  group: SignalGroup,
-): readonly TrackedIncident[] {
-  return release(
-    held,
-    held.filter((one) => isOlderOutage(one, group)),
-    group,
-  );
-}
-
-export function isOlderOutage(one: TrackedIncident, { signals }: SignalGroup): boolean {
-  const kind = diagnosedCause(one)?.entity.kind;
-  const isOld = signals.every(({ sinceMs }) => sinceMs - one.incident.openedAtMs > outageShowsWithinMs);
+export function isOlderOutage(held: TrackedIncident, { signals }: SignalGroup): boolean {
+  const kind = diagnosedCause(held)?.entity.kind;
+  const isOld = onsetMsOf(signals) - held.incident.openedAtMs > sameOnsetMs;
   return isOld && (kind === 'node' || kind === 'instance' || kind === 'zone');
-}
-
-/** Takes the group's signals out of `others`, and returns the rest of `held`. */
-function release(held: readonly TrackedIncident[], others: readonly TrackedIncident[], group: SignalGroup) {
-  const ids = new Set(group.signals.map(({ id }) => id));
-  for (const one of others) {
-    for (const id of ids) one.signals.delete(id);
-    one.incident = { ...one.incident, signalIds: one.incident.signalIds.filter((id) => !ids.has(id)) };
-  }
-  return held.filter((one) => !others.includes(one));
 }
 
 export function isFault(signal: Signal): boolean {

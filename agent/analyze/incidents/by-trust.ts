@@ -1,6 +1,7 @@
 import { type EntityRef, entityKey, type IncidentId } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { isConditionSignal, type Signal } from '../../../model/signal.ts';
+import { hourMs } from '../../../model/time.ts';
 import type { CallMap } from '../../monitor/calls/call-map.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -18,7 +19,7 @@ import { groupByIntrusion, intrusionIdOf } from './by-intrusion.ts';
 import { groupSignals, type SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry } from './incident-registry.ts';
 import { followsConsumerRollout, rolledOutWorkloadOf } from './rollout-signals.ts';
-import { incidentSeverityOf } from './severity.ts';
+import { incidentSeverityOf, warrantsIncident } from './severity.ts';
 import { haveArrivalsRisen } from './symptoms.ts';
 
 /*
@@ -122,6 +123,23 @@ export function canOpenIncident(open: readonly Incident[], group: SignalGroup): 
     return open.filter((other) => isAlertIncident(other) && other.severity === severity).length < alertIncidentsMax;
   }
   return !isAtIncidentLimit(open, trust);
+}
+
+/** Hourly limit on incidents opened from log text alone, because log lines are easy to forge (docs/adr/0027). */
+const suspectedPerHourMax = 12;
+
+/** Whether a group may open an incident. A group based on log text alone counts against the hourly limit. */
+export function admitWithinLogIncidentLimit(
+  registry: IncidentRegistry,
+  { signals, lead }: SignalGroup,
+  nowMs: number,
+): boolean {
+  const proven = signals.filter(({ condition }) => !condition?.suspected || condition.provenSeverity !== undefined);
+  if (!lead?.suspected || warrantsIncident(proven)) return true;
+  registry.suspectedAtMs = registry.suspectedAtMs.filter((atMs) => Math.abs(nowMs - atMs) < hourMs);
+  if (registry.suspectedAtMs.length >= suspectedPerHourMax) return false;
+  registry.suspectedAtMs.push(nowMs);
+  return true;
 }
 
 /** The signals that an incident's diagnosis may rest on. */

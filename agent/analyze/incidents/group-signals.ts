@@ -1,13 +1,18 @@
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
-import type { EntityRef } from '../../../model/entity.ts';
-import { entityKey } from '../../../model/entity.ts';
+import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import { type Signal, type SignalKind, signalTraits } from '../../../model/signal.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import { isDiskUsage } from '../../monitor/series-name.ts';
-import type { Topology } from '../../monitor/topology.ts';
-import { consumersOf, producersOf, replicaGroupsOfQueue } from '../../monitor/topology.ts';
+import {
+  consumersOf,
+  nodesIn,
+  producersOf,
+  replicaGroupsOfQueue,
+  replicasOf,
+  type Topology,
+} from '../../monitor/topology.ts';
 import {
   brokenDependencyOf,
   effect,
@@ -17,6 +22,7 @@ import {
   lostDependencyOf,
   quorumAwaitedBy,
 } from './symptoms.ts';
+import { causeLateMs, onsetMsOf, sameOnsetMs } from './timing.ts';
 
 /** Signals that probably share one cause. `anchor` is the entity presumed to be at fault. */
 export interface SignalGroup {
@@ -35,8 +41,6 @@ interface RecentChanges {
   hasOwnCause(signal: Signal): boolean;
 }
 
-// Faults with a common cause begin within this time of each other.
-export const sameOnsetMs = 120_000;
 // If this share of a workload's instances has the same fault, the workload itself is suspected.
 const workloadWideRatio = 0.6;
 
@@ -220,7 +224,7 @@ function edgeSiteIfAllDown(zoneId: string, all: readonly Signal[], topology: Top
   const site = sites.find((one) => one.id === siteId);
   if (site?.kind !== 'edge' || sites.length < 2) return null;
   const isDown = (id: string) => all.some((s) => s.kind === 'node-down' && s.entity.id === id);
-  const nodes = zones.flatMap((zone) => (zone.siteId === siteId ? (topology.nodesOfZone.get(zone.id) ?? []) : []));
+  const nodes = nodesIn(topology, { kind: 'site', id: site.id });
   return nodes.every((node) => isDown(node.id)) ? { kind: 'site', id: site.id } : null;
 }
 
@@ -286,7 +290,7 @@ function causeOf(
     .map((group) => ({
       group,
       effect: effectOn(signal, group.signals, topology),
-      gapMs: Math.abs(signal.sinceMs - onset(group)),
+      gapMs: Math.abs(signal.sinceMs - onsetMsOf(group.signals)),
     }))
     .filter((one) => one.effect >= effectMin)
     .sort((a, b) => b.effect - a.effect || a.gapMs - b.gapMs);
@@ -307,17 +311,10 @@ function groupOfConsumerJob(
   return groups.find(({ signals }) => signals.some(isConsumerSignal)) ?? null;
 }
 
-// An effect may be detected up to this long before its cause.
-const causeLateMs = 60_000;
-
 function canCause(group: SignalGroup, signal: Signal): boolean {
   // Missing telemetry and new log templates cannot slow anything down.
   if (group.signals.every(({ kind }) => signalTraits[kind].from === 'view' || kind === 'log-new')) return false;
-  return onset(group) <= signal.sinceMs + causeLateMs;
-}
-
-function onset(group: SignalGroup): number {
-  return Math.min(...group.signals.map((signal) => signal.sinceMs));
+  return onsetMsOf(group.signals) <= signal.sinceMs + causeLateMs;
 }
 
 /** Whether a fault in `cause` can produce symptoms in `entity`. */
@@ -327,53 +324,30 @@ export function canFaultAffectEntity(cause: EntityRef, entity: EntityRef, topolo
 
 /** Ids of the instances on which an entity depends. */
 function upstreamOf(entity: EntityRef, topology: Topology): ReadonlySet<string> {
-  const members = (workloadId: string) => (topology.instancesOfWorkload.get(workloadId) ?? []).map((i) => i.id);
-  switch (entity.kind) {
-    case 'replica-group':
-      return new Set(topology.groups.get(entity.id)?.members.map((member) => member.instanceId));
-    case 'queue': {
-      const brokers = replicaGroupsOfQueue(topology, entity.id).flatMap((g) => g.members.map((m) => m.instanceId));
-      const consumers = consumersOf(topology, entity.id).map((workload) => workload.id);
-      const needed = consumers.flatMap((id) => workloadsNeededBy(topology, id)).map(({ id }) => id);
-      const workers = [...consumers, ...needed].flatMap(members);
-      const gateways = producersOf(topology, entity.id).flatMap((workload) => members(workload.id));
-      return new Set([...brokers, ...workers, ...gateways]);
-    }
-    case 'workload':
-      return new Set(members(entity.id));
-    case 'job': {
-      const dependencies = topology.inventory.edges.filter(
-        ({ from, to }) => from.kind === 'job' && from.id === entity.id && to.kind !== 'job',
-      );
-      const below = dependencies.flatMap(({ to }) => [...upstreamOf(to, topology)]);
-      return new Set([...members(topology.jobs.get(entity.id)?.workloadId ?? ''), ...below]);
-    }
-    case 'instance':
-      return new Set([entity.id]);
-    default:
-      return new Set();
+  const { kind, id } = entity;
+  if (kind === 'queue') {
+    const brokers = replicaGroupsOfQueue(topology, id).flatMap((g) => g.members.map((m) => m.instanceId));
+    const consumers = consumersOf(topology, id);
+    const needed = consumers.flatMap((consumer) => workloadsNeededBy(topology, consumer.id));
+    const clients = replicasOf(topology, [...consumers, ...needed, ...producersOf(topology, id)]);
+    return new Set([...brokers, ...clients.map((client) => client.id)]);
   }
+  if (kind !== 'job') return new Set(['node', 'zone', 'site'].includes(kind) ? [] : instanceIdsIn(entity, topology));
+  const dependencies = topology.inventory.edges.flatMap(({ from, to }) =>
+    isSameEntity(from, entity) && to.kind !== 'job' ? to : [],
+  );
+  const workers: EntityRef = { kind: 'workload', id: topology.jobs.get(id)?.workloadId ?? '' };
+  return new Set([workers, ...dependencies].flatMap((needed) => [...upstreamOf(needed, topology)]));
 }
 
-function touches(anchor: EntityRef, upstream: ReadonlySet<string>, topology: Topology): boolean {
-  const some = (instances: readonly { readonly id: string }[] | undefined) =>
-    (instances ?? []).some((i) => upstream.has(i.id));
-  switch (anchor.kind) {
-    case 'instance':
-      return upstream.has(anchor.id);
-    case 'node':
-      return some(topology.instancesOfNode.get(anchor.id));
-    case 'workload':
-      return some(topology.instancesOfWorkload.get(anchor.id));
-    case 'zone':
-      return (topology.nodesOfZone.get(anchor.id) ?? []).some((node) => some(topology.instancesOfNode.get(node.id)));
-    case 'site':
-      return topology.inventory.zones.some(
-        (zone) => zone.siteId === anchor.id && touches({ kind: 'zone', id: zone.id }, upstream, topology),
-      );
-    case 'replica-group':
-      return (topology.groups.get(anchor.id)?.members ?? []).some((member) => upstream.has(member.instanceId));
-    default:
-      return false;
-  }
+const touches = (anchor: EntityRef, upstream: ReadonlySet<string>, topology: Topology): boolean =>
+  instanceIdsIn(anchor, topology).some((id) => upstream.has(id));
+
+function instanceIdsIn(entity: EntityRef, topology: Topology): string[] {
+  const { kind, id } = entity;
+  if (kind === 'instance') return [id];
+  if (kind === 'replica-group') return topology.groups.get(id)?.members.map(({ instanceId }) => instanceId) ?? [];
+  if (kind === 'workload') return replicasOf(topology, [entity]).map((replica) => replica.id);
+  const nodes = kind === 'node' ? [entity] : nodesIn(topology, entity);
+  return nodes.flatMap((node) => topology.instancesOfNode.get(node.id) ?? []).map((hosted) => hosted.id);
 }

@@ -33,3 +33,24 @@ export interface IncidentRegistry {
   /** Times within the last hour at which incidents were opened from log text alone. */
   suspectedAtMs: number[];
 }
+
+/** Registers a new incident, or one that was open before a restart, so that its signals continue it. */
+export function trackIncident(
+  registry: IncidentRegistry,
+  incident: Incident,
+  diagnosis: Diagnosis | null = null,
+  signals?: ReadonlyMap<string, Signal>,
+): TrackedIncident {
+  const own = incident.signalIds.flatMap((id) => signals?.get(id) ?? []);
+  const tracked: TrackedIncident = {
+    incident,
+    diagnosis,
+    signals: new Map(own.map((signal) => [signal.id, signal])),
+    supersededSignalIds: new Set(),
+    quietSinceMs: null,
+    diagnosedAtMs: Number.NEGATIVE_INFINITY,
+    aftermathSinceMs: null,
+  };
+  registry.cases.set(incident.id, tracked);
+  return tracked;
+}

@@ -13,15 +13,15 @@ import { describesRepair } from '../services/repair-aftermath.ts';
 import { isEngineSignal } from '../signals/trust.ts';
 import { isOnlyAftermath, setEndedSignalsAside } from './aftermath.ts';
 import {
+  claimIncidents,
   incidentExplaining,
   incidentsWithSameCause,
   isCauseOfOtherIncident,
   isOlderOutage,
-  takeOverRolloutBacklog,
-  takeOverSymptoms,
 } from './by-cause.ts';
 import { intrusionIdOf } from './by-intrusion.ts';
 import {
+  admitWithinLogIncidentLimit,
   canOpenIncident,
   groupSignalsByTrust,
   highestAllowedSeverityOf,
@@ -32,11 +32,10 @@ import {
   type TopologyOfSignals,
   trustOfSignals,
 } from './by-trust.ts';
-import { admitWithinLogIncidentLimit, claimIncidentsForSignalGroup } from './condition-incidents.ts';
 import { diagnoseIncident } from './diagnose-incident.ts';
 import type { SignalGroup } from './group-signals.ts';
 import { isSourceStaleSignal } from './group-signals.ts';
-import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
+import { type IncidentRegistry, type TrackedIncident, trackIncident } from './incident-registry.ts';
 import { expireJoinedSignals, joinTrustedIncident, signalsJoinedTo } from './join-pushed.ts';
 import { splitBySubject } from './keep-subjects.ts';
 import {
@@ -49,12 +48,7 @@ import { followsConsumerRollout, isExpectedOfRollout } from './rollout-signals.t
 import { incidentSeverityOf, warrantsIncident } from './severity.ts';
 import { subjectOf, titleOf } from './subject.ts';
 import { quorumsLostThrough } from './symptoms.ts';
-
-/**
- * How long an incident keeps its diagnosis after the cause is gone but symptoms remain. After that, the symptoms get
- * their own diagnosis.
- */
-const aftermathMs = 120_000;
+import { catchUpMs } from './timing.ts';
 
 export interface IncidentInput extends IncidentRecoveryInput {
   readonly monitor: Monitor;
@@ -95,17 +89,17 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   );
   for (const group of groups) {
     const topology = topologyFor(group.signals);
-    const claimed = claimIncidentsForSignalGroup(incidentsOfGroup(registry, group, input.nowMs), group, topology);
+    const sharing = incidentsOfGroup(registry, group, input.nowMs);
     const joined = isMeasuredGroup(group)
       ? null
-      : joinTrustedIncident(registry, group, claimed, { topology, ...input });
+      : joinTrustedIncident(registry, group, sharing, { topology, ...input });
     over.push(...(joined ?? []));
     if (joined !== null) continue;
     const isRollout =
       group.anchor.kind === 'queue' &&
       group.lead === undefined &&
       group.signals.some((signal) => followsConsumerRollout(signal, input.monitor, topology));
-    const held = (isRollout ? takeOverRolloutBacklog : takeOverSymptoms)(claimed, group);
+    const held = claimIncidents(sharing, group, topology, isRollout);
     const open = [...registry.cases.values()].map(({ incident }) => incident);
     const unexcused = group.signals.filter(({ id }) => !input.excused?.has(id));
     const mayOpen = () =>
@@ -189,17 +183,7 @@ function openIncident(registry: IncidentRegistry, group: SignalGroup, nowMs: num
     decisionIds: [],
     ...(trust === undefined ? {} : { trust }),
   };
-  const one: TrackedIncident = {
-    incident,
-    diagnosis: null,
-    signals: new Map(),
-    supersededSignalIds: new Set(),
-    quietSinceMs: null,
-    diagnosedAtMs: Number.NEGATIVE_INFINITY,
-    aftermathSinceMs: null,
-  };
-  registry.cases.set(id, one);
-  return one;
+  return trackIncident(registry, incident);
 }
 
 function mergeInto(
@@ -299,7 +283,7 @@ function diagnoseOpen(registry: IncidentRegistry, input: IncidentInput, topology
     if (isCauseOfOtherIncident(registry, one, next)) continue;
     if (one.diagnosis !== null && isOnlyAftermath(one.diagnosis, next, input.signals, topology)) {
       one.aftermathSinceMs = Math.min(one.aftermathSinceMs ?? input.nowMs, input.nowMs);
-      if (input.nowMs - one.aftermathSinceMs < aftermathMs) continue;
+      if (input.nowMs - one.aftermathSinceMs < catchUpMs) continue;
     }
     one.aftermathSinceMs = null;
     one.diagnosis = next;

@@ -9,11 +9,10 @@ import { isAlertGroup, isPushedGroup } from './by-trust.ts';
 import { isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { markMerged } from './resolve.ts';
+import { onsetMsOf, sameOnsetMs } from './timing.ts';
 
 /** An alert's `for` and range make it fire and end this much later than the fault, at most. */
 const alertLagMs = 10 * minuteMs;
-/** Another source may see a fault this much earlier. On the very same entity, it may just have a lower threshold. */
-const leadMs = 2 * minuteMs;
 const subjectsMax = 20;
 
 /** Forgets the joined signals that have cleared, or have outlasted their incident by so much that they need their own. */
@@ -68,9 +67,10 @@ function showsFaultOf(
   );
   if (isPushed(incident) || measured.length === 0) return false;
   if (isAnyTime && group.anchor.kind !== 'cluster' && isSameEntity(group.anchor, incident.entity)) return true;
-  const onsetMs = Math.min(...measured.map(({ sinceMs }) => sinceMs));
+  const onsetMs = onsetMsOf(measured);
+  // On the very same entity, another source may just have a lower threshold.
   const isTimely = ({ sinceMs }: Signal): boolean =>
-    sinceMs >= onsetMs - (isSameEntity(group.anchor, incident.entity) ? alertLagMs : leadMs) &&
+    sinceMs >= onsetMs - (isSameEntity(group.anchor, incident.entity) ? alertLagMs : sameOnsetMs) &&
     sinceMs <= incident.openedAtMs + alertLagMs;
   if (!group.signals.every(isTimely)) return false;
   // An alert on a sum names nothing. Only a fault that users feel is likely to be the same.

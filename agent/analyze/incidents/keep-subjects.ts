@@ -3,8 +3,9 @@ import { diagnosisConfidenceMin } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { diagnosedCause, isFault } from './by-cause.ts';
 import { isOfSameTier } from './by-trust.ts';
-import { isConsequence, type SignalGroup, sameOnsetMs } from './group-signals.ts';
+import { isConsequence, type SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
+import { sameOnsetMs } from './timing.ts';
 
 /**
  * Signals are grouped anew on every tick, so what is left of one fault can land in the group of another, such as that

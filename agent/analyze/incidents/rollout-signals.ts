@@ -6,10 +6,9 @@ import { findSeries, lastSampleValue } from '../../monitor/series-store.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
 import { compareRollout } from '../rollout-regression.ts';
 import { isTaskQueue } from '../services/service-graph.ts';
-import { areProducersCatchingUp, catchUpMs, haveArrivalsRisen } from './symptoms.ts';
+import { areProducersCatchingUp, haveArrivalsRisen } from './symptoms.ts';
+import { catchUpMs, changeShowsWithinMs } from './timing.ts';
 
-/** A rollout explains what begins within this time after its start. */
-const rolloutMs = 10 * minuteMs;
 /** A rebalance delays no message by more than this. */
 const delayMsMax = minuteMs;
 /** Differences between versions below these are noise. */
@@ -25,7 +24,7 @@ function changeBefore({ sinceMs }: Signal, workloadId: string, { events }: Monit
       entity.id === workloadId &&
       names.includes(name) &&
       sinceMs >= observedAtMs &&
-      sinceMs - observedAtMs <= rolloutMs,
+      sinceMs - observedAtMs <= changeShowsWithinMs,
   );
 }
 
@@ -93,7 +92,7 @@ function isSettling(signal: Signal, workloadId: string, scope: Scope, topology: 
   }
   const starts = (topology.instancesOfWorkload.get(workloadId) ?? []).map(({ startedAtMs }) => startedAtMs ?? 0);
   if (
-    Math.abs(nowMs - rollout.observedAtMs) > rolloutMs ||
+    Math.abs(nowMs - rollout.observedAtMs) > changeShowsWithinMs ||
     nowMs - Math.max(rollout.observedAtMs, ...starts) > catchUpMs
   )
     return false;

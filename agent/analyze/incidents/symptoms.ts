@@ -5,8 +5,9 @@ import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
-import { consumersOf, producersOf, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
+import { consumersOf, producersOf, replicaGroupsOfQueue, replicasOf, type Topology } from '../../monitor/topology.ts';
 import { promptInjectionDetectorName } from '../detectors/log-anomalies.ts';
+import { catchUpMs, sameOnsetMs } from './timing.ts';
 
 const loadMetrics: readonly Signal['metric'][] = ['cpu.utilization', 'work.completed', 'work.duration'];
 
@@ -23,9 +24,6 @@ function isUntrueTelemetry({ kind, model }: Signal): boolean {
 export function isInstancesOwnFault({ model }: Signal): boolean {
   return model === 'plausibility' || model === promptInjectionDetectorName;
 }
-
-/** An outage that a queue has borne for this long is a weak explanation of a new backlog. */
-export const outageShowsWithinMs = 120_000;
 
 export const effect = { none: 0, possible: 1, likely: 2, direct: 3, certain: 4 } as const;
 
@@ -45,7 +43,7 @@ function effectOfSignal(
   if (entity.kind === 'queue' || metric === 'clock.offset') return effect.none;
   // A member that has long been gone costs no further elections.
   const isGone = kind === 'node-down' || kind === 'missing' || kind === 'not-ready' || kind === 'quorum-at-risk';
-  if (symptom === 'leader-flapping' && isGone && sinceMs - signal.sinceMs > outageShowsWithinMs) return effect.none;
+  if (symptom === 'leader-flapping' && isGone && sinceMs - signal.sinceMs > sameOnsetMs) return effect.none;
   if (isMemoryUsage(metric) || metric === 'cpu.utilization') return effect.possible;
   if (affected.kind !== 'queue') return severity === 'critical' ? effect.direct : effect.likely;
   if (kind === 'quorum-at-risk' && severity === 'critical')
@@ -54,7 +52,7 @@ function effectOfSignal(
       : effect.none;
   if (kind === 'trend-to-limit' || signalTraits[kind].from === 'text') return effect.possible;
   const isOutage = signalTraits[kind].instance !== undefined || kind === 'node-down' || kind === 'quorum-at-risk';
-  if (isOutage && sinceMs - signal.sinceMs > outageShowsWithinMs) return effect.possible;
+  if (isOutage && sinceMs - signal.sinceMs > sameOnsetMs) return effect.possible;
   const workloadId = entity.kind === 'instance' ? topology.instances.get(entity.id)?.workloadId : entity.id;
   // A consumer's fault takes capacity away, while a replica group with a quorum hides the loss of a member.
   return consumersOf(topology, affected.id).some(({ id }) => id === workloadId) ? effect.direct : effect.likely;
@@ -84,9 +82,6 @@ export function quorumAwaitedBy(instanceId: string, raised: readonly Signal[], t
   return lost.find(({ entity }) => groups.some(({ id }) => id === entity.id));
 }
 
-/** Time for a queue's clients to rebalance and catch up after one of them has started. */
-export const catchUpMs = 120_000;
-
 /** Whether every producer of a queue started shortly before `atMs`, and so is sending what has piled up meanwhile. */
 export function areProducersCatchingUp(queueId: string, topology: Topology, atMs: number): boolean {
   const isNew = ({ startedAtMs }: Instance) => startedAtMs !== null && Math.abs(atMs - startedAtMs) <= catchUpMs;
@@ -112,9 +107,7 @@ export function haveArrivalsRisen(
 }
 
 const instancesNeededBy = memoizeWeakById((topology: Topology, workloadId) =>
-  workloadsNeededBy(topology, workloadId)
-    .flatMap(({ id }) => topology.instancesOfWorkload.get(id) ?? [])
-    .map(({ id }) => id),
+  replicasOf(topology, workloadsNeededBy(topology, workloadId)).map(({ id }) => id),
 );
 
 /** A critical signal on an instance of a dependency, which is blamed instead of those that wait for it. */

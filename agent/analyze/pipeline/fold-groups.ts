@@ -1,8 +1,8 @@
 import type { Signal } from '../../../model/signal.ts';
-import { minuteMs } from '../../../model/time.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { type StageNode, stagesFrom } from '../../monitor/pipeline/stage-node.ts';
 import type { SignalGroup } from '../incidents/group-signals.ts';
+import { causeLateMs, onsetMsOf, sameFaultMs } from '../incidents/timing.ts';
 import { isDry, isEngineFault, isFlowSignal, isStageFault, isStarvedSignal } from './stage-signals.ts';
 
 /** What a stage shows when it merely gets no input. */
@@ -90,7 +90,7 @@ function causeOf(group: SignalGroup, node: StageNode, faults: Faults): SignalGro
   const before = stagesFrom(
     node,
     'upstream',
-    (one) => isDry(one) && stoppedAtMs(one) <= onsetOf(group, node) + minuteMs,
+    (one) => isDry(one) && stoppedAtMs(one) <= onsetOf(group, node) + causeLateMs,
   );
   const isOwnGroup = (one: StageNode) => one.stage.kind === 'consumer-group' && node.upstream.includes(one);
   const [upstream] = before.flatMap((one) => {
@@ -122,7 +122,7 @@ function knowsBetter({ signals }: SignalGroup, reader: SignalGroup): boolean {
 const stoppedAtMs = ({ delivery }: StageNode) => delivery.movedAtMs ?? 0;
 
 function onsetOf({ signals }: SignalGroup, node: StageNode): number {
-  return (isDry(node) && node.delivery.movedAtMs) || Math.min(...signals.map(({ sinceMs }) => sinceMs));
+  return (isDry(node) && node.delivery.movedAtMs) || onsetMsOf(signals);
 }
 
 /** The fault of the brokers that keep the stage's topics, if it began when the stage stopped. */
@@ -134,7 +134,7 @@ function brokenStoreOf(node: StageNode, { monitor, groups }: Faults): SignalGrou
   const isItsSignal = ({ entity, sinceMs }: Signal) =>
     entity.kind === 'replica-group' &&
     broken.some(({ id }) => id === entity.id) &&
-    Math.abs(sinceMs - stoppedAtMs(node)) <= 5 * minuteMs;
+    Math.abs(sinceMs - stoppedAtMs(node)) <= sameFaultMs;
   return broken.length === 0 ? undefined : groups.find(({ signals }) => signals.some(isItsSignal));
 }
 

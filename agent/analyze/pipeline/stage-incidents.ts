@@ -1,14 +1,11 @@
 import { isSameEntity } from '../../../model/entity.ts';
 import { causeTraits, type Diagnosis, type Incident, isBuiltInCause } from '../../../model/incident.ts';
 import { statement } from '../../../model/statement.ts';
-import { minuteMs } from '../../../model/time.ts';
 import type { Pipeline } from '../../monitor/pipeline/pipeline.ts';
 import type { SignalGroup } from '../incidents/group-signals.ts';
 import type { TrackedIncident } from '../incidents/incident-registry.ts';
+import { catchUpMs } from '../incidents/timing.ts';
 import { isStageFault } from './stage-signals.ts';
-
-/** How long the stages around a repaired one may take to follow, before they count as faults of their own. */
-const followMs = 2 * minuteMs;
 
 /** Keeps the symptoms at other stages out of the incident's diagnosis. */
 export function setSymptomsAside(one: TrackedIncident, { symptoms, anchor }: SignalGroup, nowMs: number): void {
@@ -27,7 +24,7 @@ export function setSymptomsAside(one: TrackedIncident, { symptoms, anchor }: Sig
 
 /** True if the broken stage has just recovered, and the group holds only what is left of its symptoms. */
 export function isLeftOfSymptoms(one: TrackedIncident, { signals, anchor }: SignalGroup, nowMs: number): boolean {
-  if (one.foldedAtMs === undefined || Math.abs(nowMs - one.foldedAtMs) > followMs) return false;
+  if (one.foldedAtMs === undefined || Math.abs(nowMs - one.foldedAtMs) > catchUpMs) return false;
   return (
     !isSameEntity(anchor, one.incident.entity) &&
     signals.every((signal) => (isStageFault(signal) ? one.supersededSignalIds : one.signals).has(signal.id))

@@ -2,6 +2,7 @@ import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { type ConditionSignal, type Signal, signalTraits } from '../../../model/signal.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { SignalGroup } from '../incidents/group-signals.ts';
+import { onsetMsOf } from '../incidents/timing.ts';
 import { exportedBy, servicesBehind, withAllCallees } from '../services/service-graph.ts';
 import { isTextSignal } from '../signals/trust.ts';
 import { deepestFirst, isProgramSignal, isRootFault, reachedIds, symptomCauses } from './signals.ts';
@@ -10,7 +11,6 @@ import { deepestFirst, isProgramSignal, isRootFault, reachedIds, symptomCauses }
 const knockOnKinds: readonly Signal['kind'][] = ['crash-looping', 'not-ready', 'hung'];
 
 const isOnlyText = ({ signals }: SignalGroup) => signals.every(isTextSignal);
-const onsetMsOf = ({ signals }: SignalGroup) => Math.min(...signals.map(({ sinceMs }) => sinceMs));
 
 function mayBeEffect({ lead, signals }: SignalGroup): boolean {
   if (lead !== undefined) return symptomCauses.has(lead.type) || (lead.program !== undefined && !isRootFault(lead));
@@ -53,7 +53,7 @@ export function foldUnderPrograms(
     const { condition } = signal;
     const related = all
       .filter((group) => isRelated(group, condition, topology))
-      .sort((a, b) => onsetMsOf(a) - onsetMsOf(b));
+      .sort((a, b) => onsetMsOf(a.signals) - onsetMsOf(b.signals));
     const isSure = isRootFault(condition) && !condition.suspected;
     // Failed answers measure a fault, and explain none.
     const isWeaker = (group: SignalGroup) =>

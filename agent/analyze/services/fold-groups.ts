@@ -1,18 +1,15 @@
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { watchedCounterOf } from '../../../model/telemetry/watched-counter.ts';
-import { minuteMs } from '../../../model/time.ts';
 import { producersOf } from '../../monitor/topology.ts';
-import { type SignalGroup, sameOnsetMs } from '../incidents/group-signals.ts';
+import type { SignalGroup } from '../incidents/group-signals.ts';
 import { isInstancesOwnFault, isLoadSignal } from '../incidents/symptoms.ts';
+import { onsetMsOf, sameFaultMs, sameOnsetMs } from '../incidents/timing.ts';
 import { isTextSignal } from '../signals/trust.ts';
 import { isService, type ServiceScope } from './readings.ts';
 import { namespaceOf, sendersOf, servicesBehind, taskQueuesOf, withAllCallees } from './service-graph.ts';
 import { isOutage, isServiceSymptom } from './symptoms.ts';
 
 type Scope = Pick<ServiceScope, 'monitor' | 'topology'>;
-
-/** A backlog or a burning SLO may show this long after the errors of the same fault. */
-const sameFaultMs = 5 * minuteMs;
 
 /** What a group says: that something is broken, that a service does badly, or only that its log or load changed. */
 const strengths = { fault: 2, symptom: 1, hint: 0 };
@@ -40,7 +37,7 @@ function describe(scope: Scope, group: SignalGroup) {
     producers: services.flatMap((id) => taskQueuesOf(topology, id)).flatMap(({ id }) => producersOf(topology, id)),
     hasCounters: group.signals.some(({ metric }) => watchedCounterOf(metric) !== undefined),
     strength: Math.max(...group.signals.map(strengthOf)),
-    onsetMs: Math.min(...group.signals.map(({ sinceMs }) => sinceMs)),
+    onsetMs: onsetMsOf(group.signals),
   };
 }
 

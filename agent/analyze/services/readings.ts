@@ -98,9 +98,12 @@ function vitalsOf(scope: ServiceScope, workloadId: string, summarize: Summary): 
 
 export const valuesOf = (levels: readonly Level[]): number[] => levels.map(({ value }) => value);
 
+/** The shortest time over which a current value is taken. */
+export const recentMs = 30_000;
+
 /** The levels that count as current: at least two samples, while the series is fresh. */
 export function recentLevels(scope: ServiceScope, id: SeriesId, toMs = scope.nowMs): Level[] {
-  return levelsOf(scope, id, toMs - Math.max(30_000, 2.7 * (scope.monitor.series.cadenceMs[id] ?? 0)), toMs);
+  return levelsOf(scope, id, toMs - Math.max(recentMs, 2.7 * (scope.monitor.series.cadenceMs[id] ?? 0)), toMs);
 }
 
 export const steadyCountersOf = ({ monitor: { series } }: ServiceScope, workloadId: string): SeriesId[] =>

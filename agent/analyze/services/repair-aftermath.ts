@@ -10,7 +10,8 @@ export const causesByElimination: readonly CauseKind[] = [
   'slow-sink',
   'traffic-lost',
 ];
-const settlesMs = 90_000;
+/** This long after a start, the samples are those of the new replica. */
+export const measuredAfterMs = 90_000;
 
 /** Whether a new diagnosis only describes the restart or rollback of the service that the earlier one blames. */
 export function describesRepair(
@@ -21,7 +22,7 @@ export function describesRepair(
   if (earlier === undefined || next === undefined || !causesByElimination.includes(next.kind)) return false;
   if (earlier.kind === next.kind && isSameEntity(earlier.entity, next.entity)) return false;
   const { topology, incident, nowMs } = scope;
-  const sinceMs = Math.max(incident.openedAtMs, nowMs - settlesMs);
+  const sinceMs = Math.max(incident.openedAtMs, nowMs - measuredAfterMs);
   return servicesBehind(topology, earlier.entity)
     .filter((id) => isService(scope, id))
     .flatMap((id) => topology.instancesOfWorkload.get(id) ?? [])
