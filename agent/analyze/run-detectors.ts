@@ -55,6 +55,7 @@ import { takeResourceRecords } from './predict/resources/records.ts';
 import { takeDueHistories } from './predict/resources/stored-history.ts';
 import { findProgramConditions } from './programs/conditions.ts';
 import { withOutagesAsHarm } from './services/harm.ts';
+import { isServiceSymptom } from './services/symptoms.ts';
 import { findUnansweringInstances } from './services/unanswered.ts';
 import { type AnalysisContext, type Finding, signalIdOf } from './signals/finding.ts';
 import { accumulateFlappingTime } from './signals/flapping.ts';
@@ -187,8 +188,8 @@ function findTrustedConditions(
   context: AnalysisContext,
   engine: AnalysisContext | null,
   own: readonly CurrentCondition[],
+  { logged, measured }: ReturnType<typeof findProgramConditions>,
 ): Finding[] {
-  const { logged, measured } = findProgramConditions(context, () => raisedSignals(analysis.tracks));
   const queried = engine === null ? [...measured, ...logged] : measured;
   return [
     ...(engine === null ? [] : findConditionsForTrust(analysis, engine, 'engine', [...own, ...logged])),
@@ -258,7 +259,9 @@ export function analyze(
   const managed = managedContext(context);
   const engine = managedContext(context, engineReported(monitor));
   const own = engine === null ? [] : [...analysis.security.update(engine), ...derived];
-  const conditions = () => findTrustedConditions(analysis, context, engine, own);
+  const findInPrograms = () => findProgramConditions(context, () => raisedSignals(analysis.tracks));
+  let programs = findInPrograms();
+  const conditions = () => findTrustedConditions(analysis, context, engine, own, programs);
   const ofEngines = (find: (engine: AnalysisContext, managed: AnalysisContext) => Finding[]): Finding[] =>
     engine === null || managed === null ? [] : find(engine, managed);
   const findings: Finding[] = [
@@ -285,6 +288,7 @@ export function analyze(
   );
   // If any signal changed, check at once for reported faults that explain it. Otherwise each symptom would open its own
   // incident first.
+  if (changed.some((signal) => isServiceSymptom(context, signal))) programs = findInPrograms();
   if (changed.length > 0) changed.push(...updateSignalsFromFindings(analysis.tracks, conditions(), nowMs));
   const { forecasts, predictions, models, keep } = runForecasts(analysis, context);
   changed.push(...updateSignalsFromFindings(analysis.longTerm.tracks, anomalies, nowMs));

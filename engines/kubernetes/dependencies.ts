@@ -1,6 +1,6 @@
 import type { EntityAlias } from '../../model/cluster/entity-alias.ts';
 import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
-import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { memoizeWeak, memoizeWeakById } from '../../model/collections/memoize.ts';
 import { hostDigest } from '../shared/setting-hosts.ts';
 import type { KubeObjects } from './cluster-cache.ts';
 import type { CachedConfigMap } from './conditions/shapes.ts';
@@ -83,12 +83,12 @@ const keysOf = memoizeWeak(({ metadata: { name, namespace }, spec: { clusterIP =
 });
 
 /** A headless Service also gives each pod of a StatefulSet a name. Any list of those has the first. */
-const firstPodKeysOf = ({ metadata, spec }: KubeService, behind: readonly WorkloadController[]): string[] =>
-  spec.clusterIP === 'None'
-    ? behind.map(
-        (controller) => `${metadata.namespace} ${hostDigest(`${controller.metadata.name}-0.${metadata.name}`)}`,
-      )
-    : [];
+const firstPodKeysOf = (service: KubeService, behind: readonly WorkloadController[]): string[] =>
+  service.spec.clusterIP === 'None' ? behind.flatMap(({ metadata }) => podKeysOf(service, `${metadata.name}-0`)) : [];
+
+const podKeysOf = memoizeWeakById(({ metadata }: KubeService, pod) => [
+  `${metadata.namespace} ${hostDigest(`${pod}.${metadata.name}`)}`,
+]);
 
 const selectorOf = memoizeWeak(({ spec }: KubeService) => ({ matchLabels: spec.selector ?? {} }));
 

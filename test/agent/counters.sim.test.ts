@@ -137,6 +137,20 @@ test('counters that stop together are one incident, even without an edge', () =>
   expect(incidents).toEqual(['open']);
 });
 
+test.each([
+  [true, 0],
+  [false, 1],
+])('a counter pauses while a neighbour without an edge starts (%s): %s incidents', (hasStarted, incidents) => {
+  let hasStopped = false;
+  const watched = watch(() => ({ 'tax loops': unless(hasStopped) }), { approvesAfterMs: 1e9 });
+  hasStopped = true;
+  watched.run(25);
+  if (hasStarted) watched.stack.set('nginx-1', { startedAtMs: watched.kernel.nowMs() });
+  watched.run(40);
+  hasStopped = false;
+  expect(watched.run(60).summary().incidents).toHaveLength(incidents);
+});
+
 test('a store that logs new errors while a counter stops is failing, and not unreached', () => {
   expect(afterFault(chain, { 'db inserts': 0 }, 'db-1', 'ERROR no session is free').causes).toEqual([
     'failing-service db',

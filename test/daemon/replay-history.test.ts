@@ -150,6 +150,18 @@ test('detects an outage before the alert, and reports the proposed remediation a
   expect(view).toMatchObject({ isPartial: false, needlessPages: [], summary: { sooner: 1, falseAlarms: 0, pages: 1 } });
 });
 
+test('a plan that is not due yet is not reported as denied', async () => {
+  const view = await replayed(historyWith([]), { fromMs: downFromMs - 10 * minuteMs, toMs: downToMs });
+  const [incident] = view.incidents;
+  const textIn = (state: 'planned' | 'denied') =>
+    replayResultText({
+      ...view,
+      incidents: [{ ...incident!, proposal: { ...incident!.proposal!, effect: 'deny', state } }],
+    });
+  expect(textIn('denied')).toContain('would deny');
+  expect(textIn('planned')).not.toContain('would deny');
+});
+
 test('separates pages about healthy entities from pages about unobserved ones, and ignores warnings', async () => {
   const healthyRange = { fromMs: fromMs + 20 * minuteMs, toMs: fromMs + 130 * minuteMs };
   const view = await replayed(

@@ -6,7 +6,7 @@ import { isConditionSignal, type Signal } from '../../../model/signal.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
-import { isService, steadyCountersOf, stillCounts } from '../services/readings.ts';
+import { isService, steadyCountersOf } from '../services/readings.ts';
 import { causesByElimination } from '../services/repair-aftermath.ts';
 import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import { isTaskQueueBehind, rolloutsOf } from '../services/symptoms.ts';
@@ -27,6 +27,7 @@ import {
   isAbnormal,
   isClearlyAbove,
   isMeasured,
+  isOnlySilent,
   onlyRelays,
   type ServiceState,
   saturatedCpuRatio,
@@ -131,7 +132,7 @@ function blame(kind: CauseKind, service: ServiceState, weight: number): Hypothes
 
 /** Says how a culprit fails: it is down, changed, does not answer, is idle while work waits, is overloaded, or none of these. */
 function explain(context: DiagnosisContext, service: ServiceState): HypothesisBuilder[] {
-  const { id, impairment, now, silence, errors } = service;
+  const { id, impairment, now, silence } = service;
   // The rules for instances say why one is down.
   if (hasLostReplica(context, service)) return [];
   const isRunning = context.topology.instancesOfWorkload.get(id)?.some(({ state }) => state === 'running');
@@ -143,9 +144,9 @@ function explain(context: DiagnosisContext, service: ServiceState): HypothesisBu
     const kind = change.name === 'config.changed' ? 'config-error' : 'bad-deploy';
     return [blame(kind, service, 2).signal(findRaisedSignal(context, workloadRef(id), 'changed', change.name), 2)];
   }
-  const isSilent = impairment === null && silence !== null && errors === null;
-  if (isSilent && isIdleStore(context, id)) return unreached(context, service);
-  if (impairment?.kind === 'unresponsive' || isSilent) return [blame('unresponsive-service', service, 2.5)];
+  if (isOnlySilent(service) && isIdleStore(context, service)) return unreached(context, service);
+  if (impairment?.kind === 'unresponsive' || isOnlySilent(service))
+    return [blame('unresponsive-service', service, 2.5)];
   if (service.hasLostTraffic && impairment === null) return unreached(context, service);
   const idle = idleConsumers(context, service);
   if (idle.length > 0) return idle;
@@ -164,10 +165,8 @@ function explain(context: DiagnosisContext, service: ServiceState): HypothesisBu
 }
 
 /** A store counts what its clients ask of it. If only some of its counters stop, the clients have. */
-const isIdleStore = (context: DiagnosisContext, id: string): boolean =>
-  workloadHoldsData(context.topology.workloads.get(id)) &&
-  callersOf(context.topology, id).length > 0 &&
-  stillCounts(context, id);
+const isIdleStore = ({ topology }: DiagnosisContext, { id, lapsedRatio }: ServiceState): boolean =>
+  workloadHoldsData(topology.workloads.get(id)) && callersOf(topology, id).length > 0 && lapsedRatio < 1;
 
 function calleeStates(context: DiagnosisContext, caller: ServiceState): ServiceState[] {
   return calleesOf(context.topology, caller.id)

@@ -1,8 +1,8 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { isMetricsRelay, workloadsNamedIn } from '../../monitor/counter-subjects.ts';
 import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls.ts';
-import { recentLevels, steadyCountersOf } from '../services/readings.ts';
 import { calleesOf, callersOf, sendersOf, servicesBehind, suppliersOf } from '../services/service-graph.ts';
 import { isOutage } from '../services/symptoms.ts';
 import { type DiagnosisContext, raisedSignalsOf } from './hypothesis.ts';
@@ -12,6 +12,7 @@ import {
   isAbnormal,
   isClearlyAbove,
   isMeasured,
+  isOnlySilent,
   isSlower,
   onlyRelays,
   regressingRolloutOf,
@@ -47,20 +48,10 @@ const asFrozen = (service: ServiceState): ServiceState => ({
   silence: service.silence ?? statement('cpu-stopped', { service: service.id }),
 });
 
-/**
- * Counters raise no signal if they are no longer exported, or have only just stopped.
- * @param needed how many must have lapsed: one is enough where errors name the service too
- */
-function withLapsedCounters(context: DiagnosisContext, service: ServiceState, needed: 'some' | 'every'): ServiceState {
-  const { id, silence } = service;
-  const counters = steadyCountersOf(context, id);
-  const hasLapsed = counters.length > 0 && counters[needed]((counter) => !recentLevels(context, counter).at(-1)?.value);
-  if (silence !== null || !hasLapsed) return service;
-  return { ...service, silence: templated(phrase('a steady counter of {0} is no longer seen to grow'), id) };
-}
-
-const isOnlySilent = ({ isDown, impairment, silence, errors }: ServiceState): boolean =>
-  !isDown && impairment === null && errors === null && silence !== null;
+const asLapsed = (service: ServiceState): ServiceState => ({
+  ...service,
+  silence: service.silence ?? templated(phrase('a steady counter of {0} is no longer seen to grow'), service.id),
+});
 
 /** If several dependencies have stopped, the caller has more likely stopped calling them. */
 const namedOrSole = (steps: readonly Explanation[]): Explanation[] =>
@@ -72,6 +63,7 @@ export class ExplanationGraph {
   readonly steps: Explanation[] = [];
   readonly #context: DiagnosisContext;
   readonly #states: Map<string, ServiceState>;
+  readonly #awaitedBy = memoizeWeak((service: ServiceState) => this.#amongDependencies(service));
 
   constructor(context: DiagnosisContext, victims: readonly ServiceState[], traced?: readonly Explanation[]) {
     this.#context = context;
@@ -108,10 +100,10 @@ export class ExplanationGraph {
     const { id, isDown, isBehind, now, usual } = service;
     if (onlyRelays(service)) return this.#amongSenders(service);
     const isRunning = context.topology.instancesOfWorkload.get(id)?.some(({ state }) => state === 'running');
-    if (service.isWaiting) return this.#amongDependencies(service);
+    if (service.isWaiting) return this.#awaitedBy(service);
     if (hasLostReplica(context, service) || (isDown && !isRunning) || isJustReplaced(context, service)) return [];
     if (!isAbnormal(service) && !(isBehind && !isClearlyAbove(now.donePerS, usual.donePerS))) return [];
-    const awaited = this.#amongDependencies(service);
+    const awaited = this.#awaitedBy(service);
     const linked = awaited.length > 0 || service.silence === null ? awaited : this.#amongProducers(service);
     const isOnlyCounted =
       !isDown && service.impairment === null && (service.silence !== null || countsFailures(service));
@@ -148,7 +140,7 @@ export class ExplanationGraph {
     const hasRegressed = !effect.isWaiting && changeBehind(context, effect) !== undefined;
     const named = effect.errors === null ? [] : workloadsNamedIn(context.topology, effect.errors.text);
     const linked = this.#dependenciesOf(effect).map((callee) =>
-      named.includes(callee.id) ? withLapsedCounters(context, callee, 'some') : callee,
+      named.includes(callee.id) && callee.lapsedRatio > 0 ? asLapsed(callee) : callee,
     );
     const unlinked = named
       .filter((id) => id !== effect.id && !linked.some((callee) => callee.id === id))
@@ -161,7 +153,7 @@ export class ExplanationGraph {
     });
     const { silent = [], impaired = [] } = Object.groupBy(
       steps.filter((step) => accountsFor(context, step, hasRegressed)),
-      ({ cause }) => (isOnlySilent(cause) ? 'silent' : 'impaired'),
+      ({ cause }) => (isOnlySilent(cause) && !cause.isDown ? 'silent' : 'impaired'),
     );
     const proven = [...impaired, ...namedOrSole(silent)];
     if (proven.length > 0 || hasRegressed) return proven;
@@ -175,11 +167,12 @@ export class ExplanationGraph {
   #amongProducers(effect: ServiceState): Explanation[] {
     const { topology } = this.#context;
     if (effect.isBehind) return [];
-    const keepsTrying = (supplier: ServiceState) =>
-      supplier.errors !== null && this.#amongDependencies(supplier).some(({ cause }) => cause.id === effect.id);
+    const waitsForIt = ({ id, errors }: ServiceState) =>
+      errors !== null && this.#awaitedBy(this.#stateOf(id, effect)).some(({ cause }) => cause.id === effect.id);
     return suppliersOf(topology, effect.id)
-      .map((id) => withLapsedCounters(this.#context, this.#stateOf(id, effect), 'every'))
-      .filter((cause) => cause.isDown || (cause.silence !== null && !keepsTrying(cause)))
+      .map((id) => this.#stateOf(id, effect))
+      .map((supplier) => (supplier.lapsedRatio === 1 ? asLapsed(supplier) : supplier))
+      .filter((cause) => cause.isDown || (cause.silence !== null && !waitsForIt(cause)))
       .map((cause) => ({ effect, cause, link: 'producer', delayMs: 0, isNamed: false }));
   }
 

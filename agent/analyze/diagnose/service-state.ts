@@ -8,7 +8,14 @@ import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls.ts';
 import { wasDuringPastOutage } from '../services/past-outage.ts';
-import { type ServiceScope, type Vitals, vitalsAt, vitalsBefore } from '../services/readings.ts';
+import {
+  recentLevels,
+  type ServiceScope,
+  steadyCountersOf,
+  type Vitals,
+  vitalsAt,
+  vitalsBefore,
+} from '../services/readings.ts';
 import { measuredAfterMs } from '../services/repair-aftermath.ts';
 import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import {
@@ -38,6 +45,11 @@ export interface ServiceState {
   readonly impairment: Impairment | null;
   /** What has stopped, in a service whose work is not measured. */
   readonly silence: Statement | null;
+  /**
+   * The share of its steady counters that do not grow; NaN if it has none. One that is no longer exported, or has only just
+   * stopped, raises no signal.
+   */
+  readonly lapsedRatio: number;
   /** A counter of failures that has started, or new errors in its log with their text. */
   readonly errors: { readonly signal: Signal; readonly text: string } | null;
   /** It got a release or a setting shortly before the onset. */
@@ -48,6 +60,9 @@ export interface ServiceState {
 
 export const isAbnormal = ({ isDown, impairment, hasLostTraffic, silence, errors }: ServiceState): boolean =>
   isDown || impairment !== null || hasLostTraffic || silence !== null || errors !== null;
+
+export const isOnlySilent = ({ impairment, silence, errors }: ServiceState): boolean =>
+  silence !== null && impairment === null && errors === null;
 
 export const countsFailures = ({ errors }: ServiceState): boolean => errors?.signal.kind === 'counter-started';
 
@@ -122,6 +137,7 @@ export function serviceStateOf(
   const isWanted = (topology.workloads.get(id)?.desired ?? 0) > 0;
   // An engine may allow a start many minutes and several tries, in which the callers fail all the same.
   const mayStillStart = caller === undefined || nowMs - caller.onsetMs < measuredAfterMs;
+  const counted = steadyCountersOf(context, id).map((counter) => recentLevels(context, counter).at(-1)?.value);
   return {
     id,
     onsetMs,
@@ -131,6 +147,7 @@ export function serviceStateOf(
     isBehind,
     hasLostTraffic: findRaisedSignal(context, workloadRef(id), 'traffic-lost') !== undefined,
     silence: findRaisedSignal(context, workloadRef(id), 'counter-stopped')?.explanation ?? null,
+    lapsedRatio: counted.filter((perS) => !perS).length / counted.length,
     errors: errorsOf(context, id),
     wasChanged: rolloutsOf(context, id).some(
       ({ observedAtMs }) => Math.abs(onsetMs - observedAtMs) <= 2 * measuredAfterMs,

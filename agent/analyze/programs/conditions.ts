@@ -107,10 +107,11 @@ export function findProgramConditions(
   const unknown = [...monitor.programs.services.values()].flatMap(({ entity, errors }) => {
     const namesDependency = (text: string) =>
       workloadsNamedIn(topology, text).some((id) => calleesOf(topology, entity.id).includes(id));
-    const ongoing = errors.ongoing(nowMs, namesDependency);
+    const ongoing = errors.ongoing(nowMs);
     if (ongoing === undefined || explained.has(entity.id) || (!ongoing.isNew && raised !== null)) return [];
     if (settledAtMs(scope, [entity.id, ...calleesOf(topology, entity.id)], true) > nowMs) return [];
-    return ongoing.isPersistent || isFelt(new Set([entity.id]), nowMs) ? [describeErrors(entity, ongoing)] : [];
+    if (!ongoing.isPersistent && !isFelt(new Set([entity.id]), nowMs)) return [];
+    return describeErrors(entity, ongoing.quote(namesDependency), ongoing.isNew);
   });
   const current = withoutAftermath(scope, faults);
   const described = (isMeasured: boolean) =>

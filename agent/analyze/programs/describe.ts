@@ -8,7 +8,6 @@ import { escapeForDisplay } from '../../../model/text.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { AnswerCounts } from '../../monitor/logs/access-log.ts';
-import type { OngoingErrors } from '../../monitor/logs/error-log.ts';
 import type { ProgramRule } from '../../monitor/logs/program-logs.ts';
 import { profiledIn } from '../../monitor/match-members.ts';
 import { type CurrentCondition, currentCondition } from '../detectors/conditions.ts';
@@ -162,7 +161,7 @@ const errorsLogged = {
 } as const;
 
 /** For errors that no profile knows. */
-export function describeErrors(entity: EntityRef, { text, isNew }: OngoingErrors): CurrentCondition {
+export function describeErrors(entity: EntityRef, text: string, isNew: boolean): CurrentCondition {
   const type = { ...errorsLogged, severity: isNew ? 3 : 4 } as const;
   const fix = { text: templated(errorSignatureOf(text)?.hint ?? phrase('Resolve the error in its log')) };
   const found = { summary: logged(entity, text), fix, explains: [], evidence: [], confidence: confidences.errors };

@@ -111,10 +111,6 @@ export const steadyCountersOf = ({ monitor: { series } }: ServiceScope, workload
     (id) => watchedCounterOf(series.names.metricOf(id))?.role === 'steady',
   );
 
-/** Whether a steady counter of a workload still grows, so that it has not hung as a whole. */
-export const stillCounts = (scope: ServiceScope, workloadId: string): boolean =>
-  steadyCountersOf(scope, workloadId).some((id) => (recentLevels(scope, id).at(-1)?.value ?? 0) > 0);
-
 export function recentMean(scope: ServiceScope, atMs = scope.nowMs, sinceMs = -Infinity): Summary {
   return (id) => {
     const values = valuesOf(recentLevels(scope, id, atMs).filter((level) => level.atMs > sinceMs));

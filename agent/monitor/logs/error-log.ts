@@ -13,7 +13,8 @@ type NumberedLine = TimedLine & { readonly number: number };
 const limits = { batchLines: 100, batchMs: 10_000, errors: 30, templates: 50, templateChars: 200 };
 
 export interface OngoingErrors {
-  readonly text: string;
+  /** The line to quote: the newest that is telling, or else the newest. */
+  quote(isTelling: (text: string) => boolean): string;
   /** The log did not have them when it was first read, or they are of a kind that is never normal. */
   readonly isNew: boolean;
   readonly isPersistent: boolean;
@@ -41,8 +42,7 @@ export class ErrorLog {
     if (this.#batch.length >= limits.batchLines) this.#judge();
   }
 
-  /** @param isTelling prefers a line to the newest as the one to quote */
-  ongoing(readAtMs: number, isTelling = (_text: string) => true): OngoingErrors | undefined {
+  ongoing(readAtMs: number): OngoingErrors | undefined {
     if (Math.abs(readAtMs - (this.#batch[0]?.atMs ?? readAtMs)) >= limits.batchMs) this.#judge();
     for (const { isNew, errors, errorsSinceMs } of this.#tails) {
       const [first, last] = [errors[0], errors.at(-1)];
@@ -50,8 +50,9 @@ export class ErrorLog {
       const judged = this.#batch[0] ?? { atMs: readAtMs, number: this.#lines };
       const tail = { errors, errorsSinceMs, readAtMs: judged.atMs, linesSinceError: judged.number - first.number };
       if (!hasOngoingErrors(tail)) continue;
-      const { text } = (isNew && errors.findLast((line) => isTelling(line.text))) || last;
-      return { text, isNew, isPersistent: hasPersistentErrors(tail) };
+      const quote: OngoingErrors['quote'] = (isTelling) =>
+        ((isNew && errors.findLast(({ text }) => isTelling(text))) || last).text;
+      return { quote, isNew, isPersistent: hasPersistentErrors(tail) };
     }
     return undefined;
   }

@@ -163,6 +163,24 @@ describe('moves from facts', () => {
     },
   );
 
+  test('replicas are still offered after a higher CPU limit has failed, though its share in use has fallen', () => {
+    let cpuRatio: (() => number) | undefined;
+    const watched = start({
+      tamper: (_, sent) =>
+        sent.map((sample) =>
+          cpuRatio && sample.kind === 'metric' && sample.entity.id === 'tax-1'
+            ? { ...sample, value: cpuRatio() }
+            : sample,
+        ),
+    });
+    watched.stack.set('tax-1', { cpuLimitCores: 0.5 });
+    watched.stack.taxMs = 6_000;
+    cpuRatio = () => (watched.actions.length === 0 ? 1 : 0.5);
+    const { actions } = watched.run(1_200);
+    expect(actions[0]).toBe('workload.set-resources tax');
+    expect(actions).toContain('workload.scale tax');
+  });
+
   test('a data store that serves is not restarted', () => {
     const watched = start(nobodyAnswers);
     watched.stack.isLocked = true;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
+import { logExcerptOf } from '../../../engines/kubernetes/conditions/log-lines.ts';
 import { diagnoseKubeService } from '../../../engines/kubernetes/conditions/services.ts';
 import { appPodStatus, webController, webPod } from './failing-workload.ts';
 import { objectMeta, secondsAgo } from './objects.ts';
@@ -34,4 +35,11 @@ test.each([
 test('an undeclared port is wrong only if it leaves a declared one without traffic', () => {
   expect(reasonOf([3306, 33060], 'app', 'listening on :3306')).toBeUndefined();
   expect(reasonOf([33060], 'app', 'listening on :3306')).toBe('TargetPortMismatch');
+});
+
+test('a line about a listener does not replace the port on which a server listens', () => {
+  const lines = ['listening on :3306', 'added listener for client 10.0.0.7:51234'];
+  const request = { namespace: 'shop', pod: 'web-0', container: 'app', previous: false } as never;
+  const { listening } = logExcerptOf(request, lines.map((line) => `${secondsAgo(5)} ${line}`).join('\n'), 0);
+  expect(listening).toBe(lines[0]);
 });
