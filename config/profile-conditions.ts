@@ -34,6 +34,8 @@ const profileCondition = z
     metrics: z
       .array(z.strictObject({ all: z.array(threshold).min(1), by: z.array(labelName).default([]) }))
       .default([]),
+    /** Labels that hold the name or address of the service that a series is about, if that is not its exporter. */
+    subject: z.array(labelName).default([]),
     lasts: durationMsSchema.prefault('30s'),
     severity: z.literal([2, 3, 4]).default(3),
     blames: z.enum(['program', 'client']).default('program'),

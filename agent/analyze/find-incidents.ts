@@ -1,3 +1,7 @@
+import { withAllCallees, workloadRef } from './services/service-graph.ts';
+import { replicasOf } from '../monitor/topology.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
+import { type Incident } from '../../model/incident.ts';
 import { flatMap } from '../../model/collections/flat-map.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Forecast } from '../../model/prediction/forecast.ts';
@@ -112,6 +116,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
     ),
     isAccepted: covered,
     recoveryOf: (signal, incident) => recoveryInIncident(agent, signal, incident),
+    wasRepaired: (incident) => wasRepaired(agent, incident),
     feedback,
     excused: signalsDismissedByFeedback(analyses, feedback, nowMs),
     monitor: agent.monitor,
@@ -120,6 +125,16 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
   });
   log.note(...incidents, ...diagnoses);
   log.note(...acceptSteadyShifts(agent, agent.analysis.incidents, nowMs));
+}
+
+/** Whether a plan has acted for an incident, or anyone has started a replica of its services or their dependencies. */
+function wasRepaired({ knowledge, analysis }: AnalysisScope, incident: Incident): boolean {
+  const { decisionIds, workloadIds = [], openedAtMs } = incident;
+  const decisions = decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []);
+  if (decisions.some(({ plan, actions }) => actions.size > 0 && !isPageOnlyPlan(plan))) return true;
+  const topology = analysis.context?.topology;
+  const replicas = topology ? replicasOf(topology, [...withAllCallees(topology, workloadIds)].map(workloadRef)) : [];
+  return replicas.some(({ startedAtMs }) => (startedAtMs ?? 0) > openedAtMs);
 }
 
 function recordResult(agent: AnalysisScope, log: StepLog, trust: 'engine' | 'pushed', result: AnalysisResult): void {

@@ -6,7 +6,7 @@ import { seriesReadsOf } from './profiles/series-reads.ts';
 import { rateLimitedPrometheusRequest } from './query.ts';
 import { runEndMetrics } from './resources/run-ends.ts';
 import { resourceMetricsOf } from './resources/usage-rows.ts';
-import { isBrokerJmxMetric } from './rules.ts';
+import { isBrokerJmxMetric, cpuThrottledMetric } from './rules.ts';
 import { type PrometheusSource, profilesOf } from './source.ts';
 
 const bytesMax = 8 * 2 ** 20;
@@ -94,6 +94,7 @@ export async function refreshMetricCatalog(source: PrometheusSource, signal: Abo
       isBrokerJmxMetric(name) ||
       brokerMetricSpellings(name).length > 0 ||
       isConsumerMetric(name) ||
+      name === cpuThrottledMetric ||
       readOf(name) !== null,
   );
   const profiled = new Set([...state.names, ...state.resourceNames].map(prefixOf));

@@ -1,3 +1,4 @@
+import { minuteMs } from '../../model/time.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { PrometheusSource } from './source.ts';
 
@@ -14,3 +15,6 @@ export function pollIntervalMsFor(scrapeIntervalsMs: readonly (number | undefine
   const fastestMs = scrapeIntervalsMs.reduce((least: number, ms = 0) => Math.min(least, ms), pollIntervalMsMax);
   return Math.max(defaultPollIntervalMs, fastestMs);
 }
+
+/** The window of a rate over targets whose own scrape interval is not known. */
+export const rateWindowMsOf = (source: PrometheusSource): number => Math.max(minuteMs, 4 * pollPaceOf(source).intervalMs);

@@ -41,6 +41,8 @@ export interface MetricMappingRule {
 export const cpuQuotaMetric = 'container_spec_cpu_quota';
 export const cpuPeriodMetric = 'container_spec_cpu_period';
 
+export const cpuThrottledMetric = 'container_cpu_cfs_throttled_periods_total';
+
 const ofProcess = { of: 'instance', by: 'process' } as const;
 
 /**

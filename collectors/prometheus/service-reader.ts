@@ -1,3 +1,4 @@
+import { createThrottlingReader } from './cpu-throttling.ts';
 import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
 import type { MetricSample } from '../../model/observation.ts';
@@ -33,6 +34,7 @@ export function createServiceReader(source: PrometheusSource): ServiceReader {
   // Their baseline is the last minutes, which a coarse replay passes over.
   const counters =
     source.watchCounters && coarseStepMsOf(source) === undefined ? new WatchedCounters(source) : undefined;
+  const readThrottling = createThrottlingReader(source);
   let samplers: readonly QueueSampler[] = [];
   /** A custom series replaces what the agent would derive. */
   const isDerived = ({ name, entity }: MetricSample) =>
@@ -54,7 +56,7 @@ export function createServiceReader(source: PrometheusSource): ServiceReader {
       const series = profileSeries.poll(snapshot.scrapes, signal, failures);
       const profiled = await profiles.sample(series, snapshot);
       const counted = await counters?.sample(profiles.pollOf(series, snapshot), signal, failures);
-      const derived = [...profiled.samples, ...(counted ?? [])];
+      const derived = [...profiled.samples, ...(counted ?? []), ...(await readThrottling(snapshot, signal, failures))];
       for (const queue of samplers) derived.push(...(await queue.current({ signal, failures }, profiled.work)));
       return {
         samples: [...samples, ...derived.filter(isDerived)],

@@ -5,7 +5,7 @@ import { hourMs, minuteMs } from '../../model/time.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
 import { unprofiledMetricsOf } from './catalog.ts';
 import { prometheusSample } from './metric-sample.ts';
-import { pollPaceOf } from './poll-interval.ts';
+import { rateWindowMsOf } from './poll-interval.ts';
 import type { ProfilePoll } from './profiles/poll.ts';
 import { targetLabels } from './profiles/series-reads.ts';
 import { rateLimitedPrometheusRequest, runPromqlInstantQuery } from './query.ts';
@@ -70,7 +70,7 @@ export class WatchedCounters {
 
   /** @param failures receives the queries that fail */
   async sample(poll: ProfilePoll, signal: AbortSignal, failures: HttpFailure[]): Promise<MetricSample[]> {
-    const windowS = Math.max(minuteMs, 4 * pollPaceOf(this.#source).intervalMs) / 1_000;
+    const windowS = rateWindowMsOf(this.#source) / 1_000;
     const rateBy = (labels: readonly string[]) => `sum by (${labels}) (rate($[${windowS}s]))`;
     const byWorkload = async (metric: string, expression: string) => {
       const result = await runPromqlInstantQuery(this.#source, { metric, expression }, signal);

@@ -67,6 +67,13 @@ const table = {
     counted: ['state', 'used'],
     pushedAs: ['container.cpu.utilization', 'process.cpu.utilization', 'system.cpu.utilization'],
   },
+  'cpu.throttled': {
+    unit: '1',
+    type: 'gauge',
+    of: ['instance'],
+    means: 'share of CFS periods in which it was held at its CPU limit',
+    bad: 'rises',
+  },
   'disk.usage': {
     unit: 'By',
     type: 'gauge',

@@ -94,6 +94,14 @@ const failsHalf = (name: string, labels: Labels, good: Labels, bad: Labels, opti
   ...counter(name, { ...labels, ...bad }, [0, 5], options),
 ];
 
+const probes = (name: string, results: Readonly<Record<string, Level>>) =>
+  namespace(name, ['blackbox', 'auth', 'wiki'], (of) =>
+    Object.entries(results).flatMap(([instance, level]) => [
+      gauge('up', of('blackbox', { instance }), 1),
+      gauge('probe_success', of('blackbox', { instance }), level),
+    ]),
+  );
+
 const all = [
   ...gauge('up', { job: 'kube-state-metrics', instance: 'ksm:80' }, 1),
   ...namespace('stops', ['clerk'], (of) => [counter('shop_batches_total', of('clerk'), [1, 0])]),
@@ -216,7 +224,16 @@ const all = [
   ...namespace('late', ['api'], (of) => [
     failsHalf('http_requests_total', of('api'), { code: '200' }, { code: '500' }, { everySteps: 4 }),
   ]),
-  ...namespace('probe', ['blackbox'], (of) => [gauge('probe_success', of('blackbox'), [1, 0])]),
+  ...probes('probe', { 'https://example.com/': [1, 0] }),
+  ...probes('target', { 'http://auth.target.svc:80/health': [1, 0], 'wiki:80': 1 }),
+  ...probes('both', { 'api:80': [1, 0] }),
+  ...mesh('both', { api: { perS: [10, 5], failedPerS: [0, 5] } }),
+  ...mesh('throttled', { api: slower }),
+  ...mesh('paced', { api: {} }),
+  ...['throttled', 'paced'].flatMap((name, index) => {
+    const id = `/kubepods/pod0000000${index}-0000-0000-0000-000000000000/app`;
+    return counter('container_cpu_cfs_throttled_periods_total', { namespace: name, pod: 'api-0', id }, [0, 8]);
+  }),
   ...namespace('cnpg', ['db'], (of) => [gauge('cnpg_backends_waiting_total', of('db'), [0, 40])]),
   ...namespace('redis', ['exporter'], (of) =>
     ([1, [1, 0]] as const).flatMap((status, index) => {
@@ -232,6 +249,7 @@ const all = [
 
 describe.runIf(canRun('prometheus'))('on the metrics of meshes, proxies and clients', () => {
   let incidents: readonly ReplayedIncident[];
+  let found: Parameters<typeof historyReplayView>[0];
 
   beforeAll(async () => {
     const bench = createCliTestBench();
@@ -250,6 +268,7 @@ describe.runIf(canRun('prometheus'))('on the metrics of meshes, proxies and clie
       onProgress() {},
     });
     if (!replayed.ok) throw new Error(JSON.stringify(replayed));
+    ({ found } = replayed);
     ({ incidents } = historyReplayView(replayed.found));
     return () => bench.remove();
   });
@@ -279,11 +298,20 @@ describe.runIf(canRun('prometheus'))('on the metrics of meshes, proxies and clie
     ['client', 'names a dependency that has no metrics', ['failing-service mailer']],
     ['port', 'counts the requests of a port named health', ['failing-service api']],
     ['late', 'widens a window that holds too few samples', ['failing-service api']],
-    ['probe', 'sees a probe fail', ['blackbox-probe-failing blackbox']],
+    ['probe', 'sees a probe of an outside address fail', ['blackbox-probe-failing blackbox']],
+    ['target', 'blames the probed service, not the exporter', ['blackbox-target-failing auth']],
+    ['both', 'keeps the cause that says more than a probe', ['failing-service api']],
+    ['throttled', 'names a service that throttling slows', ['slow-service api']],
+    ['paced', 'ignores throttling that does no harm', []],
     ['cnpg', "sees CloudNativePG's lock waits", ['cloudnative-pg-lock-wait db']],
     ['redis', 'judges the servers behind one exporter apart', ['redis-save-failing exporter']],
   ])('%s: %s', (name, _, causes) => {
     const own = incidents.filter(({ entity }) => entity.includes(`${name}/`));
     expect(own.map(({ cause }) => `${cause?.kind} ${cause?.entity.split('/').at(-1)}`)).toEqual(causes);
+  });
+
+  test('cites throttling', () => {
+    const [cause] = [...found.knowledge.diagnoses.values()].flatMap(({ causes }) => causes.filter(({ entity }) => entity.id === 'throttled/api'));
+    expect(cause?.evidenceFor.map(({ text }) => text.code)).toContain('replica-throttled');
   });
 });

@@ -24,7 +24,7 @@ const remediedCauses: Readonly<Record<Remedy, readonly string[]>> = {
 /** Whether a profile's finding is the reason behind a cause. */
 function isReasonFor(condition: ReportedCondition, cause: RankedCause, { topology }: DiagnosisContext): boolean {
   const { program, entity, suspected } = condition;
-  if (program === undefined || condition.severity === 4) return false;
+  if (program === undefined || condition.severity === 4 || symptomCauses.has(condition.type)) return false;
   const services = servicesBehind(topology, cause.entity);
   const isFutile = program.futile.some((remedy) => remediedCauses[remedy].includes(cause.kind));
   if (isFutile && !suspected && services.includes(entity.id)) return true;

@@ -21,19 +21,7 @@ import {
 } from './hypothesis.ts';
 import { type RankedService, rankServices } from './rank-services.ts';
 import { changeBehind, hasLostReplica, isJustReplaced, servesUsualLoad, settlesMs } from './service-changes.ts';
-import {
-  countsFailures,
-  firstSymptomOf,
-  isAbnormal,
-  isClearlyAbove,
-  isMeasured,
-  isOnlySilent,
-  onlyRelays,
-  type ServiceState,
-  saturatedCpuRatio,
-  serviceStateOf,
-  symptomsByService,
-} from './service-state.ts';
+import { countsFailures, firstSymptomOf, isAbnormal, isClearlyAbove, isMeasured, isOnlySilent, onlyRelays, type ServiceState, saturatedCpuRatio, serviceStateOf, symptomsByService, cpuLimitEvidence } from './service-state.ts';
 
 /**
  * Explains the symptoms of services and task queues. The ranking says which service is at fault, and `explain` says how
@@ -132,7 +120,7 @@ function blame(kind: CauseKind, service: ServiceState, weight: number): Hypothes
 
 /** Says how a culprit fails: it is down, changed, does not answer, is idle while work waits, is overloaded, or none of these. */
 function explain(context: DiagnosisContext, service: ServiceState): HypothesisBuilder[] {
-  const { id, impairment, now, silence } = service;
+  const { id, impairment, silence } = service;
   // The rules for instances say why one is down.
   if (hasLostReplica(context, service)) return [];
   const isRunning = context.topology.instancesOfWorkload.get(id)?.some(({ state }) => state === 'running');
@@ -155,12 +143,12 @@ function explain(context: DiagnosisContext, service: ServiceState): HypothesisBu
   const showsInCounters = countsFailures(service) || silence !== null;
   if (overload.length > 0 || (impairment === null && !showsInCounters)) return overload;
   if (impairment?.kind !== 'blocked' && !hasSettled(context, service)) return [];
-  const isAtCpuLimit = now.cpuRatio >= saturatedCpuRatio;
-  const isWaiting = taskQueuesOf(context.topology, id).length > 0 && impairment?.kind !== 'blocked' && !isAtCpuLimit;
+  const cpuLimit = cpuLimitEvidence(context, id);
+  const isWaiting = taskQueuesOf(context.topology, id).length > 0 && impairment?.kind !== 'blocked' && !cpuLimit;
   const isFailing = impairment === null || impairment.kind === 'failing';
-  const itself = blame(isFailing ? 'failing-service' : isWaiting ? 'slow-sink' : 'slow-service', service, 2)
-    .fact(isAtCpuLimit, 1, statement('cpu-saturated', { ratio: now.cpuRatio }))
-    .missing(!isAtCpuLimit, statement('see-inside-service', { service: id }));
+  const itself = blame(isFailing ? 'failing-service' : isWaiting ? 'slow-sink' : 'slow-service', service, 2);
+  if (cpuLimit !== null) itself.fact(true, 1, cpuLimit);
+  itself.missing(cpuLimit === null, statement('see-inside-service', { service: id }));
   return [withUnmeasuredCallees(context, service, itself)];
 }
 

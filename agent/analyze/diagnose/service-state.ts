@@ -8,14 +8,7 @@ import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls.ts';
 import { wasDuringPastOutage } from '../services/past-outage.ts';
-import {
-  recentLevels,
-  type ServiceScope,
-  steadyCountersOf,
-  type Vitals,
-  vitalsAt,
-  vitalsBefore,
-} from '../services/readings.ts';
+import { recentLevels, type ServiceScope, steadyCountersOf, type Vitals, vitalsAt, vitalsBefore, recentMean, seriesFor } from '../services/readings.ts';
 import { measuredAfterMs } from '../services/repair-aftermath.ts';
 import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import {
@@ -74,6 +67,18 @@ export const isMeasured = ({ now }: ServiceState): boolean =>
   [now.durationMs, now.tailMs, now.blocked].some(Number.isFinite);
 
 export const saturatedCpuRatio = 0.85;
+
+/** Work that comes in bursts is throttled long before its mean use reaches the limit. */
+const throttledRatioMin = 0.5;
+
+/** What shows that a service is held at its CPU limit, if anything does. */
+export function cpuLimitEvidence(scope: ServiceScope, id: string): Statement | null {
+  const { cpuRatio } = vitalsAt(scope, id);
+  if (cpuRatio >= saturatedCpuRatio) return statement('cpu-saturated', { ratio: cpuRatio });
+  const ratios = seriesFor(scope, workloadRef(id), 'cpu.throttled').map((of) => recentMean(scope)(of, false) || 0);
+  const ratio = Math.max(0, ...ratios);
+  return ratio >= throttledRatioMin ? statement('replica-throttled', { ratio }) : null;
+}
 
 export interface Impairment {
   readonly kind: 'unresponsive' | 'blocked' | 'failing' | 'stalled' | 'slow';

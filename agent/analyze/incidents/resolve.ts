@@ -1,3 +1,5 @@
+import { serviceDetectorName } from '../services/readings.ts';
+import { sameFaultMs } from './timing.ts';
 import { entityKey, type IncidentId } from '../../../model/entity.ts';
 import type { Incident, IncidentResolution } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -15,6 +17,8 @@ export interface IncidentRecoveryInput {
   readonly isAccepted?: (signal: Signal) => boolean;
   /** Checks whether the subject of a cleared signal has recovered. If absent, a cleared signal counts as recovered. */
   readonly recoveryOf?: (signal: Signal, incident: Incident) => RecoveryStatus;
+  /** Whether something was done that explains a recovery. */
+  readonly wasRepaired?: (incident: Incident) => boolean;
 }
 
 /** While an incident waits for recovery, its progress is written to the journal at most this often. */
@@ -32,12 +36,12 @@ export function resolveRecoveredIncidents(registry: IncidentRegistry, input: Inc
     }
     one.quietSinceMs = Math.min(one.quietSinceMs ?? input.nowMs, input.nowMs);
     if (awaitsOutcome(one) || input.nowMs - one.quietSinceMs < incidentQuietPeriodMs(one.incident)) continue;
-    if (hasProvenLoss(one)) {
-      one.incident = withPendingRecovery(
-        one.incident,
-        statement('awaits-loss-accepted', { incident: id }),
-        input.nowMs,
-      );
+    const mayReturn = input.nowMs - one.quietSinceMs < sameFaultMs && isFlapping(registry, one, input);
+    if (hasProvenLoss(one) || mayReturn) {
+      const awaited = mayReturn
+        ? statement('awaits-end-of-flapping', { forMs: sameFaultMs })
+        : statement('awaits-loss-accepted', { incident: id });
+      one.incident = withPendingRecovery(one.incident, awaited, input.nowMs);
       continue;
     }
     const loss = lossDuring(registry, one);
@@ -57,6 +61,16 @@ export function resolveRecoveredIncidents(registry: IncidentRegistry, input: Inc
 function awaitsOutcome({ incident: { state }, signals }: TrackedIncident): boolean {
   const needsVerdict = ({ kind, condition }: Signal) => kind === 'job-saturated' || condition?.program !== undefined;
   return state === 'acting' || (state === 'verifying' && signals.values().some(needsVerdict));
+}
+
+/** Whether a service's symptom came back soon after an earlier incident, and has now ended by itself. */
+function isFlapping({ recovered }: IncidentRegistry, tracked: TrackedIncident, input: IncidentRecoveryInput): boolean {
+  const { incident, signals } = tracked;
+  const hasReturned = recovered.some(({ signal: { id, model }, atMs }) => {
+    const gapMs = incident.openedAtMs - atMs;
+    return model === serviceDetectorName && signals.has(id) && gapMs >= 0 && gapMs <= sameFaultMs;
+  });
+  return hasReturned && !input.wasRepaired?.(incident);
 }
 
 /** @returns null if the incident stays open */

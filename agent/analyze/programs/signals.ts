@@ -19,6 +19,7 @@ export const symptomCauses: ReadonlySet<string> = new Set([
   ...['failing-service', 'slow-service', 'slow-sink', 'traffic-lost', 'idle-consumers', 'unresponsive-service'],
   ...['crash-loop', 'instance-hang', 'resource-exhaustion', 'load-surge'],
   ...['errors-logged', 'container-crashing', 'probe-failing', 'replicas-unavailable', 'status-failing', 'run-failed'],
+  'blackbox-target-failing',
 ]);
 
 /** Faults come before their possible effects, and a dependency before its callers, since it reaches more. */

@@ -105,6 +105,15 @@ const clusterHost = /^([\w-]{1,100})(?:\.([\w-]{1,63})(\.svc(?:\.[\w.-]*)?)?)?(?
 /** What meshes and libraries write where they know no peer, or where it is the process itself. */
 const noService = /^(unknown|none|localhost)$/i;
 
+/** The listed workload at the address in one of these labels, such as a probed URL. */
+export function workloadAddressed(poll: ProfilePoll, names: readonly string[], labels: PrometheusLabels): string | undefined {
+  return names.flatMap((label) => {
+    const host = /^(?:\w+:\/\/)?([^/?#]*)/.exec(labels[label] ?? '')?.[1] ?? '';
+    const named = serviceNamed(poll, { name: [label], namespace: [] }, { ...labels, [label]: host });
+    return (named && poll.workloadNamed(named)) || [];
+  })[0];
+}
+
 /** The workload that the labels name. A name that the server does not list is left for an engine to resolve. */
 function serviceNamed(poll: ProfilePoll, end: ProfileCalls['callee'], labels: PrometheusLabels): string | undefined {
   const firstOf = (names: readonly string[]) =>

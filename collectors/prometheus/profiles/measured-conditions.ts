@@ -1,3 +1,4 @@
+import { workloadAddressed } from './measured-calls.ts';
 import type { ProfileCondition, ProfileThreshold } from '../../../config/profile-conditions.ts';
 import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
@@ -9,9 +10,9 @@ import { hasValue, type SeriesRow, selected, totalOf } from './series-reads.ts';
 export async function measuredConditions(poll: ProfilePoll): Promise<Condition[]> {
   const found = new Map<string, Condition>();
   for (const { name: profile, conditions } of poll.profiles)
-    for (const { id: type, metrics, role, futile } of conditions)
+    for (const { id: type, metrics, role, futile, subject } of conditions)
       for (const alternative of metrics)
-        for (const [id, [summary, ...evidence]] of await passedByWorkload(poll, alternative)) {
+        for (const [id, [summary, ...evidence]] of await passedByWorkload(bySubject(poll, subject, conditions), alternative)) {
           const key = `${type}/${id}`;
           if (summary === undefined || found.has(key)) continue;
           const about = {
@@ -31,6 +32,17 @@ export async function measuredConditions(poll: ProfilePoll): Promise<Condition[]
           });
         }
   return [...found.values()];
+}
+
+/** A series that names a workload counts for the conditions with that `subject`, and any other for those with none. */
+function bySubject(poll: ProfilePoll, subject: readonly string[], all: readonly ProfileCondition[]): ProfilePoll {
+  const names = subject.length > 0 ? subject : all.flatMap((condition) => condition.subject);
+  const ownerOf: ProfilePoll['ownerOf'] = (labels) => {
+    const workloadId = workloadAddressed(poll, names, labels);
+    if (workloadId === undefined) return subject.length > 0 ? null : poll.ownerOf(labels);
+    return subject.length > 0 ? { workloadId, instanceId: null, key: `${labels.job} ${workloadId}` } : null;
+  };
+  return names.length === 0 ? poll : { ...poll, ownerOf };
 }
 
 async function passedByWorkload(poll: ProfilePoll, { all, by }: ProfileCondition['metrics'][number]) {

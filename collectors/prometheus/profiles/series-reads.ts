@@ -130,7 +130,7 @@ function mappingUses(mapping: ProfileMetric, metric: string): Use[] {
 
 function conditionUses({ conditions }: Profile, metric: string): Use[] {
   return conditions
-    .flatMap(({ metrics }) => metrics)
+    .flatMap(({ metrics, subject }) => metrics.map(({ all, by }) => ({ all, by: [...by, ...subject] })))
     .flatMap(({ all, by }) =>
       all
         .filter(({ from, over }) => from === metric || over === metric)

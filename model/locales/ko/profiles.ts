@@ -79,6 +79,8 @@ export const profileTexts = {
   '* lacks code that it needs': '*에 필요한 코드가 없음',
   'Roll back the release, and build it again with matching dependencies.':
     '릴리스를 롤백하고 맞는 의존성으로 다시 빌드하세요.',
+  '* fails its blackbox probe': '*의 블랙박스 프로브가 실패함',
+  'Check the service, and the route to the probed address.': '서비스와 프로브 대상 주소까지의 경로를 확인하세요.',
   'A probe that * runs fails': '*이(가) 실행하는 프로브가 실패함',
   'Check the probed address, which the evidence names. The exporter only reports it.':
     '근거에 표시된 프로브 대상 주소를 확인하세요. 익스포터는 결과를 보고할 뿐입니다.',

@@ -1,3 +1,4 @@
+import { durationText } from '../../text.ts';
 import { t } from '../language.ts';
 
 interface MeasuredByCaller {
@@ -42,6 +43,10 @@ export const serviceMessages = {
     t`${now.toFixed(1)} requests or tasks arrive a second, usually ${usual.toFixed(1)}`,
   'cpu-saturated': ({ ratio }: { ratio: number }) =>
     t`its replicas use ${Math.round(100 * ratio)} % of their CPU limit`,
+  'replica-throttled': ({ ratio }: { ratio: number }) =>
+    t`a replica is throttled at its CPU limit in ${Math.round(100 * ratio)} % of CFS periods`,
+  'awaits-end-of-flapping': ({ forMs }: { forMs: number }) =>
+    t`the fault is flapping; waiting until it has stayed away for ${durationText(forMs)}`,
   'cpu-stopped': ({ service }: { service: string }) =>
     t`${service} runs, but has stopped using any CPU, as a frozen process does`,
   'see-dependencies': ({ services }: { services: readonly string[] }) =>

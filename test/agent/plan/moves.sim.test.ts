@@ -117,6 +117,28 @@ describe('moves from facts', () => {
     expect(watched.run(240).actions[0]).toBe('instance.restart nginx-1');
   });
 
+  test('a fault that keeps ending by itself stays one incident from its first return, with an offer each time', () => {
+    const watched = start(nobodyAnswers);
+    for (let episode = 0; episode < 4; episode++) {
+      watched.stack.isApiBroken = true;
+      expect(offers(watched.run(150)).at(-1)?.approval?.state).toBe('requested');
+      watched.stack.isApiBroken = false;
+      expect(offers(watched.run(150)).at(-1)?.approval?.state).not.toBe('requested');
+    }
+    expect(watched.summary().incidents).toEqual(['recovered', 'open']);
+    expect(watched.run(300).summary().incidents).toEqual(['recovered', 'recovered']);
+  });
+
+  test('a fault that has returned is not taken to flap once it is repaired', () => {
+    const watched = start(nobodyAnswers);
+    for (let episode = 0; episode < 2; episode++) {
+      breakApi(watched, restartOf('api-1'));
+      watched.run(150).stack.restart('api-1');
+      watched.run(150);
+    }
+    expect(watched.summary().incidents).toEqual(['recovered', 'recovered']);
+  });
+
   test('a hold on the culprit does not turn the agent on its neighbours', () => {
     const watched = start();
     submit(watched, { type: 'hold', entity: { kind: 'workload', id: 'api' }, forMs: 3_600_000, why: 'debugging' });
