@@ -1,9 +1,7 @@
-import { withAllCallees, workloadRef } from './services/service-graph.ts';
-import { replicasOf } from '../monitor/topology.ts';
-import { isPageOnlyPlan } from '../../model/plan.ts';
-import { type Incident } from '../../model/incident.ts';
 import { flatMap } from '../../model/collections/flat-map.ts';
 import { entityKey } from '../../model/entity.ts';
+import type { Incident } from '../../model/incident.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { Forecast } from '../../model/prediction/forecast.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import { activeFeedback } from '../knowledge/feedback-history.ts';
@@ -11,6 +9,7 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 import { withEarlierValues } from '../knowledge/model-outputs.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
+import { replicasOf } from '../monitor/topology.ts';
 import type { StepLog } from '../step-log.ts';
 import type { AnalysisState } from './analysis-state.ts';
 import type { CurrentCondition } from './detectors/conditions.ts';
@@ -33,6 +32,7 @@ import { recalibrate } from './predict/resources/tracks.ts';
 import { acceptedSignalFilter, endRecoveredAcceptances } from './recovery/accepted-levels.ts';
 import { acceptSteadyShifts } from './recovery/steady-shift.ts';
 import { type AnalysisResult, activeSignals, analyze, analyzePushedTelemetry } from './run-detectors.ts';
+import { withAllCallees, workloadRef } from './services/service-graph.ts';
 import { raisedSignals, updateSignalsFromFindings } from './signals/lifecycle.ts';
 import { notifyOfUnknownBudgets } from './unknown-budgets.ts';
 

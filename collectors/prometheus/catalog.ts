@@ -6,7 +6,7 @@ import { seriesReadsOf } from './profiles/series-reads.ts';
 import { rateLimitedPrometheusRequest } from './query.ts';
 import { runEndMetrics } from './resources/run-ends.ts';
 import { resourceMetricsOf } from './resources/usage-rows.ts';
-import { isBrokerJmxMetric, cpuThrottledMetric } from './rules.ts';
+import { cpuThrottledMetric, isBrokerJmxMetric } from './rules.ts';
 import { type PrometheusSource, profilesOf } from './source.ts';
 
 const bytesMax = 8 * 2 ** 20;

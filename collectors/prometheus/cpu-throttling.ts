@@ -17,7 +17,11 @@ const reportedRatioMin = 0.25;
 /** Returns a function that polls `cpu.throttled`. A pod has the value of its most throttled container. */
 export function createThrottlingReader(source: PrometheusSource) {
   let throttledIds: readonly string[] = [];
-  return async ({ names, scrapes }: PrometheusSnapshot, signal: AbortSignal, failures: HttpFailure[]): Promise<MetricSample[]> => {
+  return async (
+    { names, scrapes }: PrometheusSnapshot,
+    signal: AbortSignal,
+    failures: HttpFailure[],
+  ): Promise<MetricSample[]> => {
     const atMs = scrapes[0]?.atMs;
     if (atMs === undefined || !metricCatalogOf(source).includes(cpuThrottledMetric)) return [];
     const expression = `rate($[${rateWindowMsOf(source) / 1_000}s]) > ${reportedRatioMin * periodsPerS}`;

@@ -1,5 +1,5 @@
-import { minuteMs } from '../../model/time.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { minuteMs } from '../../model/time.ts';
 import type { PrometheusSource } from './source.ts';
 
 /** The most common scrape interval. */
@@ -17,4 +17,5 @@ export function pollIntervalMsFor(scrapeIntervalsMs: readonly (number | undefine
 }
 
 /** The window of a rate over targets whose own scrape interval is not known. */
-export const rateWindowMsOf = (source: PrometheusSource): number => Math.max(minuteMs, 4 * pollPaceOf(source).intervalMs);
+export const rateWindowMsOf = (source: PrometheusSource): number =>
+  Math.max(minuteMs, 4 * pollPaceOf(source).intervalMs);

@@ -1,8 +1,8 @@
-import { createThrottlingReader } from './cpu-throttling.ts';
 import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import type { HttpFailure } from '../../net/fetch-text.ts';
+import { createThrottlingReader } from './cpu-throttling.ts';
 import { prometheusSample } from './metric-sample.ts';
 import { QueriedProfileSeries } from './profiles/queried-series.ts';
 import { ProfileSampler } from './profiles/sampler.ts';

@@ -311,7 +311,9 @@ describe.runIf(canRun('prometheus'))('on the metrics of meshes, proxies and clie
   });
 
   test('cites throttling', () => {
-    const [cause] = [...found.knowledge.diagnoses.values()].flatMap(({ causes }) => causes.filter(({ entity }) => entity.id === 'throttled/api'));
+    const [cause] = [...found.knowledge.diagnoses.values()].flatMap(({ causes }) =>
+      causes.filter(({ entity }) => entity.id === 'throttled/api'),
+    );
     expect(cause?.evidenceFor.map(({ text }) => text.code)).toContain('replica-throttled');
   });
 });

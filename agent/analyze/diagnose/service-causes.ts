@@ -21,7 +21,20 @@ import {
 } from './hypothesis.ts';
 import { type RankedService, rankServices } from './rank-services.ts';
 import { changeBehind, hasLostReplica, isJustReplaced, servesUsualLoad, settlesMs } from './service-changes.ts';
-import { countsFailures, firstSymptomOf, isAbnormal, isClearlyAbove, isMeasured, isOnlySilent, onlyRelays, type ServiceState, saturatedCpuRatio, serviceStateOf, symptomsByService, cpuLimitEvidence } from './service-state.ts';
+import {
+  countsFailures,
+  cpuLimitEvidence,
+  firstSymptomOf,
+  isAbnormal,
+  isClearlyAbove,
+  isMeasured,
+  isOnlySilent,
+  onlyRelays,
+  type ServiceState,
+  saturatedCpuRatio,
+  serviceStateOf,
+  symptomsByService,
+} from './service-state.ts';
 
 /**
  * Explains the symptoms of services and task queues. The ranking says which service is at fault, and `explain` says how

@@ -8,7 +8,16 @@ import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls.ts';
 import { wasDuringPastOutage } from '../services/past-outage.ts';
-import { recentLevels, type ServiceScope, steadyCountersOf, type Vitals, vitalsAt, vitalsBefore, recentMean, seriesFor } from '../services/readings.ts';
+import {
+  recentLevels,
+  recentMean,
+  type ServiceScope,
+  seriesFor,
+  steadyCountersOf,
+  type Vitals,
+  vitalsAt,
+  vitalsBefore,
+} from '../services/readings.ts';
 import { measuredAfterMs } from '../services/repair-aftermath.ts';
 import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import {

@@ -1,13 +1,13 @@
-import { serviceDetectorName } from '../services/readings.ts';
-import { sameFaultMs } from './timing.ts';
 import { entityKey, type IncidentId } from '../../../model/entity.ts';
 import type { Incident, IncidentResolution } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { hasProvenLoss, lossDuring } from '../pipeline/losses.ts';
 import type { RecoveryStatus } from '../recovery/measurements.ts';
+import { serviceDetectorName } from '../services/readings.ts';
 import { incidentQuietPeriodMs, isAtIncidentLimit } from './by-trust.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
+import { sameFaultMs } from './timing.ts';
 
 export interface IncidentRecoveryInput {
   /** Raised signals, of every severity and trust. */

@@ -106,7 +106,11 @@ const clusterHost = /^([\w-]{1,100})(?:\.([\w-]{1,63})(\.svc(?:\.[\w.-]*)?)?)?(?
 const noService = /^(unknown|none|localhost)$/i;
 
 /** The listed workload at the address in one of these labels, such as a probed URL. */
-export function workloadAddressed(poll: ProfilePoll, names: readonly string[], labels: PrometheusLabels): string | undefined {
+export function workloadAddressed(
+  poll: ProfilePoll,
+  names: readonly string[],
+  labels: PrometheusLabels,
+): string | undefined {
   return names.flatMap((label) => {
     const host = /^(?:\w+:\/\/)?([^/?#]*)/.exec(labels[label] ?? '')?.[1] ?? '';
     const named = serviceNamed(poll, { name: [label], namespace: [] }, { ...labels, [label]: host });

@@ -1,8 +1,8 @@
-import { workloadAddressed } from './measured-calls.ts';
 import type { ProfileCondition, ProfileThreshold } from '../../../config/profile-conditions.ts';
 import type { Condition } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
+import { workloadAddressed } from './measured-calls.ts';
 import { type ProfilePoll, rowsByOwner } from './poll.ts';
 import { hasValue, type SeriesRow, selected, totalOf } from './series-reads.ts';
 
@@ -12,7 +12,10 @@ export async function measuredConditions(poll: ProfilePoll): Promise<Condition[]
   for (const { name: profile, conditions } of poll.profiles)
     for (const { id: type, metrics, role, futile, subject } of conditions)
       for (const alternative of metrics)
-        for (const [id, [summary, ...evidence]] of await passedByWorkload(bySubject(poll, subject, conditions), alternative)) {
+        for (const [id, [summary, ...evidence]] of await passedByWorkload(
+          bySubject(poll, subject, conditions),
+          alternative,
+        )) {
           const key = `${type}/${id}`;
           if (summary === undefined || found.has(key)) continue;
           const about = {

@@ -313,8 +313,10 @@ export const statementTexts = {
   'medium confidence': '신뢰도 보통',
   'low confidence': '신뢰도 낮음',
   '{0} gets its work from {1}': '{0}의 작업은 {1}에서 옴',
-  'a replica is throttled at its CPU limit in {0} % of CFS periods': '레플리카 하나가 CFS 주기의 {0} %에서 CPU 한도로 스로틀링됨',
-  'the fault is flapping; waiting until it has stayed away for {0}': '장애가 플래핑 중; {0} 동안 재발하지 않을 때까지 대기',
+  'a replica is throttled at its CPU limit in {0} % of CFS periods':
+    '레플리카 하나가 CFS 주기의 {0} %에서 CPU 한도로 스로틀링됨',
+  'the fault is flapping; waiting until it has stayed away for {0}':
+    '장애가 플래핑 중; {0} 동안 재발하지 않을 때까지 대기',
   'a steady counter of {0} is no longer seen to grow': '{0}의 꾸준하던 카운터에서 더 이상 증가가 관측되지 않음',
   'the counter {0} has stopped; it usually grows by {1} a minute': '카운터 {0} 멈춤; 평소 분당 {1} 증가',
   'the counter {0} shows {2} failures a minute; it usually shows {1}': '카운터 {0} 분당 실패 {2}건; 평소 {1}',
