@@ -1,5 +1,7 @@
 import { flatMap } from '../../model/collections/flat-map.ts';
 import { entityKey } from '../../model/entity.ts';
+import type { Incident } from '../../model/incident.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { Forecast } from '../../model/prediction/forecast.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import { activeFeedback } from '../knowledge/feedback-history.ts';
@@ -7,6 +9,7 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 import { withEarlierValues } from '../knowledge/model-outputs.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
+import { replicasOf } from '../monitor/topology.ts';
 import type { StepLog } from '../step-log.ts';
 import type { AnalysisState } from './analysis-state.ts';
 import type { CurrentCondition } from './detectors/conditions.ts';
@@ -29,6 +32,7 @@ import { recalibrate } from './predict/resources/tracks.ts';
 import { acceptedSignalFilter, endRecoveredAcceptances } from './recovery/accepted-levels.ts';
 import { acceptSteadyShifts } from './recovery/steady-shift.ts';
 import { type AnalysisResult, activeSignals, analyze, analyzePushedTelemetry } from './run-detectors.ts';
+import { withAllCallees, workloadRef } from './services/service-graph.ts';
 import { raisedSignals, updateSignalsFromFindings } from './signals/lifecycle.ts';
 import { notifyOfUnknownBudgets } from './unknown-budgets.ts';
 
@@ -112,6 +116,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
     ),
     isAccepted: covered,
     recoveryOf: (signal, incident) => recoveryInIncident(agent, signal, incident),
+    wasRepaired: (incident) => wasRepaired(agent, incident),
     feedback,
     excused: signalsDismissedByFeedback(analyses, feedback, nowMs),
     monitor: agent.monitor,
@@ -120,6 +125,16 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
   });
   log.note(...incidents, ...diagnoses);
   log.note(...acceptSteadyShifts(agent, agent.analysis.incidents, nowMs));
+}
+
+/** Whether a plan has acted for an incident, or anyone has started a replica of its services or their dependencies. */
+function wasRepaired({ knowledge, analysis }: AnalysisScope, incident: Incident): boolean {
+  const { decisionIds, workloadIds = [], openedAtMs } = incident;
+  const decisions = decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []);
+  if (decisions.some(({ plan, actions }) => actions.size > 0 && !isPageOnlyPlan(plan))) return true;
+  const topology = analysis.context?.topology;
+  const replicas = topology ? replicasOf(topology, [...withAllCallees(topology, workloadIds)].map(workloadRef)) : [];
+  return replicas.some(({ startedAtMs }) => (startedAtMs ?? 0) > openedAtMs);
 }
 
 function recordResult(agent: AnalysisScope, log: StepLog, trust: 'engine' | 'pushed', result: AnalysisResult): void {

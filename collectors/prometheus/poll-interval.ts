@@ -1,4 +1,5 @@
 import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { minuteMs } from '../../model/time.ts';
 import type { PrometheusSource } from './source.ts';
 
 /** The most common scrape interval. */
@@ -14,3 +15,7 @@ export function pollIntervalMsFor(scrapeIntervalsMs: readonly (number | undefine
   const fastestMs = scrapeIntervalsMs.reduce((least: number, ms = 0) => Math.min(least, ms), pollIntervalMsMax);
   return Math.max(defaultPollIntervalMs, fastestMs);
 }
+
+/** The window of a rate over targets whose own scrape interval is not known. */
+export const rateWindowMsOf = (source: PrometheusSource): number =>
+  Math.max(minuteMs, 4 * pollPaceOf(source).intervalMs);

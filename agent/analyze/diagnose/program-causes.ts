@@ -3,7 +3,7 @@ import { diagnosisConfidenceMin, type RankedCause } from '../../../model/inciden
 import { deepestFirst, isProgramSignal, isRootFault, reachedIds, symptomCauses } from '../programs/signals.ts';
 import { servicesBehind } from '../services/service-graph.ts';
 import { causeOf, demotedBy, type EvidenceNumberer, explainedRatio } from './condition-causes.ts';
-import type { DiagnosisContext } from './hypothesis.ts';
+import { type DiagnosisContext, raisedSignalsOf } from './hypothesis.ts';
 
 const listedMax = 3;
 
@@ -24,7 +24,7 @@ const remediedCauses: Readonly<Record<Remedy, readonly string[]>> = {
 /** Whether a profile's finding is the reason behind a cause. */
 function isReasonFor(condition: ReportedCondition, cause: RankedCause, { topology }: DiagnosisContext): boolean {
   const { program, entity, suspected } = condition;
-  if (program === undefined || condition.severity === 4) return false;
+  if (program === undefined || condition.severity === 4 || symptomCauses.has(condition.type)) return false;
   const services = servicesBehind(topology, cause.entity);
   const isFutile = program.futile.some((remedy) => remediedCauses[remedy].includes(cause.kind));
   if (isFutile && !suspected && services.includes(entity.id)) return true;
@@ -43,9 +43,8 @@ export function withProgramCauses(
   context: DiagnosisContext,
   number: EvidenceNumberer,
 ): readonly RankedCause[] {
-  const raised = context.own
+  const raised = raisedSignalsOf(context)
     .filter(isProgramSignal)
-    .filter(({ id }) => context.all.some((signal) => signal.id === id))
     .sort(deepestFirst)
     .filter(({ condition }, index, all) => all.findIndex((other) => other.condition.key === condition.key) === index)
     .slice(0, listedMax);

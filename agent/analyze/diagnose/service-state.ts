@@ -5,9 +5,20 @@ import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
+import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls.ts';
 import { wasDuringPastOutage } from '../services/past-outage.ts';
-import { type ServiceScope, type Vitals, vitalsAt, vitalsBefore } from '../services/readings.ts';
+import {
+  recentLevels,
+  recentMean,
+  type ServiceScope,
+  seriesFor,
+  steadyCountersOf,
+  type Vitals,
+  vitalsAt,
+  vitalsBefore,
+} from '../services/readings.ts';
+import { measuredAfterMs } from '../services/repair-aftermath.ts';
 import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import {
   failingAbove,
@@ -17,7 +28,7 @@ import {
   rolloutsOf,
 } from '../services/symptoms.ts';
 import { isUnreachedByExporter } from '../services/unanswered.ts';
-import { type DiagnosisContext, findRaisedSignal } from './hypothesis.ts';
+import { type DiagnosisContext, findRaisedSignal, raisedSignalsOf } from './hypothesis.ts';
 
 /** A service now, compared with the time before an incident's symptoms began. */
 export interface ServiceState {
@@ -36,6 +47,11 @@ export interface ServiceState {
   readonly impairment: Impairment | null;
   /** What has stopped, in a service whose work is not measured. */
   readonly silence: Statement | null;
+  /**
+   * The share of its steady counters that do not grow; NaN if it has none. One that is no longer exported, or has only just
+   * stopped, raises no signal.
+   */
+  readonly lapsedRatio: number;
   /** A counter of failures that has started, or new errors in its log with their text. */
   readonly errors: { readonly signal: Signal; readonly text: string } | null;
   /** It got a release or a setting shortly before the onset. */
@@ -47,6 +63,9 @@ export interface ServiceState {
 export const isAbnormal = ({ isDown, impairment, hasLostTraffic, silence, errors }: ServiceState): boolean =>
   isDown || impairment !== null || hasLostTraffic || silence !== null || errors !== null;
 
+export const isOnlySilent = ({ impairment, silence, errors }: ServiceState): boolean =>
+  silence !== null && impairment === null && errors === null;
+
 export const countsFailures = ({ errors }: ServiceState): boolean => errors?.signal.kind === 'counter-started';
 
 /** Whether all that is wrong with a relay is what it counts for others. */
@@ -57,6 +76,18 @@ export const isMeasured = ({ now }: ServiceState): boolean =>
   [now.durationMs, now.tailMs, now.blocked].some(Number.isFinite);
 
 export const saturatedCpuRatio = 0.85;
+
+/** Work that comes in bursts is throttled long before its mean use reaches the limit. */
+const throttledRatioMin = 0.5;
+
+/** What shows that a service is held at its CPU limit, if anything does. */
+export function cpuLimitEvidence(scope: ServiceScope, id: string): Statement | null {
+  const { cpuRatio } = vitalsAt(scope, id);
+  if (cpuRatio >= saturatedCpuRatio) return statement('cpu-saturated', { ratio: cpuRatio });
+  const ratios = seriesFor(scope, workloadRef(id), 'cpu.throttled').map((of) => recentMean(scope)(of, false) || 0);
+  const ratio = Math.max(0, ...ratios);
+  return ratio >= throttledRatioMin ? statement('replica-throttled', { ratio }) : null;
+}
 
 export interface Impairment {
   readonly kind: 'unresponsive' | 'blocked' | 'failing' | 'stalled' | 'slow';
@@ -80,9 +111,8 @@ export function firstSymptomOf(context: DiagnosisContext, workloadId: string): S
 
 /** The incident's symptoms that are still raised. */
 export const symptomsByService = memoizeWeak((context: DiagnosisContext): ReadonlyMap<string, readonly Signal[]> => {
-  const raised = new Set(context.all.map(({ id }) => id));
   const symptoms = new Map<string, Signal[]>();
-  for (const signal of context.own.filter((own) => raised.has(own.id) && isServiceSymptom(context, own)))
+  for (const signal of raisedSignalsOf(context).filter((own) => isServiceSymptom(context, own)))
     for (const id of servicesBehind(context.topology, signal.entity))
       symptoms.set(id, [...(symptoms.get(id) ?? []), signal]);
   return symptoms;
@@ -121,6 +151,7 @@ export function serviceStateOf(
   const isWanted = (topology.workloads.get(id)?.desired ?? 0) > 0;
   // An engine may allow a start many minutes and several tries, in which the callers fail all the same.
   const mayStillStart = caller === undefined || nowMs - caller.onsetMs < measuredAfterMs;
+  const counted = steadyCountersOf(context, id).map((counter) => recentLevels(context, counter).at(-1)?.value);
   return {
     id,
     onsetMs,
@@ -130,6 +161,7 @@ export function serviceStateOf(
     isBehind,
     hasLostTraffic: findRaisedSignal(context, workloadRef(id), 'traffic-lost') !== undefined,
     silence: findRaisedSignal(context, workloadRef(id), 'counter-stopped')?.explanation ?? null,
+    lapsedRatio: counted.filter((perS) => !perS).length / counted.length,
     errors: errorsOf(context, id),
     wasChanged: rolloutsOf(context, id).some(
       ({ observedAtMs }) => Math.abs(onsetMs - observedAtMs) <= 2 * measuredAfterMs,
@@ -234,11 +266,6 @@ function impairmentOf(
   return isThrottled ? { kind: 'slow', text: statement('cpu-saturated', { ratio: now.cpuRatio }) } : null;
 }
 
-/** A slightly slower version needs minutes to build a backlog. */
-const symptomWithinMs = 10 * minuteMs;
-/** By then, the samples are those of the new version. */
-const measuredAfterMs = 90_000;
-
 /** The rollout since which a service has been impaired. A version that first ran well is not blamed. */
 export function regressingRolloutOf(
   context: DiagnosisContext,
@@ -249,7 +276,7 @@ export function regressingRolloutOf(
   const afterMs = onsetMs - rollout.observedAtMs;
   if (afterMs < -rolloutSeenWithinMs)
     return impairment !== null && wasDuringPastOutage(context, id, rollout.observedAtMs, onsetMs) ? rollout : undefined;
-  if (afterMs > symptomWithinMs && !wasIdleSince(context, id, rollout.observedAtMs, onsetMs)) return undefined;
+  if (afterMs > changeShowsWithinMs && !wasIdleSince(context, id, rollout.observedAtMs, onsetMs)) return undefined;
   if (impairment === null) return afterMs <= 2 * measuredAfterMs ? rollout : undefined;
   const early = vitalsAt(context, id, Math.min(context.nowMs, rollout.observedAtMs + measuredAfterMs));
   const isRolling = context.topology.workloads.get(id)?.rollout !== undefined;

@@ -117,6 +117,28 @@ describe('moves from facts', () => {
     expect(watched.run(240).actions[0]).toBe('instance.restart nginx-1');
   });
 
+  test('a fault that keeps ending by itself stays one incident from its first return, with an offer each time', () => {
+    const watched = start(nobodyAnswers);
+    for (let episode = 0; episode < 4; episode++) {
+      watched.stack.isApiBroken = true;
+      expect(offers(watched.run(150)).at(-1)?.approval?.state).toBe('requested');
+      watched.stack.isApiBroken = false;
+      expect(offers(watched.run(150)).at(-1)?.approval?.state).not.toBe('requested');
+    }
+    expect(watched.summary().incidents).toEqual(['recovered', 'open']);
+    expect(watched.run(300).summary().incidents).toEqual(['recovered', 'recovered']);
+  });
+
+  test('a fault that has returned is not taken to flap once it is repaired', () => {
+    const watched = start(nobodyAnswers);
+    for (let episode = 0; episode < 2; episode++) {
+      breakApi(watched, restartOf('api-1'));
+      watched.run(150).stack.restart('api-1');
+      watched.run(150);
+    }
+    expect(watched.summary().incidents).toEqual(['recovered', 'recovered']);
+  });
+
   test('a hold on the culprit does not turn the agent on its neighbours', () => {
     const watched = start();
     submit(watched, { type: 'hold', entity: { kind: 'workload', id: 'api' }, forMs: 3_600_000, why: 'debugging' });
@@ -162,6 +184,24 @@ describe('moves from facts', () => {
       ).toEqual(['instance.restart', ...(isCopied ? ['workload.scale'] : []), 'workload.set-resources']);
     },
   );
+
+  test('replicas are still offered after a higher CPU limit has failed, though its share in use has fallen', () => {
+    let cpuRatio: (() => number) | undefined;
+    const watched = start({
+      tamper: (_, sent) =>
+        sent.map((sample) =>
+          cpuRatio && sample.kind === 'metric' && sample.entity.id === 'tax-1'
+            ? { ...sample, value: cpuRatio() }
+            : sample,
+        ),
+    });
+    watched.stack.set('tax-1', { cpuLimitCores: 0.5 });
+    watched.stack.taxMs = 6_000;
+    cpuRatio = () => (watched.actions.length === 0 ? 1 : 0.5);
+    const { actions } = watched.run(1_200);
+    expect(actions[0]).toBe('workload.set-resources tax');
+    expect(actions).toContain('workload.scale tax');
+  });
 
   test('a data store that serves is not restarted', () => {
     const watched = start(nobodyAnswers);
