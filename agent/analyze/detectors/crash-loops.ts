@@ -71,9 +71,12 @@ function recordRestarts(context: AnalysisContext, history: RestartHistory, insta
   // The instance was started externally, which resets the engine's restart count.
   if (added < 0) known.atMs.length = 0;
   if (added > 0) {
+    // The run before the first crash was healthy, and says nothing about how soon the fault shows.
+    const hasCrashedBefore = known.atMs.length > 0 || known.looping;
     for (let i = 0; i < Math.min(added, loopRestarts); i += 1) known.atMs.push(context.nowMs);
     const endedAtMs = exits.at(-1)?.atMs ?? context.nowMs;
-    if (known.startedAtMs !== null) known.livedMs = Math.max(known.livedMs, endedAtMs - known.startedAtMs);
+    if (hasCrashedBefore && known.startedAtMs !== null)
+      known.livedMs = Math.max(known.livedMs, endedAtMs - known.startedAtMs);
   }
   known.restarts = restarts;
   known.startedAtMs = startedAtMs;
