@@ -249,3 +249,20 @@ test.each<[string, string, (seconds: number) => number | undefined]>([
       .summary().incidents,
   ).toEqual([]);
 });
+
+test('a stopped counter beside a measured symptom does not tie it to an outage elsewhere', () => {
+  const tamper: StackSetup['tamper'] = (source, sent, atMs) =>
+    source === 'prometheus' ? [...sent, ...countersOf({ 'tax loops': unless(watched.stack.isApiBroken) }, atMs)] : sent;
+  const watched: WatchedStack = new WatchedStack({ tamper, approvesAfterMs: 1e9 });
+  const { workloads, instances } = watched.stack;
+  workloads.set('blog', { ...workloads.get('tax')!, id: 'blog' });
+  const blog = { ...instances.get('tax-1')!, id: 'blog-1', workloadId: 'blog' };
+  instances.set(blog.id, blog);
+  watched.run(240).stack.isApiBroken = true;
+  instances.set(blog.id, { ...blog, state: 'crash-looping', ready: false });
+  const open = watched
+    .run(240)
+    .summary()
+    .incidents.filter((state) => state === 'open');
+  expect(open).toHaveLength(2);
+});

@@ -9,7 +9,7 @@ import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
-import { servicesBehind, withAllCallees, withAllCallers } from '../services/service-graph.ts';
+import { servicesBehind, withAllCallees, withAllCallers, withAllConnected } from '../services/service-graph.ts';
 import { type FeatureName, type Features, rankSuspects } from './ranking.ts';
 
 /** The features that a card gives as reasons. */
@@ -181,7 +181,7 @@ function featuresOf(change: RecordedChange, fault: Fault): Features[] {
   const isNeeded = workloadIds.some((id) => neededIds.has(id));
   const isBeside = [...failingIds].some((id) => topology.workloads.get(id)?.domainId === domainId);
   if (!proven && (timing === 0 || traits.includes('adds') || !(isNeeded || isBeside))) return [];
-  if (!proven && isFixOfEarlier(change, fault)) return [];
+  if (!proven && (isFixOfEarlier(change, fault) || cannotExplain(change, timing, fault))) return [];
   const culprit = workloadIds.some((id) => culpritIds.includes(id));
   const failing = !culprit && workloadIds.some((id) => failingIds.has(id));
   const beganAtMs = (culprit ? fault.culpritOnsetMs : undefined) ?? Math.min(...onsetsMs);
@@ -205,6 +205,21 @@ function featuresOf(change: RecordedChange, fault: Fault): Features[] {
       unrelated: !proven && (isIndependent ? !culprit || wasKilled(fault) : isElsewhere),
     },
   ];
+}
+
+/**
+ * What cuts a service off does so at once, so requests that dwindle later are the clients' doing. Fewer replicas cut nothing
+ * off, and slow down only what is connected with them.
+ */
+function cannotExplain({ traits, workloadIds }: RecordedChange, timing: number, fault: Fault): boolean {
+  const { topology, signals, failingIds } = fault;
+  const serves = (id: string) => topology.instancesOfWorkload.get(id)?.some(isInstanceReady) ?? false;
+  const leavesReplicas = traits.includes('replicas') && workloadIds.every(serves);
+  const harm = signals.filter((signal) => !showsNoHarm(signal));
+  if (harm.length > 0 && harm.every(({ kind }) => kind === 'traffic-lost')) return leavesReplicas || timing < 1;
+  if (!leavesReplicas) return false;
+  const connected = withAllConnected(topology, failingIds);
+  return connected.size > failingIds.size && !workloadIds.some((id) => connected.has(id) || fault.neededIds.has(id));
 }
 
 /** Whether it overwrote a change that had already done harm, and its own instances have not failed. Its undo would bring the fault back. */

@@ -6,7 +6,14 @@ import { isInstancesOwnFault, isLoadSignal } from '../incidents/symptoms.ts';
 import { onsetMsOf, sameFaultMs, sameOnsetMs } from '../incidents/timing.ts';
 import { isTextSignal } from '../signals/trust.ts';
 import { isService, type ServiceScope } from './readings.ts';
-import { namespaceOf, sendersOf, servicesBehind, taskQueuesOf, withAllCallees } from './service-graph.ts';
+import {
+  namespaceOf,
+  sendersOf,
+  servicesBehind,
+  taskQueuesOf,
+  withAllCallees,
+  withAllConnected,
+} from './service-graph.ts';
 import { isOutage, isServiceSymptom } from './symptoms.ts';
 
 type Scope = Pick<ServiceScope, 'monitor' | 'topology'>;
@@ -41,7 +48,18 @@ function describe(scope: Scope, group: SignalGroup) {
   };
 }
 
-type Described = ReturnType<typeof describe>;
+type Described = ReturnType<typeof describe> & {
+  /** Set for counters that are connected with a measured symptom: the part of the graph in which their fault lies. */
+  readonly part?: ReadonlySet<string>;
+};
+
+function withPart({ topology }: Scope, counted: Described, all: readonly Described[]): Described {
+  if (!counted.hasCounters) return counted;
+  const part = withAllConnected(topology, counted.services);
+  const isMeasuredThere = ({ hasCounters, strength, services }: Described) =>
+    !hasCounters && strength === strengths.symptom && services.some((id) => part.has(id));
+  return all.some(isMeasuredThere) ? { ...counted, part } : counted;
+}
 
 const waitsFor = (caller: Described, callee: Described) => callee.services.some((id) => caller.waitsFor.has(id));
 const feeds = (caller: Described, workers: Described) => workers.producers.some(({ id }) => caller.waitsFor.has(id));
@@ -49,6 +67,7 @@ const feeds = (caller: Described, workers: Described) => workers.producers.some(
 /** Where only counters are known, so are few of the edges. Time and namespace then stand in for them. */
 const coincides = (counted: Described, other: Described): boolean =>
   counted.hasCounters &&
+  other.services.some((id) => counted.part?.has(id) ?? true) &&
   Math.abs(counted.onsetMs - other.onsetMs) <= sameOnsetMs &&
   counted.services.some((id) => other.services.map(namespaceOf).includes(namespaceOf(id)));
 
@@ -77,6 +96,7 @@ function belongsWith(scope: Scope, weaker: Described, other: Described): boolean
 export function foldAlongDependencies(groups: readonly SignalGroup[], scope: Scope): SignalGroup[] {
   const ordered = groups
     .map((group) => describe(scope, group))
+    .map((described, _, all) => withPart(scope, described, all))
     .sort((a, b) => b.strength - a.strength || a.waitsFor.size - b.waitsFor.size);
   const heads = new Map<Described, Described>();
   for (const next of ordered) {

@@ -1,7 +1,7 @@
 import type { TopologyEdge } from '../../../model/cluster/topology-edge.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import type { Queue } from '../../../model/inventory.ts';
+import type { Queue, Workload } from '../../../model/inventory.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { consumersOf, producersOf, type Topology } from '../../monitor/topology.ts';
 
@@ -81,6 +81,34 @@ export function withAllCallees(topology: Topology, workloadIds: readonly string[
 export function withAllCallers(topology: Topology, workloadIds: readonly string[]): Set<string> {
   const reached = new Set(workloadIds);
   for (const id of reached) for (const caller of callersOf(topology, id)) reached.add(caller);
+  return reached;
+}
+
+const volumeKeysOf = ({ id, dataVolumes = [] }: Workload): string[] =>
+  dataVolumes.map((volume) => namespaceOf(id) + volume);
+
+const mountsOf = memoizeWeak((workloads: readonly Workload[]) =>
+  Map.groupBy(
+    workloads.flatMap((workload) => volumeKeysOf(workload).map((key) => ({ key, id: workload.id }))),
+    ({ key }) => key,
+  ),
+);
+
+/** The workloads that write to one of its volumes, and so may hold its files or locks. */
+export function volumeSharersOf({ workloads, inventory }: Topology, workloadId: string): string[] {
+  const workload = workloads.get(workloadId);
+  const mounts = (workload ? volumeKeysOf(workload) : []).flatMap(
+    (key) => mountsOf(inventory.workloads).get(key) ?? [],
+  );
+  return [...new Set(mounts.map(({ id }) => id))].filter((id) => id !== workloadId);
+}
+
+/** These workloads and all that calls in either direction, or shared volumes, connect them with. */
+export function withAllConnected(topology: Topology, workloadIds: Iterable<string>): Set<string> {
+  const reached = new Set(workloadIds);
+  for (const id of reached)
+    for (const next of [...calleesOf(topology, id), ...callersOf(topology, id), ...volumeSharersOf(topology, id)])
+      reached.add(next);
   return reached;
 }
 

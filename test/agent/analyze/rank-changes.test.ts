@@ -114,3 +114,26 @@ test('the same edit of several workloads is blamed together, as far as they fail
   const changes = ['worker', 'gateway', 'broker'].map((id) => recordedChange(id));
   expect(blamed(changes, undefined, { instances })).toEqual(['C-worker', 'C-gateway']);
 });
+
+const scaleIn = (id: string) => recordedChange(id, { traits: ['replicas', 'takes-away'] });
+
+test('fewer requests are blamed on a change just before, but not on a scale-in or an earlier change', () => {
+  const quiet = (change: RecordedChange) => blamed([change], { kind: 'traffic-lost', entity }, {}, 'traffic-lost');
+  expect(quiet(recordedChange('worker'))).toEqual(['C-worker']);
+  expect(quiet(scaleIn('worker'))).toEqual([]);
+  expect(quiet(recordedChange('worker', { atMs: noonMs - 300_000 }))).toEqual([]);
+});
+
+test.each([
+  [['worker', 'broker'], []],
+  [['worker', 'gateway'], ['C-gateway']],
+  [[], ['C-gateway']],
+])('where %j share a volume, a scale-in of the gateway is blamed: %j', (sharers: string[], expected) => {
+  const workloads = ['worker', 'broker', 'gateway'].map((id) => ({
+    ...testCluster().workloads[0]!,
+    id,
+    dataVolumes: sharers.includes(id) ? ['data'] : [],
+  }));
+  const instances = workloads.map(({ id }) => testInstance(`${id}-1`, id, 'node-1'));
+  expect(blamed([scaleIn('gateway')], undefined, { workloads, instances, edges: [] })).toEqual(expected);
+});
