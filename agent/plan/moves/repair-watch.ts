@@ -3,7 +3,13 @@ import type { Workload } from '../../../model/inventory.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { ManualRepair } from '../../../model/plans/moves.ts';
 import { aftermathMs } from '../../analyze/diagnose/rank-changes.ts';
-import { namespaceOf, servicesBehind, withAllCallees, withAllCallers } from '../../analyze/services/service-graph.ts';
+import {
+  namespaceOf,
+  servicesBehind,
+  volumeSharersOf,
+  withAllCallees,
+  withAllCallers,
+} from '../../analyze/services/service-graph.ts';
 import type { Decision } from '../../knowledge/knowledge.ts';
 import { isObserved } from '../../knowledge/trials.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -91,14 +97,13 @@ export function manualRepairOf(
       actions.size > 0 && !isPageOnlyPlan(plan) && (outcome?.atMs ?? nowMs) >= watch.sinceMs,
   );
   const graph = analysis.context?.topology ?? topology;
-  const related = withAllCallees(graph, [...withAllCallers(graph, [...watch.hurtIds])]);
-  const all = interventionsOf({ agent, watch, facts, topology, acted })
-    .filter(
-      ({ atMs }) =>
-        atMs > watch.sinceMs && watch.hurtAtMs - atMs < aftermathMs && atMs <= watch.hurtAtMs + 2 * watchEveryMs,
-    )
+  const sharers = [...watch.hurtIds].flatMap((id) => volumeSharersOf(topology, id));
+  const related = withAllCallees(graph, [...withAllCallers(graph, [...watch.hurtIds]), ...sharers]);
+  const all = interventionsOf({ agent, watch, facts, topology, acted }).filter(({ atMs }) => atMs > watch.sinceMs);
+  const timely = all
+    .filter(({ atMs }) => watch.hurtAtMs - atMs < aftermathMs && atMs <= watch.hurtAtMs + 2 * watchEveryMs)
     .sort((a, b) => b.atMs - a.atMs);
-  const last = all.find(({ workloadIds }) => all.length === 1 || workloadIds.some((id) => related.has(id)));
+  const last = timely.find(({ workloadIds }) => all.length === 1 || workloadIds.some((id) => related.has(id)));
   if (!last?.move) return null;
   const mayHaveCured = ({ plan, actions, outcome }: Decision) =>
     (plan.incidentId === incident.id || plan.blastRadius.workloads.some((id) => related.has(id))) &&

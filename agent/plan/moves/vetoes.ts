@@ -7,6 +7,7 @@ import { optionKeyOf } from '../../../model/plans/moves.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { settlesMs } from '../../analyze/diagnose/service-changes.ts';
 import { readWork } from '../../analyze/health/work.ts';
+import { vitalsAt } from '../../analyze/services/readings.ts';
 import { withAllCallees, withAllCallers } from '../../analyze/services/service-graph.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
 import { mustRunOnce } from '../../guard/run-once.ts';
@@ -23,8 +24,12 @@ const trialsMax = 3;
 const restarts = ({ steps }: PlanDraft): boolean =>
   steps.every(({ action }) => action.name === 'instance.restart' || action.name === 'workload.restart');
 
+const memoryOf = ({ steps: [step] }: PlanDraft): number =>
+  (step?.action.name === 'workload.set-resources' && step.action.params.memoryBytes) || 0;
+
 /** Whether one plan does all that another would. A restart in turn and a rolling restart are the same. */
 export function covers(plan: PlanDraft, other: PlanDraft): boolean {
+  if (plan.move === undefined && memoryOf(other) > memoryOf(plan)) return false;
   if (!restarts(plan) || !restarts(other)) return optionKeyOf(plan) === optionKeyOf(other);
   return other.blastRadius.instances.every((id) => plan.blastRadius.instances.includes(id));
 }
@@ -80,7 +85,9 @@ export function whyUseless(fault: Fault, { move: { kind, workloadId: id }, sourc
   const isHarmless = symptoms.every(
     (signal) => signal.kind === 'alert' || (isTextSignal(signal) && workloadsBehind(fault, signal).every(isWell)),
   );
-  if (source === 'guess' && isHarmless) return templated(phrase('no harm is measured yet'));
+  const isOnlyQuiet = isOwn && symptoms.every((signal) => signal.kind === 'traffic-lost');
+  if (source === 'guess' && (isHarmless || (isOnlyQuiet && vitalsAt(services, id).donePerS > 0)))
+    return templated(phrase('no harm is measured yet'));
   if (kind === 'restart' && membersOf(fault, id).every(({ startedAtMs }) => (startedAtMs ?? 0) > onsetMs))
     return templated(phrase('{0} has restarted since the fault began'), id);
   const faulty = kind === 'restart' || kind === 'scale' ? faultyDependencyOf(fault, id) : undefined;

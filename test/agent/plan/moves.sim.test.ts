@@ -111,6 +111,23 @@ describe('moves from facts', () => {
     expect(view(watched).options!.find(({ action }) => action === 'custom.c')!.droppedBecause).toContain('takes over');
   });
 
+  test('a memory limit is doubled once half as much again has failed', () => {
+    const watched = start();
+    const { stack, kernel } = watched;
+    for (let restarts = 1; restarts < 60; restarts++) {
+      stack.set('tax-1', { memoryLimitBytes: (watched.actions.length === 1 ? 1.5 : 1) * 2 ** 26 });
+      const exits = [{ atMs: kernel.nowMs(), reason: 'out-of-memory', code: 137 }] as never;
+      stack.set('tax-1', { state: 'crash-looping', ready: false, restarts, exits, startedAtMs: kernel.nowMs() });
+      watched.run(5);
+    }
+    const [first, second] = offers(watched);
+    expect([first, second].map((offer) => offer?.plan.steps[0]?.action.params)).toMatchObject([
+      { memoryBytes: 1.5 * 2 ** 26 },
+      { memoryBytes: 2 ** 27 },
+    ]);
+    expect(second!.approval!.requestedAtMs - first!.outcome!.atMs).toBeLessThan(30_000);
+  });
+
   test('a caller is restarted when its requests stop arriving', () => {
     const watched = start();
     watched.stack.isUpstreamStale = true;
@@ -268,6 +285,18 @@ describe('repairs by hand', () => {
     ['the restart of a store that serves', restart('db-1')],
   ])('%s is not repeated', (_, repair) => {
     expect(repeatAfter(repair).move?.source).toBe('guess');
+  });
+
+  test('of two restarts, that of a workload which shares a volume with the fault is learnt', () => {
+    const watched = start(nobodyAnswers);
+    const { workloads, instances } = watched.stack;
+    for (const id of ['cron', 'blog']) {
+      workloads.set(id, { ...workloads.get('tax')!, id });
+      instances.set(`${id}-1`, { ...instances.get('tax-1')!, id: `${id}-1`, workloadId: id });
+    }
+    for (const id of ['api', 'cron']) workloads.set(id, { ...workloads.get(id)!, dataVolumes: ['data'] });
+    const repair = (stack: TaskStack) => ['blog-1', 'cron-1'].map((id) => restart(id)(stack));
+    expect(repeatAfter(repair, watched)).toMatchObject({ steps: [{ action: { target: { id: 'cron-1' } } }] });
   });
 
   test('a change that an operator took back is undone first when it is made again', () => {
