@@ -5,7 +5,7 @@ import { prometheusSample } from './metric-sample.ts';
 import { rateWindowMsOf } from './poll-interval.ts';
 import { runPromqlInstantQuery } from './query.ts';
 import { cpuThrottledMetric } from './rules.ts';
-import { containerEntityOf } from './series-entities.ts';
+import { containerEntityOf, podIdOf } from './series-entities.ts';
 import type { PrometheusSnapshot } from './snapshot.ts';
 import type { PrometheusSource } from './source.ts';
 
@@ -33,7 +33,7 @@ export function createThrottlingReader(source: PrometheusSource) {
     // A series ends with a zero, so that its last value does not seem to last.
     const ratios = new Map(throttledIds.map((id) => [id, 0]));
     for (const { labels, points } of result.found) {
-      const id = containerEntityOf(labels, names)?.entity.id;
+      const id = podIdOf(labels) ?? containerEntityOf(labels, names)?.entity.id;
       const ratio = Math.min(1, (points[0]?.value ?? 0) / periodsPerS);
       if (id !== undefined) ratios.set(id, Math.max(ratio, ratios.get(id) ?? 0));
     }
