@@ -198,9 +198,11 @@ describe('moves from facts', () => {
     watched.stack.set('tax-1', { cpuLimitCores: 0.5 });
     watched.stack.taxMs = 6_000;
     cpuRatio = () => (watched.actions.length === 0 ? 1 : 0.5);
-    const { actions } = watched.run(1_200);
-    expect(actions[0]).toBe('workload.set-resources tax');
-    expect(actions).toContain('workload.scale tax');
+    for (let waited = 0; waited < 400 && watched.actions.length === 0; waited++) watched.run(1);
+    watched.stack.set('tax-1', { cpuLimitCores: 1 });
+    const { actions, outcomes } = watched.run(900).summary();
+    expect([actions[0], outcomes[0]]).toEqual(['workload.set-resources tax', 'failed']);
+    expect(actions, JSON.stringify([watched.summary(), view(watched).options])).toContain('workload.scale tax');
   });
 
   test('a data store that serves is not restarted', () => {
