@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { t } from '../../model/messages/language.ts';
 import { httpFailure, prometheusUrlFixHint } from '../../net/fetch-text.ts';
+import { maskDialect, promqlNodesOf } from './promql-syntax.ts';
 import { rateLimitedPrometheusRequest } from './query.ts';
 import type { PrometheusLabels } from './series.ts';
 import type { PrometheusResult, PrometheusSource } from './source.ts';
@@ -72,8 +73,8 @@ export function isSeriesOfAlert(rule: AlertRule, series: PrometheusLabels, label
   return areAmong(kept, labels);
 }
 
-const literal = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/g;
-const comparisonAtEnd = /(?:[<>]=?|[=!]=)\s*([-+]?\d+(?:\.\d+)?(?:e[-+]?\d+)?)\s*$/i;
+const comparisons = ['Eql', 'Neq', 'Lss', 'Lte', 'Gtr', 'Gte'];
+const separators = [...comparisons, 'And', 'Or', 'Unless', 'LineComment'];
 
 /**
  * Splits `errors / total > 0.05`. Its left side also has values while the alert does not fire. Any other expression is
@@ -81,16 +82,10 @@ const comparisonAtEnd = /(?:[<>]=?|[=!]=)\s*([-+]?\d+(?:\.\d+)?(?:e[-+]?\d+)?)\s
  */
 export function comparedValueOf(expression: string): { readonly query: string; readonly threshold: number | null } {
   const whole = { query: expression, threshold: null };
-  const match = comparisonAtEnd.exec(expression);
-  if (match === null) return whole;
-  const query = expression.slice(0, match.index).trim();
-  let depth = 0;
-  let outside = '';
-  for (const char of query.replace(literal, '')) {
-    if ('({['.includes(char)) depth += 1;
-    outside += depth === 0 ? char : ' ';
-    if (')}]'.includes(char)) depth -= 1;
-  }
-  const bindsLooser = /[<>=#]|\b(and|or|unless)\b/i.test(outside);
-  return depth !== 0 || bindsLooser ? whole : { query, threshold: Number(match[1]) };
+  // The root does not tell which operator binds last: the grammar applies `offset` to all that precedes it.
+  const outside = promqlNodesOf(maskDialect(expression), ['ParenExpr', 'FunctionCallBody', 'LabelMatchers']);
+  const [operator, ...others] = outside.filter(({ name }) => separators.includes(name));
+  if (operator === undefined || others.length > 0 || !comparisons.includes(operator.name)) return whole;
+  const threshold = Number(expression.slice(operator.to));
+  return Number.isFinite(threshold) ? { query: expression.slice(0, operator.from).trim(), threshold } : whole;
 }

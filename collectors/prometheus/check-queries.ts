@@ -3,7 +3,7 @@ import { closestMatch, sortBySimilarity } from '../../config/closest-match.ts';
 import { t } from '../../model/messages/language.ts';
 import type { EventSlo } from '../../model/telemetry/slo.ts';
 import { escapeForDisplay } from '../../model/text.ts';
-import { listMetricNames } from './catalog.ts';
+import { isPlainMetricName, listMetricNames } from './catalog.ts';
 import { formatSelector, type PromqlSelector, promqlSelectorsIn } from './promql-selectors.ts';
 import { evaluatePromql } from './query.ts';
 import { upMetricIfAbsentWhenZero } from './queues/queue-depth.ts';
@@ -153,7 +153,8 @@ async function selectorDefect(
     };
   }
   const { label, value, text } = wrong;
-  const values = ((await labelsOf(count, `group by (${label}) (`)) ?? []).flatMap((labels) => labels[label] ?? []);
+  const grouping = `group by (${isPlainMetricName(label) ? label : JSON.stringify(label)}) (`;
+  const values = ((await labelsOf(count, grouping)) ?? []).flatMap((labels) => labels[label] ?? []);
   if (values.length === 0) {
     const known = Object.keys((await labelsOf(count))?.[0] ?? {});
     return { result: 'WARN', says: t`${metric} has no label ${label}`, fix: nearest(label, known) };

@@ -1,60 +1,57 @@
 import { dayMs, secondMs } from '../../model/time.ts';
 import { promqlDurationMs } from './promql-selectors.ts';
+import { type PromqlNode, promqlNodesOf, textOf, withEdits } from './promql-syntax.ts';
 
-const quoted = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`/.source;
-/** The names of OpenTelemetry, as Prometheus 3 quotes them. */
-const dotted = /"[a-z_][\w:.]*"/.source;
-const matcher = `\\s*(?:[a-z_]\\w*|${dotted})\\s*(?:=~|!~|!=|=)\\s*(?:${quoted})\\s*`;
-const duration = /(?:\d+(?:ms|[smhdw]))+/.source;
-const wordEnd = /(?![\w:.])/.source;
-
-/** A subset of PromQL in which every selector is certain to be seen. The first alternative that matches counts. */
-const token = new RegExp(
-  [
-    `\\s+|${quoted}|[-+*/%^(),<>]|[=!]?=`,
-    `(?:${duration}|\\d*\\.?\\d+(?:e[-+]?\\d+)?)${wordEnd}`,
-    `\\[\\s*(?<range>${duration})\\s*(?::\\s*(?<step>${duration}|)\\s*)?\\]`,
-    `(?:by|without|on|ignoring|group_left|group_right)\\s*\\((?:[\\w\\s,]|${dotted})*\\)`,
-    `(?:and|or|unless|bool|offset|group_left|group_right|inf|nan)${wordEnd}`,
-    /(?:sum|min|max|avg|group|stddev|stdvar|count|count_values|bottomk|topk|quantile)(?=\s+(?:by|without)\s*\()/.source,
-    /(?<call>[a-z_]\w*)(?=\s*\()/.source,
-    `(?<metric>[a-z_][\\w:]*)(?:\\s*\\{(?<own>(?:${matcher},)*(?:${matcher}|\\s*))\\})?`,
-    `\\{\\s*(?<named>${dotted})(?<more>(?:\\s*,${matcher})*)\\s*\\}`,
-  ].join('|'),
-  'giy',
-);
-
-/** `info` and `with` reach series that the query does not select. The others can rewrite a label to evade redaction. */
-const refusedFunction = /^(info|with|label_\w+)$/i;
+/** `info` reaches series that the query does not select. The others can rewrite a label to evade redaction. */
+const refusedFunction = /^(info|label_\w+)$/;
+/** `@` leaves the period that was asked for. Servers differ in how they read the others. */
+const refusedSyntax = ['At', 'LineComment', 'FillModifier', 'Anchored', 'Smoothed', 'TrimUpper', 'TrimLower'];
 const selectorsMax = 8;
 const subqueryStepMinMs = 15 * secondMs;
 
 /** Adds the matchers to every selector of an untrusted query, or says why it cannot be confined or bounded. */
 export function confinePromql(query: string, matchers: readonly string[]): { query: string } | { refused: string } {
-  const tokens = [...query.matchAll(token)];
-  const rest = query.slice(tokens.reduce((length, [text]) => length + text.length, 0));
-  if (rest !== '')
+  const nodes = promqlNodesOf(query);
+  const unclear = nodes.find((node) => !isUnambiguous(query, node));
+  if (unclear !== undefined)
     return {
-      refused: `the query cannot be confined at "${rest.slice(0, 30)}"; write each selector as NAME{label="value"}, without comments or @`,
+      refused: `the query cannot be confined at "${query.slice(unclear.from, unclear.from + 30)}"; write standard PromQL, each selector as NAME{label="value"}, without comments or @`,
     };
-  const all = (group: string) => tokens.flatMap(({ groups }) => groups?.[group] ?? []);
-  const call = all('call').find((name) => refusedFunction.test(name));
+  const all = (kind: string) => nodes.filter(({ name }) => name === kind);
+  const text = (node: PromqlNode) => textOf(query, node);
+  const call = all('FunctionIdentifier')
+    .map(text)
+    .find((name) => refusedFunction.test(name));
   if (call !== undefined) return { refused: `the function ${call} cannot be confined; leave it out` };
-  const [step, ...further] = all('step');
+  const [step, ...further] = all('SubqueryExpr').map((subquery) => subquery.getChildren('DurationExpr')[1]);
   const isCostly =
-    all('metric').length + all('named').length > selectorsMax ||
-    all('range').some((range) => promqlDurationMs(range) > dayMs) ||
+    all('VectorSelector').length > selectorsMax ||
+    all('DurationExpr').some((range) => promqlDurationMs(text(range)) > dayMs) ||
     further.length > 0 ||
-    (step && promqlDurationMs(step) < subqueryStepMinMs);
+    (step && promqlDurationMs(text(step)) < subqueryStepMinMs);
   if (isCostly)
     return {
       refused: `a query may have ${selectorsMax} selectors, ranges of up to 1d, and one subquery with a step of 15s or more`,
     };
-  const confined = tokens.map(({ 0: text, groups = {} }) => {
-    if (groups.named !== undefined) return `{${[groups.named, ...matchers].join(',')}${groups.more}}`;
-    return groups.metric === undefined
-      ? text
-      : `${groups.metric}{${[...matchers, groups.own].filter(Boolean).join(',')}}`;
+  const edits = all('VectorSelector').map((selector) => {
+    const [name, braces] = [metricNameOf(selector), selector.getChild('LabelMatchers')];
+    if (name?.name === 'QuotedLabelName') return { from: name.to, to: name.to, text: ['', ...matchers].join(',') };
+    const joined = [...matchers, textOf(query, braces).slice(1, -1)].filter(Boolean).join(',');
+    return { from: selector.from, to: selector.to, text: `${textOf(query, name)}{${joined}}` };
   });
-  return { query: confined.join('') };
+  return { query: withEdits(query, edits) };
+}
+
+const metricNameOf = (selector: PromqlNode): PromqlNode | null =>
+  selector.getChild('Identifier') ?? selector.firstChild?.getChild('QuotedLabelName') ?? null;
+
+/** The grammar is made for an editor: it also accepts a string that is not closed, or a number that runs into a word. */
+function isUnambiguous(query: string, node: PromqlNode): boolean {
+  const text = textOf(query, node);
+  if (node.name === 'VectorSelector') return /^["'`]?[a-z_]/i.test(textOf(query, metricNameOf(node)));
+  if (node.name === 'StringLiteral') return /^(.)(?:[^\\]|\\.)*\1$/.test(text);
+  if (node.name === 'DurationExpr') return /^(\d+(ms|[smhdw]))+$/.test(text);
+  if (node.name === 'OffsetDurationExpr') return /^-?[\d.smhdw]+$/.test(text);
+  if (node.name.startsWith('NumberDuration')) return !/[\w.]/.test(query.charAt(node.to));
+  return !node.type.isError && !refusedSyntax.includes(node.name);
 }

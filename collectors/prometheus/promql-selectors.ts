@@ -1,3 +1,5 @@
+import { maskDialect, promqlNodesOf, textOf } from './promql-syntax.ts';
+
 /** A series selector in a user's query. */
 export interface PromqlSelector {
   readonly metric: string;
@@ -6,24 +8,26 @@ export interface PromqlSelector {
   readonly rangeMs: number | null;
 }
 
-const quoted = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/.source;
-const braces = `\\{(?:${quoted}|[^}"'\`])*\\}`;
-const labelList = /(?:by|without|on|ignoring|group_left|group_right)\s*\([^)]*\)/.source;
-const call = /\w+(?=\s*\(|\s+(?:by|without)\b)/.source;
-const skipped = `${quoted}|#.*|${braces}|\\[[^\\]]*\\]|\\d[\\w.]*|${labelList}|${call}`;
-const token = new RegExp(`${skipped}|([a-z_][\\w:]*)\\s*(${braces})?\\s*(?:\\[([^\\]]*)\\])?`, 'gi');
-const matcher = new RegExp(`(\\w+)\\s*(?:=~|!~|!=|=)\\s*(${quoted})`, 'g');
-const keyword = /^(and|or|unless|bool|offset|atan2|group_left|group_right|inf|nan)$/i;
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 60e3, h: 3_600e3, d: 86_400e3, w: 604_800e3 };
 
 /** Finds the selectors that name a metric. It does not validate the query, which the server does. */
 export function promqlSelectorsIn(query: string): PromqlSelector[] {
-  return [...query.matchAll(token)].flatMap(([, metric, inside = '', range]) => {
-    if (metric === undefined || keyword.test(metric)) return [];
-    const matchers = [...inside.matchAll(matcher)].map(([text, label = '', value = '']) => {
-      return { label, value: value.slice(1, -1), text };
-    });
-    return { metric, matchers, rangeMs: range === undefined ? null : promqlDurationMs(range.split(':')[0] ?? '') };
+  return promqlNodesOf(maskDialect(query)).flatMap((node) => {
+    const metric = node.name === 'VectorSelector' && textOf(query, node.getChild('Identifier'));
+    if (!metric) return [];
+    const matchers = ['UnquotedLabelMatcher', 'QuotedLabelMatcher']
+      .flatMap((kind) => node.getChild('LabelMatchers')?.getChildren(kind) ?? [])
+      .map((matcher) => ({
+        label: textOf(query, matcher.getChild('LabelName')) || textOf(query, matcher.firstChild).slice(1, -1),
+        value: textOf(query, matcher.lastChild).slice(1, -1),
+        text: textOf(query, matcher),
+      }));
+    const range = node.parent?.getChild('DurationExpr');
+    return {
+      metric,
+      matchers,
+      rangeMs: range ? promqlDurationMs(query.slice(range.from).split(/[:\]]/)[0] ?? '') : null,
+    };
   });
 }
 

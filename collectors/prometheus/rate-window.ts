@@ -1,7 +1,4 @@
-const text = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/.source;
-const selector = String.raw`[\w:]*\s*(?:\{(?:${text}|[^}"'\x60])*\})?`;
-/** Strings match too, so that nothing inside one is rewritten. */
-const textOrRate = new RegExp(String.raw`${text}|\brate\s*\(\s*(${selector})\s*\[\w+\]\s*\)`, 'g');
+import { maskDialect, promqlNodesOf, textOf, withEdits } from './promql-syntax.ts';
 
 /**
  * Makes every plain `rate(x[5m])` of a query cover `windowMs` instead. A long window shows an outage late and its end
@@ -11,9 +8,15 @@ const textOrRate = new RegExp(String.raw`${text}|\brate\s*\(\s*(${selector})\s*\
 export function withRateWindow(query: string, windowMs: number): string {
   // Before Prometheus 3, `irate` cannot read native histograms.
   const prefix = /\bhistogram_/.test(query) ? '' : 'i';
-  return query.replace(textOrRate, (written, series: string | undefined) =>
-    series === undefined
-      ? written
-      : `(rate(${series}[${Math.round(windowMs / 1_000)}s]) or (${prefix}${written} and ${series}))`,
-  );
+  const edits = promqlNodesOf(maskDialect(query)).flatMap((call) => {
+    if (!call.getChild('FunctionIdentifier')?.getChild('Rate')) return [];
+    const selector = call.lastChild?.firstChild?.firstChild;
+    if (!selector?.matchContext(['MatrixSelector']) || selector.name !== 'VectorSelector') return [];
+    // Before a syntax error, the selector may be only a part of what was written.
+    if (selector.nextSibling?.type.isError || selector.parent?.nextSibling) return [];
+    const series = textOf(query, selector);
+    const text = `(rate(${series}[${Math.round(windowMs / 1_000)}s]) or (${prefix}${textOf(query, call)} and ${series}))`;
+    return { from: call.from, to: call.to, text };
+  });
+  return withEdits(query, edits);
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { EdgeKind, TopologyEdge } from '../../../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { InventoryPart, Queue } from '../../../model/inventory.ts';
 import { promqlSelectorsIn } from '../promql-selectors.ts';
@@ -18,13 +19,15 @@ export const declaredQueueSchema = z.strictObject({
 
 export type DeclaredQueue = z.output<typeof declaredQueueSchema>;
 
+const matchersOf = memoizeWeak(({ depth }: DeclaredQueue) =>
+  promqlSelectorsIn(depth).flatMap(({ matchers }) => matchers),
+);
+
 /** The queues that an exporter may mean by a name: their id, or a label value in their `depth` query. */
 export function queuesNamed(queues: readonly DeclaredQueue[], name: string): DeclaredQueue[] {
-  const selects = (query: string) =>
-    promqlSelectorsIn(query).some(({ matchers }) =>
-      matchers.some(({ label, value }) => label !== 'job' && value === name),
-    );
-  return queues.filter(({ id, depth }) => id === name || selects(depth));
+  const selects = (queue: DeclaredQueue) =>
+    matchersOf(queue).some(({ label, value }) => label !== 'job' && value === name);
+  return queues.filter((queue) => queue.id === name || selects(queue));
 }
 
 /** Whether two names are equal, but for a project or a namespace before one of them. */
