@@ -7,7 +7,8 @@ import { ruleVariables, targetIdFields } from './rule-variables.ts';
 /*
  * Compiles rule conditions, which are CEL (https://cel.dev), to closures, because the library's evaluator is too slow
  * for the guard. The library still parses and type-checks them.
- * A compiled condition never throws, and an unset label reads as the empty string.
+ * Unlike a playbook's, a compiled condition never throws, mixes ints with doubles, and takes a short name for an id.
+ * An unset label reads as the empty string.
  * `test/agent/guard/conditions.test.ts` compares the closures with the library's evaluator.
  */
 
@@ -77,6 +78,9 @@ function compileError(message: string, meant: string | null = null): CompiledRul
         : t`variables: ${Object.keys(ruleVariables).join(', ')}; numbers compare with numbers`,
   };
 }
+
+export const operandsOf = (node: ASTNode): ASTNode[] =>
+  node.op === 'value' ? [] : [node.args].flat(2).filter((operand) => typeof operand !== 'string');
 
 function conjuncts(node: ASTNode): ASTNode[] {
   return node.op === '&&' ? node.args.flatMap(conjuncts) : [node];

@@ -1,5 +1,6 @@
 import { type VerdictEffect, verdictEffects } from '../../../model/verdict.ts';
-import { conjunction, disjunction, type Formula, formulaText, isSatisfiable, negated } from './formula.ts';
+import type { Formula } from '../../policy/lint/formula.ts';
+import { conjunction, disjunction, formulaText, isSatisfiable, negated } from './formula.ts';
 
 /** What a rule, a mode or another setting says about one action on one target. */
 export interface PolicyProvision {

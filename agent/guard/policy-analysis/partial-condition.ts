@@ -1,8 +1,8 @@
 import { type ASTNode, serialize } from '@marcbachmann/cel-js';
-import { compileExpression } from '../../policy/conditions.ts';
-import { formulaOf } from '../../policy/lint/formula.ts';
+import { compileExpression, operandsOf } from '../../policy/conditions.ts';
+import { type Formula, formulaOf } from '../../policy/lint/formula.ts';
 import { type PolicyRuleVariableValues, targetIdFields } from '../../policy/rule-variables.ts';
-import { conjunction, disjunction, type Formula, type FormulaAtom, negated, opaqueAtom } from './formula.ts';
+import { conjunction, disjunction, negated, opaqueAtom } from './formula.ts';
 
 /** Rule variables, of which only some can be relied on. */
 export interface PartialRuleFacts {
@@ -33,7 +33,7 @@ function leafOf(node: ASTNode) {
   const text = serialize(node);
   // Which short names and aliases an id equals depends on the cluster, and a bound must hold in every one.
   const readsId = targetIdFields.some((field) => variables.includes(`target.${field}`));
-  const open: FormulaAtom = readsId ? opaqueAtom(text) : { op: 'atom', text, logic: formulaOf(node) };
+  const open = readsId ? opaqueAtom(text) : { ...formulaOf(node), text };
   return { variables, evaluate: compileExpression(node), open };
 }
 
@@ -44,8 +44,5 @@ function variableOf(node: ASTNode): string | null {
 
 export function variablesReadBy(node: ASTNode): string[] {
   const variable = variableOf(node);
-  if (variable !== null) return [variable];
-  if (node.op === 'value') return [];
-  const children = ([node.args] as unknown[]).flat(2).filter((one) => typeof one !== 'string');
-  return (children as ASTNode[]).flatMap(variablesReadBy);
+  return variable === null ? operandsOf(node).flatMap(variablesReadBy) : [variable];
 }

@@ -12,6 +12,7 @@ import { indexInventory } from '../../monitor/inventory-index.ts';
 import { findNodeGroupById } from '../../monitor/node-groups.ts';
 import { type CapacityPolicy, capacitySettingsFor, warmUpSettingsFor } from '../../policy/capacity-schema.ts';
 import { policyOfTeam } from '../../policy/domain-policy.ts';
+import type { Formula } from '../../policy/lint/formula.ts';
 import { nodeGroupSettings } from '../../policy/node-settings.ts';
 import { isSelectedForPatching } from '../../policy/patching-schema.ts';
 import { policyOfPlatform } from '../../policy/platform-policy.ts';
@@ -21,7 +22,7 @@ import type { Guard } from '../guard.ts';
 import { lessAutonomousMode } from '../limits/trust.ts';
 import { type ActionCase, caseOnAnyTarget, caseOnCluster, sampleActionOn } from './action-cases.ts';
 import type { PolicyProvision } from './effect-bound.ts';
-import { conjunction, disjunction, type Formula, opaqueAtom } from './formula.ts';
+import { conjunction, disjunction, opaqueAtom } from './formula.ts';
 import { ruleProvisions, whenRuleMatches } from './rule-provisions.ts';
 
 export type PoliciesInForce = Pick<Guard, 'policy' | 'mode' | 'platformLimits'>;

@@ -1,10 +1,11 @@
 import { t } from '../../../model/messages/language.ts';
+import type { Formula } from '../../policy/lint/formula.ts';
 import type { PolicyRule } from '../../policy/policy.ts';
 import { formatSelector, type TargetSelector } from '../../policy/selector.ts';
 import { selectorReach } from '../rule-reach.ts';
 import type { ActionCase } from './action-cases.ts';
 import type { PolicyProvision } from './effect-bound.ts';
-import { conjunction, type Formula, negated, oneOfAtom, opaqueAtom } from './formula.ts';
+import { conjunction, negated, oneOfAtom, opaqueAtom } from './formula.ts';
 import { remainingCondition } from './partial-condition.ts';
 
 /** When a rule that lists the action grants it, and when it restricts it. */

@@ -7,6 +7,7 @@ import { signalKinds } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { findSeries, lastSampleAtMs, lastSampleValue } from '../../monitor/series-store.ts';
+import { operandsOf } from '../../policy/conditions.ts';
 import { ruleVariables } from '../../policy/rule-variables.ts';
 import { NoDataError, type PlaybookConditionFacts } from './condition-facts.ts';
 import { conditionFunctions } from './condition-functions.ts';
@@ -117,7 +118,7 @@ function findUnknownName(
   node: ASTNode,
   metrics: readonly string[],
 ): { readonly message: string; readonly hint: string } | null {
-  for (const call of callsIn(node)) {
+  for (const call of nodesIn(node).filter((part) => part.op === 'rcall')) {
     const word = call.args[2][1];
     if (word?.op !== 'value' || typeof word.args !== 'string') continue;
     const isKind = call.args[0] === 'raised';
@@ -134,14 +135,7 @@ function findUnknownName(
   return null;
 }
 
-type Call = ASTNode & { readonly op: 'rcall'; readonly args: readonly [string, ASTNode, readonly ASTNode[]] };
-
-function* callsIn(node: unknown): Generator<Call> {
-  if (Array.isArray(node)) for (const item of node) yield* callsIn(item);
-  if (typeof node !== 'object' || node === null || !('op' in node)) return;
-  if (node.op === 'rcall') yield node as Call;
-  if ('args' in node && typeof node.args === 'object') yield* callsIn(node.args);
-}
+const nodesIn = (node: ASTNode): ASTNode[] => [node, ...operandsOf(node).flatMap(nodesIn)];
 
 const parsedByText = new Map<string, ReturnType<Environment['parse']>>();
 // Maximum number of cached parsed expressions, as a safeguard. The loaded playbooks normally have far fewer.

@@ -10,24 +10,28 @@ export interface Comparison {
   readonly value: Literal;
 }
 
-/** The logical structure of a condition. */
-export type Formula =
-  | Comparison
+type Connective =
   | { readonly op: 'and' | 'or'; readonly parts: readonly Formula[] }
   | { readonly op: 'not'; readonly part: Formula };
 
-export const allOf = (parts: readonly Formula[]): Formula => ({ op: 'and', parts });
-export const anyOf = (parts: readonly Formula[]): Formula => ({ op: 'or', parts });
-export const negationOf = (part: Formula): Formula => ({ op: 'not', part });
-export const equalsAnyOf = (variable: string, values: readonly Literal[]): Formula =>
+/** A formula that is not yet true or false. With a `text`, it is shown as that text instead of by its parts. */
+export type OpenFormula = (Comparison | Connective) & { readonly text?: string };
+
+/** The logical structure of a condition. */
+export type Formula = boolean | OpenFormula;
+
+export const allOf = (parts: readonly Formula[]): OpenFormula => ({ op: 'and', parts });
+export const anyOf = (parts: readonly Formula[]): OpenFormula => ({ op: 'or', parts });
+export const negationOf = (part: Formula): OpenFormula => ({ op: 'not', part });
+export const equalsAnyOf = (variable: string, values: readonly Literal[]): OpenFormula =>
   anyOf(values.map((value) => ({ op: '==', variable, value })));
 
 /** Translates a CEL condition. A part that is not understood becomes a variable that may be true or false. */
-export function formulaOf(node: ASTNode): Formula {
+export function formulaOf(node: ASTNode): OpenFormula {
   return structureOf(node) ?? { op: '==', variable: variableOf(node), value: true };
 }
 
-function structureOf(node: ASTNode): Formula | null {
+function structureOf(node: ASTNode): OpenFormula | null {
   switch (node.op) {
     case 'value':
       return node.args === true ? allOf([]) : anyOf([]);
@@ -67,7 +71,7 @@ function structureOf(node: ASTNode): Formula | null {
 
 const mirrored = { '==': '==', '<': '>', '<=': '>=', '>': '<', '>=': '<=' } as const;
 
-function comparisonOf(op: keyof typeof mirrored, left: ASTNode, right: ASTNode): Formula | null {
+function comparisonOf(op: keyof typeof mirrored, left: ASTNode, right: ASTNode): OpenFormula | null {
   const value = literalOf(right);
   if (value === null) return literalOf(left) === null ? null : comparisonOf(mirrored[op], right, left);
   if (op !== '==' && typeof value !== 'number') return null;
@@ -75,7 +79,7 @@ function comparisonOf(op: keyof typeof mirrored, left: ASTNode, right: ASTNode):
   return { op, variable: variableOf(left), value };
 }
 
-function textMethodOf(method: string, receiver: ASTNode, [argument]: readonly ASTNode[]): Formula | null {
+function textMethodOf(method: string, receiver: ASTNode, [argument]: readonly ASTNode[]): OpenFormula | null {
   const text = argument && literalOf(argument);
   if (typeof text !== 'string') return null;
   const value = { startsWith: `${text}*`, endsWith: `*${text}`, contains: `*${text}*` }[method];
@@ -107,6 +111,7 @@ function variableOf(node: ASTNode): string {
 
 /** Every comparison in a formula, and whether it stands under an odd number of negations. */
 export function comparisonsIn(formula: Formula, isNegated = false): (Comparison & { isNegated: boolean })[] {
+  if (typeof formula === 'boolean') return [];
   if ('variable' in formula) return [{ ...formula, isNegated }];
   if ('part' in formula) return comparisonsIn(formula.part, !isNegated);
   return formula.parts.flatMap((part) => comparisonsIn(part, isNegated));
@@ -114,6 +119,6 @@ export function comparisonsIn(formula: Formula, isNegated = false): (Comparison 
 
 /** The operands of every `||` and `in` that is not negated. */
 export function alternativesIn(formula: Formula): Formula[] {
-  if (!('parts' in formula)) return [];
+  if (typeof formula === 'boolean' || !('parts' in formula)) return [];
   return [...(formula.op === 'or' ? formula.parts : []), ...formula.parts.flatMap(alternativesIn)];
 }

@@ -41,6 +41,7 @@ export function isSatisfiable(formula: Formula, domainOf: DomainOf): boolean {
   /** The formula's value, or the name of a variable that it still depends on. */
   const evaluate = (part: Formula): boolean | string => {
     steps++;
+    if (typeof part === 'boolean') return part;
     if ('variable' in part) return evaluateComparison(part, assigned, domainOf(part.variable));
     if ('part' in part) {
       const inner = evaluate(part.part);
