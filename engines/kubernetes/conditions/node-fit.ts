@@ -1,15 +1,8 @@
-import {
-  fullLoad,
-  isTaintTolerated,
-  matchesNodeChoice,
-  type NodeChoice,
-  nodeLoadWith,
-  nodeNameKey,
-} from '../../../model/cluster/placement.ts';
+import { fullLoad, isTaintTolerated, matchesNodeChoice, nodeLoadWith } from '../../../model/cluster/placement.ts';
 import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { matchesLabelSelector } from '../label-selector.ts';
 import type { KubeNode } from '../objects.ts';
-import { nodeNeedsOf, nodeSchedulingOf, taintsOf } from '../state/pod-placement.ts';
+import { nodeNeedsOf, nodeSchedulingOf, selectableLabelsOf, taintsOf } from '../state/pod-placement.ts';
 import { type NodeSelector, type PlacedPodSpec, toNodeChoice } from '../state/specs.ts';
 import { firstValueAtFieldPath } from './field-paths.ts';
 import type { DiagnosisGraph } from './graph.ts';
@@ -24,14 +17,15 @@ export const matchesNodeSelector = ({ nodeSelector = {} }: PodSpec, { metadata }
 /* The diagnosis types only the fields that it shows, but holds the same whole spec as the guard's placement. */
 const needsOf = (spec: PodSpec) => nodeNeedsOf(spec as PlacedPodSpec);
 
-const isChosen = (choice: NodeChoice, { metadata }: KubeNode): boolean =>
-  matchesNodeChoice(choice, { ...metadata.labels, [nodeNameKey]: metadata.name });
-
 export const untoleratedTaints = (spec: PodSpec, node: KubeNode): KubeNodeTaint[] =>
   taintsOf(node.spec).filter((taint) => !isTaintTolerated(taint, needsOf(spec).tolerations));
 
 export const matchingNodes = (graph: DiagnosisGraph, spec: PodSpec, nodes = graph.all<KubeNode>('nodes')): KubeNode[] =>
-  nodes.filter((node) => isChosen(needsOf(spec).nodes, node));
+  nodes.filter((node) => matchesNodeChoice(needsOf(spec).nodes, selectableLabelsOf(node)));
+
+/** The nodes that a pod selects, and whose taints it tolerates. */
+export const usableNodes = (graph: DiagnosisGraph, spec: PodSpec, nodes?: KubeNode[]): KubeNode[] =>
+  matchingNodes(graph, spec, nodes).filter((node) => untoleratedTaints(spec, node).length === 0);
 
 /** Whether the pod would fit on the node if that were empty. A machine that is starting may not state its size yet. */
 export function isLargeEnough(node: KubeNode, spec: PodSpec): boolean {
@@ -52,5 +46,7 @@ export function nodesOfVolumes(
       graph.find({ kind: 'PersistentVolume', namespace: null, name: `${graph.find(to)?.spec?.volumeName ?? ''}` }),
     )
     .map((volume) => firstValueAtFieldPath<NodeSelector>(volume, 'spec.nodeAffinity.required'));
-  return nodes.filter((node) => affinities.every((affinity) => !affinity || isChosen(toNodeChoice(affinity), node)));
+  return nodes.filter((node) =>
+    affinities.every((affinity) => !affinity || matchesNodeChoice(toNodeChoice(affinity), selectableLabelsOf(node))),
+  );
 }

@@ -21,6 +21,7 @@ import {
   nodesOfVolumes,
   requiredAffinity as required,
   untoleratedTaints,
+  usableNodes,
 } from './node-fit.ts';
 import { explainBlockedRollout } from './progress/blocked-rollout.ts';
 import { explainByNodeAutoscaler } from './scale-up/explain-by-autoscaler.ts';
@@ -243,9 +244,7 @@ function byResources(subject: DiagnosisSubject, schedulerMessage: string): Detai
   const short = [...schedulerMessage.matchAll(/Insufficient ([\w./-]*\w)/g)].map(([, resource]) => resource!);
   if (short.length === 0) return null;
   const all = [...subject.spec.containers, ...(subject.spec.initContainers ?? [])];
-  const usable = matchingNodes(subject.graph, subject.spec).filter(
-    (node) => untoleratedTaints(subject.spec, node).length === 0,
-  );
+  const usable = usableNodes(subject.graph, subject.spec);
   const resource = short[0]!;
   const amount = (written: string | number | undefined) => parseQuantity(written) ?? 0;
   const [largest] = all.toSorted(

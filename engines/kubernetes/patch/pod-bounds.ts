@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { phrase } from '../../../model/messages/language.ts';
 import { locateFields } from '../conditions/field-paths.ts';
-import { matchingNodes, untoleratedTaints } from '../conditions/node-fit.ts';
+import { usableNodes } from '../conditions/node-fit.ts';
 import type { ProbeSpec } from '../conditions/shapes.ts';
 import type { KubeNode } from '../objects.ts';
 import { valueAtPath } from '../paths.ts';
@@ -65,10 +65,8 @@ export const placementBound: PatchBound = ({ at, is, items }, patch) => {
     return problems.controlPlane;
   // In a cluster without workers, every pod runs on the control plane.
   if (patch.graph.all<KubeNode>('nodes').every(isControlPlane)) return null;
-  const [was, usable] = [patch.before, patch.after].map((object) => {
-    const spec = podSpecIn(object, patch);
-    return matchingNodes(patch.graph, spec).filter((node) => untoleratedTaints(spec, node).length === 0);
-  }) as [KubeNode[], KubeNode[]];
+  const was = usableNodes(patch.graph, podSpecIn(patch.before, patch));
+  const usable = usableNodes(patch.graph, podSpecIn(patch.after, patch));
   const isPinned = usable.length > 0 && usable.every(isControlPlane) && !was.every(isControlPlane);
   return isPinned || usable.some((node) => isControlPlane(node) && !was.includes(node)) ? problems.controlPlane : null;
 };

@@ -5,7 +5,7 @@ import { kubeCollections } from '../collections.ts';
 import { formatObjectRef } from '../conditions/cause.ts';
 import { formatValueOnOneLine, locateFields } from '../conditions/field-paths.ts';
 import type { DiagnosisGraph } from '../conditions/graph.ts';
-import { isLargeEnough, matchingNodes, nodesOfVolumes, untoleratedTaints } from '../conditions/node-fit.ts';
+import { isLargeEnough, matchingNodes, nodesOfVolumes, usableNodes } from '../conditions/node-fit.ts';
 import { danglingReferenceCause, objectReferencesOf } from '../conditions/references.ts';
 import { serviceRoutingResources } from '../conditions/routes.ts';
 import { serviceBackendsOf } from '../conditions/services.ts';
@@ -54,9 +54,7 @@ export function latentFaultsOf(
 function templateFaults(graph: DiagnosisGraph, workload: DiagnosedWorkload): Fault[] {
   const { spec } = declaredPodSpecOf(workload);
   const name = formatObjectRef(workload.ref);
-  const usable = matchingNodes(graph, spec).filter(
-    (node) => untoleratedTaints(spec, node).length === 0 && isLargeEnough(node, spec),
-  );
+  const usable = usableNodes(graph, spec).filter((node) => isLargeEnough(node, spec));
   // A DaemonSet's pods get more tolerations than its template has.
   const hasNode =
     graph.all('nodes').length === 0 ||

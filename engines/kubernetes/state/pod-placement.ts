@@ -1,4 +1,4 @@
-import type { NodeScheduling, PeerRule, Placement } from '../../../model/cluster/placement.ts';
+import { type NodeScheduling, nodeNameKey, type PeerRule, type Placement } from '../../../model/cluster/placement.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { internByValue } from '../interned.ts';
 import { labelRulesOf } from '../label-selector.ts';
@@ -20,6 +20,10 @@ export const taintsOf = ({ taints = [], unschedulable }: KubeNode['spec']): NonN
   (unschedulable ? [...taints.filter(({ key }) => key !== cordon.key), cordon] : taints).filter(
     ({ effect }) => effect !== 'PreferNoSchedule',
   );
+
+export const selectableLabelsOf = memoizeWeak(
+  ({ metadata }: KubeNode): Record<string, string> => ({ ...metadata.labels, [nodeNameKey]: metadata.name }),
+);
 
 export const nodeSchedulingOf = memoizeWeak(
   ({ metadata: { name }, spec, status }: KubeNode): NodeScheduling => ({

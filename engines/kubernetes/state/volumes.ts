@@ -1,4 +1,4 @@
-import { type LabelRule, matchesNodeChoice, type NodeChoice, nodeNameKey } from '../../../model/cluster/placement.ts';
+import { type LabelRule, matchesNodeChoice, type NodeChoice } from '../../../model/cluster/placement.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { WorkloadStateFacts } from '../../../model/plans/state-after.ts';
 import { isDataPath, isStatelessRole } from '../../shared/data-paths.ts';
@@ -10,6 +10,7 @@ import {
   kubeControllerRefOf,
   type Pod,
 } from '../objects.ts';
+import { selectableLabelsOf } from './pod-placement.ts';
 import {
   allContainersOf,
   cachedTemplateOf,
@@ -94,10 +95,6 @@ export interface ClaimedVolume {
   readonly storedOn: readonly string[];
 }
 
-const labelsOf = memoizeWeak(
-  ({ metadata }: KubeNode): Record<string, string> => ({ ...metadata.labels, [nodeNameKey]: metadata.name }),
-);
-
 /** Finds nodes through an index by label, because a cluster may have several local volumes on each of its nodes. */
 function nodeLookup(nodes: readonly KubeNode[]): (choice: NodeChoice) => string[] {
   const indexes = new Map<string, Map<string | undefined, KubeNode[]>>();
@@ -107,14 +104,14 @@ function nodeLookup(nodes: readonly KubeNode[]): (choice: NodeChoice) => string[
     if (!indexes.has(key))
       indexes.set(
         key,
-        Map.groupBy(nodes, (node) => labelsOf(node)[key]),
+        Map.groupBy(nodes, (node) => selectableLabelsOf(node)[key]),
       );
     return values.flatMap((value) => indexes.get(key)!.get(value) ?? []);
   };
   return (choice) =>
     choice
       .flatMap(candidatesOf)
-      .filter((node) => matchesNodeChoice(choice, labelsOf(node)))
+      .filter((node) => matchesNodeChoice(choice, selectableLabelsOf(node)))
       .map(({ metadata }) => metadata.name);
 }
 

@@ -7,7 +7,7 @@ import { storedDataOf } from '../../state/volumes.ts';
 import { containerStatusesOf } from '../availability.ts';
 import { formatObjectRef } from '../cause.ts';
 import { firstValueAtFieldPath, locateFields } from '../field-paths.ts';
-import { matchingNodes, nodesOfVolumes, untoleratedTaints } from '../node-fit.ts';
+import { nodesOfVolumes, usableNodes } from '../node-fit.ts';
 import type { PodSpec } from '../shapes.ts';
 import { type DiagnosedWorkload, declaredPodSpecOf, desiredPodCountOf, podSpecPathOf } from '../workloads.ts';
 import type { ChangedCopy } from './changed-copy.ts';
@@ -54,7 +54,7 @@ function placementRisk({ graph, workload }: ChangedCopy, spec: PodSpec): Stateme
   const { ref, pods } = workload!;
   // A StatefulSet's PVCs are named only in its pods.
   const specs = ref.kind === 'StatefulSet' ? pods.map((pod) => declaredPodSpecOf(workload!, pod).spec) : [];
-  const usable = matchingNodes(graph, spec).filter((node) => untoleratedTaints(spec, node).length === 0);
+  const usable = usableNodes(graph, spec);
   return [spec, ...specs].every((one) => nodesOfVolumes(graph, ref, one, usable).length > 0)
     ? null
     : templated(phrase('no known node could run the changed pods'));

@@ -3,7 +3,7 @@ import { minuteMs } from '../../../../model/time.ts';
 import { type KubeEvent, objectRefOf, type Pod, statusConditionOf } from '../../objects.ts';
 import { formatObjectRef, sanitizeKubeMessage } from '../cause.ts';
 import { type DiagnosisGraph, kubeEventLastSeenAtMs } from '../graph.ts';
-import { isLargeEnough, matchingNodes, untoleratedTaints } from '../node-fit.ts';
+import { isLargeEnough, usableNodes } from '../node-fit.ts';
 import type { PodSpec } from '../shapes.ts';
 import { type DiagnosedWorkload, declaredPodSpecOf } from '../workloads.ts';
 import { nodeStartMaxMs, unschedulableSinceMs } from './scale-up-reader.ts';
@@ -59,11 +59,7 @@ function ordersByPlacement(graph: DiagnosisGraph): ReadonlyMap<string, KubeEvent
 }
 
 function wouldFit(graph: DiagnosisGraph, spec: PodSpec, { node }: StartingMachine): boolean {
-  return (
-    matchingNodes(graph, spec, [node]).length > 0 &&
-    untoleratedTaints(spec, node).length === 0 &&
-    isLargeEnough(node, spec)
-  );
+  return usableNodes(graph, spec, [node]).length > 0 && isLargeEnough(node, spec);
 }
 
 /** Null if nothing shows that an autoscaler has taken up the pod. */
