@@ -8,8 +8,7 @@ import type {
   InvestigationToolCall,
 } from '../model/investigation/investigation.ts';
 import { investigatorTexts } from '../model/messages/en/answers.ts';
-import type { Language } from '../model/messages/language.ts';
-import { currentDisplayLanguage, inLanguage } from '../model/messages/language.ts';
+import { currentDisplayLanguage, inLanguage, type Language } from '../model/messages/language.ts';
 import { dayMs } from '../model/time.ts';
 import { InvestigationStore } from '../stores/investigations-sqlite.ts';
 import type { AgentApi } from '../views/agent-api.ts';
@@ -20,7 +19,9 @@ import type { AskRequest, InvestigationTranscript, Investigator } from '../views
 import { parseQuestion } from '../views/ask/parse-question.ts';
 import { publicReadAccess, type ReadAccess } from '../views/ask/read-access.ts';
 import { plannedToolCalls, ruleBasedAnswer } from '../views/ask/rule-based-answer.ts';
-import { sanitizeText, type ToolCall, withNamedHistory } from '../views/ask/run-tool.ts';
+import { withNamedHistory } from '../views/ask/run-tool.ts';
+import { sanitizeText } from '../views/ask/sanitize.ts';
+import type { ToolCall } from '../views/ask/tool-call.ts';
 import type { InvestigationView } from '../views/investigation.ts';
 import {
   type IncidentAnnex,

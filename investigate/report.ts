@@ -11,7 +11,7 @@ import type { InvestigationReport } from '../model/investigation/investigated-dr
 import type { ToolFact } from '../model/investigation/investigation.ts';
 import { parsePatchText } from '../model/patches/parse-patch.ts';
 import { patchFieldsMax } from '../model/patches/resource-patch.ts';
-import { sanitizeText } from '../views/ask/run-tool.ts';
+import { sanitizeText } from '../views/ask/sanitize.ts';
 
 /** A log line can make a model repeat a command, and a reader might paste it. */
 const command =

@@ -1,4 +1,3 @@
-import { entityKey } from '../../../model/entity.ts';
 import type { DraftBrief } from '../../../model/investigation/investigated-draft.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { ProposedStep } from '../../../model/plans/proposal.ts';
@@ -9,13 +8,11 @@ import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
 import { type CandidateActionOffer, candidateOffersFor } from './candidate-actions.ts';
 import type { ProposalContext } from './context.ts';
 import type { DraftForm } from './draft-form.ts';
-import { mayBeDrafted, triedFor } from './draft-query.ts';
+import { mayBeDrafted, stepsOfOffer, triedFor } from './draft-offers.ts';
 import { proposalOfInvestigation } from './investigated-draft-reply.ts';
 import { investigatedDraftSchema, parseInvestigatedDraft } from './investigated-draft-schema.ts';
 import { actionsForModel } from './named-moves.ts';
 import { isProposalRefusal, proposalRefusal } from './refusal.ts';
-
-const valuesMax = 3;
 
 interface Offer {
   readonly steps: ReadonlyMap<string, ProposedStep>;
@@ -38,10 +35,7 @@ export function investigatedDraftForm(
   const mayAct = mayDraft && !context.explainsOnly && effectiveMode(guard) !== 'observe';
   const actions = guard.policy.modelMoves && mayAct ? actionsForModel(context) : [];
   if (!isAlways && steps.size + actions.length === 0 && whyNoPatch !== null) return null;
-  const tried = triedFor(context).map(({ plan, outcome, approval }) => ({
-    plan: plan.summary,
-    result: outcome?.result ?? approval?.state ?? 'denied',
-  }));
+  const tried = triedFor(context).map(({ plan, result }) => ({ plan: plan.summary, result }));
   const { widerRepairs = [] } = guard.policy.limits;
   const brief = { incidentId: context.incident.id, moves: [...steps.keys()], mayPatch: whyNoPatch === null };
   return formOf(
@@ -51,10 +45,15 @@ export function investigatedDraftForm(
   );
 }
 
-function whyNoPatchIn({ agent: { guard }, explainsOnly }: ProposalContext, mayDraft: boolean): Statement | null {
+function whyNoPatchIn(
+  { agent: { guard, monitor }, incident, explainsOnly }: ProposalContext,
+  mayDraft: boolean,
+): Statement | null {
   if (explainsOnly) return templated(phrase('no engine reports anything to act on'));
   if (!mayDraft) return templated(phrase('llm.draft is not auto'));
   if (effectiveMode(guard) === 'observe') return templated(phrase('mode observe permits no change'));
+  if (guard.policy.modelMoves && !monitor.integrations.some(({ actions }) => actions.includes('resource.patch')))
+    return templated(phrase('No integration can patch {0}'), incident.entity.id);
   const isGranted = guard.policy.rules.some(({ effect, grants }) => effect !== 'deny' && grants.has('resource.patch'));
   return isGranted ? null : templated(phrase('no rule of the policy grants resource.patch'));
 }
@@ -65,11 +64,7 @@ function offeredSteps(context: ProposalContext, isAlways: boolean): Map<string, 
     isAlways && onlyHasToWait(context.agent, offer.plan, offer.verdict)
       ? { ...offer, verdict: { ...offer.verdict, effect: 'ask' } }
       : offer;
-  const steps = candidateOffersFor(context)
-    .map(afterWaiting)
-    .filter(mayBeDrafted)
-    .flatMap(({ variants }) => variants.slice(0, valuesMax))
-    .map(({ step: { action }, value }) => ({ action: action.name, target: entityKey(action.target), value }));
+  const steps = candidateOffersFor(context).map(afterWaiting).filter(mayBeDrafted).flatMap(stepsOfOffer);
   return new Map(steps.map((step) => [[step.action, step.target, step.value].filter(Boolean).join(':'), step]));
 }
 

@@ -5,40 +5,14 @@ import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { verdictEffects } from '../../../model/verdict.ts';
-import { impactView } from '../../impact.ts';
 import { actionTitleOn, someNames } from '../../situation/titles.ts';
 import { safeShellArgument } from '../next-steps.ts';
+import { askedDecisions } from './history.ts';
 import { type DirectAnswer, idsText, type LiveQuery, listText, subjectText, unknownAnswer } from './query.ts';
+import { answerLoss } from './simulated.ts';
+import { answerBenefit } from './state.ts';
 
-/* Answers about what has not happened: the loss of an entity, the guard's verdict, and what the policy allows. */
-
-export function answerLoss(query: LiveQuery): DirectAnswer {
-  const [first, ...others] = query.entities;
-  if (
-    first === undefined ||
-    (first.kind === 'workload' && /\b(a|an|one|two|another|\d+|more|half( the)?) @/.test(query.text))
-  )
-    return unknownAnswer(t`That depends on which one: name the instance, node or zone.`);
-  const { instances, workloads, replicaGroups, dependents } = impactView(query.inventory, first, ...others);
-  const parts = [
-    ...replicaGroups
-      .filter(({ keepsQuorum }) => !keepsQuorum)
-      .map(({ id, onlineAfter, quorum }) => t`${id} has no quorum (${onlineAfter} in sync, ${quorum} needed)`),
-    ...workloads
-      .toSorted((a, b) => a.healthyAfter / a.desired - b.healthyAfter / b.desired)
-      .map(({ id, healthyAfter, desired }) => t`${id} has ${healthyAfter} of ${desired} ready`),
-    ...replicaGroups.filter(({ keepsQuorum }) => keepsQuorum).map(({ id }) => t`${id} keeps its quorum`),
-  ];
-  const stops =
-    [...instances, ...dependents].length === 0
-      ? []
-      : [t`these stop or lose a dependency: ${listText([...instances, ...dependents], ', ', 12)}`];
-  const effect = listText(parts.length > 0 ? parts : stops, '; ') || t`nothing that the agent knows of stops`;
-  return {
-    answer: t`Without ${subjectText(query)}, ${effect}.`,
-    details: stops.map((text) => ({ from: 'map', id: `map:${entityKey(first)}`, text })),
-  };
-}
+/* Answers about an action: the guard's verdict, and what the policy allows. */
 
 /** These checks say who may act and how often, and nothing about harm. */
 const permissionCheck =
@@ -69,7 +43,7 @@ function verdictOn(query: LiveQuery, target: EntityRef): (LivePolicyExplanation 
   return null;
 }
 
-export function answerVerdict(query: LiveQuery): DirectAnswer {
+function answerVerdict(query: LiveQuery): DirectAnswer {
   const [target, ...others] = query.entities;
   if (target === undefined) return unknownAnswer(t`That depends on the target: name it.`);
   const verdict = others.length === 0 ? verdictOn(query, target) : null;
@@ -172,4 +146,33 @@ export function answerAllowed(query: LiveQuery): DirectAnswer {
       .map(({ line, rule }) => ({ from: 'journal', id: `policy:${rule}`, text: line })),
     nextSteps: [{ text: t`See the whole table`, command: 'homeostat policy matrix' }],
   };
+}
+
+export function answerOrder(query: LiveQuery): DirectAnswer {
+  return {
+    ...unknownAnswer(t`Nothing has changed: questions only read.`),
+    nextSteps: [
+      {
+        text: t`Give a command instead`,
+        command: query.actions ? 'homeostat plan propose --help' : 'homeostat --help',
+      },
+    ],
+  };
+}
+
+/** "Should I" asks for the benefit and the risk. */
+export function answerAdvice(query: LiveQuery): DirectAnswer {
+  const verdict = query.entities.length > 0 && query.actions ? answerVerdict(query) : null;
+  if (verdict?.isHarmful) return verdict;
+  return answerBenefit(query);
+}
+
+/** "The rollback" and `D-2` mean the target of that plan. */
+export function answerSafety(query: LiveQuery): DirectAnswer {
+  if (query.entities.length > 0 && query.actions) return answerVerdict(query);
+  const steps = askedDecisions(query)[0]?.plan.steps ?? [];
+  if (steps.length !== 1 || query.kind !== null) return answerVerdict({ ...query, entities: [] });
+  const { name, target, params } = steps[0]!.action;
+  const text = 'to' in params ? `${query.text} to ${params.to}` : query.text;
+  return answerVerdict({ ...query, text, actions: [name], entities: [target] });
 }
