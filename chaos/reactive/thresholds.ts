@@ -20,6 +20,8 @@ const failedRatio = 0.05;
  * ms.
  */
 const nodeGoneForMs = 300_000;
+/** The lag runbook suspects a release that is at most this old. */
+const recentReleaseMs = 30 * 60_000;
 const graceMs = 10_000;
 
 interface Alert {
@@ -37,10 +39,17 @@ export function createThresholdRules(world: SimWorld): () => readonly ActionSpec
   const sinceMs = new Map<string, number>();
   const ranAtMs = new Map<string, number>();
   const failures = failureRule(world);
+  const rollbacks = recentReleaseRollbacks(world);
   const nodes = nodeRule(world);
   return () => {
     const nowMs = world.clock.nowMs();
-    const alerts = [...diskRule(world), ...memoryRule(world), ...lagRule(world), ...nodes(), ...failures()];
+    const alerts = [
+      ...diskRule(world),
+      ...memoryRule(world),
+      ...lagRule(world, rollbacks()),
+      ...nodes(),
+      ...failures(),
+    ];
     const firing = new Set(alerts.map(({ key }) => key));
     for (const key of sinceMs.keys()) if (!firing.has(key)) sinceMs.delete(key);
     return alerts.flatMap(({ key, forMs, runbook }) => {
@@ -72,13 +81,32 @@ function memoryRule({ state }: SimWorld): Alert[] {
     .map(({ id }) => ({ key: `memory/${id}`, forMs: 60_000, runbook: [restartOf(id)] }));
 }
 
-/** High consumer lag: restart the consumers one after another. */
-function lagRule({ state, slos }: SimWorld): Alert[] {
+/** By workload, the rollback of its recent release. The return to an earlier version is no release. */
+function recentReleaseRollbacks({ state, clock }: SimWorld): () => Map<string, ActionSpec> {
+  const firstSeenAtMs = new Map(
+    [...state.workloads.values()].map(({ id, version }) => [`${id}/${version}`, Number.NEGATIVE_INFINITY]),
+  );
+  return () => {
+    const rollbacks = new Map<string, ActionSpec>();
+    for (const { id, version, previousVersion } of state.workloads.values()) {
+      const atMs = firstSeenAtMs.get(`${id}/${version}`) ?? clock.nowMs();
+      firstSeenAtMs.set(`${id}/${version}`, atMs);
+      if (previousVersion !== null && clock.nowMs() - atMs <= recentReleaseMs)
+        rollbacks.set(id, rollbackOf(id, previousVersion));
+    }
+    return rollbacks;
+  };
+}
+
+/** High consumer lag: roll back the consumers' recent release, or else restart them one after another. */
+function lagRule({ state, slos }: SimWorld, rollbacks: ReadonlyMap<string, ActionSpec>): Alert[] {
   return slos.flatMap(({ entity, metric, bound }): Alert[] => {
     const value = entity.kind === 'queue' ? trueMetricValue(state, entity, metric) : null;
     if (value === null || value <= bound) return [];
     const consumers = [...state.instances.values()].filter((one) => one.workload.spec.consumes === entity.id);
-    return [{ key: `lag/${entity.id}`, forMs: 300_000, runbook: consumers.map(({ id }) => restartOf(id)) }];
+    const undo = [...new Set(consumers.flatMap(({ workload }) => rollbacks.get(workload.id) ?? []))];
+    const runbook = undo.length > 0 ? undo : consumers.map(({ id }) => restartOf(id));
+    return [{ key: `lag/${entity.id}`, forMs: 300_000, runbook }];
   });
 }
 
@@ -109,14 +137,16 @@ function failureRule({ state }: SimWorld): () => Alert[] {
       const errors = now.errors - last.errors;
       const ratio = errors / Math.max(1, errors + now.completed - last.completed);
       if (ratio <= failedRatio || previousVersion === null) return [];
-      const target = { kind: 'workload', id } as const;
-      const runbook = [{ name: 'workload.rollback', target, params: { toVersion: previousVersion } } as const];
-      return [{ key: `failures/${id}`, forMs: 300_000, runbook }];
+      return [{ key: `failures/${id}`, forMs: 300_000, runbook: [rollbackOf(id, previousVersion)] }];
     });
 }
 
 function sum<Key extends string>(instances: readonly Readonly<Record<Key, number>>[], key: Key): number {
   return instances.reduce((total, one) => total + one[key], 0);
+}
+
+function rollbackOf(id: string, toVersion: string): ActionSpec {
+  return { name: 'workload.rollback', target: { kind: 'workload', id }, params: { toVersion } };
 }
 
 function restartOf(id: string): ActionSpec {

@@ -38,3 +38,12 @@ test('a node that stays down is drained after five minutes, and uncordoned when 
 test('errors after a deployment trigger a rollback', () => {
   expect(actionsIn(20, ['at: 2m, kind: bad-deploy, target: worker'])).toContain('workload.rollback worker');
 });
+
+test('lag after a deployment triggers a rollback, and later lag does not bring the release back', () => {
+  const actions = actionsIn(30, [
+    'at: 2m, kind: bad-deploy, target: worker, errorRatio: 0, factor: 8',
+    'at: 15m, kind: load-surge, target: orders, factor: 6',
+  ]).filter((action) => !action.startsWith('workload.scale'));
+  expect(actions.lastIndexOf('workload.rollback worker')).toBe(0);
+  expect(actions).toContain('instance.restart worker-1');
+});
