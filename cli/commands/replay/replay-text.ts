@@ -7,6 +7,7 @@ import type {
   ReplayedIncident,
   UnmatchedPage,
 } from '../../../views/history-replay.ts';
+import { hanging } from '../../../views/plain-text.ts';
 import { tableText } from '../../table.ts';
 
 /**
@@ -98,11 +99,14 @@ export function alertDelayAfterDetectionText({ leadMs }: Pick<ReplayedIncident, 
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : ['', title, ...lines];
 
+/** A longer proposal, such as an undo with its diff, is cut in the table and printed whole below it. */
+const proposalColumns = 60;
+
 function incidentTable(incidents: readonly ReplayedIncident[]): string {
   const rows = incidents.map((one) => [
     isoTime(one.openedAtMs).slice(0, 16),
     one.title,
-    one.proposal?.does ?? t`To page the on-call`,
+    one.proposal ? escapeForDisplay(one.proposal.does, proposalColumns) : t`To page the on-call`,
     alertDelayAfterDetectionText(one),
     one.downMs === 0 ? '-' : durationText(one.downMs),
   ]);
@@ -178,6 +182,7 @@ function incidentLines(incident: ReplayedIncident): string[] {
     `  ${isoTime(openedAtMs).slice(0, 16)} ${title}${resolved}`,
     ...seriesLine(incident),
     `    ${followedText(incident)}`,
+    ...(proposal && proposal.does.length > proposalColumns ? hanging('    ', proposal.does, 100) : []),
     ...(verdict === undefined ? [] : [`    ${translated(verdict)}`]),
   ];
 }
