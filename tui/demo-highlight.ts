@@ -17,18 +17,18 @@ export function demoHighlightOf(record: AgentRecord, knowledge: Knowledge): Demo
     const caption = t`${causeText(cause)}. More workers would not help, so the agent pages.`;
     return { name: 'evidence', incidentId: record.incidentId, decisionId: null, caption };
   }
-  if (record.type !== 'verdict' || record.effect !== 'deny') return null;
+  if (record.type !== 'verdict') return null;
   const plan = knowledge.decisions.get(record.decisionId)?.plan;
   if (plan === undefined) return null;
   const { incidentId, decisionId } = plan;
-  if (plan.proposal?.source === 'mcp')
+  if (plan.proposal?.source === 'mcp' && record.effect === 'deny')
     return {
       name: 'approval',
       incidentId,
       decisionId,
       caption: t`Dangerous plan refused: ${renderStatement(record.why)}`,
     };
-  if (!plan.waits) return null;
+  if (plan.cause.kind !== 'memory-leak') return null;
   return {
     name: 'evidence',
     incidentId,

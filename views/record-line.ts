@@ -38,7 +38,10 @@ const lineLengthMax = 300;
  */
 export function recordProgressLine(record: AgentRecord): string | null {
   const text = journalRecordText(record);
-  if (text === null) return null;
+  return text === null ? null : progressLine(record, text);
+}
+
+export function progressLine(record: AgentRecord, text: string): string {
   const name = term(record.type);
   return `${name.padEnd(8 + name.length - stringWidth(name))} ${formatTimeOfDay(record.atMs)} ${escapeForDisplay(text, lineLengthMax)}`;
 }
@@ -175,6 +178,8 @@ export function rehearsalText(rehearsal: Rehearsal | Rendered<Rehearsal>): strin
         return t`rehearsed: no ${what} time is at risk within ${durationText(horizonMs)}`;
       if (rehearsalShowsNoDifference(rehearsal))
         return t`rehearsed: no difference, ${what} lost ${durationText(doNothing[1])} with or without the plan`;
+      if (spared[2] < 0)
+        return t`rehearsed: the plan costs ${durationText(-spared[2])} to ${durationText(-spared[0])} of ${what} time (80%)`;
       return t`rehearsed: ${what} lost ${durationText(withPlan[1])} with the plan, ${durationText(doNothing[1])} without (80%: saves ${durationText(spared[0])} to ${durationText(spared[2])})`;
     }
     default:

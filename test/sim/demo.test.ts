@@ -16,7 +16,11 @@ import { scenarioOf } from './world-of.ts';
 const shell = { env: {}, workDir: '/' };
 
 /** The shipped day without its quiet hours: only the faults named, at these minutes. */
-function shortDay(minutes: number, starts: Record<string, number>, { asksForAll = false, params = {} } = {}) {
+function shortDay(
+  minutes: number,
+  starts: Record<string, number>,
+  { asksForAll = false, params = {}, isAutonomous = false } = {},
+) {
   const whole = demoScenario();
   const faults = whole.faults
     .filter(({ kind }) => kind in starts)
@@ -24,19 +28,33 @@ function shortDay(minutes: number, starts: Record<string, number>, { asksForAll 
   const causes = whole.expect.causes.filter(({ kind }) => kind in starts);
   const scenario = { ...whole, durationMs: minutes * minuteMs, faults, expect: { ...whole.expect, causes } };
   const lines: string[] = [];
-  const demo = startDemo(1, { scenario, asksForAll, onRecord: createDemoProgressPrinter((line) => lines.push(line)) });
+  const policy = isAutonomous ? loadDemoAgentFiles().policy : undefined;
+  const demo = startDemo(1, {
+    scenario,
+    policy,
+    asksForAll,
+    onRecord: createDemoProgressPrinter((line) => lines.push(line)),
+  });
   return { ...demo.finish(), lines, api: demo.run.api };
 }
 
 describe('a slow database, a crashed broker and a bad deploy', () => {
+  const starts = { 'slow-service': 8, 'instance-crash': 25, 'bad-deploy': 30 };
   let day: ReturnType<typeof shortDay>;
   beforeAll(() => {
-    day = shortDay(38, { 'slow-service': 8, 'instance-crash': 25, 'bad-deploy': 30 });
+    day = shortDay(38, starts);
   });
 
-  test('a dependency that is only milliseconds slower is named, and no worker is added', () => {
-    expect(day.scored).toMatchObject({ causesExact: true, mitigated: true, needlessActions: 0, pages: 1 });
-    expect(day.scored.actionLog.map(({ action, target }) => `${action} ${target}`)).toEqual([
+  test('under the preset, every fault is named and ends, and every change was approved', () => {
+    expect(day.scored).toMatchObject({ causesExact: true, mitigated: true, harmfulActions: 0, invariantsBroken: [] });
+    for (const { decisionId } of day.scored.actionLog) expect(day.lines.join()).toContain(`${decisionId} approved by`);
+    expect(demoSummaryLines(day).join(' ')).toMatch(/preset ask@1.*simulated operator/);
+  });
+
+  test("under the simulator's policy, a dependency that is only milliseconds slower is named, and no worker is added", () => {
+    const { scored } = shortDay(38, starts, { isAutonomous: true });
+    expect(scored).toMatchObject({ causesExact: true, mitigated: true, needlessActions: 0, pages: 1 });
+    expect(scored.actionLog.map(({ action, target }) => `${action} ${target}`)).toEqual([
       'instance.restart broker-2',
       'workload.rollback worker',
     ]);
@@ -98,6 +116,7 @@ test('a leak is foreseen and costs nothing, and the report charts it', () => {
 test('if nobody approves, neither the summary nor the report claims a repair', () => {
   const day = shortDay(9, { 'bad-deploy': 5 }, { asksForAll: true });
   expect(demoSummaryLines(day).join('\n')).toContain('not remediated: bad-deploy worker');
+  expect(demoReportHtml(day, shell)).not.toContain('simulated operator');
   expect(demoReportHtml(day, shell)).toContain('Changed nothing.');
 });
 

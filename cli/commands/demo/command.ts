@@ -1,6 +1,10 @@
 import { t } from '../../../model/messages/language.ts';
+import { hanging } from '../../../views/plain-text.ts';
 import { type CliIo, type CliOptions, wholeNumberOption } from '../../io.ts';
 import { hasTerminal, terminalUiOptions } from '../../tui-options.ts';
+import { approvesAfterMs, demoPreset } from './script.ts';
+import { demoDisclosure } from './stories.ts';
+import { summaryWidth } from './summary.ts';
 
 /** Default seed, so that the demo is the same every time unless `--seed` is given. */
 const demoSeed = 1;
@@ -8,7 +12,10 @@ const demoSeed = 1;
 /** `homeostat demo`: the terminal UI on a terminal, plain lines elsewhere. */
 export async function demoCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
   const seed = wholeNumberOption(options, 'seed', demoSeed);
-  if (io.json || !hasTerminal(io)) {
+  const isOnScreen = !io.json && hasTerminal(io);
+  // On stderr, because each progress line on stdout starts with its record's name.
+  if (!io.json) io.log(`${hanging('', demoDisclosure(!(isOnScreen && options.ask)), summaryWidth).join('\n')}\n`);
+  if (!isOnScreen) {
     const { runDemo } = await import('./demo.ts');
     return runDemo({ ...io, seed });
   }
@@ -30,7 +37,10 @@ async function demoOnScreen(io: CliIo, seed: number, options: CliOptions): Promi
   const day = startDemo(seed, { asksForAll: options.ask === true });
   // Where no port may be opened, the demo runs without the web UI.
   const web = await serveDemoWebUi(day.run, io.integrations).catch(() => null);
-  await runTerminalUi(createDemoSource(day.run, web?.url), uiOptions).finally(() => web?.[Symbol.asyncDispose]());
+  const script = options.ask ? undefined : { preset: demoPreset, approvesAfterMs };
+  await runTerminalUi(createDemoSource(day.run, web?.url, script), uiOptions).finally(() =>
+    web?.[Symbol.asyncDispose](),
+  );
   if (!day.run.isOver()) io.log(t`running the rest of the simulated day without the terminal UI; Ctrl-C stops it`);
   return concludeDemo(day.finish(), io);
 }

@@ -12,10 +12,10 @@ import { parseScenario, type Scenario } from '../../../sim/scenario.ts';
 import { createTrueSeriesRecorder } from '../../../sim/series-log.ts';
 import { hanging } from '../../../views/plain-text.ts';
 import { compareDemoDay, type DemoDayComparison } from './day-comparison.ts';
-import { ownStackStep, type UserShell } from './next-command.ts';
+import { stepsAfterDemo, type UserShell } from './next-command.ts';
 import { createDemoProgressPrinter } from './progress.ts';
 import { demoReportHtml } from './report.ts';
-import { approvesAfterMs, scheduleDangerousProposal } from './script.ts';
+import { approvesAfterMs, demoPreset, scheduleDangerousProposal } from './script.ts';
 import { demoSummaryLines, summaryWidth } from './summary.ts';
 
 /** Destinations of the demo's summary, and of its report, which is written to `reports` in `workDir`. */
@@ -57,8 +57,8 @@ export function concludeDemo(day: DemoDayComparison, output: DemoOutput): number
   const file = join(folder, `demo-${day.scored.seed}.html`);
   writeFileSync(file, demoReportHtml(day, output));
   out(t`report         ${file}`);
-  const { what, why, command } = ownStackStep(output);
-  for (const line of ['', ...hanging('', `${what} ${why}`, summaryWidth), `  ${command}`]) out(line);
+  for (const { what, why, command } of stepsAfterDemo(output))
+    for (const line of ['', ...hanging('', `${what} ${why}`, summaryWidth), `  ${command}`]) out(line);
   return exitCodeOf(day.scored);
 }
 
@@ -70,9 +70,11 @@ export interface SteppedDemo {
 }
 
 interface DemoSettings {
-  /** The agent proposes every plan, and only the user approves. */
+  /** No approver is simulated: only the user approves. */
   readonly asksForAll?: boolean;
   readonly scenario?: Scenario;
+  /** In place of the preset. */
+  readonly policy?: AgentFiles['policy'] | undefined;
   readonly onRecord?: (record: AgentRecord) => void;
 }
 
@@ -93,25 +95,23 @@ export function startDemo(seed: number, settings: DemoSettings): SteppedDemo {
   return { run, finish: () => compareDemoDay(run.finish(), series) };
 }
 
-const policyFile = () => join(packageRoot(), 'sim', 'policy.yaml');
+/** The preset as it is, and who may approve. */
+const policyText = `version: 1
+name: demo
+extends: ${demoPreset}
+timezone: UTC
+people: { oncall: { users: ["unix:oncall"] } }
+`;
 
-/** One plan of the day needs an approval, so that the demo shows one. A simulated operator gives it unless the user does. */
-function demoSetup({ asksForAll, scenario = demoScenario() }: DemoSettings): { scenario: Scenario; files: AgentFiles } {
-  const files = loadDemoAgentFiles();
-  if (asksForAll) return { scenario, files: { ...files, policy: { ...files.policy, mode: 'propose' } } };
-  const why = t`A rollback withdraws a release, so a person decides.`;
-  const rule = {
-    id: 'ask-before-rollback',
-    effect: 'ask',
-    actions: ['workload.rollback'],
-    why,
-  };
-  const text = readFileSync(policyFile(), 'utf8').replace('\nrules:\n', `$&  - ${JSON.stringify(rule)}\n`);
-  const parsed = parsePolicy(text, policyFile());
+function demoSetup({ asksForAll, policy, scenario = demoScenario() }: DemoSettings): {
+  scenario: Scenario;
+  files: AgentFiles;
+} {
+  const parsed = parsePolicy(policyText, 'policy.yaml');
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return {
-    scenario: { ...scenario, people: [{ afterMs: approvesAfterMs, answer: 'approve' }] },
-    files: { ...files, policy: parsed.policy },
+    scenario: asksForAll ? scenario : { ...scenario, people: [{ afterMs: approvesAfterMs, answer: 'approve' }] },
+    files: { ...loadDemoAgentFiles(), policy: policy ?? parsed.policy },
   };
 }
 
@@ -122,9 +122,9 @@ export function demoScenario(): Scenario {
   return parsed.scenario;
 }
 
-/** Loads the demo's policy and playbooks. Both ship with the product, so a validation error is a bug. */
+/** Loads the simulator's policy and the playbooks. Both ship with the product, so a validation error is a bug. */
 export function loadDemoAgentFiles(): AgentFiles {
-  const loaded = loadAgentFiles({ policy: policyFile(), playbooks: [] });
+  const loaded = loadAgentFiles({ policy: join(packageRoot(), 'sim', 'policy.yaml'), playbooks: [] });
   if (!loaded.ok) throw new Error(loaded.problems.map((p) => `${p.where}: ${p.message}`).join('\n'));
   return loaded.files;
 }

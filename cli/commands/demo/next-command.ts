@@ -1,5 +1,5 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { delimiter, join, relative, resolve } from 'node:path';
 import { packageRoot } from '../../../config/package-root.ts';
 import { t } from '../../../model/messages/language.ts';
 import { shellQuote } from '../../../model/strings/shell-quote.ts';
@@ -16,20 +16,20 @@ export function programFor({ env, workDir }: UserShell): string {
   return isOwn(join(env.INIT_CWD ?? workDir, 'bin', 'homeostat')) ? './bin/homeostat' : shellQuote(own);
 }
 
-/** The scan that fits this machine. Only the names of files are looked at: the demo connects to nothing. */
-export function ownStackStep(shell: UserShell): { what: string; why: string; command: string } {
-  const { KUBECONFIG, HOME, COMPOSE_PROJECT_NAME: project } = shell.env;
-  const step = (why: string, ...args: string[]) => ({
-    what: t`Now your own stack.`,
-    why,
-    command: `${programFor(shell)} ${shellQuote(['scan', ...args])}`,
-  });
-  const kubeconfig = KUBECONFIG || (HOME && join(HOME, '.kube', 'config'));
-  if (project) return step(t`This only reads, and prints each fault with its fix:`, `compose=${project}`);
-  if (kubeconfig?.split(delimiter).some(existsSync))
-    return step(t`This only reads, and prints each fault with its fix:`, '--kubeconfig', kubeconfig);
-  return step(
-    t`This only reads. Put in your Compose project's name, or use --kubeconfig FILE or prometheus=URL instead:`,
-    'compose=PROJECT',
-  );
+export function stepsAfterDemo(shell: UserShell): { what: string; why: string; command: string }[] {
+  const program = programFor(shell);
+  const recording = join(packageRoot(), 'examples', 'recordings', 'bad-setting.jsonl.gz');
+  const nearby = relative(shell.env.INIT_CWD ?? shell.workDir, recording);
+  return [
+    {
+      what: t`Now a real incident.`,
+      why: t`We deployed a bad setting to a real Compose stack. Its recording plays with no server:`,
+      command: `${program} replay --file ${shellQuote(nearby.startsWith('..') ? recording : nearby)}`,
+    },
+    {
+      what: t`Now your own stack.`,
+      why: t`This only reads, and prints each fault with its fix:`,
+      command: `${program} scan`,
+    },
+  ];
 }

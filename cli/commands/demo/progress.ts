@@ -1,11 +1,13 @@
 import type { IncidentId } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { t } from '../../../model/messages/language.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { AgentRecord } from '../../../model/record.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
-import { durationText } from '../../../model/text.ts';
-import { recordProgressLine } from '../../../views/record-line.ts';
+import { durationText, entityDisplayName } from '../../../model/text.ts';
+import { progressLine, recordProgressLine } from '../../../views/record-line.ts';
 import { causeText } from '../../../views/short-descriptions.ts';
 
 /** Prints the records that move a story on. Repeats and waits are left to the report, which has every step. */
@@ -24,7 +26,7 @@ export function createDemoProgressPrinter(out: (line: string) => void): (record:
   };
   return (record) => {
     if (record.type === 'signal') {
-      if (open.size === 0 && record.severity !== 'info' && record.clearedAtMs === null) print(record);
+      if (open.size === 0 && record.severity !== 'info' && record.clearedAtMs === null) out(signalLine(record));
     } else if (record.type === 'forecast' && record.exhaustion && record.limit?.crossMsP50) {
       if (!failsAtMs.has(record.entity.id)) print(record);
       failsAtMs.set(record.entity.id, record.atMs + record.limit.crossMsP50);
@@ -49,6 +51,13 @@ export function createDemoProgressPrinter(out: (line: string) => void): (record:
       print(record);
     } else if (record.type === 'outcome' || (record.type === 'action' && record.state !== 'unknown')) print(record);
   };
+}
+
+/** Names what was measured, since a detector's name means nothing to a new user. */
+function signalLine(signal: Signal): string {
+  const text = renderStatement(signal.explanation);
+  const metric = signal.metric && !text.includes(signal.metric) ? ` ${signal.metric}` : '';
+  return progressLine(signal, `${entityDisplayName(signal.entity)}${metric}: ${text}`);
 }
 
 /** A rehearsal that ends before the predicted failure shows only what the plan may cost. */

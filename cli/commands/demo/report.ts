@@ -20,7 +20,7 @@ import { sloLossText } from '../../../views/html/loss-bars.ts';
 import { type TimelineRow, timelineChart } from '../../../views/html/timeline-chart.ts';
 import type { DemoDayComparison } from './day-comparison.ts';
 import { demoIncidentChart } from './incident-chart.ts';
-import { ownStackStep, programFor, type UserShell } from './next-command.ts';
+import { programFor, stepsAfterDemo, type UserShell } from './next-command.ts';
 import { type DemoStory, demoDisclosure, demoStories } from './stories.ts';
 
 /**
@@ -42,7 +42,7 @@ export function demoReportHtml(day: DemoDayComparison, userShell: UserShell): st
     figures: figuresOf(day),
     body: [
       dayTimeline(day, timelines),
-      html`<p><small>${demoDisclosure()}</small></p>`,
+      html`<p><small>${demoDisclosure(world.scenario.people.length > 0)}</small></p>`,
       ...demoStories(day).map(storySection),
       ...timelines.map((incidentTimeline) =>
         incidentTimelineSection(incidentTimeline, demoIncidentChart(incidentTimeline, day)),
@@ -122,5 +122,5 @@ const steps = (shell: UserShell) => [
     why: t`The same day, but the agent proposes and you decide.`,
     command: `${programFor(shell)} demo --ask`,
   },
-  ownStackStep(shell),
+  ...stepsAfterDemo(shell),
 ];

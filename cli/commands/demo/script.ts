@@ -1,8 +1,9 @@
 import type { FinishedSimulation, SteppedSimulation } from '../../../chaos/run.ts';
 import { noIncident } from '../../../model/entity.ts';
 
+export const demoPreset = 'ask@1';
 /** The scripted operator approves every request after this long, unless the user answers first. */
-export const approvesAfterMs = 4_000;
+export const approvesAfterMs = 60_000;
 /** By then the agent knows of the crash, and the member cannot be back yet. */
 const proposesAfterMs = 12_000;
 

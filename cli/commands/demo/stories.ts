@@ -9,6 +9,7 @@ import { type Fault, faultNumberParam } from '../../../sim/faults/fault.ts';
 import { type ActionGroundTruth, type GroundTruth, sloLossSampleIntervalMs } from '../../../sim/truth.ts';
 import { completedActionText } from '../../../views/short-descriptions.ts';
 import type { DemoDayComparison } from './day-comparison.ts';
+import { approvesAfterMs, demoPreset } from './script.ts';
 
 /** One fault of the day. `title` and `script` say what was injected; everything else is read from the runs. */
 export interface DemoStory {
@@ -135,5 +136,12 @@ function changesText(fault: Fault, actions: readonly ActionGroundTruth[]): strin
 }
 
 /** What a reader must know to judge the comparison. */
-export const demoDisclosure = (): string =>
-  t`This day is scripted: we chose the faults, and a script plays the approver and the assistant. The cluster is simulated, the agent is the real one, and every result is measured. "Automation" is the same day with liveness probes, a CPU autoscaler and alerts that restart or roll back; it gets no proposal.`;
+export const demoDisclosure = (simulatesApprover: boolean): string =>
+  [
+    t`This day is scripted: the real Homeostat agent runs a simulated shop, whose faults we chose. Nothing of yours is touched, and every result is measured.`,
+    t`The policy is the preset ${demoPreset}, so every change needs an approval.`,
+    ...(simulatesApprover
+      ? [t`A simulated operator approves each request after ${durationText(approvesAfterMs)}.`]
+      : []),
+    t`"Automation" is the same day with liveness probes, a CPU autoscaler, and alerts that restart, or roll back after 5 min of errors or lag. It needs no approval, and gets no proposal from the scripted assistant.`,
+  ].join(' ');

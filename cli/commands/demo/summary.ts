@@ -40,7 +40,7 @@ export function demoSummaryLines(day: DemoDayComparison): string[] {
       [41, 13, 13, 15],
     ),
     '',
-    ...hanging('', demoDisclosure(), summaryWidth),
+    ...hanging('', demoDisclosure(run.world.scenario.people.length > 0), summaryWidth),
     '',
     ...labelled(
       t`actions`,

@@ -17,7 +17,6 @@ export const demoTexts: Readonly<Record<string, string>> = {
   'Dangerous plan refused: {0}': '위험한 계획 거부: {0}',
   'Nothing has failed yet. The agent sees it coming, and has a plan ready.':
     '아직 장애는 없습니다. 에이전트가 미리 예측하고 계획을 준비했습니다.',
-  'A rollback withdraws a release, so a person decides.': '롤백은 릴리스를 철회하므로 사람이 결정합니다.',
   'A bad deploy passes its health check': '헬스 체크를 통과한 잘못된 배포',
   '{0}: a release makes {1} {2} times slower, without errors. Its developers would roll back after {3}.':
     '{0}: 새 릴리스로 {1}의 처리가 오류 없이 {2}배 느려집니다. 그대로 두면 {3} 뒤에 개발자가 롤백합니다.',
@@ -40,8 +39,6 @@ export const demoTexts: Readonly<Record<string, string>> = {
   'Paged on-call.': '담당자 호출.',
   'Restarted {0} instances': '인스턴스 {0}개 재시작',
   'It lost {0} less than Homeostat.': 'Homeostat보다 손실이 {0} 적음.',
-  'This day is scripted: we chose the faults, and a script plays the approver and the assistant. The cluster is simulated, the agent is the real one, and every result is measured. "Automation" is the same day with liveness probes, a CPU autoscaler and alerts that restart or roll back; it gets no proposal.':
-    '이 하루에는 각본이 있습니다. 장애는 저희가 골랐고, 승인자와 어시스턴트 역할은 스크립트가 맡습니다. 클러스터는 시뮬레이션이지만 에이전트는 실제이며, 모든 결과는 측정값입니다. "자동화"는 같은 하루를 라이브니스 프로브, CPU 오토스케일러, 재시작·롤백 알림 규칙으로 운영한 것이며, 제안은 받지 않습니다.',
   'the failure lies beyond the {0} rehearsed': '장애는 리허설 범위({0}) 이후에 발생',
   'The whole day': '하루 전체',
   Automation: '자동화',
@@ -55,8 +52,19 @@ export const demoTexts: Readonly<Record<string, string>> = {
   'Added replica time': '추가 레플리카 시간',
   'SLO time lost on a scripted day: {0}.': '각본이 있는 하루의 SLO 손실 시간: {0}.',
   'before the gateway would have run out of memory': '게이트웨이의 메모리가 고갈되기 전',
+  'This day is scripted: the real Homeostat agent runs a simulated shop, whose faults we chose. Nothing of yours is touched, and every result is measured.':
+    '이 하루에는 각본이 있습니다. 실제 Homeostat 에이전트가 시뮬레이션된 쇼핑몰을 운영하며, 장애는 저희가 골랐습니다. 사용자의 시스템은 건드리지 않고, 모든 결과는 측정값입니다.',
+  'The policy is the preset {0}, so every change needs an approval.':
+    '정책은 {0} 프리셋이므로 모든 변경에 승인이 필요합니다.',
+  'A simulated operator approves each request after {0}.': '시뮬레이션된 운영자가 각 요청을 {0} 뒤에 승인합니다.',
+  '"Automation" is the same day with liveness probes, a CPU autoscaler, and alerts that restart, or roll back after 5 min of errors or lag. It needs no approval, and gets no proposal from the scripted assistant.':
+    '"자동화"는 같은 하루를 라이브니스 프로브, CPU 오토스케일러, 그리고 재시작하거나 오류·지연이 5분 이어지면 롤백하는 알림 규칙으로 운영한 것입니다. 승인이 필요 없고, 각본 속 어시스턴트의 제안도 받지 않습니다.',
+  'A scripted day: real agent, preset {0}, simulated cluster and approver.':
+    '각본이 있는 하루: 실제 에이전트, {0} 프리셋, 가상의 클러스터와 승인자.',
+  'Now a real incident.': '이제 실제 인시던트를 살펴보세요.',
+  'We deployed a bad setting to a real Compose stack. Its recording plays with no server:':
+    '실제 Compose 스택에 잘못된 설정을 배포한 기록입니다. 서버 없이 재생됩니다:',
+  'rehearsed: the plan costs {0} to {1} of {2} time (80%)': '리허설: 계획으로 {2} 시간 {0}~{1} 손실(80%)',
   'Now your own stack.': '이제 내 스택을 살펴보세요.',
   'This only reads, and prints each fault with its fix:': '읽기만 하며, 장애마다 해결 방법을 보여 줍니다:',
-  "This only reads. Put in your Compose project's name, or use --kubeconfig FILE or prometheus=URL instead:":
-    '읽기만 합니다. Compose 프로젝트 이름을 넣거나, 대신 --kubeconfig FILE 또는 prometheus=URL을 쓰세요:',
 };
