@@ -1,10 +1,13 @@
+import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { isNightly } from './test/e2e/fixture/nightly.ts';
 
 /*
- * `npm test` runs `unit*` and `contract*`. Suites that need real servers ask `test/servers/availability.ts` what this
+ * `npm test` runs `unit*`: the files that run inside the test process, in a few seconds each.
+ * `npm run test:integration` runs those that need a process of their own, start another program, or take longer.
+ * `npm run test:contract` runs against real servers. Suites ask `test/servers/availability.ts` what this
  * machine has: they skip with a printed reason where one is missing, and fail instead where HOMEOSTAT_CI=1.
  * `npm run test:simulation` runs the simulator's tests and whole scenarios, which take minutes of CPU.
  * `npm run test:e2e` injects faults into a real Docker cluster, one file at a time.
@@ -43,6 +46,25 @@ const isolated = [
   'test/{investigations/{daemon,front-ends,model},llm/{chat-model,providers},tools/opentelemetry-docs}.test.ts',
 ];
 const simulation = ['test/{campaign,scenario,sim}/**/*.test.ts', 'test/**/*.sim.test.ts'];
+const elsewhere = ['test/{bugs,contract,e2e}/**', ...isolated, ...transformed, ...simulation];
+
+/** Found by their imports, so that `npm test` cannot come to depend on what is installed. */
+const startPrograms = globSync('test/**/*.test.ts', { cwd: import.meta.dirname }).filter((file) =>
+  /from '(node:child_process|.*\/servers\/availability\.ts)'/.test(
+    readFileSync(join(import.meta.dirname, file), 'utf8'),
+  ),
+);
+
+/** Each takes more than about 5 s of CPU time. */
+const slow = [
+  'test/agent/{declared-conditions,guard/properties,members/standalone-engine,pipeline/paging-decisions,revert-change}.test.ts',
+  'test/agent/{analyze/{detectors/log-anomalies,resources/readings},patching/{policy,whole-host},plan/proposals/{draft,propose}}.test.ts',
+  'test/{api/{ingest,traced-calls},chatops/{conversation,discord,orders},web/sign-in}.test.ts',
+  'test/{bench/prediction/generate,cli/{backtest-malformed-input,demo-next-command},tools/type-schemas}.test.ts',
+  'test/{custom-actions/agent,engines/{flink/flink,kafka/consumer-lag}}.test.ts',
+  'test/{investigations/{always,direct-answers,named-moves},views/{entities,policy-matrix-properties}}.test.ts',
+];
+const integration = [...startPrograms, ...slow];
 
 /** These mostly wait, and share no server or port. */
 const parallelContracts = [
@@ -77,11 +99,12 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/{bugs,contract,e2e}/**', ...isolated, ...transformed, ...simulation],
+          exclude: [...elsewhere, ...integration],
           ...shared,
         },
       },
-      { test: { name: 'unit-isolated', include: isolated, exclude: transformed, ...parallel, ...native } },
+      { test: { name: 'integration', include: integration, exclude: elsewhere, ...shared } },
+      { test: { name: 'integration-isolated', include: isolated, exclude: transformed, ...parallel, ...native } },
       { test: { name: 'unit-transformed', include: transformed, ...parallel, ...leanV8 } },
       { test: { name: 'simulation', include: simulation, ...shared } },
       {

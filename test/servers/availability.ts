@@ -73,7 +73,7 @@ const root = new URL('../..', import.meta.url);
 export function canRun(...servers: readonly RealServer[]): boolean {
   if (process.env.HOMEOSTAT_CI === '1') return true;
   const missing = servers.filter((server) => !isAvailable(server));
-  // `npm test` shows the console only for tests that fail.
+  // The test scripts show the console only for tests that fail.
   for (const server of missing)
     process.stderr.write(`skipped: ${server} does not run here; needs ${probes[server].install}\n`);
   return missing.length === 0;
