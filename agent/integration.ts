@@ -147,6 +147,8 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   scan?(settings: z.output<Settings>, context: ClusterScanContext): Promise<ClusterScanResult | null>;
   /** What `homeostat scan` accepts as an argument, in place of a configuration file. */
   readonly scanTargets?: readonly ScanTarget[];
+  /** Looks for what `scan` and `init` can read without an argument. It contacts no other machine, and never throws. */
+  findLocal?(env: Readonly<Record<string, string | undefined>>, workDir: string): Promise<LocalSearch>;
   /**
    * Generates a shell script that grants the agent the host permissions that these settings need.
    * @throws if no script can be generated
@@ -264,6 +266,18 @@ export interface HostSetupRequest extends Pick<IntegrationContext, 'pathOf'> {
   readonly keyFile: string | undefined;
   readonly warn: (message: string) => void;
 }
+
+/** A cluster that this machine runs, or is set up to reach. */
+export interface LocalStack {
+  readonly title: string;
+  /** The options of `init` that name it; none if the integration's default settings reach it. */
+  readonly sources: Readonly<Record<string, string>>;
+  /** `scan` reads it without asking, whatever else is found. */
+  readonly isDefault?: boolean;
+}
+
+/** What was found, or a sentence that says where nothing was. */
+export type LocalSearch = { readonly stacks: readonly LocalStack[] } | { readonly whyNone: string };
 
 /** An address or path that is enough for a scan, written as `NAME=ADDRESS`. */
 export interface ScanTarget {

@@ -9,7 +9,7 @@ import {
   langOption,
 } from './commands/entry.ts';
 import { cliCommands } from './commands/index.ts';
-import { everydayCommands, gettingStartedCommands, helpGroupHeadings, helpGroupOf } from './help-groups.ts';
+import { gettingStartedCommands, helpGroupHeadings, helpGroupOf } from './help-groups.ts';
 import { type CliError, type CliHost, type CliOptions, usageError } from './io.ts';
 
 type CommandRunner = (entry: CliCommandEntry, args: string[], options: CliOptions) => Promise<void>;
@@ -25,10 +25,7 @@ export function createCliProgram(host: CliHost, perform: CommandRunner, argv?: r
     )
     .addOption(optionOf(langOption))
     .version(version, '-V, --version', t`output the version number`)
-    .addHelpText(
-      'after',
-      `${exampleText('homeostat demo')}\n\n${t`Start here: homeostat init, then homeostat doctor.`}\n${t`All commands: homeostat help --all`}`,
-    );
+    .addHelpText('after', `${exampleText('homeostat scan')}\n\n${t`All commands: homeostat help --all`}`);
   const shortForms = cliCommands
     .filter(({ alias }) => alias !== undefined && !Object.hasOwn(commandGroupDescriptions, alias))
     .map((entry) => ({ noun: entry.name.split(' ')[0]!, command: leafCommand(entry, entry.alias!, host, perform) }));
@@ -54,7 +51,7 @@ export function createCliProgram(host: CliHost, perform: CommandRunner, argv?: r
 
 /** Leaves the other commands out of the text only: Commander would not suggest a hidden command for a typo. */
 function formatShortHelp(program: Command, help: Help): string {
-  const shown = help.visibleCommands(program).filter((command) => everydayCommands.includes(command.name()));
+  const shown = help.visibleCommands(program).filter((command) => gettingStartedCommands.includes(command.name()));
   help.visibleCommands = () => shown;
   help.subcommandTerm = (command) => command.name();
   return Help.prototype.formatHelp.call(help, program, help);

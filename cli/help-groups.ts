@@ -3,29 +3,21 @@ import type { commandGroupDescriptions } from './commands/entry.ts';
 
 type Noun = keyof typeof commandGroupDescriptions;
 
-/** The commands that a new user needs first, in the order in which they are needed. */
+/** What `homeostat --help` lists: the way from a first scan to a verified repair, and the demo. */
 export const gettingStartedCommands = [
-  'demo',
+  'scan',
   'init',
   'doctor',
   'run',
   'status',
-  'tui',
-  'ask',
-  'why',
   'approve',
+  'why',
   'pause',
+  'tui',
+  'demo',
 ];
 
-/** What `homeostat --help` lists. */
-export const everydayCommands = [
-  ...gettingStartedCommands,
-  ...['chat', 'page', 'scan', 'forecast', 'report'],
-  ...['incident', 'deny', 'ack', 'hold', 'resume', 'plan'],
-  ...['policy', 'playbook', 'chaos', 'audit'],
-];
-
-/** The headings of `homeostat --help`, in order. */
+/** The headings of `homeostat help --all`, in order. */
 export const helpGroupHeadings = {
   first: phrase('Getting started:'),
   investigate: phrase('Inspect and investigate:'),

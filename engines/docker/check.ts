@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { createLazyDockerClient, dockerErrorMessage, dockerErrorStatus } from './client.ts';
+import { composeProjects } from './compose-projects.ts';
 import {
   composeServiceOf,
   dockerComposeLabels,
@@ -60,12 +61,6 @@ export async function checkDocker(
 function versionOf(docker: Docker, signal: AbortSignal): Promise<Docker.DockerVersion> {
   const ask = docker.version.bind(docker) as (options: object) => Promise<Docker.DockerVersion>;
   return ask({ abortSignal: signal });
-}
-
-export async function composeProjects(docker: Docker, abortSignal: AbortSignal): Promise<string[]> {
-  const { project } = dockerComposeLabels;
-  const listed = await docker.listContainers({ all: true, filters: { label: [project] }, abortSignal });
-  return [...new Set(listed.flatMap(({ Labels }) => Labels[project]?.match(/^[\w.-]+$/)?.[0] ?? []))].sort();
 }
 
 function containersFinding(count: number, label: string, projects: readonly string[]): IntegrationCheckFinding {

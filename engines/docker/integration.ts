@@ -6,8 +6,11 @@ import { dockerActions } from './actions.ts';
 import { memoryKillType } from './memory-kills.ts';
 import { swarmConditionTypes } from './swarm-conditions.ts';
 
+const defaultSocket = '/var/run/docker.sock';
+const socketOf = (dockerHost: string): string => dockerHost.replace(/^unix:\/\//, '');
+
 const settings = z.object({
-  socketPath: z.string().min(1).default('/var/run/docker.sock').describe('socket of the Docker Engine'),
+  socketPath: z.string().min(1).default(defaultSocket).describe('socket of the Docker Engine'),
   label: z
     .string()
     .min(1)
@@ -60,12 +63,14 @@ export const dockerIntegration: Integration<typeof settings> = {
       name: 'compose',
       example: 'PROJECT',
       settings: (project, env) => ({
-        ...(env?.DOCKER_HOST && { socketPath: env.DOCKER_HOST.replace(/^unix:\/\//, '') }),
+        ...(env?.DOCKER_HOST && { socketPath: socketOf(env.DOCKER_HOST) }),
         label: project && `com.docker.compose.project=${project}`,
         rollback: true,
       }),
     },
   ],
+  findLocal: async ({ DOCKER_HOST }) =>
+    (await import('./compose-projects.ts')).findComposeProjects(socketOf(DOCKER_HOST || defaultSocket)),
   async scan(given, context) {
     const { scanDocker } = await import('./scan.ts');
     return scanDocker(given.socketPath, labelOf(given, context.clusterId ?? ''), context);

@@ -103,6 +103,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
     const repositories = checkGitRepositories(given.repositories.map((one) => withResolvedPaths(one, pathOf)));
     return [...(await checkKubernetes(accessOf(given, pathOf), given, signal)), ...(await repositories)];
   },
+  findLocal: async (env, workDir) => (await import('./find-kubeconfig.ts')).findKubeconfig(env, workDir),
   async scan(given, context) {
     const { scanKubernetes } = await import('./scan.ts');
     return scanKubernetes(accessOf(given, context.pathOf), given.namespaces, context);

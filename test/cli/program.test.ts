@@ -26,7 +26,7 @@ test('states the version of its package', () => {
 test('without arguments, prints an introduction and the first commands to run', async () => {
   const { exitCode, stdout, stderr } = await bench.run('');
   expect([exitCode, stderr]).toEqual([0, '']);
-  for (const name of ['demo', 'init', 'doctor', 'run', 'tui']) {
+  for (const name of ['scan', 'init', 'run', 'status', 'demo']) {
     const { summary } = cliCommands.find((command) => command.alias === name)!;
     expect(stdout).toMatch(new RegExp(`homeostat ${name} +${summary}\\n`));
   }
@@ -43,9 +43,10 @@ test('the help lists every command once, by task, with those for getting started
   expect(helpGroupOf('new-noun', 'new-noun')).toBe(helpGroupHeadings.investigate);
 });
 
-test('the short help lists 25 commands, and a typo of any other is still recognized', async () => {
+test('the short help lists scan and nine other commands, and a typo of any other is still recognized', async () => {
   const { stdout } = await bench.run('--help');
-  expect(stdout.slice(0, stdout.indexOf('Example:')).match(/^ {2}[a-z]+ /gm)).toHaveLength(25);
+  expect(stdout.slice(0, stdout.indexOf('Example:')).match(/^ {2}[a-z]+ /gm)).toHaveLength(10);
+  expect(stdout).toContain(`${helpGroupHeadings.first}\n  scan `);
   expect(stdout).toContain('help --all');
   expect((await bench.run('bactest')).stderr).toContain('backtest');
 });

@@ -10,7 +10,10 @@ export const initCommands: readonly CliCommandEntry[] = [
     options: [
       ['--cluster <id>', phrase('identity of the managed cluster')],
       ['--policy <name>', phrase('starting point of the policy: observe, ask, guarded or stateless')],
-      ['--discover', phrase('find the services and queues at the addresses given, and suggest SLOs')],
+      [
+        '--discover',
+        phrase('find the services and queues on this machine or at the addresses given, and suggest SLOs'),
+      ],
       ['--remedies', phrase('declare the remedies for the programs found, each with an approval')],
       ['--compose <project>', phrase('Compose project to discover')],
       ['--kubeconfig <file>', phrase('cluster to discover')],
@@ -18,7 +21,7 @@ export const initCommands: readonly CliCommandEntry[] = [
       selectorFlag,
       ...llmOptions,
     ],
-    example: 'homeostat init homeostat --cluster orders --policy ask',
+    example: 'homeostat init --discover --policy ask',
     load: async () => (await import('./init.ts')).initCommand,
   },
 ];

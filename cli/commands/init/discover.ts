@@ -1,9 +1,11 @@
+import type { LocalStack } from '../../../agent/integration.ts';
 import { builtInProfiles } from '../../../config/profile-files.ts';
 import { discoverStack } from '../../../daemon/discovery/discover-stack.ts';
 import { joinScans } from '../../../daemon/discovery/join-scans.ts';
 import type { Stack } from '../../../daemon/discovery/stack.ts';
 import { t } from '../../../model/messages/language.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, usageError } from '../../io.ts';
+import { canBeNamed, chooseStack, findLocalStacks, initLineOf, scanArgumentsOf } from '../../local-stacks.ts';
 import { requireOneCluster } from '../../select-cluster.ts';
 import { scanPresent } from '../scan/run-scan.ts';
 import { type Scan, selectScans } from '../scan/select-scans.ts';
@@ -16,10 +18,38 @@ export interface Discovery {
   readonly notes: readonly string[];
 }
 
-/** The options with at least one address. It asks rather than trying default addresses. */
+const hasSource = (options: CliOptions) => sourceFlags.some((flag) => textOption(options, flag) !== null);
+
+/**
+ * `init` without an argument says what this machine has. A user at a terminal then chooses; a script gets the template,
+ * whatever runs beside it.
+ * @returns the options that the answers amount to
+ */
+export async function offerLocalStacks(io: CliIo): Promise<CliOptions> {
+  const stacks = await findLocalStacks(io, initLineOf, canBeNamed);
+  if (io.ask === null || io.width === undefined) {
+    if (stacks.length > 0) io.log(t`Writing a template. Until you edit or run it, a command above replaces it.`);
+    return {};
+  }
+  const sources = await chooseSources(io, stacks);
+  if (sources === null) return {};
+  const answer = await io.ask(`${t`Offer repairs? Each needs your approval.`} [Y/n] `);
+  return { ...sources, ...(/^(y|yes|)$/i.test(answer) && { policy: 'ask' }) };
+}
+
+async function chooseSources(io: CliIo, stacks: readonly LocalStack[]): Promise<CliOptions | null> {
+  const sources = (await chooseStack(io, stacks))?.sources;
+  if (sources === undefined) return null;
+  return { ...sources, prometheus: sources.prometheus ?? (await io.ask?.(`${t`Prometheus URL (Enter for none):`} `)) };
+}
+
+/** The options with at least one address: as given, found on this machine, or asked for. */
 export async function withSources(io: CliIo, options: CliOptions): Promise<CliOptions> {
-  const hasSource = (given: CliOptions) => sourceFlags.some((flag) => textOption(given, flag) !== null);
   if (hasSource(options)) return options;
+  // An empty value, as of a script's unset variable, must not select some other stack.
+  const looks = sourceFlags.every((flag) => options[flag] === undefined);
+  const found = looks && (await chooseSources(io, await findLocalStacks(io, initLineOf, canBeNamed)));
+  if (found) return { ...options, ...found };
   const ask = async (question: string) => (await io.ask?.(`${question} `))?.trim();
   const answers = {
     compose: await ask(t`Compose project (Enter for none):`),
@@ -36,8 +66,7 @@ export async function withSources(io: CliIo, options: CliOptions): Promise<CliOp
 
 /** @throws CliError if any source cannot be read, since a second `init` could not complete the files */
 export async function discover(io: CliIo, options: CliOptions): Promise<Discovery> {
-  const targets = ['compose', 'prometheus'].flatMap((flag) => (options[flag] ? `${flag}=${options[flag]}` : []));
-  const { selected: scans } = selectScans(io, targets, options);
+  const { selected: scans } = selectScans(io, scanArgumentsOf(options), options);
   await requireOneCluster(scans);
   const outcomes = await Promise.all(scans.map((scan) => scanPresent(scan)));
   const failures = outcomes.flatMap((outcome) => outcome?.failure ?? []);

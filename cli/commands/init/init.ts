@@ -1,4 +1,4 @@
-import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
@@ -26,38 +26,44 @@ import {
 } from '../../llm-providers.ts';
 import { selectorOption } from '../../select-cluster.ts';
 import { shortList, stackCounts, stackJson, stackSections } from '../../stack-text.ts';
-import { type Discovery, discover, sourceFlags, withSources } from './discover.ts';
+import { type Discovery, discover, offerLocalStacks, sourceFlags, withSources } from './discover.ts';
 import { discoveredSections, suggestedActions, suggestedSlos, yamlText } from './discovered-config.ts';
 import { startingPolicyText, withRuleForActions } from './starting-policy.ts';
 
 const clusterIdPattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
+const defaultCluster = 'my-cluster';
+const discoveryFlags = ['discover', 'remedies', ...sourceFlags];
+const ownFlags = [...discoveryFlags, 'cluster', 'policy', 'selector', 'llm', 'model'];
 
-/** `homeostat init`. Never overwrites: a second run refuses and changes nothing. */
-export async function initCommand(io: CliIo, args: readonly string[], flags: CliOptions): Promise<number> {
+/** `homeostat init`. A second run refuses and changes nothing, except that a discovery replaces an unused template. */
+export async function initCommand(io: CliIo, args: readonly string[], given: CliOptions): Promise<number> {
   const folder = resolve(io.workDir, args[0] ?? 'homeostat');
-  const discovers = ['discover', 'remedies', ...sourceFlags].some((flag) => flags[flag] !== undefined);
+  const [configFile, policyFile] = [join(folder, 'homeostat.yaml'), join(folder, 'policy.yaml')];
+  const written = [configFile, policyFile];
+  const isBare = args.length === 0 && ownFlags.every((flag) => given[flag] === undefined);
+  if (isBare && !holdsUnusedTemplate(io, folder)) refuseExisting(folder, written);
+  const flags = isBare ? await offerLocalStacks(io) : given;
+  const discovers = discoveryFlags.some((flag) => flags[flag] !== undefined);
   const options = discovers ? await withSources(io, flags) : flags;
   const project = textOption(options, 'compose')?.match(clusterIdPattern)?.[0];
-  const cluster = textOption(options, 'cluster') ?? project ?? 'my-cluster';
+  const cluster = textOption(options, 'cluster') ?? project ?? defaultCluster;
   if (!clusterIdPattern.test(cluster)) {
     throw usageError('--cluster', t`"${cluster}" is not an id`, t`letters, digits, dots and dashes`);
   }
   const selector = selectorOption(options);
   const startingPoint = textOption(options, 'policy');
   const policy = startingPolicyText(startingPoint ?? 'observe', cluster, timeZone());
-  const [configFile, policyFile] = [join(folder, 'homeostat.yaml'), join(folder, 'policy.yaml')];
-  const written = [configFile, policyFile];
-  refuseExisting(folder, written);
+  const mayReplace = () => discovers && holdsUnusedTemplate(io, folder);
+  if (!mayReplace()) refuseExisting(folder, written);
   const llm = llmFromFlags(options) ?? (discovers ? await askForLlm(io, textOption(options, 'model')) : null);
   if (llm === null && options.model) throw usageError('--model', t`--${'llm'} is missing`, t`add --${'llm'}`);
   const found = discovers ? await discover(io, options) : null;
   const remedies = found ? await acceptedRemedies(io, found, options) : [];
   const sections = found ? discoveredSections(found, remedies.length > 0) : [templateText(io.integrations)];
   mkdirSync(folder, { recursive: true });
-  writeFileSync(configFile, `${[headText(cluster, selector), ...sections, llmText(llm)].join('\n\n')}\n`, {
-    flag: 'wx',
-  });
-  writeFileSync(policyFile, withRuleForActions(policy, remedies), { flag: 'wx' });
+  const flag = mayReplace() ? 'w' : 'wx';
+  writeFileSync(configFile, configText(headText(cluster, selector), sections, llm), { flag });
+  writeFileSync(policyFile, withRuleForActions(policy, remedies), { flag });
   const notes = [...(found?.notes ?? []), ...(llm ? llmNotes(llm) : [])];
   if (found && startingPoint === null)
     notes.push(t`This policy only observes. To be offered repairs, set \`extends: ask@1\` in it.`);
@@ -73,6 +79,21 @@ export async function initCommand(io: CliIo, args: readonly string[], flags: Cli
     ].join('\n'),
   );
   return exitCodes.done;
+}
+
+const configText = (head: string, sections: readonly string[], llm: LlmChoice | null): string =>
+  `${[head, ...sections, llmText(llm)].join('\n\n')}\n`;
+
+/** Whether the folder holds exactly what `init` writes by default, and no state, so that replacing it loses nothing. */
+function holdsUnusedTemplate({ integrations }: CliIo, folder: string): boolean {
+  const holds = (name: string, text: string) =>
+    lstatSync(join(folder, name), { throwIfNoEntry: false })?.isFile() === true &&
+    readFileSync(join(folder, name), 'utf8') === text;
+  return (
+    holds('policy.yaml', startingPolicyText('observe', defaultCluster, timeZone())) &&
+    holds('homeostat.yaml', configText(headText(defaultCluster, undefined), [templateText(integrations)], null)) &&
+    readdirSync(folder).length === 2
+  );
 }
 
 function refuseExisting(folder: string, files: readonly string[]): void {

@@ -12,17 +12,18 @@ import { escapeForDisplay } from '../../../model/text.ts';
 import { isWithinNotice, whatBreaksNextIn } from '../../../views/breaks-next/breaks-next.ts';
 import { type InvestigationView, investigationLines } from '../../../views/investigation.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
+import { canBeNamed, initLineOf } from '../../local-stacks.ts';
 import { requireOneCluster } from '../../select-cluster.ts';
 import { stackJson, stackSections } from '../../stack-text.ts';
 import { explain, explainConfigOf } from './explain.ts';
 import { resourceFinding, resourceScanText } from './resource-findings.ts';
 import { runScan } from './run-scan.ts';
-import { nothingToScanError, selectScans } from './select-scans.ts';
+import { nothingToScanError, selectOrFindScans } from './select-scans.ts';
 import { summaryText } from './summary.ts';
 
 /** `homeostat scan`. Exit code 8 with findings, 1 if a cluster cannot be read. It needs no daemon, and changes nothing. */
 export async function scanCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
-  const { selected, skipped, config } = selectScans(io, args, options);
+  const { selected, skipped, config, local } = await selectOrFindScans(io, args, options);
   const loaded = loadProfiles(config?.profiles);
   if (!loaded.ok) throw new CliError(exitCodes.usage, loaded.problems);
   const explaining = explainConfigOf(io, options, selected, config);
@@ -74,6 +75,7 @@ export async function scanCommand(io: CliIo, args: readonly string[], options: C
       ...stackSections(stack, width),
       notes.map((note) => escapeForDisplay(note, 1_000)).join('\n'),
       explained && t`Tokens used: ${explained.tokens}.`,
+      local && canBeNamed(local) && t`To be offered repairs: ${escapeForDisplay(initLineOf(local), 1_000)}`,
     ];
     return sections.filter(Boolean).join('\n\n');
   });

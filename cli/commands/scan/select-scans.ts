@@ -1,11 +1,13 @@
-import type { ClusterScanContext, Integration } from '../../../agent/integration.ts';
+import type { ClusterScanContext, Integration, LocalStack } from '../../../agent/integration.ts';
 import type { Config } from '../../../config/config.ts';
 import type { IntegrationConfig } from '../../../config/integrations.ts';
 import { pathResolverFor } from '../../../config/resolve-path.ts';
 import { configuredIntegrations, integrationEnvironmentOf, slosQueriedBy } from '../../../daemon/open-integrations.ts';
 import { t } from '../../../model/messages/language.ts';
+import { escapeForDisplay } from '../../../model/text.ts';
 import { loadConfig } from '../../config-file.ts';
-import { CliError, type CliIo, type CliOptions, usageError } from '../../io.ts';
+import { CliError, type CliIo, type CliOptions, exitCodes, usageError } from '../../io.ts';
+import { chooseStack, findLocalStacks, scanArgumentsOf, scanLineOf } from '../../local-stacks.ts';
 import { withSelectorOption } from '../../select-cluster.ts';
 import { integrationSelectedByFlag } from '../run/run-alone.ts';
 
@@ -20,6 +22,29 @@ interface ScanSelection {
   readonly selected: Scan[];
   readonly skipped: string[];
   readonly config?: Config;
+  /** Neither the command line nor a configuration names a source. */
+  readonly isUnnamed?: boolean;
+}
+
+/** Like `selectScans`, but looks on this machine if nothing is named. Unrelated stacks are never joined in one scan. */
+export async function selectOrFindScans(
+  io: CliIo,
+  args: readonly string[],
+  options: CliOptions,
+): Promise<ScanSelection & { readonly local?: LocalStack }> {
+  const selection = selectScans(io, args, options);
+  if (!selection.isUnnamed) return selection;
+  const stacks = await findLocalStacks(io, scanLineOf);
+  const local = stacks.find(({ isDefault }) => isDefault || stacks.length === 1) ?? (await chooseStack(io, stacks));
+  if (local === null)
+    throw new CliError(exitCodes.failed, {
+      code: 'SCAN_FAILED',
+      message: t`there is nothing to scan`,
+      where: 'command line',
+      hint: usageHint(io),
+    });
+  if (stacks.length > 1) io.log(t`Scanning ${escapeForDisplay(local.title)}.`);
+  return { ...selectScans(io, scanArgumentsOf(local.sources), { ...options, ...local.sources }), local };
 }
 
 /**
@@ -50,7 +75,7 @@ function findScans(io: CliIo, args: readonly string[], options: CliOptions): Sca
     const isUnnamed = io.configFile === null && io.env.HOMEOSTAT_CONFIG === undefined;
     if (!(error instanceof CliError && error.problems[0]?.code === 'CONFIG_NOT_FOUND' && isUnnamed)) throw error;
     const selected = io.integrations.filter((one) => one.scan && one.alone).map((one) => scanWith(io, one, {}));
-    return { selected, skipped: [] };
+    return { selected, skipped: [], isUnnamed };
   }
 }
 

@@ -7,8 +7,6 @@ export const cliTexts = {
   'An AIOps agent that finds, explains and repairs faults in clusters and data pipelines, within a policy that you write':
     '직접 작성한 정책 안에서 클러스터와 데이터 파이프라인의 장애를 찾고 설명하고 복구하는 AIOps 에이전트',
   'output the version number': '버전 보기',
-  'Start here: homeostat init, then homeostat doctor.':
-    '처음이라면 homeostat init, homeostat doctor 순으로 실행하세요.',
   'display help for command': '도움말 보기',
   'Example:': '예:',
   'Usage:': '사용법:',
@@ -1218,6 +1216,29 @@ export const cliTexts = {
   'id of the target, or kind/id, such as queue/orders': '대상의 ID 또는 kind/id(예: queue/orders)',
   'ends by itself after this, such as 10m; otherwise it lasts until it is remediated':
     '지속 시간(예: 10m). 생략하면 고칠 때까지 지속',
+  'homeostat help --all lists every command, homeostat COMMAND --help explains one.':
+    'homeostat help --all은 모든 명령을, homeostat COMMAND --help는 해당 명령의 설명을 보여 줍니다.',
+  'find the services and queues on this machine or at the addresses given, and suggest SLOs':
+    '이 머신 또는 지정한 주소에서 서비스와 큐를 찾고 SLO를 제안',
+  'Compose project {0}, {1} of {2} containers running': 'Compose 프로젝트 {0}, 컨테이너 {2}개 중 {1}개 실행 중',
+  'No Compose project at {0}.': '{0}에 Compose 프로젝트가 없습니다.',
+  'Cannot list Compose projects ({0}). DOCKER_HOST selects another socket.':
+    'Compose 프로젝트를 조회할 수 없습니다({0}). 다른 소켓은 DOCKER_HOST로 지정합니다.',
+  'the Kubernetes cluster of this pod': '이 파드의 Kubernetes 클러스터',
+  'No kubeconfig at {0}.': '{0}에 kubeconfig가 없습니다.',
+  'a kubeconfig that cannot be read': '읽을 수 없는 kubeconfig',
+  'No current context in {0}.': '{0}에 현재 컨텍스트가 없습니다.',
+  'Kubernetes context {0}': 'Kubernetes 컨텍스트 {0}',
+  'Found on this machine:': '이 머신에서 찾은 스택:',
+  '{0} stacks were found': '스택 {0}개를 찾았습니다',
+  'run one of the commands listed above': '위 명령 중 하나를 실행하세요',
+  'Which stack? (Enter for 1, 0 for none):': '어느 스택을 사용할까요? (Enter는 1, 선택하지 않으려면 0):',
+  'there is nothing to scan': '스캔할 대상이 없습니다',
+  'Scanning {0}.': '스캔 대상: {0}.',
+  'To be offered repairs: {0}': '복구 제안을 받으려면: {0}',
+  'Writing a template. Until you edit or run it, a command above replaces it.':
+    '템플릿을 작성합니다. 수정하거나 실행하기 전에는 위 명령으로 교체할 수 있습니다.',
+  'Offer repairs? Each needs your approval.': '복구를 제안할까요? 매번 승인이 필요합니다.',
   'Getting started:': '시작하기:',
   'Inspect and investigate:': '조회와 조사:',
   'Respond to incidents:': '장애 대응:',
@@ -1246,8 +1267,6 @@ export const cliTexts = {
   '{0} is not in the journal': '저널에 {0} 기록이 없습니다',
   'Homeostat is an AIOps agent that finds, explains and repairs faults in clusters\nand data pipelines, within a policy that you write.':
     'Homeostat은 직접 작성한 정책 안에서 클러스터와 데이터 파이프라인의 장애를\n찾고 설명하고 복구하는 AIOps 에이전트입니다.',
-  'homeostat --help lists every command, homeostat COMMAND --help explains one.':
-    '전체 명령은 homeostat --help, 명령별 설명은 homeostat COMMAND --help로 보세요.',
   'there is no column "{0}"': '"{0}" 열은 없습니다',
   'such as {0}': '예: {0}',
   '{0} UTC, every {1}; Ctrl-C ends it': '{0} UTC, {1}마다 갱신. 종료는 Ctrl-C',

@@ -2,8 +2,6 @@ export const discoveryTexts: Readonly<Record<string, string>> = {
   'model provider: anthropic, openai, gemini, ollama or an OpenAI-compatible URL':
     '모델 제공자: anthropic, openai, gemini, ollama 또는 OpenAI 호환 URL',
   'language model of that provider': '해당 제공자의 언어 모델',
-  'find the services and queues at the addresses given, and suggest SLOs':
-    '지정한 주소에서 서비스와 큐를 찾고 SLO를 제안',
   'Compose project to discover': '탐색할 Compose 프로젝트',
   'cluster to discover': '탐색할 클러스터',
   'Prometheus server to discover': '탐색할 Prometheus 서버',
