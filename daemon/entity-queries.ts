@@ -1,5 +1,7 @@
 import type { AgentState } from '../agent/agent-state.ts';
+import { vitalsAt } from '../agent/analyze/services/readings.ts';
 import { isInInventory } from '../agent/monitor/inventory-index.ts';
+import { topologyOf } from '../agent/monitor/topology.ts';
 import type { Clock } from '../agent/ports.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
@@ -20,7 +22,7 @@ export function entityQueries(
   agent: () => AgentState,
   inventory: () => Inventory | null,
   clock: Clock,
-): Pick<AgentApi, 'entities' | 'entity' | 'measuredCluster'> {
+): Pick<AgentApi, 'entities' | 'entity' | 'measuredCluster' | 'vitals'> {
   const verdicts = new Map<string, PermittedAction[]>();
   let verdictsOf = '';
   const permittedOn = (entity: EntityRef, nowMs: number) => {
@@ -34,6 +36,11 @@ export function entityQueries(
   };
   return {
     measuredCluster: () => measureCluster(agent(), clock.nowMs()),
+    vitals(workloadId) {
+      const { monitor } = agent();
+      const seen = monitor.observedInventory;
+      return seen && vitalsAt({ monitor, topology: topologyOf(seen), nowMs: clock.nowMs() }, workloadId);
+    },
     entities(query) {
       const seen = inventory();
       return seen && entityListView(entitySourcesOf(agent(), seen, clock.nowMs()), query);

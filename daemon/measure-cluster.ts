@@ -8,11 +8,11 @@ import { allSeries, type SeriesStore } from '../agent/monitor/series-store.ts';
 import { counterIncrease, readSeriesWindow } from '../agent/monitor/series-window.ts';
 import { configuredConcurrency } from '../config/profile-concurrency.ts';
 import { recognize } from '../config/profile-recognition.ts';
+import { infrastructureName } from '../model/cluster/infrastructure.ts';
 import type { Inventory } from '../model/inventory.ts';
 import type { MeasuredCluster, MeasuredLevel, WorkloadRuntime } from '../model/simulation/measured-cluster.ts';
 import { mean, median } from '../model/statistics.ts';
 import { hourMs, minuteMs } from '../model/time.ts';
-import { infrastructureName } from './discovery/discover-stack.ts';
 
 const windowMs = 5 * minuteMs;
 const wanted =

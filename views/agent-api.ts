@@ -1,3 +1,4 @@
+import type { Vitals } from '../agent/analyze/services/readings.ts';
 import type { LiveExplainResult, PolicyQuestion } from '../agent/guard/policy-analysis/explain-live.ts';
 import type { AgentGroup } from '../agent/integration.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
@@ -132,6 +133,8 @@ export interface AgentApi {
   entity(entity: EntityRef): EntityView | null;
   /** Null before the first inventory. */
   measuredCluster(): MeasuredCluster | null;
+  /** A workload's current rate, errors and latency. Null before the first inventory. */
+  vitals?(workloadId: string): Vitals | null;
   pipeline(): Pipeline;
   /** Finds the entity that telemetry with these attributes belongs to; null if it is unknown. */
   identify(attributes: EntityIdentity['attributes']): IdentifiedEntity | null;

@@ -4,15 +4,13 @@ import { consumersOf, type Topology, topologyOf } from '../../agent/monitor/topo
 import type { Profile } from '../../config/profile.ts';
 import { recognize } from '../../config/profile-recognition.ts';
 import { aliasesOf, idNamed } from '../../model/cluster/entity-alias.ts';
+import { infrastructureName } from '../../model/cluster/infrastructure.ts';
 import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import type { MetricSurvey } from '../../model/telemetry/metric-survey.ts';
 import { type JoinedScans, serviceIdOf } from './join-scans.ts';
 import { inferQueueRoles } from './queue-roles.ts';
 import type { Stack, StackQueue, StackService } from './stack.ts';
-
-export const infrastructureName =
-  /^kube-|(^|[-_/])(exporter|prometheus|alertmanager|grafana|cadvisor|flower|homeostat)$/;
 
 /** The services, programs, dependencies and queues in what the scans saw. */
 export function discoverStack(joined: JoinedScans, profiles: readonly Profile[]): Stack {

@@ -3,6 +3,7 @@ import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { entityDisplayName } from '../../model/text.ts';
 import { namespaceOfWorkload } from '../../views/agent-api.ts';
+import { faultPathOf, monitoringKeysOf, trafficFigures } from '../../views/fault-path.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { findEntities, impactView } from '../../views/impact.ts';
 import { someNames } from '../../views/situation/titles.ts';
@@ -25,44 +26,72 @@ const chipsMax = 8;
 
 /** A workload, a replica group, a queue or a zone. */
 interface Component extends GraphNode {
+  readonly entity: EntityRef;
   readonly members: readonly GraphNode[];
   readonly namespace?: string;
 }
 
 /** The map screen: dependencies, unhealthy components, and the impact of stopping one. */
-export function mapScreen({ agent, knowledge, status, about }: WebScreenProps): Html {
+export function mapScreen({ agent, knowledge, status, situation, about, query }: WebScreenProps): Html {
   const inventory = agent.inventory();
   if (inventory === null || hasNoRecentData(status)) return headlineHtml(t`The cluster is not reporting.`);
   const affected = [
+    ...situation.causes,
     ...knowledge.incidents.values().filter(({ resolvedAtMs }) => resolvedAtMs === null),
     ...knowledge.signals.values().filter(({ severity }) => severity !== 'info'),
   ];
-  const parts = unhealthyFirst(partsOf(inventory, new Set(affected.map(({ entity }) => entityKey(entity)))));
-  const unhealthy = parts.filter(({ isUnhealthy }) => isUnhealthy);
-  const names = [...new Set(unhealthy.map(({ name }) => name))];
+  const all = unhealthyFirst(partsOf(inventory, new Set(affected.map(({ entity }) => entityKey(entity)))));
+  const monitoring = monitoringKeysOf(inventory);
+  const culprits = new Set(situation.causes.map(({ entity }) => entityKey(entity)));
+  // An exporter logs errors whenever its target fails, so being unhealthy does not bring it back.
+  const isAtFault = (part: Component) => part.isDown || [part, ...part.members].some(({ key }) => culprits.has(key));
+  const showsAll = query.monitoring === 'show' || about !== '';
+  const parts = all.filter((part) => showsAll || !monitoring.has(part.key) || isAtFault(part));
+  const names = [...new Set(parts.filter(({ isUnhealthy }) => isUnhealthy).map(({ name }) => name))];
   const found = parts.filter((part) => [part, ...part.members].some(({ key }) => matchesSearch(key, about)));
-  const arrows = arrowsOf(inventory);
-  const wanted = new Set(found.map(({ key }) => key));
-  const linked = neighboursOf(wanted, arrows);
-  const boxes = parts.filter(({ key }) => linked.has(key));
-  // The healthy neighbours of a hub, such as the brokers, would fill the picture.
-  const fewOf = ({ key }: Component) => {
-    const all = [...neighboursOf(new Set([key]), arrows)];
-    return about === '' && all.length > boxesMax / 2 ? [key] : all;
-  };
-  const near = new Set((about === '' ? unhealthy : found).slice(0, boxesMax).flatMap(fewOf));
-  const drawn = boxes
-    .filter(({ key }) => boxes.length <= boxesMax || near.size === 0 || near.has(key))
-    .slice(0, boxesMax);
   const { failing = [], healthy = [] } = Object.groupBy(found, ({ isUnhealthy }) =>
     isUnhealthy ? 'failing' : 'healthy',
   );
   const chosen = about === '' ? [] : findEntities(inventory, about).slice(0, 3);
+  const toggle = showsAll
+    ? html`<a href="/map">${t`Hide monitoring`}</a>`
+    : html`<a href="/map?monitoring=show">${t`Show monitoring (${all.length - parts.length})`}</a>`;
   return html`${names.length === 0 ? headlineHtml(t`Every component is healthy.`) : headlineHtml(t`Something is wrong in ${someNames(names)}.`)}
-<p class="lead">${t`Choose a component to see what stops if it stops.`}</p>${searchField(about)}${chosen.map((entity) => stopImpactSection(inventory, entity))}
+<p class="lead">${t`Choose a component to see what stops if it stops.`} ${monitoring.size > 0 && about === '' ? toggle : null}</p>${searchField(about)}${chosen.map((entity) => stopImpactSection(inventory, entity))}
+${dependenciesHtml(agent, parts, arrowsOf(inventory), about === '' ? null : found)}
 ${sectionHtml(t`Unhealthy components`, partRows(failing))}
-${sectionHtml(t`Dependencies`, dependencyGraphSvg(drawn, arrows))}${omittedCountHtml(boxes, drawn.length)}
 ${sectionHtml(t`Healthy components`, healthy.length <= chipsMax ? partRows(healthy) : foldedByNamespace(healthy))}`;
+}
+
+/** @param found the results of a search, on which the picture then centres */
+function dependenciesHtml(
+  agent: WebScreenProps['agent'],
+  parts: readonly Component[],
+  edges: readonly GraphEdge[],
+  found: readonly Component[] | null,
+): Html {
+  const keysOf = (some: readonly Component[]) => some.map(({ key }) => key);
+  const known = new Set(keysOf(parts));
+  const arrows = edges.filter((ends) => ends.every((key) => known.has(key)));
+  const unhealthy = parts.filter(({ isUnhealthy }) => isUnhealthy);
+  const path = faultPathOf(keysOf(unhealthy), arrows);
+  const linked = neighboursOf(new Set(keysOf(found ?? parts)), arrows);
+  const boxes = parts.filter(({ key }) => linked.has(key));
+  // The healthy neighbours of a hub, such as the brokers, would fill the picture.
+  const fewOf = ({ key }: Component) => {
+    const all = [...neighboursOf(new Set([key]), arrows)];
+    return found === null && all.length > boxesMax / 2 ? [key] : all;
+  };
+  const near = new Set([
+    ...(found ?? unhealthy).slice(0, boxesMax).flatMap(fewOf),
+    ...(found === null && path.size <= boxesMax ? path : []),
+  ]);
+  const drawn = boxes
+    .filter(({ key }) => boxes.length <= boxesMax || near.size === 0 || near.has(key))
+    .sort((a, b) => Number(path.has(b.key)) - Number(path.has(a.key)))
+    .slice(0, boxesMax)
+    .map((box) => (path.has(box.key) ? { ...box, figures: trafficFigures(agent, box.entity) } : box));
+  return html`${sectionHtml(t`Dependencies`, dependencyGraphSvg(drawn, arrows))}${omittedCountHtml(boxes, drawn.length)}`;
 }
 
 const neighboursOf = (keys: ReadonlySet<string>, arrows: readonly GraphEdge[]) =>
@@ -103,7 +132,7 @@ function partsOf(
   ): Component => {
     const key = entityKey({ kind, id });
     const isUnhealthy = isFaulty || affected.has(key) || members.some((one) => one.isUnhealthy);
-    return { key, href: entityHref(key), isDown: false, name: id, caption, isUnhealthy, members };
+    return { key, entity: { kind, id }, href: entityHref(key), isDown: false, name: id, caption, isUnhealthy, members };
   };
   const byWorkload = Map.groupBy(instances, ({ workloadId }) => workloadId);
   return [
