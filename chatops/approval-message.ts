@@ -11,7 +11,7 @@ import { patchLinesOf } from '../views/patch.ts';
 import { rolloutApprovalFacts, rolloutApprovalSummary } from '../views/rollout-text.ts';
 import type { SituationSources } from '../views/situation/sources.ts';
 import { stepOfDecision } from '../views/situation/steps.ts';
-import { answerButtons, type CardOptions, fact, stepTitle } from './card-parts.ts';
+import { answerButtons, type CardOptions, fact, stepTitle, valueCharsMax } from './card-parts.ts';
 import type { ChatForm, ChatMessage, ChatMessageField } from './message.ts';
 import { textChatMessage } from './message.ts';
 import { stepFact } from './status-message.ts';
@@ -55,9 +55,6 @@ export function diffOf(plans: readonly Plan[]): Pick<ChatMessage, 'diff'> {
   );
   return diff.length === 0 ? {} : { diff };
 }
-
-/** Slack's renderer cuts a longer value. */
-const valueCharsMax = 300;
 
 /** The plan in one line, and the chosen rows of its approval card. */
 export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, rows = card.rows): ChatMessageField[] {

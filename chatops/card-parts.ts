@@ -1,8 +1,9 @@
 import { t } from '../model/messages/language.ts';
 import type { Plan } from '../model/plan.ts';
-import { escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
+import { escapeForDisplay } from '../model/text.ts';
 import { sparkline } from '../views/approval-card/text.ts';
-import type { NextStep, SituationChart, SituationImpact } from '../views/situation/types.ts';
+import type { Briefing } from '../views/briefing.ts';
+import type { NextStep, SituationChart } from '../views/situation/types.ts';
 import { typedCommand } from '../views/usable-commands.ts';
 import type { ChatButton, ChatMessage, ChatMessageField } from './message.ts';
 import type { ChatButtonAction } from './store.ts';
@@ -26,9 +27,26 @@ export function fact(label: string, ...parts: Optional[]): ChatMessageField[] {
   return text === '' ? [] : [{ label, value: [escapeForDisplay(text)] }];
 }
 
-/** A message stays on the screen, so it gives the time of day: "for 4 min" would soon be wrong. */
-export function impactDetail({ detail, sinceMs }: SituationImpact): string {
-  return dotted(detail, sinceMs !== null && t`since ${formatTimeOfDay(sinceMs).slice(0, 5)} UTC`);
+/** Slack's renderer cuts a longer value. */
+export const valueCharsMax = 300;
+
+/** The rows of a briefing, without its steps. What fits neither a row nor its continuation is in the web UI and the CLI. */
+export function briefingFacts({ rows }: Briefing): ChatMessageField[] {
+  return rows.flatMap(({ label, lines }) => {
+    const texts = lines.flatMap(({ kind, text }) => (kind === 'command' ? [] : text));
+    const [first, ...rest] = texts;
+    return dotted(...texts).length <= valueCharsMax
+      ? fact(label, ...texts)
+      : [...fact(label, first), ...fact(label, ...rest)];
+  });
+}
+
+/** An engine's own commands. One that would be cut is left out, because it would be unsafe to paste. */
+export function shellCommandsOf({ rows, steps }: Briefing): string[] {
+  return [
+    ...rows.flatMap(({ lines }) => lines.flatMap(({ kind, text }) => (kind === 'command' ? text : []))),
+    ...steps.flatMap(({ commands }) => commands.flatMap(({ kind, cli }) => (kind === 'shell' ? cli : []))),
+  ].filter(({ length }) => length <= valueCharsMax);
 }
 
 export const stepTitle = ({ title, helps }: Pick<NextStep, 'title' | 'helps'>): string =>

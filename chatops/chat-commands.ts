@@ -25,17 +25,18 @@ import { incidentSummaryReport } from '../views/reporting/incident-sheet.ts';
 import type { ReportSheet } from '../views/reporting/sheet.ts';
 import { weeklyReport } from '../views/reporting/week.ts';
 import { roughDuration } from '../views/situation/chart.ts';
+import { withSituation } from '../views/situation/situation.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { blockLines } from '../views/situation/text.ts';
 import { approvalParts, approvalsMessage } from './approval-message.ts';
 import { breaksNextMessage } from './breaks-next-message.ts';
-import { type CardOptions, chartAndLink, dotted, typedOffers } from './card-parts.ts';
+import { briefingFacts, type CardOptions, chartAndLink, dotted, typedOffers } from './card-parts.ts';
 import { diagnosisFacts } from './diagnosis-facts.ts';
 import { chatHelpMessage } from './help-message.ts';
 import { answerSectionsMessage } from './investigate.ts';
 import { type ChatMessage, clipText, textChatMessage } from './message.ts';
 import { policyChatMessage } from './policy-message.ts';
-import { statusMessage } from './status-message.ts';
+import { statusMessage, stepFact } from './status-message.ts';
 
 /** Maximum lines in a reply; the CLI shows the full output. */
 const linesMax = 12;
@@ -123,7 +124,11 @@ function incidentMessage(api: AgentApi, about: string, nowMs: number): ChatMessa
     `${view.incident.id} ${term(view.incident.state)}: ${view.headline ?? view.incident.title}`,
     [...(view.suspectChanges ?? []).slice(0, linesMax).map((line) => commandReplyText(line, 'chat')), ...lines],
   );
-  return { ...message, facts: diagnosisFacts(recall(api.knowledge(), id!), id!, nowMs) };
+  const { briefing } = withSituation(situationSourcesOf(api, nowMs), view);
+  const answers = briefing
+    ? [...briefingFacts(briefing), ...briefing.steps.slice(0, 2).flatMap((step) => stepFact(t`To do`, step))]
+    : [];
+  return { ...message, facts: [...answers, ...diagnosisFacts(recall(api.knowledge(), view.id), view.id, nowMs)] };
 }
 
 function whyMessage(api: AgentApi, about: string): ChatMessage {

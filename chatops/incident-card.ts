@@ -1,41 +1,35 @@
-import { suspectChangeLines } from '../model/changes/change-lines.ts';
 import { unsilenceMs } from '../model/command.ts';
-import type { ReportedCondition } from '../model/conditions/condition.ts';
-import { conditionLines, diagnosisConditions } from '../model/conditions/condition-lines.ts';
 import type { IncidentId } from '../model/entity.ts';
-import type { Diagnosis, Incident } from '../model/incident.ts';
+import type { Incident } from '../model/incident.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import type { Approval } from '../model/plans/approval.ts';
-import { shellQuote } from '../model/strings/shell-quote.ts';
 import { dateText, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { type Decision, type Knowledge, silencedUntilMs } from '../views/agent-api.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import { rolloutOfApproval } from '../views/approvals.ts';
-import { commandReplyText } from '../views/commands/reply.ts';
+import { briefingOf } from '../views/briefing.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
 import { decisionState } from '../views/decision.ts';
-import { appendIncidentResolution, diagnosisText } from '../views/incident.ts';
+import { appendIncidentResolution } from '../views/incident.ts';
 import { outcomeReason } from '../views/outcome-reason.ts';
 import { isProposal, proposalApprovalWarnings, proposalView } from '../views/proposal.ts';
 import { incidentPages } from '../views/sent-pages.ts';
-import { causesOf } from '../views/situation/causes.ts';
 import { impactsOfIncident } from '../views/situation/impacts.ts';
 import { isAwaitingAnswer } from '../views/situation/offers.ts';
 import type { SituationSources } from '../views/situation/sources.ts';
-import { nextSteps } from '../views/situation/steps.ts';
-import { incidentTitle, planTitle, someNames } from '../views/situation/titles.ts';
-import type { SituationCause } from '../views/situation/types.ts';
+import { incidentTitle, planTitle } from '../views/situation/titles.ts';
 import { diffOf, incidentConfirmationNumber, planFacts } from './approval-message.ts';
 import {
   answerButtons,
+  briefingFacts,
   type CardOptions,
   chartAndLink,
   dotted,
   fact,
-  impactDetail,
   levelIcons,
+  shellCommandsOf,
   typedOffers,
 } from './card-parts.ts';
 import type { ButtonKind, ChatButton, ChatMessage, ChatMessageField, ChatTextSegments } from './message.ts';
@@ -44,7 +38,7 @@ import { stepFact } from './status-message.ts';
 
 type IncidentCardOptions = CardOptions & Required<Pick<CardOptions, 'tokenOf'>> & { readonly clusterId: string };
 
-/** An incident in four lines: the impact, the cause, the plan, and what the plan needs or how it ended. */
+/** An incident's briefing, with what its plan needs or how it ended. A whole channel reads it, so it quotes no new log line. */
 export function incidentCard(
   sources: SituationSources,
   incidentId: IncidentId,
@@ -57,15 +51,14 @@ export function incidentCard(
   const isOpen = resolvedAtMs === null;
   const current = currentDecisions(knowledge, incidentId);
   const waiting = current.filter((one) => isOpen && isAwaitingAnswer(one, nowMs));
-  const causes = causesOf(sources, [incident]);
-  const step = isOpen ? nextSteps(sources, [incident], causes).find((one) => one.incidentId === incidentId) : undefined;
+  const impacts = isOpen ? impactsOfIncident(sources, incident) : [];
+  const briefing = briefingOf(sources, incident, { impacts });
+  const [step] = briefing.steps;
   const decision = waiting[0] ?? (step?.decisionId && knowledge.decisions.get(step.decisionId)) ?? current[0] ?? null;
   const others = waiting.filter((one) => one !== decision);
   const state = stateOf(incident, decision);
-  const impacts = isOpen ? impactsOfIncident(sources, incident) : [];
   const [impact] = impacts;
   const level = impact?.level === 'critical' || severity <= 2 ? 'critical' : 'warning';
-  const conditions = diagnosisConditions(knowledge.diagnoses.get(incidentId));
   const headline = escapeForDisplay(impact?.title ?? incidentTitle(knowledge, incident), 200);
   const message: ChatMessage = {
     title: dotted(
@@ -75,45 +68,24 @@ export function incidentCard(
       term(state, stateLabels[state] ?? state.toUpperCase()),
     ),
     facts: [
-      ...causeFacts(causes, headline, knowledge.diagnoses.get(incidentId)),
+      ...briefingFacts(briefing),
+      ...(step?.decisionId === null ? stepFact(t`To do`, step) : []),
       ...(decision === null ? [] : decisionFacts(sources, decision, others.length > 0, options.clusterId)),
-      ...(step && step.decisionId === null && conditions.length === 0 ? stepFact(t`Next`, step) : []),
       ...peopleFacts(knowledge, incident),
       ...silenceFacts(sources, incident),
       ...fact(t`Ended`, !isOpen && appendIncidentResolution(formatTimeOfDay(resolvedAtMs), incident)),
     ],
     ...diffOf([decision ?? [], others].flat().map(({ plan }) => plan)),
-    ...chartAndLink(impacts.find(({ chart }) => chart)?.chart, options, `/stories/${incidentId}`),
+    ...chartAndLink(briefing.chart, options, `/stories/${incidentId}`),
     lists: others.map((other) => alsoWaiting(other, options.clusterId)),
     lines: [
-      ...(isOpen && decision?.plan.undoes === undefined ? likelyChangeLines(knowledge, incidentId) : []),
+      ...shellCommandsOf(briefing),
       ...(step?.otherOptions ?? []).map((text) => escapeForDisplay(text, 300)),
-      // Without a plan, the engine's own finding and fix are the next step.
-      ...conditions
-        .slice(0, 1)
-        .flatMap((one) =>
-          briefLines(one).slice(
-            0,
-            step?.decisionId === null || step?.state === 'blocked' || step?.state === 'manual' ? undefined : 1,
-          ),
-        ),
-      escapeForDisplay(dotted(options.clusterId, impact && impactDetail(impact)), 200),
+      escapeForDisplay(options.clusterId, 200),
     ],
     buttons: isOpen ? buttonsOf(incident, decision, waiting, options) : [],
   };
   return { message, decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
-}
-
-function causeFacts(
-  [first, ...others]: readonly SituationCause[],
-  headline: string,
-  diagnosis: Diagnosis | undefined,
-): ChatMessageField[] {
-  // A condition has lines of its own.
-  const withDetail = diagnosisConditions(diagnosis).length === 0;
-  const abstained = diagnosis?.causes.length === 0 && diagnosisText(diagnosis);
-  const also = others.length > 0 && `${t`Also`}: ${someNames(others.map(({ title }) => title))}`;
-  return fact(t`Cause`, first?.title !== headline && first?.title, withDetail && first?.detail, abstained, also);
 }
 
 /** The chat message that asks a user to take over an incident. It is never updated, so it has no approval buttons. */
@@ -125,30 +97,6 @@ export function handoverMessage(card: ChatMessage, to: string): ChatMessage {
     lines: [t`The owner does not change until you take ownership.`],
     buttons: card.buttons.filter(({ verb }) => verb === 'own' || verb === 'details'),
   };
-}
-
-/**
- * Maximum length of a suggested shell command in chat. A longer one is left out, because a truncated command is unsafe
- * to paste.
- */
-const commandCharsMax = 280;
-
-const evidenceShown = 2;
-
-function likelyChangeLines(knowledge: Knowledge, id: IncidentId): string[] {
-  const best = knowledge.contexts.get(id)?.suspects?.find(({ isLikely }) => isLikely);
-  const lines = best ? renderForDisplay(suspectChangeLines(best, evidenceShown)) : [];
-  return lines.map((line) => commandReplyText(line, 'chat'));
-}
-
-function briefLines({ evidence, change, fix, ...condition }: ReportedCondition): string[] {
-  const isWhole = shellQuote(fix?.command ?? []).length <= commandCharsMax;
-  return conditionLines({
-    ...condition,
-    evidence: evidence.slice(0, evidenceShown),
-    ...(change && { change: { ...change, fields: change.fields.slice(0, evidenceShown) } }),
-    ...(fix && { fix: isWhole ? fix : { text: fix.text } }),
-  });
 }
 
 /** How many pending plans get their own Approve and Reject buttons. For the rest, users type the decision id. */
@@ -234,7 +182,9 @@ function decisionFacts(
   );
   const block = card.blocks.find(({ rule }) => rule !== 'approval');
   return [
-    ...planFacts(sources, card, card.expiresAtMs === null ? [] : cautions),
+    ...planFacts(sources, card, card.expiresAtMs === null ? [] : cautions).map((field, index) =>
+      index === 0 && decision.actions.size === 0 && outcome === null ? { ...field, label: t`To do` } : field,
+    ),
     ...(approval === null ? [] : approvalFacts(approval, typedAs, rolloutOfApproval(sources.knowledge, id) !== null)),
     ...(block
       ? fact(t`Blocked`, block.why, typedOffers(card) || `why ${id}`)

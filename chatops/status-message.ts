@@ -1,20 +1,21 @@
 import { t, term } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { AgentApi } from '../views/agent-api.ts';
+import { restOfSituation } from '../views/briefing.ts';
 import { commandReplyText } from '../views/commands/reply.ts';
-import { buildOverview } from '../views/overview.ts';
+import { overviewOf } from '../views/overview.ts';
 import { rolloutChatLines } from '../views/rollout-text.ts';
-import { buildSituation } from '../views/situation/situation.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
+import { impactText } from '../views/situation/text.ts';
 import { someNames } from '../views/situation/titles.ts';
 import type { NextStep } from '../views/situation/types.ts';
 import {
   answerButtons,
+  briefingFacts,
   type CardOptions,
   chartAndLink,
   dotted,
   fact,
-  impactDetail,
   levelIcons,
   stepTitle,
   typedOffers,
@@ -23,11 +24,12 @@ import type { ChatMessage } from './message.ts';
 
 const shownMax = 2;
 
-/** The situation: impact, causes, the step that helps most, and what blocks it. */
+/** The situation: the leading incident's briefing, then the other causes. */
 export function statusMessage(api: AgentApi, nowMs: number, options: CardOptions): ChatMessage {
   const sources = situationSourcesOf(api, nowMs);
-  const { level, headline, severity, impacts, causes, steps, agentProblems } = buildSituation(sources);
-  const { status, outstanding, rollout } = buildOverview(sources.knowledge, sources.status, nowMs);
+  const { status, situation, briefing, outstanding, rollout } = overviewOf(api, nowMs);
+  const { level, headline, severity, steps, agentProblems } = situation;
+  const { impacts, causes } = restOfSituation(situation, briefing);
   const needed = steps.filter(({ needsYou }) => needsYou);
   const shown = [...new Set([...steps.slice(0, 1), ...needed])].slice(0, shownMax);
   const holds = [...sources.knowledge.holds.values()].filter(({ untilMs }) => untilMs > nowMs);
@@ -43,15 +45,15 @@ export function statusMessage(api: AgentApi, nowMs: number, options: CardOptions
     ),
   ];
   return {
-    title: dotted(`${levelIcons[level]} ${headline}`, severity !== null && `SEV${severity}`),
+    title: dotted(`${levelIcons[level]} ${headline}`, severity !== null && `SEV${severity}`, briefing?.incidentId),
     facts: [
-      ...impacts
-        .slice(0, shownMax)
-        .flatMap((one) => fact(t`Impact`, one.title !== headline && one.title, impactDetail(one))),
-      ...fact(t`Cause`, someNames(causes.map(({ title, incidentId }) => `${title} (${incidentId})`))),
-      ...shown.flatMap((step, index) => stepFact(index === 0 ? t`Next` : t`Also`, step)),
+      ...(briefing
+        ? briefingFacts(briefing)
+        : impacts.slice(0, shownMax).flatMap((impact) => fact(t`Impact`, impactText(impact)))),
+      ...shown.flatMap((step, index) => stepFact(index === 0 ? t`To do` : t`Also`, step)),
+      ...fact(t`Other causes`, someNames(causes.map(({ title, incidentId }) => `${title} (${incidentId})`))),
     ],
-    ...chartAndLink(impacts.find(({ chart }) => chart)?.chart, options, '/'),
+    ...chartAndLink(briefing?.chart ?? impacts.find(({ chart }) => chart)?.chart, options, '/'),
     lines: lines.map((line) => escapeForDisplay(line)),
     buttons: shown
       .filter(({ commands }) => commands.some(({ kind }) => kind === 'approve'))

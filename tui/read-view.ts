@@ -17,11 +17,12 @@ export async function readView(reader: ViewReader, request: ViewRequest): Promis
     if (request.kind === 'list') return { list: await readList(reader, request) };
     if (request.kind === 'investigation') {
       const {
+        briefing,
         investigation = null,
         newLogLines = [],
         abnormalSeries = [],
       } = (await reader.incident?.(request.id)) ?? {};
-      return { investigation, newLogLines, abnormalSeries };
+      return { investigation, newLogLines, abnormalSeries, ...(briefing && { briefing }) };
     }
     const found = await (request.kind === 'card' ? reader.card(request.id) : reader.entity(request.id));
     return found ? { [request.kind]: found } : { problem: t`the agent does not know ${request.id}` };

@@ -14,7 +14,9 @@ export interface ViewReader {
   entity(key: string): Promise<EntityView | null>;
   card(id: DecisionId): Promise<ApprovalCard | null>;
   /** What the journal does not hold of an incident. Absent in the demo. */
-  incident?(id: string): Promise<Pick<IncidentView, 'investigation' | 'newLogLines' | 'abnormalSeries'> | null>;
+  incident?(
+    id: string,
+  ): Promise<Pick<IncidentView, 'briefing' | 'investigation' | 'newLogLines' | 'abnormalSeries'> | null>;
 }
 
 /**

@@ -103,7 +103,7 @@ export function precedingChangeText(change: PrecedingChange, openedAtMs: number)
   // Add the author only for changes reported by webhook. An engine's own description already names the author.
   const author = by === null || !reported ? '' : t` by ${by}`;
   const source = [commit, link].filter((one) => one !== null).join(' ');
-  return t`${durationText(openedAtMs - atMs)} before, ${term(kind)} of ${entity}: ${what}${versions}${author}${source === '' ? '' : ` (${source})`}`;
+  return t`${durationText(openedAtMs - atMs)} before, ${kind === 'other' ? t`a change` : term(kind)} of ${entity}: ${what}${versions}${author}${source === '' ? '' : ` (${source})`}`;
 }
 
 /** Formats an alert: `NodeDown of node-1 fires: it is down; runbook https://...`. */

@@ -14,6 +14,7 @@ import type { Signal } from '../model/signal.ts';
 import { entityDisplayName, formatAction } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import type { AbnormalSeries } from './abnormal-series.ts';
+import type { Briefing } from './briefing.ts';
 import { type DecisionSummary, decisionSummary } from './decision.ts';
 import { type IncidentProbabilities, incidentProbabilities } from './feedback.ts';
 import { type IncidentBackground, incidentBackground } from './incident-background.ts';
@@ -94,6 +95,8 @@ export interface IncidentView extends IncidentSummary, IncidentBackground {
   readonly diagnosis: Rendered<Diagnosis> | null;
   /** Its own part of the situation while it is open. Set by the HTTP API. */
   readonly situation?: Pick<Situation, 'atMs' | 'impacts' | 'steps'>;
+  /** Its first screen, while it is open. Absent in the answers of earlier releases. */
+  readonly briefing?: Briefing;
   readonly chances: IncidentProbabilities;
   /** Signals that are still raised. */
   readonly signals: readonly Rendered<Signal>[];

@@ -1,32 +1,9 @@
 import type { EntityRef } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
-import { formatResource } from '../model/messages/en/exhaustion.ts';
-import { phrase, t, translated } from '../model/messages/language.ts';
-import { resourceOfMetric } from '../model/prediction/resource.ts';
+import { metricLabel } from '../model/messages/en/metric-label.ts';
+import { t } from '../model/messages/language.ts';
 
-const labels: Readonly<Record<string, string>> = {
-  'memory.usage': phrase('memory use'),
-  'cpu.utilization': phrase('CPU use'),
-  'disk.usage': phrase('disk use'),
-  'slo.errors': phrase('error rate'),
-  'queue.depth': phrase('backlog'),
-  'queue.oldest_age': phrase('oldest message age'),
-  'queue.enqueued': phrase('incoming rate'),
-  'queue.dequeued': phrase('throughput'),
-  'work.completed': phrase('throughput'),
-  'queue.redelivered': phrase('redeliveries'),
-  'replica.lag': phrase('replication lag'),
-  'work.errors': phrase('error rate'),
-  'work.duration': phrase('mean processing time'),
-  'work.latency': phrase('p95 latency'),
-};
-
-export function metricLabel(metric: string): string {
-  const label = Object.hasOwn(labels, metric) ? labels[metric] : undefined;
-  if (label !== undefined) return translated(label);
-  const resource = resourceOfMetric(metric);
-  return resource === null ? metric : formatResource({ resource: resource.name, part: resource.part });
-}
+export { metricLabel };
 
 type KnownQueues = Pick<Inventory, 'queues'> | null | undefined;
 

@@ -1,9 +1,11 @@
 import type { AgentState } from '../agent/agent-state.ts';
-import { describeCauseForPage } from '../agent/execute/page-details.ts';
-import { describeImpactForPage, pageTitleOf } from '../agent/execute/page-impact.ts';
+import { describeCauseForPage, describeIncidentForPage } from '../agent/execute/page-details.ts';
+import { pageTitleOf } from '../agent/execute/page-impact.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
+import { isSameEntity } from '../model/entity.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
+import { statement } from '../model/statement.ts';
 
 /** The body of the page sent to on-call for a decision; empty if the id is unknown. */
 export function onCallPageText(
@@ -12,15 +14,15 @@ export function onCallPageText(
 ): string {
   const plan = knowledge.decisions.get(id)?.plan;
   if (plan === undefined) return '';
-  const diagnosis = knowledge.diagnoses.get(plan.incidentId);
-  // The diagnosis may have dropped the plan's cause while the page waited for its turn.
-  const stands = diagnosis?.causes.some(({ kind }) => kind === plan.cause.kind);
-  const cause = stands ? plan.cause : (diagnosis?.causes[0] ?? plan.cause);
   const incident = knowledge.incidents.get(plan.incidentId);
-  const lines = [
-    ...(incident ? describeImpactForPage({ knowledge, monitor }, incident) : []),
-    ...describeCauseForPage(cause, diagnosis, monitor),
-  ];
+  // The diagnosis may have dropped the plan's cause while the page waited for its turn.
+  const cause = knowledge.diagnoses
+    .get(plan.incidentId)
+    ?.causes.find(({ kind, entity }) => kind === plan.cause.kind && isSameEntity(entity, plan.cause.entity));
+  const next = [statement('command', { command: `homeostat incident show ${plan.incidentId}` })];
+  const lines = incident
+    ? describeIncidentForPage({ knowledge, monitor }, incident, incident.atMs, { next, cause })
+    : describeCauseForPage(plan.cause, monitor);
   // Redact every line except the fix command. That command was already checked for secrets, and redaction would mangle
   // any long path in it.
   return lines

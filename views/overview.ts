@@ -1,5 +1,6 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { Action } from '../model/action.ts';
+import type { IncidentId } from '../model/entity.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import type { Outcome } from '../model/outcome.ts';
 import { formatAction } from '../model/text.ts';
@@ -7,8 +8,10 @@ import type { AgentStatus } from './agent-api.ts';
 import type { ApprovalView } from './approvals.ts';
 import { isWithinNotice, whatBreaksNext } from './breaks-next/breaks-next.ts';
 import type { UpcomingFailure } from './breaks-next/types.ts';
+import { type Briefing, leadingBriefing } from './briefing.ts';
 import { type IncidentSummary, incidentsView } from './incident.ts';
 import { type AttentionItem, itemsNeedingOperator } from './needs-you.ts';
+import type { NewLogLine } from './new-log-lines.ts';
 import { type OutstandingChangeView, outstandingView } from './outstanding.ts';
 import { currentRolloutView, type RolloutView } from './rollout.ts';
 import { buildSituation } from './situation/situation.ts';
@@ -32,6 +35,8 @@ export interface Overview {
   readonly status: Rendered<AgentStatus>;
   /** Impact, causes and next steps. */
   readonly situation: Situation;
+  /** Of the incident whose step helps most. Absent if none is open. */
+  readonly briefing?: Briefing;
   /**
    * Approval requests and blocked incidents that need an operator. For older clients, the fields of `question` are
    * repeated at the top level of each item.
@@ -49,9 +54,15 @@ export interface Overview {
   readonly breaksNext?: readonly UpcomingFailure[];
 }
 
-export function overviewOf(api: SituationApi, nowMs?: number): Overview {
+export function overviewOf(
+  api: SituationApi,
+  nowMs?: number,
+  logLinesOf?: (id: IncidentId) => readonly NewLogLine[],
+): Overview {
   const sources = situationSourcesOf(api, nowMs);
-  return buildOverview(sources.knowledge, sources.status, sources.nowMs, sources);
+  const overview = buildOverview(sources.knowledge, sources.status, sources.nowMs, sources);
+  const briefing = leadingBriefing(sources, overview.situation, logLinesOf);
+  return { ...overview, ...(briefing && { briefing }) };
 }
 
 export function buildOverview(

@@ -2,6 +2,8 @@ import { phrase, t, term } from '../model/messages/language.ts';
 import { countedText, durationText, formatTimeOfDay } from '../model/text.ts';
 import type { AgentResourceUsage } from './agent-api.ts';
 import { upcomingFailureHeadline } from './breaks-next/text.ts';
+import { restOfSituation } from './briefing.ts';
+import { briefingLines } from './briefing-text.ts';
 import { investigationCauseLines } from './investigation.ts';
 import { changeEndingText } from './outstanding.ts';
 import type { Overview } from './overview.ts';
@@ -17,7 +19,8 @@ import {
   rolloutStatusLines,
   rolloutWaveText,
 } from './rollout-text.ts';
-import { causeLines, impactLines, otherOptionsOfStep, stepLines, type TextLayout } from './situation/text.ts';
+import { roughDuration } from './situation/chart.ts';
+import { causeLines, impactText, otherOptionsOfStep, stepLines, type TextLayout } from './situation/text.ts';
 import type { NextStep } from './situation/types.ts';
 
 const impactsMax = 3;
@@ -25,10 +28,10 @@ const rowsMax = 8;
 /** With more causes, their evidence would push the first step off a small screen. */
 const detailedCausesMax = 3;
 
-/** The output of `homeostat status`: impact, causes and next steps, then the rest. */
+/** The output of `homeostat status`: the leading incident's briefing, then the rest. */
 export function statusText(view: Overview, layout: TextLayout, showsAll = false): string {
-  const { status, situation, rollout } = view;
-  const { impacts, causes, steps, agentProblems } = situation;
+  const { status, situation, briefing, rollout } = view;
+  const { impacts, causes, steps, agentProblems } = restOfSituation(situation, briefing);
   const { width } = layout;
   const wrap = (texts: readonly string[] = [], mark = '') => texts.flatMap((text) => hanging(mark, text, width));
   const problems = agentProblems
@@ -40,18 +43,25 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
   const needs = steps.filter(({ needsYou }) => needsYou);
   return [
     [...wrap([headLine(view)]), ...refusalLines(view), ...wrap(problems, '! ')],
-    impacts.length + causes.length === 0
-      ? [situation.headline]
-      : firstRows(impacts, (one) => impactLines(one, layout), 'status --all', showsAll ? impacts.length : impactsMax),
+    situation.impacts.length + situation.causes.length === 0 ? [situation.headline] : leadingLines(view, layout),
+    firstRows(
+      impacts,
+      (impact) => hanging(impact.level === 'critical' ? '■ ' : '▲ ', impactText(impact), width),
+      'status --all',
+      showsAll ? impacts.length : impactsMax,
+    ),
     section(
-      t`CAUSES (${causes.length})`,
+      briefing ? t`OTHER CAUSES (${causes.length})` : t`CAUSES (${causes.length})`,
       firstRows(causes, (one) => causeLines(one, layout, causes.length <= detailedCausesMax), 'incident ls --open'),
     ),
     section(
       t`INVESTIGATIONS`,
       firstRows(investigated, ({ id, line }) => hanging(`${id}  `, line, width), 'incident ls --open'),
     ),
-    section(t`NEEDS YOU (${needs.length})`, stepsLines(view, needs, width)),
+    section(
+      briefing ? t`ALSO NEEDS YOU (${needs.length})` : t`NEEDS YOU (${needs.length})`,
+      stepsLines(view, needs, width),
+    ),
     section(
       t`NOT WAITING FOR YOU`,
       stepsLines(
@@ -83,8 +93,8 @@ function firstRows<Row>(
 }
 
 /** What is full or within its notice, unless it is among the impacts above. */
-function upcomingLines({ breaksNext = [], situation }: Overview, width: number): string[] {
-  const said = situation.impacts.slice(0, impactsMax);
+function upcomingLines({ breaksNext = [], situation, briefing }: Overview, width: number): string[] {
+  const said = situation.impacts.slice(0, (briefing ? 2 : 1) * impactsMax);
   const rest = breaksNext.filter((row) =>
     row.source === 'resource'
       ? !said.some(({ title }) => title.startsWith(row.title))
@@ -93,19 +103,35 @@ function upcomingLines({ breaksNext = [], situation }: Overview, width: number):
   return firstRows(rest, (row) => hanging('', upcomingFailureHeadline(row), width), 'forecast');
 }
 
+function leadingLines(view: Overview, { nowMs, width }: TextLayout): string[] {
+  const { briefing, openIncidents } = view;
+  const incident = openIncidents.find(({ id }) => id === briefing?.incidentId);
+  if (!briefing || !incident) return [];
+  const needs = briefing.steps.filter(({ needsYou }) => needsYou).length;
+  const age = t`open ${roughDuration(nowMs - incident.openedAtMs)}`;
+  return [
+    [incident.id, `SEV${incident.severity}`, age, ...(needs > 0 ? [t`NEEDS YOU (${needs})`] : [])].join('  '),
+    ...briefingLines(briefing, { width, blocksMax: 1, notesOf: (step) => notesOf(view, step) }),
+  ];
+}
+
+function notesOf({ needsYou }: Overview, step: NextStep): string[] {
+  const { proposal, rollout, why } = needsYou.find(({ id }) => id === step.id)?.question ?? {};
+  return [
+    ...(proposal ? [proposalApprovalWarnings(proposal).join('; ')] : []),
+    ...(rollout ? [why ?? '-', ...rolloutApprovalTerminalLines(rollout)] : []),
+  ];
+}
+
 /** An approval request is never left out. */
-function stepsLines({ needsYou }: Overview, steps: readonly NextStep[], width: number): string[] {
+function stepsLines(view: Overview, steps: readonly NextStep[], width: number): string[] {
   const { shown = [], rest = [] } = Object.groupBy(steps, ({ state }, index) =>
     index < rowsMax || state === 'approval' ? 'shown' : 'rest',
   );
-  const linesOf = (step: NextStep) => {
-    const { proposal, rollout, why } = needsYou.find(({ id }) => id === step.id)?.question ?? {};
-    const notes = [
-      ...(proposal ? [proposalApprovalWarnings(proposal).join('; ')] : []),
-      ...(rollout ? [why ?? '-', ...rolloutApprovalTerminalLines(rollout)] : []),
-    ];
-    return [...stepLines(step, width, 1, notes), ...otherOptionsOfStep(step, width)];
-  };
+  const linesOf = (step: NextStep) => [
+    ...stepLines(step, width, 1, notesOf(view, step)),
+    ...otherOptionsOfStep(step, width),
+  ];
   return firstRows([...shown, ...rest], linesOf, 'incident ls --open', shown.length);
 }
 

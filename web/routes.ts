@@ -80,6 +80,8 @@ const headers = {
 
 const seriesQuery = z.object({ kind: z.enum(entityKinds), id: z.string(), metric: z.string() });
 const secretBody = z.object({ secret: z.string() });
+/** Their lines are read for each request, outside the render cache. */
+const quotedIncidentsMax = 10;
 const yearSeconds = 365 * 86_400;
 
 /** The routes of the web UI. Its commands go to the API's endpoints. */
@@ -163,7 +165,14 @@ function screenServer(parts: ApiDependencies, sessions: WebSessions) {
     const reader = readerOf(parts.agent, request.caller);
     const newLogLines = parts.agent.newLogLines(about as IncidentId, reader);
     const abnormalSeries = parts.agent.abnormalSeries?.(about as IncidentId, reader) ?? [];
-    const findings = { investigation, pendingInvestigations, newLogLines, abnormalSeries };
+    const openLogLines = Object.fromEntries(
+      (screen === webHomeScreen ? [...parts.agent.knowledge().incidents.values()] : [])
+        .filter(({ resolvedAtMs }) => resolvedAtMs === null)
+        .sort((a, b) => a.severity - b.severity)
+        .slice(0, quotedIncidentsMax)
+        .map(({ id }) => [id, parts.agent.newLogLines(id, reader)]),
+    );
+    const findings = { investigation, pendingInvestigations, newLogLines, openLogLines, abnormalSeries };
     // All viewers share the cache, but not all may read the findings.
     const rendered = await shown(JSON.stringify([language, zone, context.req.path, query, findings]), () =>
       localized(() => renderScreen(parts, sessions, (props) => screen({ ...props, ...findings }), about, query)),

@@ -1,4 +1,3 @@
-import { suspectChangeLines } from '../../model/changes/change-lines.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
@@ -12,17 +11,12 @@ import {
   type RemediationBlock,
   remediationBlocksOfDecision,
 } from '../knowledge/blocks.ts';
-import { datedDiagnosis } from '../knowledge/dated-figures.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
-import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { describeExhaustions } from './exhaustion-paging.ts';
 import { describeWaitingDraft } from './investigation-news.ts';
-import { describeCauseForPage, describeSharedFailureTraits, type LogsAndInventory } from './page-details.ts';
-import { describeImpactForPage, pageTitleOf } from './page-impact.ts';
+import { describeIncidentForPage, type LogsAndInventory } from './page-details.ts';
+import { pageTitleOf } from './page-impact.ts';
 import { describeWaitingPatch } from './page-patches.ts';
-
-/** Their evidence is the prediction, which a notification already gives with the current time left. */
-const predictedCauses: readonly string[] = ['memory-leak', 'resource-leak', 'resource-exhaustion', 'disk-fill'];
 
 /**
  * Builds the notification for an incident: what is wrong, what blocks remediation, and how to unblock it.
@@ -41,28 +35,24 @@ export function incidentNotification(
       ? [isOver ? resolutionLine(incident) : statement('agent-is-on-it')]
       : blockLines(block, incident, decision);
   const drafted = isOver ? [] : describeWaitingDraft(knowledge, incident.id);
-  const diagnosis = knowledge.diagnoses.get(incident.id);
-  const [cause] = diagnosis?.causes ?? [];
-  const predicted = isOver ? [] : describeExhaustions(knowledge, incident, nowMs);
-  const known =
-    isOver || (predicted.length > 0 && predictedCauses.includes(cause?.kind ?? ''))
-      ? []
-      : cause === undefined
-        ? describeSharedFailureTraits(incident.entity, monitor)
-        : describeCauseForPage(cause, datedDiagnosis({ knowledge, nowMs }, diagnosis), monitor);
+  const next = [
+    ...(drafted.length > 0 && !block?.asks ? [] : statusLines),
+    ...(drafted.length > 0 ? drafted : describeWaitingPatch(knowledge, incident.id)),
+  ];
+  const body = isOver
+    ? next
+    : describeIncidentForPage({ knowledge, monitor }, incident, nowMs, {
+        next,
+        predicted: describeExhaustions(knowledge, incident, nowMs),
+      });
   const show = statement('command', { command: `homeostat incident show ${incident.id}` });
   const acknowledge = statement('command', { command: `homeostat ack ${incident.id}` });
   return {
     severity: incident.severity,
     title: pageTitleOf({ knowledge, monitor }, incident),
     text: [
-      ...describeImpactForPage({ knowledge, monitor }, incident, nowMs),
-      ...predicted,
-      ...(drafted.length > 0 && !block?.asks ? [] : statusLines),
-      ...drafted,
-      ...(drafted.length > 0 ? [] : describeWaitingPatch(knowledge, incident.id)),
-      ...known,
-      ...recentChangeLines(knowledge, incident),
+      ...body,
+      ...(block === null ? [] : [templated(phrase('Rule: {0}'), block.rule)]),
       show,
       ...(isOver ? [] : [acknowledge]),
     ],
@@ -74,24 +64,6 @@ export function incidentNotification(
 
 function resolutionLine({ resolution = 'recovered' }: Incident): Statement {
   return resolution === 'recovered' ? statement('incident-is-over') : statement('closed-unrecovered', { resolution });
-}
-
-const pagedFieldsMax = 3;
-
-/** The change on which the incident is blamed, or else the nearest one, if there is any. */
-function recentChangeLines(
-  { contexts, changesMade }: Knowledge,
-  { id, openedAtMs, resolvedAtMs }: Incident,
-): Statement[] {
-  const [best, ...more] = resolvedAtMs === null ? likelyChangesOf({ contexts }, id) : [];
-  if (best !== undefined) {
-    const others = more.length > 0 ? [templated(phrase('and {0} more of the same change set'), more.length)] : [];
-    return [...suspectChangeLines(best, pagedFieldsMax), ...others];
-  }
-  const nearest = contexts.get(id)?.changes.find(({ nearness }) => nearness !== 'elsewhere');
-  const change = nearest === undefined ? undefined : changesMade.get(nearest.id);
-  if (change === undefined || resolvedAtMs !== null) return [];
-  return [statement('changed-before', { text: change.what, beforeMs: openedAtMs - change.atMs })];
 }
 
 const consequencesShownMax = 4;

@@ -1,45 +1,76 @@
-import type { ReportedCondition } from '../../model/conditions/condition.ts';
-import { conditionStatements } from '../../model/conditions/condition-lines.ts';
-import { type EntityRef, entityKey } from '../../model/entity.ts';
-import type { Diagnosis, RankedCause } from '../../model/incident.ts';
+import { fixStatements, objectStatement } from '../../model/conditions/condition-lines.ts';
+import type { EntityRef } from '../../model/entity.ts';
+import type { Incident, RankedCause } from '../../model/incident.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
+import { briefIncident } from '../knowledge/briefing/briefing.ts';
+import { titleCauseOf } from '../knowledge/incident-title.ts';
+import type { Knowledge } from '../knowledge/knowledge.ts';
 import { redactText } from '../knowledge/redact.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { describeProtectedWork } from './needs-operator.ts';
+import { describeImpactForPage, impactSignals } from './page-impact.ts';
 
 /** The sources of detail for a page: recent log lines and, if available, the inventory. */
 export type LogsAndInventory = Pick<Monitor, 'logs'> &
   Partial<Pick<Monitor, 'parts'>> & { readonly inventory: Inventory | null };
 
-/**
- * The details that on-call needs in a page: the cause, its evidence, and the instance's last log lines. Log lines go
- * only to operators, never to the journal or an LLM.
- */
-export function describeCauseForPage(
-  { kind, entity }: Pick<RankedCause, 'kind' | 'entity'>,
-  diagnosis: Diagnosis | undefined,
-  { logs, inventory, parts }: LogsAndInventory,
+interface PageParts {
+  /** What the agent is doing, or what it waits for. */
+  readonly next: readonly Statement[];
+  readonly predicted?: readonly Statement[];
+  readonly cause?: RankedCause | undefined;
+}
+
+/** Their evidence is the prediction, which a notification already gives with the current time left. */
+const predictedCauses: readonly string[] = ['memory-leak', 'resource-leak', 'resource-exhaustion', 'disk-fill'];
+/** More than on a screen, since the reader may have nothing but the page. */
+const evidenceMax = 8;
+
+/** The body of every page about an open incident: its briefing, then the details of its cause. */
+export function describeIncidentForPage(
+  scope: { readonly knowledge: Knowledge; readonly monitor: LogsAndInventory },
+  incident: Incident,
+  nowMs: number,
+  { next, predicted = [], cause: diagnosed = titleCauseOf(scope.knowledge, incident) }: PageParts,
 ): Statement[] {
-  const ranked = diagnosis?.causes.find(
-    (cause) => cause.kind === kind && entityKey(cause.entity) === entityKey(entity),
-  );
+  const { knowledge, monitor } = scope;
+  const cause = diagnosed && withoutAvertedForecast(diagnosed, monitor.parts);
+  const isPredicted = predicted.length > 0 && predictedCauses.includes(cause?.kind ?? '');
+  const answers = briefIncident({ knowledge, nowMs }, incident, {
+    impacts: [...describeImpactForPage(scope, incident, nowMs), ...predicted],
+    impactedIds: impactSignals(scope, incident).map(({ entity }) => entity.id),
+    next: [...next, ...(cause?.condition ? fixStatements(cause.condition) : [])],
+    evidenceMax,
+    cause,
+  });
+  const briefing = answers
+    .filter(({ key }) => key !== 'evidence' || !isPredicted)
+    .flatMap(({ label, lines }) =>
+      lines.map((why, index) => (index === 0 ? statement('about', { what: label, why }) : why)),
+    );
+  if (isPredicted) return briefing;
+  return [
+    ...briefing,
+    ...(cause ? describeCauseForPage(cause, monitor) : describeSharedFailureTraits(incident.entity, monitor)),
+  ];
+}
+
+/** The details of a cause, with the instance's last log lines. Those go only to operators, never to an LLM. */
+export function describeCauseForPage(
+  { kind, entity, condition }: Pick<RankedCause, 'kind' | 'entity' | 'condition'>,
+  { logs, inventory }: LogsAndInventory,
+): Statement[] {
   const logLines = instancesToQuote(entity, inventory?.instances ?? []).flatMap((instanceId) => {
     const lines = logs.lastLines({ kind: 'instance', id: instanceId });
     return lines.length === 0
       ? []
       : [statement('wrote-last', { instance: instanceId }), ...lines.map((line) => verbatimStatement(`> ${line}`))];
   });
-  const explanation = ranked?.condition === undefined ? [] : explainCondition(ranked.condition, parts);
-  const isConditionTheCause = ranked?.condition?.type === kind;
-  const reasons = (isConditionTheCause ? [] : (ranked?.evidenceFor ?? [])).map(({ text }) =>
-    statement('known-reason', { why: text }),
-  );
   return [
-    ...explanation,
-    statement('known-cause', { cause: kind, of: entity.id }),
-    ...reasons,
+    templated(phrase('Diagnosis: {0}'), statement('known-cause', { cause: kind, of: entity.id })),
+    ...(condition ? [objectStatement(condition)] : []),
     ...(entity.kind === 'instance' ? [] : describeProtectedWork(entity, inventory)),
     ...describeSharedFailureTraits(entity, { logs, inventory }),
     ...logLines,
@@ -47,11 +78,17 @@ export function describeCauseForPage(
 }
 
 /** A diagnosis keeps a forecast after it was averted, as by a longer retention. Its deadline and fix would mislead. */
-function explainCondition(condition: ReportedCondition, parts: LogsAndInventory['parts']): Statement[] {
+function withoutAvertedForecast(cause: RankedCause, parts: LogsAndInventory['parts']): RankedCause {
+  if (cause.condition?.dueAtMs === undefined) return cause;
+  const { fix, ...condition } = cause.condition;
   const current = parts?.values().find(({ source }) => source === condition.source)?.part.conditions;
-  return condition.dueAtMs !== undefined && current?.every(({ key }) => key !== condition.key)
-    ? [templated(phrase('The forecast {0} for {1} is no longer reported'), condition.type, condition.object.name)]
-    : conditionStatements(condition);
+  if (!current?.every(({ key }) => key !== condition.key)) return cause;
+  const summary = templated(
+    phrase('The forecast {0} for {1} is no longer reported'),
+    condition.type,
+    condition.object.name,
+  );
+  return { ...cause, condition: { ...condition, summary, evidence: [] } };
 }
 
 /**

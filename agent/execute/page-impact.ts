@@ -3,7 +3,6 @@ import type { Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { Signal } from '../../model/signal.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
-import { isTrustedHarm } from '../analyze/signals/trust.ts';
 import { lastDecision } from '../knowledge/blocks.ts';
 import { dated } from '../knowledge/dated-figures.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
@@ -33,7 +32,7 @@ export function lostQuorums({ knowledge, monitor }: Scope, incident: Incident): 
 const isQuorumLost = ({ kind, severity }: Signal) => kind === 'quorum-at-risk' && severity === 'critical';
 
 /** What users lose through this incident, the worst first. A page may go to one team, so other incidents stay out. */
-function impactSignals(scope: Scope, incident: Incident): Signal[] {
+export function impactSignals(scope: Scope, incident: Incident): Signal[] {
   if (incident.resolvedAtMs !== null) return [];
   const own = incident.signalIds.flatMap((id) => scope.knowledge.signals.get(id) ?? []);
   const ofKind = (kind: Signal['kind']) => own.filter((one) => one.kind === kind);
@@ -79,14 +78,7 @@ export function describeImpactForPage(scope: Scope, incident: Incident, nowMs = 
   return [
     ...signals
       .slice(0, linesMax)
-      .map((one) => templated(phrase('Impact: {0} ({1})'), impactTitle(one), dated(one.explanation, one.atMs, nowMs))),
-    ...(signals.length === 0 ? describeHarm(scope, incident, nowMs) : []),
+      .map((one) => templated('{0} ({1})', impactTitle(one), dated(one.explanation, one.atMs, nowMs))),
     ...requests.slice(0, linesMax),
   ];
-}
-
-function describeHarm({ knowledge }: Scope, { signalIds, resolvedAtMs }: Incident, nowMs: number): Statement[] {
-  const harm = signalIds.flatMap((id) => knowledge.signals.get(id) ?? []).find(isTrustedHarm);
-  if (harm === undefined || resolvedAtMs !== null) return [];
-  return [templated(phrase('Impact: {0} ({1})'), harm.entity.id, dated(harm.explanation, harm.atMs, nowMs))];
 }

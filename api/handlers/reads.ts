@@ -180,7 +180,10 @@ function investigatedHandlers({
       const newLogLines = agent.newLogLines(view.id, reader);
       const abnormalSeries = agent.abnormalSeries?.(view.id, reader) ?? [];
       return {
-        ...withInvestigation(withSituation(sources, view), investigationsFor(agent, context.get('caller'))),
+        ...withInvestigation(
+          withSituation(sources, view, newLogLines),
+          investigationsFor(agent, context.get('caller')),
+        ),
         ...(newLogLines.length > 0 && { newLogLines }),
         ...(abnormalSeries.length > 0 && { abnormalSeries }),
       };
@@ -207,7 +210,9 @@ function sourcesFor(agent: ApiDependencies['agent'], caller: ApiCaller | null, n
 }
 
 function overviewFor(agent: ApiDependencies['agent'], caller: ApiCaller | null, nowMs: number): Overview {
-  const overview = overviewOf({ ...agent, mayUse: commandFilterOf(agent, caller) }, nowMs);
+  const overview = overviewOf({ ...agent, mayUse: commandFilterOf(agent, caller) }, nowMs, (id) =>
+    agent.newLogLines(id, readerOf(agent, caller)),
+  );
   const lookup = investigationsFor(agent, caller);
   return { ...overview, openIncidents: overview.openIncidents.map((incident) => withInvestigation(incident, lookup)) };
 }

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { AgentState } from '../../agent/agent-state.ts';
 import type { FaultEvidence } from '../../agent/analyze/health/health.ts';
-import { describeCauseForPage } from '../../agent/execute/page-details.ts';
+import { describeIncidentForPage } from '../../agent/execute/page-details.ts';
 import { impactAndCauseOf } from '../../agent/execute/page-impact.ts';
 import { pageRecipientsOf } from '../../agent/guard/escalation.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
@@ -11,10 +11,10 @@ import { outagePageKeyPrefix } from '../../model/alerts/own-problem.ts';
 import type { NotificationMessage } from '../../model/alerts/paging.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import { t } from '../../model/messages/language.ts';
+import { phrase } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Signal } from '../../model/signal.ts';
-import { type Statement, verbatimStatement } from '../../model/statement.ts';
+import { type Statement, templated, verbatimStatement } from '../../model/statement.ts';
 
 /* Without the journal, each process numbers incidents for itself. So they are told apart by what they are about. */
 
@@ -66,17 +66,12 @@ export function outagePageOf(
   incident: Incident,
   fault: string,
 ): NotificationMessage {
-  const diagnosis = knowledge.diagnoses.get(incident.id);
-  const cause = diagnosis?.causes[0];
-  const details = cause === undefined ? [] : describeCauseForPage(cause, diagnosis, monitor);
+  const next = [templated(phrase('This is not being remediated, because {0}'), fault)];
+  const lines = describeIncidentForPage({ knowledge, monitor }, incident, incident.atMs, { next });
   return {
     severity: incident.severity,
     title: renderStatement(impactAndCauseOf({ knowledge, monitor }, incident)),
-    text: [
-      t`This is not being remediated, because ${fault}`,
-      ...details.map((one) => renderStatement(one)),
-      'homeostat status',
-    ].join('\n'),
+    text: [...lines.map((line) => renderStatement(line)), 'homeostat status'].join('\n'),
     incidentId: null,
     decisionId: null,
     reason: { rule: 'lease', code: 'GUARD_LEASE' },

@@ -24,24 +24,28 @@ export function conditionLinesWithoutFix(condition: DisplayableCondition): strin
   return conditionLines(fix?.command === undefined ? condition : explanation);
 }
 
-/** A condition's explanation as unrendered statements, for records and pages. */
-export function conditionStatements(condition: DisplayableCondition): Statement[] {
-  const { summary, suspected = false, object, reason, field, evidence, change, fix, runbook } = condition;
+function conditionStatements(condition: DisplayableCondition): Statement[] {
+  const { summary, suspected = false, field, evidence, change } = condition;
   return [
     suspected && condition.loss
       ? statement('suspected-loss', { why: summary })
       : statement('condition-cause', { why: summary, suspected }),
-    statement('condition-object', {
-      object: formatEngineObjectRef(object),
-      container: object.container ?? null,
-      reason,
-    }),
+    objectStatement(condition),
     ...(field === undefined ? [] : [statement('condition-field', field)]),
     ...limitLines(
       evidenceCharsMax,
       evidence.map((why) => statement('condition-evidence', { why })),
     ),
     ...(change === undefined ? [] : changeStatements(change)),
+    ...fixStatements(condition),
+  ];
+}
+
+export const objectStatement = ({ object, reason }: DisplayableCondition): Statement =>
+  statement('condition-object', { object: formatEngineObjectRef(object), container: object.container ?? null, reason });
+
+export function fixStatements({ fix, runbook }: Pick<DisplayableCondition, 'fix' | 'runbook'>): Statement[] {
+  return [
     ...(fix === undefined ? [] : [statement('condition-fix', { why: fix.text })]),
     ...(fix?.command === undefined ? [] : [statement('fix-command', { command: shellQuote(fix.command) })]),
     ...(fix?.declaration === undefined

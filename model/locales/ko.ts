@@ -1,5 +1,6 @@
 import { agentTexts } from './ko/agent.ts';
 import { apiTexts } from './ko/api.ts';
+import { briefingTexts } from './ko/briefing.ts';
 import { captureTexts } from './ko/capture.ts';
 import { changeSetTexts } from './ko/change-sets.ts';
 import { chaosTexts } from './ko/chaos.ts';
@@ -156,6 +157,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...simTexts,
   ...simWorkTexts,
   ...situationTexts,
+  ...briefingTexts,
   ...screenTexts,
   ...stateAfterTexts,
   ...historyTexts,

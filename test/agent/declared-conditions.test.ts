@@ -59,7 +59,13 @@ Change: Deployment shop/web at 1970-01-01T00:00:00Z by helm
 Fix: Create it
   kubectl create configmap layouts '--from-literal=a=it'\\''s'`;
   expect(faulty.show().split('\n').slice(3, 11).join('\n')).toBe(explanation);
-  expect(faulty.pages).toEqual([expect.stringContaining(explanation)]);
+  expect(faulty.pages).toHaveLength(1);
+  const [page] = faulty.pages;
+  expect(page).toMatch(
+    /Changed: Deployment shop\/web was changed by helm.*Evidence: ConfigMap layouts does not exist/s,
+  );
+  for (const line of explanation.split('\n').filter((text) => !text.startsWith('Change:')))
+    expect(page).toContain(line.replace(/^(Cause|Evidence): /, ''));
 });
 
 test("earlier signals join the condition's incident, and the condition replaces their causes", () => {

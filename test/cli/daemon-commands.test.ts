@@ -90,7 +90,7 @@ test('shows what blocks a SEV2 incident, and exits with 5 on approving a denied 
   expect(agent.submitted).toEqual([]);
   const status = (await bench.run('status')).stdout;
   expect(status).toContain('NEEDS YOU (1)');
-  expect(status).toContain(`blocked by cooldown: ${why}`);
+  expect(status).toContain(`blocked: ${why}`);
   const blockedBy = [{ rule: 'cooldown', why, freedBy }];
   const about = { state: 'planned', severity: 2, causes: [{ kind: 'instance-crash' }], blockedBy, called: [] };
   expect(JSON.parse((await bench.run('incident ls -o json')).stdout)).toMatchObject({ incidents: [about] });

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import type { Integration, IntegrationContext } from '../../agent/integration.ts';
 import { incidentCard } from '../../chatops/incident-card.ts';
+import { messagePlainText } from '../../chatops/message.ts';
 import { causesSchema } from '../../config/causes.ts';
 import { parseConfig } from '../../config/config.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
@@ -24,7 +25,7 @@ afterEach(async () => {
 test('a condition type that only its integration declares is diagnosed, and shown in every front end', async () => {
   lab = await startDaemonLab('[{ kind: toy, name: east, workers: 2, lid: jammed }]', kinds);
   await lab.pass(10);
-  const [cause, command] = ['Cause: A marble is stuck in the hinge of top', "toyctl shake 'the box'"];
+  const [cause, command] = ['A marble is stuck in the hinge of top', "toyctl shake 'the box'"];
   const title = 'The lid of east/Lid/nursery/top is jammed (HingeStuck)';
   expect(await lab.call('/v1/incidents')).toMatchObject({
     incidents: [{ title, cause: { kind: 'lid-jammed', object: { namespace: 'nursery', name: 'top' } } }],
@@ -38,8 +39,9 @@ test('a condition type that only its integration declares is diagnosed, and show
   const card = incidentCard({ knowledge: uiSnapshot.knowledge, nowMs: 0 }, 'INC-0001', {
     clusterId: 'lab',
     tokenOf: () => '',
-  })!.message.lines.join('\n');
-  for (const shown of [screen, card]) expect(shown).toEqual(expect.stringMatching(`(?:${cause})[^]*${command}`));
+  })!.message;
+  for (const shown of [screen, messagePlainText(card)])
+    expect(shown).toEqual(expect.stringMatching(`(?:${cause})[^]*${command}`));
   const page = incidentHtmlReport({
     ...uiSnapshot,
     incident: uiSnapshot.knowledge.incidents.get('INC-0001')!,

@@ -7,6 +7,7 @@ import type { Observation } from '../../model/observation.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { onCallPageText } from '../../views/on-call-page-text.ts';
 import { workerInstance } from '../agent/analyze/detectors/analysis-harness.ts';
+import { incident } from './records.ts';
 
 const entity = { kind: 'instance', id: 'worker-3' } as const;
 const why = 'worker-3: restarted 4 times in 2 min; last exit code 1, 1, 1';
@@ -39,11 +40,16 @@ test('a page includes the cause, the exit codes and the last log lines, with sec
   );
   ingestObservations(monitor, 1_000, [{ kind: 'inventory', source: 'engine', observedAtMs: 1_000, part }, ...lines]);
   const knowledge = createKnowledge();
+  knowledge.incidents.set('INC-1', { ...incident, id: 'INC-1', atMs: 1_000, decisionIds: [] });
   knowledge.diagnoses.set('INC-1', diagnosis);
   knowledge.decisions.set('D-1', { plan: { incidentId: 'INC-1', cause } } as never);
   expect(onCallPageText({ knowledge, monitor }, 'D-1').split('\n')).toEqual([
-    'crash-loop of worker-3',
-    `- ${why}`,
+    'Impact: no failed or late work is measured',
+    'Where: worker-3 was in a crash loop',
+    'Changed: no change was seen near it',
+    `Evidence: ${why}`,
+    'To do: homeostat incident show INC-1',
+    'Diagnosis: crash-loop of worker-3',
     'last log lines of worker-3:',
     ...['> try 0', '> try 1', '> try 2', '> try 3'],
     '> no database at password=[secret]',
@@ -53,6 +59,7 @@ test('a page includes the cause, the exit codes and the last log lines, with sec
 
 test('a page explains the present cause, if the diagnosis has dropped the one that it was planned for', () => {
   const knowledge = createKnowledge();
+  knowledge.incidents.set('INC-1', { ...incident, id: 'INC-1', atMs: 1_000, decisionIds: [] });
   knowledge.diagnoses.set('INC-1', diagnosis);
   const plan = { incidentId: 'INC-1', cause: { ...cause, kind: 'consumer-stall' } };
   knowledge.decisions.set('D-1', { plan } as never);

@@ -52,7 +52,8 @@ test('the API, the CLI and the web UI quote the lines as text, only to a caller 
     expect(await (await api.get(`/stories/${id}`, asOwner)).text()).toContain('&lt;script&gt;alert(1)');
     for (const shown of [incidentText(view), await (await api.get(`/stories/${id}`, asOwner)).text()])
       expect(shown).toContain('sent_total is 0/s; baseline 4.12/s');
-    for (const path of [`/v1/incidents/${id}`, `/stories/${id}`])
+    for (const path of ['/', '/v1/status']) expect(await (await api.get(path, asOwner)).text()).toContain('alert(1)');
+    for (const path of [`/v1/incidents/${id}`, `/stories/${id}`, '/', '/v1/status'])
       expect(await (await api.get(path)).text()).not.toContain('alert(1)');
   } finally {
     await api.close();

@@ -3,6 +3,8 @@ import { t, term } from '../../model/messages/language.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import { abnormalSeriesText } from '../../views/abnormal-series.ts';
 import { rolloutOfApproval } from '../../views/approvals.ts';
+import { briefingOf } from '../../views/briefing.ts';
+import { briefingLines } from '../../views/briefing-text.ts';
 import { commandReplyText } from '../../views/commands/reply.ts';
 import { currentDecisions } from '../../views/current-decisions.ts';
 import { decisionView } from '../../views/decision.ts';
@@ -12,7 +14,14 @@ import { investigationHeading, investigationRows } from '../../views/investigati
 import { newLogLineText } from '../../views/new-log-lines.ts';
 import { optionText } from '../../views/options.ts';
 import { incidentTitle } from '../../views/situation/titles.ts';
-import { type DetailBlock, detailBlockLines, detailBlockRow, joinColumns, visibleScrolledLines } from './blocks.ts';
+import {
+  type DetailBlock,
+  detailBlockLines,
+  detailBlockRow,
+  joinColumns,
+  labelledRow,
+  visibleScrolledLines,
+} from './blocks.ts';
 import { shortDuration } from './format.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { approvalBlock } from './incident-approval.ts';
@@ -30,7 +39,7 @@ const twoColumnsMin = 96;
 const rightWidth = 38;
 const otherPlansMax = 3;
 
-/** The incident screen: diagnosis with evidence, plan, guard verdict, timeline and approval. */
+/** The incident screen: the briefing, then diagnosis with evidence, plan, guard verdict, timeline and approval. */
 export function incidentScreenLines(
   id: string,
   snapshot: UiSnapshot,
@@ -49,6 +58,7 @@ export function incidentScreenLines(
   const left = [
     ...(rollout === null
       ? [
+          ...briefingBlocks(incident.id, snapshot, ui),
           diagnosisBlock(incident.diagnosis, incident.chances),
           ...quotedBlocks(ui),
           investigationBlock(ui),
@@ -130,6 +140,21 @@ function titleLines(
   return wrapText(text, view.columns)
     .slice(0, 1)
     .map((part) => screenLine(styledSpan(` ${part}`, 'strong')));
+}
+
+/** The agent's own briefing quotes the logs. Until it arrives, the journal gives the rest. */
+function briefingBlocks(id: IncidentId, snapshot: UiSnapshot, ui: UiState): DetailBlock[] {
+  const incident = snapshot.knowledge.incidents.get(id);
+  if (incident?.resolvedAtMs !== null) return [];
+  const { steps, ...briefing } = shownView(ui).briefing ?? briefingOf(snapshot, incident);
+  // Keys take the place of the agent's commands.
+  const keyed = steps.map((step) => ({ ...step, commands: step.commands.filter(({ kind }) => kind === 'shell') }));
+  const lines = briefingLines({ ...briefing, steps: keyed, chart: null }, { width: Infinity, blocksMax: 1 });
+  const rows = lines.map((line) => {
+    const [margin = ''] = /^.*? {2,}/.exec(line) ?? [];
+    return labelledRow(styledSpan(margin, 'strong'), line.slice(margin.length));
+  });
+  return [{ title: t`SUMMARY`, rows }];
 }
 
 /** Blocks for preceding changes and external alerts; empty blocks are omitted. */

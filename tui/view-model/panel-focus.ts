@@ -54,7 +54,7 @@ const barRows = 5;
 export function cyclePanelFocus(ui: UiState, by: number, snapshot: UiSnapshot, view: TuiDisplayOptions): UiState {
   const { screen } = currentRoute(ui);
   const panels = currentPanels(snapshot, ui, view);
-  const count = screen === 'incident' ? 5 : Math.max(1, panels.length);
+  const count = screen === 'incident' ? 6 : Math.max(1, panels.length);
   const now =
     ui.panel[routeKey(ui)] ??
     Math.max(

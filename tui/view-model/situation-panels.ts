@@ -1,6 +1,5 @@
 import { entityKey, noIncident } from '../../model/entity.ts';
 import { phrase, t } from '../../model/messages/language.ts';
-import { escapeForDisplay } from '../../model/text.ts';
 import { thinned } from '../../views/entities/sources.ts';
 import { proposalView } from '../../views/proposal.ts';
 import { roughDuration } from '../../views/situation/chart.ts';
@@ -90,7 +89,6 @@ export function stepsPanel({ steps }: Situation, snapshot: UiSnapshot): TuiPanel
       { title: phrase('INC'), width: 4, priority: 0 },
       { title: phrase('PROPOSED ACTION'), width: 28, grow: true, priority: 0 },
       { title: phrase('STATE'), width: 20, grow: true, priority: 0 },
-      { title: phrase('REQUIRED BY'), width: 24, grow: true, priority: 1 },
     ],
     rows: steps.map((step) => stepRow(step, snapshot)),
     empty: t`no approval is pending`,
@@ -105,7 +103,7 @@ function stepRow(step: NextStep, { knowledge }: UiSnapshot): PanelRow {
   const tag = proposal ? `[${proposal.source === 'model' ? t`model draft` : proposal.by}] ` : '';
   const block = blocks
     .slice(0, 1)
-    .flatMap((one) => (state === 'blocked' ? blockLines(one, '', Number.POSITIVE_INFINITY) : one.why));
+    .flatMap((one) => (state === 'blocked' ? blockLines(one, '', Number.POSITIVE_INFINITY, false) : one.why));
   const shell = commands.filter(({ kind }) => kind === 'shell').map(({ cli }) => `$ ${cli}`);
   return {
     id,
@@ -118,7 +116,6 @@ function stepRow(step: NextStep, { knowledge }: UiSnapshot): PanelRow {
       tableCell(incidentId === noIncident ? '-' : incidentNumber(incidentId), 'dim'),
       tableCell(tag + step.title),
       tableCell(step.stateText, stepStyles[state], state),
-      tableCell(state === 'approval' ? escapeForDisplay(decision?.verdict?.rule ?? '') : '', 'dim'),
     ],
   };
 }

@@ -4,6 +4,7 @@ import type { InvestigationAnswer, InvestigationProgress } from '../../model/inv
 import type { CandidateAction, ProposalResult } from '../../model/plans/proposal.ts';
 import type { AbnormalSeries } from '../../views/abnormal-series.ts';
 import type { ApprovalCard } from '../../views/approval-card/types.ts';
+import type { Briefing } from '../../views/briefing.ts';
 import {
   type EntityListKind,
   type EntityListView,
@@ -83,6 +84,7 @@ export interface LiveView {
   readonly list?: EntityListView;
   readonly entity?: EntityView;
   readonly card?: ApprovalCard;
+  readonly briefing?: Briefing;
   readonly investigation?: InvestigationView | null;
   readonly newLogLines?: readonly NewLogLine[];
   readonly abnormalSeries?: readonly AbnormalSeries[];

@@ -6,10 +6,10 @@ import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Plan } from '../../model/plan.ts';
 import { percentText } from '../../model/text.ts';
+import { signalChart } from '../briefing.ts';
 import { predictedEffectText } from '../format-amounts.ts';
 import { helpsText, sparedMsOf, sparedText } from '../situation/benefit.ts';
 import { chartOf, lineTo, roughDuration } from '../situation/chart.ts';
-import { raisedSignalsOf } from '../situation/impacts.ts';
 import type { SituationSources } from '../situation/sources.ts';
 import type { SituationChart, SituationImpact } from '../situation/types.ts';
 
@@ -70,7 +70,8 @@ export function effectChart(
       withPlan: lineTo(predicted.measured.at(-1)!, [sources.nowMs + predict.withinMs, predict.value]),
     };
   const { chart, kind } = impacts.find((one) => one.chart) ?? {};
-  if (!chart) return signalChart(sources, plan);
+  const incident = sources.knowledge.incidents.get(plan.incidentId);
+  if (!chart) return incident ? signalChart(sources, incident) : null;
   const { rehearsal } = currentRehearsalOf(plan);
   if (
     kind !== 'slo-missed' ||
@@ -82,12 +83,4 @@ export function effectChart(
     return chart;
   // The SLO is missed now, so the loss with the plan is the time until it is met again.
   return { ...chart, withPlan: lineTo(chart.measured.at(-1)!, [sources.nowMs + rehearsal.withPlan[1], chart.limit]) };
-}
-
-function signalChart(sources: SituationSources, { incidentId }: Plan): SituationChart | null {
-  const incident = sources.knowledge.incidents.get(incidentId);
-  const signal = incident && raisedSignalsOf(sources, incident).find(({ metric }) => metric !== null);
-  return signal
-    ? chartOf(sources, { entity: signal.entity, metric: signal.metric!, limit: signal.numbers?.limit ?? null })
-    : null;
 }

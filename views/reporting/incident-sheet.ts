@@ -1,3 +1,4 @@
+import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { conditionLinesWithoutFix, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -66,13 +67,13 @@ export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
   });
 }
 
-function endingOf(
-  { incident: { openedAtMs, resolvedAtMs }, chart, nowMs }: IncidentSheetInput,
-  ran: readonly Decision[],
-): string {
+function endingOf({ knowledge, incident, chart, nowMs }: IncidentSheetInput, ran: readonly Decision[]): string {
+  const { openedAtMs, resolvedAtMs } = incident;
   const duration = durationText((resolvedAtMs ?? nowMs) - openedAtMs);
   if (resolvedAtMs === null) return t`Still unresolved after ${duration}.`;
   const helped = ran.findLast(({ outcome }) => outcome?.result === 'succeeded');
+  const repair = helped ? null : manualRepairOf(knowledge, incident);
+  if (repair) return t`Resolved after ${duration}; ${renderForDisplay(repair.text)}.`;
   if (helped === undefined)
     return ran.length === 0
       ? t`Resolved after ${duration}, without any action by the agent.`
@@ -124,23 +125,36 @@ function figuresOf({ knowledge, incident, nowMs }: IncidentSheetInput, ran: read
 }
 
 export function incidentHtmlReport(input: IncidentSheetInput): string {
+  const sheet = incidentSummaryReport(input);
+  return reportSheetHtml({ ...sheet, parts: [] }, bodyOf(input, sheet));
+}
+
+/** The report without its headline and its next steps, to stand below a briefing. */
+export function incidentHistoryHtml(input: IncidentSheetInput): Html[] {
+  const sheet = incidentSummaryReport(input);
+  return bodyOf(input, {
+    ...sheet,
+    parts: sheet.parts.filter(({ heading }) => heading !== t`Next steps, by expected benefit`),
+  });
+}
+
+function bodyOf(input: IncidentSheetInput, sheet: ReportSheet): Html[] {
   const { knowledge, incident, nowMs, chart, draft } = input;
   const view = incidentView(knowledge, incident.id, nowMs)!;
   const timeline = incidentTimeline(knowledge, view);
   const entries = view.timeline.map(({ atMs, text }) => `${formatTimeOfDay(atMs)}  ${text}`);
-  const sheet = incidentSummaryReport(input);
   const explanation = sheet.parts.filter(({ heading }) => heading === t`Explanation`);
-  return reportSheetHtml(
-    { ...sheet, parts: sheet.parts.filter((part) => part.heading !== draftHeading() && !explanation.includes(part)) },
-    [
-      ...explanation.map(reportSectionHtml),
-      ...investigationSection(input.investigation),
-      chart === null ? html`<h2>${t`How it happened`}</h2>` : chartFigure(chart, timeline),
-      timelineEventList(timeline),
-      ...(draft === null ? [] : [draftSection(draft)]),
-    ],
-    [collapsibleListHtml(t`Timeline from the journal`, entries)],
-  );
+  return [
+    ...explanation.map(reportSectionHtml),
+    ...investigationSection(input.investigation),
+    chart === null ? html`<h2>${t`How it happened`}</h2>` : chartFigure(chart, timeline),
+    timelineEventList(timeline),
+    ...(draft === null ? [] : [draftSection(draft)]),
+    ...sheet.parts
+      .filter((part) => part.heading !== draftHeading() && !explanation.includes(part))
+      .map(reportSectionHtml),
+    collapsibleListHtml(t`Timeline from the journal`, entries),
+  ];
 }
 
 function chartFigure(

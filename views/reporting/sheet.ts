@@ -58,14 +58,9 @@ function chartSvg(chart: UpcomingFailureChart, description: string): Html | null
 /**
  * Renders a report as HTML.
  * @param first content to insert before the report's sections
- * @param last content to insert after them
  */
-export function reportSheetHtml(
-  { parts, ...head }: ReportSheet,
-  first: readonly Html[] = [],
-  last: readonly Html[] = [],
-): string {
-  return renderHtmlReport({ ...head, body: [...first, ...parts.map(reportSectionHtml), ...last] });
+export function reportSheetHtml({ parts, ...head }: ReportSheet, first: readonly Html[] = []): string {
+  return renderHtmlReport({ ...head, body: [...first, ...parts.map(reportSectionHtml)] });
 }
 
 /** Wraps every word that Markdown could turn into markup or a link in a code span. */

@@ -1,3 +1,4 @@
+import { inPlainWords, withoutRepeatedExitCode } from '../../agent/knowledge/briefing/plain-words.ts';
 import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { dated, datedEvidence } from '../../agent/knowledge/dated-figures.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
@@ -5,7 +6,6 @@ import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import type { Statement } from '../../model/statement.ts';
 import { upcomingFailureOf } from '../breaks-next/breaks-next.ts';
 import { causeText } from '../short-descriptions.ts';
 import { raisedSignalsOf } from './impacts.ts';
@@ -46,7 +46,7 @@ function leadingCause(sources: SituationSources, incident: Incident): SituationC
     severity,
     state,
     title: incidentTitle(sources.knowledge, incident),
-    detail: pendingRecovery ? renderStatement(pendingRecovery) : detail,
+    detail: pendingRecovery ? renderStatement(inPlainWords(pendingRecovery)) : detail,
     sinceMs: incident.openedAtMs,
     ...(['will-run-out', 'will-expire'].includes(incident.title.code) && { isPrediction: true }),
   };
@@ -71,12 +71,15 @@ function undiagnosedText(sources: SituationSources, incident: Incident): string 
   if (current) return current.slice(0, 2).join('; ');
   return [
     t`cause unknown`,
-    ...(signal ? [renderStatement(dated(signal.explanation, signal.atMs, sources.nowMs))] : []),
+    ...(signal ? [renderStatement(dated(inPlainWords(signal.explanation), signal.atMs, sources.nowMs))] : []),
   ].join('; ');
 }
 
 /** Null unless a limit is predicted for the signal's series. The signal, and a diagnosis that quotes it, are older. */
-function currentReasons({ knowledge, nowMs }: SituationSources, signalId: string | null): readonly string[] | null {
+export function currentReasons(
+  { knowledge, nowMs }: SituationSources,
+  signalId: string | null,
+): readonly string[] | null {
   const { entity, metric } = knowledge.signals.get(signalId ?? '') ?? {};
   const predicted = entity && metric ? ofPredictionSignal(knowledge.signals, { entity, metric }) : undefined;
   return (predicted && upcomingFailureOf(knowledge, predicted, nowMs)?.reasons) ?? null;
@@ -129,24 +132,17 @@ export function evidenceLines(sources: SituationSources, cause: RankedCause, id:
   const { condition, evidenceFor, entity } = cause;
   // A profile's summary begins with the title, which is shown above these lines.
   const prefix = `${condition?.program ? causeText(cause) : entity.id}: `;
-  const quoted = condition ? [{ signalId: evidenceFor[0]?.signalId ?? null, text: condition.summary }] : evidenceFor;
+  const quoted = condition
+    ? [{ signalId: evidenceFor[0]?.signalId ?? null, text: condition.summary }]
+    : withoutRepeatedExitCode(evidenceFor);
   const short = (text: string) => (text.startsWith(prefix) ? text.slice(prefix.length) : text);
   const facts = quoted.map(({ text }) => short(renderStatement(text)));
-  // A signal and the diagnosis can both state it.
-  const repeatsExitCode = (fact: Statement) =>
-    fact.code === 'exit-code' && quoted.some(({ text }) => exitCodeIn(text) === fact.values.exitCode);
   const lines = quoted
-    .filter(({ text }, index) => facts.indexOf(facts[index] ?? '') === index && !repeatsExitCode(text))
+    .filter((_, index) => facts.indexOf(facts[index] ?? '') === index)
     .flatMap(
       (evidence) =>
         (condition ? null : currentReasons(sources, evidence.signalId)) ??
-        renderStatement(datedEvidence(sources, evidence, diagnosedAtMs)),
+        renderStatement(inPlainWords(datedEvidence(sources, evidence, diagnosedAtMs))),
     );
   return [...new Set(lines.map(short))];
-}
-
-function exitCodeIn(signal: Statement | string): number | null {
-  if (typeof signal === 'string') return null;
-  if (signal.code === 'about') return exitCodeIn(signal.values.why);
-  return signal.code === 'stopped' ? signal.values.exitCode : null;
 }

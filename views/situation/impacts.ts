@@ -1,5 +1,6 @@
 import { lostQuorums } from '../../agent/execute/page-impact.ts';
 import { lastDecision } from '../../agent/knowledge/blocks.ts';
+import { inPlainWords } from '../../agent/knowledge/briefing/plain-words.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
 import { dated } from '../../agent/knowledge/dated-figures.ts';
 import { quorumImpactTitle } from '../../agent/knowledge/quorum-impact.ts';
@@ -118,7 +119,7 @@ function impactOfSignal(sources: SituationSources, signal: Signal): Draft | null
   if (kind === 'trend-to-limit' || kind === 'slo-at-risk') return forecastImpact(sources, signal);
   if (kind === 'backlog-growing') {
     const title = t`The backlog of ${entity.id} is growing`;
-    const detail = renderStatement(dated(signal.explanation, signal.atMs, sources.nowMs));
+    const detail = renderStatement(dated(inPlainWords(signal.explanation), signal.atMs, sources.nowMs));
     return { kind: 'degraded', entity, title, detail, sinceMs, metric: 'queue.depth' };
   }
   if (condition?.dueAtMs === undefined || condition.dueAtMs <= sources.nowMs) return null;

@@ -5,7 +5,9 @@ import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { formatDateTimeWithZone } from '../../model/text.ts';
 import { minuteMs } from '../../model/time.ts';
+import { briefingOf } from '../briefing.ts';
 import type { IncidentView } from '../incident.ts';
+import type { NewLogLine } from '../new-log-lines.ts';
 import { muteView, notificationsView, pagingWarnings } from '../notifications.ts';
 import { causesOf } from './causes.ts';
 import { roughDuration } from './chart.ts';
@@ -50,17 +52,17 @@ export function buildSituation(sources: SituationSources): Situation {
   });
 }
 
-/** Adds an open incident's own impacts and steps to its view. */
-export function withSituation(sources: SituationSources, view: IncidentView): IncidentView {
+/** Adds an open incident's briefing to its view, with its own impacts and steps. */
+export function withSituation(
+  sources: SituationSources,
+  view: IncidentView,
+  logLines: readonly NewLogLine[] = [],
+): IncidentView {
   const incident = sources.knowledge.incidents.get(view.id);
   if (incident?.resolvedAtMs !== null) return view;
-  const steps = nextSteps(sources, [incident], causesOf(sources, [incident])).filter(
-    (one) => one.incidentId === view.id,
-  );
-  return {
-    ...view,
-    situation: renderForDisplay({ atMs: sources.nowMs, impacts: impactsOfIncident(sources, incident), steps }),
-  };
+  const impacts = renderForDisplay(impactsOfIncident(sources, incident));
+  const briefing = briefingOf(sources, incident, { impacts, logLines });
+  return { ...view, briefing, situation: { atMs: sources.nowMs, impacts, steps: briefing.steps } };
 }
 
 function statusProblems(sources: SituationSources): AgentProblem[] {

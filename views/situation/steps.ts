@@ -4,6 +4,7 @@ import {
   lastDecision,
   remediationBlocksOfIncident,
 } from '../../agent/knowledge/blocks.ts';
+import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
 import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
@@ -19,7 +20,7 @@ import { otherOptionLines } from '../options.ts';
 import { rolloutApprovalSummary } from '../rollout-text.ts';
 import { helpsText, restoredGroups, sparedMsOf, withoutOutdatedRehearsal } from './benefit.ts';
 import { faultKey } from './causes.ts';
-import { roughDuration } from './chart.ts';
+import { chartOf, roughDuration } from './chart.ts';
 import { headlineRank } from './headline-rank.ts';
 import {
   approveCommandLine,
@@ -180,8 +181,7 @@ function progressOf(decision: Decision, blocks: readonly StepBlock[], sources: S
   if (isRefused(decision)) return { state: 'blocked', stateText: t`blocked: rejected`, untilMs: null };
   if (!isDecisionBlocked(withoutWaitForTurn(decision)))
     return { state: 'waiting', stateText: t`waiting to start`, untilMs };
-  const stateText =
-    blocks[0]?.code === 'GUARD_NO_RULE' ? t`blocked: no rule allows it` : t`blocked: ${(blocks[0] ?? verdict)?.rule}`;
+  const stateText = blocks[0]?.code === 'GUARD_NO_RULE' ? t`blocked: no rule allows it` : t`blocked by the policy`;
   return { state: 'blocked', stateText, untilMs };
 }
 
@@ -202,6 +202,8 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   const title = incidentTitle(knowledge, incident);
   const show = showCommand(`homeostat incident show ${id}`);
   const base = { id, incidentId: id, decisionId: null, severity, untilMs: null, helps: '', commands: [show] };
+  const recovery = recoveryAfterRepair(sources, incident);
+  if (recovery !== null) return { ...base, ...recovery, state: 'verifying', needsYou: false, blocks: [] };
   if (pendingRecovery !== undefined) {
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
     const needsYou = nowMs - incident.atMs > recoveryMsMax && needsPerson(sources, incident);
@@ -236,4 +238,36 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
       .map((block) => stepBlock(block, id)),
     commands: fix?.command ? [{ kind: 'shell', label: t`Command`, cli: shellQuote(fix.command) }, show] : [show],
   };
+}
+
+/** Null unless a person's repair is recent, and either took a change back or is followed by signs of recovery. */
+function recoveryAfterRepair(
+  sources: SituationSources,
+  incident: Incident,
+): Pick<NextStep, 'title' | 'stateText'> | null {
+  const repair = manualRepairOf(sources.knowledge, incident);
+  if (repair === null || sources.nowMs - repair.atMs > recoveryMsMax) return null;
+  const queues = (sources.inventory?.queues ?? [])
+    .map(({ id }) => ({ kind: 'queue', id }) as const)
+    .filter((queue) => incident.signalIds.some((id) => id.split(':').includes(entityKey(queue))));
+  const isDraining =
+    queues.length > 0 &&
+    queues.every((entity) => {
+      const points = chartOf(sources, { entity, metric: 'queue.depth', limit: null })?.measured ?? [];
+      const [first = 0, second = 0, third = Infinity] = points
+        .filter(([atMs]) => atMs >= repair.atMs)
+        .slice(-3)
+        .map(([, depth]) => depth);
+      return first >= second && second >= third && first > third;
+    });
+  if (!repair.isRollback && !isDraining && incident.pendingRecovery === undefined) return null;
+  const stateText = isDraining
+    ? t`the backlog is draining`
+    : incident.pendingRecovery
+      ? term('verifying')
+      : t`not recovered yet`;
+  const title = repair.isRollback
+    ? t`Watch the recovery after an operator's rollback`
+    : t`Watch the recovery after an operator's change`;
+  return { title, stateText };
 }

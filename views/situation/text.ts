@@ -1,5 +1,5 @@
 import { t } from '../../model/messages/language.ts';
-import { percentText } from '../../model/text.ts';
+import { formatTimeWithZone, percentText } from '../../model/text.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
 import { roughDuration } from './chart.ts';
 import type { NextStep, SituationCause, SituationImpact, StepBlock } from './types.ts';
@@ -11,15 +11,15 @@ export interface TextLayout {
   readonly width: number;
 }
 
-const idCells = 10;
+export const idCells = 10;
 const indent = ' '.repeat(idCells);
 
-export function impactLines(impact: SituationImpact, { nowMs, width }: TextLayout): string[] {
-  const { level, title, detail, sinceMs, budgetRatio } = impact;
-  const lasting = sinceMs === null ? title : t`${title} (for ${roughDuration(nowMs - sinceMs)})`;
-  const isSpent = budgetRatio !== null && budgetRatio < 1;
+/** A message stays on the screen, so it gives the time of day: "for 4 min" would soon be wrong. */
+export function impactText({ title, detail, sinceMs, budgetRatio }: SituationImpact): string {
+  const isSpent = budgetRatio !== null && Math.round(100 * budgetRatio) < 100;
   const budget = isSpent ? t`, ${percentText(Math.max(0, budgetRatio))} of the error budget left` : '';
-  return hanging(level === 'critical' ? '■ ' : '▲ ', `${lasting}: ${detail}${budget}`, width);
+  const since = sinceMs === null ? '' : ` (${t`since ${formatTimeWithZone(sinceMs).replace(/(:\d\d):\d\d/, '$1')}`})`;
+  return `${title}${since}: ${detail}${budget}`;
 }
 
 export function causeLines(cause: SituationCause, { nowMs, width }: TextLayout, isDetailed: boolean): string[] {
@@ -32,22 +32,34 @@ export function causeLines(cause: SituationCause, { nowMs, width }: TextLayout, 
 }
 
 /** Commands and rules are never wrapped, so that they can be copied. */
-export function stepLines(step: NextStep, width: number, blocksMax: number, notes: readonly string[] = []): string[] {
+export function stepLines(
+  step: NextStep,
+  width: number,
+  blocksMax: number,
+  notes: readonly string[] = [],
+  label?: string,
+): string[] {
   const { id, title, helps, stateText, commands } = step;
   const blocks = step.blocks.slice(0, blocksMax);
-  const hidden = step.blocks.slice(blocksMax).map(({ rule }) => rule);
+  const hidden = step.blocks.length - blocks.length;
   const offered = commands.filter(({ kind }) => kind !== 'show');
   const isSaid = step.state === 'blocked' && blocks.length > 0;
   return [
-    ...hanging(padToWidth(`${id} `, idCells), helps ? `${title} (${helps})` : title, width),
+    ...hanging(
+      padToWidth(`${label ?? id} `, idCells),
+      `${label === undefined || step.decisionId === null ? '' : `${id}: `}${helps ? `${title} (${helps})` : title}`,
+      width,
+    ),
     ...notes.flatMap((note) => hanging(indent, note, width)),
     ...(isSaid ? [] : hanging(indent, stateText, width)),
     ...blocks.flatMap((block) =>
       step.state === 'blocked' || (step.needsYou && step.state !== 'manual')
-        ? blockLines(block, indent, width)
+        ? blockLines(block, indent, width, false)
         : hanging(indent, block.why, width),
     ),
-    ...(hidden.length > 0 ? hanging(indent, t`also blocked by ${hidden.join(', ')}`, width) : []),
+    ...(hidden > 0
+      ? hanging(indent, t`${hidden} more: homeostat ${`${step.decisionId ? 'why' : 'incident show'} ${id}`}`, width)
+      : []),
     ...(offered.length === 0 && step.needsYou ? commands : offered).map(({ cli }) => `${indent}$ ${cli}`),
   ];
 }
@@ -55,9 +67,17 @@ export function stepLines(step: NextStep, width: number, blocksMax: number, note
 export const otherOptionsOfStep = ({ otherOptions = [] }: NextStep, width: number): string[] =>
   otherOptions.flatMap((text) => hanging(indent, text, width));
 
-export function blockLines({ rule, why, freedBy, ruleToAdd }: StepBlock, margin: string, width: number): string[] {
+/** @param namesRule false on a first screen, whose reader need not know the policy */
+export function blockLines(
+  { rule, why, freedBy, ruleToAdd }: StepBlock,
+  margin: string,
+  width: number,
+  namesRule = true,
+): string[] {
   if (ruleToAdd !== null)
     return [...hanging(margin, t`blocked: ${why}; add under rules: in the policy`, width), margin + ruleToAdd];
   if (rule === 'approval') return hanging(margin, t`blocked: ${why}`, width);
-  return [t`blocked by ${rule}: ${why}`, t`to unblock: ${freedBy}`].flatMap((text) => hanging(margin, text, width));
+  return [namesRule ? t`blocked by ${rule}: ${why}` : t`blocked: ${why}`, t`to unblock: ${freedBy}`].flatMap((text) =>
+    hanging(margin, text, width),
+  );
 }

@@ -8,14 +8,18 @@ import { countedText, dateText, entityDisplayName, formatPropertyOfEntity, forma
 import { abnormalSeriesText } from '../../views/abnormal-series.ts';
 import { recallAll } from '../../views/agent-api.ts';
 import { recallWithSimilar } from '../../views/ask/similar-incidents.ts';
+import { briefingOf } from '../../views/briefing.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
 import { appendIncidentResolution, datedDiagnosis } from '../../views/incident.ts';
 import { newLogLineText } from '../../views/new-log-lines.ts';
 import { optionsOf, optionText } from '../../views/options.ts';
-import { incidentHtmlReport } from '../../views/reporting/incident-sheet.ts';
+import { incidentHistoryHtml, incidentHtmlReport } from '../../views/reporting/incident-sheet.ts';
 import { reportSheetHtml } from '../../views/reporting/sheet.ts';
 import { weeklyReport } from '../../views/reporting/week.ts';
+import { situationSourcesOf } from '../../views/situation/sources.ts';
+import { incidentTitle } from '../../views/situation/titles.ts';
+import type { NextStep } from '../../views/situation/types.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
 import { ownButton, ownerHtml, stepCards } from './cards.ts';
 import { suspectChangesSection } from './changes.ts';
@@ -32,6 +36,7 @@ import {
   sectionHtml,
   type WebScreenProps,
 } from './screen.ts';
+import { briefingHtml } from './situation.ts';
 
 const incidentsMax = 200;
 
@@ -68,19 +73,23 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const knowledge = recallWithSimilar(props.knowledge, about as IncidentId);
   const incident = knowledge.incidents.get(about as IncidentId);
   if (incident === undefined) return null;
-  const report = incidentHtmlReport({
+  const input = {
     knowledge,
     incident,
     nowMs,
     clusterId: status.clusterId,
     investigation: props.investigation,
     ...agent.investigator.annex(incident.id),
-  });
-  const cards = stepCards(
-    props,
-    situation.steps.filter(({ incidentId }) => incidentId === incident.id),
-  );
+  };
+  const steps = situation.steps.filter(({ incidentId }) => incidentId === incident.id);
+  const cards = stepCards(props, steps);
   const isOpen = incident.resolvedAtMs === null;
+  const lead = isOpen
+    ? firstScreenHtml(props, incident, steps, cards)
+    : cards.length === 0
+      ? null
+      : sectionHtml(t`To do`, html`${cards}`);
+  const report = isOpen ? html`${incidentHistoryHtml(input)}` : contentOf(incidentHtmlReport(input));
   const propose = html`<a class="go" href="/stories/${incident.id}/propose">${t`Propose a plan`}</a>`;
   const diagnosis = datedDiagnosis({ knowledge, nowMs }, knowledge.diagnoses.get(incident.id));
   const cause = renderForDisplay(diagnosis?.causes[0]);
@@ -89,10 +98,22 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const quoted = (props.newLogLines ?? []).map((line) => html`<code>${newLogLineText(line)}</code>`);
   const others = optionsOf(knowledge, incident.id).filter(({ decisionId }) => decisionId === null);
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
-  return html`<div class="report">${cards.length === 0 ? null : html`<h2 class="unseen">${t`Next steps`}</h2>`}${cards}${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${contentOf(report)}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a></p>
+  return html`${lead}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a></p>
 ${sectionHtml(t`New log lines`, listHtml(quoted))}${sectionHtml(t`Abnormal series`, listHtml((props.abnormalSeries ?? []).map(abnormalSeriesText)))}${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}
 ${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
 ${sectionHtml(t`Confidence`, listHtml(incidentProbabilityLines(incidentProbabilities(knowledge, incident.id))))}${feedbackButtons(props, incident)}</div>`;
+}
+
+function firstScreenHtml(
+  props: WebScreenProps,
+  incident: Incident,
+  steps: readonly NextStep[],
+  cards: readonly Html[],
+): Html {
+  const { agent, knowledge, nowMs, newLogLines: logLines } = props;
+  const briefing = briefingOf(situationSourcesOf(agent, nowMs), incident, { steps, logLines });
+  return html`<p class="crumb">${incident.id} · SEV${incident.severity} · ${t`open ${coarseDurationText(nowMs - incident.openedAtMs)}`}</p>
+<h1 class="tight">${incidentTitle(knowledge, incident)}</h1>${briefingHtml(briefing, cards.length === 0 ? null : html`${cards}`)}`;
 }
 
 function suspectText({ kind, entity, confidence, evidenceFor }: Rendered<RankedCause>): string {

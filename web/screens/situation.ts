@@ -1,7 +1,9 @@
 import { entityKey } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
-import { percentText } from '../../model/text.ts';
+import { type Briefing, type BriefingRow, leadingBriefing, restOfSituation } from '../../views/briefing.ts';
 import { type Html, html } from '../../views/html/html.ts';
+import { situationSourcesOf } from '../../views/situation/sources.ts';
+import { impactText } from '../../views/situation/text.ts';
 import type { SituationCause, SituationImpact } from '../../views/situation/types.ts';
 import { ownerHtml, stepCards } from './cards.ts';
 import { situationChartHtml } from './charts.ts';
@@ -17,20 +19,37 @@ import {
 
 const itemsMax = 30;
 
-/** The impact, its causes, and the step that helps most, sized so that all three fit a phone's first screen. */
+/** The leading incident's briefing, the steps of all incidents, and then the other impacts and causes. */
 export function situationHtml(props: WebScreenProps): Html {
-  const { impacts, causes, steps } = props.situation;
-  const chart = impacts.find((one) => one.chart !== null)?.chart;
+  const { situation, agent, nowMs, openLogLines } = props;
+  const briefing = leadingBriefing(situationSourcesOf(agent, nowMs), situation, (id) => openLogLines?.[id]);
+  const { impacts, causes } = restOfSituation(situation, briefing);
+  const { steps } = situation;
   const needs = steps.filter(({ needsYou }) => needsYou).length;
   // A request for approval is never left out for a step that ranks higher.
   const shown = steps.filter(({ state }, index) => index < itemsMax || state === 'approval');
   const cards = html`${stepCards(props, shown)}${omittedCountHtml(steps, shown.length)}`;
-  return html`<div class="situation" id="situation"><div>${foldedList('impacts', impacts, 2, (one) => impactHtml(props, one))}
-${sectionHtml(
-  t`Causes`,
-  foldedList('causes', causes, 3, (one) => causeHtml(props, one)),
-)}</div>
-${steps.length === 0 ? null : sectionHtml(needs > 0 ? attentionCountText(needs) : t`Next steps`, cards)}${chart ? situationChartHtml(chart) : null}</div>`;
+  const others = [
+    foldedList('impacts', impacts, 2, impactHtml),
+    sectionHtml(
+      t`Other causes`,
+      foldedList('causes', causes, 3, (cause) => causeHtml(props, cause)),
+    ),
+  ];
+  return html`<div id="situation">${briefingHtml(briefing, steps.length === 0 ? null : cards, needs > 0 ? attentionCountText(needs) : t`To do`)}${others.filter((part) => part !== null)}</div>`;
+}
+
+/** @param cards the steps, with their buttons */
+export function briefingHtml(briefing: Briefing | null, cards: Html | null, heading = t`To do`): Html {
+  const { rows = [], chart } = briefing ?? {};
+  const linesOf = ({ lines }: BriefingRow) =>
+    lines.map(({ kind, text }) => (kind === 'text' ? html`<p>${text}</p>` : html`<p><code>${text}</code></p>`));
+  const facts = rows
+    .filter(({ key, lines }) => key !== 'next' && lines.length > 0)
+    .map((row) => html`<dt>${row.label}</dt><dd data-row="${row.key}">${linesOf(row)}</dd>`);
+  const advice = rows.filter(({ key }) => key === 'next').flatMap(linesOf);
+  const next = cards === null && advice.length === 0 ? null : sectionHtml(heading, html`${advice}${cards}`);
+  return html`<div class="situation">${facts.length === 0 ? null : html`<dl class="facts">${facts}</dl>`}${next}${chart ? situationChartHtml(chart) : null}</div>`;
 }
 
 function foldedList<Item>(
@@ -44,14 +63,8 @@ function foldedList<Item>(
   return html`${listHtml(items.slice(0, openMax), kind)}<details id="more-${kind}"><summary>${t`${all.length - openMax} more`}</summary>${listHtml(items.slice(openMax), kind)}${omittedCountHtml(all, itemsMax)}</details>`;
 }
 
-function impactHtml({ situation, nowMs }: WebScreenProps, impact: SituationImpact): Html {
-  const { level, entity, title, detail, sinceMs, budgetRatio } = impact;
-  const budget =
-    budgetRatio !== null && budgetRatio < 1
-      ? t`, ${percentText(Math.max(0, budgetRatio))} of the error budget left`
-      : '';
-  const text = `${title === situation.headline ? '' : `${title}: `}${detail}${budget}`;
-  return html`<a class="state ${level === 'critical' ? 'missed' : 'other'}" href="${entityHref(entityKey(entity))}">${sinceMs === null ? text : t`${text} (for ${coarseDurationText(nowMs - sinceMs)})`}</a>`;
+function impactHtml(impact: SituationImpact): Html {
+  return html`<a class="state ${impact.level === 'critical' ? 'missed' : 'other'}" href="${entityHref(entityKey(impact.entity))}">${impactText(impact)}</a>`;
 }
 
 function causeHtml(props: WebScreenProps, cause: SituationCause): Html {

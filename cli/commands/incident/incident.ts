@@ -3,6 +3,7 @@ import { confidenceLevelText } from '../../../model/incidents/confidence-level.t
 import { phrase, t, term } from '../../../model/messages/language.ts';
 import { dateTimeText, durationText, formatTimeOfDay } from '../../../model/text.ts';
 import { abnormalSeriesText } from '../../../views/abnormal-series.ts';
+import { briefingLines } from '../../../views/briefing-text.ts';
 import { incidentProbabilityLines } from '../../../views/feedback.ts';
 import {
   appendIncidentResolution,
@@ -24,7 +25,8 @@ import { pagingWarnings } from '../../../views/notifications.ts';
 import { optionText } from '../../../views/options.ts';
 import { columnLines, hanging } from '../../../views/plain-text.ts';
 import { proposalLines } from '../../../views/proposal.ts';
-import { impactLines, stepLines } from '../../../views/situation/text.ts';
+import { withSituation } from '../../../views/situation/situation.ts';
+import type { NextStep } from '../../../views/situation/types.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseIncidentIdArgument } from '../../ids.ts';
 import {
@@ -95,7 +97,9 @@ export async function showIncident(io: CliIo, args: readonly string[]): Promise<
   let isStored = false;
   let view = await readViewFromDaemonOrJournal(io, config, `/v1/incidents/${id}`, (knowledge) => {
     isStored = knowledge.drafts.size > 0 || !knowledge.incidents.has(id);
-    return incidentView(knowledge, id, io.nowMs());
+    const stored = incidentView(knowledge, id, io.nowMs());
+    // Without a running agent, no command would work.
+    return stored && withSituation({ knowledge, nowMs: io.nowMs(), mayUse: () => false }, stored);
   });
   if (isStored) {
     const { withLocalInvestigator } = await import('../../investigations.ts');
@@ -107,7 +111,8 @@ export async function showIncident(io: CliIo, args: readonly string[]): Promise<
 }
 
 export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINITY): string {
-  const { incident, diagnosis, situation } = view;
+  const { incident, diagnosis, situation, briefing } = view;
+  const notesOf = (step: NextStep) => proposalLines(view.decisions.find(({ id }) => id === step.id)?.proposal);
   const end =
     incident.resolvedAtMs === null ? term(incident.state) : t`resolved ${dateTimeText(incident.resolvedAtMs)}`;
   const wrap = (lines: readonly string[]) =>
@@ -118,8 +123,8 @@ export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINIT
   return [
     t`${incident.id}  severity ${incident.severity}  ${appendIncidentResolution(end, incident)}`,
     ...wrap([view.headline ?? incident.title]),
-    ...(situation?.impacts.flatMap((one) => impactLines(one, { nowMs: situation.atMs, width })) ?? []),
     '',
+    ...(briefing ? [...briefingLines(briefing, { width, blocksMax: 1, notesOf }), '', t`DIAGNOSIS`] : []),
     ...diagnosisConditions(diagnosis).flatMap((condition) => [...conditionLines(condition), '']),
     ...wrap([
       ...causeLines(view),
@@ -129,7 +134,7 @@ export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINIT
     ]),
     ...quotedLines(view, width),
     ...(view.investigation ? ['', ...investigationLines(view.investigation, width)] : []),
-    ...nextStepLines(view, width),
+    ...blockedLines(view),
     ...wrap(optionLines(view)),
     ...wrap(backgroundLines(view)),
     ...wrap(trialLines(view)),
@@ -164,18 +169,11 @@ function trialLines({ trials = [] }: IncidentView): string[] {
   return lines.length === 0 ? [] : ['', t`TRIED`, ...lines];
 }
 
-function blockedLines({ blockedBy }: IncidentView): string[] {
-  if (blockedBy.length === 0) return [];
+function blockedLines({ blockedBy, briefing }: IncidentView): string[] {
+  const onlyAsks = briefing?.steps.some(({ state, blocks }) => state === 'approval' && blocks.length === 0);
+  if (blockedBy.length === 0 || onlyAsks) return [];
   const lines = blockedBy.flatMap(({ rule, why, freedBy }) => [`  ${rule}: ${why}`, t`      to unblock: ${freedBy}`]);
   return ['', t`REMEDIATION IS BLOCKED BY`, ...lines];
-}
-
-/** Without a running agent no command would work, so only the blocks are shown. */
-function nextStepLines(view: IncidentView, width: number): string[] {
-  const steps = view.situation?.steps.filter(({ decisionId }) => decisionId !== null) ?? [];
-  if (steps.length === 0) return blockedLines(view);
-  const notesOf = (id: string) => proposalLines(view.decisions.find((one) => one.id === id)?.proposal);
-  return ['', t`NEXT STEPS`, ...steps.flatMap((step) => stepLines(step, width, step.blocks.length, notesOf(step.id)))];
 }
 
 function backgroundLines({ incident, changedBefore, suspectChanges, alerts, quiet }: IncidentView): string[] {

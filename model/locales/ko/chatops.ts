@@ -23,7 +23,6 @@ export const chatopsTexts = {
   'That was more than 5 minutes ago; nothing ran.': '5분이 지난 요청이라 실행하지 않았습니다.',
   'Nothing can be changed from this channel; nothing ran.': '변경 명령을 받지 않는 채널이라 실행하지 않았습니다.',
   'A command or a question; help lists the commands': '명령 또는 질문. 명령 목록은 help',
-  Cause: '원인',
   Ended: '종료',
   'Handover to': '인수자',
   'The owner does not change until you take ownership.': '직접 맡기 전에는 담당자가 바뀌지 않습니다.',

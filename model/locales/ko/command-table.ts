@@ -8,7 +8,6 @@ export const commandTableTexts = {
   'Yes, {0}': '예, {0} 실행',
   '"handover" needs Slack or Discord. Nothing has changed.':
     '"handover" 명령은 Slack이나 Discord에서만 쓸 수 있습니다. 아무것도 바뀌지 않았습니다.',
-  'since {0} UTC': '{0} UTC부터',
   'Open in the web UI': '웹 UI에서 열기',
   '{0} waiting for an operator': '운영자 대기 {0}건',
   'held: {0}': '보류: {0}',

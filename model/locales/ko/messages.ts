@@ -101,8 +101,6 @@ export const statementTexts = {
   '{0}, in {1}; {2}; {3}': '{1} 동안 {0}; {2}; {3}',
   '{0} log lines with a suspected prompt injection, in {1}; {2}; {3}':
     '{1} 동안 프롬프트 인젝션이 의심되는 로그 {0}줄; {2}; {3}',
-  '{0} lines of log template L{1} within a minute; {2}': '1분 동안 L{1} 유형 로그 {0}줄; {2}',
-  'no line of log template L{0} for {1}; {2}': '{1} 동안 L{0} 유형 로그 없음; {2}',
   'no inventory from {0} for {1}': '{1} 동안 {0}에서 상태를 받지 못함',
   'no inventory from {0} since the agent started {1} ago': '시작 후 {1} 동안 {0}에서 상태를 받지 못함',
   'running, but no metrics received for {0}': '실행 중이나 {0} 동안 지표가 들어오지 않음',
@@ -477,9 +475,6 @@ export const statementTexts = {
   'No action needed: SEV1 {0} was resolved after {1} without a page: {2}':
     '조치 불필요: SEV1 {0} 장애가 호출 없이 {1} 만에 해결됨: {2}',
   'It is resolved.': '장애가 끝났습니다.',
-  'Remediation is blocked by rule {0}: {1}': '{0} 규칙 때문에 조치하지 못하고 있습니다: {1}',
-  '{0} {1} is waiting for approval, by rule {2}: {3}': '{0} {1} 승인 대기, 규칙 {2}: {3}',
-  '{0} {1} is denied by rule {2}: {3}': '{0} {1} 거부됨, 규칙 {2}: {3}',
   'To unblock: {0}': '해제 방법: {0}',
   'exit code': '종료 코드',
   'the last line >': '마지막 로그 >',
@@ -819,7 +814,6 @@ export const statementTexts = {
     '{1}에서 수용한 상태 {0}건이 끝남. 재발하면 새 장애가 열림',
   'Closed without measured recovery ({0}).': '복구가 측정되지 않은 채 종료되었습니다({0}).',
   'alert {0} fires{1}': '{0} 알림 발생{1}',
-  'Changed {0} before: {1}': '{0} 전 변경: {1}',
   'no pages until {0}: silenced in {1} by {2}{3}': '{0}까지 호출하지 않음: {2} 님이 {1}에서 알림을 중지함{3}',
   'alert {0} is about {1}, which no integration knows: check its labels and which integration should cover it':
     '{0} 알림의 대상({1})을 아는 연동이 없음: 무엇이고 어디서 관측하는지 확인 필요',

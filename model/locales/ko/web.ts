@@ -9,7 +9,6 @@ export const webTexts = {
   Ask: '질문',
   'Ask about the cluster': '클러스터에 대해 질문하기',
   'Audit log': '감사 로그',
-  Causes: '원인',
   Changes: '변경 이력',
   'Charts, logs and changes of {0}': '{0}의 차트, 로그, 변경 이력',
   'Decisions only': '결정만 보기',

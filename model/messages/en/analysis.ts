@@ -2,6 +2,7 @@ import type { JobStages, PartitionCounts, PendingReason, ProcessExit } from '../
 import type { SignalNumbers } from '../../incidents/signal-numbers.ts';
 import type { UnverifiedSource } from '../../telemetry/trust.ts';
 import { currentLocale, phrase, t, term, translated } from '../language.ts';
+import { metricLabel } from './metric-label.ts';
 import {
   formatApproximateNumber,
   formatBaseline,
@@ -148,7 +149,7 @@ export const analysisMessages = {
     return t`backlog of ${numbers.value.toFixed(0)} messages${baseline}; ${pace}`;
   },
 
-  // Log anomalies; templates are named L1, L2, ...
+  // Log anomalies
   'log-lines-new': (found: AnomalousLogLines & { kinds: number; some: readonly number[]; errors: number }) => {
     const { lines, kinds, errors, overMs } = found;
     const what = t`${lines} lines of ${kinds} new log templates, ${errors} of them errors`;
@@ -156,10 +157,10 @@ export const analysisMessages = {
   },
   'log-lines-to-reader': (found: AnomalousLogLines) =>
     t`${found.lines} log lines with a suspected prompt injection, in ${formatRoundedDuration(found.overMs)}; ${formatBaselineLines(found)}; ${formatPeerLines(found)}`,
-  'log-lines-many': ({ kind, ...found }: LogLines & { kind: number }) =>
-    t`${found.lines} lines of log template L${kind} within a minute; ${formatBaselineLines(found)}`,
-  'log-lines-gone': ({ kind, forMs, ...found }: { kind: number; forMs: number; usualPerMinute: number }) =>
-    t`no line of log template L${kind} for ${formatRoundedDuration(forMs)}; ${formatBaselineLines(found)}`,
+  'log-lines-many': (found: LogLines & { kind: number }) =>
+    t`${found.lines} repeats of one log line within a minute; ${formatBaselineLines(found)}`,
+  'log-lines-gone': ({ forMs, ...found }: { kind: number; forMs: number; usualPerMinute: number }) =>
+    t`a regular log line has been missing for ${formatRoundedDuration(forMs)}; ${formatBaselineLines(found)}`,
 
   // Telemetry that is missing, frozen or implausible
   'no-picture': ({ source, forMs, detail }: { source: string; forMs: number; detail?: string }) =>
@@ -204,13 +205,35 @@ export const analysisMessages = {
   // The title of an incident: its entity and its most severe signal
   trouble: (found: { entity: string; kind: string; metric: string | null; trust: UnverifiedSource | null }) => {
     const { entity, kind, metric, trust } = found;
+    const label = metric === null ? null : metricLabel(metric);
+    const symptom = Object.hasOwn(symptomTexts, kind) ? symptomTexts[kind]?.(label ?? t`a metric`) : undefined;
     // In Korean, the metric comes before the kind of signal.
-    const what = currentLocale() === 'ko' ? [metric, term(kind)] : [term(kind), metric];
-    return `${entity}: ${what.filter((one) => one !== null).join(' ')}${trust === null ? '' : t` (${term(trust)} only)`}`;
+    const what = currentLocale() === 'ko' ? [label, term(kind)] : [term(kind), label];
+    return `${entity}: ${symptom ?? what.filter((part) => part !== null).join(' ')}${trust === null ? '' : t` (${term(trust)} only)`}`;
   },
+  'metric-label': ({ metric }: { metric: string }) => metricLabel(metric),
   'diagnosed-title': (it: { template: string; entity: string; trust: UnverifiedSource | null }) =>
     translated(it.template).replace('*', () => it.entity) + (it.trust === null ? '' : t` (${term(it.trust)} only)`),
   'part-of': ({ title, incident }: { title: string; incident: string }) => t`${title} (part of ${incident})`,
+};
+
+/** For the kinds of signal that are named after their detector, and not after what an operator sees. */
+const symptomTexts: Readonly<Record<string, (metric: string) => string>> = {
+  'level-high': (metric) => t`high ${metric}`,
+  'level-low': (metric) => t`low ${metric}`,
+  'change-point': (metric) => t`${metric} has shifted`,
+  'trend-to-limit': (metric) => t`${metric} is nearing its limit`,
+  'peer-outlier': (metric) => t`${metric} differs from its peers`,
+  'counter-stopped': (metric) => t`${metric} has stopped`,
+  'counter-started': (metric) => t`${metric} is rising`,
+  'backlog-growing': () => t`the backlog is growing`,
+  'traffic-lost': () => t`requests have stopped`,
+  'slo-burn': () => t`an SLO is missed`,
+  'slo-at-risk': () => t`an SLO is at risk`,
+  multivariate: () => t`several metrics are abnormal`,
+  'log-new': () => t`new lines in its log`,
+  'log-burst': () => t`a burst of log lines`,
+  'log-vanished': () => t`regular log lines have stopped`,
 };
 
 const pendingReasonTexts: Readonly<Record<PendingReason, string>> = {

@@ -65,12 +65,11 @@ export const pagingMessages = {
   'resolved-without-page': ({ incident, title, afterMs }: { incident: string; title: string; afterMs: number }) =>
     t`No action needed: SEV1 ${incident} was resolved after ${durationText(afterMs)} without a page: ${title}`,
   'incident-is-over': () => t`It is resolved.`,
-  'nothing-is-done': ({ rule, why }: { rule: string; why: string }) =>
-    t`Remediation is blocked by rule ${rule}: ${why}`,
+  'nothing-is-done': ({ why }: { rule: string; why: string }) => t`Remediation is blocked: ${why}`,
   'plan-asks': (it: { decision: string; does: readonly string[]; rule: string; why: string }) =>
-    t`${it.decision} ${it.does.join(t`, then `)} is waiting for approval, by rule ${it.rule}: ${it.why}`,
+    t`${it.decision} ${it.does.join(t`, then `)} is waiting for approval: ${it.why}`,
   'plan-refused': (it: { decision: string; does: readonly string[]; rule: string; why: string }) =>
-    t`${it.decision} ${it.does.join(t`, then `)} is denied by rule ${it.rule}: ${it.why}`,
+    t`${it.decision} ${it.does.join(t`, then `)} is denied by the policy: ${it.why}`,
   'freed-by-line': ({ freedBy }: { freedBy: string }) => t`To unblock: ${freedBy}`,
   'known-cause': ({ cause, of }: { cause: string; of: string }) => formatPropertyOfEntity(term(cause), of),
   'known-reason': ({ why }: { why: string }) => `- ${why}`,

@@ -1,14 +1,11 @@
 import { formatDateTimeWithZone } from '../../text.ts';
 import { t } from '../language.ts';
-import { formatRoundedDuration } from './numbers.ts';
 
 /** Messages about external alerts, silences and changes. */
 export const reportMessages = {
   'alert-fires': ({ rule, text }: { rule: string; text: string }) =>
     t`alert ${rule} fires${text === '' ? '' : `: ${text}`}`,
 
-  'changed-before': ({ text, beforeMs }: { text: string; beforeMs: number }) =>
-    t`Changed ${formatRoundedDuration(beforeMs)} before: ${text}`,
   'quiet-asked': (it: { source: string; by: string; why: string; untilMs: number }) =>
     t`no pages until ${formatDateTimeWithZone(it.untilMs)}: silenced in ${it.source} by ${it.by}${it.why === '' ? '' : `, "${it.why}"`}`,
 

@@ -2,13 +2,12 @@ import { expect, test } from 'vitest';
 import { describeCauseForPage, describeSharedFailureTraits } from '../../../agent/execute/page-details.ts';
 import { LogWindow } from '../../../agent/monitor/log-window.ts';
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
-import { conditionStatements } from '../../../model/conditions/condition-lines.ts';
+import { objectStatement } from '../../../model/conditions/condition-lines.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { RankedCause } from '../../../model/incident.ts';
 import type { Instance, Inventory, Veto } from '../../../model/inventory.ts';
-import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';
+import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { statementsIn } from '../../fixtures/statements-in.ts';
-import { diagnosis } from '../../views/records.ts';
 import { testCluster, testInstance } from '../guard/fixture.ts';
 
 /** What a page lists as common to workers that exited with these last log lines. */
@@ -31,7 +30,7 @@ function sharedBy(...lines: readonly string[]) {
     return { ...one, state: 'stopped', exits: [{ atMs: 0, code: 78, reason: 'exited' }] } as const;
   });
   const cause = { kind: 'instance-crash', entity: { kind: 'instance', id: 'worker-1' } } as const;
-  const details = describeCauseForPage(cause, undefined, { logs, inventory: { ...testCluster(), instances } });
+  const details = describeCauseForPage(cause, { logs, inventory: { ...testCluster(), instances } });
   return statementsIn(details).find(({ code }) => code === 'have-in-common')?.values;
 }
 
@@ -73,28 +72,18 @@ test("a page gives its cause's own evidence, and the log of the instance that is
     evidenceFor: [],
     evidenceAgainst: [],
   };
-  const page = (more: Partial<RankedCause>, inventory: Inventory | null = testCluster({ instances })) => {
-    const own = { ...cause, evidenceFor: [{ id: 'E1', signalId: null, text: why }], ...more };
-    const causes: RankedCause[] = [
-      { ...cause, kind: 'load-surge' },
-      { ...cause, entity: { kind: 'node', id: 'n' } },
-      own,
-    ];
-    return describeCauseForPage(own, { ...diagnosis, causes }, { logs, inventory });
-  };
-  const known = [
-    statement('known-cause', { cause: 'instance-crash', of: 'worker' }),
-    statement('known-reason', { why }),
-  ];
+  const page = (more: Partial<RankedCause>, inventory: Inventory | null = testCluster({ instances })) =>
+    describeCauseForPage({ ...cause, ...more }, { logs, inventory });
+  const known = [templated('Diagnosis: {0}', statement('known-cause', { cause: 'instance-crash', of: 'worker' }))];
   const log = [statement('wrote-last', { instance: 'worker-2' }), verbatimStatement('> worker-2')];
   expect(page({})).toEqual([...known, ...log]);
-  expect(page({ entity: { kind: 'instance', id: 'worker-2' } }).slice(2)).toEqual(log);
+  expect(page({ entity: { kind: 'instance', id: 'worker-2' } }).slice(1)).toEqual(log);
   for (const entity of [
     { kind: 'instance', id: 'quiet' },
     { kind: 'queue', id: 'worker' },
   ] as const)
-    expect(page({ entity })).toHaveLength(2);
-  expect(describeCauseForPage(cause, undefined, { logs, inventory: null })).toEqual([known[0]]);
+    expect(page({ entity })).toHaveLength(1);
+  expect(describeCauseForPage(cause, { logs, inventory: null })).toEqual([known[0]]);
 
   const condition = {
     type: 'instance-crash',
@@ -103,7 +92,7 @@ test("a page gives its cause's own evidence, and the log of the instance that is
     reason: null,
     evidence: [why] as readonly Statement[],
   } as ReportedCondition;
-  expect(page({ condition }, null)).toEqual([...conditionStatements(condition), known[0]]);
+  expect(page({ condition }, null)).toEqual([...known, objectStatement(condition)]);
 });
 
 test('unready replicas share their node and version, but not an exit from which they have restarted', () => {
@@ -146,6 +135,6 @@ test.each<[EntityRef, Partial<Veto>, boolean]>([
     numbers: {},
   });
   expect(
-    describeCauseForPage({ kind: 'instance-crash', entity }, undefined, { logs: new LogWindow(), inventory }).slice(1),
+    describeCauseForPage({ kind: 'instance-crash', entity }, { logs: new LogWindow(), inventory }).slice(1),
   ).toEqual(isNamed ? [line] : []);
 });

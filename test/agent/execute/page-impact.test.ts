@@ -42,8 +42,8 @@ function page(instance: string, more: Partial<Incident>, ...others: AgentRecord[
 test('a page leads with the two worst impacts', () => {
   expect(page('worker-1', { signalIds: ['risk', 'burn', 'cleared', 'lost'] })).toEqual([
     'INC-0002: orders rejects all writes; worker-1 crashed',
-    'Impact: orders rejects all writes (lost)',
-    'Impact: orders misses its SLO (burn)',
+    'orders rejects all writes (lost)',
+    'orders misses its SLO (burn)',
   ]);
 });
 

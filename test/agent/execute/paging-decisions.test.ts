@@ -16,7 +16,7 @@ import type { Veto } from '../../../model/inventory.ts';
 import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import { type AgentRecord, type ControlRecord, createControlRecord } from '../../../model/record.ts';
 import type { Signal } from '../../../model/signal.ts';
-import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';
+import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import type { Verdict } from '../../../model/verdict.ts';
 import * as sample from '../../views/records.ts';
 import { policyWith } from '../guard/fixture.ts';
@@ -108,13 +108,21 @@ function pagingAfter(...records: AgentRecord[]) {
   };
 }
 
+const row = (label: string, why: object = {}) => ({ code: 'about', values: { what: templated(label), why } });
+const firstRows = ['Impact', 'Where', 'Changed', 'Evidence'].map((label) => row(label));
+
 describe('an unattended incident', () => {
   test('pages after 50 s, with what blocks it and the next commands', () => {
     const { step, notes } = pagingAfter();
     expect(step(49_999).requests).toEqual([]);
     const text = [
-      statement('nothing-is-done', { rule: 'playbooks', why: statement('reason-code', { code: 'PLAN_NONE' }) }),
+      ...firstRows,
+      row(
+        'To do',
+        statement('nothing-is-done', { rule: 'playbooks', why: statement('reason-code', { code: 'PLAN_NONE' }) }),
+      ),
       { code: 'freed-by-line', values: { freedBy: { code: 'freed-by' } } },
+      templated('Rule: {0}', 'playbooks'),
       show,
       ack,
     ];
@@ -137,11 +145,13 @@ describe('an unattended incident', () => {
     ['plan-refused', denial('GUARD_WINDOW')],
   ])('names its plan and its cause: %s', (code, verdict) => {
     const [page] = pagingAfter(...planned(), verdict, sample.diagnosis).notes(50_000);
-    expect([page!.decisionId, page!.text[0]]).toMatchObject([
+    expect([page!.decisionId, page!.text[4]]).toMatchObject([
       'D-1',
-      { code, values: { decision: 'D-1', does: [restart] } },
+      row('To do', { code, values: { decision: 'D-1', does: [restart] } }),
     ]);
-    expect(page!.text).toContainEqual(statement('known-cause', { cause: 'instance-crash', of: 'worker-3' }));
+    expect(page!.text).toContainEqual(
+      templated('Diagnosis: {0}', statement('known-cause', { cause: 'instance-crash', of: 'worker-3' })),
+    );
   });
 
   test('names the nearest change while it is open', () => {
@@ -151,7 +161,7 @@ describe('an unattended incident', () => {
       { id: 'near', nearness: 'near' },
     ] as const;
     const paging = pagingAfter({ ...change, id: 'near' }, context({ changes }));
-    const line = statement('changed-before', { text: why, beforeMs: 7 });
+    const line = row('Changed', templated('{0}, {1} before the incident', why, statement('time-span', { ms: 1_000 })));
     expect(paging.notes(50_000)[0]!.text).toContainEqual(line);
     paging.record(call(), resolved());
     expect(paging.alerts(50_001)[0]!.note.text).not.toContainEqual(line);
@@ -178,7 +188,7 @@ describe('an unattended incident', () => {
     const ended = pagingAfter(...planned(), sample.action, { ...sample.outcome, atMs: 30_000 });
     const handedBack = pagingAfter(control('overridden', { atMs: 30_000, person: { id: 'unix:oncall', via: 'cli' } }));
     for (const { pagesAt } of [ended, handedBack]) expect(pagesAt(79_999, 80_000)).toEqual([80_000]);
-    expect(ended.notes(80_000)[0]!.text[0]!.code).toBe('nothing-is-done');
+    expect(ended.notes(80_000)[0]!.text[4]).toMatchObject(row('To do', { code: 'nothing-is-done' }));
   });
 
   const objection = (code: Veto['code']) =>
@@ -198,7 +208,10 @@ test('a confirmed login after password guessing pages at once, unless it is mute
   const login = (more: object = {}) =>
     ({ ...sample.signal, condition: { type: 'login-after-guessing', ...more } }) as Signal;
   expect(pagingAfter(login(), incident({ signalIds: ['gone', sample.signal.id] })).notes(0)).toMatchObject([
-    { text: [statement('agent-is-on-it'), show, ack], reason: { rule: 'security', code: 'INTRUSION_SUSPECTED' } },
+    {
+      text: [...firstRows, row('To do', statement('agent-is-on-it')), show, ack],
+      reason: { rule: 'security', code: 'INTRUSION_SUSPECTED' },
+    },
   ]);
   for (const records of [
     [login({ suspected: true })],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeCauseForPage } from '../../../agent/execute/page-details.ts';
+import { describeIncidentForPage } from '../../../agent/execute/page-details.ts';
 import { checkVetoes } from '../../../agent/guard/limits/vetoes.ts';
 import { planShowsRelapse } from '../../../agent/knowledge/relapse.ts';
 import { toCachedCustomResource } from '../../../engines/kubernetes/conditions/health/cached-status.ts';
@@ -28,12 +28,13 @@ test('a page quotes a forecast only while it is reported', () => {
   const faulty = new FaultyCluster()
     .report(testCondition('records-expiring', shopWorkload('web'), { dueAtMs: 1 }))
     .run(90);
-  const [diagnosis] = faulty.agent.knowledge.diagnoses.values();
-  const codes = () =>
-    describeCauseForPage(diagnosis!.causes[0]!, diagnosis, faulty.agent.monitor).map(({ code }) => code);
-  expect(codes()).toContain('condition-cause');
+  const page = () =>
+    JSON.stringify(
+      faulty.incidents().map((incident) => describeIncidentForPage(faulty.agent, incident, faulty.nowMs, { next: [] })),
+    );
+  expect(page()).not.toContain('is no longer reported');
   faulty.report().run(5);
-  expect(codes()).not.toContain('condition-cause');
+  expect(page()).toContain('is no longer reported');
 });
 
 test.each([

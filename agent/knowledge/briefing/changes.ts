@@ -1,0 +1,93 @@
+import { shownFieldsOf } from '../../../model/changes/change-lines.ts';
+import type { ChangeVerb, DescribedChange } from '../../../model/changes/recorded-change.ts';
+import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
+import { isSameEntity } from '../../../model/entity.ts';
+import type { Incident, RankedCause } from '../../../model/incident.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
+import type { Knowledge } from '../knowledge.ts';
+import { isObserved, trialsOf } from '../trials.ts';
+import { likelyChangesOf, undoDecisionsFor } from '../undo-queries.ts';
+
+const [changesMax, fieldsMax] = [2, 3];
+
+const verbs: Readonly<Record<ChangeVerb, string>> = {
+  created: phrase('{0} was created'),
+  updated: phrase('{0} was changed'),
+  recreated: phrase('{0} was deleted and created again'),
+  deleted: phrase('{0} was deleted'),
+};
+
+/** The changes on which an incident is blamed, with their diffs; or else one of the culprit, or the nearest. */
+export function whatChanged(knowledge: Knowledge, incident: Incident, cause: RankedCause | undefined): Statement[] {
+  const likely = likelyChangesOf(knowledge, incident.id);
+  const reported = cause?.condition?.change;
+  const blamed = likely.length > 0 ? likely : reported ? [{ ...reported, verb: 'updated' as const }] : [];
+  const diffOf = (change: Pick<DescribedChange, 'verb' | 'fields'>) =>
+    firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', field)]);
+  if (blamed.length > 0)
+    return firstOf(blamed, changesMax, (change) => [headingOf(change, incident), ...diffOf(change)]);
+  const isCulprit = ({ entity }: Pick<DescribedChange, 'entity'>) => isSameEntity(entity, (cause ?? incident).entity);
+  const unblamed = (text: Statement) => templated(phrase('not known to be related: {0}'), text);
+  const { suspects = [], changes = [] } = knowledge.contexts.get(incident.id) ?? {};
+  const suspect = suspects.find(isCulprit) ?? suspects[0];
+  if (suspect)
+    return isCulprit(suspect)
+      ? [headingOf(suspect, incident), ...diffOf(suspect)]
+      : [unblamed(headingOf(suspect, incident))];
+  const near = changes.flatMap(({ id, nearness }) => (nearness !== 'elsewhere' && knowledge.changesMade.get(id)) || []);
+  const nearest = near.find(isCulprit) ?? near[0];
+  if (nearest === undefined) return [];
+  const { what, from, to, atMs } = nearest;
+  const text = timed(from && to ? templated('{0} ({1} → {2})', what, from, to) : what, atMs, incident);
+  return [isCulprit(nearest) ? text : unblamed(text)];
+}
+
+function firstOf<Item>(items: readonly Item[], max: number, linesOf: (item: Item) => Statement[]): Statement[] {
+  const more = items.length > max ? [statement('lines-left-out', { count: items.length - max })] : [];
+  return [...items.slice(0, max).flatMap(linesOf), ...more];
+}
+
+function headingOf(change: Pick<DescribedChange, 'object' | 'verb' | 'atMs' | 'by'>, incident: Incident): Statement {
+  const what = templated(verbs[change.verb], formatEngineObjectRef(change.object));
+  return timed(change.by === null ? what : templated(phrase('{0} by {1}'), what, change.by), change.atMs, incident);
+}
+
+function timed(what: Statement, atMs: number, { openedAtMs }: Incident): Statement {
+  const gap = statement('time-span', { ms: 1_000 * Math.max(1, Math.round(Math.abs(openedAtMs - atMs) / 1_000)) });
+  return atMs <= openedAtMs
+    ? templated(phrase('{0}, {1} before the incident'), what, gap)
+    : templated(phrase('{0}, {1} into the incident'), what, gap);
+}
+
+/** The last thing that a person did about an incident. */
+export interface ManualRepair {
+  readonly atMs: number;
+  readonly text: Statement;
+  /** It took back an earlier change. Anything else may be routine work. */
+  readonly isRollback: boolean;
+}
+
+/** Null if nobody did anything, or if the agent has acted since. */
+export function manualRepairOf(knowledge: Knowledge, incident: Incident): ManualRepair | null {
+  const trials = trialsOf(knowledge, incident);
+  const last = trials.at(-1);
+  if (last?.decisionId) return null;
+  const repair = (what: Statement, atMs: number, isRollback: boolean) => ({
+    atMs,
+    text: timed(what, atMs, incident),
+    isRollback,
+  });
+  const rolledBack = (name: string) => templated(phrase('{0} was rolled back by an operator'), name);
+  const [blamed] = likelyChangesOf(knowledge, incident.id);
+  const isOwnUndo = undoDecisionsFor(knowledge, incident.id).some(({ actions }) => actions.size > 0);
+  if (blamed?.ended?.how === 'taken-back' && !isOwnUndo && trials.every(({ decisionId }) => decisionId === null))
+    return repair(rolledBack(blamed.object.name), blamed.ended.atMs, true);
+  if (last === undefined) return null;
+  const changes = [...knowledge.changesMade.values()].filter(({ entity }) => isSameEntity(entity, last.target));
+  const made = changes.findLast((change) => change.atMs === last.atMs && isObserved(change));
+  if (made === undefined) return null;
+  const before = changes.findLast((change) => change.atMs < made.atMs && change.to !== null && isObserved(change));
+  const isRollback = made.kind === 'deploy' && made.to !== null && made.to === before?.from;
+  return repair(isRollback ? rolledBack(made.entity.id) : made.what, made.atMs, isRollback);
+}

@@ -1,0 +1,33 @@
+import { isStatement } from '../../../model/messages/render-statement.ts';
+import { type Statement, statement } from '../../../model/statement.ts';
+
+const namesMetric = /^(level(-.*)?|beyond-bound|awaits-level|awaits-samples)$/;
+
+/** A finding with its metrics by their labels. That it was queried is the usual case, so only pushed telemetry stays marked. */
+export function inPlainWords(text: Statement): Statement {
+  // Older journals and the event stream hold rendered text.
+  if (typeof text === 'string') return text;
+  if (text.code === 'hearsay' && text.values.trust === 'queried' && isStatement(text.values.what))
+    return inPlainWords(text.values.what);
+  const convert = (value: unknown): unknown =>
+    Array.isArray(value) ? value.map(convert) : isStatement(value) ? inPlainWords(value) : value;
+  const values = Object.entries(text.values).map(([name, value]) => [
+    name,
+    name === 'metric' && typeof value === 'string' && namesMetric.test(text.code)
+      ? statement('metric-label', { metric: value })
+      : convert(value),
+  ]);
+  return { code: text.code, values: Object.fromEntries(values) };
+}
+
+/** A signal and the diagnosis can both state it. */
+export function withoutRepeatedExitCode<Fact extends { readonly text: Statement }>(facts: readonly Fact[]): Fact[] {
+  const stated = facts.map(({ text }) => exitCodeIn(text));
+  return facts.filter(({ text }) => text.code !== 'exit-code' || !stated.includes(text.values.exitCode));
+}
+
+function exitCodeIn(signal: Statement | string): number | null {
+  if (typeof signal === 'string') return null;
+  if (signal.code === 'about') return exitCodeIn(signal.values.why);
+  return signal.code === 'stopped' ? signal.values.exitCode : null;
+}

@@ -1,0 +1,180 @@
+import { precedingChangeText } from '../../views/incident-background.ts';
+import { type ChangeRecord } from '../../model/changes/change.ts';
+import { assert, expect, test } from 'vitest';
+import { incidentNotification } from '../../agent/execute/incident-notification.ts';
+import { remediationBlocksOfIncident } from '../../agent/knowledge/blocks.ts';
+import { createMonitor } from '../../agent/monitor/monitor.ts';
+import { incidentCard } from '../../chatops/incident-card.ts';
+import { messagePlainText } from '../../chatops/message.ts';
+import { statusMessage } from '../../chatops/status-message.ts';
+import { incidentText } from '../../cli/commands/incident/incident.ts';
+import type { SuspectChange } from '../../model/changes/recorded-change.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import type { AgentRecord } from '../../model/record.ts';
+import { statement, verbatimStatement } from '../../model/statement.ts';
+import { incidentScreenLines } from '../../tui/view-model/incident-screen.ts';
+import { lineText } from '../../tui/view-model/text.ts';
+import { initialUiState } from '../../tui/view-model/ui-state.ts';
+import { incidentView } from '../../views/incident.ts';
+import { overviewOf } from '../../views/overview.ts';
+import { buildSituation, withSituation } from '../../views/situation/situation.ts';
+import { type SituationApi, situationSourcesOf } from '../../views/situation/sources.ts';
+import { statusText } from '../../views/status-text.ts';
+import { fakeAgent, serveApi } from '../api/fixture.ts';
+import { createTestView, recordedUiSnapshot } from '../tui/fixture.ts';
+import { deniedRecords, incident, inventory, signal, startMs } from './records.ts';
+
+const worker = { kind: 'workload', id: 'worker' } as const;
+const seen = (atMs: number, from: string, to: string): ChangeRecord => ({
+  type: 'change',
+  id: `seen ${atMs}`,
+  atMs: startMs + atMs,
+  source: 'engine',
+  kind: 'deploy',
+  entity: worker,
+  from,
+  to,
+  what: statement('changed-by-person', { person: null, did: 'version', target: 'worker' }),
+  by: null,
+  commit: null,
+  link: null,
+});
+const suspect: SuspectChange = {
+  id: 'C-1',
+  setId: 'C-1',
+  verb: 'updated',
+  entity: worker,
+  atMs: startMs - 9_000,
+  by: 'ann',
+  object: { kind: 'Workload', namespace: null, name: 'worker' },
+  fields: [{ path: 'MAILER_URL', before: '8025', after: '8026' }],
+  isLikely: true,
+  why: verbatimStatement('it came first'),
+  whyNot: null,
+};
+const blaming = (more: Partial<SuspectChange> = {}): AgentRecord => ({
+  type: 'context',
+  incidentId: incident.id,
+  atMs: startMs,
+  changes: [],
+  alertIds: [],
+  lossSinceMs: null,
+  silence: null,
+  suspects: [{ ...suspect, ...more }],
+});
+const statusOf = (agent: SituationApi) => statusText(overviewOf(agent), { nowMs: startMs + 60_000, width: 200 });
+
+async function firstScreens(records: readonly AgentRecord[]): Promise<string[]> {
+  const agent = fakeAgent(records);
+  const sources = situationSourcesOf(agent);
+  const { knowledge, nowMs } = sources;
+  const { id } = incident;
+  const [view, open] = [incidentView(knowledge, id, nowMs), knowledge.incidents.get(id)];
+  const card = incidentCard(sources, id, { clusterId: 'lab', tokenOf: () => '' });
+  assert(view && open && card);
+  const [block = null] = remediationBlocksOfIncident(knowledge, open, nowMs);
+  const page = incidentNotification({ knowledge, monitor: createMonitor({ clusterId: 'lab' }) }, open, block, nowMs);
+  const snapshot = { ...recordedUiSnapshot(), knowledge, nowMs };
+  const api = await serveApi({ agent });
+  const web = await Promise.all(['/', `/stories/${id}`].map(async (path) => (await api.get(path)).text())).finally(() =>
+    api.close(),
+  );
+  return [
+    statusOf(agent),
+    incidentText(withSituation(sources, view)).replace(/DIAGNOSIS.*/s, ''),
+    incidentScreenLines(id, snapshot, initialUiState(), 20, createTestView({ columns: 80 }))
+      .map(lineText)
+      .join('\n')
+      .replace(/APPROV.*/s, ''),
+    messagePlainText(card.message),
+    messagePlainText(statusMessage(agent, nowMs, {})),
+    page.text
+      .map(renderStatement)
+      .join('\n')
+      .replace(/\n(Diagnosis|Rule):.*/s, ''),
+    ...web.map((markup) => /<div class="situation">.*?<\/article>/s.exec(markup)?.[0] ?? ''),
+  ];
+}
+
+test('every front end gives the five answers in the same order, and names no rule', async () => {
+  for (const screen of await firstScreens([...deniedRecords, blaming()])) {
+    expect(screen).toMatch(
+      /Impact.*Where.*worker-3 crashed.*Changed.*by ann.*8025.*8026.*Evidence.*(To do|needs you).*restart worker-3/is,
+    );
+    expect(screen).not.toContain('cooldown');
+  }
+});
+
+const numbers = { value: 3, unit: '{item}/s', usual: null, peers: null };
+const undiagnosed: AgentRecord[] = [
+  {
+    ...signal,
+    id: 'errors',
+    kind: 'level-high',
+    entity: worker,
+    metric: 'work.errors',
+    explanation: statement('level', { metric: 'work.errors', numbers }),
+  },
+  {
+    ...signal,
+    id: 'burst',
+    kind: 'log-burst',
+    entity: worker,
+    explanation: statement('log-lines-many', { kind: 11, lines: 142, usualPerMinute: 1 }),
+  },
+  {
+    ...incident,
+    state: 'abstained',
+    entity: worker,
+    decisionIds: [],
+    signalIds: ['errors', 'burst', 'backlog-growing:queue/orders:queue.depth'],
+    title: statement('trouble', { entity: 'worker', kind: 'level-high', metric: 'work.errors', trust: null }),
+  },
+];
+
+test('without a diagnosis, no front end names a detector or a log template', async () => {
+  for (const screen of await firstScreens(undiagnosed)) {
+    expect(screen).toMatch(/error rate 3 a second.*worker: high error rate.*142/s);
+    expect(screen).not.toMatch(/level-high|work\.errors|L11/);
+  }
+});
+
+test('a change of another service that is not blamed says so, and shows no diff', () => {
+  const text = statusOf(
+    fakeAgent([...undiagnosed, blaming({ isLikely: false, entity: { kind: 'workload', id: 'api' } })]),
+  );
+  expect([text.includes('not known to be related'), text.includes('8026')]).toEqual([true, false]);
+});
+
+const rollback = [seen(-9_000, 'v1', 'v2'), seen(20_000, 'v2', 'v1')];
+
+test.each([[rollback], [[blaming({ ended: { how: 'taken-back', atMs: startMs + 20_000 } })]]])(
+  "every front end acknowledges an operator's rollback: case %#",
+  async (records) => {
+    for (const screen of await firstScreens([...undiagnosed, ...records])) {
+      expect(screen).toContain('worker was rolled back by an operator');
+      expect(screen).not.toContain('Investigate');
+    }
+  },
+);
+
+test.each<[string, AgentRecord[], number[], number, string]>([
+  ['a rollback and a falling backlog', rollback, [9, 7, 5], 1, 'the backlog is draining'],
+  ['a rollback and a rising backlog', rollback, [5, 7, 9], 1, 'not recovered yet'],
+  ['a rollback that has not helped for long', rollback, [5, 7, 9], 11, 'the agent has no plan'],
+  ['a routine deploy', [seen(20_000, 'v2', 'v3')], [5, 7, 9], 1, 'the agent has no plan'],
+])('the step after %s', (_, records, depths, minute, stateText) => {
+  const points = depths.map((depth, index) => [startMs + 30_000 + 10_000 * index, depth] as const);
+  const { steps } = buildSituation({
+    knowledge: fakeAgent([...undiagnosed, ...records]).knowledge(),
+    nowMs: startMs + minute * 60_000,
+    inventory,
+    series: () => [{ metric: 'queue.depth', unit: '{message}', points }],
+  });
+  expect(steps).toMatchObject([{ stateText }]);
+});
+
+test('a change of no known kind is called a change', () => {
+  const change = { ...seen(0, 'v1', 'v2'), kind: 'other', what: '', entity: 'workload/worker', nearness: 'here', reported: false } as const;
+  expect(precedingChangeText(change, startMs)).toContain('a change of workload/worker');
+});

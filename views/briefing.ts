@@ -1,0 +1,155 @@
+import { type BriefingQuestion, briefIncident, impactsMax } from '../agent/knowledge/briefing/briefing.ts';
+import { titleCauseOf } from '../agent/knowledge/incident-title.ts';
+import { fixStatements } from '../model/conditions/condition-lines.ts';
+import type { IncidentId } from '../model/entity.ts';
+import type { Incident, RankedCause } from '../model/incident.ts';
+import { phrase, t } from '../model/messages/language.ts';
+import { renderForDisplay } from '../model/messages/render.ts';
+import { renderStatement } from '../model/messages/render-statement.ts';
+import { type Statement, templated, verbatimStatement } from '../model/statement.ts';
+import type { NewLogLine } from './new-log-lines.ts';
+import { causeText } from './short-descriptions.ts';
+import { causesOf, currentReasons, faultKey } from './situation/causes.ts';
+import { chartOf } from './situation/chart.ts';
+import { impactsOfIncident, raisedSignalsOf } from './situation/impacts.ts';
+import type { SituationSources } from './situation/sources.ts';
+import { nextSteps } from './situation/steps.ts';
+import { impactText } from './situation/text.ts';
+import { someNames } from './situation/titles.ts';
+import type { NextStep, Situation, SituationChart, SituationImpact } from './situation/types.ts';
+
+/** The first screen of an incident in every front end. All texts are in the reader's language, and escaped. */
+export interface Briefing {
+  readonly incidentId: IncidentId;
+  /** Who is hurt, where, what changed, the best evidence, and what to do; always these five, in this order. */
+  readonly rows: readonly BriefingRow[];
+  /** Belongs to the evidence. */
+  readonly chart: SituationChart | null;
+  /** They end the last row. Each front end gives them its own buttons, keys or commands. */
+  readonly steps: readonly NextStep[];
+}
+
+export interface BriefingRow {
+  readonly key: BriefingQuestion;
+  readonly label: string;
+  /** A `quote` is a log line or a line of a diff. A `command` must be neither wrapped nor cut. */
+  readonly lines: readonly { readonly kind: 'text' | 'quote' | 'command'; readonly text: string }[];
+}
+
+interface BriefingParts {
+  /** Only those that every reader of this briefing may see. */
+  readonly logLines?: readonly NewLogLine[] | undefined;
+  /** By default, the incident's own. */
+  readonly impacts?: readonly SituationImpact[];
+  readonly steps?: readonly NextStep[];
+}
+
+const evidenceMax = 2;
+
+export function briefingOf(sources: SituationSources, incident: Incident, parts: BriefingParts = {}): Briefing {
+  const { id, resolvedAtMs } = incident;
+  const isOpen = resolvedAtMs === null;
+  const causes = causesOf(sources, [incident]);
+  const {
+    logLines = [],
+    impacts = isOpen ? impactsOfIncident(sources, incident) : [],
+    steps = isOpen ? nextSteps(sources, [incident], causes).filter(({ incidentId }) => incidentId === id) : [],
+  } = parts;
+  const cause = titleCauseOf(sources.knowledge, incident);
+  const shown = impacts.slice(0, impactsMax);
+  const answers = briefIncident(sources, incident, {
+    impacts: shown.map((impact) => verbatimStatement(impactText(impact))),
+    impactedIds: shown.map(({ entity }) => entity.id),
+    next: isOpen ? adviceBeside(sources, steps, incident, cause) : [],
+    evidenceMax,
+    cause,
+    currentFigures: (signalId) => currentReasons(sources, signalId)?.map((text) => verbatimStatement(text)),
+  });
+  const others = causes.filter(({ kind, entity }) => cause && faultKey({ kind, entity }) !== faultKey(cause));
+  const rows = answers.map(({ key, label, lines: statements }): BriefingRow => {
+    const lines = statements.map(lineOf);
+    if (key === 'where' && others.length > 0)
+      lines.push({ kind: 'text', text: `${t`Also`}: ${someNames(others.map(({ title }) => title))}` });
+    return {
+      key,
+      label: renderStatement(label),
+      lines: key === 'evidence' ? withQuote(lines, cause, logLines) : lines,
+    };
+  });
+  const chart = impacts.find((impact) => impact.chart)?.chart ?? (isOpen ? signalChart(sources, incident) : null);
+  return renderForDisplay<Briefing>({ incidentId: id, rows, chart, steps });
+}
+
+/** The briefing that leads an overview: that of the step which helps most, with the impact of all incidents. */
+export function leadingBriefing(
+  sources: SituationSources,
+  { impacts, causes, steps }: Situation,
+  logLinesOf?: (id: IncidentId) => readonly NewLogLine[] | undefined,
+): Briefing | null {
+  const faults = causes.flatMap(({ incidentIds }) => incidentIds);
+  const id = steps.find(({ incidentId }) => faults.includes(incidentId))?.incidentId ?? faults[0];
+  const incident = id && sources.knowledge.incidents.get(id);
+  if (!incident) return null;
+  const own = steps.filter(({ incidentId }) => incidentId === id);
+  return briefingOf(sources, incident, { impacts, steps: own, logLines: logLinesOf?.(incident.id) });
+}
+
+/** What a leading briefing leaves unsaid. */
+export function restOfSituation(situation: Situation, briefing: Briefing | null | undefined): Situation {
+  if (!briefing) return situation;
+  const isOther = ({ incidentId }: { readonly incidentId: IncidentId }) => incidentId !== briefing.incidentId;
+  const { impacts, causes, steps } = situation;
+  return {
+    ...situation,
+    impacts: impacts.slice(impactsMax),
+    causes: causes.filter(isOther),
+    steps: steps.filter(isOther),
+  };
+}
+
+function lineOf(line: Statement): BriefingRow['lines'][number] {
+  const kind = line.code === 'fix-command' ? 'command' : line.code === 'field-change' ? 'quote' : 'text';
+  return { kind, text: renderStatement(line).trim() };
+}
+
+/** Adds the most telling log line, unless the evidence quotes it already. */
+function withQuote(
+  evidence: BriefingRow['lines'],
+  cause: RankedCause | undefined,
+  logLines: readonly NewLogLine[],
+): BriefingRow['lines'] {
+  // A finding begins with the title or the name that the row above gives.
+  const prefix = cause ? `${cause.condition?.program ? causeText(cause) : cause.entity.id}: ` : '';
+  const lines = evidence.map(({ kind, text }) => ({
+    kind,
+    text: text.startsWith(prefix) ? text.slice(prefix.length) : text,
+  }));
+  const best =
+    logLines.find(({ isError }) => isError) ?? logLines.find(({ entity }) => entity.includes(cause?.entity.id ?? ''));
+  if (best === undefined || lines.some(({ text }) => text.includes(best.text.slice(-40)))) return lines;
+  return [...lines, { kind: 'quote', text: `${best.entity} > ${best.text}` }];
+}
+
+/** A finding's own fix, where the agent can only guess or is blocked. A manual step states it itself. */
+function adviceBeside(
+  { knowledge }: SituationSources,
+  steps: readonly NextStep[],
+  { waitsFor }: Incident,
+  cause: RankedCause | undefined,
+): Statement[] {
+  if (waitsFor && steps.length === 0)
+    return [templated(phrase('repair {0} first; this incident waits for it'), waitsFor)];
+  const { fix, runbook } = cause?.condition ?? {};
+  const brief = fix && { text: fix.text, ...(fix.command && { command: fix.command }) };
+  const isStuck = steps.every(({ state, decisionId }) => {
+    const plan = decisionId && knowledge.decisions.get(decisionId)?.plan;
+    return state === 'blocked' || (state === 'approval' && plan?.move && !plan.undoes);
+  });
+  return fixStatements({ ...(isStuck && brief && { fix: brief }), ...(runbook && { runbook }) });
+}
+
+/** The series of the incident's first signal that has one. */
+export function signalChart(sources: SituationSources, incident: Incident): SituationChart | null {
+  const { entity, metric, numbers } = raisedSignalsOf(sources, incident).find((signal) => signal.metric !== null) ?? {};
+  return entity && metric ? chartOf(sources, { entity, metric, limit: numbers?.limit ?? null }) : null;
+}
