@@ -4,8 +4,9 @@ import { Investigations } from '../../investigate/investigations.ts';
 import type { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import { searchLog } from '../../investigate/search-logs.ts';
 import type { Inventory } from '../../model/inventory.ts';
+import { resolveEntityName } from '../../views/ask/names.ts';
 import { readableNamespaces } from '../../views/ask/read-access.ts';
-import { resolveEntityName, resolveToolScope, runInvestigatorTool } from '../../views/ask/run-tool.ts';
+import { resolveToolScope, runInvestigatorTool } from '../../views/ask/run-tool.ts';
 import { searchWords } from '../../views/ask/search-words.ts';
 import { recordedCaseAgent } from './fixture.ts';
 

@@ -1,47 +1,15 @@
-import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
+import { type EntityRef, entityKey } from '../../model/entity.ts';
+import { isInstanceReady } from '../../model/inventory.ts';
 import type { ToolName } from '../../model/investigation/investigation-tools.ts';
-import type { DisplayLanguage } from '../../model/messages/language.ts';
 import { answerLanguage } from './answer-parts.ts';
-import { isHealthyInstance } from './cluster-tools.ts';
+import { intents } from './direct/cluster-intents.ts';
 import { type QuestionSlots, readSlots } from './direct/slots.ts';
-import { isInNamespace, isNamespace } from './names.ts';
+import type { QuestionFocus } from './investigator.ts';
+import { isCommonWord, isInNamespace, isNamespace } from './names.ts';
 import type { QueryContext } from './query-context.ts';
-import { isCommonWord, questionSubject } from './question-subject.ts';
-import { incidentEntities, relatedIncidents } from './record-tools.ts';
+import { questionSubject } from './question-subject.ts';
+import { incidentEntities, relatedIncidents } from './related-incidents.ts';
 import { findIncidentByReference } from './run-tool.ts';
-
-/** The subject and intent of a user's question, as parsed by rules. */
-export interface QuestionFocus {
-  readonly language: DisplayLanguage;
-  readonly entity: EntityRef | null;
-  /** Set if the question is about a whole namespace rather than an entity in it. */
-  readonly namespace?: string;
-  readonly incidentId: IncidentId | null;
-  /** A component in the question that is no entity, so the incident found may have nothing to do with it. */
-  readonly unmatched?: string;
-  /** The subject is a guess, or a word was passed over, so the answer may be to another question. */
-  readonly isLoose?: true;
-  /** The one investigation tool that answers the question, such as `logs`. Null if a full investigation is needed. */
-  readonly wants: ToolName | null;
-  /** Set if a name in the question is unknown or ambiguous. */
-  readonly unclear: { readonly name: string; readonly candidates: readonly string[] } | null;
-}
-
-/** Maps keywords in a question to a tool. The first match wins. */
-const intentPatterns: readonly (readonly [ToolName | null, RegExp])[] = [
-  ['similar', /last time|similar|in common|(happen|seen).* before\W*$|지난번|예전|이전에도|전에도|비슷/],
-  [null, /\bwhy\b|wrong|\bhow come|\b(caus(e|es|ed|ing)|reason)\b|왜|이유|원인|문제/],
-  ['changes', /\bchange|\bdeploy(s|ed)?\b|변경|바뀌|바뀐|배포/],
-  ['map', /depend|impact|affect|\bif .* (stops|fails|dies)|영향|의존/],
-  ['runbooks', /runbook|런북/],
-  ['playbooks', /playbook|플레이북/],
-  ['logs', /\blog(s|ged)?\b|로그/],
-  ['traces', /\btraces?\b|\bcalls\b|트레이스|호출/],
-  ['events', /\bevents?\b|이벤트/],
-  ['forecasts', /forecast|\bwill\b|run out|예측|예상|언제쯤/],
-  ['journal', /\bdone\b|did (you|it|the agent) do|조치.*했/],
-  ['series', /how (much|high|full)|metric|memory|\bcpu\b|지표|메모리|사용량/],
-];
 
 /**
  * Works out what a question is about, using keyword rules.
@@ -65,7 +33,8 @@ function focusOf(
   const language = answerLanguage(question);
   const named = namedIn(question, slots, context);
   const rest = question.replace(named?.name ?? '', '').toLowerCase();
-  const wants = intentPatterns.find(([, pattern]) => pattern.test(rest))?.[0] ?? null;
+  const wants =
+    intents.find(({ tool, pattern, keywords = pattern }) => tool !== undefined && keywords?.test(rest))?.tool ?? null;
   const nothing = { language, wants, entity: null, incidentId: null, unclear: null } as const;
   const id = slots.reference;
   if (id !== null) {
@@ -117,7 +86,7 @@ function aboutNamespace(context: QueryContext, namespace: string, wants: ToolNam
   if (incident !== undefined && wants === null) return { incidentId: incident.id, namespace };
   // Investigation tools accept one entity, not a namespace. Pick an entity in the namespace that has a problem.
   const unhealthy = inventory?.instances.find(
-    (one) => !isHealthyInstance(one) && isOwn({ kind: 'instance', id: one.id }),
+    (one) => !isInstanceReady(one) && isOwn({ kind: 'instance', id: one.id }),
   );
   const entity =
     incident?.entity ??
