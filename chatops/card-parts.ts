@@ -3,9 +3,11 @@ import type { Plan } from '../model/plan.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { sparkline } from '../views/approval-card/text.ts';
 import type { Briefing } from '../views/briefing.ts';
+import { commandReplyText } from '../views/commands/reply.ts';
 import type { NextStep, SituationChart } from '../views/situation/types.ts';
 import { typedCommand } from '../views/usable-commands.ts';
 import type { ChatButton, ChatMessage, ChatMessageField } from './message.ts';
+import { clipText } from './message.ts';
 import type { ChatButtonAction } from './store.ts';
 
 export interface CardOptions {
@@ -30,14 +32,12 @@ export function fact(label: string, ...parts: Optional[]): ChatMessageField[] {
 /** Slack's renderer cuts a longer value. */
 export const valueCharsMax = 300;
 
-/** The rows of a briefing, without its steps. What fits neither a row nor its continuation is in the web UI and the CLI. */
+/** The rows of a briefing, without its steps. They are cut, so that long telemetry cannot push a plan's cautions out. */
 export function briefingFacts({ rows }: Briefing): ChatMessageField[] {
-  return rows.flatMap(({ label, lines }) => {
-    const texts = lines.flatMap(({ kind, text }) => (kind === 'command' ? [] : text));
-    const [first, ...rest] = texts;
-    return dotted(...texts).length <= valueCharsMax
-      ? fact(label, ...texts)
-      : [...fact(label, first), ...fact(label, ...rest)];
+  return rows.flatMap(({ key, label, lines }) => {
+    const typed = (text: string) => (key === 'changed' ? commandReplyText(text, 'chat') : text);
+    const texts = lines.flatMap(({ kind, text }) => (kind === 'command' ? [] : typed(text)));
+    return fact(label, clipText(dotted(...texts), valueCharsMax));
   });
 }
 

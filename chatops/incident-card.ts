@@ -180,10 +180,11 @@ function decisionFacts(
   const cautions = card.rows.filter(
     ({ key, lines }) => key === 'warning' || (key === 'affects' && (lines.length > 1 || !isHarmless)),
   );
+  const isToDo = decision.actions.size === 0 && outcome === null && (approval === null || approval.state === 'requested');
   const block = card.blocks.find(({ rule }) => rule !== 'approval');
   return [
     ...planFacts(sources, card, card.expiresAtMs === null ? [] : cautions).map((field, index) =>
-      index === 0 && decision.actions.size === 0 && outcome === null ? { ...field, label: t`To do` } : field,
+      index === 0 && isToDo ? { ...field, label: t`To do` } : field,
     ),
     ...(approval === null ? [] : approvalFacts(approval, typedAs, rolloutOfApproval(sources.knowledge, id) !== null)),
     ...(block

@@ -31,7 +31,7 @@ export const protectionWarning = (protection: Statement): Statement =>
 
 /** A suspect with its diff, the evidence against it, and its undo. */
 export function suspectChangeLines(suspect: SuspectChange, fieldsMax = Number.POSITIVE_INFINITY): Statement[] {
-  const { id, isLikely, why, whyNot, protection } = suspect;
+  const { isLikely, why } = suspect;
   const fields = shownFieldsOf(suspect);
   const heading = isLikely ? phrase('Likely cause: {0}') : phrase('Also changed: {0}');
   return [
@@ -39,6 +39,12 @@ export function suspectChangeLines(suspect: SuspectChange, fieldsMax = Number.PO
     ...fields.slice(0, fieldsMax).map((field) => statement('field-change', field)),
     ...(fields.length > fieldsMax ? [statement('lines-left-out', { count: fields.length - fieldsMax })] : []),
     templated(phrase('  why: {0}'), why),
+    ...undoLinesOf(suspect),
+  ];
+}
+
+export function undoLinesOf({ id, whyNot, protection }: SuspectChange): Statement[] {
+  return [
     whyNot === null ? templated(phrase('  undo: {0}'), undoCommandOf(id)) : templated(phrase('  no undo: {0}'), whyNot),
     ...(whyNot === null && protection ? [templated('  {0}', protectionWarning(protection))] : []),
   ];

@@ -1,5 +1,3 @@
-import { precedingChangeText } from '../../views/incident-background.ts';
-import { type ChangeRecord } from '../../model/changes/change.ts';
 import { assert, expect, test } from 'vitest';
 import { incidentNotification } from '../../agent/execute/incident-notification.ts';
 import { remediationBlocksOfIncident } from '../../agent/knowledge/blocks.ts';
@@ -8,6 +6,7 @@ import { incidentCard } from '../../chatops/incident-card.ts';
 import { messagePlainText } from '../../chatops/message.ts';
 import { statusMessage } from '../../chatops/status-message.ts';
 import { incidentText } from '../../cli/commands/incident/incident.ts';
+import type { ChangeRecord } from '../../model/changes/change.ts';
 import type { SuspectChange } from '../../model/changes/recorded-change.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { AgentRecord } from '../../model/record.ts';
@@ -16,6 +15,7 @@ import { incidentScreenLines } from '../../tui/view-model/incident-screen.ts';
 import { lineText } from '../../tui/view-model/text.ts';
 import { initialUiState } from '../../tui/view-model/ui-state.ts';
 import { incidentView } from '../../views/incident.ts';
+import { precedingChangeText } from '../../views/incident-background.ts';
 import { overviewOf } from '../../views/overview.ts';
 import { buildSituation, withSituation } from '../../views/situation/situation.ts';
 import { type SituationApi, situationSourcesOf } from '../../views/situation/sources.ts';
@@ -175,6 +175,13 @@ test.each<[string, AgentRecord[], number[], number, string]>([
 });
 
 test('a change of no known kind is called a change', () => {
-  const change = { ...seen(0, 'v1', 'v2'), kind: 'other', what: '', entity: 'workload/worker', nearness: 'here', reported: false } as const;
+  const change = {
+    ...seen(0, 'v1', 'v2'),
+    kind: 'other',
+    what: '',
+    entity: 'workload/worker',
+    nearness: 'here',
+    reported: false,
+  } as const;
   expect(precedingChangeText(change, startMs)).toContain('a change of workload/worker');
 });

@@ -12,6 +12,10 @@ const links = [
   ['api', 'db'],
   ['nginx', 'db'],
   ['api', 'cache'],
+  ['api', 'mail'],
+['worker', 'db'],
+['worker', 'cache'],
+['worker', 'mail'],
   ['db-exporter', 'db'],
 ] as const;
 
@@ -46,7 +50,7 @@ test('monitoring is hidden unless it is asked for or at fault', () => {
 
 test('rate, errors and latency are shown from the fault up to where work enters', () => {
   const measured = mapOf('db').matchAll(/aria-label="(\S+) [^"]*12\/s · 40\s% errors · p95 900\sms"/g);
-  expect([...measured].map(([, name]) => name).sort()).toEqual(['api', 'db', 'nginx']);
+  expect([...measured].map(([, name]) => name).sort()).toEqual(['api', 'db', 'nginx', 'worker']);
 });
 
 test('no edge runs through a box', () => {
@@ -54,9 +58,9 @@ test('no edge runs through a box', () => {
   const numbersIn = (pattern: RegExp) => [...markup.matchAll(pattern)].map((found) => found.slice(1).map(Number));
   const boxes = numbersIn(/x="([\d.]+)" y="([\d.]+)" width="(\d+)" height="(\d+)"/g);
   const points = numbersIn(/[ML](\d+),(\d+)(?=L(\d+),(\d+))/g).flatMap(([x = 0, y = 0, toX = 0, toY = 0]) =>
-    [0.25, 0.5, 0.75].map((share) => ({ x: x + share * (toX - x), y: y + share * (toY - y) })),
+    [0.1, 0.3, 0.5, 0.7, 0.9].map((share) => ({ x: x + share * (toX - x), y: y + share * (toY - y) })),
   );
-  expect([boxes.length, points.length > 0]).toEqual([4, true]);
+  expect([boxes.length, points.length > 0]).toEqual([6, true]);
   for (const [left = 0, top = 0, width = 0, height = 0] of boxes)
     expect(points.filter(({ x, y }) => x > left && x < left + width && y > top && y < top + height)).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { workloadImpacts } from '../../agent/knowledge/briefing/workload-impacts.ts';
 import { lostQuorums } from '../../agent/execute/page-impact.ts';
 import { lastDecision } from '../../agent/knowledge/blocks.ts';
 import { inPlainWords } from '../../agent/knowledge/briefing/plain-words.ts';
@@ -51,7 +52,7 @@ export function impactsOf(
   const drafts = [
     ...missedSlos(sources),
     ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),
-    ...workloadImpacts(sources, signals),
+    ...workloadImpacts(sources.inventory, signals).map(({ title, detail, ...impact }) => ({ ...impact, title: renderStatement(title), detail: renderStatement(detail) })),
   ];
   if (!drafts.some(({ kind }) => kind === 'slo-missed' || kind === 'forecast'))
     drafts.push(...incidents.flatMap((one) => rehearsedLoss(sources, one)));
@@ -205,34 +206,4 @@ function forecastImpact(
         : t`the limit is ${amountText(numbers.limit, numbers.unit)}`,
     ...(numbers?.limit !== undefined && { limit: numbers.limit }),
   };
-}
-
-/** Only workloads that an incident is about count: a rollout or a scale-out also leaves instances unready. */
-function workloadImpacts({ inventory }: SituationSources, signals: readonly Signal[]): Draft[] {
-  const since = new Map<string, number>();
-  const note = (key: string, atMs = Number.POSITIVE_INFINITY) => {
-    if (atMs < (since.get(key) ?? Number.POSITIVE_INFINITY)) since.set(key, atMs);
-  };
-  for (const { kind, entity, condition, sinceMs } of signals) {
-    if (signalTraits[kind].from !== 'engine' || kind === 'changed' || kind === 'restart-asked') continue;
-    if (condition?.advisory) continue;
-    for (const one of [entity, ...(condition?.explains ?? [])]) note(entityKey(one), sinceMs);
-  }
-  if (!inventory || since.size === 0) return [];
-  const ready = new Map<string, number>();
-  for (const one of inventory.instances) {
-    if (isInstanceReady(one) || one.unreadyByDesign) ready.set(one.workloadId, (ready.get(one.workloadId) ?? 0) + 1);
-    else note(`workload/${one.workloadId}`, since.get(`instance/${one.id}`) ?? since.get(`node/${one.nodeId}`));
-  }
-  return inventory.workloads
-    .map(({ id, desired }) => ({ id, desired, count: ready.get(id) ?? 0, sinceMs: since.get(`workload/${id}`) }))
-    .filter(({ desired, count, sinceMs }) => sinceMs !== undefined && count < desired)
-    .sort((a, b) => a.count / a.desired - b.count / b.desired)
-    .map(({ id, desired, count, sinceMs = null }) => ({
-      kind: count === 0 ? 'unavailable' : 'degraded',
-      entity: { kind: 'workload', id },
-      title: count === 0 ? t`${id} has no ready instance` : t`${id} is short of instances`,
-      detail: t`${count} of ${desired} ready`,
-      sinceMs,
-    }));
 }

@@ -11,7 +11,16 @@ import { listHtml } from './screen.ts';
 /** @param change a patch rollout's plan, which replaces the lines of the row `change` */
 export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
   const { summary, passedChecks, conditions, planHash, policyHash } = card.folded;
+  // The names of the rules that ask are folded, and their reasons stay in sight.
+  const ruleName = /^[\w.-]+: /;
+  const asked = card.rows.find(({ key }) => key === 'asked');
+  const rows = card.rows.map((row) =>
+    row === asked ? { ...row, lines: row.lines.map((line) => line.replace(ruleName, '')) } : row,
+  );
   const folded = [
+    ...(asked?.lines ?? [])
+      .filter((line) => ruleName.test(line))
+      .map((line) => html`${t`Asked`}: ${withCodeMarked(line)}`),
     ...passedChecks.map(({ name, why }) => html`<code>${name}</code> ${why}`),
     ...conditions.map((one) => html`<code>${one}</code>`),
     html`${t`Plan hash`} <code>${planHash}</code>`,
@@ -20,7 +29,7 @@ export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
   const expiry =
     card.expiresAtMs &&
     t`The approval request expires at ${(change ? rolloutTimeText : formatTimeOfDay)(card.expiresAtMs)}, and this plan does not run.`;
-  return html`<div class="choice"><div>${rowsHtml(card, card.rows, change)}${listHtml(card.unverified)}</div><div>${card.chart && situationChartHtml(card.chart)}<p><small>${t`Risk: ${term(card.risk)}.`} ${expiry}</small></p></div></div>
+  return html`<div class="choice"><div>${rowsHtml(card, rows, change)}${listHtml(card.unverified)}</div><div>${card.chart && situationChartHtml(card.chart)}<p><small>${t`Risk: ${term(card.risk)}.`} ${expiry}</small></p></div></div>
 <details id="checks-${card.id}"><summary>${summary}</summary>${listHtml(folded)}</details>`;
 }
 

@@ -24,9 +24,9 @@ const lettersMax = 24;
 function layOut(boxes: readonly GraphNode[], arrows: readonly GraphEdge[]) {
   const { Graph, layout } = createRequire(import.meta.url)('@dagrejs/dagre') as typeof import('@dagrejs/dagre');
   const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>();
-  graph.setGraph({ nodesep: 24, ranksep: 40, marginx: 2, marginy: 2 });
-  for (const { key, figures } of boxes)
-    graph.setNode(key, { width: boxWidth, height: boxHeight + (figures?.length ? lineHeight : 0) });
+  graph.setGraph({ nodesep: 24, ranksep: 56, marginx: 2, marginy: 2 });
+  const height = boxHeight + (boxes.some(({ figures }) => figures?.length) ? lineHeight : 0);
+  for (const { key } of boxes) graph.setNode(key, { width: boxWidth, height });
   for (const [from, to] of arrows) graph.setEdge(from, to, {});
   layout(graph);
   return graph;
@@ -40,15 +40,32 @@ export function dependencyGraphSvg(boxes: readonly GraphNode[], all: readonly Gr
   const graph = layOut(boxes, arrows);
   const lines = arrows.map(([from, to]) => {
     const { isDown, figures } = byKey.get(to) ?? {};
-    return html`<path class="${isDown ? 'sick' : figures ? 'fault' : ''}" marker-end="url(#arrow)" d="${pathThrough(graph.edge(from, to).points ?? [])}"/>`;
+    return html`<path class="${isDown ? 'sick' : figures ? 'fault' : ''}" marker-end="url(#arrow)" d="${pathThrough(graph.edge(from, to).points ?? [], graph.node(from), graph.node(to))}"/>`;
   });
   const { width = 0, height = 0 } = graph.graph();
   return html`<div class="scroll"><svg class="graph" viewBox="0 0 ${width} ${height}" width="${width / 16}em" height="${height / 16}em">
 <marker id="arrow" markerUnits="userSpaceOnUse" markerWidth="10" markerHeight="10" refX="10" refY="5" orient="auto"><polygon points="0,0 10,5 0,10"/></marker>${lines}${boxes.map((box) => boxSvg(box, graph.node(box.key)))}</svg></div>`;
 }
 
-const pathThrough = (points: readonly Point[]): string =>
-  `M${points.map(({ x, y }) => `${Math.round(x)},${Math.round(y)}`).join('L')}`;
+/**
+ * The library's points lie between two rows and within a row by turns. Joining them directly would cut the corners of
+ * other boxes, so an edge passes each row straight, in the lane that was kept for it.
+ */
+function pathThrough(points: readonly Point[], from: NodeLabel, to: NodeLabel): string {
+  const half = (Math.sign((to.y ?? 0) - (from.y ?? 0)) * from.height) / 2;
+  const lanes = points.slice(1, -1).filter((_, index) => index % 2 === 1);
+  // Several edges of a box fan out towards their other ends.
+  const port = ({ x = 0, y = 0 }: NodeLabel, { x: towards = 0 }: Partial<Point>, side: number) => [
+    x + 0.4 * boxWidth * Math.tanh((towards - x) / (2 * boxWidth)),
+    y + side,
+  ];
+  const corners = [
+    port(from, lanes[0] ?? to, half),
+    ...lanes.flatMap(({ x, y }) => [[x, y - half], [x, y + half]]),
+    port(to, lanes.at(-1) ?? from, -half),
+  ];
+  return `M${corners.map((corner) => corner.map(Math.round).join()).join('L')}`;
+}
 
 function boxSvg({ href, name, caption, isUnhealthy, figures = [] }: GraphNode, place: NodeLabel): Html {
   const { width, height } = place;

@@ -42,7 +42,7 @@ export function mapScreen({ agent, knowledge, status, situation, about, query }:
   ];
   const all = unhealthyFirst(partsOf(inventory, new Set(affected.map(({ entity }) => entityKey(entity)))));
   const monitoring = monitoringKeysOf(inventory);
-  const culprits = new Set(situation.causes.map(({ entity }) => entityKey(entity)));
+  const culprits = new Set<string>(situation.causes.map(({ entity }) => entityKey(entity)));
   // An exporter logs errors whenever its target fails, so being unhealthy does not bring it back.
   const isAtFault = (part: Component) => part.isDown || [part, ...part.members].some(({ key }) => culprits.has(key));
   const showsAll = query.monitoring === 'show' || about !== '';

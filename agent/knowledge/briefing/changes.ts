@@ -1,4 +1,4 @@
-import { shownFieldsOf } from '../../../model/changes/change-lines.ts';
+import { shownFieldsOf, undoLinesOf } from '../../../model/changes/change-lines.ts';
 import type { ChangeVerb, DescribedChange } from '../../../model/changes/recorded-change.ts';
 import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
@@ -22,11 +22,14 @@ const verbs: Readonly<Record<ChangeVerb, string>> = {
 export function whatChanged(knowledge: Knowledge, incident: Incident, cause: RankedCause | undefined): Statement[] {
   const likely = likelyChangesOf(knowledge, incident.id);
   const reported = cause?.condition?.change;
-  const blamed = likely.length > 0 ? likely : reported ? [{ ...reported, verb: 'updated' as const }] : [];
+  const blamed: Omit<DescribedChange, 'setId' | 'entity'>[] =
+    likely.length > 0 ? likely : reported ? [{ ...reported, verb: 'updated' as const }] : [];
   const diffOf = (change: Pick<DescribedChange, 'verb' | 'fields'>) =>
     firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', field)]);
+  const isUnplanned = incident.resolvedAtMs === null && undoDecisionsFor(knowledge, incident.id).length === 0;
+  const undo = isUnplanned && likely[0] && !likely[0].ended ? undoLinesOf(likely[0]) : [];
   if (blamed.length > 0)
-    return firstOf(blamed, changesMax, (change) => [headingOf(change, incident), ...diffOf(change)]);
+    return firstOf(blamed, changesMax, (change) => [headingOf(change, incident), ...diffOf(change)]).concat(undo);
   const isCulprit = ({ entity }: Pick<DescribedChange, 'entity'>) => isSameEntity(entity, (cause ?? incident).entity);
   const unblamed = (text: Statement) => templated(phrase('not known to be related: {0}'), text);
   const { suspects = [], changes = [] } = knowledge.contexts.get(incident.id) ?? {};

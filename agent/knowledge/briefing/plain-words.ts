@@ -17,7 +17,7 @@ export function inPlainWords(text: Statement): Statement {
       ? statement('metric-label', { metric: value })
       : convert(value),
   ]);
-  return { code: text.code, values: Object.fromEntries(values) };
+  return { ...text, values: Object.fromEntries(values) };
 }
 
 /** A signal and the diagnosis can both state it. */

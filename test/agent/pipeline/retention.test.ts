@@ -30,7 +30,9 @@ test('a page quotes a forecast only while it is reported', () => {
     .run(90);
   const page = () =>
     JSON.stringify(
-      faulty.incidents().map((incident) => describeIncidentForPage(faulty.agent, incident, faulty.nowMs, { next: [] })),
+      [...faulty.agent.knowledge.incidents.values()].map((incident) =>
+        describeIncidentForPage(faulty.agent, incident, faulty.nowMs, { next: [] }),
+      ),
     );
   expect(page()).not.toContain('is no longer reported');
   faulty.report().run(5);
