@@ -143,7 +143,8 @@ function adviceBeside(
   const brief = fix && { text: fix.text, ...(fix.command && { command: fix.command }) };
   const isStuck = steps.every(({ state, decisionId }) => {
     const plan = decisionId && knowledge.decisions.get(decisionId)?.plan;
-    return state === 'blocked' || (state === 'approval' && plan?.move && !plan.undoes);
+    if (!plan) return state === 'waiting';
+    return state === 'blocked' || (state === 'approval' && plan.move && !plan.undoes);
   });
   return fixStatements({ ...(isStuck && brief && { fix: brief }), ...(runbook && { runbook }) });
 }

@@ -25,11 +25,9 @@ export function conditionLinesWithoutFix(condition: DisplayableCondition): strin
 }
 
 function conditionStatements(condition: DisplayableCondition): Statement[] {
-  const { summary, suspected = false, field, evidence, change } = condition;
+  const { field, evidence, change } = condition;
   return [
-    suspected && condition.loss
-      ? statement('suspected-loss', { why: summary })
-      : statement('condition-cause', { why: summary, suspected }),
+    summaryStatement(condition),
     objectStatement(condition),
     ...(field === undefined ? [] : [statement('condition-field', field)]),
     ...limitLines(
@@ -40,6 +38,9 @@ function conditionStatements(condition: DisplayableCondition): Statement[] {
     ...fixStatements(condition),
   ];
 }
+
+export const summaryStatement = ({ summary: why, suspected = false, loss }: DisplayableCondition): Statement =>
+  suspected && loss ? statement('suspected-loss', { why }) : statement('condition-cause', { why, suspected });
 
 export const objectStatement = ({ object, reason }: DisplayableCondition): Statement =>
   statement('condition-object', { object: formatEngineObjectRef(object), container: object.container ?? null, reason });

@@ -1,4 +1,4 @@
-import { conditionTitle } from '../../../model/conditions/condition-lines.ts';
+import { conditionTitle, summaryStatement } from '../../../model/conditions/condition-lines.ts';
 import {
   causeTraits,
   type Evidence,
@@ -141,7 +141,9 @@ function whereLines({ knowledge }: Scope, incident: Incident, cause: RankedCause
 function evidenceOf(scope: Scope, { id }: Incident, { cause, currentFigures }: Given, signals: readonly Signal[]) {
   const diagnosis = scope.knowledge.diagnoses.get(id);
   const { condition, evidenceFor = [], kind } = cause ?? diagnosis?.suspects?.[0] ?? {};
-  const reported = condition ? [{ signalId: evidenceFor[0]?.signalId ?? null, text: condition.summary }] : [];
+  // The reader must know what rests on log text alone. A profile's summary says so itself.
+  const summary = condition?.suspected && !condition.program ? summaryStatement(condition) : condition?.summary;
+  const reported = summary ? [{ signalId: evidenceFor[0]?.signalId ?? null, text: summary }] : [];
   const withTime = (evidence: Omit<Evidence, 'id'>) => datedEvidence(scope, evidence, diagnosis?.atMs ?? scope.nowMs);
   const countsLines = (signalId: string | null) => Number(signalId?.includes('log-new:') ?? false);
   const found = [
