@@ -180,7 +180,8 @@ function decisionFacts(
   const cautions = card.rows.filter(
     ({ key, lines }) => key === 'warning' || (key === 'affects' && (lines.length > 1 || !isHarmless)),
   );
-  const isToDo = decision.actions.size === 0 && outcome === null && (approval === null || approval.state === 'requested');
+  const isToDo =
+    decision.actions.size === 0 && outcome === null && (approval === null || approval.state === 'requested');
   const block = card.blocks.find(({ rule }) => rule !== 'approval');
   return [
     ...planFacts(sources, card, card.expiresAtMs === null ? [] : cautions).map((field, index) =>

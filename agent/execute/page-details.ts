@@ -1,4 +1,3 @@
-import { workloadImpacts } from '../knowledge/briefing/workload-impacts.ts';
 import { fixStatements, objectStatement } from '../../model/conditions/condition-lines.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
@@ -6,6 +5,7 @@ import type { Instance, Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
 import { briefIncident, impactsMax } from '../knowledge/briefing/briefing.ts';
+import { workloadImpacts } from '../knowledge/briefing/workload-impacts.ts';
 import { titleCauseOf } from '../knowledge/incident-title.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { redactText } from '../knowledge/redact.ts';
@@ -40,7 +40,9 @@ export function describeIncidentForPage(
   const cause = diagnosed && withoutAvertedForecast(diagnosed, monitor.parts);
   const isPredicted = predicted.length > 0 && predictedCauses.includes(cause?.kind ?? '');
   const signals = incident.signalIds.flatMap((id) => knowledge.signals.get(id) ?? []);
-  const short = workloadImpacts(monitor.inventory, signals).slice(0, impactsMax).map(({ title, detail }) => statement('about', { what: title, why: detail }));
+  const short = workloadImpacts(monitor.inventory, signals)
+    .slice(0, impactsMax)
+    .map(({ title, detail }) => statement('about', { what: title, why: detail }));
   const answers = briefIncident({ knowledge, nowMs }, incident, {
     impacts: [...describeImpactForPage(scope, incident, nowMs), ...predicted, ...short],
     impactedIds: impactSignals(scope, incident).map(({ entity }) => entity.id),

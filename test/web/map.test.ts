@@ -13,9 +13,9 @@ const links = [
   ['nginx', 'db'],
   ['api', 'cache'],
   ['api', 'mail'],
-['worker', 'db'],
-['worker', 'cache'],
-['worker', 'mail'],
+  ['worker', 'db'],
+  ['worker', 'cache'],
+  ['worker', 'mail'],
   ['db-exporter', 'db'],
 ] as const;
 

@@ -1,17 +1,16 @@
-import { workloadImpacts } from '../../agent/knowledge/briefing/workload-impacts.ts';
 import { lostQuorums } from '../../agent/execute/page-impact.ts';
 import { lastDecision } from '../../agent/knowledge/blocks.ts';
 import { inPlainWords } from '../../agent/knowledge/briefing/plain-words.ts';
+import { workloadImpacts } from '../../agent/knowledge/briefing/workload-impacts.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
 import { dated } from '../../agent/knowledge/dated-figures.ts';
 import { quorumImpactTitle } from '../../agent/knowledge/quorum-impact.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import { isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { freshnessMetric } from '../../model/pipeline/stage.ts';
-import { type Signal, signalTraits } from '../../model/signal.ts';
+import type { Signal } from '../../model/signal.ts';
 import { wellKnownMetric } from '../../model/telemetry/metrics.ts';
 import { knownBudgetRatio } from '../../model/telemetry/slo-status.ts';
 import { upcomingFailureOf } from '../breaks-next/breaks-next.ts';
@@ -52,7 +51,11 @@ export function impactsOf(
   const drafts = [
     ...missedSlos(sources),
     ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),
-    ...workloadImpacts(sources.inventory, signals).map(({ title, detail, ...impact }) => ({ ...impact, title: renderStatement(title), detail: renderStatement(detail) })),
+    ...workloadImpacts(sources.inventory, signals).map(({ title, detail, ...impact }) => ({
+      ...impact,
+      title: renderStatement(title),
+      detail: renderStatement(detail),
+    })),
   ];
   if (!drafts.some(({ kind }) => kind === 'slo-missed' || kind === 'forecast'))
     drafts.push(...incidents.flatMap((one) => rehearsedLoss(sources, one)));

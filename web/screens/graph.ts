@@ -61,7 +61,10 @@ function pathThrough(points: readonly Point[], from: NodeLabel, to: NodeLabel): 
   ];
   const corners = [
     port(from, lanes[0] ?? to, half),
-    ...lanes.flatMap(({ x, y }) => [[x, y - half], [x, y + half]]),
+    ...lanes.flatMap(({ x, y }) => [
+      [x, y - half],
+      [x, y + half],
+    ]),
     port(to, lanes.at(-1) ?? from, -half),
   ];
   return `M${corners.map((corner) => corner.map(Math.round).join()).join('L')}`;

@@ -103,7 +103,9 @@ function worstSymptoms(signals: readonly Signal[]): Signal[] {
       ? symptomMetrics.length
       : symptomMetrics.indexOf(metric ?? '');
   const symptoms = signals
-    .filter((signal) => signal.harm || (signal.severity !== 'info' && signal.kind !== 'trend-to-limit' && rank(signal) >= 0))
+    .filter(
+      (signal) => signal.harm || (signal.severity !== 'info' && signal.kind !== 'trend-to-limit' && rank(signal) >= 0),
+    )
     .sort((a, b) => Number(!a.harm) - Number(!b.harm) || rank(a) - rank(b));
   return [...Map.groupBy(symptoms, ({ entity }) => entity.id).values()].flatMap(([worst]) => worst ?? []);
 }
