@@ -101,7 +101,8 @@ test('every front end gives the five answers in the same order, and names no rul
     expect(screen).toMatch(
       /Impact.*Where.*worker-3 crashed.*Changed.*by ann.*8025.*8026.*Evidence.*(To do|needs you).*restart worker-3/is,
     );
-    expect(screen).not.toContain('cooldown');
+    // The rule's id is also a word of its reason: "the cooldown is 10 min".
+    expect(screen).not.toMatch(/(?<!the )cooldown/);
   }
 });
 
