@@ -1,15 +1,16 @@
 import { lostQuorums } from '../../agent/execute/page-impact.ts';
 import { lastDecision } from '../../agent/knowledge/blocks.ts';
+import { inPlainWords } from '../../agent/knowledge/briefing/plain-words.ts';
+import { workloadImpacts } from '../../agent/knowledge/briefing/workload-impacts.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
 import { dated } from '../../agent/knowledge/dated-figures.ts';
 import { quorumImpactTitle } from '../../agent/knowledge/quorum-impact.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import { isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { freshnessMetric } from '../../model/pipeline/stage.ts';
-import { type Signal, signalTraits } from '../../model/signal.ts';
+import type { Signal } from '../../model/signal.ts';
 import { wellKnownMetric } from '../../model/telemetry/metrics.ts';
 import { knownBudgetRatio } from '../../model/telemetry/slo-status.ts';
 import { upcomingFailureOf } from '../breaks-next/breaks-next.ts';
@@ -50,7 +51,11 @@ export function impactsOf(
   const drafts = [
     ...missedSlos(sources),
     ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),
-    ...workloadImpacts(sources, signals),
+    ...workloadImpacts(sources.inventory, signals).map(({ title, detail, ...impact }) => ({
+      ...impact,
+      title: renderStatement(title),
+      detail: renderStatement(detail),
+    })),
   ];
   if (!drafts.some(({ kind }) => kind === 'slo-missed' || kind === 'forecast'))
     drafts.push(...incidents.flatMap((one) => rehearsedLoss(sources, one)));
@@ -118,7 +123,7 @@ function impactOfSignal(sources: SituationSources, signal: Signal): Draft | null
   if (kind === 'trend-to-limit' || kind === 'slo-at-risk') return forecastImpact(sources, signal);
   if (kind === 'backlog-growing') {
     const title = t`The backlog of ${entity.id} is growing`;
-    const detail = renderStatement(dated(signal.explanation, signal.atMs, sources.nowMs));
+    const detail = renderStatement(dated(inPlainWords(signal.explanation), signal.atMs, sources.nowMs));
     return { kind: 'degraded', entity, title, detail, sinceMs, metric: 'queue.depth' };
   }
   if (condition?.dueAtMs === undefined || condition.dueAtMs <= sources.nowMs) return null;
@@ -204,34 +209,4 @@ function forecastImpact(
         : t`the limit is ${amountText(numbers.limit, numbers.unit)}`,
     ...(numbers?.limit !== undefined && { limit: numbers.limit }),
   };
-}
-
-/** Only workloads that an incident is about count: a rollout or a scale-out also leaves instances unready. */
-function workloadImpacts({ inventory }: SituationSources, signals: readonly Signal[]): Draft[] {
-  const since = new Map<string, number>();
-  const note = (key: string, atMs = Number.POSITIVE_INFINITY) => {
-    if (atMs < (since.get(key) ?? Number.POSITIVE_INFINITY)) since.set(key, atMs);
-  };
-  for (const { kind, entity, condition, sinceMs } of signals) {
-    if (signalTraits[kind].from !== 'engine' || kind === 'changed' || kind === 'restart-asked') continue;
-    if (condition?.advisory) continue;
-    for (const one of [entity, ...(condition?.explains ?? [])]) note(entityKey(one), sinceMs);
-  }
-  if (!inventory || since.size === 0) return [];
-  const ready = new Map<string, number>();
-  for (const one of inventory.instances) {
-    if (isInstanceReady(one) || one.unreadyByDesign) ready.set(one.workloadId, (ready.get(one.workloadId) ?? 0) + 1);
-    else note(`workload/${one.workloadId}`, since.get(`instance/${one.id}`) ?? since.get(`node/${one.nodeId}`));
-  }
-  return inventory.workloads
-    .map(({ id, desired }) => ({ id, desired, count: ready.get(id) ?? 0, sinceMs: since.get(`workload/${id}`) }))
-    .filter(({ desired, count, sinceMs }) => sinceMs !== undefined && count < desired)
-    .sort((a, b) => a.count / a.desired - b.count / b.desired)
-    .map(({ id, desired, count, sinceMs = null }) => ({
-      kind: count === 0 ? 'unavailable' : 'degraded',
-      entity: { kind: 'workload', id },
-      title: count === 0 ? t`${id} has no ready instance` : t`${id} is short of instances`,
-      detail: t`${count} of ${desired} ready`,
-      sinceMs,
-    }));
 }
