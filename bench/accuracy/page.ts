@@ -16,7 +16,24 @@ const preface = `# Accuracy on labelled public data
 **Expect lower scores on your own data.** The algorithms were developed on the files below, and several sets are small. On files that
 were never used in development, root cause analysis, alerting and log parsing all scored clearly lower than they do here.
 
-The table is from version ${version}. The trials of other settings, in the sections below it, are from before 0.3.0.`;
+## What decides in the live loop
+
+Most algorithms on this page decide little. [Recorded faults](fault-benchmark.md) and [failure prediction](prediction.md) score those that do:
+
+- **Incidents** open on engines' conditions, profiles, thresholds on services and counters, SLO burn, robust z-scores and CUSUM, and the trend of a resource.
+- **Causes** come from rules and one ranking. Their weights are chosen, not learned, except those for traces.
+
+| Scored here on | In a running agent |
+| --- | --- |
+| NAB, SMD, ASD, cloud monitoring | watch the minute means of 32 subjects; open an incident only if an SLO's indicator moves towards its bound |
+| loghub-2k | groups log lines, as evidence |
+| PetShop, Train Ticket | name the culprit only where traces arrive |
+| M4, request rates | forecast the load for capacity planning |
+| Backblaze | warns; no page or action |
+
+## Scores
+
+The table is from version ${version}. The figures for other settings are from before 0.3.0.`;
 const method = `## Method
 
 - **Held out**: each file (machine, log system or fault type) is scored with settings that were chosen on the others.

@@ -27,8 +27,7 @@ const nab: AccuracyChapter = {
   title: 'NAB: streaming detection on single series',
   protocol:
     '24 of the real files of [numenta/NAB](https://github.com/numenta/NAB) (Lavin & Ahmad, ICMLA 2015), with 54 ' +
-    'anomaly windows; one score per row. The agent runs the detectors of this and the next three sections, with ' +
-    'the same settings, on one-minute means, and reports their findings as the signal `unusual`.',
+    'anomaly windows; one score per row.',
   scorer: 'score_nab.py',
   args: (dirs) => [
     ...dataArgs('nab')(dirs),
@@ -45,7 +44,7 @@ const nab: AccuracyChapter = {
     'The alarm’s margin, memory and suppression are chosen without the ' +
     'file. Not held out: the grid of those settings, the detector families, and the rule for extreme values.',
   shortfall:
-    'The rule for extreme values was the best of about ten tried on all files. With two more settings left to the folds, one trial scored 71.0 / 65.1 / 75.1.',
+    'The rule for extreme values is the best of about ten on all files; holding out two more settings gives 71.0 / 65.1 / 75.1.',
 };
 
 const smd: AccuracyChapter = {
