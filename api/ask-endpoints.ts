@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { investigationToolNames } from '../model/investigation/investigation-tools.ts';
-import { investigatorToolArgumentsSchema } from '../views/ask/tool-call.ts';
+import { investigatorToolArgumentsSchema } from '../views/answers/tool-call.ts';
 
 export const askEndpoints = {
   ask: {

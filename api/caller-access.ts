@@ -1,6 +1,6 @@
 import type { AgentApi } from '../views/agent-api.ts';
-import type { ReadAccess } from '../views/ask/read-access.ts';
 import type { InvestigationLookup } from '../views/investigation.ts';
+import type { ReadAccess } from '../views/query/read-access.ts';
 import { type CommandFilter, commandsUsableBy } from '../views/usable-commands.ts';
 import type { ApiCaller } from './access.ts';
 import { apiEndpoints } from './endpoints.ts';

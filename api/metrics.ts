@@ -8,7 +8,7 @@ import { wellKnownMetric } from '../model/telemetry/metrics.ts';
 import { agentModes, type Verdict } from '../model/verdict.ts';
 import type { AgentApi, AgentResourceUsage } from '../views/agent-api.ts';
 import { isRequestIncident } from '../views/agent-api.ts';
-import type { InvestigationTranscript } from '../views/ask/investigator.ts';
+import type { InvestigationTranscript } from '../views/answers/investigator.ts';
 import { createClusterGauges } from './cluster-metrics.ts';
 import { createNodeGroupGauges } from './node-metrics.ts';
 import { createPatchGauges } from './patch-metrics.ts';

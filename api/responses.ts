@@ -8,7 +8,6 @@ import type { EngineQueryResult, LivePolicyExplanation } from '../views/agent-ap
 import type { AlertHygiene } from '../views/alert-hygiene.ts';
 import type { ApprovalView } from '../views/approvals.ts';
 import type { RequiredApprover } from '../views/approver.ts';
-import type { RecordedQueryContext } from '../views/ask/recording.ts';
 import type { ChangeSetView } from '../views/changes.ts';
 import type { DecisionView } from '../views/decision.ts';
 import type { EntityListView, EntityView } from '../views/entities/types.ts';
@@ -25,6 +24,7 @@ import type { ModelsView } from '../views/models.ts';
 import type { Overview } from '../views/overview.ts';
 import type { PipelineView, StageView } from '../views/pipeline.ts';
 import type { PolicyMatrixView } from '../views/policy-matrix.ts';
+import type { RecordedQueryContext } from '../views/query/recording.ts';
 import type { PatchAnswerView, RolloutView } from '../views/rollout.ts';
 import type { SourceRow } from '../views/sources.ts';
 

@@ -7,7 +7,7 @@ import { stateFiles } from '../config/state-files.ts';
 import { t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import { shellQuote } from '../model/strings/shell-quote.ts';
-import type { ReadAccess } from '../views/ask/read-access.ts';
+import type { ReadAccess } from '../views/query/read-access.ts';
 
 export type { ApiScope };
 

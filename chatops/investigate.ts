@@ -10,8 +10,8 @@ import {
   newAnswerParts,
   toolCallProgressText,
   toolsUsedText,
-} from '../views/ask/answer-parts.ts';
-import type { AskRequest, Investigator } from '../views/ask/investigator.ts';
+} from '../views/answers/answer-parts.ts';
+import type { AskRequest, Investigator } from '../views/answers/investigator.ts';
 import { typedCommand } from '../views/usable-commands.ts';
 import { type ChatMessage, textChatMessage } from './message.ts';
 

@@ -2,7 +2,7 @@ import type { AgentCommand, CommandResult, LiveGroups } from '../model/command.t
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import type { Language } from '../model/messages/language.ts';
 import type { Operator } from '../model/plans/approval.ts';
-import type { ReadAccess } from '../views/ask/read-access.ts';
+import type { ReadAccess } from '../views/query/read-access.ts';
 import type { ChatMessage } from './message.ts';
 
 /** One message to the bot, and the means to answer it, on a chat platform or in a terminal. */

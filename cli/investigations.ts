@@ -18,7 +18,7 @@ export async function withLocalInvestigator<Result>(
   const { readKnowledgeFromStateDir } = await import('../stores/journal-file.ts');
   const { Investigations } = await import('../investigate/investigations.ts');
   const { investigationOptions } = await import('../investigate/investigation-options.ts');
-  const { journalQueryContext } = await import('../views/ask/query-context.ts');
+  const { journalQueryContext } = await import('../views/query/query-context.ts');
   const knowledge = withJournalFile(config, readKnowledgeFromStateDir);
   const investigations = new Investigations(
     { queryContext: () => journalQueryContext(knowledge, io.nowMs()), describe: async () => [] },

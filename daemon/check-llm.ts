@@ -47,7 +47,7 @@ export async function checkLlm(llm: LlmConfig | null): Promise<IntegrationCheckF
 }
 
 async function checkInvestigation(llm: LlmConfig): Promise<IntegrationCheckFinding[]> {
-  const { investigateBuiltInCase } = await import('../investigate/built-in-case.ts');
+  const { investigateBuiltInCase } = await import('../investigate/incidents/built-in-case.ts');
   const { LlmInvestigator } = await import('../investigate/llm-investigator.ts');
   const { reply, spent, hasLooked, isSolved, loweredLimit } = await investigateBuiltInCase(
     new LlmInvestigator(llm, systemTime),

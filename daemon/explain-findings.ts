@@ -13,12 +13,12 @@ import {
   type ExplainRequest,
   explainConditions,
   isHardFinding,
-} from '../investigate/explain.ts';
+} from '../investigate/incidents/explain.ts';
 import { investigationOptions } from '../investigate/investigation-options.ts';
 import { Investigations } from '../investigate/investigations.ts';
 import { callBudget } from '../net/call-budget.ts';
-import { liveQueryContext } from '../views/ask/query-context.ts';
 import { ownerReadAccess } from '../views/investigation.ts';
+import { liveQueryContext } from '../views/query/query-context.ts';
 import { type OpenedIntegrations, openIntegrations } from './open-integrations.ts';
 import { createIntegrationQueryRunner } from './query-integrations.ts';
 import { createSecretPseudonymizer } from './safe-names.ts';

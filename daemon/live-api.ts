@@ -24,19 +24,19 @@ import { statement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { PageDetailsOf } from '../notifiers/page-actuator.ts';
 import type { AgentApi, AgentResourceUsage, AgentStatus } from '../views/agent-api.ts';
-import { liveQueryContext } from '../views/ask/query-context.ts';
-import { readAccessOf } from '../views/ask/read-access.ts';
 import { diskWarnings } from '../views/forecasts.ts';
 import { newLogLinesOf } from '../views/new-log-lines.ts';
 import { nodeGroupViews } from '../views/node-groups.ts';
 import { onCallPageText, onCallPageTitle } from '../views/on-call-page-text.ts';
+import { liveQueryContext } from '../views/query/query-context.ts';
+import { readAccessOf } from '../views/query/read-access.ts';
 import { currentSourceProblems, type SourceProblem, sourcesView } from '../views/sources.ts';
 import { entityQueries } from './entity-queries.ts';
 import type { LeaderStatus } from './ha/leader-status.ts';
 import { policyQueries } from './policy-queries.ts';
 import { policyWarningsOf } from './policy-warnings.ts';
 import type { IntegrationQueryRunner } from './query-integrations.ts';
-import { createWhatIf } from './what-if.ts';
+import { createWhatIf } from './what-if-client.ts';
 
 /** Source of journal rows: the active process's open journal, or the file as a standby reads it. */
 export interface LiveJournalRowSource {

@@ -20,7 +20,7 @@ import type { Config } from '../config/config.ts';
 import type { IntegrationConfig } from '../config/integrations.ts';
 import { pathResolverFor } from '../config/resolve-path.ts';
 import { stateFiles } from '../config/state-files.ts';
-import type { ObjectSource } from '../investigate/fetch-objects.ts';
+import type { ObjectSource } from '../investigate/tools/fetch-objects.ts';
 import { isConditionTypeACause } from '../model/conditions/condition.ts';
 import { phrase } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';

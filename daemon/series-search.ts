@@ -9,7 +9,7 @@ import type { SeriesDeviation, SeriesSearchRequest } from '../model/investigatio
 import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
 import { minuteMs } from '../model/time.ts';
 import type { AbnormalSeries } from '../views/abnormal-series.ts';
-import type { ReadAccess } from '../views/ask/read-access.ts';
+import type { ReadAccess } from '../views/query/read-access.ts';
 
 /** By integration name. Each sends one query, and throws if it fails. */
 export type SeriesSearchers = ReadonlyMap<

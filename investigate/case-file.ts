@@ -3,7 +3,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { entityKey } from '../model/entity.ts';
 import type { AgentApi } from '../views/agent-api.ts';
-import { type RecordedQueryContext, restoreQueryContext } from '../views/ask/recording.ts';
+import { type RecordedQueryContext, restoreQueryContext } from '../views/query/recording.ts';
 
 const caseSchema = z.object({
   version: z.literal(1),

@@ -12,27 +12,27 @@ import { currentDisplayLanguage, inLanguage, type Language } from '../model/mess
 import { dayMs } from '../model/time.ts';
 import { InvestigationStore } from '../stores/investigations-sqlite.ts';
 import type { AgentApi } from '../views/agent-api.ts';
-import { mergeValidatedLlmReply } from '../views/ask/check-reply.ts';
-import { finalAnswer, interimAnswer, rulesLackAnswer } from '../views/ask/combine-answers.ts';
-import type { LiveQueries } from '../views/ask/direct/query.ts';
-import type { AskRequest, InvestigationTranscript, Investigator } from '../views/ask/investigator.ts';
-import { parseQuestion } from '../views/ask/parse-question.ts';
-import { publicReadAccess, type ReadAccess } from '../views/ask/read-access.ts';
-import { plannedToolCalls, ruleBasedAnswer } from '../views/ask/rule-based-answer.ts';
-import { withNamedHistory } from '../views/ask/run-tool.ts';
-import { sanitizeText } from '../views/ask/sanitize.ts';
-import type { ToolCall } from '../views/ask/tool-call.ts';
+import type { AskRequest, InvestigationTranscript, Investigator } from '../views/answers/investigator.ts';
+import type { ToolCall } from '../views/answers/tool-call.ts';
 import type { InvestigationView } from '../views/investigation.ts';
+import { publicReadAccess, type ReadAccess } from '../views/query/read-access.ts';
+import { sanitizeText } from '../views/query/sanitize.ts';
 import {
   type IncidentAnnex,
   type IncidentChart,
   incidentReportLlmDraft,
   updateIncidentChart,
 } from '../views/reporting/annex.ts';
-import { callTool, type ToolSources } from './call-tool.ts';
-import { Drafter } from './drafter.ts';
+import { Drafter } from './incidents/drafter.ts';
 import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
+import { mergeValidatedLlmReply } from './questions/check-reply.ts';
+import { finalAnswer, interimAnswer, rulesLackAnswer } from './questions/combine-answers.ts';
+import type { LiveQueries } from './questions/direct/query.ts';
+import { parseQuestion } from './questions/parse-question.ts';
+import { plannedToolCalls, ruleBasedAnswer } from './questions/rule-based-answer.ts';
 import { simulatedDirectReply } from './simulate.ts';
+import { callTool, type ToolSources } from './tools/call-tool.ts';
+import { withNamedHistory } from './tools/run-tool.ts';
 
 /** The read-only part of the agent API that the investigator may use. */
 export type InvestigatorAgentApi = Pick<AgentApi, 'queryContext' | 'describe'> & { readonly live?: () => LiveQueries };

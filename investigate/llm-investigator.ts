@@ -5,14 +5,14 @@ import type { LlmServerConfig } from '../config/model-server.ts';
 import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
 import { type ToolName, toolsForModel } from '../model/investigation/investigation-tools.ts';
 import { isWaiting } from '../model/time.ts';
-import { investigatorReplySchema, parseInvestigatorReply } from '../views/ask/reply.ts';
-import { sanitizeText } from '../views/ask/sanitize.ts';
-import type { ToolCall } from '../views/ask/tool-call.ts';
+import type { ToolCall } from '../views/answers/tool-call.ts';
+import { sanitizeText } from '../views/query/sanitize.ts';
 import { totalLlmUsage } from './llm/budget.ts';
 import type { ClockAndTimer, LlmClient } from './llm/llm-client.ts';
 import type { ToolLoopResult } from './llm/tool-loop.ts';
 import type { LlmConversation } from './llm/turns.ts';
 import { type InvestigationPromptInput, investigationSystemPrompt, investigationUserPrompt } from './prompts.ts';
+import { investigatorReplySchema, parseInvestigatorReply } from './questions/reply.ts';
 import { combinedReadTool } from './read-tool.ts';
 
 export interface InvestigatorLlmConfig extends LlmServerConfig, Pick<LlmConfig, 'ask' | 'investigate'> {

@@ -6,10 +6,10 @@ import { packageRoot } from '../config/package-root.ts';
 import { causeKinds } from '../model/incident.ts';
 import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
 import { currentLocale, inLanguage } from '../model/messages/language.ts';
-import { looksLikePromptInjection } from '../views/ask/check-reply.ts';
-import type { InvestigationTranscript } from '../views/ask/investigator.ts';
+import type { InvestigationTranscript } from '../views/answers/investigator.ts';
 import { callsPerStepMax } from './llm/budget.ts';
 import type { PromptOptions } from './llm/turns.ts';
+import { looksLikePromptInjection } from './questions/check-reply.ts';
 
 /* Input for the investigator's LLM prompts, which is truncated to fit the context window. */
 

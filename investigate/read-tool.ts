@@ -5,7 +5,7 @@ import {
   investigationTools,
   type ToolName,
 } from '../model/investigation/investigation-tools.ts';
-import { argumentsSchemaOfTool, type ToolCall } from '../views/ask/tool-call.ts';
+import { argumentsSchemaOfTool, type ToolCall } from '../views/answers/tool-call.ts';
 import type { LlmConversation } from './llm/turns.ts';
 import { formatToolResult } from './prompts.ts';
 

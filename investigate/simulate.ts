@@ -2,13 +2,13 @@ import { aborted } from 'node:util';
 import type { DirectReply } from '../model/investigation/investigation.ts';
 import { type DisplayLanguage, inLanguage, t } from '../model/messages/language.ts';
 import type { WhatIf, WhatIfQuestion, WhatIfResult } from '../model/simulation/risk.ts';
-import { directReply } from '../views/ask/direct/direct-answer.ts';
-import type { LiveQueries } from '../views/ask/direct/query.ts';
-import type { QuestionSlots } from '../views/ask/direct/slots.ts';
-import type { QueryContext } from '../views/ask/query-context.ts';
-import type { ToolCall } from '../views/ask/tool-call.ts';
-import type { PrefetchedText, ToolScope } from '../views/ask/tool-scope.ts';
+import type { ToolCall } from '../views/answers/tool-call.ts';
+import type { QueryContext } from '../views/query/query-context.ts';
+import type { PrefetchedText, ToolScope } from '../views/query/tool-scope.ts';
 import { whatIfTexts } from '../views/risks/sentences.ts';
+import { directReply } from './questions/direct/direct-answer.ts';
+import type { LiveQueries } from './questions/direct/query.ts';
+import type { QuestionSlots } from './questions/slots.ts';
 
 /** Direct answers are synchronous. A first pass starts the simulations that they need, and a second reads the results. */
 export async function simulatedDirectReply(

@@ -19,14 +19,14 @@ import type { WhatIf } from '../model/simulation/risk.ts';
 import type { SloStatus } from '../model/telemetry/slo-status.ts';
 import type { AgentMode } from '../model/verdict.ts';
 import type { AbnormalSeries } from './abnormal-series.ts';
-import type { Investigator } from './ask/investigator.ts';
-import type { EngineQueryResult, QueryContext } from './ask/query-context.ts';
-import type { ReadAccess } from './ask/read-access.ts';
+import type { Investigator } from './answers/investigator.ts';
 import type { EntityListQuery, EntityListView, EntityView } from './entities/types.ts';
 import type { FleetView } from './fleet/fleet.ts';
 import type { IncidentRecording } from './incident-recording.ts';
 import type { NewLogLine } from './new-log-lines.ts';
 import type { PolicyMatrixView } from './policy-matrix.ts';
+import type { EngineQueryResult, QueryContext } from './query/query-context.ts';
+import type { ReadAccess } from './query/read-access.ts';
 import type { SourceRow } from './sources.ts';
 
 export type { LivePolicyExplanation } from '../agent/guard/policy-analysis/explain-live.ts';

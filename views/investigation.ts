@@ -15,8 +15,8 @@ import type { LlmRanking } from '../model/record.ts';
 import { sum } from '../model/statistics.ts';
 import { escapeForDisplay, formatAction, formatTimeOfDay } from '../model/text.ts';
 import type { ApprovalCard } from './approval-card/types.ts';
-import type { ReadAccess } from './ask/read-access.ts';
 import { hanging } from './plain-text.ts';
+import type { ReadAccess } from './query/read-access.ts';
 
 /** What a language model found. Only `evidence` is checked: it quotes what the tools returned. */
 export interface InvestigationView extends DraftBlame {

@@ -3,8 +3,8 @@ import { findEntities } from '../agent/monitor/find-entities.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import { type Instance, type Inventory, isInstanceReady } from '../model/inventory.ts';
 import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
-import type { QueryContext } from './ask/query-context.ts';
-import type { PrefetchedText } from './ask/tool-scope.ts';
+import type { QueryContext } from './query/query-context.ts';
+import type { PrefetchedText } from './query/tool-scope.ts';
 
 export interface LogsView {
   /** The last log lines of each source, oldest first. */

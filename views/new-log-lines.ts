@@ -7,7 +7,7 @@ import type { Monitor } from '../agent/monitor/monitor.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
-import type { ReadAccess } from './ask/read-access.ts';
+import type { ReadAccess } from './query/read-access.ts';
 
 /** A log line of a kind that its service had not written before the incident. Redacted and escaped. */
 export interface NewLogLine {

@@ -6,7 +6,7 @@ import { type DecisionId, entityKey, type IncidentId, noIncident } from '../mode
 import { phrase, t, term, translated } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { durationText, escapeForDisplay, formatAction, percentText } from '../model/text.ts';
-import type { AnswerRow } from './ask/answer-parts.ts';
+import type { AnswerRow } from './answers/answer-parts.ts';
 import { completedActionText } from './short-descriptions.ts';
 
 /** A change by the agent that is still in force. */

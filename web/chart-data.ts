@@ -1,9 +1,9 @@
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import { t } from '../model/messages/language.ts';
-import type { QueryContext } from '../views/ask/query-context.ts';
 import { whatBreaksNextIn } from '../views/breaks-next/breaks-next.ts';
 import { compactMetricValueText } from '../views/format-amounts.ts';
 import { axisUnit } from '../views/html/axis.ts';
+import type { QueryContext } from '../views/query/query-context.ts';
 
 const pointsMax = 10_000;
 

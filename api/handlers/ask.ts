@@ -1,8 +1,8 @@
 import { streamSSE } from 'hono/streaming';
 import type { IncidentId } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { ReadAccess } from '../../views/ask/read-access.ts';
-import { entitiesToRecord, recordQueryContext } from '../../views/ask/recording.ts';
+import type { ReadAccess } from '../../views/query/read-access.ts';
+import { entitiesToRecord, recordQueryContext } from '../../views/query/recording.ts';
 import type { ApiCaller } from '../access.ts';
 import { commandFilterOf } from '../caller-access.ts';
 import { ConcurrencyLimiter } from '../concurrency-limiter.ts';

@@ -5,7 +5,6 @@ import { escapeKeepingNewlines } from '../../model/text.ts';
 import { alertHygiene } from '../../views/alert-hygiene.ts';
 import { withCard } from '../../views/approval-card/approval-card.ts';
 import { approvalsView } from '../../views/approvals.ts';
-import { resolveEntityName } from '../../views/ask/names.ts';
 import { changeSetsView } from '../../views/changes.ts';
 import { decisionView } from '../../views/decision.ts';
 import { calibrationView, feedbackView } from '../../views/feedback.ts';
@@ -18,6 +17,7 @@ import { withInvestigation, withModelsReason } from '../../views/investigation.t
 import { modelsView } from '../../views/models.ts';
 import { type Overview, overviewOf } from '../../views/overview.ts';
 import { pipelineView } from '../../views/pipeline.ts';
+import { resolveEntityName } from '../../views/query/names.ts';
 import { withSituation } from '../../views/situation/situation.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { statusText } from '../../views/status-text.ts';

@@ -7,7 +7,7 @@ import {
   type ToolName,
 } from '../../model/investigation/investigation-tools.ts';
 import { type ProposalResult, proposalStepsMax } from '../../model/plans/proposal.ts';
-import { argumentsSchemaOfTool } from '../../views/ask/tool-call.ts';
+import { argumentsSchemaOfTool } from '../../views/answers/tool-call.ts';
 import type { DecisionView } from '../../views/decision.ts';
 import type { IncidentView } from '../../views/incident.ts';
 import type { IncidentPage } from '../../views/incident-page.ts';

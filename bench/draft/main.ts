@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { LlmDraftQuery } from '../../agent/plan/proposals/draft-query.ts';
+import type { LlmDraftQuery } from '../../agent/plan/proposals/anonymised-draft-query.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import { runWithoutAgent } from '../../chaos/suite/baseline.ts';
 import { parseDurationMs } from '../../config/units.ts';

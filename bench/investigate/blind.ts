@@ -1,6 +1,6 @@
 import { createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import type { InvestigatorAgentApi } from '../../investigate/investigations.ts';
-import type { QueryContext } from '../../views/ask/query-context.ts';
+import type { QueryContext } from '../../views/query/query-context.ts';
 
 /**
  * Hides the agent's diagnoses and keeps only measurements, anomalies, changes and forecasts. Removing the diagnosis

@@ -8,7 +8,7 @@ import {
 } from '../../investigate/investigations.ts';
 import type { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import type { InvestigationAnswer, InvestigationCause } from '../../model/investigation/investigation.ts';
-import { incidentLocationKey } from '../../views/ask/similar-incidents.ts';
+import { incidentLocationKey } from '../../views/query/similar-incidents.ts';
 import { withoutDiagnosis } from './blind.ts';
 
 /** Required share of cases in which the top-ranked cause is the true one. */

@@ -1,6 +1,6 @@
 import { constants, getPriority, setPriority } from 'node:os';
 import { compileAgentFiles } from '../../daemon/portable-agent-files.ts';
-import type { WhatIfJob } from '../../daemon/what-if.ts';
+import type { WhatIfJob } from '../../daemon/what-if-client.ts';
 import { setLanguage } from '../../model/messages/language.ts';
 import { captureScenario } from '../capture/capture.ts';
 import { createPlayer } from './player.ts';

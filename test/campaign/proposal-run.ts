@@ -1,9 +1,9 @@
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { defaultSkipLlmConfidence, type LlmOptions } from '../../agent/plan/llm-ranking/llm-ranking.ts';
 import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
+import { buildLlmDraftQuery } from '../../agent/plan/proposals/anonymised-draft-query.ts';
+import { buildLlmDraftRequest } from '../../agent/plan/proposals/anonymised-draft-reply.ts';
 import { type ProposalContext, proposalContext } from '../../agent/plan/proposals/context.ts';
-import { buildLlmDraftQuery } from '../../agent/plan/proposals/draft-query.ts';
-import { buildLlmDraftRequest } from '../../agent/plan/proposals/draft-reply.ts';
 import { isProposalRefusal } from '../../agent/plan/proposals/refusal.ts';
 import { attachAgentToSimulation, type FinishedSimulation, type SimulatedAgentOptions } from '../../chaos/run.ts';
 import { alwaysSucceedingPager } from '../../chaos/suite/paging-invariant.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { defaultSkipLlmConfidence } from '../../agent/plan/llm-ranking/llm-ranking.ts';
 import type { LanguageModel } from '../../agent/ports.ts';
 import { loadPrompts, packageRoot } from '../../daemon/agent-files.ts';
-import { needsLlmInvestigation } from '../../views/ask/rule-based-answer.ts';
+import { needsLlmInvestigation } from '../../investigate/questions/rule-based-answer.ts';
 import { builtInScenario, steppedRunOf } from '../investigations/simulated.ts';
 import { campaignArguments } from './report.ts';
 

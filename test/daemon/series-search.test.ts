@@ -9,8 +9,8 @@ import { toDockerInventory } from '../../engines/docker/inventory.ts';
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { SeriesDeviation, SeriesSearchRequest } from '../../model/investigation/inspection.ts';
-import { publicReadAccess } from '../../views/ask/read-access.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';
+import { publicReadAccess } from '../../views/query/read-access.ts';
 import { composeContainer } from '../engines/docker/container.ts';
 
 const startMs = 1_000_000_000;

@@ -4,8 +4,8 @@ import { readKubeObjects } from '../../engines/kubernetes/reading/read-objects.t
 import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import type { ObjectReader } from '../../model/investigation/object-reader.ts';
-import { publicReadAccess, type ReadAccess } from '../../views/ask/read-access.ts';
-import type { ToolCall } from '../../views/ask/tool-call.ts';
+import type { ToolCall } from '../../views/answers/tool-call.ts';
+import { publicReadAccess, type ReadAccess } from '../../views/query/read-access.ts';
 import { recordedCaseAgent } from '../investigations/fixture.ts';
 import { startKubeApiServer } from '../servers/kube-apiserver.ts';
 

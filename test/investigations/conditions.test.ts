@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { Investigations } from '../../investigate/investigations.ts';
+import { mergeValidatedLlmReply } from '../../investigate/questions/check-reply.ts';
+import { parseQuestion } from '../../investigate/questions/parse-question.ts';
+import { ruleBasedAnswer } from '../../investigate/questions/rule-based-answer.ts';
+import { resolveToolScope, runInvestigatorTool } from '../../investigate/tools/run-tool.ts';
 import type { Job } from '../../model/cluster/job.ts';
 import { investigatorTexts } from '../../model/messages/en/answers.ts';
 import { templated } from '../../model/statement.ts';
-import { mergeValidatedLlmReply } from '../../views/ask/check-reply.ts';
-import { parseQuestion } from '../../views/ask/parse-question.ts';
-import { liveQueryContext } from '../../views/ask/query-context.ts';
-import { ruleBasedAnswer } from '../../views/ask/rule-based-answer.ts';
-import { resolveToolScope, runInvestigatorTool } from '../../views/ask/run-tool.ts';
+import { liveQueryContext } from '../../views/query/query-context.ts';
 import { FaultyCluster, shopWorkload, testCondition } from '../agent/faulty-cluster.ts';
 import { adminQuestion, adminReader } from './fixture.ts';
 

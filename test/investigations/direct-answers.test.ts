@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Investigations } from '../../investigate/investigations.ts';
 import { approvalsView } from '../../views/approvals.ts';
-import { publicReadAccess } from '../../views/ask/read-access.ts';
+import { publicReadAccess } from '../../views/query/read-access.ts';
 import { playNight } from '../views/bad-night.ts';
 
 // broker-2 is hung and its restart waits for approval; worker v2 fails, and no rule allows its rollback.

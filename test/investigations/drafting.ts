@@ -5,8 +5,8 @@ import { systemTime } from '../../daemon/system-clock.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import type { CommandResult } from '../../model/command.ts';
-import { liveQueryContext } from '../../views/ask/query-context.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';
+import { liveQueryContext } from '../../views/query/query-context.ts';
 import { approver, draftOptions, ProposalRun, untriggeredPlaybooks } from '../campaign/proposal-run.ts';
 import { builtInScenario } from './simulated.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { agentApiFromRecording, readInvestigationCase } from '../../investigate/case-file.ts';
 import type { InvestigatorAgentApi } from '../../investigate/investigations.ts';
-import type { AskRequest } from '../../views/ask/investigator.ts';
+import type { AskRequest } from '../../views/answers/investigator.ts';
 
 export const adminReader = { id: 'admin', mayRead: () => true };
 

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { readAccessOfScopes } from '../../api/tokens.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import type { LlmInvestigator } from '../../investigate/llm-investigator.ts';
-import { searchLog } from '../../investigate/search-logs.ts';
+import { resolveToolScope, runInvestigatorTool } from '../../investigate/tools/run-tool.ts';
+import { searchLog } from '../../investigate/tools/search-logs.ts';
+import { searchWords } from '../../investigate/tools/search-words.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { resolveEntityName } from '../../views/ask/names.ts';
-import { readableNamespaces } from '../../views/ask/read-access.ts';
-import { resolveToolScope, runInvestigatorTool } from '../../views/ask/run-tool.ts';
-import { searchWords } from '../../views/ask/search-words.ts';
+import { resolveEntityName } from '../../views/query/names.ts';
+import { readableNamespaces } from '../../views/query/read-access.ts';
 import { recordedCaseAgent } from './fixture.ts';
 
 const agent = recordedCaseAgent('sim-memory-leak');

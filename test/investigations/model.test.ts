@@ -7,13 +7,13 @@ import { investigateInChat } from '../../chatops/investigate.ts';
 import { messagePlainText } from '../../chatops/message.ts';
 import { type InvestigationOptions, Investigations } from '../../investigate/investigations.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
+import { mergeValidatedLlmReply } from '../../investigate/questions/check-reply.ts';
 import type { InvestigationAnswer } from '../../model/investigation/investigation.ts';
 import { investigationToolNames } from '../../model/investigation/investigation-tools.ts';
 import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
-import { answerParts } from '../../views/ask/answer-parts.ts';
-import { mergeValidatedLlmReply } from '../../views/ask/check-reply.ts';
-import { publicReadAccess } from '../../views/ask/read-access.ts';
-import { investigationTrace } from '../../views/ask/spans.ts';
+import { answerParts } from '../../views/answers/answer-parts.ts';
+import { investigationTrace } from '../../views/answers/spans.ts';
+import { publicReadAccess } from '../../views/query/read-access.ts';
 import {
   chunk,
   type ScriptedLlmTurn,

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { startSteppedSimulation } from '../../chaos/run.ts';
 import { writeInvestigationCase } from '../../investigate/case-file.ts';
-import { entitiesToRecord, recordQueryContext } from '../../views/ask/recording.ts';
+import { entitiesToRecord, recordQueryContext } from '../../views/query/recording.ts';
 import { builtInScenario, simAgentFiles } from './simulated.ts';
 
 /** Delay from the fault to the recording. It is fixed, whatever the agent has diagnosed by then. */

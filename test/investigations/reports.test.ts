@@ -1,13 +1,13 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { askSettings } from '../../bench/investigate/settings.ts';
-import { recordIncidentChartsAndNarratives } from '../../investigate/follow-incidents.ts';
+import { recordIncidentChartsAndNarratives } from '../../investigate/incidents/follow-incidents.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import { type ControlRecord, createControlRecord } from '../../model/record.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
-import { incidentCause, similarIncidents } from '../../views/ask/similar-incidents.ts';
+import { incidentCause, similarIncidents } from '../../views/query/similar-incidents.ts';
 import { onCallHandoverReport } from '../../views/reporting/handover.ts';
 import { incidentHtmlReport } from '../../views/reporting/incident-sheet.ts';
 import { reportSheetHtml, reportSheetMarkdown } from '../../views/reporting/sheet.ts';

@@ -6,10 +6,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { investigationGoals, scoreInvestigationCases } from '../../bench/investigate/score.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { investigatorTexts } from '../../model/messages/en/answers.ts';
-import { safeShellArgument } from '../../views/ask/next-steps.ts';
-import type { QueryContext } from '../../views/ask/query-context.ts';
-import { publicReadAccess, readAccessOf } from '../../views/ask/read-access.ts';
-import type { ToolCall } from '../../views/ask/tool-call.ts';
+import type { ToolCall } from '../../views/answers/tool-call.ts';
+import { safeShellArgument } from '../../views/query/next-steps.ts';
+import type { QueryContext } from '../../views/query/query-context.ts';
+import { publicReadAccess, readAccessOf } from '../../views/query/read-access.ts';
 import { adminQuestion, adminReader, recordedCaseAgent } from './fixture.ts';
 
 const deploy = recordedCaseAgent('sim-bad-deploy');

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { type SimulatedAgentOptions, startSteppedSimulation } from '../../chaos/run.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
-import { recordIncidentChartsAndNarratives } from '../../investigate/follow-incidents.ts';
+import { recordIncidentChartsAndNarratives } from '../../investigate/incidents/follow-incidents.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { readScenario } from '../../sim/read-scenario.ts';
 import { parseScenario, type Scenario } from '../../sim/scenario.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
-import { publicReadAccess } from '../../views/ask/read-access.ts';
+import { publicReadAccess } from '../../views/query/read-access.ts';
 import { forecastChartData } from '../../web/chart-data.ts';
 import { playNight } from '../views/bad-night.ts';
 import { exhaustionForecasts } from '../views/exhaustion-records.ts';

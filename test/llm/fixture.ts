@@ -6,7 +6,7 @@ import type { LanguageModelResponse } from '../../agent/ports.ts';
 import { parseConfig } from '../../config/config.ts';
 import { checkLlm } from '../../daemon/check-llm.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
-import { investigateBuiltInCase } from '../../investigate/built-in-case.ts';
+import { investigateBuiltInCase } from '../../investigate/incidents/built-in-case.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';

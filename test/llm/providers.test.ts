@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { answerParts } from '../../views/ask/answer-parts.ts';
+import { answerParts } from '../../views/answers/answer-parts.ts';
 import {
   completion,
   contentsOf,

@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest';
 import type { AgentState } from '../../agent/agent-state.ts';
 import type { LiveAgentApi } from '../../daemon/live-api.ts';
-import { createWhatIf, runInProcess } from '../../daemon/what-if.ts';
+import { createWhatIf, runInProcess } from '../../daemon/what-if-client.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { toolsForModel } from '../../model/investigation/investigation-tools.ts';
 import type { WhatIf } from '../../model/simulation/risk.ts';
-import { publicReadAccess } from '../../views/ask/read-access.ts';
+import { publicReadAccess } from '../../views/query/read-access.ts';
 import { playNight } from '../views/bad-night.ts';
 
 const { api, nowMs } = await playNight('two-faults', 4);

@@ -4,7 +4,7 @@ import { patchingMethods } from '../../bench/patching/methods.ts';
 import { simulatePatching } from '../../bench/patching/simulate-patching.ts';
 import { firstDayMs, randomUpdates } from '../../bench/patching/updates.ts';
 import { dayMs } from '../../model/time.ts';
-import { answerRowText } from '../../views/ask/answer-parts.ts';
+import { answerRowText } from '../../views/answers/answer-parts.ts';
 import { weeklyReport } from '../../views/reporting/week.ts';
 import { rolloutView } from '../../views/rollout.ts';
 

@@ -14,11 +14,11 @@ import type { JournalRow } from '../../model/record.ts';
 import { dayMs } from '../../model/time.ts';
 import { forEachJournalRow, readKnowledgeFromStateDir } from '../../stores/journal-file.ts';
 import { expiredJournalRowRanges } from '../../stores/retention.ts';
-import { recallWithSimilar, similarIncidents } from '../../views/ask/similar-incidents.ts';
 import { decisionView } from '../../views/decision.ts';
 import { calibrationView } from '../../views/feedback.ts';
 import { incidentView } from '../../views/incident.ts';
 import { incidentPage } from '../../views/incident-page.ts';
+import { recallWithSimilar, similarIncidents } from '../../views/query/similar-incidents.ts';
 import { weeklyReport } from '../../views/reporting/week.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'homeostat-old-'));

@@ -5,8 +5,8 @@ import { currentPanels } from '../../tui/view-model/frame.ts';
 import { appendFollowedLogLines } from '../../tui/view-model/log-screen.ts';
 import { reduceKeyPress } from '../../tui/view-model/reduce.ts';
 import { currentRoute, type UiState } from '../../tui/view-model/ui-state.ts';
-import { journalQueryContext } from '../../views/ask/query-context.ts';
 import { logsView } from '../../views/logs.ts';
+import { journalQueryContext } from '../../views/query/query-context.ts';
 import { serveApi } from '../api/fixture.ts';
 import { createTestView, fakeLogsResponse, pressKeys, recordedUiSnapshot, screenText } from './fixture.ts';
 

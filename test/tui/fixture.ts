@@ -16,10 +16,10 @@ import { lineText } from '../../tui/view-model/text.ts';
 import type { UiSnapshot } from '../../tui/view-model/ui-snapshot.ts';
 import { initialUiState, type UiState } from '../../tui/view-model/ui-state.ts';
 import { buildApprovalCard } from '../../views/approval-card/approval-card.ts';
-import { journalQueryContext, type QueryContext } from '../../views/ask/query-context.ts';
-import { publicReadAccess } from '../../views/ask/read-access.ts';
 import { entityListView } from '../../views/entities/list.ts';
 import type { EntityListQuery } from '../../views/entities/types.ts';
+import { journalQueryContext, type QueryContext } from '../../views/query/query-context.ts';
+import { publicReadAccess } from '../../views/query/read-access.ts';
 import type { RecordedDay } from './record-day.ts';
 
 const golden = join(import.meta.dirname, 'golden');

@@ -3,7 +3,7 @@ import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/k
 import { parseKnowledge, serializeKnowledge } from '../../agent/knowledge/snapshot.ts';
 import { createPatchExposureTimer, patchExposureRecords } from '../../agent/monitor/exposure.ts';
 import type { HostPackages, PendingUpdate } from '../../model/patching/patch.ts';
-import { answerRowText } from '../../views/ask/answer-parts.ts';
+import { answerRowText } from '../../views/answers/answer-parts.ts';
 import { weeklyReport } from '../../views/reporting/week.ts';
 import { startMs } from './records.ts';
 

@@ -108,7 +108,7 @@ const layers: readonly Layer[] = [
   {
     name: 'risks',
     files: /^chaos\/risks\//,
-    mayImport: /^((model|views|sim|chaos)\/|daemon\/((portable-)?agent-files|what-if)\.ts)/,
+    mayImport: /^((model|views|sim|chaos)\/|daemon\/((portable-)?agent-files|what-if-client)\.ts)/,
     why: 'it plays faults on a copy of the cluster, so it may reach no engine and no language model',
     instead: 'join parts in chaos/run.ts',
   },

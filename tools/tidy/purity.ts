@@ -33,13 +33,15 @@ const clocks = new Set([
   'process.cwd',
 ]);
 const randomness = new Set(['Math.random', 'crypto.randomUUID', 'crypto.getRandomValues']);
+const pureFiles =
+  /^((agent|views|sim|chaos|model|investigate\/questions)\/|investigate\/tools\/(?!fetch-|call-tool|runbooks|search-logs))/;
 const pureModules = /^node:(path|url|util|assert|crypto|buffer)$/;
 const impureImports = new Set(['randomUUID', 'randomBytes', 'randomInt', 'performance']);
 
 const why = 'the same inputs must give the same records, or neither a replay nor a simulation proves anything';
 
 export function checkPurity(file: ParsedSourceFile): RuleViolation[] {
-  if (!/^(agent|views|sim|chaos|model)\//.test(file.path) || Object.hasOwn(impureFiles, file.path)) return [];
+  if (!pureFiles.test(file.path) || Object.hasOwn(impureFiles, file.path)) return [];
   const failures: RuleViolation[] = [];
   const fail = (line: number, rule: string, instead: string) =>
     failures.push({ file: file.path, line, rule: `purity: ${rule}`, why, instead });

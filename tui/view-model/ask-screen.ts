@@ -7,7 +7,7 @@ import {
   answerParts,
   toolCallProgressText,
   toolsUsedText,
-} from '../../views/ask/answer-parts.ts';
+} from '../../views/answers/answer-parts.ts';
 import { typedCommand } from '../../views/usable-commands.ts';
 import { type DetailBlock, detailBlockLines, detailBlockRow, visibleScrolledLines } from './blocks.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';

@@ -2,7 +2,7 @@ import { entityKey } from '../../model/entity.ts';
 import { formatTimeLeft } from '../../model/messages/en/exhaustion.ts';
 import { t } from '../../model/messages/language.ts';
 import { percentText } from '../../model/text.ts';
-import type { AnswerRow } from '../ask/answer-parts.ts';
+import type { AnswerRow } from '../answers/answer-parts.ts';
 import { hanging } from '../plain-text.ts';
 import { failureSparkline } from './sparkline.ts';
 import type { UpcomingFailure } from './types.ts';

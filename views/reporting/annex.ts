@@ -5,11 +5,11 @@ import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.t
 import type { Incident } from '../../model/incident.ts';
 import type { SignalNumbers } from '../../model/incidents/signal-numbers.ts';
 import type { InvestigationAnswer, InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
-import type { QueryContext } from '../ask/query-context.ts';
-import { incidentStartMs } from '../ask/related-incidents.ts';
-import { proximityToQueriedEntity } from '../ask/tool-scope.ts';
 import { forecastBand } from '../html/forecast-band.ts';
 import type { ChartPoint, ForecastBandPoint } from '../html/line-chart.ts';
+import type { QueryContext } from '../query/query-context.ts';
+import { incidentStartMs } from '../query/related-incidents.ts';
+import { proximityToQueriedEntity } from '../query/tool-scope.ts';
 
 /** The most informative series of an incident, with its baseline and forecast at detection time. */
 export interface IncidentChart {

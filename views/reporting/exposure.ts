@@ -7,7 +7,7 @@ import { type PatchUrgency, patchUrgencies } from '../../model/patching/patch.ts
 import { sum } from '../../model/statistics.ts';
 import { countedText, durationText } from '../../model/text.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';
-import type { AnswerRow } from '../ask/answer-parts.ts';
+import type { AnswerRow } from '../answers/answer-parts.ts';
 
 const updatesMax = 5;
 

@@ -11,12 +11,12 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import { statement } from '../../model/statement.ts';
 import { countedText, durationText } from '../../model/text.ts';
 import { hourMs, weekMs } from '../../model/time.ts';
-import type { AnswerRow } from '../ask/answer-parts.ts';
-import { nextStepsForOpenIncident, safeShellArgument } from '../ask/next-steps.ts';
-import { incidentCauseText } from '../ask/related-incidents.ts';
+import type { AnswerRow } from '../answers/answer-parts.ts';
 import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
 import { breaksNextReportRows } from '../breaks-next/text.ts';
 import { outstandingChangeRows } from '../outstanding.ts';
+import { nextStepsForOpenIncident, safeShellArgument } from '../query/next-steps.ts';
+import { incidentCauseText } from '../query/related-incidents.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet, regionalLocale } from './sheet.ts';
 
 export const onCallShiftMs = 12 * hourMs;

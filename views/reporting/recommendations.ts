@@ -2,7 +2,7 @@ import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Incident } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import { countedText, durationText } from '../../model/text.ts';
-import { incidentCause, incidentDecisions, incidentLocationKey } from '../ask/similar-incidents.ts';
+import { incidentCause, incidentDecisions, incidentLocationKey } from '../query/similar-incidents.ts';
 import { incidentPages } from '../sent-pages.ts';
 import { causeText } from '../short-descriptions.ts';
 

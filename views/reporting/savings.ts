@@ -12,7 +12,7 @@ import { isCapacityPlan } from '../../model/plan.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { countedText, durationText, formatAction } from '../../model/text.ts';
 import { hourMs } from '../../model/time.ts';
-import type { AnswerRow } from '../ask/answer-parts.ts';
+import type { AnswerRow } from '../answers/answer-parts.ts';
 
 const hoursText = (ms: number) => formatApproximateNumber(Math.abs(ms) / hourMs);
 const timeText = (ms: number) => (ms === 0 ? t`for 0 min` : t`for ${durationText(ms)}`);

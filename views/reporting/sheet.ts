@@ -1,6 +1,6 @@
 import { currentLocale, translated } from '../../model/messages/language.ts';
 import { timeZone } from '../../model/text.ts';
-import type { AnswerPart, AnswerRow } from '../ask/answer-parts.ts';
+import type { AnswerPart, AnswerRow } from '../answers/answer-parts.ts';
 import { failureSparkline } from '../breaks-next/sparkline.ts';
 import type { UpcomingFailureChart } from '../breaks-next/types.ts';
 import { timeTicks } from '../html/axis.ts';

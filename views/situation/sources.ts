@@ -2,7 +2,7 @@ import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Rendered } from '../../model/messages/render.ts';
 import type { AgentApi, AgentStatus } from '../agent-api.ts';
-import type { QueryContext } from '../ask/query-context.ts';
+import type { QueryContext } from '../query/query-context.ts';
 
 /** What the situation and the approval card are made from. A journal alone gives less detail and no charts. */
 export interface SituationSources {

@@ -7,13 +7,13 @@ import { type Rendered, renderForDisplay } from '../../model/messages/render.ts'
 import { countedText, dateText, entityDisplayName, formatPropertyOfEntity, formatTimeOfDay } from '../../model/text.ts';
 import { abnormalSeriesText } from '../../views/abnormal-series.ts';
 import { recallAll } from '../../views/agent-api.ts';
-import { recallWithSimilar } from '../../views/ask/similar-incidents.ts';
 import { briefingOf } from '../../views/briefing.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
 import { appendIncidentResolution, datedDiagnosis } from '../../views/incident.ts';
 import { newLogLineText } from '../../views/new-log-lines.ts';
 import { optionsOf, optionText } from '../../views/options.ts';
+import { recallWithSimilar } from '../../views/query/similar-incidents.ts';
 import { incidentHistoryHtml, incidentHtmlReport } from '../../views/reporting/incident-sheet.ts';
 import { reportSheetHtml } from '../../views/reporting/sheet.ts';
 import { weeklyReport } from '../../views/reporting/week.ts';

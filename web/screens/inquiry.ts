@@ -1,6 +1,6 @@
 import type { InvestigationAnswer } from '../../model/investigation/investigation.ts';
 import { t } from '../../model/messages/language.ts';
-import { type AnswerRow, answerParts } from '../../views/ask/answer-parts.ts';
+import { type AnswerRow, answerParts } from '../../views/answers/answer-parts.ts';
 import { orderExamples } from '../../views/commands/order-wording.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import type { LogsView } from '../../views/logs.ts';

@@ -3,8 +3,8 @@ import type { DecisionId } from '../../../model/entity.ts';
 import type { LlmRanking } from '../../../model/record.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
-import type { LlmDraftQuery } from '../proposals/draft-query.ts';
-import { evaluateDraftReply, validateDraftReply } from '../proposals/draft-reply.ts';
+import type { LlmDraftQuery } from '../proposals/anonymised-draft-query.ts';
+import { evaluateDraftReply, validateDraftReply } from '../proposals/anonymised-draft-reply.ts';
 import { evaluateLlmRanking } from './llm-ranking.ts';
 import type { LlmPlanRankingQuery, PreparedRankingQuery } from './ranking-query.ts';
 

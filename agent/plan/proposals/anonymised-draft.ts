@@ -5,11 +5,16 @@ import { evaluatePlan } from '../../guard/guard.ts';
 import { isShortLivedDenial } from '../../guard/limits/proposals.ts';
 import { lastingDenialsOf } from '../../guard/waiting.ts';
 import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
+import { buildLlmDraftQuery, type PreparedLlmDraftQuery } from './anonymised-draft-query.ts';
+import {
+  buildLlmDraftRequest,
+  evaluateDraftReply,
+  proposalFromDraft,
+  validateDraftReply,
+} from './anonymised-draft-reply.ts';
 import { compileProposal } from './compile.ts';
 import type { ProposalContext } from './context.ts';
 import type { DraftForm } from './draft-form.ts';
-import { buildLlmDraftQuery, type PreparedLlmDraftQuery } from './draft-query.ts';
-import { buildLlmDraftRequest, evaluateDraftReply, proposalFromDraft, validateDraftReply } from './draft-reply.ts';
 import { isProposalRefusal, proposalRefusal } from './refusal.ts';
 
 /** The draft without `llm.investigate`: the model sees no text from the cluster. Null if it could choose nothing. */

@@ -13,7 +13,7 @@ import {
   answerRowText,
   newAnswerParts,
   toolCallProgressText,
-} from '../../../views/ask/answer-parts.ts';
+} from '../../../views/answers/answer-parts.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow, streamFromDaemon } from '../../daemon-client.ts';
 import { withLocalInvestigator } from '../../investigations.ts';
@@ -119,8 +119,8 @@ export async function replayLlmTranscriptCommand(io: CliIo, [id = '']: readonly 
       t`there is no ${id}`,
       t`each answer shows its id, such as Q-7; transcripts are kept for 30 days`,
     );
-  const { mergeValidatedLlmReply } = await import('../../../views/ask/check-reply.ts');
-  const { finalAnswer } = await import('../../../views/ask/combine-answers.ts');
+  const { mergeValidatedLlmReply } = await import('../../../investigate/questions/check-reply.ts');
+  const { finalAnswer } = await import('../../../investigate/questions/combine-answers.ts');
   const { question, looks, ruled, direct, exchange, answer } = transcript;
   const today = {
     ...finalAnswer(

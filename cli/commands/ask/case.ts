@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { writeInvestigationCase } from '../../../investigate/case-file.ts';
 import { causeKinds } from '../../../model/incident.ts';
 import { t } from '../../../model/messages/language.ts';
-import type { RecordedQueryContext } from '../../../views/ask/recording.ts';
+import type { RecordedQueryContext } from '../../../views/query/recording.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow } from '../../daemon-client.ts';
 import {

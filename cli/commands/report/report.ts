@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { t } from '../../../model/messages/language.ts';
 import { recallSince } from '../../../views/agent-api.ts';
-import type { Investigator } from '../../../views/ask/investigator.ts';
-import { recallWithSimilar } from '../../../views/ask/similar-incidents.ts';
+import type { Investigator } from '../../../views/answers/investigator.ts';
 import { type InvestigationLookup, ownerReadAccess } from '../../../views/investigation.ts';
+import { recallWithSimilar } from '../../../views/query/similar-incidents.ts';
 import { buildIncidentReport } from '../../../views/report.ts';
 import { onCallHandoverReport, onCallShiftMs } from '../../../views/reporting/handover.ts';
 import {

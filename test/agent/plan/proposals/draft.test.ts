@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LlmOptions } from '../../../../agent/plan/llm-ranking/llm-ranking.ts';
 import { llmDraftRecordOfDecision, replayLlmReply } from '../../../../agent/plan/llm-ranking/replay.ts';
-import type { LlmDraftQuery } from '../../../../agent/plan/proposals/draft-query.ts';
+import type { LlmDraftQuery } from '../../../../agent/plan/proposals/anonymised-draft-query.ts';
 import type { LanguageModel, LanguageModelRequest } from '../../../../agent/ports.ts';
 import type { SimulatedAgentOptions } from '../../../../chaos/run.ts';
 import { parseScenario } from '../../../../sim/scenario.ts';

@@ -1,0 +1,104 @@
+import { workloadOrSelf } from '../../agent/plan/proposals/hard-incidents.ts';
+import type { Condition } from '../../model/conditions/condition.ts';
+import { conditionLinesWithoutFix } from '../../model/conditions/condition-lines.ts';
+import { entityKey } from '../../model/entity.ts';
+import type { Inventory } from '../../model/inventory.ts';
+import type { InvestigationToolCall, LlmUsage } from '../../model/investigation/investigation.ts';
+import { inLanguage, t } from '../../model/messages/language.ts';
+import { sum } from '../../model/statistics.ts';
+import type { ToolCall } from '../../views/answers/tool-call.ts';
+import { type InvestigationView, reportView } from '../../views/investigation.ts';
+import { sanitizeText } from '../../views/query/sanitize.ts';
+import type { LlmInvestigator } from '../llm-investigator.ts';
+import { DraftSession, explainOnly } from './draft-session.ts';
+
+export interface ExplainRequest {
+  readonly findings: readonly Condition[];
+  readonly signal?: AbortSignal | undefined;
+  /** `reading` is a tool call, such as `logs api`. `tokens` counts the investigations that have ended. */
+  onProgress?(progress: {
+    finding: Condition;
+    done: number;
+    total: number;
+    reading: string | null;
+    tokens: number;
+  }): void;
+}
+
+export interface ExplainedFindings {
+  /** In the order of the findings; null for one that needs no model. */
+  readonly investigations: (InvestigationView | null)[];
+  readonly tokens: number;
+  readonly cost: number;
+}
+
+interface ExplainSources {
+  readonly consultant: LlmInvestigator;
+  readonly inventory: Inventory | null;
+  callTool(call: ToolCall): Promise<InvestigationToolCall>;
+}
+
+/** Whether the rules lack a certain fix. */
+export const isHardFinding = ({ fix, advisory }: Condition): boolean => !advisory && fix?.patch === undefined;
+
+/** Investigates the hard findings, the worst first, and those of one workload together. All share `ask.perDay`. */
+export async function explainConditions(
+  { findings, signal = new AbortController().signal, onProgress }: ExplainRequest,
+  { consultant, inventory, callTool }: ExplainSources,
+): Promise<ExplainedFindings> {
+  const hard = findings.filter(isHardFinding).toSorted((a, b) => (a.severity ?? 3) - (b.severity ?? 3));
+  const groups = [...Map.groupBy(hard, ({ entity }) => entityKey(workloadOrSelf(entity, inventory))).values()];
+  const usages: LlmUsage[] = [];
+  const spent = (what: keyof LlmUsage) => sum(usages.map((usage) => usage[what]));
+  const views = new Map<Condition, InvestigationView>();
+  for (const [index, group] of groups.entries()) {
+    const [finding] = group;
+    if (finding === undefined) continue;
+    const progress = (done: number, reading: string | null) =>
+      onProgress?.({ finding, done, total: groups.length, reading, tokens: spent('tokens') });
+    progress(index, null);
+    const session = new DraftSession(consultant, (call) => {
+      progress(index, sanitizeText([...new Set([call.tool, ...Object.values(call)])].join(' ')));
+      return callTool(call);
+    });
+    const allowed = signal.aborted ? 'CANCELLED' : consultant.allowance(spent, consultant.investigationBudget);
+    let view = viewOf(session, consultant, 0, String(allowed));
+    if (typeof allowed !== 'string') {
+      session.tell(inLanguage('en', () => group.flatMap((condition) => conditionLinesWithoutFix(condition))));
+      await session.open({ entity: finding.entity, namespace: finding.object.namespace }, inventory);
+      const { reply, spent: usage } = await session.run(explainOnly, allowed, signal);
+      usages.push(usage);
+      view = viewOf(
+        session,
+        consultant,
+        usage.tokens,
+        'text' in reply ? 'REPLY_SHAPE' : [reply.problem, reply.reason].filter(Boolean).join(': '),
+      );
+    }
+    for (const condition of group) views.set(condition, view);
+    progress(index + 1, null);
+  }
+  return {
+    investigations: findings.map((finding) => views.get(finding) ?? null),
+    tokens: spent('tokens'),
+    cost: spent('cost'),
+  };
+}
+
+/** @param problem why there is no report, if there is none */
+function viewOf(
+  { report }: DraftSession,
+  { access }: LlmInvestigator,
+  tokens: number,
+  problem: string,
+): InvestigationView {
+  const view = reportView(report, access.model, tokens);
+  if (report === null) return { ...view, problem };
+  const { target = '', diff = [] } = report.change ?? {};
+  return diff.length === 0
+    ? view
+    : {
+        ...view,
+        refused: { target, diff, reason: t`a scan changes nothing, and has not checked this change`, waits: false },
+      };
+}

@@ -1,0 +1,33 @@
+import type { NotificationMessage, Notifier } from '../../agent/ports.ts';
+import { inLanguage, type Language } from '../../model/messages/language.ts';
+import type { Investigator } from '../../views/answers/investigator.ts';
+import { investigationPageLines, ownerReadAccess } from '../../views/investigation.ts';
+
+/**
+ * Adds the model's findings to what a receiver is sent about an incident, and to the alerts that it keeps open. A
+ * receiver already gets the incident's log lines. The journal's copy of a page, which every reader sees, stays without.
+ */
+export function withFindings(
+  notifier: Notifier,
+  investigator: () => Investigator,
+  language: Language = 'en',
+): Notifier {
+  const extended = (note: NotificationMessage): NotificationMessage =>
+    inLanguage(language, () => {
+      const view =
+        note.incidentId && note.kind !== 'resolve' && investigator().investigationOf(note.incidentId, ownerReadAccess);
+      return view ? { ...note, text: [...investigationPageLines(view), note.text].join('\n') } : note;
+    });
+  const { renew } = notifier;
+  return {
+    ...notifier,
+    notify: (note, done) => notifier.notify(extended(note), done),
+    ...(renew && {
+      renew: (alerts, done) =>
+        renew(
+          alerts.map((alert) => ({ ...alert, note: extended(alert.note) })),
+          done,
+        ),
+    }),
+  };
+}
