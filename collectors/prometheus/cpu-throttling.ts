@@ -23,7 +23,7 @@ export function createThrottlingReader(source: PrometheusSource) {
     failures: HttpFailure[],
   ): Promise<MetricSample[]> => {
     const atMs = scrapes[0]?.atMs;
-    if (atMs === undefined || !metricCatalogOf(source).includes(cpuThrottledMetric)) return [];
+    if (!source.watchCounters || atMs === undefined || !metricCatalogOf(source).includes(cpuThrottledMetric)) return [];
     const expression = `rate($[${rateWindowMsOf(source) / 1_000}s]) > ${reportedRatioMin * periodsPerS}`;
     const result = await runPromqlInstantQuery(source, { metric: cpuThrottledMetric, expression }, signal);
     if (!result.ok) {

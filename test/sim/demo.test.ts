@@ -16,11 +16,7 @@ import { scenarioOf } from './world-of.ts';
 const shell = { env: {}, workDir: '/' };
 
 /** The shipped day without its quiet hours: only the faults named, at these minutes. */
-function shortDay(
-  minutes: number,
-  starts: Record<string, number>,
-  { asksForAll = false, params = {}, isAutonomous = false } = {},
-) {
+function shortDay(minutes: number, starts: Record<string, number>, { asksForAll = false, params = {} } = {}) {
   const whole = demoScenario();
   const faults = whole.faults
     .filter(({ kind }) => kind in starts)
@@ -28,10 +24,8 @@ function shortDay(
   const causes = whole.expect.causes.filter(({ kind }) => kind in starts);
   const scenario = { ...whole, durationMs: minutes * minuteMs, faults, expect: { ...whole.expect, causes } };
   const lines: string[] = [];
-  const policy = isAutonomous ? loadDemoAgentFiles().policy : undefined;
   const demo = startDemo(1, {
     scenario,
-    policy,
     asksForAll,
     onRecord: createDemoProgressPrinter((line) => lines.push(line)),
   });
@@ -51,9 +45,10 @@ describe('a slow database, a crashed broker and a bad deploy', () => {
     expect(demoSummaryLines(day).join(' ')).toMatch(/preset ask@1.*simulated operator/);
   });
 
-  test("under the simulator's policy, a dependency that is only milliseconds slower is named, and no worker is added", () => {
-    const { scored } = shortDay(38, starts, { isAutonomous: true });
-    expect(scored).toMatchObject({ causesExact: true, mitigated: true, needlessActions: 0, pages: 1 });
+  test('a dependency that is only milliseconds slower is named, and no worker is added', () => {
+    const { scored } = day;
+    // One page is for the database, and one for each request that waits a minute for its approver.
+    expect(scored).toMatchObject({ causesExact: true, mitigated: true, needlessActions: 0, pages: 3 });
     expect(scored.actionLog.map(({ action, target }) => `${action} ${target}`)).toEqual([
       'instance.restart broker-2',
       'workload.rollback worker',

@@ -181,7 +181,7 @@ function featuresOf(change: RecordedChange, fault: Fault): Features[] {
   const isNeeded = workloadIds.some((id) => neededIds.has(id));
   const isBeside = [...failingIds].some((id) => topology.workloads.get(id)?.domainId === domainId);
   if (!proven && (timing === 0 || traits.includes('adds') || !(isNeeded || isBeside))) return [];
-  if (!proven && (isFixOfEarlier(change, fault) || cannotExplain(change, timing, fault))) return [];
+  if (!proven && (isFixOfEarlier(change, fault) || isBeforeLull(change, timing, fault))) return [];
   const culprit = workloadIds.some((id) => culpritIds.includes(id));
   const failing = !culprit && workloadIds.some((id) => failingIds.has(id));
   const beganAtMs = (culprit ? fault.culpritOnsetMs : undefined) ?? Math.min(...onsetsMs);
@@ -197,7 +197,7 @@ function featuresOf(change: RecordedChange, fault: Fault): Features[] {
       reachesVictim: failing,
       quoted: !proven && isQuoted(change, fault),
       reachesDependency: isNeeded && !culprit && !failing,
-      takesAway: traits.includes('takes-away'),
+      takesAway: traits.includes('takes-away') && !scalesElsewhere(change, fault),
       drastic: Number(traits.includes('program') || traits.includes('routing')) + Number(change.verb === 'recreated'),
       setting: traits.includes('setting'),
       timing,
@@ -207,19 +207,18 @@ function featuresOf(change: RecordedChange, fault: Fault): Features[] {
   ];
 }
 
-/**
- * What cuts a service off does so at once, so requests that dwindle later are the clients' doing. Fewer replicas cut nothing
- * off, and slow down only what is connected with them.
- */
-function cannotExplain({ traits, workloadIds }: RecordedChange, timing: number, fault: Fault): boolean {
-  const { topology, signals, failingIds } = fault;
-  const serves = (id: string) => topology.instancesOfWorkload.get(id)?.some(isInstanceReady) ?? false;
-  const leavesReplicas = traits.includes('replicas') && workloadIds.every(serves);
-  const harm = signals.filter((signal) => !showsNoHarm(signal));
-  if (harm.length > 0 && harm.every(({ kind }) => kind === 'traffic-lost')) return leavesReplicas || timing < 1;
-  if (!leavesReplicas) return false;
-  const connected = withAllConnected(topology, failingIds);
-  return connected.size > failingIds.size && !workloadIds.some((id) => connected.has(id) || fault.neededIds.has(id));
+const leavesReplicas = ({ traits, workloadIds }: RecordedChange, { topology }: Fault): boolean =>
+  traits.includes('replicas') && workloadIds.every((id) => topology.instancesOfWorkload.get(id)?.some(isInstanceReady));
+
+/** Fewer replicas slow down only what is connected with them. */
+const scalesElsewhere = (change: RecordedChange, fault: Fault): boolean =>
+  leavesReplicas(change, fault) && withAllConnected(fault.topology, change.workloadIds).isDisjointFrom(fault.neededIds);
+
+/** What cuts a service off does so at once, and fewer replicas never do. Other requests dwindle because of their clients. */
+function isBeforeLull(change: RecordedChange, timing: number, fault: Fault): boolean {
+  const harm = fault.signals.filter((signal) => !showsNoHarm(signal));
+  const isLull = harm.length > 0 && harm.every(({ kind }) => kind === 'traffic-lost');
+  return isLull && (timing < 1 || leavesReplicas(change, fault));
 }
 
 /** Whether it overwrote a change that had already done harm, and its own instances have not failed. Its undo would bring the fault back. */

@@ -3,7 +3,7 @@ import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Move, MoveBasis } from '../../../model/plans/moves.ts';
 import { templated } from '../../../model/statement.ts';
-import { saturatedCpuRatio } from '../../analyze/diagnose/service-state.ts';
+import { cpuLimitEvidence } from '../../analyze/diagnose/service-state.ts';
 import { readWork } from '../../analyze/health/work.ts';
 import { vitalsAt } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf, volumeSharersOf, withAllCallees } from '../../analyze/services/service-graph.ts';
@@ -72,16 +72,16 @@ function movesOn(fault: Fault, workloadId: string): Suggestion[] {
     const last = exits.at(-1);
     return last?.reason === 'out-of-memory' && (state !== 'running' || last.atMs >= onsetMs);
   });
+  const losesProcesses = own?.kind === 'process-oom-killed';
   const isBusy =
-    vitalsAt(services, workloadId).cpuRatio >= saturatedCpuRatio ||
-    own?.condition?.field?.path.endsWith('.limits.cpu') === true;
+    cpuLimitEvidence(services, workloadId) !== null || own?.condition?.field?.path.endsWith('.limits.cpu') === true;
   // The samples after a failed trial still describe the higher limit.
   const wasBusy = fault.decisions.some(
     ({ plan, outcome }) =>
       outcome?.result === 'failed' && plan.playbook === 'move-cpu' && plan.steps[0]?.action.target.id === workloadId,
   );
   return [
-    ...when(wasKilled, 'fact', reasons.killed, raise('memory')),
+    ...when(wasKilled || losesProcesses, 'fact', reasons.killed, raise('memory')),
     ...when(isStuck(fault, workloadId), 'fact', reasons.stuck, restart),
     ...when(own?.kind === 'load-surge' || countsMoreWork(fault, workloadId), 'fact', reasons.saturated, scale),
     ...when(isBusy, 'fact', reasons.throttled, raise('cpu')),
@@ -122,7 +122,12 @@ function movesAround(fault: Fault, culprit: string): Suggestion[] {
     (id) =>
       !isMetricsRelay(id) && !isDataStore(topology.workloads.get(id)) && readWork(services, id, 0, onsetMs) === null,
   );
-  const complaining = callers.filter((id) => hurt.has(id) || cause?.condition?.explains.some((felt) => felt.id === id));
+  const { durationMs, blocked } = vitalsAt(services, culprit);
+  // A caller's stale connection does not slow down the requests that arrive.
+  const isSlowItself = cause?.kind === 'slow-service' && Number.isFinite(durationMs) && !blocked;
+  const complaining = (isSlowItself ? [] : callers).filter(
+    (id) => hurt.has(id) || cause?.condition?.explains.some((felt) => felt.id === id),
+  );
   return [
     ...restartsOf(unmeasured, reasons.unmeasured, culprit),
     ...restartsOf(complaining, reasons.stale, culprit),

@@ -103,7 +103,8 @@ export function manualRepairOf(
   const timely = all
     .filter(({ atMs }) => watch.hurtAtMs - atMs < aftermathMs && atMs <= watch.hurtAtMs + 2 * watchEveryMs)
     .sort((a, b) => b.atMs - a.atMs);
-  const last = timely.find(({ workloadIds }) => all.length === 1 || workloadIds.some((id) => related.has(id)));
+  const isAlone = all.length === 1 && !acted.some(({ plan, outcome }) => plan.incidentId === incident.id && !outcome);
+  const last = timely.find(({ workloadIds }) => isAlone || workloadIds.some((id) => related.has(id)));
   if (!last?.move) return null;
   const mayHaveCured = ({ plan, actions, outcome }: Decision) =>
     (plan.incidentId === incident.id || plan.blastRadius.workloads.some((id) => related.has(id))) &&

@@ -73,8 +73,6 @@ interface DemoSettings {
   /** No approver is simulated: only the user approves. */
   readonly asksForAll?: boolean;
   readonly scenario?: Scenario;
-  /** In place of the preset. */
-  readonly policy?: AgentFiles['policy'] | undefined;
   readonly onRecord?: (record: AgentRecord) => void;
 }
 
@@ -103,7 +101,7 @@ timezone: UTC
 people: { oncall: { users: ["unix:oncall"] } }
 `;
 
-function demoSetup({ asksForAll, policy, scenario = demoScenario() }: DemoSettings): {
+function demoSetup({ asksForAll, scenario = demoScenario() }: DemoSettings): {
   scenario: Scenario;
   files: AgentFiles;
 } {
@@ -111,7 +109,7 @@ function demoSetup({ asksForAll, policy, scenario = demoScenario() }: DemoSettin
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   return {
     scenario: asksForAll ? scenario : { ...scenario, people: [{ afterMs: approvesAfterMs, answer: 'approve' }] },
-    files: { ...loadDemoAgentFiles(), policy: policy ?? parsed.policy },
+    files: { ...loadDemoAgentFiles(), policy: parsed.policy },
   };
 }
 

@@ -127,7 +127,7 @@ test('fewer requests are blamed on a change just before, but not on a scale-in o
 test.each([
   [['worker', 'broker'], []],
   [['worker', 'gateway'], ['C-gateway']],
-  [[], ['C-gateway']],
+  [[], []],
 ])('where %j share a volume, a scale-in of the gateway is blamed: %j', (sharers: string[], expected) => {
   const workloads = ['worker', 'broker', 'gateway'].map((id) => ({
     ...testCluster().workloads[0]!,
@@ -135,5 +135,7 @@ test.each([
     dataVolumes: sharers.includes(id) ? ['data'] : [],
   }));
   const instances = workloads.map(({ id }) => testInstance(`${id}-1`, id, 'node-1'));
-  expect(blamed([scaleIn('gateway')], undefined, { workloads, instances, edges: [] })).toEqual(expected);
+  expect(blamed([scaleIn('gateway'), recordedChange('blog')], undefined, { workloads, instances, edges: [] })).toEqual(
+    expected,
+  );
 });
