@@ -124,8 +124,8 @@ function withQuote(
     kind,
     text: text.startsWith(prefix) ? text.slice(prefix.length) : text,
   }));
-  const best =
-    logLines.find(({ isError }) => isError) ?? logLines.find(({ entity }) => entity.includes(cause?.entity.id ?? ''));
+  const ofCulprit = logLines.filter(({ entity }) => entity.includes(cause?.entity.id ?? ''));
+  const best = [...ofCulprit, ...logLines].find(({ isError }) => isError) ?? ofCulprit[0];
   if (best === undefined || lines.some(({ text }) => text.includes(best.text.slice(-40)))) return lines;
   return [...lines, { kind: 'quote', text: `${best.entity} > ${best.text}` }];
 }

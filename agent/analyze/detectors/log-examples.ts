@@ -32,6 +32,8 @@ export function keepLogExample(examples: LogExample[], tally: LogTally, nowMs: n
   }
   // Redact before cutting, since half a secret is not recognized. Clone, since a slice keeps the whole line in memory.
   const redacted = redactText(tally.example).trim();
-  const text = structuredClone(redacted.length > exampleLength ? `${redacted.slice(0, exampleLength)}…` : redacted);
+  // Some stack traces begin with their error, and others end with it.
+  const ends = `${redacted.slice(0, exampleLength / 2)}…${redacted.slice(-exampleLength / 2)}`;
+  const text = structuredClone(redacted.length > exampleLength ? ends : redacted);
   examples.push({ entity, handle, atMs: nowMs, isError, text });
 }
