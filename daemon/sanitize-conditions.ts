@@ -2,10 +2,11 @@ import { redactText } from '../agent/knowledge/redact.ts';
 import type { RecordedChange } from '../model/changes/recorded-change.ts';
 import { memoizeWeak } from '../model/collections/memoize.ts';
 import type { Condition, ConditionFix, ObjectChange, ObjectRef } from '../model/conditions/condition.ts';
-import { isStatement, renderStatement } from '../model/messages/render-statement.ts';
+import { renderStatement } from '../model/messages/render-statement.ts';
 import { redactName } from '../model/secrets/in-names.ts';
 import { secrecyOf } from '../model/secrets/names.ts';
 import type { Statement } from '../model/statement.ts';
+import { isStatement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { isValidCondition } from './validate-observations.ts';
 

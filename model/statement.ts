@@ -43,3 +43,9 @@ export function verbatimStatement(text: string): Statement {
 export function templated(template: string, ...values: readonly (string | number | Statement)[]): Statement {
   return statement('templated', { template, detail: values.map((one) => (typeof one === 'number' ? `${one}` : one)) });
 }
+
+/** Whether a value has exactly the keys `code` and `values`. */
+export function isStatement(value: unknown): value is Statement {
+  if (typeof value !== 'object' || value === null) return false;
+  return 'code' in value && 'values' in value && Object.keys(value).length === 2;
+}

@@ -39,8 +39,10 @@ function conditionStatements(condition: DisplayableCondition): Statement[] {
   ];
 }
 
-export const summaryStatement = ({ summary: why, suspected = false, loss }: DisplayableCondition): Statement =>
-  suspected && loss ? statement('suspected-loss', { why }) : statement('condition-cause', { why, suspected });
+export const summaryStatement = ({ summary: why, suspected, loss }: DisplayableCondition): Statement =>
+  suspected && loss
+    ? statement('suspected-loss', { why })
+    : statement('condition-cause', { why, suspected: suspected ?? false });
 
 export const objectStatement = ({ object, reason }: DisplayableCondition): Statement =>
   statement('condition-object', { object: formatEngineObjectRef(object), container: object.container ?? null, reason });

@@ -1,4 +1,4 @@
-import type { Statement } from '../statement.ts';
+import { isStatement, type Statement } from '../statement.ts';
 import { englishMessageCatalogue } from './en.ts';
 
 /**
@@ -15,10 +15,4 @@ export function renderStatement(message: Statement | string): string {
 function renderNested(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(renderNested);
   return isStatement(value) ? renderStatement(value) : value;
-}
-
-/** Whether a value has exactly the keys `code` and `values`. */
-export function isStatement(value: unknown): value is Statement {
-  if (typeof value !== 'object' || value === null) return false;
-  return 'code' in value && 'values' in value && Object.keys(value).length === 2;
 }

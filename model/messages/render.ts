@@ -1,6 +1,7 @@
 import type { Statement } from '../statement.ts';
+import { isStatement } from '../statement.ts';
 import { escapeForDisplay } from '../text.ts';
-import { isStatement, renderStatement } from './render-statement.ts';
+import { renderStatement } from './render-statement.ts';
 
 /** A type with every statement replaced by its rendered string. */
 export type Rendered<Value> = Value extends Statement

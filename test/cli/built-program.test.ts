@@ -19,7 +19,7 @@ function node(...args: string[]) {
 }
 
 beforeAll(async () => {
-  for (const name of ['package.json', 'node_modules', 'playbooks', 'profiles', 'agent', 'llm', 'sim'])
+  for (const name of ['package.json', 'node_modules', 'playbooks', 'profiles', 'agent', 'investigate', 'sim'])
     symlinkSync(join(packageRoot(), name), path(name));
   bench.write('policy.yaml', 'version: 1\nname: p\nmode: observe\ntimezone: UTC\nrules: []\n');
   await node(join(packageRoot(), 'tools/bundle.ts'), 'dist');

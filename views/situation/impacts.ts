@@ -51,11 +51,13 @@ export function impactsOf(
   const drafts = [
     ...missedSlos(sources),
     ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),
-    ...workloadImpacts(sources.inventory, signals).map(({ title, detail, ...impact }) => ({
-      ...impact,
-      title: renderStatement(title),
-      detail: renderStatement(detail),
-    })),
+    ...workloadImpacts(sources.inventory, signals).map(
+      ({ title, detail, ...impact }): Draft => ({
+        ...impact,
+        title: renderStatement(title),
+        detail: renderStatement(detail),
+      }),
+    ),
   ];
   if (!drafts.some(({ kind }) => kind === 'slo-missed' || kind === 'forecast'))
     drafts.push(...incidents.flatMap((one) => rehearsedLoss(sources, one)));

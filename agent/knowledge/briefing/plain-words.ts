@@ -1,5 +1,4 @@
-import { isStatement } from '../../../model/messages/render-statement.ts';
-import { type Statement, statement } from '../../../model/statement.ts';
+import { isStatement, type Statement, statement } from '../../../model/statement.ts';
 
 const namesMetric = /^(level(-.*)?|beyond-bound|awaits-level|awaits-samples)$/;
 

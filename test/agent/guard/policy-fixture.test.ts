@@ -5,8 +5,8 @@ import { type PolicyTestFacts, validateFactOverrides } from '../../../agent/poli
 import { settablePolicyFactNames } from '../../../agent/policy/policy-fixture.ts';
 import { type ActionName, actionCatalogue } from '../../../model/actions.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
-import { isStatement, renderStatement } from '../../../model/messages/render-statement.ts';
-import { statement } from '../../../model/statement.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
+import { isStatement, statement } from '../../../model/statement.ts';
 import { policyWith } from './fixture.ts';
 
 /*
