@@ -55,5 +55,4 @@ export const briefingTexts = {
   'ALSO NEEDS YOU ({0})': '추가 확인 필요 ({0})',
   'Hide monitoring': '모니터링 숨기기',
   'Show monitoring ({0})': '모니터링 표시 ({0})',
-  'a change': '변경',
 };
