@@ -6,7 +6,7 @@ import { templated } from '../../../model/statement.ts';
 import { cpuLimitEvidence } from '../../analyze/diagnose/service-state.ts';
 import { readWork } from '../../analyze/health/work.ts';
 import { vitalsAt } from '../../analyze/services/readings.ts';
-import { calleesOf, callersOf, volumeSharersOf, withAllCallees } from '../../analyze/services/service-graph.ts';
+import { calleesOf, callersOf, withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { scaleOutCeiling } from '../conditions/needed-instances.ts';
 import { limitOf } from '../playbooks/limited-container.ts';
@@ -128,9 +128,5 @@ function movesAround(fault: Fault, culprit: string): Suggestion[] {
   const complaining = (isSlowItself ? [] : callers).filter(
     (id) => hurt.has(id) || cause?.condition?.explains.some((felt) => felt.id === id),
   );
-  return [
-    ...restartsOf(unmeasured, reasons.unmeasured, culprit),
-    ...restartsOf(complaining, reasons.stale, culprit),
-    ...restartsOf(volumeSharersOf(topology, culprit), reasons.holds, culprit),
-  ];
+  return [...restartsOf(unmeasured, reasons.unmeasured, culprit), ...restartsOf(complaining, reasons.stale, culprit)];
 }
