@@ -302,9 +302,13 @@ test('a single replica of a slower version gets a second one and its rollback wi
   expect(run.lostMs).toBe(0);
 });
 
-test('with one slow consumer, adding consumers is tried', () => {
-  const faults = [{ at: '4m', kind: 'slow-node', target: 'node-2', factor: 2.5 }];
-  expect(runFaults(faults, { only: 'mitigate-scale-out', duration: '7m' }).scaledTo).not.toEqual([]);
+test.each([
+  [2.5, true],
+  [8, false],
+])('with one consumer %s times slower, adding consumers is tried: %s', (factor, isTried) => {
+  const faults = [{ at: '4m', kind: 'slow-node', target: 'node-2', factor }];
+  const run = runFaults(faults, { only: 'mitigate-scale-out', duration: '7m' });
+  expect(run.scaledTo.length > 0).toBe(isTried);
 });
 
 test('a rollback is not undone because a node is down', () => {
@@ -316,11 +320,11 @@ test('a rollback is not undone because a node is down', () => {
   expect(records.filter(({ type }) => type === 'outcome')).toMatchObject([{ result: 'succeeded' }]);
 });
 
-test('a replica that was added for an overheating node takes over when the node dies', () => {
+test('a replica that was added for an overheating node gets time to take over when the node dies', () => {
   const faults = [{ at: '4m', kind: 'cooling-failure', target: 'node-1' }];
   const only = 'cordon-failing-node and add-second-instance and add-workers-meanwhile';
   const run = runFaults(faults, { only, replicas: 1, messagesPerS: 180, scrapeInterval: '30s' });
-  expect([run.scaledTo[0], run.lostMs]).toEqual([2, 0]);
+  expect([run.scaledTo, run.lostMs]).toEqual([[2], 0]);
 });
 
 test('a surge that began within the last scrape interval is not met with the smallest size', () => {

@@ -14,6 +14,7 @@ import { wasImpairedBeforeRollout } from '../conditions/service-functions.ts';
 import { workloadInstances } from '../conditions/workload-functions.ts';
 import {
   cpuSaturationRatio,
+  isOverloadedAtHalfShare,
   isReplicaSaturated,
   itemCostRatioSinceRollout,
   replicaCpuRatios,
@@ -58,10 +59,12 @@ export function mitigationSuspects(facts: PlaybookConditionFacts, slo: Slo, sinc
       nodes.filter((node) => isUp(node) && isFailing(node)),
     ),
     ...suspects('suspected-instance', outliersAmong(facts, instances)),
-    // More replicas help neither while a dependency is down, nor against a hot key.
+    // More replicas help neither while a dependency is down, nor against a hot key or a far slower replica.
     ...suspects(
       'suspected-capacity',
-      isBlocked(topology, serving) || hasHotKey(facts, serving) ? [] : [...bottlenecks, serving].map(workload),
+      isBlocked(topology, serving) || hasHotKey(facts, serving) || hasStraggler(facts, serving)
+        ? []
+        : [...bottlenecks, serving].map(workload),
     ),
     // Also suspect the node of a workload's only slow replica, since that replica may be the only sign of a slow node.
     ...suspects(
@@ -93,6 +96,16 @@ function isBlocked(topology: Topology, workloadId: string): boolean {
 /** Peers that do little because they are slow would be saturated too. */
 function hasHotKey(facts: PlaybookConditionFacts, workloadId: string): boolean {
   return hasOneBusyConsumer(facts, workloadId) && (replicaCpuRatios(facts, workloadId)[1] ?? 1) < cpuSaturationRatio;
+}
+
+/** A slow consumer keeps its share of the partitions, which a generic scale-out at best halves. */
+export function hasStraggler(facts: PlaybookConditionFacts, workloadId: string): boolean {
+  return (
+    queuesReadBy(requireTopology(facts), workloadId).some(({ partitions }) => (partitions ?? 0) > 1) &&
+    workloadInstances(facts, workloadId).some(
+      (one) => isSlowerThanPeers(facts, one) && isOverloadedAtHalfShare(facts, one),
+    )
+  );
 }
 
 /** Once its slow workers are replaced, a cordoned node looks healthy: what remains on it may have no peers to differ from. */

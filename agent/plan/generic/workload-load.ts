@@ -24,6 +24,15 @@ export function isReplicaSaturated(facts: PlaybookConditionFacts, instance: Inst
   return isInstanceReady(instance) && ratio >= cpuSaturationRatio;
 }
 
+/** Whether a replica is known to be too slow for even half of the load that its peers carry with ease. */
+export function isOverloadedAtHalfShare(facts: PlaybookConditionFacts, instance: Instance): boolean {
+  const peers = workloadInstances(facts, instance.workloadId).filter(({ id }) => id !== instance.id);
+  const [own, usual] = [costAt(facts, [instance], facts.nowMs), costAt(facts, peers, facts.nowMs)];
+  if (own === null || usual === null || !isInstanceReady(instance)) return false;
+  const busy = median(peers.flatMap((one) => valuesOf(facts, one, 'cpu.utilization', facts.nowMs).at(-1) ?? []));
+  return busy < cpuSaturationRatio && (busy * own) / usual > 2;
+}
+
 /** Median time per successful item across the replicas, including retries; null if none reports it. */
 function costAt(facts: PlaybookConditionFacts, replicas: readonly Instance[], atMs: number): number | null {
   const costs = replicas.flatMap((instance) => {

@@ -10,6 +10,7 @@ import {
   deferStartsAwaitingDependencies,
 } from '../ranking/ready-first.ts';
 import { withoutStopgapConflicts } from '../stopgap.ts';
+import { withoutNeedlessNodeScaleOuts } from './node-fault-scale-outs.ts';
 import { withoutRacingRollback } from './racing-rollback.ts';
 import { withoutRecentFailures } from './recent-failures.ts';
 import { withoutRepeatedlyFailedPlans } from './retry-limits.ts';
@@ -26,6 +27,7 @@ type Veto<Draft> = readonly [
 
 /** Why a candidate cannot help, whatever its source. */
 export const cannotHelp: readonly Veto<PlanDraft>[] = [
+  [phrase('the backlog does not come from too few replicas'), withoutNeedlessNodeScaleOuts],
   [phrase('an earlier scale-out did not raise the throughput'), withoutUselessScaleOuts],
   [
     phrase('it has failed before, or returns to a version that was rolled back'),

@@ -34,6 +34,7 @@ export const moveTexts = {
     '장애가 막 시작되어 저절로 끝나거나 원인이 드러날 수 있음',
   '{0} may end this fault too': '{0}(으)로 이 장애도 끝날 수 있음',
   '{0} has just started, and the effect is not measured yet': '{0}이(가) 막 시작되어 효과가 아직 측정되지 않음',
+  'the backlog does not come from too few replicas': '적체의 원인이 레플리카 부족이 아님',
   'an earlier scale-out did not raise the throughput': '이전 스케일 아웃으로 처리량이 늘지 않았음',
   'it has failed before, or returns to a version that was rolled back': '이전에 실패했거나 롤백된 버전으로 돌아감',
   'it has just failed': '방금 실패함',
