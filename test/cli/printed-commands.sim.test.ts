@@ -72,7 +72,7 @@ test('old figures carry their time', async () => {
   expect(evidence).not.toEqual([]);
   for (const line of evidence) expect(line).toMatch(/\(as of \d\d:\d\d UTC\)/);
   const status = await run('status');
-  expect(status).toMatch(/deploy of worker.*\n.*\(as of /);
+  expect(status).toMatch(/higher than before the rollout \(as of /);
   expect(status).not.toContain('orders will reach the limit');
 });
 

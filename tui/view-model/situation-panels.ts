@@ -1,5 +1,6 @@
 import { entityKey, noIncident } from '../../model/entity.ts';
 import { phrase, t } from '../../model/messages/language.ts';
+import { escapeForDisplay } from '../../model/text.ts';
 import { thinned } from '../../views/entities/sources.ts';
 import { proposalView } from '../../views/proposal.ts';
 import { roughDuration } from '../../views/situation/chart.ts';
@@ -89,6 +90,7 @@ export function stepsPanel({ steps }: Situation, snapshot: UiSnapshot): TuiPanel
       { title: phrase('INC'), width: 4, priority: 0 },
       { title: phrase('PROPOSED ACTION'), width: 28, grow: true, priority: 0 },
       { title: phrase('STATE'), width: 20, grow: true, priority: 0 },
+      { title: phrase('REQUIRED BY'), width: 24, grow: true, priority: 1 },
     ],
     rows: steps.map((step) => stepRow(step, snapshot)),
     empty: t`no approval is pending`,
@@ -116,6 +118,7 @@ function stepRow(step: NextStep, { knowledge }: UiSnapshot): PanelRow {
       tableCell(incidentId === noIncident ? '-' : incidentNumber(incidentId), 'dim'),
       tableCell(tag + step.title),
       tableCell(step.stateText, stepStyles[state], state),
+      tableCell(state === 'approval' ? escapeForDisplay(decision?.verdict?.rule ?? '') : '', 'dim'),
     ],
   };
 }

@@ -123,10 +123,11 @@ function whereLines({ knowledge }: Scope, incident: Incident, cause: RankedCause
   const headline = incidentHeadline(knowledge, incident);
   if (isRequestIncident(incident)) return [headline];
   if (cause === undefined) {
-    const suspects = knowledge.diagnoses.get(incident.id)?.suspects?.slice(0, 2) ?? [];
+    const { suspects = [], abstained } = knowledge.diagnoses.get(incident.id) ?? {};
     return [
       templated(phrase('{0}; the cause is not known'), headline),
-      ...suspects.map((suspect) => templated(phrase('suspected: {0}'), causeStatement(suspect))),
+      ...(abstained?.code === 'cause-denied' ? [abstained] : []),
+      ...suspects.slice(0, 2).map((suspect) => templated(phrase('suspected: {0}'), causeStatement(suspect))),
     ];
   }
   // The title of a cause is in the past tense, which is wrong for what is only predicted.

@@ -247,6 +247,7 @@ export const tuiTexts = {
   'no step picked yet': '아직 선택한 단계 없음',
   INC: '장애',
   'PROPOSED ACTION': '제안된 조치',
+  'REQUIRED BY': '적용 규칙',
   'no approval is pending': '확인할 일이 없습니다',
   'model draft': '모델 초안',
   'LAST 30 MIN': '최근 30분',
