@@ -29,6 +29,7 @@ import {
   isClearlyAbove,
   isMeasured,
   isOnlySilent,
+  lapsedRatioOf,
   onlyRelays,
   type ServiceState,
   saturatedCpuRatio,
@@ -166,8 +167,10 @@ function explain(context: DiagnosisContext, service: ServiceState): HypothesisBu
 }
 
 /** A store counts what its clients ask of it. If only some of its counters stop, the clients have. */
-const isIdleStore = ({ topology }: DiagnosisContext, { id, lapsedRatio }: ServiceState): boolean =>
-  workloadHoldsData(topology.workloads.get(id)) && callersOf(topology, id).length > 0 && lapsedRatio < 1;
+const isIdleStore = (context: DiagnosisContext, { id }: ServiceState): boolean =>
+  workloadHoldsData(context.topology.workloads.get(id)) &&
+  callersOf(context.topology, id).length > 0 &&
+  lapsedRatioOf(context, id) < 1;
 
 function calleeStates(context: DiagnosisContext, caller: ServiceState): ServiceState[] {
   return calleesOf(context.topology, caller.id)

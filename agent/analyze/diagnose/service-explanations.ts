@@ -14,6 +14,7 @@ import {
   isMeasured,
   isOnlySilent,
   isSlower,
+  lapsedRatioOf,
   onlyRelays,
   regressingRolloutOf,
   type ServiceState,
@@ -140,7 +141,7 @@ export class ExplanationGraph {
     const hasRegressed = !effect.isWaiting && changeBehind(context, effect) !== undefined;
     const named = effect.errors === null ? [] : workloadsNamedIn(context.topology, effect.errors.text);
     const linked = this.#dependenciesOf(effect).map((callee) =>
-      named.includes(callee.id) && callee.lapsedRatio > 0 ? asLapsed(callee) : callee,
+      named.includes(callee.id) && lapsedRatioOf(context, callee.id) > 0 ? asLapsed(callee) : callee,
     );
     const unlinked = named
       .filter((id) => id !== effect.id && !linked.some((callee) => callee.id === id))
@@ -171,7 +172,7 @@ export class ExplanationGraph {
       errors !== null && this.#awaitedBy(this.#stateOf(id, effect)).some(({ cause }) => cause.id === effect.id);
     return suppliersOf(topology, effect.id)
       .map((id) => this.#stateOf(id, effect))
-      .map((supplier) => (supplier.lapsedRatio === 1 ? asLapsed(supplier) : supplier))
+      .map((supplier) => (lapsedRatioOf(this.#context, supplier.id) === 1 ? asLapsed(supplier) : supplier))
       .filter((cause) => cause.isDown || (cause.silence !== null && !waitsForIt(cause)))
       .map((cause) => ({ effect, cause, link: 'producer', delayMs: 0, isNamed: false }));
   }

@@ -47,11 +47,6 @@ export interface ServiceState {
   readonly impairment: Impairment | null;
   /** What has stopped, in a service whose work is not measured. */
   readonly silence: Statement | null;
-  /**
-   * The share of its steady counters that do not grow; NaN if it has none. One that is no longer exported, or has only just
-   * stopped, raises no signal.
-   */
-  readonly lapsedRatio: number;
   /** A counter of failures that has started, or new errors in its log with their text. */
   readonly errors: { readonly signal: Signal; readonly text: string } | null;
   /** It got a release or a setting shortly before the onset. */
@@ -65,6 +60,15 @@ export const isAbnormal = ({ isDown, impairment, hasLostTraffic, silence, errors
 
 export const isOnlySilent = ({ impairment, silence, errors }: ServiceState): boolean =>
   silence !== null && impairment === null && errors === null;
+
+/**
+ * The share of a service's steady counters that do not grow; NaN if it has none. One that is no longer exported, or has only
+ * just stopped, raises no signal.
+ */
+export function lapsedRatioOf(scope: ServiceScope, id: string): number {
+  const counted = steadyCountersOf(scope, id).map((counter) => recentLevels(scope, counter).at(-1)?.value);
+  return counted.filter((perS) => !perS).length / counted.length;
+}
 
 export const countsFailures = ({ errors }: ServiceState): boolean => errors?.signal.kind === 'counter-started';
 
@@ -151,7 +155,6 @@ export function serviceStateOf(
   const isWanted = (topology.workloads.get(id)?.desired ?? 0) > 0;
   // An engine may allow a start many minutes and several tries, in which the callers fail all the same.
   const mayStillStart = caller === undefined || nowMs - caller.onsetMs < measuredAfterMs;
-  const counted = steadyCountersOf(context, id).map((counter) => recentLevels(context, counter).at(-1)?.value);
   return {
     id,
     onsetMs,
@@ -161,7 +164,6 @@ export function serviceStateOf(
     isBehind,
     hasLostTraffic: findRaisedSignal(context, workloadRef(id), 'traffic-lost') !== undefined,
     silence: findRaisedSignal(context, workloadRef(id), 'counter-stopped')?.explanation ?? null,
-    lapsedRatio: counted.filter((perS) => !perS).length / counted.length,
     errors: errorsOf(context, id),
     wasChanged: rolloutsOf(context, id).some(
       ({ observedAtMs }) => Math.abs(onsetMs - observedAtMs) <= 2 * measuredAfterMs,
