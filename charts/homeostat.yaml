@@ -147,7 +147,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: agent
-          image: "homeostat:0.4.0"
+          image: "homeostat:0.5.0"
           args: [run]
           ports: [{ name: api, containerPort: 7070 }]
           # Without a token, the API answers only inside the pod. Use `notify.heartbeat` for external monitoring.

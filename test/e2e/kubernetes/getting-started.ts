@@ -85,7 +85,7 @@ export function gettingStartedTests(): void {
         )),
       60_000,
     );
-    await adminShell(`IMAGE=homeostat:0.4.0\n${install}`);
+    await adminShell(`IMAGE=homeostat:0.5.0\n${install}`);
     await expect
       .poll(() => adminShell(ask), { timeout: 120_000, interval: 3_000 })
       .toContain(`A deploy of ${space.name}/app went wrong`);
