@@ -57,7 +57,9 @@ export const meanGapMs = (lines: readonly TimedLine[]): number =>
 /** Whether the errors continued at their previous rate until the log was read. */
 export function hasOngoingErrors({ errors, readAtMs }: ErrorTail): boolean {
   if (errors.length < 2) return false;
-  return readAtMs - errors.at(-1)!.atMs < Math.min(Math.max(20_000, 3 * meanGapMs(errors)), 180_000);
+  // Errors become rare when users give up. That takes two long gaps, since one may be a straggler after a repair.
+  const latestGapMs = Math.min(meanGapMs(errors.slice(-2)), meanGapMs(errors.slice(-3, -1)));
+  return readAtMs - errors.at(-1)!.atMs < Math.min(Math.max(20_000, 3 * meanGapMs(errors), 3 * latestGapMs), 180_000);
 }
 
 /**

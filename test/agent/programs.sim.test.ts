@@ -215,6 +215,23 @@ it('without a profile, the new error is quoted and the usual one is not', () => 
   expect(text).not.toMatch(/hunter2|duplicate key/);
 });
 
+it('errors that have only become rare are no recovery', () => {
+  const { watched, stack, log, result } = watch(unanswered);
+  const failEvery = (seconds: number, times: number) => {
+    for (let count = 0; count < times; count++) {
+      log('api-1', 'ERROR the provider answered 503');
+      watched.run(seconds);
+    }
+  };
+  stack.isApiBroken = true;
+  failEvery(3, 50);
+  failEvery(54, 2);
+  stack.isApiBroken = false;
+  failEvery(54, 6);
+  expect(result(0).incidents).toEqual(['open']);
+  expect(result(240).incidents).toEqual(['recovered']);
+});
+
 it.each([
   ['postgresql-lock-wait', 'db', 'INC-0001'],
   ['nginx-upstream-unreachable', 'nginx', undefined],
