@@ -77,7 +77,8 @@ export function orderAroundUndo(
     failedChecksOfPlan(agent, plan, nowMs).some(
       ({ effect, retryAfterMs }) => effect === 'deny' && retryAfterMs === null,
     );
-  return undo === undefined || isBlocked(undo)
+  // Giving way to a plan that is blocked too would only cost the undo its approval.
+  return undo === undefined || (isBlocked(undo) && useful.some((plan) => !isPageOnlyPlan(plan) && !isBlocked(plan)))
     ? useful
     : [...new Set([...unattended, ...useful.filter(({ move }) => move?.source === 'operator'), undo, ...useful])];
 }
