@@ -62,6 +62,8 @@ export function startedInstances(
 
 /** With the usual back-off this takes over a minute, so a program may crash while its dependencies start. */
 const restartsMax = 4;
+/** A loop from before the change has backed off already. Its first exit may still be that of an older run. */
+const restartsInLoopMax = 2;
 
 /** An instance that keeps crashing with the change. */
 export function readCrashes(
@@ -72,13 +74,15 @@ export function readCrashes(
 ): HealthReading[] {
   const { workloads } = scope.topology;
   return started.flatMap((instance): HealthReading[] => {
-    const { id, workloadId, version, generation, restarts } = instance;
+    const { id, workloadId, version, restarts } = instance;
     const old = before.instances.get(id);
     const oldVersion = verification.repairs?.replacedVersions[workloadId] ?? old?.version;
-    const isSame = old?.generation === generation && oldVersion === version && restarts >= old.restarts;
+    // Not by generation, which on Docker changes with every restart.
+    const isSame = old !== undefined && oldVersion === version && restarts >= old.restarts;
     const count = restarts - (isSame ? old.restarts : 0);
     if (
-      count < restartsMax ||
+      restarts < restartsMax ||
+      count < (isSame && !isInstanceReady(old) ? restartsInLoopMax : restartsMax) ||
       readInstance(scope, instance).state === 'good' ||
       version !== workloads.get(workloadId)?.version
     )

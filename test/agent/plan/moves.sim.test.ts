@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { startingPolicyText } from '../../../cli/commands/init/starting-policy.ts';
 import { learnPlaybookFrom } from '../../../daemon/drafts/decision/learn.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
+import { noIncident } from '../../../model/entity.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { decisionView } from '../../../views/decision.ts';
@@ -126,6 +127,54 @@ describe('moves from facts', () => {
       { memoryBytes: 2 ** 27 },
     ]);
     expect(second!.approval!.requestedAtMs - first!.outcome!.atMs).toBeLessThan(30_000);
+  });
+
+  test('a higher limit is not blamed for the restarts before it, while the container waits for its next start', () => {
+    const watched = start();
+    const { stack, kernel } = watched;
+    for (let count = 1; count < 60 && watched.actions.length === 0; count++) {
+      const exits = [{ atMs: kernel.nowMs(), reason: 'out-of-memory', code: 137 }] as never;
+      stack.set('tax-1', {
+        state: 'crash-looping',
+        ready: false,
+        restarts: 9 + count,
+        exits,
+        memoryLimitBytes: 2 ** 26,
+      });
+      watched.run(3);
+    }
+    stack.set('tax-1', { generation: 'next', memoryLimitBytes: 1.5 * 2 ** 26 });
+    watched.run(70).stack.set('tax-1', { state: 'running', ready: true, startedAtMs: kernel.nowMs() });
+    expect(watched.run(200).summary().outcomes).toEqual(['succeeded']);
+  });
+
+  test('an approved undo keeps its approval while another plan has its turn', () => {
+    let recordedChanges: RecordedChange[] = [];
+    const watched = start({
+      ...nobodyAnswers,
+      accepts: ['change.revert'],
+      tamper: (source, sent) =>
+        sent.map((item) =>
+          source === 'docker' && item.kind === 'inventory'
+            ? { ...item, part: { ...item.part, recordedChanges } }
+            : item,
+        ),
+    });
+    const { stack, kernel } = watched;
+    stack.deploy('api', 'failing');
+    recordedChanges = [recordedChange('api', { atMs: kernel.nowMs() })];
+    watched.run(150);
+    const proposal = {
+      steps: [{ action: 'instance.restart', target: 'tax-1', value: null }],
+      clears: null,
+      reason: null,
+    };
+    submit(watched, { type: 'propose', incidentId: noIncident, origin: 'person', dryRun: false, proposal });
+    for (const { id, plan } of offers(watched.run(6)).reverse()) {
+      submit(watched, { type: 'answer', decisionId: id, planHash: plan.planHash, answer: 'approve', reason: null });
+      watched.run(1);
+    }
+    expect(watched.run(420).actions.slice(0, 2)).toEqual(['instance.restart tax-1', 'change.revert api']);
   });
 
   test('a caller is restarted when its requests stop arriving', () => {
