@@ -12,7 +12,7 @@ import { tableText } from '../../cli/table.ts';
  */
 
 const root = resolve(import.meta.dirname, '..', '..');
-const folders = ['model', 'config', 'agent', 'engines', 'collectors', 'net', 'llm', 'stores', 'views', 'daemon'];
+const folders = ['model', 'config', 'agent', 'engines', 'collectors', 'net', 'stores', 'views', 'daemon'];
 const simulation = ['sim', 'chaos'];
 const copied = [...folders, ...simulation, 'investigate', 'playbooks', 'profiles', 'package.json', 'test/bugs'];
 
