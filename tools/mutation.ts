@@ -11,7 +11,7 @@ import { type MutantStatus, runMutants } from './mutation/run-mutants.ts';
 const root = join(import.meta.dirname, '..');
 const resultsFile = join(root, 'out/mutation/results.json');
 /** What decides and acts. The policy-analysis tools only report. */
-const sampled = ['agent/guard/*.ts', 'agent/guard/!(what-if)/**/*.ts', 'agent/execute/**/*.ts'];
+const sampled = ['agent/guard/*.ts', 'agent/guard/!(policy-analysis)/**/*.ts', 'agent/execute/**/*.ts'];
 const everything = [
   'agent/{guard,policy,execute,give-back}/**/*.ts',
   'engines/kubernetes/patch/*bounds.ts',
