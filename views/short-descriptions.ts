@@ -1,7 +1,7 @@
 import { type ActionSpec, actionDoneText } from '../model/actions.ts';
 import type { EntityRef } from '../model/entity.ts';
-import { causeTitle } from '../model/incidents/cause-title.ts';
-import { t } from '../model/messages/language.ts';
+import { causeTitle, gracefulExitTitle } from '../model/incidents/cause-title.ts';
+import { t, translated } from '../model/messages/language.ts';
 import { exhaustionOfSignal } from '../model/prediction/signal.ts';
 import type { Statement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
@@ -12,7 +12,10 @@ export function causeText(cause: {
   readonly entity: EntityRef;
   readonly condition?: Parameters<typeof causeTitle>[2];
   readonly evidenceFor?: readonly { readonly text: Statement | string }[];
+  readonly evidenceAgainst?: readonly { readonly text: Statement | string }[];
 }): string {
+  const exited = gracefulExitTitle(cause);
+  if (exited) return escapeForDisplay(translated(exited).replace('*', () => plainName(cause.entity)));
   // This cause is mostly found days before the disk is full.
   if (cause.kind === 'disk-fill' && !cause.evidenceFor?.some(({ text }) => saysFull(text)))
     return t`Disk of ${plainName(cause.entity)} is filling up`;

@@ -1,3 +1,4 @@
+import { gracefulExitTitle } from '../../model/incidents/cause-title.ts';
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import {
@@ -40,7 +41,7 @@ export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Stat
   if (cause === undefined || (cause.suspected && !cause.condition?.program) || !namesOnlySignal(incident, cause))
     return incident.title;
   if (!isBuiltInCause(cause.kind)) return cause.condition ? conditionTitle(cause.condition) : incident.title;
-  const template = causeTraits[cause.kind].title;
+  const template = gracefulExitTitle(cause) ?? causeTraits[cause.kind].title;
   return statement('diagnosed-title', {
     template,
     entity: cause.entity.id,

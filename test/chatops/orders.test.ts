@@ -354,7 +354,7 @@ test("a waiting plan's totals are dropped once its workload is scaled", async ()
   assert(plan && inventory);
   const unrehearsed = { ...plan, rehearsal: { status: 'cannot-rehearse', why: statement('unrehearsed') } } as const;
   const workloads = inventory.workloads.map((workload) => ({ ...workload, desired: 8 }));
-  expect(helpsText(sources, unrehearsed)).toBe('6 of 6 instances of worker healthy, up from 5');
+  expect(helpsText(sources, unrehearsed)).toBe('brings worker from 5 to 6 of 6 healthy');
   expect(helpsText({ ...sources, inventory: { ...inventory, workloads } }, unrehearsed)).toBe(
     'brings back 1 of the instances of worker',
   );

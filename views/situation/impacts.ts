@@ -143,7 +143,7 @@ function resourceImpact({ entity, metric, trust }: Signal, row: UpcomingFailure)
   return {
     kind: row.stage === 'full' ? 'degraded' : 'forecast',
     entity,
-    title: upcomingFailureHeadline(row) + (trust ? t` (${term(trust)} only)` : ''),
+    title: upcomingFailureHeadline(row) + (trust === 'pushed' ? t` (${term(trust)} only)` : ''),
     detail: [row.reasons[0], certaintyText(row)].filter(Boolean).join('; '),
     sinceMs: null,
     ...(metric !== null && { metric }),
@@ -203,7 +203,7 @@ function forecastImpact(
     : t`${entity.id} is nearing the limit of its ${metricLabel(metric)}`;
   return {
     ...base,
-    title: title + (trust ? t` (${term(trust)} only)` : ''),
+    title: title + (trust === 'pushed' ? t` (${term(trust)} only)` : ''),
     // The signal's own text has the time that was left when it was raised.
     detail:
       numbers?.limit === undefined

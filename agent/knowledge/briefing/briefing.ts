@@ -1,3 +1,4 @@
+import { gracefulExitTitle } from '../../../model/incidents/cause-title.ts';
 import { conditionTitle, summaryStatement } from '../../../model/conditions/condition-lines.ts';
 import {
   causeTraits,
@@ -113,9 +114,10 @@ function worstSymptoms(signals: readonly Signal[]): Signal[] {
 const signalText = ({ nowMs }: Scope, { entity, explanation, atMs }: Signal): Statement =>
   statement('about', { what: entity.id, why: dated(explanation, atMs, nowMs) });
 
-function causeStatement({ kind, entity, condition }: RankedCause): Statement {
+function causeStatement(cause: RankedCause): Statement {
+  const { kind, entity, condition } = cause;
   if (isBuiltInCause(kind))
-    return statement('diagnosed-title', { template: causeTraits[kind].title, entity: entity.id, trust: null });
+    return statement('diagnosed-title', { template: gracefulExitTitle(cause) ?? causeTraits[kind].title, entity: entity.id, trust: null });
   return condition ? conditionTitle(condition) : statement('known-cause', { cause: kind, of: entity.id });
 }
 

@@ -1,3 +1,4 @@
+import { withByteUnits } from './plain-words.ts';
 import { shownFieldsOf, undoLinesOf } from '../../../model/changes/change-lines.ts';
 import type { ChangeVerb, DescribedChange } from '../../../model/changes/recorded-change.ts';
 import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
@@ -25,7 +26,7 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
   const blamed: Omit<DescribedChange, 'setId' | 'entity'>[] =
     likely.length > 0 ? likely : reported ? [{ ...reported, verb: 'updated' as const }] : [];
   const diffOf = (change: Pick<DescribedChange, 'verb' | 'fields'>) =>
-    firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', field)]);
+    firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', withByteUnits(field))]);
   const isUnplanned = incident.resolvedAtMs === null && undoDecisionsFor(knowledge, incident.id).length === 0;
   const undo = isUnplanned && likely[0] && !likely[0].ended ? undoLinesOf(likely[0]) : [];
   if (blamed.length > 0)

@@ -1,3 +1,5 @@
+import { formatMetricValue } from '../../../model/messages/en/numbers.ts';
+import type { DescribedChange } from '../../../model/changes/recorded-change.ts';
 import { isStatement, type Statement, statement } from '../../../model/statement.ts';
 
 const namesMetric = /^(level(-.*)?|beyond-bound|awaits-level|awaits-samples)$/;
@@ -29,4 +31,17 @@ function exitCodeIn(signal: Statement | string): number | null {
   if (typeof signal === 'string') return null;
   if (signal.code === 'about') return exitCodeIn(signal.values.why);
   return signal.code === 'stopped' ? signal.values.exitCode : null;
+}
+
+type ChangedField = DescribedChange['fields'][number];
+
+/** Only names that leave no doubt about the unit: a program's own `MEMORY` may count kilobytes. */
+const countsBytes = /(^mem_limit|^shm_size|(limits|requests)\.memory|(?<![a-z])bytes)$/i;
+
+export function withByteUnits(field: ChangedField): ChangedField {
+  const sized = (value: string | null) =>
+    /^\d{7,}$/.test(value ?? '') ? formatMetricValue(Number(value), 'By') : value;
+  const [before, after] = [sized(field.before), sized(field.after)];
+  // Rounding must not hide the change.
+  return countsBytes.test(field.path) && before !== after ? { ...field, before, after } : field;
 }

@@ -933,7 +933,7 @@ export const statementTexts = {
   ', enough to survive another failure': ', 하나를 더 잃어도 유지됨',
   '{0} of {1} replicas of {2} in sync again{3}; until then {4}':
     '{2} 복제본 {1}개 중 {0}개 동기화 회복{3}; 그 전까지는 {4}',
-  '{0} of {1} instances of {2} healthy, up from {3}': '{2} 인스턴스 {1}개 중 {0}개 가동; 그 전까지는 {3}개',
+  'brings {0} from {1} to {2} of {3} healthy': '{0} 인스턴스 {3}개 중 {2}개 가동; 그 전까지는 {1}개',
   'the previous state of {0} is unknown': '{0}의 이전 상태를 알 수 없음',
   'an operator silenced the incident, which stops its remediation':
     '운영자가 장애를 silence 처리하여 자동 조치가 중지됨',

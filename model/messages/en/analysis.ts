@@ -209,11 +209,11 @@ export const analysisMessages = {
     const symptom = Object.hasOwn(symptomTexts, kind) ? symptomTexts[kind]?.(label ?? t`a metric`) : undefined;
     // In Korean, the metric comes before the kind of signal.
     const what = currentLocale() === 'ko' ? [label, term(kind)] : [term(kind), label];
-    return `${entity}: ${symptom ?? what.filter((part) => part !== null).join(' ')}${trust === null ? '' : t` (${term(trust)} only)`}`;
+    return `${entity}: ${symptom ?? what.filter((part) => part !== null).join(' ')}${trust === 'pushed' ? t` (${term(trust)} only)` : ''}`;
   },
   'metric-label': ({ metric }: { metric: string }) => metricLabel(metric),
   'diagnosed-title': (it: { template: string; entity: string; trust: UnverifiedSource | null }) =>
-    translated(it.template).replace('*', () => it.entity) + (it.trust === null ? '' : t` (${term(it.trust)} only)`),
+    translated(it.template).replace('*', () => it.entity) + (it.trust === 'pushed' ? t` (${term(it.trust)} only)` : ''),
   'part-of': ({ title, incident }: { title: string; incident: string }) => t`${title} (part of ${incident})`,
 };
 

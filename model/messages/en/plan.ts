@@ -12,7 +12,7 @@ export const planMessages = {
     return t`${then} of ${members} replicas of ${id} in sync again${more}; until then ${formatFaultTolerance(inSync - quorum)}`;
   },
   'instances-back': ({ id, desired, now, then }: { id: string; desired: number; now: number; then: number }) =>
-    t`${then} of ${desired} instances of ${id} healthy, up from ${now}`,
+    t`brings ${id} from ${now} to ${then} of ${desired} healthy`,
 
   // Messages that explain why a plan step cannot be undone.
   'no-inverse': ({ action }: { action: ActionName }) => translated(actionEntryOf(action).inverseReason ?? ''),
