@@ -21,6 +21,13 @@ export interface Trial {
 /** An incident that recovers this soon after a manual change counts as repaired by it. */
 const helpsWithinMs = 15 * minuteMs;
 
+/** An engine reports a restart or a deploy once it is complete, so after the stop that opened the incident. */
+const reactionMsMin = 5_000;
+
+/** Whether a person's change can be a repair. One that came before anybody could react is part of the fault. */
+export const isResponseTo = ({ openedAtMs }: Incident, changedAtMs: number): boolean =>
+  changedAtMs - openedAtMs >= reactionMsMin;
+
 /** The trials of an incident, oldest first. */
 export function trialsOf(knowledge: Knowledge, incident: Incident): Trial[] {
   const ofAgent = incident.decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []).flatMap(trialsOfDecision);
@@ -63,7 +70,7 @@ export const isObserved = (change: ChangeRecord): change is ObservedChange =>
   typeof change.what === 'object' && change.what.code === 'changed-by-person' && change.entity !== null;
 
 /** What others changed on an incident's entities while it was open. */
-function changesDuring({ changesMade, diagnoses, decisions }: Knowledge, incident: Incident): ObservedChange[] {
+export function changesDuring({ changesMade, diagnoses, decisions }: Knowledge, incident: Incident): ObservedChange[] {
   const { id, entity, workloadIds = [], signalIds, decisionIds, openedAtMs, resolvedAtMs } = incident;
   const ids = new Set([
     entity.id,

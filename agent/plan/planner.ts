@@ -16,7 +16,7 @@ import { adopt, dropCurrent, isPending, isPermanentlyDenied, unapprovedPlans } f
 import { applyLlmRankings, requestLlmRankings } from './llm-ranking/llm-ranking.ts';
 import { isInLlmPreferenceWindow } from './llm-ranking/preference.ts';
 import { moveDrafts } from './moves/move-drafts.ts';
-import { manualRepairOf, watchForRepair } from './moves/repair-watch.ts';
+import { repairToLearn, watchForRepair } from './moves/repair-watch.ts';
 import { Dropped, recordOptions } from './options.ts';
 import { isRequestAwaitingWarmUp } from './pending-approval.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
@@ -75,7 +75,7 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
   for (const planning of agent.planner.byIncident.values()) {
     const incident = agent.knowledge.incidents.get(planning.incidentId);
     if (incident?.resolvedAtMs == null) continue;
-    const repair = planning.watch && manualRepairOf(agent, incident, planning.watch, nowMs);
+    const repair = planning.watch && repairToLearn(agent, incident, planning.watch, nowMs);
     if (repair) log.note(repair);
     planning.watch = null;
     if (isIncidentPlanUnderWay(agent, planning, nowMs)) continue;

@@ -7,7 +7,7 @@ import type { Incident, RankedCause } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Knowledge } from '../knowledge.ts';
-import { isObserved, trialsOf } from '../trials.ts';
+import { changesDuring, isObserved, isResponseTo, trialsOf } from '../trials.ts';
 import { likelyChangesOf, undoDecisionsFor } from '../undo-queries.ts';
 
 const [changesMax, fieldsMax] = [2, 3];
@@ -34,7 +34,9 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
   const isCulprit = ({ entity }: Pick<DescribedChange, 'entity'>) => isSameEntity(entity, (cause ?? incident).entity);
   const unblamed = (text: Statement) => templated(phrase('not known to be related: {0}'), text);
   const { suspects = [], changes = [] } = knowledge.contexts.get(incident.id) ?? {};
+  const onset = changesDuring(knowledge, incident).find((change) => isCulprit(change) && !isResponseTo(incident, change.atMs));
   const suspect = suspects.find(isCulprit) ?? suspects[0];
+  if (onset && !suspects.some(isCulprit)) return [templated(phrase('{0}, as the incident began'), onset.what)];
   if (suspect)
     return isCulprit(suspect)
       ? [headingOf(suspect, incident), ...diffOf(suspect)]
@@ -65,7 +67,7 @@ function timed(what: Statement, atMs: number, { openedAtMs }: Incident): Stateme
 }
 
 /** The last thing that a person did about an incident. */
-export interface ManualRepair {
+interface RepairAttempt {
   readonly atMs: number;
   readonly text: Statement;
   /** It took back an earlier change. Anything else may be routine work. */
@@ -73,7 +75,7 @@ export interface ManualRepair {
 }
 
 /** Null if nobody did anything, or if the agent has acted since. */
-export function manualRepairOf(knowledge: Knowledge, incident: Incident): ManualRepair | null {
+export function manualRepairOf(knowledge: Knowledge, incident: Incident): RepairAttempt | null {
   const trials = trialsOf(knowledge, incident);
   const last = trials.at(-1);
   if (last?.decisionId) return null;
@@ -87,7 +89,7 @@ export function manualRepairOf(knowledge: Knowledge, incident: Incident): Manual
   const isOwnUndo = undoDecisionsFor(knowledge, incident.id).some(({ actions }) => actions.size > 0);
   if (blamed?.ended?.how === 'taken-back' && !isOwnUndo && trials.every(({ decisionId }) => decisionId === null))
     return repair(rolledBack(blamed.object.name), blamed.ended.atMs, true);
-  if (last === undefined) return null;
+  if (last === undefined || !isResponseTo(incident, last.atMs)) return null;
   const changes = [...knowledge.changesMade.values()].filter(({ entity }) => isSameEntity(entity, last.target));
   const made = changes.findLast((change) => change.atMs === last.atMs && isObserved(change));
   if (made === undefined) return null;

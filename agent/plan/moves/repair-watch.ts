@@ -11,7 +11,7 @@ import {
   withAllCallers,
 } from '../../analyze/services/service-graph.ts';
 import type { Decision } from '../../knowledge/knowledge.ts';
-import { isObserved } from '../../knowledge/trials.ts';
+import { isObserved, isResponseTo } from '../../knowledge/trials.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
@@ -82,7 +82,7 @@ interface Ended {
 }
 
 /** The last change before a recovery, if it was not the agent's. One without an edge to the fault counts only alone. */
-export function manualRepairOf(
+export function repairToLearn(
   agent: AgentStateForPlanner,
   incident: Incident,
   watch: RepairWatch,
@@ -101,6 +101,7 @@ export function manualRepairOf(
   const related = withAllCallees(graph, [...withAllCallers(graph, [...watch.hurtIds]), ...sharers]);
   const all = interventionsOf({ agent, watch, facts, topology, acted }).filter(({ atMs }) => atMs > watch.sinceMs);
   const timely = all
+    .filter(({ atMs }) => isResponseTo(incident, atMs))
     .filter(({ atMs }) => watch.hurtAtMs - atMs < aftermathMs && atMs <= watch.hurtAtMs + 2 * watchEveryMs)
     .sort((a, b) => b.atMs - a.atMs);
   const isAlone = all.length === 1 && !acted.some(({ plan, outcome }) => plan.incidentId === incident.id && !outcome);

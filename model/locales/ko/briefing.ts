@@ -19,6 +19,7 @@ export const briefingTexts = {
   '{0}, {1} into the incident': '{0}, 인시던트 발생 {1} 후',
   '{0} was rolled back by an operator': '운영자가 {0} 롤백함',
   '* exited': '* 종료됨',
+  '{0}, as the incident began': '{0}, 인시던트 발생 시점',
   'Other causes': '다른 원인',
   '{0} repeats of one log line within a minute; {1}': '1분 안에 같은 로그 {0}회 반복; {1}',
   'a regular log line has been missing for {0}; {1}': '평소 나오던 로그가 {0} 동안 없음; {1}',
