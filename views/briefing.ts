@@ -1,3 +1,4 @@
+import { likelyChangesOf } from '../agent/knowledge/undo-queries.ts';
 import { type BriefingQuestion, briefIncident, impactsMax } from '../agent/knowledge/briefing/briefing.ts';
 import { titleCauseOf } from '../agent/knowledge/incident-title.ts';
 import { fixStatements } from '../model/conditions/condition-lines.ts';
@@ -60,7 +61,7 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
   const answers = briefIncident(sources, incident, {
     impacts: shown.map((impact) => verbatimStatement(impactText(impact))),
     impactedIds: shown.map(({ entity }) => entity.id),
-    next: isOpen ? adviceBeside(sources, steps, incident, cause) : [],
+    next: isOpen ? [...restartCaveat(sources, steps, incident), ...adviceBeside(sources, steps, incident, cause)] : [],
     evidenceMax,
     cause,
     currentFigures: (signalId) => currentReasons(sources, signalId)?.map((text) => verbatimStatement(text)),
@@ -128,6 +129,16 @@ function withQuote(
   const best = [...ofCulprit, ...logLines].find(({ isError }) => isError) ?? ofCulprit[0];
   if (best === undefined || lines.some(({ text }) => text.includes(best.text.slice(-40)))) return lines;
   return [...lines, { kind: 'quote', text: `${best.entity} > ${best.text}` }];
+}
+
+/** Warns where the first offer only restarts a workload whose blamed change is still in effect. */
+function restartCaveat({ knowledge }: SituationSources, [first]: readonly NextStep[], { id }: Incident): Statement[] {
+  const [change] = likelyChangesOf(knowledge, id);
+  const plan = first?.needsYou && first.decisionId && knowledge.decisions.get(first.decisionId)?.plan;
+  if (!plan || !change || change.ended || !plan.blastRadius.workloads.includes(change.entity.id)) return [];
+  return plan.steps.every(({ action }) => action.name === 'instance.restart' || action.name === 'workload.restart')
+    ? [templated(phrase('The change of {0} is the likely cause, and a restart does not take it back'), change.entity.id)]
+    : [];
 }
 
 /** A finding's own fix, where the agent can only guess or is blocked. A manual step states it itself. */

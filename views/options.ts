@@ -1,6 +1,11 @@
+import { proposalStepsMax } from '../model/plans/proposal.ts';
+import { shellQuote } from '../model/strings/shell-quote.ts';
+import { proposedStepText } from './proposal-steps.ts';
+import type { SituationSources } from './situation/sources.ts';
+import type { NextStep } from './situation/types.ts';
 import { isDecisionBlocked } from '../agent/knowledge/blocks.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
-import type { RiskClass } from '../model/actions.ts';
+import type { ActionSpec, RiskClass } from '../model/actions.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
@@ -21,11 +26,14 @@ export interface OptionView {
   readonly droppedBecause: string | null;
   /** Set if it is a decision that has not ended. */
   readonly decisionId: DecisionId | null;
+  /** How to ask for it. Absent if it was dropped, or is a decision. */
+  readonly command?: string;
 }
 
 const othersMax = 2;
 
-function viewOf({ steps, risk, why, droppedBecause }: PlanOption, decision?: Decision): OptionView[] {
+function viewOf(id: IncidentId, option: PlanOption, decision?: Decision): OptionView[] {
+  const { steps, risk, why, droppedBecause } = option;
   return steps.slice(0, 1).map(({ action }) =>
     renderForDisplay({
       action: action.name,
@@ -35,6 +43,7 @@ function viewOf({ steps, risk, why, droppedBecause }: PlanOption, decision?: Dec
       why,
       droppedBecause,
       decisionId: decision?.id ?? null,
+      ...(!decision && droppedBecause === null && { command: commandOf(id, option) }),
     }),
   );
 }
@@ -56,9 +65,9 @@ export function optionsOf(knowledge: Knowledge, id: IncidentId): OptionView[] {
     ...live.flatMap((decision) => {
       const { plan, verdict } = decision;
       const droppedBecause = verdict && verdict.mode !== 'observe' && isDecisionBlocked(decision) ? verdict.why : null;
-      return viewOf({ ...plan, why: plan.move?.why ?? plan.summary, droppedBecause }, decision);
+      return viewOf(id, { ...plan, why: plan.move?.why ?? plan.summary, droppedBecause }, decision);
     }),
-    ...options.filter((option) => !taken.has(optionKeyOf(option))).flatMap((option) => viewOf(option)),
+    ...options.filter((option) => !taken.has(optionKeyOf(option))).flatMap((option) => viewOf(id, option)),
   ].sort((a, b) => Number(a.droppedBecause !== null) - Number(b.droppedBecause !== null));
 }
 
@@ -66,11 +75,30 @@ export const optionText = ({ title, risk, why, droppedBecause }: OptionView): st
   droppedBecause === null ? t`${title} (risk ${term(risk)}): ${why}` : t`not offered: ${title}: ${droppedBecause}`;
 
 /** What could be done instead of an incident's plan. If nothing can be done, what was dropped and why. */
-export function otherOptionLines(knowledge: Knowledge, id: IncidentId): string[] {
+export function otherOptionsOf({ knowledge, mayUse }: SituationSources, id: IncidentId): Pick<NextStep, 'otherOptions' | 'otherCommands'> {
   const all = optionsOf(knowledge, id);
   const open = all.filter(({ droppedBecause }) => droppedBecause === null);
-  return (open.length > 0 ? open : all)
-    .filter(({ decisionId }) => decisionId === null)
-    .slice(0, othersMax)
-    .map((option) => (option.droppedBecause === null ? t`or: ${optionText(option)}` : optionText(option)));
+  const others = (open.length > 0 ? open : all).filter(({ decisionId }) => decisionId === null).slice(0, othersMax);
+  if (others.length === 0) return {};
+  if (open.length === 0) return { otherOptions: others.map(optionText) };
+  return {
+    otherOptions: others.map((option) => t`or: ${optionText(option)}`),
+    otherCommands: others.map(({ command }) => (command && mayUse?.(command) !== false ? command : null)),
+  };
+}
+
+/** Where a step cannot be typed exactly, the command lists what can be proposed. */
+function commandOf(id: IncidentId, { steps }: PlanOption): string {
+  if (steps.some(({ action }) => action.name === 'change.revert')) return 'homeostat change ls';
+  const typed = steps.flatMap(({ action }) => typedStep(action) ?? []);
+  return typed.length < steps.length || typed.length > proposalStepsMax
+    ? `homeostat plan moves ${id}`
+    : `homeostat plan propose ${shellQuote([id, ...typed.flatMap((step) => ['--step', step])])}`;
+}
+
+function typedStep({ name, target, params }: ActionSpec): string | null {
+  const step = (value: string | null) => proposedStepText({ action: name, target: target.id, value });
+  if (name === 'workload.scale') return step(String(params.to));
+  const takesNoValue = ['instance.restart', 'workload.restart', 'workload.rollback'].includes(name);
+  return takesNoValue || Object.keys(params).length === 0 ? step(null) : null;
 }

@@ -16,7 +16,7 @@ import { isPageOnlyPlan } from '../../model/plan.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { rolloutOfApproval } from '../approvals.ts';
 import { decisionState } from '../decision.ts';
-import { otherOptionLines } from '../options.ts';
+import { otherOptionsOf } from '../options.ts';
 import { rolloutApprovalSummary } from '../rollout-text.ts';
 import { helpsText, restoredGroups, sparedMsOf, withoutOutdatedRehearsal } from './benefit.ts';
 import { faultKey } from './causes.ts';
@@ -76,8 +76,7 @@ export function nextSteps(
     .sort((a, b) => a.rank.map((value, index) => value - b.rank[index]!).find((gap) => gap !== 0) ?? 0)
     .map(({ step }, index, all) => {
       const isFirst = step.needsYou && all.findIndex((other) => other.step.incidentId === step.incidentId) === index;
-      const otherOptions = isFirst ? otherOptionLines(knowledge, step.incidentId) : [];
-      return otherOptions.length === 0 ? step : { ...step, otherOptions };
+      return isFirst ? { ...step, ...otherOptionsOf(sources, step.incidentId) } : step;
     });
 }
 

@@ -64,8 +64,8 @@ export function stepLines(
   ];
 }
 
-export const otherOptionsOfStep = ({ otherOptions = [] }: NextStep, width: number): string[] =>
-  otherOptions.flatMap((text) => hanging(indent, text, width));
+export const otherOptionsOfStep = ({ otherOptions = [], otherCommands = [] }: NextStep, width: number): string[] =>
+  otherOptions.flatMap((text, index) => [...hanging(indent, text, width), ...(otherCommands[index] ? [`${indent}$ ${otherCommands[index]}`] : [])]);
 
 /** @param namesRule false on a first screen, whose reader need not know the policy */
 export function blockLines(

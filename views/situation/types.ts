@@ -91,6 +91,8 @@ export interface NextStep {
   readonly untilMs: number | null;
   /** Up to two other moves, or else what was dropped and why. Absent if there is none. */
   readonly otherOptions?: readonly string[];
+  /** The command for each of those moves; null if the reader may not run it. */
+  readonly otherCommands?: readonly (string | null)[];
   /** Lasting blocks first. */
   readonly blocks: readonly StepBlock[];
   /** Only those that the agent would accept now, from a person with the right to give them. */

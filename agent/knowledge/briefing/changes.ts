@@ -1,6 +1,7 @@
+import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
 import { withByteUnits } from './plain-words.ts';
 import { shownFieldsOf, undoLinesOf } from '../../../model/changes/change-lines.ts';
-import type { ChangeVerb, DescribedChange } from '../../../model/changes/recorded-change.ts';
+import type { ChangeVerb, DescribedChange, SuspectChange } from '../../../model/changes/recorded-change.ts';
 import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
@@ -28,7 +29,7 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
   const diffOf = (change: Pick<DescribedChange, 'verb' | 'fields'>) =>
     firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', withByteUnits(field))]);
   const isUnplanned = incident.resolvedAtMs === null && undoDecisionsFor(knowledge, incident.id).length === 0;
-  const undo = isUnplanned && likely[0] && !likely[0].ended ? undoLinesOf(likely[0]) : [];
+  const undo = isUnplanned && likely[0] && !likely[0].ended ? undoAdvice(knowledge, incident, likely[0]) : [];
   if (blamed.length > 0)
     return firstOf(blamed, changesMax, (change) => [headingOf(change, incident), ...diffOf(change)]).concat(undo);
   const isCulprit = ({ entity }: Pick<DescribedChange, 'entity'>) => isSameEntity(entity, (cause ?? incident).entity);
@@ -47,6 +48,18 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
   const { what, from, to, atMs } = nearest;
   const text = timed(from && to ? templated('{0} ({1} → {2})', what, from, to) : what, atMs, incident);
   return [isCulprit(nearest) ? text : unblamed(text)];
+}
+
+/** A rollback can be on offer where an undo is refused. Of the refusals, only the risk to data holds for both. */
+function undoAdvice({ options, decisions }: Knowledge, incident: Incident, change: SuspectChange): Statement[] {
+  const { whyNot, entity } = change;
+  const offersRollback = [
+    ...(options.get(incident.id)?.options.filter(({ droppedBecause }) => droppedBecause === null) ?? []),
+    ...incident.decisionIds.flatMap((id) => decisions.get(id)?.plan ?? []),
+  ].some(({ steps }) => steps.some(({ action }) => action.name === 'workload.rollback' && isSameEntity(action.target, entity)));
+  if (whyNot === null || !offersRollback) return undoLinesOf(change);
+  const risksData = whyNot.code === 'templated' && whyNot.values.template === undoRefusals.dataStore;
+  return risksData ? [templated(phrase('check before a rollback: {0}'), whyNot)] : [];
 }
 
 function firstOf<Item>(items: readonly Item[], max: number, linesOf: (item: Item) => Statement[]): Statement[] {
