@@ -1,3 +1,4 @@
+import { redactText } from '../agent/knowledge/redact.ts';
 import type { AnalysisState } from '../agent/analyze/analysis-state.ts';
 import type { LogExample } from '../agent/analyze/detectors/log-examples.ts';
 import { examplesNewDuring } from '../agent/analyze/detectors/log-streams.ts';
@@ -9,7 +10,7 @@ import type { Incident } from '../model/incident.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import type { ReadAccess } from './query/read-access.ts';
 
-/** A log line of a kind that its service had not written before the incident. Redacted and escaped. */
+/** A log line of a kind that its service had not written before the incident, or one before an exit. Redacted and escaped. */
 export interface NewLogLine {
   readonly entity: string;
   readonly atMs: number;
@@ -41,9 +42,15 @@ export function newLogLinesOf(sources: LogLineSources, id: IncidentId, reader: R
       ...examplesNewDuring(analysis.logs, monitor.logs, service, during),
       ...examplesNewDuring(pushed.logs, monitor.pushed.logs, service, during),
     ].sort((a, b) => Number(b.isError) - Number(a.isError) || a.atMs - b.atMs);
+  const linesOf = (service: EntityRef) => {
+    const examples = examplesOf(service);
+    const isExplained = incident.resolvedAtMs !== null || examples.some(({ isError }) => isError);
+    const last = isExplained ? null : lineBeforeExit(monitor, service);
+    return last ? [last, ...examples.filter(({ text }) => !text.startsWith(last.text))] : examples;
+  };
   return servicesOf(incident, sources)
     .filter((service) => reader.mayRead(service))
-    .flatMap((service) => examplesOf(service).slice(0, linesPerServiceMax))
+    .flatMap((service) => linesOf(service).slice(0, linesPerServiceMax))
     .slice(0, linesMax)
     .map(({ entity, atMs, isError, text }) => ({
       entity: escapeForDisplay(entityDisplayName(entity)),
@@ -51,6 +58,25 @@ export function newLogLinesOf(sources: LogLineSources, id: IncidentId, reader: R
       isError,
       text: escapeForDisplay(text.replace(/\s+/g, ' ')),
     }));
+}
+
+const namesFailure = /error|fatal|panic|exception|fail/i;
+
+/**
+ * What an instance that is down wrote before it gave up. A service that is silent until it fails has no baseline, so
+ * none of its lines counts as new. An exit code above 128 is a signal's, which the lines before it do not explain.
+ */
+function lineBeforeExit({ observedInventory, logs }: Monitor, service: EntityRef): Omit<LogExample, 'handle'> | null {
+  if (service.kind !== 'workload') return null;
+  for (const { id, workloadId, state, exits } of observedInventory?.instances ?? []) {
+    const exit = exits.at(-1);
+    if (workloadId !== service.id || state === 'running' || !exit?.code || (exit.code > 128 && exit.code < 255)) continue;
+    const entity = { kind: 'instance', id } as const;
+    const lines = logs.lastLines(entity).filter((line) => line.trim() !== '');
+    const text = lines.findLast((line) => namesFailure.test(line)) ?? lines.at(-1);
+    if (text) return { entity, atMs: exit.atMs, isError: true, text: redactText(text).trim() };
+  }
+  return null;
 }
 
 /** The culprit comes first. An instance stands for its workload, whose instances share one log stream. */

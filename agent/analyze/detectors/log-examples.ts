@@ -1,3 +1,6 @@
+import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
+import { instancesWithProfiles } from '../../monitor/match-members.ts';
+import type { InventorySources } from '../../monitor/owners.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { LogTally } from '../../monitor/log-window.ts';
@@ -19,7 +22,7 @@ const exampleLength = 300;
  * Keeps one line per template, oldest first. The first lines of a fault say most, so in a full list only an expired
  * example makes room, or the latest ordinary line for an error.
  */
-export function keepLogExample(examples: LogExample[], tally: LogTally, nowMs: number, expiredBeforeMs: number): void {
+export function keepLogExample(examples: LogExample[], tally: LogTally, nowMs: number, expiredBeforeMs: number, sources: InventorySources): void {
   const { entity, handle } = tally;
   const isError = tally.errors > 0;
   if (tally.example.trim() === '') return;
@@ -31,9 +34,17 @@ export function keepLogExample(examples: LogExample[], tally: LogTally, nowMs: n
     examples.splice(dropped, 1);
   }
   // Redact before cutting, since half a secret is not recognized. Clone, since a slice keeps the whole line in memory.
-  const redacted = redactText(tally.example).trim();
+  const redacted = redactText(withInstanceNames(withoutSecrets(tally.example), sources)).trim();
   // Some stack traces begin with their error, and others end with it.
   const ends = `${redacted.slice(0, exampleLength / 2)}…${redacted.slice(-exampleLength / 2)}`;
   const text = structuredClone(redacted.length > exampleLength ? ends : redacted);
   examples.push({ entity, handle, atMs: nowMs, isError, text });
+}
+
+/** Redaction would hide which peer failed. An address that exactly one instance has is replaced by its name. */
+function withInstanceNames(line: string, sources: InventorySources): string {
+  return line.replace(/(?<![\w.])(?!127\.)\d{1,3}(?:\.\d{1,3}){3}(?!\.?[\w@-])/g, (address) => {
+    const [owner, rival] = instancesWithProfiles(sources).filter(({ profile }) => profile.addresses.includes(address));
+    return owner && !rival ? `[${owner.instance.id}]` : address;
+  });
 }

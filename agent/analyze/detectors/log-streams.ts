@@ -199,7 +199,8 @@ function decayAndAdd(history: ObservedEventRate, count: number, overMs: number):
   return { count: decay * history.count + count, overMs: decay * history.overMs + overMs };
 }
 
-function count(stream: LogStream, tally: LogTally, { monitor: { logs }, exclusions, nowMs }: AnalysisContext): void {
+function count(stream: LogStream, tally: LogTally, { monitor, exclusions, nowMs }: AnalysisContext): void {
+  const { logs } = monitor;
   stream.lastAtMs = nowMs;
   stream.findings = null;
   const rate = rateOf(stream, logs, logs.templateOf(tally.handle), nowMs);
@@ -216,7 +217,7 @@ function count(stream: LogStream, tally: LogTally, { monitor: { logs }, exclusio
   lines.freshErrors += tally.errors;
   lines.freshTemplates.add(tally.handle);
   const incidentSinceMs = inIncidentSinceMs(exclusions, tally.entity) ?? inIncidentSinceMs(exclusions, stream.entity);
-  keepLogExample(stream.examples, tally, nowMs, (incidentSinceMs ?? nowMs) - newForMs);
+  keepLogExample(stream.examples, tally, nowMs, (incidentSinceMs ?? nowMs) - newForMs, monitor);
 }
 
 export function emptyLineCounts(entity: EntityRef): EntityLineCounts {
