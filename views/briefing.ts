@@ -81,14 +81,19 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
   return renderForDisplay<Briefing>({ incidentId: id, rows, chart, steps });
 }
 
+export function leadingIncidentId({ causes, steps }: Situation): IncidentId | undefined {
+  const faults = causes.flatMap(({ incidentIds }) => incidentIds);
+  return steps.find(({ incidentId }) => faults.includes(incidentId))?.incidentId ?? faults[0];
+}
+
 /** The briefing that leads an overview: that of the step which helps most, with the impact of all incidents. */
 export function leadingBriefing(
   sources: SituationSources,
-  { impacts, causes, steps }: Situation,
+  situation: Situation,
   logLinesOf?: (id: IncidentId) => readonly NewLogLine[] | undefined,
 ): Briefing | null {
-  const faults = causes.flatMap(({ incidentIds }) => incidentIds);
-  const id = steps.find(({ incidentId }) => faults.includes(incidentId))?.incidentId ?? faults[0];
+  const { impacts, steps } = situation;
+  const id = leadingIncidentId(situation);
   const incident = id && sources.knowledge.incidents.get(id);
   if (!incident) return null;
   const own = steps.filter(({ incidentId }) => incidentId === id);

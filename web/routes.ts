@@ -17,6 +17,7 @@ import type { WebSessions } from '../api/sessions.ts';
 import { entityKinds, type IncidentId } from '../model/entity.ts';
 import { type DisplayLanguage, inLanguage, parseLanguage } from '../model/messages/language.ts';
 import { inTimeZone } from '../model/text.ts';
+import { leadingIncidentId } from '../views/briefing.ts';
 import { situationOf } from '../views/situation/situation.ts';
 import { forecastChartData } from './chart-data.ts';
 import { inquiryHandlers } from './inquiry-handlers.ts';
@@ -80,8 +81,6 @@ const headers = {
 
 const seriesQuery = z.object({ kind: z.enum(entityKinds), id: z.string(), metric: z.string() });
 const secretBody = z.object({ secret: z.string() });
-/** Their lines are read for each request, outside the render cache. */
-const quotedIncidentsMax = 10;
 const yearSeconds = 365 * 86_400;
 
 /** The routes of the web UI. Its commands go to the API's endpoints. */
@@ -147,7 +146,9 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
 }
 
 function screenServer(parts: ApiDependencies, sessions: WebSessions) {
-  const shown = createRenderCache<RenderedScreen>(parts);
+  const shown = createRenderCache<ReturnType<typeof renderScreen>>(parts);
+  // Log lines are read before a render, but only a render finds the incident that leads. It seldom changes.
+  let leadingId: IncidentId | undefined;
   return async (screen: WebScreen, context: Context<ApiAccessEnv>): Promise<Response> => {
     const [language, zone, request] = [requestLanguage(context), zoneOf(context), requestInfoOf(parts, context)];
     const { lang: _, ...query } = context.req.query();
@@ -163,20 +164,19 @@ function screenServer(parts: ApiDependencies, sessions: WebSessions) {
       ),
     );
     const reader = readerOf(parts.agent, request.caller);
-    const newLogLines = parts.agent.newLogLines(about as IncidentId, reader);
     const abnormalSeries = parts.agent.abnormalSeries?.(about as IncidentId, reader) ?? [];
-    const openLogLines = Object.fromEntries(
-      (screen === webHomeScreen ? [...parts.agent.knowledge().incidents.values()] : [])
-        .filter(({ resolvedAtMs }) => resolvedAtMs === null)
-        .sort((a, b) => a.severity - b.severity)
-        .slice(0, quotedIncidentsMax)
-        .map(({ id }) => [id, parts.agent.newLogLines(id, reader)]),
-    );
-    const findings = { investigation, pendingInvestigations, newLogLines, openLogLines, abnormalSeries };
-    // All viewers share the cache, but not all may read the findings.
-    const rendered = await shown(JSON.stringify([language, zone, context.req.path, query, findings]), () =>
-      localized(() => renderScreen(parts, sessions, (props) => screen({ ...props, ...findings }), about, query)),
-    );
+    const renderQuoting = (quotedId: IncidentId | undefined) => {
+      const newLogLines = quotedId ? parts.agent.newLogLines(quotedId, reader) : [];
+      const findings = { investigation, pendingInvestigations, newLogLines, quotedId, abnormalSeries };
+      // All viewers share the cache, but not all may read the findings.
+      return shown(JSON.stringify([language, zone, context.req.path, query, findings]), () =>
+        localized(() => renderScreen(parts, sessions, (props) => screen({ ...props, ...findings }), about, query)),
+      );
+    };
+    const expectedId = screen === webHomeScreen ? leadingId : (about as IncidentId);
+    let rendered = await renderQuoting(expectedId);
+    leadingId = rendered.leadingId;
+    if (screen === webHomeScreen && leadingId !== expectedId) rendered = await renderQuoting(leadingId);
     const markup = localized(() => webScreenHtmlDocument(request, rendered));
     return context.html(withUsableButtons(markup, parts.agent, request.caller), rendered.main === null ? 404 : 200);
   };
@@ -211,12 +211,12 @@ function renderScreen(
   screen: WebScreen,
   about: string,
   query: Record<string, string> = {},
-): RenderedScreen {
+): RenderedScreen & { readonly leadingId: IncidentId | undefined } {
   const [knowledge, status, nowMs] = [agent.knowledge(), agent.status(), clock.nowMs()];
   const situation = situationOf(agent);
   const needs = situation.steps.filter(({ needsYou }) => needsYou);
   const main = screen({ agent, knowledge, status, nowMs, situation, about, query, names });
-  return { status, nowMs, needs: needs.length, main, isProduction: config.cluster.production === true };
+  return { status, nowMs, needs: needs.length, main, leadingId: leadingIncidentId(situation), isProduction: config.cluster.production === true };
 }
 
 function requestInfoOf({ config }: ApiDependencies, context: Context<ApiAccessEnv>): WebRequestInfo {

@@ -26,8 +26,8 @@ export interface WebScreenProps {
   /** Of the incident in the path, as the caller may see it. */
   readonly investigation?: InvestigationView | null;
   readonly newLogLines?: readonly NewLogLine[];
-  /** On the home screen: those of the most severe open incidents. */
-  readonly openLogLines?: Readonly<Record<string, readonly NewLogLine[]>>;
+  /** The incident that those lines belong to. */
+  readonly quotedId?: string | undefined;
   readonly abnormalSeries?: readonly AbnormalSeries[];
   /** Of the incidents whose plans await approval, as the caller may see them. */
   readonly pendingInvestigations?: Readonly<Record<string, InvestigationView | null>>;

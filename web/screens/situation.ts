@@ -21,8 +21,8 @@ const itemsMax = 30;
 
 /** The leading incident's briefing, the steps of all incidents, and then the other impacts and causes. */
 export function situationHtml(props: WebScreenProps): Html {
-  const { situation, agent, nowMs, openLogLines } = props;
-  const briefing = leadingBriefing(situationSourcesOf(agent, nowMs), situation, (id) => openLogLines?.[id]);
+  const { situation, agent, nowMs, newLogLines, quotedId } = props;
+  const briefing = leadingBriefing(situationSourcesOf(agent, nowMs), situation, (id) => (id === quotedId ? newLogLines : []));
   const { impacts, causes } = restOfSituation(situation, briefing);
   const { steps } = situation;
   const needs = steps.filter(({ needsYou }) => needsYou).length;
