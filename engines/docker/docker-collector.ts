@@ -163,7 +163,14 @@ async function pollOnce({ reader, stats, logs, emit, report, signal }: Watch): P
   emit([...seen.changes, seen.inventory]);
   const running = reader.containers().filter(({ State }) => State.Running);
   stats.follow(running.map(toStatsTarget));
-  logs.follow(running.map((container) => ({ ...toStatsTarget(container), tty: container.Config.Tty })));
+  const failed = reader.containers().filter(({ State }) => !State.Running && State.ExitCode !== 0);
+  logs.follow(
+    [...running, ...failed].map((container) => ({
+      ...toStatsTarget(container),
+      tty: container.Config.Tty,
+      ...(!container.State.Running && { exitedAt: container.State.FinishedAt }),
+    })),
+  );
 }
 
 /** Runs apart from the poll, so that a slow file delays no snapshot. */

@@ -17,6 +17,8 @@ export interface ContainerLogTarget {
    * headers.
    */
   readonly tty: boolean;
+  /** When a container that is down exited. Its log is read once more, as the whole run may lie between two polls. */
+  readonly exitedAt?: string;
 }
 
 /** Maximum number of containers whose log cursors are saved. */
@@ -45,6 +47,7 @@ export function containerLogStreams(
 ): ContainerLogStreams {
   const open = new Map<string, Stream>();
   const cursors = new Map(Object.entries(before));
+  const exitsRead = new Map<string, string>();
   let followedAtMs: number | null = null;
   let flushing: RepeatingTask | null = null;
 
@@ -74,7 +77,13 @@ export function containerLogStreams(
       for (const [containerId, { abort }] of open) if (!wanted.has(containerId)) abort.abort();
       // A container that started since the last poll is read from its first line.
       const nowMs = clock.nowMs();
-      for (const target of targets) if (!open.has(target.containerId)) void begin(target, followedAtMs ?? nowMs);
+      for (const containerId of exitsRead.keys()) if (!wanted.has(containerId)) exitsRead.delete(containerId);
+      for (const target of targets) {
+        const { containerId, exitedAt } = target;
+        if (open.has(containerId) || (exitedAt && exitsRead.get(containerId) === exitedAt)) continue;
+        if (exitedAt) exitsRead.set(containerId, exitedAt);
+        if (!exitedAt || followedAtMs !== null) void begin(target, followedAtMs ?? nowMs);
+      }
       followedAtMs = nowMs;
     },
     end() {
