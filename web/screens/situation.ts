@@ -22,7 +22,9 @@ const itemsMax = 30;
 /** The leading incident's briefing, the steps of all incidents, and then the other impacts and causes. */
 export function situationHtml(props: WebScreenProps): Html {
   const { situation, agent, nowMs, newLogLines, quotedId } = props;
-  const briefing = leadingBriefing(situationSourcesOf(agent, nowMs), situation, (id) => (id === quotedId ? newLogLines : []));
+  const briefing = leadingBriefing(situationSourcesOf(agent, nowMs), situation, (id) =>
+    id === quotedId ? newLogLines : [],
+  );
   const { impacts, causes } = restOfSituation(situation, briefing);
   const { steps } = situation;
   const needs = steps.filter(({ needsYou }) => needsYou).length;
@@ -49,7 +51,9 @@ export function briefingHtml(briefing: Briefing | null, cards: Html | null, head
     .map((row) => html`<dt>${row.label}</dt><dd data-row="${row.key}">${linesOf(row)}</dd>`);
   const advice = rows.filter(({ key }) => key === 'next').flatMap(linesOf);
   const next = cards === null && advice.length === 0 ? null : sectionHtml(heading, html`${advice}${cards}`);
-  return html`<div class="situation">${facts.length === 0 ? null : html`<dl class="facts">${facts}</dl>`}${next}${chart ? situationChartHtml(chart) : null}</div>`;
+  const figure = chart ? situationChartHtml(chart) : null;
+  const isOnCard = figure !== null && String(cards).includes(String(figure));
+  return html`<div class="situation">${facts.length === 0 ? null : html`<dl class="facts">${facts}</dl>`}${next}${isOnCard ? null : figure}</div>`;
 }
 
 function foldedList<Item>(
