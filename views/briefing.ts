@@ -1,6 +1,6 @@
-import { likelyChangesOf } from '../agent/knowledge/undo-queries.ts';
 import { type BriefingQuestion, briefIncident, impactsMax } from '../agent/knowledge/briefing/briefing.ts';
 import { titleCauseOf } from '../agent/knowledge/incident-title.ts';
+import { likelyChangesOf } from '../agent/knowledge/undo-queries.ts';
 import { fixStatements } from '../model/conditions/condition-lines.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident, RankedCause } from '../model/incident.ts';
@@ -142,7 +142,12 @@ function restartCaveat({ knowledge }: SituationSources, [first]: readonly NextSt
   const plan = first?.needsYou && first.decisionId && knowledge.decisions.get(first.decisionId)?.plan;
   if (!plan || !change || change.ended || !plan.blastRadius.workloads.includes(change.entity.id)) return [];
   return plan.steps.every(({ action }) => action.name === 'instance.restart' || action.name === 'workload.restart')
-    ? [templated(phrase('The change of {0} is the likely cause, and a restart does not take it back'), change.entity.id)]
+    ? [
+        templated(
+          phrase('The change of {0} is the likely cause, and a restart does not take it back'),
+          change.entity.id,
+        ),
+      ]
     : [];
 }
 

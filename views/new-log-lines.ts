@@ -1,8 +1,8 @@
-import { redactText } from '../agent/knowledge/redact.ts';
 import type { AnalysisState } from '../agent/analyze/analysis-state.ts';
 import type { LogExample } from '../agent/analyze/detectors/log-examples.ts';
 import { examplesNewDuring } from '../agent/analyze/detectors/log-streams.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import { redactText } from '../agent/knowledge/redact.ts';
 import { indexInventory } from '../agent/monitor/inventory-index.ts';
 import type { Monitor } from '../agent/monitor/monitor.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
@@ -70,7 +70,8 @@ function lineBeforeExit({ observedInventory, logs }: Monitor, service: EntityRef
   if (service.kind !== 'workload') return null;
   for (const { id, workloadId, state, exits } of observedInventory?.instances ?? []) {
     const exit = exits.at(-1);
-    if (workloadId !== service.id || state === 'running' || !exit?.code || (exit.code > 128 && exit.code < 255)) continue;
+    if (workloadId !== service.id || state === 'running' || !exit?.code || (exit.code > 128 && exit.code < 255))
+      continue;
     const entity = { kind: 'instance', id } as const;
     const lines = logs.lastLines(entity).filter((line) => line.trim() !== '');
     const text = lines.findLast((line) => namesFailure.test(line)) ?? lines.at(-1);

@@ -1,8 +1,3 @@
-import { proposalStepsMax } from '../model/plans/proposal.ts';
-import { shellQuote } from '../model/strings/shell-quote.ts';
-import { proposedStepText } from './proposal-steps.ts';
-import type { SituationSources } from './situation/sources.ts';
-import type { NextStep } from './situation/types.ts';
 import { isDecisionBlocked } from '../agent/knowledge/blocks.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { ActionSpec, RiskClass } from '../model/actions.ts';
@@ -11,9 +6,14 @@ import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { isPageOnlyPlan } from '../model/plan.ts';
 import { optionKeyOf, type PlanOption } from '../model/plans/moves.ts';
+import { proposalStepsMax } from '../model/plans/proposal.ts';
+import { shellQuote } from '../model/strings/shell-quote.ts';
 import { entityDisplayName } from '../model/text.ts';
 import { currentDecisions } from './current-decisions.ts';
+import { proposedStepText } from './proposal-steps.ts';
+import type { SituationSources } from './situation/sources.ts';
 import { planTitle } from './situation/titles.ts';
+import type { NextStep } from './situation/types.ts';
 
 /** One thing that could be done about an incident. */
 export interface OptionView {
@@ -75,7 +75,10 @@ export const optionText = ({ title, risk, why, droppedBecause }: OptionView): st
   droppedBecause === null ? t`${title} (risk ${term(risk)}): ${why}` : t`not offered: ${title}: ${droppedBecause}`;
 
 /** What could be done instead of an incident's plan. If nothing can be done, what was dropped and why. */
-export function otherOptionsOf({ knowledge, mayUse }: SituationSources, id: IncidentId): Pick<NextStep, 'otherOptions' | 'otherCommands'> {
+export function otherOptionsOf(
+  { knowledge, mayUse }: SituationSources,
+  id: IncidentId,
+): Pick<NextStep, 'otherOptions' | 'otherCommands'> {
   const all = optionsOf(knowledge, id);
   const open = all.filter(({ droppedBecause }) => droppedBecause === null);
   const others = (open.length > 0 ? open : all).filter(({ decisionId }) => decisionId === null).slice(0, othersMax);

@@ -216,7 +216,14 @@ function renderScreen(
   const situation = situationOf(agent);
   const needs = situation.steps.filter(({ needsYou }) => needsYou);
   const main = screen({ agent, knowledge, status, nowMs, situation, about, query, names });
-  return { status, nowMs, needs: needs.length, main, leadingId: leadingIncidentId(situation), isProduction: config.cluster.production === true };
+  return {
+    status,
+    nowMs,
+    needs: needs.length,
+    main,
+    leadingId: leadingIncidentId(situation),
+    isProduction: config.cluster.production === true,
+  };
 }
 
 function requestInfoOf({ config }: ApiDependencies, context: Context<ApiAccessEnv>): WebRequestInfo {

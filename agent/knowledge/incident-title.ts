@@ -1,4 +1,3 @@
-import { gracefulExitTitle } from '../../model/incidents/cause-title.ts';
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import {
@@ -8,6 +7,7 @@ import {
   isBuiltInCause,
   type RankedCause,
 } from '../../model/incident.ts';
+import { gracefulExitTitle } from '../../model/incidents/cause-title.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Knowledge } from './knowledge.ts';
 

@@ -1,9 +1,9 @@
-import type { Statement } from '../statement.ts';
 import type { ReportedCondition } from '../conditions/condition.ts';
 import { conditionTitle } from '../conditions/condition-lines.ts';
 import { causeTraits, isBuiltInCause } from '../incident.ts';
 import { phrase, translated } from '../messages/language.ts';
 import { renderStatement } from '../messages/render-statement.ts';
+import type { Statement } from '../statement.ts';
 
 /**
  * The title of a cause, such as `worker-5 leaked memory`. A cause that is not built in uses its condition's title, or

@@ -8,12 +8,14 @@ import { statusMessage } from '../../chatops/status-message.ts';
 import { incidentText } from '../../cli/commands/incident/incident.ts';
 import type { ChangeRecord } from '../../model/changes/change.ts';
 import type { SuspectChange } from '../../model/changes/recorded-change.ts';
+import { undoRefusals } from '../../model/changes/undo-bounds.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { AgentRecord } from '../../model/record.ts';
-import { statement, verbatimStatement } from '../../model/statement.ts';
+import { statement, templated, verbatimStatement } from '../../model/statement.ts';
 import { incidentScreenLines } from '../../tui/view-model/incident-screen.ts';
 import { lineText } from '../../tui/view-model/text.ts';
 import { initialUiState } from '../../tui/view-model/ui-state.ts';
+import { briefingOf } from '../../views/briefing.ts';
 import { incidentView } from '../../views/incident.ts';
 import { precedingChangeText } from '../../views/incident-background.ts';
 import { overviewOf } from '../../views/overview.ts';
@@ -22,7 +24,7 @@ import { type SituationApi, situationSourcesOf } from '../../views/situation/sou
 import { statusText } from '../../views/status-text.ts';
 import { fakeAgent, serveApi } from '../api/fixture.ts';
 import { createTestView, recordedUiSnapshot } from '../tui/fixture.ts';
-import { deniedRecords, incident, inventory, signal, startMs } from './records.ts';
+import { deniedRecords, diagnosis, incident, inventory, signal, startMs } from './records.ts';
 
 const worker = { kind: 'workload', id: 'worker' } as const;
 const seen = (atMs: number, from: string, to: string): ChangeRecord => ({
@@ -185,4 +187,51 @@ test('a change of no known kind is called a change', () => {
     reported: false,
   } as const;
   expect(precedingChangeText(change, startMs)).toContain('a change of workload/worker');
+});
+
+test('the change that began a fault is shown as a change, and a later one as a repair', () => {
+  const [early, late] = [2_000, 20_000].map((atMs) => statusOf(fakeAgent([...undiagnosed, seen(atMs, 'v1', 'v2')])));
+  expect(early).toMatch(/Changed .*worker, as the incident began/);
+  expect(early).not.toContain('Already done');
+  expect(late).toContain('Already done');
+});
+
+test('no front end calls a graceful exit a crash', async () => {
+  const evidenceAgainst = [{ id: 'E2', signalId: null, text: statement('polite-exit', { exitCode: 0 }) }];
+  const causes = diagnosis.causes.map((cause) => ({ ...cause, evidenceAgainst }));
+  for (const screen of await firstScreens([...deniedRecords, { ...diagnosis, causes }]))
+    expect(screen).toContain('worker-3 exited');
+});
+
+test.each([
+  ['mem_limit', '16 MiB'],
+  ['environment.MEMORY', '16777216'],
+])('a change of %s reads %s', (path, shown) => {
+  const fields = [{ path, before: null, after: '16777216' }];
+  expect(statusOf(fakeAgent([...undiagnosed, blaming({ fields })]))).toContain(`-> ${shown}`);
+});
+
+test('a rollback beside a restart has its command and its risk, and is not said to be impossible', () => {
+  const records = [...deniedRecords, blaming({ whyNot: templated(undoRefusals.dataStore, 'worker') })];
+  expect(statusOf(fakeAgent(records))).toContain('no undo');
+  const action = { name: 'workload.rollback', target: worker, params: { toVersion: 'v1' } } as const;
+  const option = { steps: [{ action, undo: null }], risk: 'high', why: suspect.why, droppedBecause: null } as const;
+  const agent = fakeAgent([...records, { type: 'options', incidentId: incident.id, atMs: startMs, options: [option] }]);
+  expect(statusOf(agent)).toMatch(/before a rollback: worker holds data.*a restart does not take it back/s);
+  expect(statusOf(agent)).toContain('$ homeostat plan propose INC-0001 --step workload.rollback:worker');
+  expect(statusOf({ ...agent, mayUse: () => false })).not.toMatch(/no undo|plan propose/);
+});
+
+const logged = (entity: string, isError: boolean, text = 'a line') => ({ entity, atMs: startMs, isError, text });
+
+test.each([
+  ["the culprit's error before another's", [logged('api-1', true), logged('worker-3', true)], ['worker-3']],
+  ["another's error before the culprit's plain line", [logged('worker-3', false), logged('api-1', true)], ['api-1']],
+  ["the culprit's plain line", [logged('api-1', false), logged('worker-3', false)], ['worker-3']],
+  ['no plain line of another', [logged('api-1', false)], []],
+  ['no line that the evidence has', [logged('worker-3', true, 'exit code 137')], []],
+])('the briefing quotes %s', (_, logLines, writers) => {
+  const { rows } = briefingOf(situationSourcesOf(fakeAgent(deniedRecords)), incident, { logLines });
+  const quotes = rows.flatMap(({ lines }) => lines).filter(({ kind }) => kind === 'quote');
+  expect(quotes.map(({ text }) => text.split(' > ')[0])).toEqual(writers);
 });

@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest';
 import { createAnalysis } from '../../agent/analyze/analysis-state.ts';
+import { keepLogExample, type LogExample } from '../../agent/analyze/detectors/log-examples.ts';
 import { createKnowledge } from '../../agent/knowledge/knowledge.ts';
+import type { InventorySources } from '../../agent/monitor/owners.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
 import type { LogLine } from '../../model/observation.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';
 import { newLogLinesOf } from '../../views/new-log-lines.ts';
-import { AnalysisHarness, startMs } from '../agent/analyze/detectors/analysis-harness.ts';
+import { AnalysisHarness, startMs, workerInstance } from '../agent/analyze/detectors/analysis-harness.ts';
 
 const instance = (id: string): EntityRef => ({ kind: 'instance', id });
 
@@ -72,3 +74,43 @@ test.each([{ openedAtMs: startMs + 1_000_000 }, { resolvedAtMs: startMs + 300_00
     expect(quoted()).toEqual([]);
   },
 );
+
+test('a long stack trace keeps both of its ends', () => {
+  const { log, quoted } = incidentAfterBaseline();
+  log('mailer', `Traceback ${'in a frame '.repeat(60)}KeyError: relay`, 'error');
+  expect(quoted()).toEqual([expect.stringMatching(/^Traceback.*….*KeyError: relay$/)]);
+});
+
+test.each([
+  [2, ['syntax error near [ip]']],
+  [0, []],
+  [137, []],
+])('without a new line, an instance that exited with code %i is quoted as %j', (code, lines) => {
+  const { harness, knowledge, log, quoted } = incidentAfterBaseline();
+  log('worker-1', 'syntax error near 10.1.2.3');
+  log('worker-1', 'bye');
+  const openedAtMs = startMs + 1_000_000;
+  knowledge.incidents.set('INC-0001', { ...knowledge.incidents.get('INC-0001'), openedAtMs } as Incident);
+  const exits = [{ atMs: startMs + 303_000, code, reason: 'exited' }] as const;
+  const part = { instances: [{ ...workerInstance('worker-1'), state: 'stopped', exits } as const] };
+  harness.tick([{ kind: 'inventory', source: 'engine', observedAtMs: startMs + 303_000, part }]);
+  expect(quoted()).toEqual(lines);
+  expect(quoted({ id: 'team', mayRead: () => false })).toEqual([]);
+});
+
+test('the address of one instance becomes its name, and any other stays redacted', () => {
+  const addresses = Object.entries({ db: '10.0.0.1', a: '10.0.0.2', b: '10.0.0.2' });
+  const part = {
+    instances: addresses.map(([id]) => workerInstance(id)),
+    identities: addresses.map(([id, address]) => ({ entity: instance(id), attributes: { 'server.address': address } })),
+  };
+  const sources = {
+    integrations: [{ name: 'engine', trust: 'engine', owns: ['instance'] }],
+    parts: new Map([['engine', { part }]]),
+  };
+  const example = 'tried 10.0.0.1:5432, 10.0.0.2 and 10.0.0.11';
+  const tally = { entity: instance('a'), handle: 1, lines: 1, errors: 1, orders: 0, example };
+  const kept: LogExample[] = [];
+  keepLogExample(kept, tally, startMs, 0, sources as unknown as InventorySources);
+  expect(kept).toMatchObject([{ text: 'tried [db]:5432, [ip] and [ip]' }]);
+});

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { assert, beforeAll, expect, test } from 'vitest';
+import { assert, beforeAll, expect, test, vi } from 'vitest';
 import { Conversation } from '../../chatops/conversation.ts';
 import { type ChatMessage, messagePlainText } from '../../chatops/message.ts';
 import { terminalTurn } from '../../chatops/terminal-turn.ts';
@@ -18,6 +18,7 @@ import { publicReadAccess } from '../../views/query/read-access.ts';
 import { fakeAgent, serveApi } from '../api/fixture.ts';
 import { createTestView, recordedUiSnapshot } from '../tui/fixture.ts';
 import { type Night, onCall, playNight } from '../views/bad-night.ts';
+import { deniedRecords, incident } from '../views/records.ts';
 
 const id = 'INC-0001';
 let night: Night;
@@ -88,4 +89,15 @@ test.each([
     false,
     isQuoted,
   ]);
+});
+
+test('the home page reads the lines of the leading incident only', async () => {
+  const lesser = { ...incident, id: 'INC-0002', severity: 4, decisionIds: [] } as const;
+  const read = vi.fn((_: string) => []);
+  const api = await serveApi({ agent: { ...fakeAgent([...deniedRecords, lesser]), newLogLines: read } });
+  await api
+    .get('/')
+    .then((response) => response.text())
+    .finally(() => api.close());
+  expect(read.mock.calls.map(([asked]) => asked)).toEqual([id]);
 });

@@ -65,7 +65,10 @@ export function stepLines(
 }
 
 export const otherOptionsOfStep = ({ otherOptions = [], otherCommands = [] }: NextStep, width: number): string[] =>
-  otherOptions.flatMap((text, index) => [...hanging(indent, text, width), ...(otherCommands[index] ? [`${indent}$ ${otherCommands[index]}`] : [])]);
+  otherOptions.flatMap((text, index) => [
+    ...hanging(indent, text, width),
+    ...(otherCommands[index] ? [`${indent}$ ${otherCommands[index]}`] : []),
+  ]);
 
 /** @param namesRule false on a first screen, whose reader need not know the policy */
 export function blockLines(

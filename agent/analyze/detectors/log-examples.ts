@@ -1,9 +1,9 @@
-import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
-import { instancesWithProfiles } from '../../monitor/match-members.ts';
-import type { InventorySources } from '../../monitor/owners.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { LogTally } from '../../monitor/log-window.ts';
+import { instancesWithProfiles } from '../../monitor/match-members.ts';
+import type { InventorySources } from '../../monitor/owners.ts';
 
 /** A line of a template that was new to its stream. It is untrusted: shown to operators, never used for decisions. */
 export interface LogExample {
@@ -22,7 +22,13 @@ const exampleLength = 300;
  * Keeps one line per template, oldest first. The first lines of a fault say most, so in a full list only an expired
  * example makes room, or the latest ordinary line for an error.
  */
-export function keepLogExample(examples: LogExample[], tally: LogTally, nowMs: number, expiredBeforeMs: number, sources: InventorySources): void {
+export function keepLogExample(
+  examples: LogExample[],
+  tally: LogTally,
+  nowMs: number,
+  expiredBeforeMs: number,
+  sources: InventorySources,
+): void {
   const { entity, handle } = tally;
   const isError = tally.errors > 0;
   if (tally.example.trim() === '') return;

@@ -1,4 +1,3 @@
-import { gracefulExitTitle } from '../../../model/incidents/cause-title.ts';
 import { conditionTitle, summaryStatement } from '../../../model/conditions/condition-lines.ts';
 import {
   causeTraits,
@@ -7,6 +6,7 @@ import {
   isBuiltInCause,
   type RankedCause,
 } from '../../../model/incident.ts';
+import { gracefulExitTitle } from '../../../model/incidents/cause-title.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
@@ -117,7 +117,11 @@ const signalText = ({ nowMs }: Scope, { entity, explanation, atMs }: Signal): St
 function causeStatement(cause: RankedCause): Statement {
   const { kind, entity, condition } = cause;
   if (isBuiltInCause(kind))
-    return statement('diagnosed-title', { template: gracefulExitTitle(cause) ?? causeTraits[kind].title, entity: entity.id, trust: null });
+    return statement('diagnosed-title', {
+      template: gracefulExitTitle(cause) ?? causeTraits[kind].title,
+      entity: entity.id,
+      trust: null,
+    });
   return condition ? conditionTitle(condition) : statement('known-cause', { cause: kind, of: entity.id });
 }
 

@@ -1,7 +1,6 @@
-import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
-import { withByteUnits } from './plain-words.ts';
 import { shownFieldsOf, undoLinesOf } from '../../../model/changes/change-lines.ts';
 import type { ChangeVerb, DescribedChange, SuspectChange } from '../../../model/changes/recorded-change.ts';
+import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
 import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
@@ -10,6 +9,7 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import type { Knowledge } from '../knowledge.ts';
 import { changesDuring, isObserved, isResponseTo, trialsOf } from '../trials.ts';
 import { likelyChangesOf, undoDecisionsFor } from '../undo-queries.ts';
+import { withByteUnits } from './plain-words.ts';
 
 const [changesMax, fieldsMax] = [2, 3];
 
@@ -35,7 +35,9 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
   const isCulprit = ({ entity }: Pick<DescribedChange, 'entity'>) => isSameEntity(entity, (cause ?? incident).entity);
   const unblamed = (text: Statement) => templated(phrase('not known to be related: {0}'), text);
   const { suspects = [], changes = [] } = knowledge.contexts.get(incident.id) ?? {};
-  const onset = changesDuring(knowledge, incident).find((change) => isCulprit(change) && !isResponseTo(incident, change.atMs));
+  const onset = changesDuring(knowledge, incident).find(
+    (change) => isCulprit(change) && !isResponseTo(incident, change.atMs),
+  );
   const suspect = suspects.find(isCulprit) ?? suspects[0];
   if (onset && !suspects.some(isCulprit)) return [templated(phrase('{0}, as the incident began'), onset.what)];
   if (suspect)
@@ -56,7 +58,9 @@ function undoAdvice({ options, decisions }: Knowledge, incident: Incident, chang
   const offersRollback = [
     ...(options.get(incident.id)?.options.filter(({ droppedBecause }) => droppedBecause === null) ?? []),
     ...incident.decisionIds.flatMap((id) => decisions.get(id)?.plan ?? []),
-  ].some(({ steps }) => steps.some(({ action }) => action.name === 'workload.rollback' && isSameEntity(action.target, entity)));
+  ].some(({ steps }) =>
+    steps.some(({ action }) => action.name === 'workload.rollback' && isSameEntity(action.target, entity)),
+  );
   if (whyNot === null || !offersRollback) return undoLinesOf(change);
   const risksData = whyNot.code === 'templated' && whyNot.values.template === undoRefusals.dataStore;
   return risksData ? [templated(phrase('check before a rollback: {0}'), whyNot)] : [];

@@ -1,5 +1,5 @@
-import { formatMetricValue } from '../../../model/messages/en/numbers.ts';
 import type { DescribedChange } from '../../../model/changes/recorded-change.ts';
+import { formatMetricValue } from '../../../model/messages/en/numbers.ts';
 import { isStatement, type Statement, statement } from '../../../model/statement.ts';
 
 const namesMetric = /^(level(-.*)?|beyond-bound|awaits-level|awaits-samples)$/;

@@ -21,7 +21,8 @@ export const briefingTexts = {
   '* exited': '* 종료됨',
   '{0}, as the incident began': '{0}, 인시던트 발생 시점',
   'check before a rollback: {0}': '롤백 전 확인: {0}',
-  'The change of {0} is the likely cause, and a restart does not take it back': '{0} 변경이 유력한 원인이며, 재시작으로는 되돌려지지 않습니다',
+  'The change of {0} is the likely cause, and a restart does not take it back':
+    '{0} 변경이 유력한 원인이며, 재시작으로는 되돌려지지 않습니다',
   'Other causes': '다른 원인',
   '{0} repeats of one log line within a minute; {1}': '1분 안에 같은 로그 {0}회 반복; {1}',
   'a regular log line has been missing for {0}; {1}': '평소 나오던 로그가 {0} 동안 없음; {1}',
