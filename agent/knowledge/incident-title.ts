@@ -7,6 +7,7 @@ import {
   isBuiltInCause,
   type RankedCause,
 } from '../../model/incident.ts';
+import { gracefulExitTitle } from '../../model/incidents/cause-title.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Knowledge } from './knowledge.ts';
 
@@ -40,7 +41,7 @@ export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Stat
   if (cause === undefined || (cause.suspected && !cause.condition?.program) || !namesOnlySignal(incident, cause))
     return incident.title;
   if (!isBuiltInCause(cause.kind)) return cause.condition ? conditionTitle(cause.condition) : incident.title;
-  const template = causeTraits[cause.kind].title;
+  const template = gracefulExitTitle(cause) ?? causeTraits[cause.kind].title;
   return statement('diagnosed-title', {
     template,
     entity: cause.entity.id,

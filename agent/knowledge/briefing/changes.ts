@@ -1,13 +1,15 @@
 import { shownFieldsOf, undoLinesOf } from '../../../model/changes/change-lines.ts';
-import type { ChangeVerb, DescribedChange } from '../../../model/changes/recorded-change.ts';
+import type { ChangeVerb, DescribedChange, SuspectChange } from '../../../model/changes/recorded-change.ts';
+import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
 import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Knowledge } from '../knowledge.ts';
-import { isObserved, trialsOf } from '../trials.ts';
+import { changesDuring, isObserved, isResponseTo, trialsOf } from '../trials.ts';
 import { likelyChangesOf, undoDecisionsFor } from '../undo-queries.ts';
+import { withByteUnits } from './plain-words.ts';
 
 const [changesMax, fieldsMax] = [2, 3];
 
@@ -25,15 +27,19 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
   const blamed: Omit<DescribedChange, 'setId' | 'entity'>[] =
     likely.length > 0 ? likely : reported ? [{ ...reported, verb: 'updated' as const }] : [];
   const diffOf = (change: Pick<DescribedChange, 'verb' | 'fields'>) =>
-    firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', field)]);
+    firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', withByteUnits(field))]);
   const isUnplanned = incident.resolvedAtMs === null && undoDecisionsFor(knowledge, incident.id).length === 0;
-  const undo = isUnplanned && likely[0] && !likely[0].ended ? undoLinesOf(likely[0]) : [];
+  const undo = isUnplanned && likely[0] && !likely[0].ended ? undoAdvice(knowledge, incident, likely[0]) : [];
   if (blamed.length > 0)
     return firstOf(blamed, changesMax, (change) => [headingOf(change, incident), ...diffOf(change)]).concat(undo);
   const isCulprit = ({ entity }: Pick<DescribedChange, 'entity'>) => isSameEntity(entity, (cause ?? incident).entity);
   const unblamed = (text: Statement) => templated(phrase('not known to be related: {0}'), text);
   const { suspects = [], changes = [] } = knowledge.contexts.get(incident.id) ?? {};
+  const onset = changesDuring(knowledge, incident).find(
+    (change) => isCulprit(change) && !isResponseTo(incident, change.atMs),
+  );
   const suspect = suspects.find(isCulprit) ?? suspects[0];
+  if (onset && !suspects.some(isCulprit)) return [templated(phrase('{0}, as the incident began'), onset.what)];
   if (suspect)
     return isCulprit(suspect)
       ? [headingOf(suspect, incident), ...diffOf(suspect)]
@@ -44,6 +50,20 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
   const { what, from, to, atMs } = nearest;
   const text = timed(from && to ? templated('{0} ({1} → {2})', what, from, to) : what, atMs, incident);
   return [isCulprit(nearest) ? text : unblamed(text)];
+}
+
+/** A rollback can be on offer where an undo is refused. Of the refusals, only the risk to data holds for both. */
+function undoAdvice({ options, decisions }: Knowledge, incident: Incident, change: SuspectChange): Statement[] {
+  const { whyNot, entity } = change;
+  const offersRollback = [
+    ...(options.get(incident.id)?.options.filter(({ droppedBecause }) => droppedBecause === null) ?? []),
+    ...incident.decisionIds.flatMap((id) => decisions.get(id)?.plan ?? []),
+  ].some(({ steps }) =>
+    steps.some(({ action }) => action.name === 'workload.rollback' && isSameEntity(action.target, entity)),
+  );
+  if (whyNot === null || !offersRollback) return undoLinesOf(change);
+  const risksData = whyNot.code === 'templated' && whyNot.values.template === undoRefusals.dataStore;
+  return risksData ? [templated(phrase('check before a rollback: {0}'), whyNot)] : [];
 }
 
 function firstOf<Item>(items: readonly Item[], max: number, linesOf: (item: Item) => Statement[]): Statement[] {
@@ -64,7 +84,7 @@ function timed(what: Statement, atMs: number, { openedAtMs }: Incident): Stateme
 }
 
 /** The last thing that a person did about an incident. */
-export interface ManualRepair {
+interface RepairAttempt {
   readonly atMs: number;
   readonly text: Statement;
   /** It took back an earlier change. Anything else may be routine work. */
@@ -72,7 +92,7 @@ export interface ManualRepair {
 }
 
 /** Null if nobody did anything, or if the agent has acted since. */
-export function manualRepairOf(knowledge: Knowledge, incident: Incident): ManualRepair | null {
+export function manualRepairOf(knowledge: Knowledge, incident: Incident): RepairAttempt | null {
   const trials = trialsOf(knowledge, incident);
   const last = trials.at(-1);
   if (last?.decisionId) return null;
@@ -86,7 +106,7 @@ export function manualRepairOf(knowledge: Knowledge, incident: Incident): Manual
   const isOwnUndo = undoDecisionsFor(knowledge, incident.id).some(({ actions }) => actions.size > 0);
   if (blamed?.ended?.how === 'taken-back' && !isOwnUndo && trials.every(({ decisionId }) => decisionId === null))
     return repair(rolledBack(blamed.object.name), blamed.ended.atMs, true);
-  if (last === undefined) return null;
+  if (last === undefined || !isResponseTo(incident, last.atMs)) return null;
   const changes = [...knowledge.changesMade.values()].filter(({ entity }) => isSameEntity(entity, last.target));
   const made = changes.findLast((change) => change.atMs === last.atMs && isObserved(change));
   if (made === undefined) return null;
