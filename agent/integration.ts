@@ -274,6 +274,8 @@ export interface LocalStack {
   readonly sources: Readonly<Record<string, string>>;
   /** `scan` reads it without asking, whatever else is found. */
   readonly isDefault?: boolean;
+  /** It was started from the current folder. */
+  readonly isOfWorkDir?: boolean;
 }
 
 /** What was found, or a sentence that says where nothing was. */

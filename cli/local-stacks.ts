@@ -29,7 +29,10 @@ export async function findLocalStacks(
   const searches = await Promise.all(
     io.integrations.flatMap((integration) => integration.findLocal?.(io.env, io.workDir) ?? []),
   );
-  const stacks = searches.flatMap((search) => ('stacks' in search ? search.stacks : [])).filter(isUsable);
+  const stacks = searches
+    .flatMap((search) => ('stacks' in search ? search.stacks : []))
+    .filter(isUsable)
+    .sort((a, b) => Number(b.isOfWorkDir ?? false) - Number(a.isOfWorkDir ?? false));
   const lines = [
     ...searches.flatMap((search) => ('whyNone' in search ? search.whyNone : [])),
     ...(stacks.length > 0 ? [t`Found on this machine:`] : []),
@@ -41,10 +44,10 @@ export async function findLocalStacks(
 
 /**
  * Asks for one of the listed stacks; null if there is none, or the user wants none.
- * @throws CliError if there are several, and no terminal to ask on
+ * @throws CliError if there are several, the current folder does not decide, and there is no terminal to ask on
  */
 export async function chooseStack({ ask }: CliIo, stacks: readonly LocalStack[]): Promise<LocalStack | null> {
-  if (stacks.length > 1 && ask === null)
+  if (stacks.length > 1 && ask === null && stacks.filter(({ isOfWorkDir }) => isOfWorkDir).length !== 1)
     throw usageError('command line', t`${stacks.length} stacks were found`, t`run one of the commands listed above`);
   if (stacks.length === 0 || ask === null) return stacks[0] ?? null;
   for (;;) {

@@ -20,7 +20,7 @@ export async function composeProjects(docker: Docker, signal: AbortSignal): Prom
 }
 
 /** The Compose projects of an engine, each with the Prometheus server that it publishes. */
-export async function findComposeProjects(socketPath: string): Promise<LocalSearch> {
+export async function findComposeProjects(socketPath: string, workDir: string): Promise<LocalSearch> {
   if (socketPath.includes('://'))
     return { whyNone: t`DOCKER_HOST names a remote engine; run Homeostat on that machine` };
   try {
@@ -32,6 +32,7 @@ export async function findComposeProjects(socketPath: string): Promise<LocalSear
       return {
         title: t`Compose project ${compose}, ${running.length} of ${containers.length} containers running`,
         sources: { compose, ...(prometheus && { prometheus }) },
+        isOfWorkDir: containers.some(({ Labels }) => Labels[`${dockerComposeLabels.project}.working_dir`] === workDir),
       };
     });
     return stacks.length > 0 ? { stacks } : { whyNone: t`No Compose project at ${socketPath}.` };

@@ -4,10 +4,10 @@ import { durationMsSchema } from '../../config/units.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { dockerActions } from './actions.ts';
 import { memoryKillType } from './memory-kills.ts';
+import { selectedDockerSocket } from './selected-socket.ts';
 import { swarmConditionTypes } from './swarm-conditions.ts';
 
 const defaultSocket = '/var/run/docker.sock';
-const socketOf = (dockerHost: string): string => dockerHost.replace(/^unix:\/\//, '');
 
 const settings = z.object({
   socketPath: z.string().min(1).default(defaultSocket).describe('socket of the Docker Engine'),
@@ -62,15 +62,18 @@ export const dockerIntegration: Integration<typeof settings> = {
     {
       name: 'compose',
       example: 'PROJECT',
-      settings: (project, env) => ({
-        ...(env?.DOCKER_HOST && { socketPath: socketOf(env.DOCKER_HOST) }),
-        label: project && `com.docker.compose.project=${project}`,
-        rollback: true,
-      }),
+      settings(project, env) {
+        const socketPath = selectedDockerSocket(env);
+        return {
+          ...(socketPath && { socketPath }),
+          label: project && `com.docker.compose.project=${project}`,
+          rollback: true,
+        };
+      },
     },
   ],
-  findLocal: async ({ DOCKER_HOST }) =>
-    (await import('./compose-projects.ts')).findComposeProjects(socketOf(DOCKER_HOST || defaultSocket)),
+  findLocal: async (env, workDir) =>
+    (await import('./compose-projects.ts')).findComposeProjects(selectedDockerSocket(env) ?? defaultSocket, workDir),
   async scan(given, context) {
     const { scanDocker } = await import('./scan.ts');
     return scanDocker(given.socketPath, labelOf(given, context.clusterId ?? ''), context);

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -47,6 +48,7 @@ async function machineWith(containers: readonly object[]) {
   const env = { HOME: folder, XDG_CONFIG_HOME: folder, DOCKER_HOST: `unix://${folder}/engine.sock` };
   const terminal = { ...createTestIo(folder, [], false), env, integrations, width: 80 };
   return {
+    folder,
     scanned,
     write,
     run: (line: string, more = {}) => bench.run(line, { ...env, ...more }),
@@ -104,6 +106,25 @@ test.each([
   expect(JSON.parse(stdout).findings).toEqual([]);
   expect(stderr).toContain('compose=shop');
   expect(scanned).toEqual([{ ...kubernetesIntegration.settings.parse({}), kubeconfig }]);
+});
+
+test('of several projects, that of the current folder is taken', async () => {
+  const containers = [container('blog'), container('shop')];
+  const { run, scanned, folder } = await machineWith(containers);
+  Object.assign(containers[1]!.Labels, { 'com.docker.compose.project.working_dir': folder });
+  await run('scan');
+  expect(scanned).toMatchObject([{ label: 'com.docker.compose.project=shop' }]);
+});
+
+test("init writes the socket of Docker's current context, and DOCKER_HOST outranks it", async () => {
+  const { run, write, written, folder } = await machineWith(shop);
+  const meta = `.docker/contexts/meta/${hash('sha256', 'colima')}`;
+  mkdirSync(join(folder, meta), { recursive: true });
+  write('.docker/config.json', '{ "currentContext": "colima" }');
+  write(`${meta}/meta.json`, JSON.stringify({ Endpoints: { docker: { Host: `unix://${folder}/engine.sock` } } }));
+  expect((await run('scan', { DOCKER_HOST: 'unix:///missing/engine.sock' })).stderr).toContain('ENOENT');
+  await run('init --discover', { DOCKER_HOST: '' });
+  expect(written()).toContain(`${folder}/engine.sock`);
 });
 
 test('a script gets the same template whatever is found, and a discovery replaces it', async () => {
