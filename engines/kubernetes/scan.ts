@@ -23,7 +23,7 @@ export async function scanKubernetes(
   context: ClusterScanContext,
 ): Promise<ClusterScanResult> {
   const { clock, timer, signal, statusCauses = [], logCauses = [] } = context;
-  const api = await connectToKubernetes(access);
+  const api = await connectToKubernetes(access, true);
   const namespaces = await namespacesToWatch(api, configured, signal);
   const cluster = new KubeClusterCache({ api, clock, timer, namespaces, isListedOnce: true, onChange: () => {} });
   try {

@@ -1,3 +1,4 @@
+import { type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import type { KubeConfig } from '@kubernetes/client-node';
@@ -12,8 +13,14 @@ export interface KubeClusterAccess {
   readonly context?: string | undefined;
 }
 
-/** @throws if there is no readable kubeconfig */
-export async function connectToKubernetes({ kubeconfig, context }: KubeClusterAccess): Promise<KubernetesApi> {
+/**
+ * @param isAttended whether a person can answer a credential plugin
+ * @throws if there is no readable kubeconfig
+ */
+export async function connectToKubernetes(
+  { kubeconfig, context }: KubeClusterAccess,
+  isAttended: boolean = process.stderr.isTTY,
+): Promise<KubernetesApi> {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = 443, KUBECONFIG } = process.env;
   if (host !== undefined && (kubeconfig ?? context ?? KUBECONFIG) === undefined)
     return kubernetesApi(httpsUrlOf(host, port), signAsPod);
@@ -39,6 +46,7 @@ export async function connectToKubernetes({ kubeconfig, context }: KubeClusterAc
     context: config.getCurrentContext(),
   });
   if (!user?.exec) return signedBy((options) => config.applyToHTTPSOptions(options));
+  if (isAttended) showPluginPrompts(config);
   const { KubeConfig } = await import('@kubernetes/client-node');
   const key = JSON.stringify([cluster.server, user]);
   if (!pluginSigners.has(key))
@@ -47,6 +55,17 @@ export async function connectToKubernetes({ kubeconfig, context }: KubeClusterAc
       signByPlugin(config, () => new KubeConfig()),
     );
   return signedBy(pluginSigners.get(key)!);
+}
+
+/** A plugin may print a sign-in code and wait. The client library holds that back, and has no option to show it. */
+function showPluginPrompts(config: KubeConfig): void {
+  const authenticators: { execFn?: unknown }[] = Reflect.get(config, 'authenticators');
+  for (const authenticator of authenticators.filter(({ execFn }) => execFn === spawn))
+    authenticator.execFn = (command: string, args: string[], options: SpawnOptionsWithoutStdio) => {
+      const plugin = spawn(command, args, options);
+      plugin.stderr.pipe(process.stderr);
+      return plugin;
+    };
 }
 
 /** Cached by server and user, so that the collector, the actuator and all queries share one run of the exec plugin. */
