@@ -1,3 +1,4 @@
+import { measuredAfterMs } from '../../agent/analyze/services/repair-aftermath.ts';
 import {
   isBlockedBeforeLoss,
   isDecisionBlocked,
@@ -8,8 +9,10 @@ import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
 import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { trialsOf } from '../../agent/knowledge/trials.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
+import { isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
@@ -201,7 +204,7 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   const title = incidentTitle(knowledge, incident);
   const show = showCommand(`homeostat incident show ${id}`);
   const base = { id, incidentId: id, decisionId: null, severity, untilMs: null, helps: '', commands: [show] };
-  const recovery = recoveryAfterRepair(sources, incident);
+  const recovery = recoveryAfterRepair(sources, incident) ?? recoveryAfterStart(sources, incident);
   if (recovery !== null) return { ...base, ...recovery, state: 'verifying', needsYou: false, blocks: [] };
   if (pendingRecovery !== undefined) {
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
@@ -237,6 +240,19 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
       .map((block) => stepBlock(block, id)),
     commands: fix?.command ? [{ kind: 'shell', label: t`Command`, cli: shellQuote(fix.command) }, show] : [show],
   };
+}
+
+/** Engines do not report who started a stopped instance, so that is not among a person's changes. */
+function recoveryAfterStart(
+  { knowledge, inventory, nowMs }: SituationSources,
+  incident: Incident,
+): Pick<NextStep, 'title' | 'stateText'> | null {
+  const cause = titleCauseOf(knowledge, incident);
+  if (cause?.kind !== 'instance-crash' || trialsOf(knowledge, incident).length > 0) return null;
+  const instance = inventory?.instances.find(({ id }) => id === cause.entity.id);
+  const startedAtMs = instance && isInstanceReady(instance) ? (instance.startedAtMs ?? 0) : 0;
+  if (startedAtMs <= incident.openedAtMs || nowMs - startedAtMs > measuredAfterMs) return null;
+  return { title: t`Already done: ${cause.entity.id} was started again`, stateText: term('verifying') };
 }
 
 /** Null unless a person's repair is recent, and either took a change back or is followed by signs of recovery. */

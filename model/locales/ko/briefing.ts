@@ -55,6 +55,7 @@ export const briefingTexts = {
   'the backlog is draining': '적체 해소 중',
   'not recovered yet': '아직 복구되지 않음',
   "Watch the recovery after an operator's rollback": '운영자 롤백 후 복구 관찰',
+  'Already done: {0} was started again': '이미 조치됨: {0} 다시 시작됨',
   "Watch the recovery after an operator's change": '운영자 변경 후 복구 관찰',
   'OTHER CAUSES ({0})': '다른 원인 ({0})',
   'ALSO NEEDS YOU ({0})': '추가 확인 필요 ({0})',

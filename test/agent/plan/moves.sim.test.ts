@@ -376,6 +376,27 @@ describe('repairs by hand', () => {
     expect(change('C-2').plan).toMatchObject({ undoes: [{ id: 'C-2' }], move: { source: 'operator' } });
   });
 
+  test('a start is acknowledged, although no engine says who made it', () => {
+    const watched = start(nobodyAnswers);
+    const { stack, kernel, shell } = watched;
+    const firstStep = () =>
+      buildSituation({
+        knowledge: shell.agent.knowledge,
+        inventory: shell.agent.monitor.inventory,
+        nowMs: kernel.nowMs(),
+      }).steps[0];
+    stack.set('worker-1', {
+      state: 'stopped',
+      ready: false,
+      exits: [{ atMs: kernel.nowMs(), reason: 'exited', code: 137 }],
+    });
+    watched.run(30);
+    expect(firstStep()?.needsYou).toBe(true);
+    stack.restart('worker-1', 1);
+    watched.run(9);
+    expect(firstStep()).toMatchObject({ title: 'Already done: worker-1 was started again', needsYou: false });
+  });
+
   test('other symptoms do not bring it back', () => {
     const watched = start(nobodyAnswers);
     breakApi(watched, restartOf('nginx-1'));
