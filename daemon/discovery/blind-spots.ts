@@ -30,7 +30,11 @@ export function blindSpotsOf({ services, queues, hasEngine, hasMetrics }: Stack)
       advice: t`Request rates, errors, queues and SLOs need the URL of a Prometheus server.`,
     });
   const servers = hasMetrics ? [] : services.filter(({ id }) => /\bprometheus(-server|-k8s)?$/.test(id));
-  add('metrics', servers, t`This server was not contacted, because its URL was not given.`);
+  add(
+    'metrics',
+    servers,
+    t`No metrics were read from this server. Give its URL, or try again after its first scrapes.`,
+  );
   for (const program of new Set(own.flatMap(({ programs }) => programs))) {
     const running = own.filter(({ programs }) => programs.includes(program));
     const { exporter, queues: rule } = program;

@@ -33,7 +33,8 @@ export const discoveryTexts: Readonly<Record<string, string>> = {
   'Your alerts that are firing: {0}': '발생 중인 알림: {0}',
   '{0} of the events of the SLO {1} are bad; it allows {2}':
     'SLO {1}의 이벤트 중 {0}이(가) 실패입니다. 허용치는 {2}입니다',
-  'This server was not contacted, because its URL was not given.': 'URL을 지정하지 않아 이 서버에 접속하지 않았습니다.',
+  'No metrics were read from this server. Give its URL, or try again after its first scrapes.':
+    '이 서버에서 메트릭을 읽지 못했습니다. URL을 지정하거나 첫 스크레이프 후에 다시 시도하세요.',
   SERVICE: '서비스',
   READY: '준비',
   PROGRAM: '프로그램',
