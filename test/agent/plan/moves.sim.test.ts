@@ -1,49 +1,22 @@
 import { describe, expect, test } from 'vitest';
-import { startingPolicyText } from '../../../cli/commands/init/starting-policy.ts';
-import { learnPlaybookFrom } from '../../../daemon/drafts/decision/learn.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { noIncident } from '../../../model/entity.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
-import { isPageOnlyPlan } from '../../../model/plan.ts';
-import { decisionView } from '../../../views/decision.ts';
-import { incidentView } from '../../../views/incident.ts';
 import { buildSituation } from '../../../views/situation/situation.ts';
-import type { TaskStack } from '../../fixtures/task-stack/stack.ts';
-import { askFirstPolicy, type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
+import { askFirstPolicy } from '../../fixtures/task-stack/watch.ts';
 import { recordedChange } from '../recorded-change.ts';
-
-const policy = startingPolicyText('ask', 'stack', 'UTC');
-const nobodyAnswers = { approvesAfterMs: 1e9 };
-
-const start = (setup: StackSetup = {}) =>
-  new WatchedStack({ policy, accepts: ['workload.set-resources'], ...setup }).run(240);
-
-/** The API fails until `isCured`. No series says why. */
-function breakApi({ stack, kernel }: WatchedStack, isCured: (stack: TaskStack, sinceMs: number) => boolean) {
-  const sinceMs = kernel.nowMs();
-  stack.isApiBroken = true;
-  const check = () => {
-    if (isCured(stack, sinceMs)) stack.isApiBroken = false;
-    else kernel.after(1_000, check);
-  };
-  check();
-}
-const restartOf = (id: string) => (stack: TaskStack, sinceMs: number) =>
-  stack.instances.get(id)!.startedAtMs! > sinceMs;
-const never = () => false;
-
-const offers = ({ shell }: WatchedStack, sinceMs = 0) =>
-  [...shell.agent.knowledge.decisions.values()].filter(
-    ({ plan, approval }) => approval && plan.atMs >= sinceMs && !isPageOnlyPlan(plan),
-  );
-const view = ({ shell, kernel }: WatchedStack) => incidentView(shell.agent.knowledge, 'INC-0001', kernel.nowMs())!;
-const whyDropped = (watched: WatchedStack, target: string) =>
-  view(watched).options!.find((option) => option.target.endsWith(target))?.droppedBecause;
-const submit = ({ shell }: WatchedStack, command: object) =>
-  shell.submit(
-    { idempotencyKey: JSON.stringify(command), person: { id: 'token:local', via: 'cli' }, command } as never,
-    () => {},
-  );
+import {
+  breakApi,
+  never,
+  nobodyAnswers,
+  offers,
+  policy,
+  restartOf,
+  start,
+  submit,
+  view,
+  whyDropped,
+} from './moves-fixture.ts';
 
 describe('moves from facts', () => {
   test('a service that fails for no known reason is restarted, with no SLO, and the offer says that it is a guess', () => {
@@ -287,150 +260,6 @@ describe('moves from facts', () => {
     workloads.set('redis', { ...workloads.get('redis')!, ...facts });
     frozen.add('redis');
     expect(watched.run(400).actions).toEqual(actions);
-  });
-});
-
-describe('repairs by hand', () => {
-  const restart = (id: string) => (stack: TaskStack) => {
-    stack.restart(id);
-    stack.events.push({ entity: { kind: 'instance', id }, name: 'instance.restarted', attributes: {} });
-  };
-  const limit = (limits: object) => (stack: TaskStack) => {
-    stack.set('api-1', limits);
-    stack.events.push({ entity: { kind: 'instance', id: 'api-1' }, name: 'config.changed', attributes: {} });
-  };
-  const small = { cpuLimitCores: 1, memoryLimitBytes: 2 ** 28 };
-
-  /** Ends a fault by hand, and lets it return after the stack is as it was. */
-  function repeatAfter(repair: (stack: TaskStack) => void, watched = start(nobodyAnswers)) {
-    const { stack, kernel } = watched;
-    stack.set('api-1', small);
-    stack.isApiBroken = true;
-    repair(watched.run(180).stack);
-    stack.isApiBroken = false;
-    watched.run(420);
-    stack.set('api-1', small);
-    if (stack.instances.has('api-2')) stack.scale('api', 1);
-    watched.run(900);
-    const sinceMs = kernel.nowMs();
-    stack.isApiBroken = true;
-    return offers(watched.run(200), sinceMs)[0]!.plan;
-  }
-
-  test.each([
-    ['a restart of a caller', restart('nginx-1'), { name: 'instance.restart', target: { id: 'nginx-1' } }],
-    ['a deleted pod with no edge', (stack: TaskStack) => stack.restart('tax-1'), { target: { id: 'tax-1' } }],
-    ['more replicas', (stack: TaskStack) => stack.scale('api', 2), { name: 'workload.scale', params: { to: 2 } }],
-    ['more memory', limit({ memoryLimitBytes: 2 ** 30 }), { params: { memoryBytes: 2 ** 30, cpuCores: null } }],
-    ['more CPU', limit({ cpuLimitCores: 3 }), { params: { cpuCores: 3, memoryBytes: null } }],
-  ])('%s is the first offer when the symptoms return', (_, repair, action) => {
-    expect(repeatAfter(repair)).toMatchObject({
-      steps: [{ action }],
-      move: { source: 'operator', learntFrom: 'INC-0001' },
-    });
-  });
-
-  test.each([
-    ['a fault that ends by itself', () => {}],
-    ['a new release', (stack: TaskStack) => stack.deploy('api', 'v2')],
-    ['the restart of a store that serves', restart('db-1')],
-  ])('%s is not repeated', (_, repair) => {
-    expect(repeatAfter(repair).move?.source).toBe('guess');
-  });
-
-  test('of two restarts, that of a workload which shares a volume with the fault is learnt', () => {
-    const watched = start(nobodyAnswers);
-    const { workloads, instances } = watched.stack;
-    for (const id of ['cron', 'blog']) {
-      workloads.set(id, { ...workloads.get('tax')!, id });
-      instances.set(`${id}-1`, { ...instances.get('tax-1')!, id: `${id}-1`, workloadId: id });
-    }
-    for (const id of ['api', 'cron']) workloads.set(id, { ...workloads.get(id)!, dataVolumes: ['data'] });
-    const repair = (stack: TaskStack) => ['blog-1', 'cron-1'].map((id) => restart(id)(stack));
-    expect(repeatAfter(repair, watched)).toMatchObject({ steps: [{ action: { target: { id: 'cron-1' } } }] });
-  });
-
-  test('a change that an operator took back is undone first when it is made again', () => {
-    let recordedChanges: RecordedChange[] = [];
-    const watched = start({
-      ...nobodyAnswers,
-      accepts: ['change.revert'],
-      tamper: (source, sent) =>
-        sent.map((item) =>
-          source === 'docker' && item.kind === 'inventory'
-            ? { ...item, part: { ...item.part, recordedChanges } }
-            : item,
-        ),
-    });
-    const change = (id: string) => {
-      const made = recordedChange('tax', { id, setId: id, atMs: watched.kernel.nowMs() });
-      recordedChanges = [made, ...recordedChanges];
-      watched.stack.isApiBroken = true;
-      return { made, plan: offers(watched.run(180), made.atMs)[0]!.plan };
-    };
-    const first = change('C-1');
-    expect(first.plan.move?.source).toBe('guess');
-    recordedChanges = [{ ...first.made, ended: { how: 'taken-back', atMs: watched.kernel.nowMs() } }];
-    watched.stack.isApiBroken = false;
-    watched.run(900);
-    expect(change('C-2').plan).toMatchObject({ undoes: [{ id: 'C-2' }], move: { source: 'operator' } });
-  });
-
-  test('a start is acknowledged, although no engine says who made it', () => {
-    const watched = start(nobodyAnswers);
-    const { stack, kernel, shell } = watched;
-    const firstStep = () =>
-      buildSituation({
-        knowledge: shell.agent.knowledge,
-        inventory: shell.agent.monitor.inventory,
-        nowMs: kernel.nowMs(),
-      }).steps[0];
-    stack.set('worker-1', {
-      state: 'stopped',
-      ready: false,
-      exits: [{ atMs: kernel.nowMs(), reason: 'exited', code: 137 }],
-    });
-    watched.run(30);
-    expect(firstStep()?.needsYou).toBe(true);
-    stack.restart('worker-1', 1);
-    watched.run(9);
-    expect(firstStep()).toMatchObject({ title: 'Already done: worker-1 was started again', needsYou: false });
-  });
-
-  test('other symptoms do not bring it back', () => {
-    const watched = start(nobodyAnswers);
-    breakApi(watched, restartOf('nginx-1'));
-    restart('nginx-1')(watched.run(180).stack);
-    const sinceMs = watched.run(900).kernel.nowMs();
-    watched.stack.taxMs = 6_000;
-    expect(watched.shell.agent.knowledge.repairs).toHaveLength(1);
-    expect(offers(watched.run(400), sinceMs).map(({ plan }) => plan.move?.source)).toEqual(['guess']);
-  });
-
-  test('after three successes the playbook is offered, it still asks, and a failure cancels it', () => {
-    const watched = start({ approvesAfterMs: 120_000 });
-    const returns = (isCured: Parameters<typeof breakApi>[1]) => {
-      // A fault that is back within 30 min is a relapse, and no success.
-      const sinceMs = watched.run(1_700).kernel.nowMs();
-      breakApi(watched, isCured);
-      return offers(watched.run(600), sinceMs)[0]!;
-    };
-    breakApi(watched, restartOf('tax-1'));
-    restart('tax-1')(watched.run(150).stack);
-    const [, third] = [1, 2].map(() => returns(restartOf('tax-1')));
-    expect(renderStatement(third!.plan.summary)).not.toContain('playbook new');
-    const fourth = returns(restartOf('api-1'));
-    expect(renderStatement(fourth.plan.summary)).toContain(`playbook new --from ${third!.id}`);
-    const { knowledge } = watched.shell.agent;
-    const incident = incidentView(knowledge, third!.plan.incidentId, watched.kernel.nowMs())!;
-    const adopted = learnPlaybookFrom(
-      { decision: decisionView(knowledge, third!.id)!, incident, inventory: null },
-      null,
-      [],
-    );
-    expect(adopted).toMatchObject({ files: { 'playbook.yaml': expect.stringContaining('name: tax') } });
-    expect(fourth.outcome?.result).toMatch(/failed|inconclusive/);
-    expect(returns(never).plan.move?.source).toBe('guess');
   });
 });
 
