@@ -56,7 +56,7 @@ describe.runIf(canRun('docker', 'compose'))('the task queue', { timeout: 600_000
 
   const rehearsed = { rehearsal: { status: 'rehearsed' } };
   test.each([
-    ['bad-release', 'bad-deploy', rehearsed],
+    ['bad-release', 'bad-deploy', { playbook: 'undo-change-set' }],
     ['table-lock', 'postgresql-lock-wait', { playbook: 'runbook-lock' }],
     ['stale-upstream', 'nginx-upstream-unreachable', { playbook: 'runbook-nginx' }],
     ['idle-workers', 'idle-consumers', { playbook: 'runbook-workers', ...rehearsed }],
@@ -66,11 +66,14 @@ describe.runIf(canRun('docker', 'compose'))('the task queue', { timeout: 600_000
     const isNew = ({ atMs }: { atMs: number }) => atMs > fromMs;
     await script('fault', fault);
     const planOf = (decision: string) => agent.records('plan').findLast(({ decisionId }) => decisionId === decision);
-    // A request that rests on a log line may come first, and is replaced once the metrics give the cause.
+    // A request that rests on a log line may come first. Once the metrics give the cause, it stands only if its move is still the best.
+    const isDiagnosed = () => agent.records('diagnosis').findLast(isNew)?.causes[0]?.kind === cause;
+    const fits = (plan: ReturnType<typeof planOf>) =>
+      plan?.cause.kind === cause || (plan?.playbook === 'undo-change-set' && isDiagnosed());
     const { id, planHash } = await agent.untilRecord(
       'approval',
       240_000,
-      (request) => isNew(request) && planOf(request.id)?.cause.kind === cause,
+      (request) => isNew(request) && fits(planOf(request.id)),
     );
     expect(planOf(id)).toMatchObject(planned);
     expect(await agent.cli('approve', id, '--confirm', id, '--plan', planHash)).toMatchObject({ code: 0 });
