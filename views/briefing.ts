@@ -7,6 +7,7 @@ import type { Incident, RankedCause } from '../model/incident.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
+import { onlyRestarts } from '../model/plans/moves.ts';
 import { type Statement, templated, verbatimStatement } from '../model/statement.ts';
 import type { NewLogLine } from './new-log-lines.ts';
 import { causeText } from './short-descriptions.ts';
@@ -141,7 +142,7 @@ function restartCaveat({ knowledge }: SituationSources, [first]: readonly NextSt
   const [change] = likelyChangesOf(knowledge, id);
   const plan = first?.needsYou && first.decisionId && knowledge.decisions.get(first.decisionId)?.plan;
   if (!plan || !change || change.ended || !plan.blastRadius.workloads.includes(change.entity.id)) return [];
-  return plan.steps.every(({ action }) => action.name === 'instance.restart' || action.name === 'workload.restart')
+  return onlyRestarts(plan)
     ? [
         templated(
           phrase('The change of {0} is the likely cause, and a restart does not take it back'),

@@ -1,7 +1,7 @@
 import { type ActionSpec, actionDoneText } from '../model/actions.ts';
 import type { EntityRef } from '../model/entity.ts';
-import { causeTitle, gracefulExitTitle } from '../model/incidents/cause-title.ts';
-import { t, translated } from '../model/messages/language.ts';
+import { causeTitle } from '../model/incidents/cause-title.ts';
+import { t } from '../model/messages/language.ts';
 import { exhaustionOfSignal } from '../model/prediction/signal.ts';
 import type { Statement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
@@ -14,12 +14,10 @@ export function causeText(cause: {
   readonly evidenceFor?: readonly { readonly text: Statement | string }[];
   readonly evidenceAgainst?: readonly { readonly text: Statement | string }[];
 }): string {
-  const exited = gracefulExitTitle(cause);
-  if (exited) return escapeForDisplay(translated(exited).replace('*', () => plainName(cause.entity)));
   // This cause is mostly found days before the disk is full.
   if (cause.kind === 'disk-fill' && !cause.evidenceFor?.some(({ text }) => saysFull(text)))
     return t`Disk of ${plainName(cause.entity)} is filling up`;
-  return escapeForDisplay(causeTitle(cause.kind, plainName(cause.entity), cause.condition));
+  return escapeForDisplay(causeTitle(cause.kind, plainName(cause.entity), cause.condition, cause.evidenceAgainst));
 }
 
 function saysFull(text: Statement | string): boolean {

@@ -1,13 +1,7 @@
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
 import { isSameEntity } from '../../model/entity.ts';
-import {
-  causeTraits,
-  diagnosisConfidenceMin,
-  type Incident,
-  isBuiltInCause,
-  type RankedCause,
-} from '../../model/incident.ts';
-import { gracefulExitTitle } from '../../model/incidents/cause-title.ts';
+import { diagnosisConfidenceMin, type Incident, isBuiltInCause, type RankedCause } from '../../model/incident.ts';
+import { causeTemplate } from '../../model/incidents/cause-title.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Knowledge } from './knowledge.ts';
 
@@ -41,9 +35,8 @@ export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Stat
   if (cause === undefined || (cause.suspected && !cause.condition?.program) || !namesOnlySignal(incident, cause))
     return incident.title;
   if (!isBuiltInCause(cause.kind)) return cause.condition ? conditionTitle(cause.condition) : incident.title;
-  const template = gracefulExitTitle(cause) ?? causeTraits[cause.kind].title;
   return statement('diagnosed-title', {
-    template,
+    template: causeTemplate(cause.kind, cause.evidenceAgainst),
     entity: cause.entity.id,
     trust: incident.trust === 'pushed' ? 'pushed' : null,
   });

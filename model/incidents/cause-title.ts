@@ -5,6 +5,8 @@ import { phrase, translated } from '../messages/language.ts';
 import { renderStatement } from '../messages/render-statement.ts';
 import type { Statement } from '../statement.ts';
 
+type EvidenceTexts = readonly { readonly text: Statement | string }[];
+
 /**
  * The title of a cause, such as `worker-5 leaked memory`. A cause that is not built in uses its condition's title, or
  * else its id.
@@ -13,15 +15,14 @@ export function causeTitle(
   kind: string,
   name: string,
   condition?: Pick<ReportedCondition, 'title' | 'entity' | 'reason' | 'object'>,
+  evidenceAgainst?: EvidenceTexts,
 ): string {
-  if (isBuiltInCause(kind)) return translated(causeTraits[kind].title).replace('*', () => name);
+  if (isBuiltInCause(kind)) return translated(causeTemplate(kind, evidenceAgainst)).replace('*', () => name);
   return condition === undefined ? `${name}: ${kind}` : renderStatement(conditionTitle(condition));
 }
 
-/** The title of an `instance-crash` whose exit code is that of a graceful shutdown; else null. */
-export function gracefulExitTitle(cause: {
-  readonly evidenceAgainst?: readonly { readonly text: Statement | string }[];
-}): string | null {
-  const isGraceful = cause.evidenceAgainst?.some(({ text }) => typeof text !== 'string' && text.code === 'polite-exit');
-  return isGraceful ? phrase('* exited') : null;
+/** The title template of a built-in cause. An exit code of a graceful shutdown is not called a crash. */
+export function causeTemplate(kind: keyof typeof causeTraits, evidenceAgainst: EvidenceTexts = []): string {
+  const isGraceful = evidenceAgainst.some(({ text }) => typeof text !== 'string' && text.code === 'polite-exit');
+  return isGraceful ? phrase('* exited') : causeTraits[kind].title;
 }

@@ -60,3 +60,6 @@ export interface ManualRepair {
   readonly symptoms: readonly string[];
   readonly causes: readonly string[];
 }
+
+export const onlyRestarts = ({ steps }: Pick<PlanOption, 'steps'>): boolean =>
+  steps.every(({ action }) => action.name === 'instance.restart' || action.name === 'workload.restart');

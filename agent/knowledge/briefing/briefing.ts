@@ -1,12 +1,6 @@
 import { conditionTitle, summaryStatement } from '../../../model/conditions/condition-lines.ts';
-import {
-  causeTraits,
-  type Evidence,
-  type Incident,
-  isBuiltInCause,
-  type RankedCause,
-} from '../../../model/incident.ts';
-import { gracefulExitTitle } from '../../../model/incidents/cause-title.ts';
+import { type Evidence, type Incident, isBuiltInCause, type RankedCause } from '../../../model/incident.ts';
+import { causeTemplate } from '../../../model/incidents/cause-title.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
@@ -118,7 +112,7 @@ function causeStatement(cause: RankedCause): Statement {
   const { kind, entity, condition } = cause;
   if (isBuiltInCause(kind))
     return statement('diagnosed-title', {
-      template: gracefulExitTitle(cause) ?? causeTraits[kind].title,
+      template: causeTemplate(kind, cause.evidenceAgainst),
       entity: entity.id,
       trust: null,
     });

@@ -3,7 +3,7 @@ import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { wasNotEnough } from '../../../model/outcome.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
-import { optionKeyOf } from '../../../model/plans/moves.ts';
+import { onlyRestarts, optionKeyOf } from '../../../model/plans/moves.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { settlesMs } from '../../analyze/diagnose/service-changes.ts';
 import { readWork } from '../../analyze/health/work.ts';
@@ -21,16 +21,13 @@ import { explainsWhy, membersOf, stillServes, workloadsBehind } from './workload
 
 const trialsMax = 3;
 
-const restarts = ({ steps }: PlanDraft): boolean =>
-  steps.every(({ action }) => action.name === 'instance.restart' || action.name === 'workload.restart');
-
 const memoryOf = ({ steps: [step] }: PlanDraft): number =>
   (step?.action.name === 'workload.set-resources' && step.action.params.memoryBytes) || 0;
 
 /** Whether one plan does all that another would. A restart in turn and a rolling restart are the same. */
 export function covers(plan: PlanDraft, other: PlanDraft): boolean {
   if (plan.move === undefined && memoryOf(other) > memoryOf(plan)) return false;
-  if (!restarts(plan) || !restarts(other)) return optionKeyOf(plan) === optionKeyOf(other);
+  if (!onlyRestarts(plan) || !onlyRestarts(other)) return optionKeyOf(plan) === optionKeyOf(other);
   return other.blastRadius.instances.every((id) => plan.blastRadius.instances.includes(id));
 }
 
