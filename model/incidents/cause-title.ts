@@ -1,6 +1,6 @@
 import type { ReportedCondition } from '../conditions/condition.ts';
 import { conditionTitle } from '../conditions/condition-lines.ts';
-import { causeTraits, isBuiltInCause } from '../incident.ts';
+import { type BuiltInCause, causeTraits, isBuiltInCause } from '../incident.ts';
 import { phrase, translated } from '../messages/language.ts';
 import { renderStatement } from '../messages/render-statement.ts';
 import type { Statement } from '../statement.ts';
@@ -22,7 +22,7 @@ export function causeTitle(
 }
 
 /** The title template of a built-in cause. An exit code of a graceful shutdown is not called a crash. */
-export function causeTemplate(kind: keyof typeof causeTraits, evidenceAgainst: EvidenceTexts = []): string {
+export function causeTemplate(kind: BuiltInCause, evidenceAgainst: EvidenceTexts = []): string {
   const isGraceful = evidenceAgainst.some(({ text }) => typeof text !== 'string' && text.code === 'polite-exit');
   return isGraceful ? phrase('* exited') : causeTraits[kind].title;
 }
