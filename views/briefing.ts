@@ -15,7 +15,7 @@ import { causesOf, currentReasons, faultKey } from './situation/causes.ts';
 import { chartOf } from './situation/chart.ts';
 import { impactsOfIncident, raisedSignalsOf } from './situation/impacts.ts';
 import type { SituationSources } from './situation/sources.ts';
-import { nextSteps } from './situation/steps.ts';
+import { nextSteps, startByOthersText } from './situation/steps.ts';
 import { impactText } from './situation/text.ts';
 import { someNames } from './situation/titles.ts';
 import type { NextStep, Situation, SituationChart, SituationImpact } from './situation/types.ts';
@@ -59,10 +59,14 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
   } = parts;
   const cause = titleCauseOf(sources.knowledge, incident);
   const shown = impacts.slice(0, impactsMax);
+  const started = startByOthersText(sources, incident);
+  const done = started ? [verbatimStatement(started)] : [];
   const answers = briefIncident(sources, incident, {
     impacts: shown.map((impact) => verbatimStatement(impactText(impact))),
     impactedIds: shown.map(({ entity }) => entity.id),
-    next: isOpen ? [...restartCaveat(sources, steps, incident), ...adviceBeside(sources, steps, incident, cause)] : [],
+    next: isOpen
+      ? [...restartCaveat(sources, steps, incident), ...adviceBeside(sources, steps, incident, cause)]
+      : done,
     evidenceMax,
     cause,
     currentFigures: (signalId) => currentReasons(sources, signalId)?.map((text) => verbatimStatement(text)),

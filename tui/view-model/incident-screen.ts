@@ -145,7 +145,7 @@ function titleLines(
 /** The agent's own briefing quotes the logs. Until it arrives, the journal gives the rest. */
 function briefingBlocks(id: IncidentId, snapshot: UiSnapshot, ui: UiState): DetailBlock[] {
   const incident = snapshot.knowledge.incidents.get(id);
-  if (incident?.resolvedAtMs !== null) return [];
+  if (incident === undefined) return [];
   const { steps, ...briefing } = shownView(ui).briefing ?? briefingOf(snapshot, incident);
   // Keys take the place of the agent's commands.
   const keyed = steps.map((step) => ({ ...step, commands: step.commands.filter(({ kind }) => kind === 'shell') }));

@@ -204,7 +204,9 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   const title = incidentTitle(knowledge, incident);
   const show = showCommand(`homeostat incident show ${id}`);
   const base = { id, incidentId: id, decisionId: null, severity, untilMs: null, helps: '', commands: [show] };
-  const recovery = recoveryAfterRepair(sources, incident) ?? recoveryAfterStart(sources, incident);
+  const started = startByOthersText(sources, incident);
+  const recovery =
+    recoveryAfterRepair(sources, incident) ?? (started ? { title: started, stateText: term('verifying') } : null);
   if (recovery !== null) return { ...base, ...recovery, state: 'verifying', needsYou: false, blocks: [] };
   if (pendingRecovery !== undefined) {
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
@@ -243,16 +245,17 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
 }
 
 /** Engines do not report who started a stopped instance, so that is not among a person's changes. */
-function recoveryAfterStart(
+export function startByOthersText(
   { knowledge, inventory, nowMs }: SituationSources,
   incident: Incident,
-): Pick<NextStep, 'title' | 'stateText'> | null {
+): string | null {
   const cause = titleCauseOf(knowledge, incident);
   if (cause?.kind !== 'instance-crash' || trialsOf(knowledge, incident).length > 0) return null;
   const instance = inventory?.instances.find(({ id }) => id === cause.entity.id);
   const startedAtMs = instance && isInstanceReady(instance) ? (instance.startedAtMs ?? 0) : 0;
-  if (startedAtMs <= incident.openedAtMs || nowMs - startedAtMs > measuredAfterMs) return null;
-  return { title: t`Already done: ${cause.entity.id} was started again`, stateText: term('verifying') };
+  const { openedAtMs, resolvedAtMs } = incident;
+  const counts = resolvedAtMs === null ? nowMs - startedAtMs <= measuredAfterMs : startedAtMs <= resolvedAtMs;
+  return counts && startedAtMs > openedAtMs ? t`Already done: ${cause.entity.id} was started again` : null;
 }
 
 /** Null unless a person's repair is recent, and either took a change back or is followed by signs of recovery. */

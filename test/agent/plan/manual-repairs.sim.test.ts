@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { learnPlaybookFrom } from '../../../daemon/drafts/decision/learn.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
+import { briefingOf } from '../../../views/briefing.ts';
 import { decisionView } from '../../../views/decision.ts';
 import { incidentView } from '../../../views/incident.ts';
 import { buildSituation } from '../../../views/situation/situation.ts';
@@ -98,12 +99,9 @@ describe('repairs by hand', () => {
   test('a start is acknowledged, although no engine says who made it', () => {
     const watched = start(nobodyAnswers);
     const { stack, kernel, shell } = watched;
-    const firstStep = () =>
-      buildSituation({
-        knowledge: shell.agent.knowledge,
-        inventory: shell.agent.monitor.inventory,
-        nowMs: kernel.nowMs(),
-      }).steps[0];
+    const { knowledge, monitor } = shell.agent;
+    const sources = () => ({ knowledge, inventory: monitor.inventory, nowMs: kernel.nowMs() });
+    const firstStep = () => buildSituation(sources()).steps[0];
     stack.set('worker-1', {
       state: 'stopped',
       ready: false,
@@ -114,6 +112,12 @@ describe('repairs by hand', () => {
     stack.restart('worker-1', 1);
     watched.run(9);
     expect(firstStep()).toMatchObject({ title: 'Already done: worker-1 was started again', needsYou: false });
+    watched.run(600);
+    const incident = [...knowledge.incidents.values()].at(-1)!;
+    expect(incident.resolution).toBe('recovered');
+    expect(briefingOf(sources(), incident).rows.at(-1)?.lines).toMatchObject([
+      { text: 'Already done: worker-1 was started again' },
+    ]);
   });
 
   test('other symptoms do not bring it back', () => {
