@@ -124,6 +124,8 @@ function putItem(list: unknown[], step: WrittenStep, rest: readonly WrittenStep[
   }
   // Only a variable is created by one of its fields. For other items, an unknown name is more likely a typo.
   if (value === undefined || (rest.length > 0 && !(selector && isKey(rest[0], /^value(From)?$/)))) return false;
+  // `env.A={"name":"B"}` would add an item that the path does not name.
+  if (rest.length === 0 && selector && isPlainMap(item) && !matchesListItem(item, selector)) return false;
   list.push(rest.length === 0 ? item : { ...selector });
   return rest.length === 0 || put(list.at(-1), rest, value);
 }

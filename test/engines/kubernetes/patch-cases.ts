@@ -158,6 +158,6 @@ export const refusedPatches = {
   ],
   PATCH_INVALID: lines(
     web,
-    'spec..a=1\nspec.__proto__.a=1\ncontainers[name=ap].image=web:1\nimage.tag=1\nenv[99]=1\nnodeSelector=[{"a":"b"}]',
+    'spec..a=1\nspec.__proto__.a=1\ncontainers[name=ap].image=web:1\nimage.tag=1\nenv[99]=1\nnodeSelector=[{"a":"b"}]\nenv.TZ={"name":"LEVEL","value":"x"}',
   ),
 };
