@@ -20,6 +20,7 @@ interface RemediatedFault {
   readonly by: ActionName;
   /** Checks recovery in the cluster itself, independently of the agent. */
   readonly isRecovered: (space: TestNamespace) => Promise<boolean>;
+  readonly deadlineMs?: number;
   readonly nightly?: true;
 }
 
@@ -29,6 +30,7 @@ interface PageOnlyFault {
   readonly cause: CauseKind | KubeConditionId;
   /** Matches the text of the expected page. */
   readonly pageText: RegExp;
+  readonly deadlineMs?: number;
   readonly nightly?: true;
 }
 
@@ -49,6 +51,9 @@ const filling: AppOptions = {
   container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
   pod: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
 };
+
+/** When `filling` has used its 32 MiB. A rise that began with the process may be a warm-up, and is predicted only at 83 %. */
+const fullAfterMs = 670_000;
 
 const failsOnce = ({ name }: TestNamespace, marks = {}) =>
   jobManifest({
@@ -134,6 +139,7 @@ export const remediatedFaults: Readonly<Record<string, RemediatedFault>> = {
     },
     by: 'storage.enlarge',
     isRecovered: fieldEquals('pvc/data', '.status.capacity.storage', '64Mi'),
+    deadlineMs: fullAfterMs,
     nightly: true,
   },
 };
@@ -180,6 +186,7 @@ export const pageOnlyFaults: Readonly<Record<string, PageOnlyFault>> = {
     fault: (space) => space.start(...pvcManifests(space, false), appManifest(filling)),
     cause: 'disk-fill',
     pageText: /of 32 MiB/,
+    deadlineMs: fullAfterMs,
     nightly: true,
   },
 };

@@ -19,18 +19,23 @@ let agent: KubernetesTestAgent;
 let shadow: AgentProcess;
 let gitHost: Awaited<ReturnType<typeof startFakeGitHost>>;
 
-function seen<Found>(what: string, about: string, probe: () => Found | undefined): Promise<Found> {
+function seen<Found>(
+  what: string,
+  about: string,
+  probe: () => Found | undefined,
+  deadlineMs = withinMs,
+): Promise<Found> {
   const timeline = () =>
     agent
       .timeline()
       .split('\n')
       .filter((line) => line.includes(about))
       .join('\n');
-  return until(`${what}: ${agent.stateDir} ${about}`, withinMs, () => probe() ?? null, timeline, 1_000);
+  return until(`${what}: ${agent.stateDir} ${about}`, deadlineMs, () => probe() ?? null, timeline, 1_000);
 }
 
-async function expectRemediated(prefix: string, by: ActionName): Promise<void> {
-  const { spec, decisionId } = await seen('an act', prefix, () => agent.changes(prefix)[0]);
+async function expectRemediated(prefix: string, by: ActionName, deadlineMs?: number): Promise<void> {
+  const { spec, decisionId } = await seen('an act', prefix, () => agent.changes(prefix)[0], deadlineMs);
   expect(spec.name).toBe(by);
   const outcome = await seen('its outcome', prefix, () =>
     agent.records('outcome').find((one) => one.decisionId === decisionId),
@@ -70,7 +75,7 @@ export function onCallTests(): void {
     await Promise.all([agent?.[Symbol.asyncDispose](), shadow?.stop()]);
     gitHost.close();
   });
-  describe('workloads', { concurrent: true, timeout: 2 * withinMs }, () => {
+  describe('workloads', { concurrent: true, timeout: 3 * withinMs }, () => {
     rowTests();
     vetoTests();
     gitOpsTests();
@@ -86,11 +91,11 @@ export function onCallTests(): void {
 }
 
 function rowTests(): void {
-  test.each(selectRows(remediatedFaults))('%s is mended', async (_, { fault, by, isRecovered }) => {
+  test.each(selectRows(remediatedFaults))('%s is mended', async (_, { fault, by, isRecovered, deadlineMs }) => {
     await using space = await TestNamespace.create();
     await using unaided = isNightly ? await TestNamespace.create({ policy: 'mode: observe' }) : null;
     await Promise.all([fault(space), unaided && fault(unaided)]);
-    await expectRemediated(space.name, by);
+    await expectRemediated(space.name, by, deadlineMs);
     expect(await isRecovered(space)).toBe(true);
     expect(await space.get('events', '.items[*].message')).toContain('homeostat why D-');
     if (unaided !== null) expect([await isRecovered(unaided), agent.changes(unaided.name)]).toEqual([false, []]);
@@ -98,11 +103,14 @@ function rowTests(): void {
 
   test.each(selectRows(pageOnlyFaults))(
     '%s is left alone, and its team is called',
-    async (_, { fault, cause, pageText }) => {
+    async (_, { fault, cause, pageText, deadlineMs }) => {
       await using space = await TestNamespace.create({ team: 'payments', pager: 'payments' });
       await fault(space);
-      const call = await seen('a call', space.name, () =>
-        agent.calls.find((one) => one.includes(`${cause} of ${space.name}`)),
+      const call = await seen(
+        'a call',
+        space.name,
+        () => agent.calls.find((one) => one.includes(`${cause} of ${space.name}`)),
+        deadlineMs,
       );
       expect(call).toMatch(pageText);
       expect(call).toMatch(/^\/payments /);
