@@ -144,7 +144,7 @@ const graph = new DiagnosisGraph(
   snapshotOfRecording({ nowMs: 0, objects: structuredClone(objects) as never, logs: {} }),
 );
 
-/** Applies a patch to an object of a small namespace, as far as the server's dry run. `web:1` is the earlier image. */
+/** Applies a patch to an object of a small namespace, as far as the server's dry run. `web:1` came before `web:2`. */
 export function patchShop({
   object: ref,
   set,
@@ -156,7 +156,7 @@ export function patchShop({
   const result = withFields(before, ref, set);
   if (!('after' in result)) return result;
   const earlierValues = (container: string, field: string) =>
-    container === 'app' && field === 'image' ? ['web:1'] : [];
+    ref.name !== 'jvm' && container === 'app' && field === 'image' ? ['web:1'] : [];
   const judged = judgePatch({ ref, before, ...result, graph, earlierValues, ownNamespace: 'ops', permitted });
   return 'wider' in judged ? { before, ...result, ...judged } : judged;
 }
