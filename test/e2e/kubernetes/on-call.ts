@@ -106,12 +106,10 @@ function rowTests(): void {
     async (_, { fault, cause, pageText, deadlineMs }) => {
       await using space = await TestNamespace.create({ team: 'payments', pager: 'payments' });
       await fault(space);
-      const call = await seen(
-        'a call',
-        space.name,
-        () => agent.calls.find((one) => one.includes(`${cause} of ${space.name}`)),
-        deadlineMs,
-      );
+      // The page of a prediction says what will happen, and names no cause.
+      const subject =
+        cause === 'disk-fill' ? `${space.name}/app-1 will run out of disk space` : `${cause} of ${space.name}`;
+      const call = await seen('a call', space.name, () => agent.calls.find((one) => one.includes(subject)), deadlineMs);
       expect(call).toMatch(pageText);
       expect(call).toMatch(/^\/payments /);
       expect(agent.changes(space.name)).toEqual([]);
