@@ -1,10 +1,9 @@
 import { isPagingAction } from '../../model/actions.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
-import { phrase } from '../../model/messages/language.ts';
 import type { ReasonCode } from '../../model/plans/reason-codes.ts';
 import { exhaustionOfSignal } from '../../model/prediction/signal.ts';
-import { type Statement, statement, templated } from '../../model/statement.ts';
+import { type Statement, statement } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
 import { incidentSeverityOf } from '../analyze/incidents/severity.ts';
 import { raisedPages } from '../guard/escalation.ts';
@@ -173,7 +172,7 @@ function hasPagedAbout(knowledge: Knowledge, { id }: Incident, urgent: readonly 
 
 const resourcesShownMax = 3;
 
-/** What runs out, when, why and what to do. Empty for an incident without a prediction. */
+/** What runs out, when and why. Empty for an incident without a prediction. */
 export function describeExhaustions(knowledge: Knowledge, incident: Incident, nowMs: number): Statement[] {
   const all = exhaustionsOfIncident(knowledge, incident);
   const [first] = all;
@@ -184,9 +183,5 @@ export function describeExhaustions(knowledge: Knowledge, incident: Incident, no
     const when = { inMs: from(expectedAtMs), soonestMs: from(soonestAtMs), latestMs: from(latestAtMs) };
     return statement('each', { all: [exhaustion.title, statement('runs-out-in', when)] });
   });
-  return [
-    ...lines,
-    statement('known-reason', { why: statement('each', { all: first.exhaustion.reasons }) }),
-    templated(phrase('What to do: {0}'), first.exhaustion.advice),
-  ];
+  return [...lines, statement('known-reason', { why: statement('each', { all: first.exhaustion.reasons }) })];
 }

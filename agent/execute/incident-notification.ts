@@ -11,6 +11,7 @@ import {
   type RemediationBlock,
   remediationBlocksOfDecision,
 } from '../knowledge/blocks.ts';
+import { exhaustionsOfIncident } from '../knowledge/exhaustions.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { describeExhaustions } from './exhaustion-paging.ts';
 import { describeWaitingDraft } from './investigation-news.ts';
@@ -39,10 +40,11 @@ export function incidentNotification(
     ...(drafted.length > 0 && !block?.asks ? [] : statusLines),
     ...(drafted.length > 0 ? drafted : describeWaitingPatch(knowledge, incident.id)),
   ];
+  const advice = exhaustionsOfIncident(knowledge, incident)[0]?.exhaustion.advice;
   const body = isOver
     ? next
     : describeIncidentForPage({ knowledge, monitor }, incident, nowMs, {
-        next,
+        next: advice ? [...next, advice] : next,
         predicted: describeExhaustions(knowledge, incident, nowMs),
       });
   const show = statement('command', { command: `homeostat incident show ${incident.id}` });
