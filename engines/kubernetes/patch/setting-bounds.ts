@@ -37,8 +37,9 @@ export function problemOfName(name: string): string | null {
 /** A number such as `MAX_USERS` or `max_allowed_packet`, whose name only sounds like access control or code. */
 export function isCount(name: string, value: string): boolean {
   const words = wordsOf(name);
-  const isAmount =
-    /^[1-9]\d{0,11}[kmg]?$/i.test(value) && /_(max_users|partitions|connections|threads|workers|packet)_$/.test(words);
+  const isAmount = words.endsWith('_packet_')
+    ? /^[1-9]\d{0,11}[kmg]?$/i.test(value)
+    : /^[1-9]\d{0,11}$/.test(value) && /_(max_users|partitions|connections|threads|workers)_$/.test(words);
   return isAmount && problemOfName(words.replace(/_(users?|allowed|sql|image)(?=_)/g, '')) === null;
 }
 

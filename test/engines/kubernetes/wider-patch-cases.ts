@@ -93,6 +93,7 @@ export const neverPermittedPatches = [
     'env.JAVA_OPTS=-Xmx2g -cp /lib -javaagent:/x',
     'env.LD_PRELOAD=-Xmx1g',
     'env.MAX_USERS=root',
+    'env.MAX_USERS=512m',
     'env.ADMIN_CONNECTIONS=1',
     'image=registry:5001/jvm:2',
     'image=registry:5000/evil:2',
