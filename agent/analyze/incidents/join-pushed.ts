@@ -8,7 +8,7 @@ import { isAlertSymptom, isPushed, isTextSignal } from '../signals/trust.ts';
 import { isAlertGroup, isPushedGroup } from './by-trust.ts';
 import { isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
-import { markMerged } from './resolve.ts';
+import { type IncidentRecoveryInput, markMerged } from './resolve.ts';
 import { onsetMsOf, sameOnsetMs } from './timing.ts';
 
 /** An alert's `for` and range make it fire and end this much later than the fault, at most. */
@@ -42,13 +42,18 @@ export function joinTrustedIncident(
   registry: IncidentRegistry,
   group: SignalGroup,
   held: readonly TrackedIncident[],
-  { topology, nowMs }: { readonly topology: Topology; readonly nowMs: number },
+  { topology, nowMs, wasRepaired }: IncidentRecoveryInput & { readonly topology: Topology },
 ): Incident[] | null {
   // A cause that the owner declared has its own playbooks, and an approved plan needs its incident.
   if (group.lead !== undefined || held.some(({ incident }) => incident.state === 'acting')) return null;
   // An alert that has long had its own incident is not part of a later fault.
   const isAnyTime = isAlertGroup(group) && held.length === 0;
-  const host = registry.cases.values().find((tracked) => showsFaultOf(tracked, group, topology, isAnyTime));
+  // Log text can be forged, so its incident takes in an alert only once the entity is being repaired.
+  const isLateFor = ({ incident }: TrackedIncident) =>
+    isAnyTime && !isPushed(incident) && isSameEntity(group.anchor, incident.entity) && wasRepaired?.(incident);
+  const host = registry.cases
+    .values()
+    .find((tracked) => showsFaultOf(tracked, group, topology, isAnyTime) || isLateFor(tracked));
   if (host === undefined) return group.signals.every(({ id }) => registry.joined.has(id)) ? [] : null;
   const incidentId = host.incident.id;
   for (const signal of group.signals) registry.joined.set(signal.id, { signal, incidentId, openAtMs: nowMs });
