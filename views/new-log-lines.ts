@@ -7,7 +7,6 @@ import { indexInventory } from '../agent/monitor/inventory-index.ts';
 import type { Monitor } from '../agent/monitor/monitor.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
-import { errorLinesOf } from '../model/logs/error-lines.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import type { ReadAccess } from './query/read-access.ts';
 
@@ -61,6 +60,8 @@ export function newLogLinesOf(sources: LogLineSources, id: IncidentId, reader: R
     }));
 }
 
+const namesFailure = /error|fatal|panic|exception|fail/i;
+
 /**
  * What an instance that is down wrote before it gave up. A service that is silent until it fails has no baseline, so
  * none of its lines counts as new. An exit code above 128 is a signal's, which the lines before it do not explain.
@@ -72,9 +73,9 @@ function lineBeforeExit({ observedInventory, logs }: Monitor, service: EntityRef
     if (workloadId !== service.id || state === 'running' || !exit?.code || (exit.code > 128 && exit.code < 255))
       continue;
     const entity = { kind: 'instance', id } as const;
-    const lines = logs.lastLines(entity).flatMap((text) => (text.trim() === '' ? [] : { atMs: exit.atMs, text }));
-    const line = errorLinesOf(lines, true).at(-1) ?? lines.at(-1);
-    if (line) return { entity, atMs: exit.atMs, isError: true, text: redactText(line.text).trim() };
+    const lines = logs.lastLines(entity).filter((line) => line.trim() !== '');
+    const text = lines.findLast((line) => namesFailure.test(line)) ?? lines.at(-1);
+    if (text) return { entity, atMs: exit.atMs, isError: true, text: redactText(text).trim() };
   }
   return null;
 }
