@@ -68,8 +68,10 @@ export function draftsAllowedAfterLastPlan(
     rolledBackBy(draft).some((id) => to.has(entityKey({ kind: 'workload', id }))),
   );
   if (isGenericMitigation(last.plan) && did.has('workload.scale') && rollbacks.length > 0) return rollbacks;
+  // A plan may wait for its hold-down or an approval, and cannot have caused what began meanwhile.
+  const [actedAtMs = last.plan.atMs] = last.intendedAtMs.values();
   const isNextInLine = (draft: PlanDraft) =>
-    causeOnsetMs(agent, draft, nowMs) <= last.plan.atMs &&
+    causeOnsetMs(agent, draft, nowMs) <= actedAtMs &&
     draft.steps.every(({ action }) => did.has(action.name) && !to.has(entityKey(action.target)));
   const { instances } = indexInventory(agent.monitor.inventory!);
   const startsStoppedInstances = ({ steps }: PlanDraft) =>

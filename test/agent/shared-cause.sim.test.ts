@@ -1,7 +1,8 @@
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { createAgentState } from '../../agent/agent-state.ts';
 import type { CoreInput, CoreRequest } from '../../agent/core.ts';
+import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { step } from '../../agent/loop.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
 import type { Instance, InventoryPart, Workload } from '../../model/inventory.ts';
@@ -39,22 +40,23 @@ class Outage {
   readonly pages: Statement[][] = [];
   readonly #restartHelps: boolean;
   #answers: CoreInput[] = [];
-  readonly #agent = createAgentState(
-    {
-      clusterId: 'c',
-      slos: [],
-      playbooks,
-      integrations: [
-        { name: 'engine', trust: 'engine', owns: ['instance', 'workload', 'node'], actions: ['instance.restart'] },
-      ],
-      someoneCanAnswer: true,
-      rehearses: false,
-      advice: null,
-    },
-    policyWith(),
-  );
+  readonly #agent: ReturnType<typeof createAgentState>;
 
-  constructor(replicas: number, restartHelps: boolean) {
+  constructor(replicas: number, restartHelps: boolean, policy = policyWith()) {
+    this.#agent = createAgentState(
+      {
+        clusterId: 'c',
+        slos: [],
+        playbooks,
+        integrations: [
+          { name: 'engine', trust: 'engine', owns: ['instance', 'workload', 'node'], actions: ['instance.restart'] },
+        ],
+        someoneCanAnswer: true,
+        rehearses: false,
+        advice: null,
+      },
+      policy,
+    );
     this.#restartHelps = restartHelps;
     this.web = Array.from({ length: replicas }, (_, i) =>
       testInstance(`web-${i + 1}`, 'web', 'node-1', { ready: false }),
@@ -62,6 +64,11 @@ class Outage {
   }
 
   sizes = () => [...this.groups.values()].map(({ length }) => length);
+
+  set(replica: number, state: Partial<Instance>): this {
+    this.web[replica - 1] = { ...this.web[replica - 1]!, ...state };
+    return this;
+  }
 
   run(seconds: number): this {
     for (let second = 0; second < seconds; second += 1) {
@@ -97,7 +104,10 @@ class Outage {
           answer: { ok: true, observations: [this.#inventory()], unheard: [] },
         },
       ];
-    if (request.type === 'act') return [{ ...request, type: 'intent-kept' }];
+    if (request.type === 'act') {
+      applyRecordToKnowledge(this.#agent.knowledge, request.action);
+      return [{ ...request, type: 'intent-kept' }];
+    }
     if (request.type !== 'send') return [];
     const { id, decisionId, spec } = request.action;
     this.groups.set(decisionId, [...(this.groups.get(decisionId) ?? []), spec.target.id]);
@@ -146,6 +156,32 @@ test.each([1, 2, 4])(
     expect(outage.run(120).web.every(({ ready }) => ready)).toBe(true);
   },
 );
+
+describe('one replica crashes and another hangs', () => {
+  const crashed = { state: 'stopped', ready: false, stoppedBy: 'failure' } as const;
+  function healthy(): Outage {
+    const outage = new Outage(3, true, policyWith({ holdDown: '{ instance-crash: 5s, instance-hang: 15s }' }));
+    for (const replica of [1, 2, 3]) outage.set(replica, { ready: true, nodeId: `node-${replica}` });
+    return outage.run(10);
+  }
+
+  test('a hang that began before the first restart does not wait for its effect', () => {
+    const outage = healthy().set(1, crashed).run(2).set(2, { ready: false }).run(45);
+    expect([...outage.groups.values()]).toEqual([['web-1'], ['web-2']]);
+  });
+
+  test('a hang that began after the first restart waits for its effect', () => {
+    const outage = healthy().set(1, crashed).set(2, { ready: false }).run(4).set(2, { ready: true }).run(12);
+    expect(outage.set(2, { ready: false }).run(35).sizes()).toEqual([1]);
+    expect(outage.run(30).sizes()).toEqual([1, 1]);
+  });
+
+  test.each([3, 4, 5, 6, 7])('a hang after %i s of unknown state is not taken for an after-effect', (seconds) => {
+    const outage = healthy().set(2, { state: 'unknown', ready: null }).run(2).set(1, crashed).run(seconds);
+    outage.set(2, { state: 'running', ready: true }).run(2).set(2, { ready: false }).run(80);
+    expect([...outage.groups.values()]).toEqual([['web-1'], ['web-2']]);
+  });
+});
 
 test('a protected replica pages even at SEV3, and does not block the others', () => {
   const outage = new Outage(2, true);

@@ -1,6 +1,6 @@
-import { entityKey } from '../../../model/entity.ts';
+import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import type { Diagnosis } from '../../../model/incident.ts';
-import type { Signal } from '../../../model/signal.ts';
+import { type Signal, signalTraits } from '../../../model/signal.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { lastSampleAtMs, seriesOfEntity } from '../../monitor/series-store.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
@@ -55,7 +55,8 @@ export function isOnlyAftermath(
   if (is.kind === 'instance-crash' && isPoisonMessageCrash(is, old, topology))
     return next.causes.some(({ kind }) => kind === was.kind);
   const shown = next.causes.flatMap((cause) => cause.evidenceFor.map(({ signalId }) => signalId));
-  if (raised.some((signal) => shown.includes(signal.id) && wentDown(signal, old.atMs))) return false;
+  const isNewFault = (signal: Signal) => wentDown(signal, old.atMs) || isUnnamedPeerFault(signal, old, topology);
+  if (raised.some((signal) => shown.includes(signal.id) && isNewFault(signal))) return false;
   const signalEvidence = was.evidenceFor.filter(({ signalId }) => signalId !== null);
   const gone =
     signalEvidence.length > 0 &&
@@ -71,6 +72,21 @@ export function isOnlyAftermath(
  */
 function wentDown({ severity, entity, sinceMs }: Signal, afterMs: number): boolean {
   return severity === 'critical' && (entity.kind === 'instance' || entity.kind === 'node') && sinceMs > afterMs;
+}
+
+/**
+ * Whether another replica than the diagnosed one is down, and the diagnosis does not name it. Outside a replica group,
+ * replicas do not need each other, so that is a fault of its own, whenever it began.
+ */
+function isUnnamedPeerFault({ kind, entity }: Signal, { causes }: Diagnosis, topology: Topology): boolean {
+  const instanceOf = (ref?: EntityRef) => (ref?.kind === 'instance' ? topology.instances.get(ref.id) : undefined);
+  const peer = instanceOf(entity);
+  if (peer === undefined || signalTraits[kind].instance === undefined || topology.groupsOfInstance.has(peer.id))
+    return false;
+  return (
+    instanceOf(causes[0]?.entity)?.workloadId === peer.workloadId &&
+    !causes.some((cause) => isSameEntity(cause.entity, entity))
+  );
 }
 
 /** Samples may still arrive this long after a node was seen to be down. */
