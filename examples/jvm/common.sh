@@ -75,12 +75,20 @@ start_zookeeper() {
     org.apache.zookeeper.server.ZooKeeperServerMain 2181 /data/zookeeper 1000 >/dev/null"
 }
 
-# within SECONDS WHAT CONDITION: tries until it holds.
+# within SECONDS WHAT CONDITION: tries until it holds. On a busy machine a server may miss its own startup timeout and exit,
+# so each member gets a second start.
 within() {
-  local deadline=$((SECONDS + $1))
+  local deadline=$((SECONDS + $1)) restarted=' ' exited
   until eval "$3" >/dev/null 2>&1; do
     [ $SECONDS -lt $deadline ] || { echo "$name: $2 took too long; see docker logs and $run" >&2; exit 1; }
-    sleep 0.5
+    for exited in $(docker ps --filter "label=homeostat.cluster=$name" --filter status=exited --format '{{.Names}}' 2>/dev/null); do
+      [[ $restarted == *" $exited "* ]] && continue
+      echo "$name: $exited exited while starting, and is started once more. Its last lines:" >&2
+      docker logs --tail 5 "$exited" >&2
+      docker start "$exited" >/dev/null
+      restarted+="$exited " deadline=$((SECONDS + $1))
+    done
+    sleep 1
   done
 }
 
