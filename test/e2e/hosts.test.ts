@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from 'vitest';
 import type { IntegrationContext } from '../../agent/integration.ts';
@@ -9,7 +9,7 @@ import { hostsActuator } from '../../engines/hosts/actuator.ts';
 import { openHostsEngine } from '../../engines/hosts/engine.ts';
 import { hostsIntegration } from '../../engines/hosts/integration.ts';
 import { canRun } from '../servers/availability.ts';
-import { type AgentProcess, startAgent } from './fixture/agent.ts';
+import { type AgentProcess, openSite, startAgent } from './fixture/agent.ts';
 import { docker } from './fixture/docker.ts';
 import { type ExampleHosts, startHosts } from './fixture/hosts.ts';
 import { until } from './fixture/until.ts';
@@ -47,7 +47,7 @@ describe.runIf(canRun('docker', 'hosts'))('systemd hosts over SSH', () => {
     });
   }, 600_000);
 
-  afterEach(() => onTestFailed(() => console.error(hosts.site.timeline())));
+  afterEach(() => onTestFailed(() => console.error(agent?.timeline())));
 
   afterAll(async () => {
     await agent?.stop();
@@ -164,7 +164,13 @@ describe.runIf(canRun('docker', 'hosts'))('systemd hosts over SSH', () => {
 
   test('a crashed, a hung and a start-limited unit each recover, and a stopped one stays stopped', async () => {
     await hosts.exec(1, "sed -i 's/^Restart=.*/Restart=no/' /lib/systemd/system/shop.service; systemctl daemon-reload");
-    agent = await startAgent(hosts.site);
+    // A retry must find neither the first attempt's agent, nor its actions, nor its faults.
+    await agent?.stop();
+    for (const file of readdirSync(hosts.site.stateDir)) rmSync(join(hosts.site.stateDir, file), { recursive: true });
+    await hosts.exec(1, 'systemctl start shop');
+    await hosts.exec(2, 'systemctl start shop; systemctl kill -s CONT shop');
+    await hosts.exec(3, 'systemctl reset-failed; systemctl start job@limited job@stopped');
+    agent = await startAgent(openSite(hosts.site.config, hosts.site.stateDir, join(hosts.folder, 'policy.yaml')));
     await agent.untilReady();
     await hosts.exec(3, 'systemctl stop job@stopped');
     await hosts.exec(1, 'systemctl kill -s KILL shop');
