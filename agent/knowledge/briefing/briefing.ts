@@ -66,7 +66,7 @@ export function briefIncident(scope: Scope, incident: Incident, given: Given): A
   const lines: Record<BriefingQuestion, Statement[]> = {
     impact: or(
       [...impacts, ...hurt.map((signal) => signalText(scope, signal))],
-      incident.pendingRecovery ?? templated(phrase('no failed or late work is measured')),
+      incident.pendingRecovery ?? templated(phrase('no failed or late work detected so far')),
     ),
     where: whereLines(scope, incident, cause),
     changed: or(whatChanged(knowledge, incident, cause), templated(phrase('no change was seen near it'))),
