@@ -59,7 +59,7 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
   } = parts;
   const cause = titleCauseOf(sources.knowledge, incident);
   const shown = impacts.slice(0, impactsMax);
-  const started = startByOthersText(sources, incident);
+  const started = isOpen ? null : startByOthersText(sources, incident);
   const done = started ? [verbatimStatement(started)] : [];
   const answers = briefIncident(sources, incident, {
     impacts: shown.map((impact) => verbatimStatement(impactText(impact))),

@@ -173,8 +173,7 @@ function hasPagedAbout(knowledge: Knowledge, { id }: Incident, urgent: readonly 
 const resourcesShownMax = 3;
 
 /** What runs out, when and why. Empty for an incident without a prediction. */
-export function describeExhaustions(knowledge: Knowledge, incident: Incident, nowMs: number): Statement[] {
-  const all = exhaustionsOfIncident(knowledge, incident);
+export function describeExhaustions(all: readonly IncidentExhaustion[], nowMs: number): Statement[] {
   const [first] = all;
   if (first === undefined) return [];
   const from = (atMs: number) => Math.max(0, atMs - nowMs);

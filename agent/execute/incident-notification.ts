@@ -40,12 +40,13 @@ export function incidentNotification(
     ...(drafted.length > 0 && !block?.asks ? [] : statusLines),
     ...(drafted.length > 0 ? drafted : describeWaitingPatch(knowledge, incident.id)),
   ];
-  const advice = exhaustionsOfIncident(knowledge, incident)[0]?.exhaustion.advice;
+  const exhaustions = exhaustionsOfIncident(knowledge, incident);
+  const advice = exhaustions[0]?.exhaustion.advice;
   const body = isOver
     ? next
     : describeIncidentForPage({ knowledge, monitor }, incident, nowMs, {
         next: advice ? [...next, advice] : next,
-        predicted: describeExhaustions(knowledge, incident, nowMs),
+        predicted: describeExhaustions(exhaustions, nowMs),
       });
   const show = statement('command', { command: `homeostat incident show ${incident.id}` });
   const acknowledge = statement('command', { command: `homeostat ack ${incident.id}` });

@@ -61,5 +61,7 @@ export interface ManualRepair {
   readonly causes: readonly string[];
 }
 
-export const onlyRestarts = ({ steps }: Pick<PlanOption, 'steps'>): boolean =>
-  steps.every(({ action }) => action.name === 'instance.restart' || action.name === 'workload.restart');
+export const isRestartStep = ({ action }: PlanOption['steps'][number]): boolean =>
+  action.name === 'instance.restart' || action.name === 'workload.restart';
+
+export const onlyRestarts = ({ steps }: Pick<PlanOption, 'steps'>): boolean => steps.every(isRestartStep);

@@ -11,6 +11,8 @@ import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { type IncidentRecoveryInput, markMerged } from './resolve.ts';
 import { onsetMsOf, sameOnsetMs } from './timing.ts';
 
+type Scope = IncidentRecoveryInput & { readonly topology: Topology };
+
 /** An alert's `for` and range make it fire and end this much later than the fault, at most. */
 const alertLagMs = 10 * minuteMs;
 const subjectsMax = 20;
@@ -42,18 +44,14 @@ export function joinTrustedIncident(
   registry: IncidentRegistry,
   group: SignalGroup,
   held: readonly TrackedIncident[],
-  { topology, nowMs, wasRepaired }: IncidentRecoveryInput & { readonly topology: Topology },
+  scope: Scope,
 ): Incident[] | null {
+  const { nowMs } = scope;
   // A cause that the owner declared has its own playbooks, and an approved plan needs its incident.
   if (group.lead !== undefined || held.some(({ incident }) => incident.state === 'acting')) return null;
   // An alert that has long had its own incident is not part of a later fault.
   const isAnyTime = isAlertGroup(group) && held.length === 0;
-  // Log text can be forged, so its incident takes in an alert only once the entity is being repaired.
-  const isLateFor = ({ incident }: TrackedIncident) =>
-    isAnyTime && !isPushed(incident) && isSameEntity(group.anchor, incident.entity) && wasRepaired?.(incident);
-  const host = registry.cases
-    .values()
-    .find((tracked) => showsFaultOf(tracked, group, topology, isAnyTime) || isLateFor(tracked));
+  const host = registry.cases.values().find((tracked) => showsFaultOf(tracked, group, scope, isAnyTime));
   if (host === undefined) return group.signals.every(({ id }) => registry.joined.has(id)) ? [] : null;
   const incidentId = host.incident.id;
   for (const signal of group.signals) registry.joined.set(signal.id, { signal, incidentId, openAtMs: nowMs });
@@ -64,14 +62,18 @@ export function joinTrustedIncident(
 function showsFaultOf(
   { incident, signals, diagnosis }: TrackedIncident,
   group: SignalGroup,
-  topology: Topology,
+  { topology, wasRepaired }: Scope,
   isAnyTime: boolean,
 ): boolean {
   const measured = [...signals.values()].filter((signal) =>
     isAlertSymptom(signal) ? isPushedGroup(group) : !isTextSignal(signal) && !isSourceStaleSignal(signal),
   );
-  if (isPushed(incident) || measured.length === 0) return false;
-  if (isAnyTime && group.anchor.kind !== 'cluster' && isSameEntity(group.anchor, incident.entity)) return true;
+  if (isPushed(incident)) return false;
+  const isAlertOnSubject = isAnyTime && isSameEntity(group.anchor, incident.entity);
+  // Log text can be forged, so its incident takes in an alert only once the entity is being repaired.
+  if (isAlertOnSubject && wasRepaired?.(incident)) return true;
+  if (measured.length === 0) return false;
+  if (isAlertOnSubject && group.anchor.kind !== 'cluster') return true;
   const onsetMs = onsetMsOf(measured);
   // On the very same entity, another source may just have a lower threshold.
   const isTimely = ({ sinceMs }: Signal): boolean =>

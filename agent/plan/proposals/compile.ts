@@ -2,6 +2,7 @@ import { sortBySimilarity } from '../../../config/closest-match.ts';
 import { type ActionName, actionEntryOf, builtInActionNames } from '../../../model/actions.ts';
 import { type EntityRef, entityKey, noIncident } from '../../../model/entity.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
+import { isRestartStep } from '../../../model/plans/moves.ts';
 import { type Proposal, type ProposedStep, proposalStepsMax } from '../../../model/plans/proposal.ts';
 import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -22,7 +23,7 @@ import { contextOfTargets, type ProposalContext } from './context.ts';
 import { resolveCustomStep } from './custom-moves.ts';
 import { liftContainmentCandidate } from './lift-containment.ts';
 import { echoedInputLengthMax, isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
-import { isRestart, leavesTooFewHealthy, restartsInTurn, verifiedByEffect, watchedAfterStart } from './requested.ts';
+import { leavesTooFewHealthy, restartsInTurn, verifiedByEffect, watchedAfterStart } from './requested.ts';
 import { scaleRangeRefusal } from './scale-range.ts';
 import { allowedActionValues } from './values.ts';
 
@@ -78,7 +79,7 @@ export function compileProposal(
   const isByEffect = isPrecaution || joined.signals.length === 0;
   const verified = all.map((step) => {
     if (isByEffect) return watchedAfterStart(context, verifiedByEffect(context, step));
-    return context.incident.id === noIncident && isRestart(step) ? watchedAfterStart(context, step) : step;
+    return context.incident.id === noIncident && isRestartStep(step.step) ? watchedAfterStart(context, step) : step;
   });
   const scope = isByEffect ? { ...joined, signals: [] } : joined;
   const whole = planOfCandidates(scope, verified, proposal, proposer);

@@ -1,6 +1,7 @@
 import type { ActionSpec } from '../../../model/actions.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { isRestartStep } from '../../../model/plans/moves.ts';
 import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
@@ -64,12 +65,9 @@ export function watchedAfterStart({ topology }: ProposalContext, candidate: Cand
   const starts =
     action.name === 'workload.scale'
       ? action.params.to > (topology.instancesOfWorkload.get(action.target.id)?.length ?? 0)
-      : isRestart(candidate) || action.name === 'workload.rollback';
+      : isRestartStep(candidate.step) || action.name === 'workload.rollback';
   return starts ? { ...candidate, mustLast: true } : candidate;
 }
-
-export const isRestart = ({ step: { action } }: CandidatePlanStep) =>
-  action.name === 'instance.restart' || action.name === 'workload.restart';
 
 /** Whether the guard denies a plan because too few healthy instances would remain. */
 export function leavesTooFewHealthy({ agent, nowMs }: ProposalContext, plan: Plan): boolean {
