@@ -217,9 +217,9 @@ function findClusterStates({ leaders }: AnalysisState, context: AnalysisContext)
   ];
 }
 
-const findStalledInstances = (context: AnalysisContext): Finding[] => [
+const findStalledInstances = ({ tracks }: AnalysisState, context: AnalysisContext): Finding[] => [
   ...findHungInstances(context),
-  ...findUnresponsiveConsumers(context),
+  ...findUnresponsiveConsumers(context, () => raisedSignals(tracks)),
   ...findUnansweringInstances(context),
 ];
 
@@ -270,7 +270,7 @@ export function analyze(
     ...conditions(),
     ...requested,
     ...ofEngines((engine, managed) => [
-      ...findWithTrust(findStalledInstances, engine, managed),
+      ...findWithTrust((seen) => findStalledInstances(analysis, seen), engine, managed),
       ...findClusterStates(analysis, engine),
     ]),
     ...findInTelemetry(analysis, tick),

@@ -60,6 +60,8 @@ export interface ClusterFacts {
   readonly unhealthyInstances: ReadonlySet<string>;
   /** Instances that the agent considers unhealthy although their engine reports them as running and ready. */
   readonly stalledInstances?: ReadonlySet<string>;
+  /** Consumers that answer nothing at all, unlike one that waits for a dependency. */
+  readonly unresponsiveInstances?: ReadonlySet<string>;
   /** The workloads that were seen to run several replicas by their owner's choice. */
   readonly ranSeveral?: ReadonlySet<string>;
   /** The highest instance count of the last hour, used to detect a collapsed inventory. */

@@ -12,6 +12,7 @@ import type { Signal } from '../../model/signal.ts';
 import { type Statement, statement, verbatimStatement } from '../../model/statement.ts';
 import type { AgentMode, GuardCheck, Verdict } from '../../model/verdict.ts';
 import type { AnalysisState } from '../analyze/analysis-state.ts';
+import { unresponsiveConsumerIds } from '../analyze/detectors/unresponsive-consumers.ts';
 import { engineSeverityOf } from '../analyze/incidents/by-trust.ts';
 import { activeSignals } from '../analyze/run-detectors.ts';
 import { isEngineSignal } from '../analyze/signals/trust.ts';
@@ -160,6 +161,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     ),
     unhealthyInstances: unhealthy,
     stalledInstances: stalledInstances(inventory, unhealthy),
+    unresponsiveInstances: unresponsiveConsumerIds(raised),
     ranSeveral: agent.guard.replicas.ranSeveral,
     baselineInstances: monitor.baselineInstances(nowMs),
     enginesStandAlone: isInstanceListExpectedEmpty(monitor.integrations),

@@ -1,7 +1,8 @@
-import { entityKey } from '../../model/entity.ts';
+import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { wasNotEnough } from '../../model/outcome.ts';
 import { isGenericMitigation, isPageOnlyPlan } from '../../model/plan.ts';
 import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
+import { signalTraits } from '../../model/signal.ts';
 import { causeOnsetMs } from '../guard/guard.ts';
 import { wasVerificationInterrupted } from '../knowledge/exits.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
@@ -70,8 +71,15 @@ export function draftsAllowedAfterLastPlan(
   if (isGenericMitigation(last.plan) && did.has('workload.scale') && rollbacks.length > 0) return rollbacks;
   // A plan may wait for its hold-down or an approval, and cannot have caused what began meanwhile.
   const [actedAtMs = last.plan.atMs] = last.intendedAtMs.values();
+  // A signal that has cleared counts too, since another detector may have taken over.
+  const signals = [...(agent.analysis.incidents.cases.get(last.plan.incidentId)?.signals.values() ?? [])];
+  const wasDown = ({ cause }: PlanDraft) =>
+    signals.some(
+      ({ kind, entity, sinceMs }) =>
+        signalTraits[kind].instance === 'down' && isSameEntity(entity, cause.entity) && sinceMs <= actedAtMs,
+    );
   const isNextInLine = (draft: PlanDraft) =>
-    causeOnsetMs(agent, draft, nowMs) <= actedAtMs &&
+    (causeOnsetMs(agent, draft, nowMs) <= actedAtMs || wasDown(draft)) &&
     draft.steps.every(({ action }) => did.has(action.name) && !to.has(entityKey(action.target)));
   const { instances } = indexInventory(agent.monitor.inventory!);
   const startsStoppedInstances = ({ steps }: PlanDraft) =>

@@ -6,6 +6,7 @@ import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { step } from '../../agent/loop.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
 import type { Instance, InventoryPart, Workload } from '../../model/inventory.ts';
+import type { MetricSample } from '../../model/observation.ts';
 import type { Statement } from '../../model/statement.ts';
 import { statementsIn } from '../fixtures/statements-in.ts';
 import { actionOn, noonMs, policyWith, testCluster, testInstance, verdictFor } from './guard/fixture.ts';
@@ -34,6 +35,7 @@ class Outage {
   nowMs = noonMs;
   db: Instance[] = [testInstance('db-1', 'db', 'node-1')];
   more: InventoryPart = {};
+  samples = (): MetricSample[] => [];
   readonly web: Instance[];
   /** The targets of each plan that acted. */
   readonly groups = new Map<string, string[]>();
@@ -63,6 +65,7 @@ class Outage {
     );
   }
 
+  incidents = () => this.#agent.knowledge.incidents.size;
   sizes = () => [...this.groups.values()].map(({ length }) => length);
 
   set(replica: number, state: Partial<Instance>): this {
@@ -78,7 +81,7 @@ class Outage {
           this.web[i] = { ...one, state: 'running', ready: this.#restartHelps };
       const { requests } = step(this.#agent, this.nowMs, [
         { type: 'lease', grant: { epoch: 1, expiresAtMs: this.nowMs + 60_000 } },
-        { type: 'observed', source: 'engine', trust: 'engine', observations: [this.#inventory()] },
+        { type: 'observed', source: 'engine', trust: 'engine', observations: [this.#inventory(), ...this.samples()] },
         ...this.#answers,
       ]);
       this.#answers = requests.flatMap((request) => this.#answer(request));
@@ -180,6 +183,55 @@ describe('one replica crashes and another hangs', () => {
     const outage = healthy().set(2, { state: 'unknown', ready: null }).run(2).set(1, crashed).run(seconds);
     outage.set(2, { state: 'running', ready: true }).run(2).set(2, { ready: false }).run(80);
     expect([...outage.groups.values()]).toEqual([['web-1'], ['web-2']]);
+  });
+});
+
+describe('six consumers freeze', () => {
+  /** @param isMeasured whether the engine still has samples of the frozen ones */
+  function frozen(dbStartsAfterMs = -3_600_000, isMeasured = (_: Outage) => true): Outage {
+    const outage = new Outage(6, true);
+    const frozeAtMs = outage.nowMs + 20_000;
+    const queue = { kind: 'queue', id: 'orders' } as const;
+    for (const replica of [1, 2, 3, 4, 5, 6]) outage.set(replica, { ready: true, nodeId: `node-${1 + (replica % 3)}` });
+    outage.more = {
+      queues: testCluster().queues,
+      edges: [link('web', 'db'), { kind: 'consumes-from', from: { kind: 'workload', id: 'web' }, to: queue }],
+    };
+    let done = 0;
+    outage.samples = () => {
+      const { nowMs, web } = outage;
+      if (nowMs >= frozeAtMs + dbStartsAfterMs)
+        outage.db = [{ ...outage.db[0]!, startedAtMs: frozeAtMs + dbStartsAfterMs }];
+      const sample = (entity: MetricSample['entity'], name: string, type: MetricSample['type'], value: number) =>
+        ({ kind: 'metric', source: 'engine', observedAtMs: nowMs, entity, name, unit: '1', type, value }) as const;
+      const working = web.filter(({ ready, startedAtMs }) => ready && (nowMs <= frozeAtMs || startedAtMs! > frozeAtMs));
+      done += working.length;
+      return [
+        sample(queue, 'queue.dequeued', 'counter', done),
+        sample(queue, 'queue.depth', 'gauge', 5 + (nowMs % 3)),
+        ...working.map(({ id }) => sample({ kind: 'instance', id }, 'work.completed', 'counter', done)),
+        ...(isMeasured(outage) ? web : working).map(({ id }) =>
+          sample({ kind: 'instance', id }, 'memory.usage', 'gauge', 1e6 + (nowMs % 7)),
+        ),
+      ];
+    };
+    return outage.run(20);
+  }
+
+  test('all are restarted, though no health check fails and the first three resume the queue', () => {
+    expect(frozen().run(120).sizes()).toEqual([3, 3]);
+  });
+
+  test('health checks that fail later open no incident, and their restarts do not wait', () => {
+    const outage = frozen(undefined, ({ groups }) => groups.size === 0).run(35);
+    for (const replica of [4, 5, 6]) outage.set(replica, { ready: false });
+    expect(outage.run(25).sizes()).toEqual([3, 3]);
+    expect(outage.incidents()).toBe(1);
+  });
+
+  test('they get time to reconnect only if their dependency started after they last answered', () => {
+    expect(frozen(-5_000).run(30).sizes()).toEqual([3]);
+    expect(frozen(2_000).run(30).sizes()).toEqual([]);
   });
 });
 

@@ -1,6 +1,7 @@
 import { flatMap } from '../../../model/collections/flat-map.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import type { SeriesId, SeriesStore } from '../../monitor/series-store.ts';
 import {
@@ -13,6 +14,7 @@ import {
 import { newestSampleAgeMs, unchangedSinceMs } from '../../monitor/series-window.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
+import { isEngineSignal } from '../signals/trust.ts';
 
 /** Metric that only the process itself can report. */
 const ownMetric = 'work.completed';
@@ -28,15 +30,20 @@ const freshCadences = 3;
 
 /**
  * Finds hung consumers without waiting for a health check to fail. A consumer is hung if it stopped reporting its own
- * metrics, the engine still measures it, and its queue has messages that are not consumed.
+ * metrics, the engine still measures it, and its queue has messages that are not consumed. It stays hung when a
+ * restarted peer resumes the queue.
  */
-export function findUnresponsiveConsumers(context: AnalysisContext): Finding[] {
+export function findUnresponsiveConsumers(context: AnalysisContext, raised: () => readonly Signal[]): Finding[] {
   const { series } = context.monitor;
+  let hungBefore: ReadonlySet<string> | undefined;
   return flatMap(context.inventory.instances, (instance): Finding[] => {
     const sinceMs = unresponsiveSinceMs(series, instance, context.nowMs);
     if (sinceMs === null) return [];
+    hungBefore ??= unresponsiveConsumerIds(raised());
+    const peers = context.topology.instancesOfWorkload.get(instance.workloadId) ?? [];
+    const staysHung = hungBefore.has(instance.id) && peers.some(({ startedAtMs }) => (startedAtMs ?? 0) > sinceMs);
     const queue = queuesReadBy(context.topology, instance.workloadId).find(
-      ({ id, consumerPaused }) => !consumerPaused && isUnconsumed(context, id),
+      ({ id, consumerPaused }) => !consumerPaused && (staysHung || isUnconsumed(context, id)),
     );
     if (queue === undefined) return [];
     const entity: EntityRef = { kind: 'instance', id: instance.id };
@@ -44,6 +51,12 @@ export function findUnresponsiveConsumers(context: AnalysisContext): Finding[] {
     const found = { kind: 'hung', metric: ownMetric, score: 10, severity: 'critical', model: 'silence' } as const;
     return [{ ...found, entity, sinceMs, explanation }];
   });
+}
+
+/** The instances that were found unresponsive on an engine's evidence alone. */
+export function unresponsiveConsumerIds(raised: readonly Signal[]): ReadonlySet<string> {
+  const found = raised.filter((signal) => signal.explanation.code === 'answers-nothing' && isEngineSignal(signal));
+  return new Set(found.map(({ entity }) => entity.id));
 }
 
 /**

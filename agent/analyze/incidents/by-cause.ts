@@ -39,6 +39,7 @@ export function incidentExplaining(
     const cause = diagnosedCause(one);
     const isAsTrusted = isOfSameTier(one.incident, group);
     if (cause && isAsTrusted && group.signals.every((signal) => lacksOnly(signal, cause.entity, topology))) return true;
+    if (isAsTrusted && isKnownHang(one, group, topology)) return true;
     const isCurrent = isAsTrusted && one.incident.pendingRecovery === undefined;
     if (!isCurrent || cause === undefined || hasSecondFault(one)) return false;
     if (own.length > 0 && own.every((signal) => explains(cause, signal, topology))) return true;
@@ -50,6 +51,18 @@ export function incidentExplaining(
       rest.every((signal) => followsReplacement(one, signal, topology))
     );
   });
+}
+
+/** Another detector, such as a slow health check, may report an instance that has not been restarted since it hung. */
+function isKnownHang({ signals }: TrackedIncident, group: SignalGroup, { instances }: Topology): boolean {
+  const instance = group.anchor.kind === 'instance' ? instances.get(group.anchor.id) : undefined;
+  if (instance?.state !== 'running' || !group.signals.some(({ kind }) => kind === 'not-ready')) return false;
+  return signals
+    .values()
+    .some(
+      ({ kind, entity, sinceMs }) =>
+        kind === 'hung' && isSameEntity(entity, group.anchor) && sinceMs >= (instance.startedAtMs ?? 0),
+    );
 }
 
 /** A member's restart may begin, and clear its own signal, before its replica group is seen to lack it. */

@@ -33,7 +33,7 @@ export function checkSharedCause(context: GuardContext): GuardCheck[] {
     unreadyTarget(id, topology, context),
   );
   const ofRestarts = [...Map.groupBy(targets, ({ workloadId }) => workloadId)].flatMap(
-    ([workload, { length }]) => refuseRestarts(workload, length, topology, context) ?? [],
+    ([workload, replicas]) => refuseRestarts(workload, replicas, topology, context) ?? [],
   );
   return [...ofRestarts, ...context.targets.flatMap((target) => refuseRollback(target, topology))].slice(0, 1);
 }
@@ -48,7 +48,12 @@ function unreadyTarget(id: string, topology: Topology, { facts }: GuardContext):
   return facts.unhealthyInstances.has(instance.id) ? [instance] : [];
 }
 
-function refuseRestarts(workload: string, count: number, topology: Topology, context: GuardContext): GuardCheck | null {
+function refuseRestarts(
+  workload: string,
+  targets: readonly Instance[],
+  topology: Topology,
+  context: GuardContext,
+): GuardCheck | null {
   const all = topology.instancesOfWorkload.get(workload) ?? [];
   const unready = all.filter(({ id }) => context.facts.unhealthyInstances.has(id)).length;
   // Allow the restart if only one replica is unready, because the cause is then not common to the whole workload.
@@ -59,7 +64,9 @@ function refuseRestarts(workload: string, count: number, topology: Topology, con
     const why = statement('dependency-down', { ...about, dependency: down.id, desired: down.desired });
     return failedCheck(name, 'deny', 'GUARD_SHARED_CAUSE', why);
   }
-  const back = dependenciesOf(topology, workload).find(({ id }) => hasJustStarted(id, topology, context));
+  const back = dependenciesOf(topology, workload).find(({ id }) =>
+    mayBeReconnecting(targets, readyReplicasOf(topology, id), context),
+  );
   if (back !== undefined)
     return failedCheck(
       name,
@@ -75,6 +82,7 @@ function refuseRestarts(workload: string, count: number, topology: Topology, con
       ? failedCheck(name, 'deny', 'GUARD_IN_FLIGHT', statement('first-restart-unverified', { instances }), retryMs)
       : failedCheck(name, 'ask', 'GUARD_SHARED_CAUSE', statement('restart-did-not-help', { ...about, instances }));
   }
+  const count = targets.length;
   const most = concurrentRestartsMax(all);
   if (count <= most) return null;
   return failedCheck(
@@ -85,9 +93,17 @@ function refuseRestarts(workload: string, count: number, topology: Topology, con
   );
 }
 
-function hasJustStarted(workloadId: string, topology: Topology, { nowMs }: GuardContext): boolean {
-  const ready = readyReplicasOf(topology, workloadId);
-  return ready.length > 0 && ready.every(({ startedAtMs }) => Math.abs(nowMs - (startedAtMs ?? 0)) < reconnectMs);
+/** @param ready the ready replicas of a dependency */
+function mayBeReconnecting(
+  targets: readonly Instance[],
+  ready: readonly Instance[],
+  { facts, nowMs }: GuardContext,
+): boolean {
+  const startsMs = ready.map(({ startedAtMs }) => startedAtMs ?? 0);
+  // What still answered after the dependency had started, and then froze, is not waiting for it.
+  const frozeLater =
+    targets.every(({ id }) => facts.unresponsiveInstances?.has(id)) && facts.causeSinceMs > Math.max(...startsMs);
+  return !frozeLater && ready.length > 0 && startsMs.every((atMs) => Math.abs(nowMs - atMs) < reconnectMs);
 }
 
 /** The workload's restarts by the most recent earlier plan, if that plan may have addressed the same cause. */

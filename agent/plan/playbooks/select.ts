@@ -206,10 +206,15 @@ function smallGroup(unhealthy: readonly Instance[], from: PlaybookSelectorInput)
   // If only one replica may restart at a time, select the diagnosed one. Each replica then gets its own plan, so that
   // one denial does not block the rest.
   if (most === 1) return [cause.entity];
-  // Put unready replicas first, because the diagnosis may still list some that have just recovered.
+  // The diagnosis may still list replicas that were just restarted, so the unready and the longest-running go first.
   const unreadyFirst = unhealthy
     .filter(({ id }) => !without?.has(`instance/${id}`))
-    .toSorted((a, b) => Number(isInstanceReady(a)) - Number(isInstanceReady(b)) || (a.id < b.id ? -1 : 1));
+    .toSorted(
+      (a, b) =>
+        Number(isInstanceReady(a)) - Number(isInstanceReady(b)) ||
+        (a.startedAtMs ?? 0) - (b.startedAtMs ?? 0) ||
+        (a.id < b.id ? -1 : 1),
+    );
   return startable(unreadyFirst.slice(0, Math.min(most, atOnce)), from);
 }
 
