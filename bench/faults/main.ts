@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { failureText } from '../process-pool.ts';
 import { type Case, drawCases } from './draw.ts';
 import { funnelText, liveFunnel, replayFunnel } from './funnel.ts';
 import { runInLanes } from './lanes.ts';
@@ -127,8 +128,7 @@ export async function runFaultBench(argv: readonly string[]): Promise<number> {
     if (losses.length > 0) throw new Error(`${losses.join('\n')}\nif that is intended, run with --accept`);
     return 0;
   } catch (error) {
-    const { message, code, syscall, path } = error as NodeJS.ErrnoException;
-    console.error(code === 'ENOENT' && syscall?.startsWith('spawn') ? `${path} is not on PATH; install it` : message);
+    console.error(failureText(error));
     if (options === undefined) console.error(usage);
     return options === undefined ? 2 : 1;
   }

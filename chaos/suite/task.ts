@@ -61,7 +61,7 @@ export function chaosTaskRunner({
   playbooks,
   skipsReactive,
 }: ChaosWorkerSettings): (task: ChaosTask) => ChaosTaskResult {
-  const files = agent === 'homeostat' ? filesOf(policy, playbooks) : null;
+  const files = agent === 'homeostat' ? chaosAgentFiles(policy, playbooks) : null;
   return ({ file, seed }) => {
     const scenario = scenarioOf(file);
     const { baseline, scored } = runWithoutAgent(scenario, seed);
@@ -84,7 +84,7 @@ export function runReactive(scenario: Scenario, seed: number): FinishedSimulatio
   return { world, shell: null, rows: [] };
 }
 
-function filesOf(policy: string, added: ChaosWorkerSettings['playbooks']): AgentFiles {
+export function chaosAgentFiles(policy: string, added?: ChaosWorkerSettings['playbooks']): AgentFiles {
   const loaded = loadAgentFiles({ policy, playbooks: [], ...added });
   if (!loaded.ok) throw new Error(loaded.problems.map(({ where, message }) => `${where}: ${message}`).join('\n'));
   return loaded.files;

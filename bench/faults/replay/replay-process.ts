@@ -1,6 +1,7 @@
 /** A child of `replay-pool.ts`, which replays and scores one case for each message. */
 import { rankingListeners } from '../../../agent/analyze/diagnose/rank-services.ts';
 import type { Suspect } from '../../../agent/analyze/diagnose/ranking.ts';
+import { serveJobs } from '../../process-pool.ts';
 import { scoreBaselines } from '../baselines.ts';
 import { engines } from '../engines.ts';
 import type { ReplayResult } from '../funnel.ts';
@@ -9,7 +10,11 @@ import { type Score, scoreJournal } from '../score.ts';
 import type { Stack } from '../stack.ts';
 import { replayCase } from './replay-case.ts';
 
-export type ReplayAnswer = { result: ReplayResult } | { error: NodeJS.ErrnoException };
+export interface ReplayJob {
+  readonly name: string;
+  readonly stack: Stack;
+  readonly truth: Truth;
+}
 
 const rankingsByTime = new Map<number, readonly Suspect[]>();
 // A tick ranks each incident, and again on less evidence. The longest list is the hardest choice.
@@ -24,17 +29,9 @@ function lastRanking({ engine }: Stack, { cluster, faultsAtMs }: Recording, { fi
   return suspects.map(({ id, features }) => ({ id: engines[engine].serviceOf(cluster, id), features }));
 }
 
-async function answer(stack: Stack, truth: Truth): Promise<ReplayAnswer> {
+serveJobs(async ({ stack, truth }: ReplayJob): Promise<ReplayResult> => {
   rankingsByTime.clear();
-  try {
-    const recording = readRecording(stack, truth.id);
-    const score = scoreJournal(stack, truth, recording, await replayCase(stack, recording));
-    const ranking = lastRanking(stack, recording, score);
-    return { result: { ...score, ...scoreBaselines(stack, truth, recording), ranking } };
-  } catch (caught) {
-    const error = caught as NodeJS.ErrnoException;
-    return { error: { ...error, message: `${stack.name}, ${truth.id}: ${error.message}` } };
-  }
-}
-
-process.on('message', async ([stack, truth]: [Stack, Truth]) => process.send?.(await answer(stack, truth)));
+  const recording = readRecording(stack, truth.id);
+  const score = scoreJournal(stack, truth, recording, await replayCase(stack, recording));
+  return { ...score, ...scoreBaselines(stack, truth, recording), ranking: lastRanking(stack, recording, score) };
+});
