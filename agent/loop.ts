@@ -13,17 +13,17 @@ import type { CoreInput, StepResult } from './core.ts';
 import { blockNotices } from './execute/block-notice.ts';
 import { clusterHealthOf } from './execute/cluster-snapshot.ts';
 import { sendActionAfterJournalCommit } from './execute/durable-intent.ts';
-import type { ExecutionContext } from './execute/executor.ts';
+import type { ExecutionContext } from './execute/execution.ts';
 import {
   beginExecution,
-  followUpUnansweredCalls,
   handleActionResponse,
   onExecutionTick,
-  resumeExecutions,
   resumeExecutionWithFacts,
   stopAfterStep,
 } from './execute/executor.ts';
+import { followUpUnansweredCalls } from './execute/late-responses.ts';
 import { pageAfterAction, pageOnCall, recordPage } from './execute/paging.ts';
+import { resumeExecutions } from './execute/resume.ts';
 import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
 import { expireEntities } from './expire-entities.ts';
 import { planGiveBacks } from './give-back/plan-give-backs.ts';
@@ -44,7 +44,7 @@ import { recordIncidentStates } from './incident-states.ts';
 import { actionHistory } from './knowledge/action-history.ts';
 import { instancesKilledSince } from './knowledge/exits.ts';
 import { openIncidents } from './knowledge/incident-queries.ts';
-import type { Decision } from './knowledge/knowledge.ts';
+import type { Decision } from './knowledge/knowledge-types.ts';
 import { actionRoutingOf } from './monitor/action-address.ts';
 import { isReplicaCatchingUp } from './monitor/catching-up.ts';
 import { asIfManaged } from './monitor/evidence.ts';
@@ -59,19 +59,20 @@ import { indexInventory, pullRequestOf } from './monitor/inventory-index.ts';
 import { allocatePushQuotas } from './monitor/push-quotas.ts';
 import { measureThroughput } from './monitor/throughput.ts';
 import { runPatchRollout } from './patching/run-rollout.ts';
-import { conditionFacts, evaluateCondition, measurePredictedEffect } from './plan/conditions/conditions.ts';
+import { conditionFacts } from './plan/conditions/condition-facts.ts';
+import { evaluateCondition, measurePredictedEffect } from './plan/conditions/conditions.ts';
 import { makePlans, sloLostSince } from './plan/planner.ts';
 import { currentDecision, incidentPlanningOf } from './plan/planner-state.ts';
 import { processProposalQueue } from './plan/proposals/admit.ts';
 import { draftForStalledIncidents } from './plan/proposals/auto-draft.ts';
 import { applyDraftDryRuns, applyDraftReplies } from './plan/proposals/draft.ts';
 import { processMoveListings } from './plan/proposals/list-moves.ts';
-import { offerRememberedRepairs } from './plan/proposals/offer-remembered.ts';
 import { applyPatchPreviews } from './plan/proposals/patch-proposal.ts';
 import { closeRequestIncidents } from './plan/proposals/request-incident.ts';
 import { trackOpenProposals } from './plan/proposals/track-proposals.ts';
 import { withdrawDuplicates } from './plan/proposals/withdraw-duplicates.ts';
 import { storeTwinAnswer } from './plan/rehearsal/twin-requests.ts';
+import { repeatProposals } from './plan/sources/repeat-proposal.ts';
 import { StepLog } from './step-log.ts';
 
 /**
@@ -206,7 +207,7 @@ function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: 
   applyDraftReplies(agent, log, nowMs, inputs);
   const open = openIncidents(agent.knowledge);
   closeRequestIncidents(agent, log, open, nowMs);
-  offerRememberedRepairs(agent, log, open, nowMs);
+  repeatProposals(agent, log, open, nowMs);
   applyPatchPreviews(agent, log, nowMs, inputs);
   processProposalQueue(agent, log, nowMs);
   applyDraftDryRuns(agent, log, nowMs);

@@ -13,6 +13,7 @@ import { formatViolation } from './tidy/failure.ts';
 import { checkFolderCycles, checkImportCycles } from './tidy/import-cycles.ts';
 import { checkImports, checkPlaybookFolder } from './tidy/import-rules.ts';
 import { checkBannedJargonInNames, checkNaming } from './tidy/naming.ts';
+import { checkPlanOrigin } from './tidy/plan-origin.ts';
 import { checkActuatorCallSites, checkPurity } from './tidy/purity.ts';
 import { checkFetchSetsRedirect } from './tidy/redirects.ts';
 import {
@@ -47,6 +48,7 @@ const failures = [
     ...checkActuatorCallSites(file),
     ...checkFetchSetsRedirect(file),
     ...checkNaming(file),
+    ...checkPlanOrigin(file),
     ...checkActionNames(file, actionNames),
     ...checkBannedJargonInNames(file),
     ...checkEngineNames(file, engines),

@@ -10,7 +10,7 @@ import type { Queue } from '../../model/inventory.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { servicesBehind } from '../analyze/services/service-graph.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
-import { isRuledOut } from '../plan/generic/ruled-out.ts';
+import { replicasCannotHelp } from '../plan/vetoes/misses-cause.ts';
 import { type CapacitySettings, capacitySettingsFor, matchesNamePattern } from '../policy/capacity-schema.ts';
 import { trackAutoscalerBounds, workloadScalingParameters } from './bounds.ts';
 import type { CapacityContext } from './capacity-context.ts';
@@ -242,7 +242,7 @@ function whyNoScaleUp(
       const signal = knowledge.signals.get(signalId);
       return signal !== undefined && servicesBehind(topology, signal.entity).includes(entity.id);
     });
-    return isAffected && isRuledOut({ monitor, topology }, diagnosis, { kind: 'suspected-capacity', entity });
+    return isAffected && replicasCannotHelp({ monitor, topology }, diagnosis, entity);
   });
   return incident && statement('more-replicas-cannot-help', { incident: incident.id });
 }

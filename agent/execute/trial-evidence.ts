@@ -6,6 +6,7 @@ import type { Plan, RepairExpectation } from '../../model/plan.ts';
 import { signalTraits } from '../../model/signal.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
+import { faultyDependencies } from '../analyze/health/dependencies.ts';
 import { healthOf } from '../analyze/health/health.ts';
 import type { HealthReading } from '../analyze/health/reading.ts';
 import { readInstance, readyShareMin } from '../analyze/health/replicas.ts';
@@ -140,7 +141,8 @@ export function secondFaultOf({ cause }: Plan, goal: TrialGoal, scope: HealthSco
   const topology = scope.telemetry?.analysis.context?.topology ?? scope.topology;
   const { changedIds, workingIds = [], before, onsetMs = scope.nowMs } = goal;
   const explained = withAllCallers(topology, [...changedIds, ...servicesBehind(topology, cause.entity)]);
-  for (const id of withAllCallees(topology, [...changedIds, ...workingIds]).difference(explained)) {
+  const measure = (id: string) => {
+    if (explained.has(id)) return null;
     // What was down while the service worked is not what it needs.
     const hadReplicas = before.instancesOfWorkload.get(id)?.some((member) => goal.isRepair || isInstanceReady(member));
     const { readings } = healthOf(scope, { runningIds: hadReplicas ? [id] : [], workingIds: [id], onsetMs });
@@ -148,10 +150,12 @@ export function secondFaultOf({ cause }: Plan, goal: TrialGoal, scope: HealthSco
     const fault = readings.find(
       ({ state, why }) => state === 'bad' || (state === 'unknown' && why.code !== 'service-does-less'),
     );
-    if (fault !== undefined)
-      return templated(phrase('a second fault hides the result, so the change is kept: {0}'), fault.why);
-  }
-  return null;
+    return fault?.why ?? null;
+  };
+  const why =
+    workingIds.map(measure).find((found) => found !== null) ??
+    faultyDependencies(topology, [...changedIds, ...workingIds], { measure })[0]?.measured;
+  return why ? templated(phrase('a second fault hides the result, so the change is kept: {0}'), why) : null;
 }
 
 /** An instance that was down this long before a fault began is not waiting for its turn. */

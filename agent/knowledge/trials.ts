@@ -1,10 +1,10 @@
-import { isPagingAction } from '../../model/actions.ts';
 import type { ChangeRecord } from '../../model/changes/change.ts';
 import { type DecisionId, type EntityRef, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';
 import { minuteMs } from '../../model/time.ts';
-import type { Decision, Knowledge } from './knowledge-types.ts';
+import type { Knowledge } from './knowledge-types.ts';
+import { type PlanTrial, trialOf } from './plan-trials.ts';
 
 /** One change that was made for an incident, and what followed. Trials are derived from the journal, and not stored. */
 export interface Trial {
@@ -30,7 +30,10 @@ export const isResponseTo = ({ openedAtMs }: Incident, changedAtMs: number): boo
 
 /** The trials of an incident, oldest first. */
 export function trialsOf(knowledge: Knowledge, incident: Incident): Trial[] {
-  const ofAgent = incident.decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []).flatMap(trialsOfDecision);
+  const ofAgent = incident.decisionIds
+    .flatMap((id) => knowledge.decisions.get(id) ?? [])
+    .map(trialOf)
+    .flatMap(stepsOfTrial);
   const changes = changesDuring(knowledge, incident);
   const ofPeople = changes.map(({ atMs, kind, entity }): Trial => {
     // Several replicas are changed one after the other; anything else that follows may have been the cure.
@@ -50,17 +53,14 @@ export function trialsOf(knowledge: Knowledge, incident: Incident): Trial[] {
   return [...ofAgent, ...ofPeople].sort((a, b) => a.atMs - b.atMs);
 }
 
-function trialsOfDecision({ id, plan, actions, outcome }: Decision): Trial[] {
-  const made = actions
-    .values()
-    .filter(({ purpose, state, spec }) => purpose === 'apply' && state !== 'refused' && !isPagingAction(spec.name));
-  return [...new Map(made.map((action) => [action.stepId, action])).values()].map(({ atMs, spec }) => ({
+function stepsOfTrial({ id, plan, changes, result }: PlanTrial): Trial[] {
+  return changes.map(({ atMs, spec }) => ({
     atMs,
     action: spec.name,
     target: spec.target,
     by: plan.origin === 'person' && !plan.proposal?.remembered ? 'person' : 'agent',
     decisionId: id,
-    result: outcome?.result ?? null,
+    result,
   }));
 }
 

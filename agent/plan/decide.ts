@@ -6,18 +6,19 @@ import { awaitPreflight, engineRefusalOf } from '../guard/asking.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
 import { isEngineRefusal } from '../guard/limits/preflight.ts';
 import { urgentExhaustionsOf } from '../knowledge/exhaustions.ts';
-import type { Decision } from '../knowledge/knowledge.ts';
 import type { StepLog } from '../step-log.ts';
 import { correctsScaleOut, hasLoadJustJumped, smallerSizesOf } from './candidates/smaller-sizes.ts';
-import { llmPreferredPlan, plansForLlm } from './llm-ranking/preference.ts';
+import { isModelsChoice, llmPreferredPlan, plansForLlm } from './llm-ranking/preference.ts';
 import { isRequestAwaitingWarmUp, shouldKeepApprovalRequest } from './pending-approval.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
-import { currentDecision, type IncidentPlanning } from './planner-state.ts';
+import { currentDecision, type IncidentPlanning, isPending } from './planner-state.ts';
+import { isProposal } from './proposals/state.ts';
 import { chooseByRehearsal } from './ranking/choose.ts';
 import { cheapestEquivalent, replacementSize } from './ranking/plan-cost.ts';
-import { isAsReady } from './ranking/ready-first.ts';
+import { isAsReady } from './ranking/readiness.ts';
 import { discardUnreliableRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { askTwin, isAbandoned, twinAnswerTo } from './rehearsal/twin-requests.ts';
+import { isTestable } from './sources/evidence.ts';
 import { canPlanPage } from './vetoes/should-page.ts';
 
 /** Maximum number of candidate plans that the twin rehearses for one decision. One paging plan may be added. */
@@ -25,16 +26,6 @@ const candidatesMax = 5;
 
 /** By plan hash. */
 type Refused = ReadonlyMap<string, 'rejected' | 'expired'>;
-
-/**
- * Whether a decision can still be executed. An approval request that has expired, did not name a consequence or
- * no longer suffices is repeated as a new decision.
- */
-export function isPending(decision: Decision | null): decision is Decision {
-  if (decision === null || decision.outcome !== null) return false;
-  const { state, why } = decision.approval ?? {};
-  return state !== 'expired' && why?.code !== 'new-consequence' && why?.code !== 'approval-unused';
-}
 
 /**
  * The candidates for one decision: the first plans that approvers have not refused.
@@ -74,8 +65,8 @@ export function adopt(
   const feasible = candidatesOf(agent, all.filter(isFeasible), refused, canPage);
   const candidatePlans = feasible.length > 0 ? feasible : candidatesOf(agent, all, refused, canPage);
   // The twin models only faults that have a name, so it cannot rank a move.
-  const rehearses = agent.options.rehearses && candidatePlans[0]?.move === undefined;
-  const whole = rehearses ? candidatePlans.filter(({ move }) => move === undefined) : candidatePlans.slice(0, 1);
+  const rehearses = agent.options.rehearses && candidatePlans.slice(0, 1).every(isTestable);
+  const whole = rehearses ? candidatePlans.filter(isTestable) : candidatePlans.slice(0, 1);
   const smaller = rehearses ? whole.flatMap((plan) => smallerSizesOf(agent, plan)).filter(isFeasible) : [];
   const plans = [
     ...whole,
@@ -86,7 +77,7 @@ export function adopt(
     if (!canPage && isPending(current) && isPageOnlyPlan(current.plan))
       dropCurrent(agent, log, planning, nowMs, statement('people-know'));
     else if (
-      (isAsking || (isPending(current) && current.plan.move && !current.approval)) &&
+      (isAsking || (isPending(current) && !isTestable(current.plan) && !current.approval)) &&
       !isRequestAwaitingWarmUp(current, agent.monitor.beganAtMs, nowMs)
     )
       dropCurrent(agent, log, planning, nowMs, statement('no-playbook-fits'));
@@ -94,7 +85,7 @@ export function adopt(
   }
   const considered = plans.map((plan) => plan.planHash).join(' ');
   const isCurrent = (plan: Plan) => isPending(current) && plan.planHash === current.plan.planHash;
-  const isUnchanged = planning.considered === considered || current?.plan.origin === 'model';
+  const isUnchanged = planning.considered === considered || isModelsChoice(current);
   const keepsCurrent = shouldKeepApprovalRequest(current, plans[0], nowMs) || (isUnchanged && plans.some(isCurrent));
   if (keepsCurrent && planning.preferred === null) return;
   // An open request must not give way to a plan that turns out to be impossible.
@@ -137,10 +128,11 @@ export function unapprovedPlans(agent: AgentStateForPlanner, planning: IncidentP
   const { incidentId } = planning;
   const refused = new Map<string, 'rejected' | 'expired'>();
   let lastExpiredAtMs = Number.NEGATIVE_INFINITY;
-  for (const { plan, approval } of decisions.values()) {
-    if (plan.incidentId !== incidentId || approval === null || plan.proposal !== undefined) continue;
+  for (const decision of decisions.values()) {
+    const { plan, approval } = decision;
+    if (plan.incidentId !== incidentId || approval === null || isProposal(plan)) continue;
     if (approval.state === 'rejected') refused.set(plan.planHash, 'rejected');
-    if (plan.origin === 'model') continue;
+    if (isModelsChoice(decision)) continue;
     if (approval.state !== 'expired' || approval.atMs <= planning.rerequestedAtMs) continue;
     lastExpiredAtMs = approval.atMs;
     if (!refused.has(plan.planHash)) refused.set(plan.planHash, 'expired');

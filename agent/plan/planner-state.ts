@@ -6,8 +6,9 @@ import type { PatchPreview } from '../../model/patches/resource-patch.ts';
 import type { Plan, Rehearsal } from '../../model/plan.ts';
 import type { Statement } from '../../model/statement.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
-import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
 import type { PendingRankingQuery } from './llm-ranking/ranking-query.ts';
+import { isProposal } from './proposals/state.ts';
 import type { TwinRequest } from './rehearsal/twin-requests.ts';
 import { ReviewPace } from './review-pace.ts';
 
@@ -133,7 +134,7 @@ export function createPlanner(knowledge: Knowledge): Planner {
   };
   for (const { id, decisionIds } of openIncidents(knowledge)) {
     incidentPlanningOf(planner, id).current =
-      decisionIds.findLast((one) => !knowledge.decisions.get(one)?.plan.proposal) ?? null;
+      decisionIds.findLast((decisionId) => !isProposal(knowledge.decisions.get(decisionId)?.plan)) ?? null;
   }
   return planner;
 }
@@ -162,4 +163,14 @@ export function incidentPlanningOf({ byIncident: deliberations }: Planner, incid
 
 export function currentDecision({ decisions }: Knowledge, { current }: IncidentPlanning): Decision | null {
   return current === null ? null : (decisions.get(current) ?? null);
+}
+
+/**
+ * Whether a decision can still be executed. An approval request that has expired, did not name a consequence or
+ * no longer suffices is repeated as a new decision.
+ */
+export function isPending(decision: Decision | null): decision is Decision {
+  if (decision === null || decision.outcome !== null) return false;
+  const { state, why } = decision.approval ?? {};
+  return state !== 'expired' && why?.code !== 'new-consequence' && why?.code !== 'approval-unused';
 }

@@ -1,38 +1,32 @@
-import type { DecisionId } from '../../model/entity.ts';
-import type { Diagnosis, Incident } from '../../model/incident.ts';
-import { phrase } from '../../model/messages/language.ts';
+import type { Incident } from '../../model/incident.ts';
 import type { Plan } from '../../model/plan.ts';
-import { statement, templated } from '../../model/statement.ts';
+import { statement } from '../../model/statement.ts';
 import type { CoreInput } from '../core.ts';
 import { rememberReplicaCounts } from '../guard/replica-history.ts';
-import { actionHistory } from '../knowledge/action-history.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
-import type { Decision } from '../knowledge/knowledge.ts';
-import { hasInventory } from '../monitor/monitor.ts';
+import type { Decision } from '../knowledge/knowledge-types.ts';
 import type { StepLog } from '../step-log.ts';
-import { awaitPatchPreview, storePatchPreviews } from './candidates/finding-patches.ts';
-import { draftsFor } from './candidates/incident-drafts.ts';
-import { adopt, dropCurrent, isPending, isPermanentlyDenied, unapprovedPlans } from './decide.ts';
+import { adopt, dropCurrent, isPermanentlyDenied, unapprovedPlans } from './decide.ts';
 import { applyLlmRankings, requestLlmRankings } from './llm-ranking/llm-ranking.ts';
-import { isInLlmPreferenceWindow } from './llm-ranking/preference.ts';
-import { moveDrafts } from './moves/move-drafts.ts';
-import { repairToLearn, watchForRepair } from './moves/repair-watch.ts';
-import { Dropped, recordOptions } from './options.ts';
+import { isInLlmPreferenceWindow, isModelsChoice } from './llm-ranking/preference.ts';
+import { recordOptions } from './options.ts';
 import { isRequestAwaitingWarmUp } from './pending-approval.ts';
+import { causeKeyOf } from './plan-effects.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
-import { currentDecision, type IncidentPlanning, incidentPlanningOf } from './planner-state.ts';
-import type { PlanDraft } from './playbooks/bind-playbook.ts';
-import { finalizePlan } from './playbooks/bind-playbook.ts';
-import { arrangePreventions, hasTimingChanged } from './prevention/arrange.ts';
-import { rankByFleetSuccessRate } from './ranking/priors.ts';
-import { lastingDenialOf, orderPlansByReadiness } from './ranking/ready-first.ts';
+import { currentDecision, type IncidentPlanning, incidentPlanningOf, isPending } from './planner-state.ts';
+import { finalizePlan, type PlanDraft } from './playbooks/bind-playbook.ts';
+import { planWithPrior } from './ranking/priors.ts';
+import { rankCandidates } from './ranking/rank.ts';
 import { repeatRehearsals } from './rehearsal/repeat-rehearsals.ts';
 import { hasStaleRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { recordsOfIncident, surroundingsOf } from './review-pace.ts';
-import { draftsAllowedAfterLastPlan, isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
+import { isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
+import { situationOf } from './situation.ts';
+import { awaitPatchPreview, storePatchPreviews } from './sources/finding-patches.ts';
+import { repairToLearn, watchForRepair } from './sources/repair-watch.ts';
+import { proposeCandidates } from './sources/source-table.ts';
 import { isStopgapInsufficient } from './stopgap.ts';
-import { orderAroundUndo, undoDrafts } from './undo/offer-undo.ts';
-import { cannotHelp, mustFollow, withoutVetoed } from './vetoes/veto-table.ts';
+import { applyVetoes } from './vetoes/veto-table.ts';
 
 /**
  * Runs one planning pass: applies LLM rankings that have arrived, plans all open incidents, and requests new rankings
@@ -70,7 +64,7 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     const { pace, pending, preferred, patch } = planning;
     const records = recordsOfIncident(agent, incident.id, currentDecision(agent.knowledge, planning));
     pace.update([...records, pending, preferred, patch?.preview], surroundingsOf(agent, nowMs), nowMs);
-    if (!awaitsPreview && !pace.isResting) proposeFor(log, { agent, incident, planning, nowMs });
+    if (!awaitsPreview && !pace.isResting) review(agent, log, incident, nowMs);
   }
   for (const planning of agent.planner.byIncident.values()) {
     const incident = agent.knowledge.incidents.get(planning.incidentId);
@@ -91,85 +85,50 @@ function dropStalledPreference(
   nowMs: number,
 ): void {
   const current = currentDecision(agent.knowledge, planning);
-  if (current?.plan.origin !== 'model' || current.outcome !== null) return;
+  if (current === null || !isModelsChoice(current) || current.outcome !== null) return;
   if (isInLlmPreferenceWindow(agent.knowledge, current, nowMs) && !isPermanentlyDenied(agent, current.plan, nowMs))
     return;
   dropCurrent(agent, log, planning, nowMs, statement('preferred-plan-stalled'));
 }
 
-/** One review of one incident. */
-interface Pass {
-  readonly agent: AgentStateForPlanner;
-  readonly incident: Incident;
-  readonly planning: IncidentPlanning;
-  readonly dropped: Dropped;
-  readonly nowMs: number;
-}
-
-/** Every candidate must be able to help, possible and permitted. The best of those becomes the decision. */
-function proposeFor(log: StepLog, given: Omit<Pass, 'dropped'>): void {
-  const pass = { ...given, dropped: new Dropped() };
-  const { agent, incident, planning, dropped, nowMs } = pass;
-  const diagnosis = agent.knowledge.diagnoses.get(incident.id);
-  if (diagnosis === undefined || !hasInventory(agent.monitor)) return;
-  const last = currentDecision(agent.knowledge, planning);
-  const helpful = withoutVetoed(cannotHelp, pass, candidatesFor(pass, diagnosis));
-  const drafts = permitted(pass, draftsAllowedAfterLastPlan(agent, helpful, last, nowMs), last);
-  let ranked: readonly Plan[] = [];
-  if (drafts.length === 0) {
+/** The sources propose, the vetoes drop, and the best of the rest becomes the decision. */
+function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, nowMs: number): void {
+  const situation = situationOf(agent, incident, nowMs);
+  if (situation === null) return;
+  const { last } = situation;
+  const planning = incidentPlanningOf(agent.planner, incident.id);
+  const { kept, dropped } = applyVetoes(proposeCandidates(situation), situation);
+  const drafts = kept.map(({ draft }) => draft);
+  if (kept.length === 0) {
     planning.drafts = [];
     if (last !== null && isAwaitingPlanEffect(last, nowMs)) return;
     if (last !== null && isRequestAwaitingWarmUp(last, agent.monitor.beganAtMs, nowMs)) return;
     dropCurrent(agent, log, planning, nowMs, statement('no-playbook-fits'));
+    recordOptions(situation, log, planning, { ranked: [], dropped });
   } else if (hasTrustChanged(last, drafts)) {
     dropCurrent(agent, log, planning, nowMs, statement('trust-changed'));
     // In this pass, or weaker evidence would delay the plan.
-    proposeFor(log, given);
-    return;
+    review(agent, log, incident, nowMs);
   } else if (isPending(last) && hasTimingChanged(last, drafts)) {
     dropCurrent(agent, log, planning, nowMs, statement('rehearsal-outdated'));
-    return;
-  } else ranked = decideAmong(log, pass, drafts, last);
-  recordOptions(agent, log, planning, { ranked, dropped }, nowMs);
+  } else {
+    const refused = unapprovedPlans(agent, planning, nowMs);
+    const ranked = rankCandidates(kept, situation, refused);
+    const all = ranked.map((candidate) => planWithPrior(candidate, situation, kept));
+    adopt(agent, log, planning, { all, refused }, nowMs);
+    recordOptions(situation, log, planning, { ranked, dropped, refused });
+  }
 }
 
-/** From playbooks, blamed changes, operators' earlier repairs and the suspects' facts. */
-function candidatesFor({ agent, incident, dropped, nowMs }: Pass, diagnosis: Diagnosis): PlanDraft[] {
-  // The diagnosis is stale while the incident has no active signal.
-  if (incident.pendingRecovery) return [];
-  const named = [...draftsFor(agent, incident, diagnosis, nowMs), ...undoDrafts(agent, incident, nowMs)];
-  return [...named, ...moveDrafts(agent, incident, named, dropped, nowMs)];
-}
-
-/** Drops the moves that the guard or an engine refuses. A playbook's plan stays, to show what would unblock it. */
-function permitted({ agent, dropped, nowMs }: Pass, drafts: readonly PlanDraft[], last: Decision | null): PlanDraft[] {
-  return drafts.filter((draft) => {
-    if (draft.move === undefined) return true;
-    const [plan] = plansOf(agent, [draft], last);
-    // An open request outlasts a passing denial, such as for a late poll.
-    const isAsked = plan === last?.plan && ['requested', 'approved'].includes(last?.approval?.state ?? '');
-    const denial = plan === undefined || isAsked ? null : lastingDenialOf(agent, plan, nowMs);
-    if (denial !== null) dropped.add(draft, denial);
-    return denial === null;
-  });
-}
-
-/** @returns the plans in their rank */
-function decideAmong(log: StepLog, pass: Pass, drafts: readonly PlanDraft[], last: Decision | null): readonly Plan[] {
-  const { agent, incident, planning, dropped, nowMs } = pass;
-  const arranged = arrangePreventions(agent, drafts, last, nowMs);
-  const likeliestFirst = rankByFleetSuccessRate(arranged, agent.planner.priors, actionHistory(agent.knowledge, nowMs));
-  const due = withoutVetoed(mustFollow, pass, plansOf(agent, likeliestFirst, last));
-  const refused = unapprovedPlans(agent, planning, nowMs);
-  const ready = orderPlansByReadiness(agent, due, refused, nowMs);
-  const plans = orderAroundUndo(agent, incident, ready, nowMs);
-  dropped.keep(ready, plans, templated(phrase('it does not fit the change that is blamed, or waits for its undo')));
-  for (const plan of plans)
-    if (refused.get(plan.planHash) === 'rejected') dropped.add(plan, templated(phrase('an approver has rejected it')));
-  if (plans.length === 0 && ready.length > 0 && isPending(last))
-    dropCurrent(agent, log, planning, nowMs, statement('no-playbook-fits'));
-  else adopt(agent, log, planning, { all: plans, refused }, nowMs);
-  return plans;
+/**
+ * Whether the current plan has become due, or has ceased to be. It is then made again, with a new rehearsal and
+ * baseline. A request that approvers have seen stays, unless only the wait holds it up.
+ */
+function hasTimingChanged({ plan, approval, verdict }: Decision, drafts: readonly PlanDraft[]): boolean {
+  const isHeldUp = verdict?.checks.some(({ code }) => code === 'GUARD_NOT_DUE') === true;
+  if (approval !== null && !isHeldUp) return false;
+  const same = drafts.find((draft) => draft.playbook === plan.playbook && causeKeyOf(draft) === causeKeyOf(plan));
+  return same !== undefined && same.waits?.mayAsk !== plan.waits?.mayAsk;
 }
 
 /** The plan hash leaves out the trust. A new level matters only where it can make a plan run unattended, or stop that. */
@@ -180,20 +139,6 @@ function hasTrustChanged(current: Decision | null, drafts: readonly PlanDraft[])
   if (approval?.state === 'approved' || asksAnyway) return false;
   const same = drafts.find((draft) => finalizePlan(draft, plan.decisionId, plan.revision).planHash === plan.planHash);
   return same !== undefined && same.trust !== plan.trust;
-}
-
-/** Turns drafts into plans for the next decision. The current decision's plan is reused if unchanged. */
-function plansOf(
-  { knowledge }: AgentStateForPlanner,
-  drafts: readonly PlanDraft[],
-  current: Decision | null,
-): readonly Plan[] {
-  // All candidates share the next decision id; only the chosen one keeps it.
-  const decisionId: DecisionId = `D-${knowledge.lastDecisionNumber + 1}`;
-  return drafts.map((draft) => {
-    const plan = finalizePlan(draft, decisionId, (current?.plan.revision ?? 0) + 1);
-    return isPending(current) && current.plan.planHash === plan.planHash ? current.plan : plan;
-  });
 }
 
 /** SLO time lost since a plan was made; null if this process did not observe all of that time. */

@@ -1,16 +1,19 @@
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { wasNotEnough } from '../../model/outcome.ts';
-import { isGenericMitigation, isPageOnlyPlan } from '../../model/plan.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
 import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
 import { signalTraits } from '../../model/signal.ts';
 import { causeOnsetMs } from '../guard/guard.ts';
 import { wasVerificationInterrupted } from '../knowledge/exits.ts';
-import type { Decision } from '../knowledge/knowledge.ts';
+import type { Decision } from '../knowledge/knowledge-types.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
+import type { Veto } from './candidate.ts';
+import { targetsOfAction } from './plan-effects.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning } from './planner-state.ts';
 import type { PlanDraft } from './playbooks/bind-playbook.ts';
-import { rolledBackBy } from './vetoes/shared-rollback.ts';
+import type { Situation } from './situation.ts';
+import { evidenceKindOf } from './sources/evidence.ts';
 
 /** Time for a finished decision's effect to show in the signals before the incident is replanned. */
 const settleAfterOutcomeMs = 30_000;
@@ -43,19 +46,21 @@ export function isAwaitingPlanEffect({ outcome, actions, approval }: Decision, n
   return outcome !== null && Math.abs(nowMs - outcome.atMs) < waitMs;
 }
 
+/** After a plan has run, the planner waits for its effect to show. */
+export const awaitsLastEffect: Veto = ({ draft }, situation, rivals) => {
+  const { last, nowMs } = situation;
+  if (last === null || !isAwaitingPlanEffect(last, nowMs)) return null;
+  const drafts = rivals.map((rival) => rival.draft);
+  return !draftsThatMayFollow(last, drafts, situation).includes(draft) || null;
+};
+
 /**
- * After a plan has run, the planner waits for its effect to show. Returns the drafts that need not wait:
+ * The drafts that need not wait:
  * - the same action on another target that was already unhealthy;
  * - restarts of stopped instances, and intrusion containment;
  * - any change, if the last plan's risk class was `safe`.
  */
-export function draftsAllowedAfterLastPlan(
-  agent: AgentStateForPlanner,
-  drafts: readonly PlanDraft[],
-  last: Decision | null,
-  nowMs: number,
-): readonly PlanDraft[] {
-  if (last === null || !isAwaitingPlanEffect(last, nowMs)) return drafts;
+function draftsThatMayFollow(last: Decision, drafts: readonly PlanDraft[], { agent, nowMs }: Situation): PlanDraft[] {
   // After a harmless plan, such as a page or a cordon, there is no effect to wait for.
   if (last.plan.risk === 'safe') return drafts.filter((draft) => !isPageOnlyPlan(draft));
   // After a leader transfer, the node drain that was waiting for it may start at once.
@@ -66,9 +71,9 @@ export function draftsAllowedAfterLastPlan(
   const to = new Set(last.plan.steps.map(({ action }) => entityKey(action.target)));
   // More replicas do not cure a bad version, and may be what its rollback was waiting for.
   const rollbacks = drafts.filter((draft) =>
-    rolledBackBy(draft).some((id) => to.has(entityKey({ kind: 'workload', id }))),
+    targetsOfAction(draft, 'workload.rollback').some((id) => to.has(entityKey({ kind: 'workload', id }))),
   );
-  if (isGenericMitigation(last.plan) && did.has('workload.scale') && rollbacks.length > 0) return rollbacks;
+  if (evidenceKindOf(last.plan) === 'slo' && did.has('workload.scale') && rollbacks.length > 0) return rollbacks;
   // A plan may wait for its hold-down or an approval, and cannot have caused what began meanwhile.
   const [actedAtMs = last.plan.atMs] = last.intendedAtMs.values();
   // A signal that has cleared counts too, since another detector may have taken over.
@@ -92,7 +97,8 @@ export function draftsAllowedAfterLastPlan(
     ({ cause, steps }) => cause.entity.kind === 'node' && steps[0]?.action.name === 'instance.restart',
   );
   const mayFollow = (draft: PlanDraft) =>
-    draft.playbook === last.plan.playbook || !(isGenericMitigation(draft) || (canReplace && did.has('workload.scale')));
+    draft.playbook === last.plan.playbook ||
+    !(evidenceKindOf(draft) === 'slo' || (canReplace && did.has('workload.scale')));
   return drafts.filter(
     (draft) => (isNextInLine(draft) && mayFollow(draft)) || startsStoppedInstances(draft) || isContainmentPlan(draft),
   );

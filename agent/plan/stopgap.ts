@@ -1,10 +1,13 @@
 import type { Incident } from '../../model/incident.ts';
-import { isGenericMitigation, type Plan } from '../../model/plan.ts';
+import { phrase } from '../../model/messages/language.ts';
+import type { Plan } from '../../model/plan.ts';
+import { templated } from '../../model/statement.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
+import type { Veto } from './candidate.ts';
 import { conditionFacts } from './conditions/condition-facts.ts';
-import { slosAtRisk } from './generic/drafts.ts';
+import { slosAtRisk } from './generic/slos-at-risk.ts';
 import { currentDecision, type IncidentPlanning } from './planner-state.ts';
-import type { PlanDraft } from './playbooks/bind-playbook.ts';
+import { evidenceKindOf } from './sources/evidence.ts';
 
 /* Whether a plan is a temporary measure, such as load shedding, that is undone once the fault is over. */
 
@@ -27,7 +30,7 @@ export function isStopgapInsufficient(
     const signal = knowledge.signals.get(id);
     return signal?.kind === 'missing' && signal.clearedAtMs === null && signal.atMs > actedAtMs;
   };
-  if (!isStopgap(decision.plan)) return isGenericMitigation(decision.plan) && incident.signalIds.some(hasStopped);
+  if (!isStopgap(decision.plan)) return evidenceKindOf(decision.plan) === 'slo' && incident.signalIds.some(hasStopped);
   if (nowMs < actedAtMs + decision.plan.verification.afterMs) return false;
   const facts = conditionFacts({ monitor, analysis, holds: [], nowMs });
   return slosAtRisk(facts, incident).some(({ trend }) => trend.fromMs > actedAtMs);
@@ -37,12 +40,10 @@ export function isStopgapInsufficient(
  * Drops drafts that the guard would block because a temporary measure of the same incident, such as load shedding,
  * still occupies their targets.
  */
-export function withoutStopgapConflicts(
-  { executions }: AgentStateForGuard,
-  drafts: readonly PlanDraft[],
-): readonly PlanDraft[] {
-  const stopgaps = executions.plans().filter(isStopgap);
-  const waitsFor = (draft: PlanDraft, { incidentId, footprint }: Plan) =>
+export const occupiedByStopgap: Veto = ({ draft }, { agent }) => {
+  const occupies = ({ incidentId, footprint }: Plan) =>
     incidentId === draft.incidentId && Object.keys(draft.footprint.targets).some((key) => key in footprint.targets);
-  return drafts.filter((draft) => !stopgaps.some((plan) => waitsFor(draft, plan)));
-}
+  return agent.executions.plans().filter(isStopgap).some(occupies)
+    ? templated(phrase('a temporary measure still occupies its target'))
+    : null;
+};

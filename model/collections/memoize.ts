@@ -24,3 +24,12 @@ export function memoizeWeakById<Key extends object, Value extends object>(
     return made;
   };
 }
+
+/** Computes a value when it is first asked for. */
+export function lazily<Value>(make: () => Value): () => Value {
+  let known: { readonly value: Value } | undefined;
+  return () => {
+    known ??= { value: make() };
+    return known.value;
+  };
+}

@@ -10,11 +10,11 @@ import { isWaitingForCapacity, whyRollbackCannotHelp } from './engine-causes.ts'
 import {
   type DiagnosisContext,
   findRaisedSignal,
-  followsChange,
   type Hypothesis,
   HypothesisBuilder,
   wasWorkloadChanged,
 } from './hypothesis.ts';
+import { onsetOfSignal, suspectChangesOf, workloadChangesOf } from './suspect-changes.ts';
 
 // Share of a workload's instances that must show a symptom for it to count as workload-wide.
 const sharedRatioMin = 0.5;
@@ -46,14 +46,16 @@ function changeHypothesis(
   event: 'workload.deployed' | 'config.changed',
 ): Hypothesis {
   const change = findRaisedSignal(context, workload, 'changed', event);
+  const followsIt = (symptom: Signal) =>
+    change !== undefined &&
+    suspectChangesOf(context, workload.id, onsetOfSignal(symptom)).some(({ cause }) => cause === kind);
   const errors = sharedErrors(context, workload, change !== undefined);
   const slower = sharedSymptoms(context, workload, (s) => s.metric === 'work.duration' && s.kind === 'level-high');
   const growing = sharedSymptoms(context, workload, (s) => exhaustionOfSignal(s)?.pattern === 'leak');
   const dying = sharedSymptoms(context, workload, (s) => s.kind === 'missing' || s.kind === 'killed-for-memory');
   // One instance that fails to start is enough to suspect the change, because a rolling update stops at its first
   // failure.
-  const failsToStart =
-    change === undefined ? [] : startFailures(context, workload).filter((s) => mayFollow(s, change.sinceMs));
+  const failsToStart = startFailures(context, workload).filter(followsIt);
   // A recent configuration change makes a bad deploy less likely, because that change may be what triggered the
   // rollout.
   const setting = kind === 'bad-deploy' ? findRaisedSignal(context, workload, 'changed', 'config.changed') : undefined;
@@ -63,9 +65,7 @@ function changeHypothesis(
   const isBlamed = kind === 'bad-deploy' && !isWaitingForCapacity(context, workload.id);
   const stuck = isBlamed ? findRaisedSignal(context, workload, 'rollout-stuck') : undefined;
   const symptoms = errors.length + slower.length + growing.length + dying.length + failsToStart.length;
-  const before =
-    change !== undefined &&
-    [...errors, ...slower, ...growing, ...dying, ...failsToStart].some((symptom) => mayFollow(symptom, change.sinceMs));
+  const before = [...errors, ...slower, ...growing, ...dying, ...failsToStart].some(followsIt);
   const regression = change && regressionAfter(context, change);
   const weighing = new HypothesisBuilder(kind, workload).signal(change, before || regression ? 2.5 : 0.5);
   if (regression !== undefined) weighing.fact(true, 1, regression.text).signal(regression.symptom, 0.5);
@@ -89,11 +89,6 @@ function changeHypothesis(
     ).hypothesis;
 }
 
-function mayFollow({ kind, sinceMs }: Signal, changedAtMs: number): boolean {
-  const isGradual = kind === 'trend-to-limit' || kind === 'killed-for-memory';
-  return followsChange(sinceMs, changedAtMs, isGradual ? Infinity : undefined);
-}
-
 const slowerFactorMin = 1.25;
 const addedErrorRatioMin = 0.05;
 
@@ -103,11 +98,11 @@ function regressionAfter(
   change: Signal,
 ): { readonly text: Statement; readonly symptom: Signal } | undefined {
   const workloadId = change.entity.id;
-  const newest = monitor.events.findLast(({ name, entity }) => name === change.metric && entity.id === workloadId);
-  const atMs = newest?.observedAtMs ?? change.sinceMs;
+  const { atMs = change.sinceMs } =
+    workloadChangesOf({ monitor }, workloadId).find(({ event }) => event === change.metric) ?? {};
   const symptom = own.find(
     (one) =>
-      mayFollow(one, atMs) &&
+      suspectChangesOf({ monitor }, workloadId, onsetOfSignal(one)).some((suspect) => suspect.atMs === atMs) &&
       (one.entity.kind === 'queue'
         ? queuesReadBy(topology, workloadId).some(({ id }) => id === one.entity.id)
         : one.metric === 'work.errors' && topology.instances.get(one.entity.id)?.workloadId === workloadId),

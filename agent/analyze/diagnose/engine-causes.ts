@@ -11,12 +11,12 @@ import {
   type DiagnosisContext,
   findRaisedOrClearedSignal,
   findRaisedSignal,
-  followsChange,
   type Hypothesis,
   HypothesisBuilder,
   raisedSignalsOf,
 } from './hypothesis.ts';
 import { consumesPoisonMessage } from './poison-message.ts';
+import { suspectChangesOf } from './suspect-changes.ts';
 
 /**
  * Hypotheses from engine-reported state: crash loops, instances that cannot start or were removed, and failed or late
@@ -135,7 +135,8 @@ export function findWorkloadChangeBefore(
   const changes = ['workload.deployed', 'config.changed'].map((event) =>
     findRaisedSignal(context, workload, 'changed', event),
   );
-  return changes.find((change) => change !== undefined && followsChange(sinceMs, change.sinceMs));
+  const suspects = suspectChangesOf(context, workload.id, { sinceMs, of: 'instance' });
+  return changes.find((change) => suspects.some(({ event }) => event === change?.metric));
 }
 
 /**

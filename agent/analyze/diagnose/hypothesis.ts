@@ -79,10 +79,6 @@ export function hypothesisConfidence(hypothesis: Hypothesis): number {
 export const wasWorkloadChanged = (context: DiagnosisContext, id: string, overMs = changeShowsWithinMs): boolean =>
   rolloutsOf(context, id).some(({ observedAtMs }) => context.nowMs - observedAtMs <= overMs);
 
-/** Whether a symptom began when a change could have caused it. An engine may date the change a little late. */
-export const followsChange = (sinceMs: number, changedAtMs: number, withinMs = changeShowsWithinMs): boolean =>
-  sinceMs >= changedAtMs - 5_000 && sinceMs <= changedAtMs + withinMs;
-
 const byEntityId = memoizeWeak((signals: readonly Signal[]) => Map.groupBy(signals, ({ entity }) => entity.id));
 
 type SignalQuery = [entity: EntityRef, kind: SignalKind, metric?: string];

@@ -4,8 +4,10 @@ import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { lastExitOfStoppedInstance } from '../detectors/instance-state.ts';
-import { brokenDependencyOf, lostDependencyOf, quorumAwaitedBy } from '../incidents/symptoms.ts';
+import { faultyDependencies } from '../health/dependencies.ts';
+import { lostDependencyOf, quorumAwaitedBy } from '../incidents/symptoms.ts';
 import { changeShowsWithinMs } from '../incidents/timing.ts';
+import { servicesBehind } from '../services/service-graph.ts';
 import { isMemoryLeak } from './exhaustion-causes.ts';
 import {
   type DiagnosisContext,
@@ -65,6 +67,10 @@ function hang(context: DiagnosisContext, entity: EntityRef, instance: Instance |
   // The signal of an instance on a lost node lingers while the instance starts on another one.
   const notReady = unready?.explanation.code === 'state-unknown' && instance?.state !== 'unknown' ? undefined : unready;
   const paused = findRaisedSignal(context, entity, 'paused');
+  const [dependency] = faultyDependencies(context.topology, servicesBehind(context.topology, entity), {
+    signals: context.all,
+    isDeclaredOnly: true,
+  });
   return (
     new HypothesisBuilder('instance-hang', entity)
       .signal(hung, 3)
@@ -76,8 +82,7 @@ function hang(context: DiagnosisContext, entity: EntityRef, instance: Instance |
       .signal(findRaisedSignal(context, entity, 'unreachable'), -4)
       .signal(findRaisedSignal(context, entity, 'crash-looping'), -5)
       .signal(
-        (instance && brokenDependencyOf(instance.workloadId, context.all, context.topology)) ??
-          (hung && lostDependencyOf(entity.id, context.all, context.topology, context.nowMs)),
+        dependency?.signal ?? (hung && lostDependencyOf(entity.id, context.all, context.topology, context.nowMs)),
         -4,
       )
       .signal(hung?.model === 'progress' ? quorumAwaitedBy(entity.id, context.all, context.topology) : undefined, -2)

@@ -20,11 +20,12 @@ import {
   hypothesisConfidence,
 } from './hypothesis.ts';
 import { type RankedService, rankServices } from './rank-services.ts';
-import { changeBehind, hasLostReplica, isJustReplaced, servesUsualLoad, settlesMs } from './service-changes.ts';
+import { hasLostReplica, isJustReplaced, settlesMs } from './service-changes.ts';
 import {
   countsFailures,
   cpuLimitEvidence,
   firstSymptomOf,
+  hasRegressed,
   isAbnormal,
   isClearlyAbove,
   isMeasured,
@@ -33,6 +34,7 @@ import {
   onlyRelays,
   type ServiceState,
   saturatedCpuRatio,
+  servesUsualLoad,
   serviceStateOf,
   symptomsByService,
 } from './service-state.ts';
@@ -134,18 +136,17 @@ function blame(kind: CauseKind, service: ServiceState, weight: number): Hypothes
 
 /** Says how a culprit fails: it is down, changed, does not answer, is idle while work waits, is overloaded, or none of these. */
 function explain(context: DiagnosisContext, service: ServiceState): HypothesisBuilder[] {
-  const { id, impairment, silence } = service;
+  const { id, impairment, silence, change } = service;
   // The rules for instances say why one is down.
   if (hasLostReplica(context, service)) return [];
   const isRunning = context.topology.instancesOfWorkload.get(id)?.some(({ state }) => state === 'running');
   if (service.isDown && !(isRunning && silence !== null))
     return [blame('failing-service', service, 0).fact(true, 2.5, statement('service-down', { service: id }))];
   if (onlyRelays(service) || isJustReplaced(context, service) || isAftermath(context, service)) return [];
-  const change = changeBehind(context, service);
-  if (change !== undefined) {
-    const kind = change.name === 'config.changed' ? 'config-error' : 'bad-deploy';
-    return [blame(kind, service, 2).signal(findRaisedSignal(context, workloadRef(id), 'changed', change.name), 2)];
-  }
+  if (change !== undefined && hasRegressed(service))
+    return [
+      blame(change.cause, service, 2).signal(findRaisedSignal(context, workloadRef(id), 'changed', change.event), 2),
+    ];
   if (isOnlySilent(service) && isIdleStore(context, service)) return unreached(context, service);
   if (impairment?.kind === 'unresponsive' || isOnlySilent(service))
     return [blame('unresponsive-service', service, 2.5)];

@@ -6,9 +6,10 @@ import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls
 import { calleesOf, callersOf, sendersOf, servicesBehind, suppliersOf } from '../services/service-graph.ts';
 import { isOutage } from '../services/symptoms.ts';
 import { type DiagnosisContext, raisedSignalsOf } from './hypothesis.ts';
-import { changeBehind, hasLostReplica, isJustReplaced } from './service-changes.ts';
+import { hasLostReplica, isJustReplaced } from './service-changes.ts';
 import {
   countsFailures,
+  hasRegressed,
   isAbnormal,
   isClearlyAbove,
   isMeasured,
@@ -16,7 +17,6 @@ import {
   isSlower,
   lapsedRatioOf,
   onlyRelays,
-  regressingRolloutOf,
   type ServiceState,
   serviceStateOf,
 } from './service-state.ts';
@@ -138,7 +138,7 @@ export class ExplanationGraph {
 
   #amongDependencies(effect: ServiceState): Explanation[] {
     const context = this.#context;
-    const hasRegressed = !effect.isWaiting && changeBehind(context, effect) !== undefined;
+    const isRegression = !effect.isWaiting && hasRegressed(effect);
     const named = effect.errors === null ? [] : workloadsNamedIn(context.topology, effect.errors.text);
     const linked = this.#dependenciesOf(effect).map((callee) =>
       named.includes(callee.id) && lapsedRatioOf(context, callee.id) > 0 ? asLapsed(callee) : callee,
@@ -153,11 +153,11 @@ export class ExplanationGraph {
       return { effect, cause, link, delayMs, isNamed: named.includes(cause.id), calls };
     });
     const { silent = [], impaired = [] } = Object.groupBy(
-      steps.filter((step) => accountsFor(context, step, hasRegressed)),
+      steps.filter((step) => accountsFor(step, isRegression)),
       ({ cause }) => (isOnlySilent(cause) && !cause.isDown ? 'silent' : 'impaired'),
     );
     const proven = [...impaired, ...namedOrSole(silent)];
-    if (proven.length > 0 || hasRegressed) return proven;
+    if (proven.length > 0 || isRegression) return proven;
     const { impairment, now, errors } = effect;
     const keepsTrying = errors !== null || impairment?.kind === 'failing' || (impairment !== null && now.active >= 0.5);
     const still = steps.filter(({ cause }) => keepsTrying && hasCpuStopped(cause));
@@ -199,8 +199,8 @@ function delaySpentIn(caller: ServiceState, callee: ServiceState, calls: Calls |
   return Math.max(0, delayMs || 0);
 }
 
-/** @param hasRegressed the caller has done badly since its last change */
-function accountsFor(context: DiagnosisContext, step: Explanation, hasRegressed: boolean): boolean {
+/** @param isRegression the caller has done badly since its last change */
+function accountsFor(step: Explanation, isRegression: boolean): boolean {
   const { effect: caller, cause: callee, calls } = step;
   const kind = callee.impairment?.kind;
   if (isStuck(callee)) return true;
@@ -208,7 +208,7 @@ function accountsFor(context: DiagnosisContext, step: Explanation, hasRegressed:
   if (caller.impairment === null && caller.silence === null && caller.errors === null) return false;
   const isFailing = caller.impairment?.kind === 'failing' || (caller.impairment === null && caller.errors !== null);
   // A broken release makes its own calls fail, or stop.
-  if (hasRegressed && isFailing && !(kind && regressingRolloutOf(context, callee))) return false;
+  if (isRegression && isFailing && !(kind && callee.change)) return false;
   if (kind === 'failing') return true;
   const callsSucceed = calls !== undefined && !areFailing(calls);
   if (kind === undefined) {

@@ -1,11 +1,9 @@
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
-import type { ClusterEvent } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
-import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls.ts';
 import { wasDuringPastOutage } from '../services/past-outage.ts';
 import {
@@ -28,7 +26,9 @@ import {
   rolloutsOf,
 } from '../services/symptoms.ts';
 import { isUnreachedByExporter } from '../services/unanswered.ts';
+import { whyRollbackCannotHelp } from './engine-causes.ts';
 import { type DiagnosisContext, findRaisedSignal, raisedSignalsOf } from './hypothesis.ts';
+import { suspectChangesOf, type WorkloadChange, workloadChangesOf } from './suspect-changes.ts';
 
 /** A service now, compared with the time before an incident's symptoms began. */
 export interface ServiceState {
@@ -51,12 +51,20 @@ export interface ServiceState {
   readonly errors: { readonly signal: Signal; readonly text: string } | null;
   /** It got a release or a setting shortly before the onset. */
   readonly wasChanged: boolean;
+  /** Its latest change, if that could explain trouble. It is found before services are ranked or explained. */
+  readonly change: WorkloadChange | undefined;
+  /** Its SLO burns, and neither a backlog nor lost traffic accounts for that. */
+  readonly burnsAlone: boolean;
   /** A replica that seems hung is taken to wait, to see whether a dependency explains that. */
   readonly isWaiting?: boolean;
 }
 
 export const isAbnormal = ({ isDown, impairment, hasLostTraffic, silence, errors }: ServiceState): boolean =>
   isDown || impairment !== null || hasLostTraffic || silence !== null || errors !== null;
+
+/** Whether a service has trouble of its own since its change. */
+export const hasRegressed = ({ change, impairment, silence, errors, burnsAlone }: ServiceState): boolean =>
+  change !== undefined && (impairment !== null || silence !== null || errors !== null || burnsAlone);
 
 export const isOnlySilent = ({ impairment, silence, errors }: ServiceState): boolean =>
   silence !== null && impairment === null && errors === null;
@@ -155,7 +163,7 @@ export function serviceStateOf(
   const isWanted = (topology.workloads.get(id)?.desired ?? 0) > 0;
   // An engine may allow a start many minutes and several tries, in which the callers fail all the same.
   const mayStillStart = caller === undefined || nowMs - caller.onsetMs < measuredAfterMs;
-  return {
+  const measured: Measured = {
     id,
     onsetMs,
     now,
@@ -182,6 +190,14 @@ export function serviceStateOf(
         : (impairmentOf(id, now, usual, isBehind, caller) ??
           impairmentSeenByCallers(context, id, usualUntilMs) ??
           (hasLastingErrors && now.failedRatio > 0 ? failing(id, now, usual) : null)),
+  };
+  const burns = findRaisedSignal(context, workloadRef(id), 'slo-burn') !== undefined;
+  const [latest] = workloadChangesOf(context, id);
+  const isSuspect = latest && isTimely(context, measured, latest) && !isCleared(context, measured, latest);
+  return {
+    ...measured,
+    change: isSuspect ? latest : undefined,
+    burnsAlone: burns && !isBehind && !measured.hasLostTraffic,
   };
 }
 
@@ -268,23 +284,28 @@ function impairmentOf(
   return isThrottled ? { kind: 'slow', text: statement('cpu-saturated', { ratio: now.cpuRatio }) } : null;
 }
 
-/** The rollout since which a service has been impaired. A version that first ran well is not blamed. */
-export function regressingRolloutOf(
-  context: DiagnosisContext,
-  { id, onsetMs, isBehind, impairment }: ServiceState,
-): ClusterEvent | undefined {
-  const rollout = rolloutsOf(context, id).at(-1);
-  if (rollout === undefined) return undefined;
-  const afterMs = onsetMs - rollout.observedAtMs;
-  if (afterMs < -rolloutSeenWithinMs)
-    return impairment !== null && wasDuringPastOutage(context, id, rollout.observedAtMs, onsetMs) ? rollout : undefined;
-  if (afterMs > changeShowsWithinMs && !wasIdleSince(context, id, rollout.observedAtMs, onsetMs)) return undefined;
-  if (impairment === null) return afterMs <= 2 * measuredAfterMs ? rollout : undefined;
-  const early = vitalsAt(context, id, Math.min(context.nowMs, rollout.observedAtMs + measuredAfterMs));
+type Measured = Omit<ServiceState, 'change' | 'burnsAlone'>;
+
+/** A dependency's outage, or a lack of work, hides a bad version for as long as it lasts. */
+function isTimely(context: DiagnosisContext, { id, onsetMs, impairment }: Measured, { atMs }: WorkloadChange): boolean {
+  const [suspect] = suspectChangesOf(context, id, {
+    sinceMs: onsetMs,
+    of: impairment === null ? 'unmeasured' : 'work',
+  });
+  const wasHidden = atMs > onsetMs ? wasDuringPastOutage : wasIdleSince;
+  return suspect?.atMs === atMs || (impairment !== null && wasHidden(context, id, atMs, onsetMs));
+}
+
+/** Whether load explains the trouble, the version before has the same defect, or this one first ran well. */
+function isCleared(context: DiagnosisContext, service: Measured, { cause, atMs }: WorkloadChange): boolean {
+  const { id, onsetMs, impairment, isBehind, hasSurge } = service;
+  // Requests queue inside an overloaded service, whereas a task takes no longer because others wait.
+  if (hasSurge && taskQueuesOf(context.topology, id).length === 0 && servesUsualLoad(service)) return true;
+  if (cause === 'bad-deploy' && whyRollbackCannotHelp(context, id)) return true;
   const isRolling = context.topology.workloads.get(id)?.rollout !== undefined;
-  const ranWell =
-    early.donePerS !== 0 && impairmentOf(id, early, vitalsBefore(context, id, rollout.observedAtMs), isBehind) === null;
-  return ranWell && !isRolling ? undefined : rollout;
+  if (impairment === null || isRolling || atMs > onsetMs + rolloutSeenWithinMs) return false;
+  const early = vitalsAt(context, id, Math.min(context.nowMs, atMs + measuredAfterMs));
+  return early.donePerS !== 0 && impairmentOf(id, early, vitalsBefore(context, id, atMs), isBehind) === null;
 }
 
 /** A version that got no work until its symptoms began has not run well, however old it is. */
@@ -293,3 +314,7 @@ function wasIdleSince(scope: ServiceScope, id: string, rolledOutAtMs: number, on
     if (vitalsAt(scope, id, atMs).donePerS !== 0) return false;
   return true;
 }
+
+/** An overloaded service still answers about as many requests as it used to. */
+export const servesUsualLoad = ({ now, usual }: Pick<ServiceState, 'now' | 'usual'>): boolean =>
+  now.donePerS * (1 - (now.failedRatio || 0)) >= usual.donePerS / 2;

@@ -13,15 +13,8 @@ import {
   replicasOf,
   type Topology,
 } from '../../monitor/topology.ts';
-import {
-  brokenDependencyOf,
-  effect,
-  effectOn,
-  isInstancesOwnFault,
-  isLoadSignal,
-  lostDependencyOf,
-  quorumAwaitedBy,
-} from './symptoms.ts';
+import { faultyDependencies } from '../health/dependencies.ts';
+import { effect, effectOn, isInstancesOwnFault, isLoadSignal, lostDependencyOf, quorumAwaitedBy } from './symptoms.ts';
 import { causeLateMs, onsetMsOf, sameOnsetMs } from './timing.ts';
 
 /** Signals that probably share one cause. `anchor` is the entity presumed to be at fault. */
@@ -123,8 +116,10 @@ function rootOf(signal: Signal, all: readonly Signal[], topology: Topology): Ent
   if (instance === undefined) return entity;
   if (isInstancesOwnFault(signal)) return workloadIfMostAffected(signal, all, topology, instance.workloadId) ?? entity;
   const hasStopped = signal.kind === 'missing' || signal.kind === 'killed-for-memory' || signal.kind === 'paused';
-  const dependency = hasStopped ? undefined : brokenDependencyOf(instance.workloadId, all, topology);
-  if (dependency !== undefined) return dependency.entity;
+  const [dependency] = hasStopped
+    ? []
+    : faultyDependencies(topology, [instance.workloadId], { signals: all, isDeclaredOnly: true });
+  if (dependency?.signal !== undefined) return dependency.signal.entity;
   const mayWait = signal.metric?.startsWith('work.') || signalTraits[signal.kind].from === 'text';
   const lost = mayWait ? lostDependencyOf(entity.id, all, topology, signal.sinceMs) : undefined;
   if (lost !== undefined && lost.sinceMs <= signal.sinceMs + causeLateMs)

@@ -1,11 +1,10 @@
-import { memoizeWeakById } from '../../../model/collections/memoize.ts';
 import type { Instance, Workload } from '../../../model/inventory.ts';
 import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
-import { consumersOf, producersOf, replicaGroupsOfQueue, replicasOf, type Topology } from '../../monitor/topology.ts';
+import { consumersOf, producersOf, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
 import { promptInjectionDetectorName } from '../detectors/log-anomalies.ts';
 import { catchUpMs, sameOnsetMs } from './timing.ts';
 
@@ -103,23 +102,6 @@ export function haveArrivalsRisen(
   return (
     raised.some(({ id }) => id === `level-high:queue/${entity.id}:queue.enqueued`) ||
     queueArrivalSurgeFactor(series, entity.id, sinceMs) !== null
-  );
-}
-
-const instancesNeededBy = memoizeWeakById((topology: Topology, workloadId) =>
-  replicasOf(topology, workloadsNeededBy(topology, workloadId)).map(({ id }) => id),
-);
-
-/** A critical signal on an instance of a dependency, which is blamed instead of those that wait for it. */
-export function brokenDependencyOf(
-  workloadId: string,
-  signals: readonly Signal[],
-  topology: Topology,
-): Signal | undefined {
-  const needed = instancesNeededBy(topology, workloadId);
-  if (needed.length === 0) return undefined;
-  return signals.find(
-    ({ severity, entity }) => severity === 'critical' && entity.kind === 'instance' && needed.includes(entity.id),
   );
 }
 

@@ -4,6 +4,7 @@ import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { Slo } from '../../../model/telemetry/slo.ts';
+import { suspectChangesOf } from '../../analyze/diagnose/suspect-changes.ts';
 import { findMissingDependency, replicaGroupsNeededBy, workloadsNeededBy } from '../../monitor/dependencies.ts';
 import { nodesOfLostFailureDomain } from '../../monitor/lost-domain.ts';
 import { measureThroughput } from '../../monitor/throughput.ts';
@@ -20,8 +21,6 @@ import {
   replicaCpuRatios,
 } from './workload-load.ts';
 
-/** A change is a suspect if the SLO began to degrade within this time after it. */
-const changeShowsWithinMs = 15 * 60_000;
 /** A new version has regressed if its time per item has grown by at least this factor. */
 const regressedFrom = 1.1;
 /** Node metrics that do not indicate degraded service. */
@@ -49,9 +48,10 @@ export function mitigationSuspects(facts: PlaybookConditionFacts, slo: Slo, sinc
     [...instances, ...leaders].filter((one) => isSaturatedOnCordonedNode(facts, one)).map(({ nodeId }) => nodeId),
   );
   const isFailing = (node: EntityRef): boolean => leftBehind.has(node.id) || isOutlierNode(facts, node);
+  const changed = path.filter((id) => suspectChangesOf(facts, id, { sinceMs, of: 'slo' }).length > 0);
   const bottlenecks = producers.map(({ id }) => id).filter((id) => starvesConsumers(facts, id, serving));
   return [
-    ...suspects('suspected-change', path.filter((id) => mayHaveRegressed(facts, id, sinceMs)).map(workload)),
+    ...suspects('suspected-change', changed.filter((id) => !isRolloutCleared(facts, id)).map(workload)),
     ...suspects('suspected-node', nodes.filter(({ id }) => lost.has(id)).slice(0, 1)),
     ...suspects('suspected-capacity', path.filter((id) => hasNoReadyReplica(facts, id)).map(workload)),
     ...suspects(
@@ -136,21 +136,9 @@ function signalsOn({ signals }: PlaybookConditionFacts, entity: EntityRef): Sign
   return signals.filter((signal) => isSameEntity(signal.entity, entity));
 }
 
-/**
- * Whether a recent rollout of the workload may have degraded the SLO. False if its time per item is known not to have
- * grown.
- */
-export function mayHaveRegressed(facts: PlaybookConditionFacts, id: string, sinceMs: number): boolean {
-  const isRecent = signalsOn(facts, { kind: 'workload', id }).some(
-    ({ kind, metric, sinceMs: changedAtMs }) =>
-      kind === 'changed' &&
-      (metric === 'workload.deployed' || metric === 'config.changed') &&
-      changedAtMs >= sinceMs - changeShowsWithinMs,
-  );
-  if (!isRecent || wasImpairedBeforeRollout(facts, id)) return false;
-  const cost = itemCostRatioSinceRollout(facts, id);
-  return cost === null || cost >= regressedFrom;
-}
+/** Whether measurements clear a workload's last rollout: it was impaired before, or its time per item has not grown. */
+export const isRolloutCleared = (facts: PlaybookConditionFacts, id: string): boolean =>
+  wasImpairedBeforeRollout(facts, id) || (itemCostRatioSinceRollout(facts, id) ?? Infinity) < regressedFrom;
 
 function hasNoReadyReplica(facts: PlaybookConditionFacts, id: string): boolean {
   return !workloadInstances(facts, id).some((one) => isInstanceReady(one) || one.state === 'starting');

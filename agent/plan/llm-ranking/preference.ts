@@ -1,6 +1,6 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
-import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
+import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { IncidentPlanning } from '../planner-state.ts';
 import { chooseByRehearsal } from '../ranking/choose.ts';
 
@@ -46,3 +46,5 @@ export function isInLlmPreferenceWindow(
     return asked?.advice?.result === 'used' && Math.abs(nowMs - asked.plan.atMs) < llmPreferenceWindowMs;
   });
 }
+
+export const isModelsChoice = (decision: Decision | null): boolean => decision?.plan.origin === 'model';

@@ -6,7 +6,6 @@ import { healthOf } from '../../analyze/health/health.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { isServiceSymptom } from '../../analyze/services/symptoms.ts';
 import { isAlertSymptom, isPushed } from '../../analyze/signals/trust.ts';
-import type { Decision } from '../../knowledge/knowledge.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import { type ProposalContext, proposalContext } from '../proposals/context.ts';
 import { isProposalRefusal } from '../proposals/refusal.ts';
@@ -20,8 +19,6 @@ export interface Fault extends ProposalContext {
   /** Never empty. */
   readonly symptoms: readonly Signal[];
   readonly onsetMs: number;
-  /** Its decisions, other than pages. */
-  readonly decisions: readonly Decision[];
 }
 
 const forecasts: readonly Signal['kind'][] = ['trend-to-limit', 'slo-at-risk'];
@@ -33,18 +30,17 @@ function showsHarm(services: ServiceScope, signal: Signal): boolean {
   return signalTraits[kind].instance !== undefined || isAlertSymptom(signal) || isServiceSymptom(services, signal);
 }
 
-/** Null if the policy has no `generalMoves`, or the incident only predicts harm or is recovering. */
+/** Null if the incident only predicts harm or is recovering. */
 export function faultOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number): Fault | null {
   const services = agent.analysis.context;
-  if (!agent.guard.policy.generalMoves || services === null || isPushed(incident)) return null;
+  if (services === null || isPushed(incident)) return null;
   const context = proposalContext(agent, incident.id, nowMs);
   // A restart would destroy the evidence of an intrusion.
   if (isProposalRefusal(context) || context.signals.some(({ condition }) => condition?.security)) return null;
-  const decisions = incident.decisionIds
-    .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
-    .filter(({ plan }) => !isPageOnlyPlan(plan));
   const repairedAtMs = Math.max(
-    ...decisions.flatMap(({ outcome }) => (outcome?.result === 'succeeded' ? outcome.atMs : [])),
+    ...incident.decisionIds
+      .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
+      .flatMap(({ plan, outcome }) => (outcome?.result === 'succeeded' && !isPageOnlyPlan(plan) ? outcome.atMs : [])),
   );
   const scope = { topology: services.topology, nowMs, telemetry: agent };
   const symptoms = context.signals
@@ -53,5 +49,5 @@ export function faultOf(agent: AgentStateForPlanner, incident: Incident, nowMs: 
     .filter((signal) => healthOf(scope, { signals: [signal], mayDrain: true }).state !== 'good');
   if (symptoms.length === 0) return null;
   const onsetMs = Math.min(...symptoms.map(({ sinceMs }) => sinceMs));
-  return { ...context, agent, services, cause: context.diagnosis?.causes[0], symptoms, onsetMs, decisions };
+  return { ...context, agent, services, cause: context.diagnosis?.causes[0], symptoms, onsetMs };
 }

@@ -1,6 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import type { RankedCause } from '../../../model/incident.ts';
-import { stuckCauses } from '../../../model/incident.ts';
+import { type RankedCause, stuckCauses } from '../../../model/incident.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { isClearlyAbove } from '../../analyze/diagnose/service-state.ts';
 import { readWork } from '../../analyze/health/work.ts';
@@ -50,3 +49,6 @@ export function explainsWhy({ kind, condition }: RankedCause): boolean {
   if (condition?.program) return ['fault', 'fatal'].includes(condition.program.role);
   return kind === 'load-surge' || !symptomCauses.has(kind);
 }
+
+export const isCulprit = (fault: Fault, id: string): boolean =>
+  fault.cause !== undefined && workloadsBehind(fault, fault.cause).includes(id);

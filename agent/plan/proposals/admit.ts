@@ -11,13 +11,13 @@ import { evaluatePlan } from '../../guard/guard.ts';
 import { onlyHasToWait } from '../../guard/waiting.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
-import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
+import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { StepLog } from '../../step-log.ts';
+import { effectKeyOf } from '../plan-effects.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
 import { discardUnreliableRehearsal } from '../rehearsal/stale-rehearsal.ts';
 import { askTwin, twinAnswerTo, twinTimeoutMs } from '../rehearsal/twin-requests.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
-import { changeKeyOf } from './repair-memory.ts';
 import { openRequestIncident, requestIncidentOf } from './request-incident.ts';
 import type { AgentStateForProposals } from './scope.ts';
 import { isOpenProposal, type PlanToRehearse, type ProposalCaller, type ProposalSubmission } from './state.ts';
@@ -70,7 +70,7 @@ function isUntimelyOffer(agent: AgentStateForProposals, plan: Plan, nowMs: numbe
   const id = plan.proposal?.remembered;
   if (id === undefined) return false;
   const earlier = agent.knowledge.decisions.get(id)?.plan;
-  if (earlier === undefined || changeKeyOf(earlier) !== changeKeyOf(plan)) return true;
+  if (earlier === undefined || effectKeyOf(earlier) !== effectKeyOf(plan)) return true;
   return onlyHasToWait(agent, plan, evaluatePlan(agent, plan, 'apply', nowMs)!);
 }
 

@@ -1,10 +1,11 @@
 import type { Incident } from '../../../model/incident.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
-import type { Decision } from '../../knowledge/knowledge.ts';
+import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { lastModelDecision } from '../../knowledge/model-decisions.ts';
 import type { StepLog } from '../../step-log.ts';
 import { currentDecision, incidentPlanningOf } from '../planner-state.ts';
+import { evidenceKindOf } from '../sources/evidence.ts';
 import { whyClosedToProposals } from './admit.ts';
 import { investigationContext, isFaultSignal } from './context.ts';
 import { requestLlmDraft } from './draft.ts';
@@ -88,6 +89,6 @@ function wantsDraft(agent: AgentStateForProposals, incident: Incident, nowMs: nu
 export function mayAct(decision: Decision | null): boolean {
   if (decision === null || decision.outcome !== null || isPageOnlyPlan(decision.plan)) return false;
   // A guess gives way to any proposal.
-  if (decision.plan.move?.source === 'guess' && decision.actions.size === 0) return false;
+  if (evidenceKindOf(decision.plan) === 'guess' && decision.actions.size === 0) return false;
   return decision.verdict?.effect !== 'deny' || decision.verdict.retryAfterMs !== null;
 }

@@ -5,7 +5,7 @@ import type { Plan, Proposer } from '../../../model/plan.ts';
 import type { Operator } from '../../../model/plans/approval.ts';
 import type { CandidateAction, Proposal } from '../../../model/plans/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
-import type { Decision, Knowledge } from '../../knowledge/knowledge.ts';
+import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
 import type { TwinRequest } from '../rehearsal/twin-requests.ts';
 import type { CandidateActionOffer } from './candidate-actions.ts';
@@ -137,3 +137,6 @@ export function openProposalsOf({ open }: ProposalState, { decisions }: Knowledg
 export function waitingProposalCallers({ queue, listings, previewing, drafting }: ProposalState): ProposalCaller[] {
   return [...queue, ...listings, ...previewing.values(), ...drafting.values()].flatMap(({ caller }) => caller ?? []);
 }
+
+/** A proposal has its own queue, and is never an incident's current decision. */
+export const isProposal = (plan: Plan | undefined): boolean => plan?.proposal !== undefined;

@@ -6,7 +6,7 @@ import { actionHistory } from '../../knowledge/action-history.ts';
 import { inSyncCountOf } from '../../monitor/dependencies.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { finalizePlan, type PlanDraft, type PlanDraftingInput } from '../playbooks/bind-playbook.ts';
-import { blockedTargets } from './ready-first.ts';
+import { blockedTargets } from './readiness.ts';
 
 /** Drafts the same playbook for the same cause with fewer targets; undefined if none are left. */
 export type RedraftWithFewerTargets = (

@@ -1,8 +1,9 @@
 import type { ActionSpec } from '../../../model/actions.ts';
 import { type Inventory, isInstanceReady } from '../../../model/inventory.ts';
-import { isGenericMitigation, type Plan } from '../../../model/plan.ts';
+import type { Plan } from '../../../model/plan.ts';
 import { twinResolutionMs } from '../../guard/rehearsed.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
+import { evidenceKindOf } from '../sources/evidence.ts';
 
 /** Costs in replicas. They only order plans that hold the SLO equally well. */
 const costs = { action: 0.5, node: 2, shedding: 1_000 };
@@ -66,7 +67,7 @@ export function cheapestEquivalent(
  * @param candidates with the smaller sizes of `best`, smallest first
  */
 export function replacementSize(best: Plan, candidates: readonly Plan[], inventory: Inventory): Plan {
-  if (!isGenericMitigation(best) || best.rehearsal.status === 'rehearsed') return best;
+  if (evidenceKindOf(best) !== 'slo' || best.rehearsal.status === 'rehearsed') return best;
   const { action } = best.steps[0]!;
   const instances = indexInventory(inventory).instancesOfWorkload.get(action.target.id) ?? [];
   const down = instances.filter((one) => !isInstanceReady(one)).length;

@@ -1,9 +1,12 @@
 import type { PlaybookExperience } from '../../../model/cluster/fleet.ts';
-import { entityKey } from '../../../model/entity.ts';
-import { isPageOnlyPlan } from '../../../model/plan.ts';
-import { statement } from '../../../model/statement.ts';
+import { isPageOnlyPlan, type Plan } from '../../../model/plan.ts';
+import { type Statement, statement } from '../../../model/statement.ts';
+import { actionHistory } from '../../knowledge/action-history.ts';
 import { type ActionHistoryEntry, computeTrackRecord } from '../../knowledge/track-record.ts';
+import type { Candidate } from '../candidate.ts';
+import { causeKeyOf } from '../plan-effects.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import type { Situation } from '../situation.ts';
 
 /** Counts this agent's remediation successes and failures by playbook and cause. */
 export function playbookOutcomeCounts(history: readonly ActionHistoryEntry[]): PlaybookExperience[] {
@@ -43,36 +46,28 @@ export function isLikelyToFail(others: readonly Tally[], own: readonly Tally[] =
   return failed + 1 > 2 * (succeeded + 1);
 }
 
+/** Set if a plan's playbook usually fails for this cause in the fleet. This never affects the guard's verdict. */
+export function fleetDoubtOf({ playbook, cause }: PlanDraft, { agent, nowMs }: Situation): Statement | null {
+  const among = (all: readonly PlaybookExperience[]) =>
+    all.filter((known) => known.playbook === playbook && known.cause === cause.kind);
+  const others = among(agent.planner.priors);
+  const fails =
+    isLikelyToFail(others) &&
+    isLikelyToFail(others, among(playbookOutcomeCounts(actionHistory(agent.knowledge, nowMs))));
+  return fails ? statement('fails-in-fleet', { playbook, ...sumOutcomes(others) }) : null;
+}
+
 /**
- * Reorders the drafts for each cause so that those that usually fail in the fleet come last. This never affects the
- * guard's verdict.
+ * A candidate's plan, which says so if it has overtaken one that usually fails.
+ * @param proposed in the order of their sources
  */
-export function rankByFleetSuccessRate(
-  drafts: readonly PlanDraft[],
-  priors: readonly PlaybookExperience[],
-  history: readonly ActionHistoryEntry[],
-): readonly PlanDraft[] {
-  const of = (all: readonly PlaybookExperience[], { playbook, cause }: PlanDraft) =>
-    all.filter((one) => one.playbook === playbook && one.cause === cause.kind);
-  const fails = (draft: PlanDraft) =>
-    isLikelyToFail(of(priors, draft)) && isLikelyToFail(of(priors, draft), of(playbookOutcomeCounts(history), draft));
-  const ranked = (rivals: readonly PlanDraft[]): PlanDraft[] => {
-    const { sound: reliable = [], doubted: unreliable = [] } = Object.groupBy(rivals, (draft) =>
-      fails(draft) ? 'doubted' : 'sound',
-    );
-    const [demoted] = unreliable;
-    if (demoted === undefined) return reliable;
-    const prior = statement('fails-in-fleet', { playbook: demoted.playbook, ...sumOutcomes(of(priors, demoted)) });
-    return [
-      ...reliable.map((one) => (rivals.indexOf(one) > rivals.indexOf(demoted) ? { ...one, prior } : one)),
-      ...unreliable,
-    ];
-  };
-  const causeOf = ({ cause }: PlanDraft) => `${cause.kind} ${entityKey(cause.entity)}`;
-  const byCause = Map.groupBy(
-    drafts.filter((draft) => !isPageOnlyPlan(draft)),
-    causeOf,
-  );
-  for (const [cause, rivals] of byCause) byCause.set(cause, ranked(rivals));
-  return drafts.map((draft) => (isPageOnlyPlan(draft) ? draft : byCause.get(causeOf(draft))!.shift()!));
+export function planWithPrior(candidate: Candidate, situation: Situation, proposed: readonly Candidate[]): Plan {
+  const { plan } = candidate;
+  if (situation.agent.planner.priors.length === 0) return plan;
+  if (plan === situation.last?.plan || isPageOnlyPlan(plan) || fleetDoubtOf(plan, situation)) return plan;
+  const [prior] = proposed
+    .slice(0, proposed.indexOf(candidate))
+    .filter(({ draft }) => draft.cause.kind === plan.cause.kind && causeKeyOf(draft) === causeKeyOf(plan))
+    .flatMap(({ draft }) => fleetDoubtOf(draft, situation) ?? []);
+  return prior === undefined ? plan : { ...plan, prior };
 }

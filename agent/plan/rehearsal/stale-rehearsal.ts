@@ -1,14 +1,15 @@
 import { exponentialBackoffMs } from '../../../model/backoff.ts';
 import type { Incident } from '../../../model/incident.ts';
-import { isGenericMitigation, isPageOnlyPlan, type Plan, type Rehearsal } from '../../../model/plan.ts';
+import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../../model/plan.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { type AgentStateForGuard, failedChecksOfPlan } from '../../guard/guard.ts';
 import { twinResolutionMs } from '../../guard/rehearsed.ts';
-import type { Decision } from '../../knowledge/knowledge.ts';
+import type { Decision } from '../../knowledge/knowledge-types.ts';
 import type { StepLog } from '../../step-log.ts';
 import { conditionFacts } from '../conditions/condition-facts.ts';
-import { slosAtRisk, transientMs } from '../generic/drafts.ts';
+import { slosAtRisk, transientMs } from '../generic/slos-at-risk.ts';
 import { currentDecision, type IncidentPlanning, type Planner } from '../planner-state.ts';
+import { evidenceKindOf } from '../sources/evidence.ts';
 import { measuredWithinMs, rehearsalDivergenceOf } from './divergence.ts';
 import { askTwin } from './twin-requests.ts';
 
@@ -113,7 +114,7 @@ export function discardUnreliableRehearsal(
   // A mitigation without a diagnosis is planned only while an SLO is at risk, so it always contradicts a prediction of
   // no loss.
   const isContradicted =
-    isGenericMitigation(plan) ||
+    evidenceKindOf(plan) === 'slo' ||
     risksOf(agent, agent.knowledge.incidents.get(incidentId)!, nowMs).some(
       ({ trend, sinceMs }) => trend.level > 1 || nowMs - sinceMs >= transientMs,
     );

@@ -1,36 +1,36 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import { type Diagnosis, diagnosisConfidenceMin } from '../../../model/incident.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { templated } from '../../../model/statement.ts';
+import { suspectChangesOf } from '../../analyze/diagnose/suspect-changes.ts';
+import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { failedChecksOfPlan } from '../../guard/guard.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { mapWorkloadLimits } from '../../policy/workload-limits.ts';
+import type { Veto } from '../candidate.ts';
 import { conditionFacts } from '../conditions/condition-facts.ts';
-import { isRuledOut } from '../generic/ruled-out.ts';
-import { mayHaveRegressed } from '../generic/suspects.ts';
+import { isRolloutCleared } from '../generic/suspects.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import { finalizePlan, type PlanDraft } from '../playbooks/bind-playbook.ts';
 import { replicasAddedBy } from '../ranking/plan-cost.ts';
+import { rollbackCannotHelp } from './misses-cause.ts';
 
 /** Drops the scale-outs that would use the last change in a budget while a rollback may need it. */
-export function withRollbackReserve(
-  agent: AgentStateForPlanner,
-  drafts: readonly PlanDraft[],
-  nowMs: number,
-): readonly PlanDraft[] {
-  return drafts.filter((draft) => {
-    const inventory = agent.monitor.inventory!;
-    if (!draft.steps.every(({ action }) => replicasAddedBy(action, inventory) > 0)) return true;
-    const suspects = inventory.workloads
-      .filter(({ previousVersion }) => previousVersion)
-      .map(({ id }): EntityRef => ({ kind: 'workload', id }))
-      .filter((workload) => mayNeedRollback(agent, workload, nowMs));
-    if (suspects.length === 0) return true;
-    const isSuspect = draft.steps.some(({ action }) => suspects.some((one) => isSameEntity(one, action.target)));
-    // A plan that is over budget anyway is kept, so that the guard's denial says why nothing happens.
-    return fitsBudget(agent, draft, Number(isSuspect), 1, nowMs) || !fitsBudget(agent, draft, 0, 0, nowMs);
-  });
-}
+export const spendsRollbackReserve: Veto = ({ draft }, { agent, topology: { inventory }, nowMs }) => {
+  if (!draft.steps.every(({ action }) => replicasAddedBy(action, inventory) > 0)) return null;
+  const suspects = inventory.workloads
+    .filter(({ previousVersion }) => previousVersion)
+    .map(({ id }) => workloadRef(id))
+    .filter((workload) => mayNeedRollback(agent, workload, nowMs));
+  if (suspects.length === 0) return null;
+  const isSuspect = draft.steps.some(({ action }) => suspects.some((suspect) => isSameEntity(suspect, action.target)));
+  // A plan that is over budget anyway is kept, so that the guard's denial says why nothing happens.
+  return fitsBudget(agent, draft, Number(isSuspect), 1, nowMs) || !fitsBudget(agent, draft, 0, 0, nowMs)
+    ? null
+    : templated(phrase('the rest of the change budget is kept for a rollback'));
+};
 
 function mayNeedRollback(agent: AgentStateForPlanner, workload: EntityRef, nowMs: number): boolean {
   const { knowledge, monitor, analysis, guard } = agent;
@@ -48,15 +48,13 @@ function mayNeedRollback(agent: AgentStateForPlanner, workload: EntityRef, nowMs
   const isCleared = (diagnosis: Diagnosis | undefined) =>
     diagnosis &&
     monitor.inventory &&
-    isRuledOut({ monitor, topology: topologyOf(monitor.inventory) }, diagnosis, {
-      kind: 'suspected-change',
-      entity: workload,
-    });
+    rollbackCannotHelp({ monitor, topology: topologyOf(monitor.inventory) }, diagnosis, workload);
   // Without a diagnosis, only a generic mitigation would roll back.
   const isSuspected = () =>
     guard.policy.genericMitigations &&
     !incidents.some(({ id }) => isCleared(knowledge.diagnoses.get(id))) &&
-    mayHaveRegressed(conditionFacts({ monitor, analysis, holds: [], nowMs }), workload.id, nowMs);
+    suspectChangesOf(agent, workload.id, { sinceMs: nowMs, of: 'slo' }).length > 0 &&
+    !isRolloutCleared(conditionFacts({ monitor, analysis, holds: [], nowMs }), workload.id);
   if (!isBlamed && !isSuspected()) return false;
   if (indexInventory(monitor.inventory!).workloads.get(workload.id)!.sameDefect !== undefined) return false;
   // Nothing is kept for a rollback that has run, or that the approvers did not want.

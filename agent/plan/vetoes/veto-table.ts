@@ -1,69 +1,78 @@
-import { phrase } from '../../../model/messages/language.ts';
-import type { Plan } from '../../../model/plan.ts';
-import { templated } from '../../../model/statement.ts';
-import type { Dropped } from '../options.ts';
-import type { AgentStateForPlanner } from '../planner-scope.ts';
+import type { Statement } from '../../../model/statement.ts';
+import type { Candidate, Veto } from '../candidate.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
-import {
-  deferDrainsForLeaderTransfer,
-  deferScaleOutsForReplacement,
-  deferStartsAwaitingDependencies,
-} from '../ranking/ready-first.ts';
-import { withoutStopgapConflicts } from '../stopgap.ts';
-import { withoutNeedlessNodeScaleOuts } from './node-fault-scale-outs.ts';
-import { withoutRacingRollback } from './racing-rollback.ts';
-import { withoutRecentFailures } from './recent-failures.ts';
-import { withoutRepeatedlyFailedPlans } from './retry-limits.ts';
-import { withRollbackReserve } from './rollback-reserve.ts';
-import { withoutDuplicateRollback } from './shared-rollback.ts';
-import { withoutUselessScaleOuts } from './useless-scale-outs.ts';
-import { withoutRevertsOfVictims } from './victims.ts';
+import { awaitsLastEffect } from '../settling.ts';
+import type { Situation } from '../situation.ts';
+import { causalEvidence, type EvidenceKind, testableEvidence } from '../sources/evidence.ts';
+import { occupiedByStopgap } from '../stopgap.ts';
+import { alreadyTried, operatorTakesOver } from './already-tried.ts';
+import { missesBlamedChange } from './blamed-change.ts';
+import { copiesSingleton, interruptsServingStore, losesData } from './data-stores.ts';
+import { dependencyAtFault } from './dependency-at-fault.ts';
+import { futileForProgram, missesCause, restartedSinceOnset } from './misses-cause.ts';
+import { awaitsDependencies, awaitsLeaderTransfer, awaitsReplacement } from './must-follow.ts';
+import { noHarm } from './no-harm.ts';
+import { needlessNodeScaleOut } from './node-fault-scale-outs.ts';
+import { spendsRollbackReserve } from './rollback-reserve.ts';
+import { deployIsRunning, returnsToBadVersion, rollbackIsRunning } from './rollbacks.ts';
+import { tooEarly } from './too-early.ts';
+import { awaitsDiagnosedPlan, awaitsLikelierSuspect, deniedByGuard, duplicatesRival } from './weaker-evidence.ts';
 
-/** The reason that operators see, and the candidates to which it does not apply. */
-type Veto<Draft> = readonly [
-  why: string,
-  spares: (agent: AgentStateForPlanner, drafts: readonly Draft[], nowMs: number) => readonly PlanDraft[],
+interface Row {
+  readonly veto: Veto;
+  /** The kinds of evidence that outweigh it. Without this, it binds every candidate. */
+  readonly unless?: readonly EvidenceKind[];
+}
+
+/** Every candidate passes these in turn, whatever its source. The first that objects gives the reason. */
+const vetoes: readonly Row[] = [
+  // It would do harm.
+  { veto: copiesSingleton, unless: testableEvidence },
+  { veto: interruptsServingStore, unless: testableEvidence },
+  { veto: losesData, unless: testableEvidence },
+  { veto: returnsToBadVersion },
+  // It cannot help.
+  { veto: needlessNodeScaleOut },
+  { veto: alreadyTried },
+  { veto: operatorTakesOver, unless: testableEvidence },
+  { veto: noHarm, unless: [...testableEvidence, 'precedent'] },
+  { veto: futileForProgram, unless: [...testableEvidence, 'precedent'] },
+  { veto: missesCause, unless: [...causalEvidence, 'precedent', 'fact'] },
+  { veto: restartedSinceOnset, unless: [...testableEvidence, 'precedent'] },
+  { veto: dependencyAtFault, unless: ['precedent'] },
+  // It is not its turn.
+  { veto: awaitsLikelierSuspect },
+  { veto: duplicatesRival, unless: [...testableEvidence, 'precedent'] },
+  { veto: tooEarly, unless: testableEvidence },
+  { veto: rollbackIsRunning },
+  { veto: deployIsRunning },
+  { veto: occupiedByStopgap },
+  { veto: spendsRollbackReserve },
+  { veto: awaitsLastEffect },
+  { veto: deniedByGuard, unless: testableEvidence },
+  { veto: awaitsDependencies },
+  { veto: awaitsLeaderTransfer },
+  { veto: awaitsReplacement },
+  { veto: awaitsDiagnosedPlan },
+  { veto: missesBlamedChange },
 ];
 
-/** Why a candidate cannot help, whatever its source. */
-export const cannotHelp: readonly Veto<PlanDraft>[] = [
-  [phrase('the backlog does not come from too few replicas'), withoutNeedlessNodeScaleOuts],
-  [phrase('an earlier scale-out did not raise the throughput'), withoutUselessScaleOuts],
-  [
-    phrase('it has failed before, or returns to a version that was rolled back'),
-    ({ knowledge, monitor }, drafts) => withoutRepeatedlyFailedPlans(knowledge, drafts, monitor.events),
-  ],
-  [
-    phrase('it has just failed'),
-    ({ knowledge, monitor }, drafts, nowMs) =>
-      withoutRecentFailures(knowledge.decisions.values(), monitor.events, drafts, nowMs),
-  ],
-  [phrase('a rollback is already running'), ({ knowledge }, drafts) => withoutDuplicateRollback(knowledge, drafts)],
-  [phrase('a deploy is still running'), ({ monitor }, drafts, nowMs) => withoutRacingRollback(monitor, drafts, nowMs)],
-  [phrase('it does not remove the diagnosed cause'), withoutRevertsOfVictims],
-  [phrase('a temporary measure still occupies its target'), withoutStopgapConflicts],
-  [phrase('the rest of the change budget is kept for a rollback'), withRollbackReserve],
-];
+export interface Dropped {
+  readonly draft: PlanDraft;
+  readonly why: Statement;
+}
 
-/** Why a candidate must follow another that the guard permits. */
-export const mustFollow: readonly Veto<Plan>[] = [
-  [phrase('its dependencies are started first'), deferStartsAwaitingDependencies],
-  [phrase('the leader is moved first'), deferDrainsForLeaderTransfer],
-  [phrase('the replicas on the failing node are replaced first'), deferScaleOutsForReplacement],
-];
-
-export function withoutVetoed<Draft extends PlanDraft>(
-  vetoes: readonly Veto<Draft>[],
-  {
-    agent,
-    dropped,
-    nowMs,
-  }: { readonly agent: AgentStateForPlanner; readonly dropped: Dropped; readonly nowMs: number },
-  drafts: readonly Draft[],
-): readonly Draft[] {
-  return vetoes.reduce(
-    (left, [why, spares]) =>
-      left.length === 0 ? left : dropped.keep(left, spares(agent, left, nowMs), templated(why)),
-    drafts,
-  );
+export function applyVetoes(
+  candidates: readonly Candidate[],
+  situation: Situation,
+): { readonly kept: readonly Candidate[]; readonly dropped: readonly Dropped[] } {
+  const dropped: Dropped[] = [];
+  let kept = candidates;
+  for (const { veto, unless } of vetoes)
+    kept = kept.filter((candidate, _index, rivals) => {
+      const why = unless?.includes(candidate.evidence) ? null : veto(candidate, situation, rivals);
+      if (why !== null && why !== true) dropped.push({ draft: candidate.draft, why });
+      return why === null;
+    });
+  return { kept, dropped };
 }

@@ -3,11 +3,12 @@ import { actionHistory } from '../../../agent/knowledge/action-history.ts';
 import { clockStepRecord } from '../../../agent/knowledge/clock-steps.ts';
 import { journalIndexes } from '../../../agent/knowledge/journal-index.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
-import { withoutRepeatedlyFailedPlans } from '../../../agent/plan/vetoes/retry-limits.ts';
+import { returnsToBadVersion } from '../../../agent/plan/vetoes/rollbacks.ts';
 import { sampleDecisionRecords } from '../../../bench/decisions.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { type AgentRecord, createControlRecord } from '../../../model/record.ts';
 import { dayMs } from '../../../model/time.ts';
+import { keptBy } from '../plan/veto-fixture.ts';
 
 const sample = sampleDecisionRecords(0);
 const plan = sample[1] as Plan;
@@ -79,5 +80,5 @@ test('a version that was rolled back is not released again', () => {
   const { knowledge, isWhole } = after(40, { plan: { steps: [{ action: to('1'), undo: to('2') }] } });
   const drafts = ['2', '3'].map((version) => ({ ...plan, steps: [{ action: to(version) }] }));
   expect(isWhole).toBe(false);
-  expect(withoutRepeatedlyFailedPlans(knowledge, drafts as never)).toEqual([drafts[1]]);
+  expect(keptBy(returnsToBadVersion, drafts as never, {}, { knowledge })).toEqual([drafts[1]]);
 });

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
-import { withoutRacingRollback } from '../../../agent/plan/vetoes/racing-rollback.ts';
+import { topologyOf } from '../../../agent/monitor/topology.ts';
+import { deployIsRunning } from '../../../agent/plan/vetoes/rollbacks.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
 import { actionOn, noonMs, planFor, testCluster, testInstance } from '../guard/fixture.ts';
+import { keptBy } from './veto-fixture.ts';
 
 // One character per replica: the version that it serves, or a dash while it is down.
 test.each([
@@ -30,6 +32,8 @@ test.each([
     const drafts = [actionOn('node.cordon', 'node-1'), rollback, actionOn('person.page', 'test')].map((one) =>
       planFor([one]),
     );
-    expect(withoutRacingRollback({ inventory, events }, drafts, noonMs)).toEqual(waits ? [drafts[0]] : drafts);
+    expect(
+      keptBy(deployIsRunning, drafts, { topology: topologyOf(inventory), nowMs: noonMs }, { monitor: { events } }),
+    ).toEqual(waits ? [drafts[0]] : drafts);
   },
 );

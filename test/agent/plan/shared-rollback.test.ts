@@ -1,18 +1,26 @@
 import { expect, test } from 'vitest';
-import type { Knowledge } from '../../../agent/knowledge/knowledge.ts';
-import { withoutDuplicateRollback } from '../../../agent/plan/vetoes/shared-rollback.ts';
+import type { Knowledge } from '../../../agent/knowledge/knowledge-types.ts';
+import { planTrialsOf } from '../../../agent/knowledge/plan-trials.ts';
+import { rollbackIsRunning } from '../../../agent/plan/vetoes/rollbacks.ts';
 import { actionOn, planFor, testCluster } from '../guard/fixture.ts';
+import { keptBy } from './veto-fixture.ts';
 
 const rollback = (id: string) => actionOn('workload.rollback', id, { toVersion: 'v0' });
 
 /** The actions that remain for an incident while another incident has a decision to roll back `id`. */
 function leftFor(id: string, calls: string[], outcome: object | null = null): string[] {
-  const other = { plan: planFor([rollback(id)]), actions: new Map(calls.map((call) => [call, {}])), outcome };
+  const other = {
+    plan: planFor([rollback(id)]),
+    actions: new Map(calls.map((call) => [call, { spec: rollback(id) }])),
+    outcome,
+  };
   const knowledge = { decisions: new Map([['D-1', other]]) } as unknown as Knowledge;
   const drafts = [rollback('worker'), actionOn('node.cordon', 'node-1'), actionOn('person.page', 'test')].map(
     (action) => planFor([action], testCluster(), { incidentId: 'INC-2' }),
   );
-  return withoutDuplicateRollback(knowledge, drafts).map(({ steps }) => steps[0]!.action.name);
+  return keptBy(rollbackIsRunning, drafts, { trials: planTrialsOf(knowledge) }).map(
+    ({ steps }) => steps[0]!.action.name,
+  );
 }
 
 test('a rollback that is under way is not planned again, and is no reason to page', () => {
@@ -22,6 +30,6 @@ test('a rollback that is under way is not planned again, and is no reason to pag
 test('a rollback that is pending, finished or for another workload blocks nothing', () => {
   const all = ['workload.rollback', 'node.cordon', 'person.page'];
   expect(leftFor('worker', [])).toEqual(all);
-  expect(leftFor('worker', ['D-1.1'], { result: 'failed' })).toEqual(all);
+  expect(leftFor('worker', ['D-1.1'], { result: 'failed', why: {} })).toEqual(all);
   expect(leftFor('gateway', ['D-1.1'])).toEqual(all);
 });

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { openIncidents } from '../../../../agent/knowledge/incident-queries.ts';
-import { rememberedRepairs } from '../../../../agent/plan/proposals/repair-memory.ts';
+import type { Knowledge } from '../../../../agent/knowledge/knowledge-types.ts';
+import { planTrialsOf } from '../../../../agent/knowledge/plan-trials.ts';
+import { precedentsIn } from '../../../../agent/plan/sources/precedents.ts';
 import { noIncident } from '../../../../model/entity.ts';
 import { parseScenario } from '../../../../sim/scenario.ts';
 import { decisionView } from '../../../../views/decision.ts';
@@ -17,6 +19,9 @@ function crashesAt(...times: string[]) {
 }
 
 const proposals = (run: ProposalRun) => [...run.knowledge.decisions.values()].filter(({ plan }) => plan.proposal);
+
+const remembered = (knowledge: Pick<Knowledge, 'decisions'>, nowMs: number) =>
+  precedentsIn(planTrialsOf(knowledge), [], nowMs);
 
 function repairedOnce(againAt: string) {
   const run = crashesAt('2m', againAt);
@@ -36,13 +41,13 @@ test('a repair that helped is offered again after a restart, waits for approval,
     approval: { state: 'requested' },
   });
   expect([offer!.actions.size, more]).toEqual([0, []]);
-  expect(rememberedRepairs(run.knowledge, run.nowMs + 91 * 86_400_000)).toEqual([]);
+  expect(remembered(run.knowledge, run.nowMs + 91 * 86_400_000)).toEqual([]);
   for (const result of ['failed', 'inconclusive'] as const) {
     const decisions = new Map([[first!.id, { ...first!, outcome: { ...first!.outcome!, result } }]]);
-    expect(rememberedRepairs({ decisions }, run.nowMs)).toEqual([]);
+    expect(remembered({ decisions }, run.nowMs)).toEqual([]);
   }
   run.answer(offer!.id, approver, 'deny');
-  expect(rememberedRepairs(run.knowledge, run.nowMs)).toEqual([]);
+  expect(remembered(run.knowledge, run.nowMs)).toEqual([]);
   expect(proposals(run.run(60_000))).toHaveLength(2);
 });
 
@@ -64,5 +69,5 @@ test('a proposal without an incident is held by one of its own, across a restart
   run.answer('D-1');
   run.until(() => openIncidents(run.knowledge).length === 0, 10 * 60_000);
   expect(decisionView(run.knowledge, 'D-1')).toMatchObject({ state: 'succeeded', incident: { state: 'resolved' } });
-  expect(rememberedRepairs(run.knowledge, run.nowMs)).toEqual([]);
+  expect(remembered(run.knowledge, run.nowMs)).toEqual([]);
 });

@@ -1,27 +1,36 @@
 import { expect, test } from 'vitest';
-import type { Decision } from '../../../agent/knowledge/knowledge.ts';
-import { withoutRecentFailures } from '../../../agent/plan/vetoes/recent-failures.ts';
+import type { Decision } from '../../../agent/knowledge/knowledge-types.ts';
+import { trialOf } from '../../../agent/knowledge/plan-trials.ts';
+import { alreadyTried } from '../../../agent/plan/vetoes/already-tried.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
 import { actionOn, planFor, testCluster } from '../guard/fixture.ts';
+import { keptBy } from './veto-fixture.ts';
 
 const planOf = (spec: ActionSpec, cooldownMs = 120_000) => planFor([spec], testCluster(), { cooldownMs });
 const shed = (ratio: number) => actionOn('traffic.shed', 'gateway', { ratio });
 const drain = (n: number) => actionOn('node.drain', `node-${n}`);
 
-/** A decision that ended at time 0. With an error, its action only partly took effect. */
+/** A decision of another incident that ended at time 0. With an error, its action only partly took effect. */
 function ended(spec: ActionSpec, result: 'succeeded' | 'failed' | 'error'): Decision {
   const actions = new Map([['A-1', { spec, state: 'answered', ok: result !== 'error' }]]);
-  return { plan: planOf(spec), actions, outcome: { atMs: 0, result } } as unknown as Decision;
+  return {
+    id: 'D-1',
+    plan: { ...planOf(spec), incidentId: 'INC-9' },
+    actions,
+    outcome: { atMs: 0, result, why: {} },
+  } as unknown as Decision;
 }
 
 const isOffered = (past: Decision[], spec: ActionSpec, nowMs: number, events: ClusterEvent[] = []) =>
-  withoutRecentFailures(past, events, [planOf(spec)], nowMs).length === 1;
+  keptBy(alreadyTried, [planOf(spec)], { trials: past.map(trialOf), nowMs }, { monitor: { events } }).length === 1;
 
 test('failed shedding is repeated only a cooldown after its outcome, and after five minutes at the latest', () => {
   const past = [ended(shed(0.5), 'failed')];
   expect([1_000, 119_999, 120_000].map((ms) => isOffered(past, shed(0.3), ms))).toEqual([false, false, true]);
-  expect(withoutRecentFailures(past, [], [planOf(shed(0.5), 3_600_000)], 300_000)).toHaveLength(1);
+  expect(
+    keptBy(alreadyTried, [planOf(shed(0.5), 3_600_000)], { trials: past.map(trialOf), nowMs: 300_000 }),
+  ).toHaveLength(1);
 });
 
 test('a success, another target and a restart do not wait', () => {

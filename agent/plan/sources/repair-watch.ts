@@ -10,16 +10,16 @@ import {
   withAllCallees,
   withAllCallers,
 } from '../../analyze/services/service-graph.ts';
-import type { Decision } from '../../knowledge/knowledge.ts';
+import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { isObserved, isResponseTo } from '../../knowledge/trials.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';
+import { faultOf } from '../moves/fault.ts';
+import { membersOf, workloadsBehind } from '../moves/workload-facts.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { IncidentPlanning, RepairWatch, WorkloadSize } from '../planner-state.ts';
 import { limitOf } from '../playbooks/limited-container.ts';
-import { faultOf } from './fault.ts';
-import { editOf, signatureOf } from './learnt.ts';
-import { membersOf, workloadsBehind } from './workload-facts.ts';
+import { editOf, signatureOf } from './precedents.ts';
 
 const watchEveryMs = 5_000;
 const keysMax = 50;
@@ -37,7 +37,7 @@ export function watchForRepair(
   planning: IncidentPlanning,
   nowMs: number,
 ): void {
-  if (Math.abs(nowMs - (planning.watch?.hurtAtMs ?? 0)) < watchEveryMs) return;
+  if (!agent.guard.policy.generalMoves || Math.abs(nowMs - (planning.watch?.hurtAtMs ?? 0)) < watchEveryMs) return;
   const fault = faultOf(agent, incident, nowMs);
   if (fault === null) return;
   const { topology, facts, cause } = fault;

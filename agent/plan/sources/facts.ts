@@ -7,16 +7,19 @@ import { cpuLimitEvidence } from '../../analyze/diagnose/service-state.ts';
 import { readWork } from '../../analyze/health/work.ts';
 import { vitalsAt } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf, withAllCallees } from '../../analyze/services/service-graph.ts';
+import type { PlanTrial } from '../../knowledge/plan-trials.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
+import type { Offer } from '../candidate.ts';
 import { scaleOutCeiling } from '../conditions/needed-instances.ts';
+import type { Fault } from '../moves/fault.ts';
+import { countsMoreWork, isCulprit, isStuck, membersOf, workloadsBehind } from '../moves/workload-facts.ts';
+import { covers } from '../plan-effects.ts';
 import { limitOf } from '../playbooks/limited-container.ts';
-import type { Fault } from './fault.ts';
-import { countsMoreWork, isStuck, membersOf, workloadsBehind } from './workload-facts.ts';
+import { ownTrialsOf, type Situation } from '../situation.ts';
+import { draftMove } from './draft-move.ts';
 
-export interface Suggestion extends MoveBasis {
+interface Suggestion extends MoveBasis {
   readonly move: Move;
-  /** It is not aimed at the culprit, so it waits until the moves that are have been tried. */
-  readonly isNeighbour?: true;
 }
 
 const reasons = {
@@ -32,11 +35,20 @@ const reasons = {
 };
 
 /** The moves that follow from what is known of an incident's suspects, the likeliest to help first. */
-export function movesFromFacts(fault: Fault): Suggestion[] {
-  const [culprit, ...others] = suspectsOf(fault);
-  if (culprit === undefined) return [];
-  const further = [...movesAround(fault, culprit), ...others.flatMap((id) => movesOn(fault, id))];
-  return [...movesOn(fault, culprit), ...further.map((found): Suggestion => ({ ...found, isNeighbour: true }))];
+export function movesFromFacts(situation: Situation): Offer[] {
+  const { fault } = situation;
+  const [culprit, ...others] = fault === null ? [] : suspectsOf(fault);
+  if (fault === null || culprit === undefined) return [];
+  const trials = ownTrialsOf(situation);
+  const further = [...movesAround(fault, culprit), ...others.flatMap((id) => movesOn(fault, id, trials))];
+  const offers: Offer[] = [];
+  for (const suggestion of [...movesOn(fault, culprit, trials), ...further]) {
+    const { move, ...basis } = suggestion;
+    const draft = draftMove(fault, move, basis);
+    if (draft !== null && !offers.some((earlier) => covers(earlier.draft, draft)))
+      offers.push({ draft, isNeighbour: further.includes(suggestion) || undefined });
+  }
+  return offers;
 }
 
 const suspectsMax = 3;
@@ -55,11 +67,11 @@ function suspectsOf(fault: Fault): string[] {
 }
 
 /** Sizes are doubled: the guard would not let a larger step be undone. */
-function movesOn(fault: Fault, workloadId: string): Suggestion[] {
+function movesOn(fault: Fault, workloadId: string, trials: readonly PlanTrial[]): Suggestion[] {
   const { cause, facts, services, topology, onsetMs } = fault;
   const when = (holds: boolean, source: MoveBasis['source'], reason: string, move: Move): Suggestion[] =>
     holds ? [{ move, source, why: templated(reason, workloadId) }] : [];
-  const own = cause && workloadsBehind(fault, cause).includes(workloadId) ? cause : undefined;
+  const own = isCulprit(fault, workloadId) ? cause : undefined;
   const restart: Move = {
     kind: 'restart',
     workloadId,
@@ -76,9 +88,9 @@ function movesOn(fault: Fault, workloadId: string): Suggestion[] {
   const isBusy =
     cpuLimitEvidence(services, workloadId) !== null || own?.condition?.field?.path.endsWith('.limits.cpu') === true;
   // The samples after a failed trial still describe the higher limit.
-  const wasBusy = fault.decisions.some(
-    ({ plan, outcome }) =>
-      outcome?.result === 'failed' && plan.playbook === 'move-cpu' && plan.steps[0]?.action.target.id === workloadId,
+  const wasBusy = trials.some(
+    ({ plan, result }) =>
+      result === 'failed' && plan.playbook === 'move-cpu' && plan.steps[0]?.action.target.id === workloadId,
   );
   return [
     ...when(wasKilled || losesProcesses, 'fact', reasons.killed, raise('memory')),

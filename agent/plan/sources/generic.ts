@@ -1,60 +1,39 @@
-import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan, isPreparationStep } from '../../../model/plan.ts';
 import type { Slo } from '../../../model/telemetry/slo.ts';
-import { isSloAtRisk, type SloTrend, sloTrend } from '../../analyze/health/slo-trend.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
-import type { Knowledge } from '../../knowledge/knowledge.ts';
-import { conditionFacts, type PlaybookConditionFacts, requireTopology } from '../conditions/condition-facts.ts';
+import type { Knowledge } from '../../knowledge/knowledge-types.ts';
+import type { Offer } from '../candidate.ts';
+import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';
+import { slosAtRisk, transientMs } from '../generic/slos-at-risk.ts';
+import { mitigationSuspects } from '../generic/suspects.ts';
 import { type PlanDraft, type PlanDraftingInput, proposePlans } from '../playbooks/bind-playbook.ts';
-import type { RedraftWithFewerTargets } from '../ranking/allowed-part.ts';
-import { isRuledOut } from './ruled-out.ts';
-import { mitigationSuspects } from './suspects.ts';
-
-interface SloAtRisk {
-  readonly slo: Slo;
-  readonly trend: SloTrend;
-  /** Onset of the first signal about the SLO. */
-  readonly sinceMs: number;
-}
-
-/**
- * Wait this long before mitigating an at-risk SLO, in case the problem is transient. There is no wait if the SLO is
- * violated or a recent change is suspected.
- */
-export const transientMs = 60_000;
-
-/** The at-risk SLOs whose signals belong to an incident, earliest onset first. */
-export function slosAtRisk(facts: PlaybookConditionFacts, incident: Incident): SloAtRisk[] {
-  const own = facts.signals.filter(({ id }) => incident.signalIds.includes(id));
-  return (facts.analysis.context?.slos ?? [])
-    .flatMap((slo) => {
-      const onsets = own.filter(({ entity }) => isSameEntity(entity, slo.entity)).map((one) => one.sinceMs);
-      const trend = onsets.length === 0 ? null : sloTrend(facts, slo);
-      return trend !== null && isSloAtRisk(trend) ? [{ slo, trend, sinceMs: Math.min(...onsets) }] : [];
-    })
-    .sort((a, b) => a.sinceMs - b.sinceMs);
-}
+import { allowedPlanSubset } from '../ranking/allowed-part.ts';
+import type { Situation } from '../situation.ts';
+import { withNeededTrust } from './needed-trust.ts';
 
 /**
  * Drafts mitigations that need no diagnosis, such as a rollback or a scale-out, for an incident's at-risk SLOs. They
  * are in the order to try them; each succeeds if its SLO recovers.
  */
-export function genericMitigationDrafts(
-  input: PlanDraftingInput,
-  knowledge: Knowledge,
-  partOf: (whole: PlanDraft, redraft: RedraftWithFewerTargets) => PlanDraft,
-): PlanDraft[] {
+export function genericMitigations(situation: Situation): Offer[] {
+  return withNeededTrust(situation, (input) => mitigationsOn(situation, input)).map((draft) => ({ draft }));
+}
+
+function mitigationsOn({ agent, nowMs }: Situation, input: PlanDraftingInput): PlanDraft[] {
   const draftsOn = (suspect: RankedCause) => {
     const about = { ...input, diagnosis: { ...input.diagnosis, causes: [suspect] } };
     return wholeFirst(proposePlans(about).drafts).map((draft) =>
-      partOf(draft, (part) =>
-        proposePlans({ ...about, ...part }).drafts.find(({ playbook }) => playbook === draft.playbook),
+      allowedPlanSubset(
+        agent,
+        draft,
+        (part) => proposePlans({ ...about, ...part }).drafts.find(({ playbook }) => playbook === draft.playbook),
+        nowMs,
       ),
     );
   };
   const facts = conditionFacts(input);
-  const changedAtMs = lastChangeAtMs(knowledge, input.incident);
+  const changedAtMs = lastChangeAtMs(agent.knowledge, input.incident);
   return slosAtRisk(facts, input.incident)
     .filter(({ trend }) => trend.fromMs > changedAtMs)
     .flatMap(({ slo, trend, sinceMs }) =>
@@ -62,7 +41,6 @@ export function genericMitigationDrafts(
         .filter(
           (one, _, all) => servesRollback(facts, one, all) || trend.level > 1 || input.nowMs - sinceMs >= transientMs,
         )
-        .filter((suspect) => !isRuledOut({ ...facts, topology: requireTopology(facts) }, input.diagnosis, suspect))
         .flatMap(draftsOn)
         .map((draft) => verifiedBy(slo, draft)),
     );

@@ -8,6 +8,8 @@ import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
 import { unboundDraftParts } from '../candidates/unbound-draft.ts';
+import type { Fault } from '../moves/fault.ts';
+import { membersOf } from '../moves/workload-facts.ts';
 import { inverseActionOf } from '../playbooks/bind-action.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import { limitOf, withLimitedContainer } from '../playbooks/limited-container.ts';
@@ -15,11 +17,10 @@ import { withRestartDelay, withStopTimeout } from '../playbooks/stop-timeout.ts'
 import { resolveCustomStep } from '../proposals/custom-moves.ts';
 import { isProposalRefusal } from '../proposals/refusal.ts';
 import { inRestartOrder } from '../proposals/requested.ts';
-import type { Fault } from './fault.ts';
-import { membersOf } from './workload-facts.ts';
 
 /** Null if the move would change nothing, or no engine can make it. */
-export function draftMove(fault: Fault, move: Move, basis: MoveBasis): PlanDraft | null {
+export function draftMove(fault: Fault, move: Move, given: MoveBasis): PlanDraft | null {
+  const basis = given.source === 'guess' ? { ...given, why: templated(phrase('a guess: {0}'), given.why) } : given;
   const steps = stepsOf(fault, move);
   const [first] = steps;
   if (first === undefined || !steps.every(({ action }) => executingIntegrationOf(fault.agent.monitor, action)))

@@ -1,5 +1,4 @@
-import { entityKey } from '../../../model/entity.ts';
-import type { Diagnosis, Incident, RankedCause } from '../../../model/incident.ts';
+import type { Diagnosis, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { activeSignals } from '../../analyze/run-detectors.ts';
@@ -9,14 +8,8 @@ import { actionHistory } from '../../knowledge/action-history.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { engineReported, hasQueriedEvidence, withPushedTelemetry } from '../../monitor/evidence.ts';
 import { withAliasedHolds } from '../../monitor/find-entities.ts';
-import { genericMitigationDrafts } from '../generic/drafts.ts';
-import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { PlanDraft, PlanDraftingInput } from '../playbooks/bind-playbook.ts';
-import { proposePlans } from '../playbooks/bind-playbook.ts';
-import { largestAllowedScaleOut } from '../ranking/allowed-increase.ts';
-import { allowedPlanSubset, type RedraftWithFewerTargets } from '../ranking/allowed-part.ts';
-import { areOptInActionsGranted } from '../vetoes/reverts.ts';
-import { findingPatchDrafts } from './finding-patches.ts';
+import type { Situation } from '../situation.ts';
 
 type Evidence = Pick<PlanDraftingInput, 'diagnosis' | 'monitor' | 'analysis'> & { readonly signals: readonly Signal[] };
 
@@ -24,17 +17,16 @@ type Evidence = Pick<PlanDraftingInput, 'diagnosis' | 'monitor' | 'analysis'> & 
  * Drafts an incident's plans on all evidence. A draft's trust is the weakest evidence that it needs: it is drafted again
  * without queried data, then without log text, and has the first level at which it still stands (docs/adr/0012).
  */
-export function draftsFor(
-  agent: AgentStateForPlanner,
-  incident: Incident,
-  diagnosis: Diagnosis,
-  nowMs: number,
+export function withNeededTrust(
+  situation: Situation,
+  draftOn: (input: PlanDraftingInput) => readonly PlanDraft[],
 ): readonly PlanDraft[] {
+  const { agent, incident, diagnosis } = situation;
   const { monitor, analysis, pushed } = agent;
   const signals = activeSignals(analysis);
   const current = withoutEndedFindings(diagnosis, isPushed(incident) ? activeSignals(pushed) : signals);
   const whole: Evidence = { diagnosis: current, monitor, analysis, signals };
-  const on = (evidence: Partial<Evidence>) => draftsOn(agent, incident, { ...whole, ...evidence }, nowMs);
+  const on = (evidence: Partial<Evidence>) => draftOn(draftingInput(situation, { ...whole, ...evidence }));
   if (isPushed(incident))
     return on({
       monitor: withPushedTelemetry(monitor),
@@ -89,13 +81,7 @@ function isPartOf(part: PlanDraft, whole: PlanDraft): boolean {
   return part.playbook === whole.playbook && part.steps.every(({ action }) => actions.has(canonicalJson(action)));
 }
 
-/** Drafts from all playbooks. A multi-target plan that the guard blocks is reduced to the part that may run. */
-function draftsOn(
-  agent: AgentStateForPlanner,
-  incident: Incident,
-  evidence: Evidence,
-  nowMs: number,
-): readonly PlanDraft[] {
+function draftingInput({ agent, incident, nowMs }: Situation, evidence: Evidence): PlanDraftingInput {
   const { options, knowledge } = agent;
   const { playbooks } = options;
   const holds = withAliasedHolds(agent.monitor.observedInventory, [...knowledge.holds.values()]).filter(
@@ -104,21 +90,14 @@ function draftsOn(
   const { atFirst } = agent.guard.policy.limits.recovery;
   const atOnce = recoveryBatchSize(actionHistory(knowledge, nowMs), atFirst, nowMs);
   const containment = { policy: agent.guard.policy, knowledge };
-  const about = { knowledge, ...evidence, incident, holds, nowMs, atOnce, containment };
-  const diagnosed = proposePlans({ ...about, playbooks }).drafts.map((draft) => {
-    const own = playbooks.filter(({ name }) => name === draft.playbook);
-    const isOwn = ({ cause }: PlanDraft) => entityKey(cause.entity) === entityKey(draft.cause.entity);
-    const redraft: RedraftWithFewerTargets = (targets) =>
-      proposePlans({ ...about, playbooks: own, ...targets }).drafts.find(isOwn);
-    const isReducible = own.some(({ steps }) => steps.some(({ reducible }) => reducible));
-    const part = allowedPlanSubset(agent, draft, redraft, nowMs);
-    return isReducible && part === draft ? largestAllowedScaleOut(agent, draft, redraft, nowMs) : part;
-  });
-  const planned = [...findingPatchDrafts(agent, incident, nowMs), ...diagnosed].filter((draft) =>
-    areOptInActionsGranted(draft, agent.guard.policy),
-  );
-  if (!agent.guard.policy.genericMitigations) return planned;
-  const partOf = (draft: PlanDraft, redraft: RedraftWithFewerTargets) =>
-    allowedPlanSubset(agent, draft, redraft, nowMs);
-  return [...planned, ...genericMitigationDrafts({ ...about, playbooks }, knowledge, partOf)];
+  return { knowledge, ...evidence, incident, holds, nowMs, atOnce, containment, playbooks };
+}
+
+/** All the evidence, and the part of it that a draft claims to need. What speaks against the draft in either counts. */
+export function evidenceBehind(
+  { trust }: PlanDraft,
+  { agent: { monitor, analysis }, diagnosis }: Situation,
+): Evidence[] {
+  const whole: Evidence = { diagnosis, monitor, analysis, signals: activeSignals(analysis) };
+  return trust === 'pushed' || !hasQueriedEvidence(monitor) ? [whole] : [whole, restrictedTo(trust, whole)];
 }

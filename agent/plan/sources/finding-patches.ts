@@ -1,19 +1,18 @@
-import { settingsOf } from '../../../model/actions.ts';
 import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
-import { entityKey } from '../../../model/entity.ts';
-import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { passesGraphRehearsal } from '../../../model/patches/graph-rehearsal.ts';
-import { findingPatchPlaybook, type Plan } from '../../../model/plan.ts';
+import { findingPatchPlaybook } from '../../../model/plan.ts';
 import { templated } from '../../../model/statement.ts';
 import type { CoreInput } from '../../core.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import type { StepLog } from '../../step-log.ts';
+import type { Offer } from '../candidate.ts';
+import { patchPlanParts } from '../candidates/patch-plan.ts';
+import { unboundDraftParts } from '../candidates/unbound-draft.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
-import type { IncidentPlanning, Planner } from '../planner-state.ts';
+import { type IncidentPlanning, incidentPlanningOf, type Planner } from '../planner-state.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
-import { patchPlanParts } from './patch-plan.ts';
-import { unboundDraftParts } from './unbound-draft.ts';
+import type { Situation } from '../situation.ts';
 
 /* Turns a finding whose fix is certain into a `resource.patch` plan, without a model. */
 
@@ -81,13 +80,12 @@ function patchableCauseOf({ knowledge, monitor, guard }: AgentStateForPlanner, {
   return undefined;
 }
 
-export function findingPatchDrafts(agent: AgentStateForPlanner, incident: Incident, nowMs: number): PlanDraft[] {
-  const { patch } = agent.planner.byIncident.get(incident.id)!;
+export function findingPatches({ agent, incident, topology: { inventory }, nowMs }: Situation): Offer[] {
+  const { patch } = incidentPlanningOf(agent.planner, incident.id);
   if (!patch?.preview?.ok) return [];
   const { cause, finding, preview } = patch;
-  const inventory = agent.monitor.inventory!;
   const parts = patchPlanParts(preview, inventory, [finding]);
-  if (!passesGraphRehearsal(parts.graphRehearsal) || wasTurnedDown(agent, incident, parts, nowMs)) return [];
+  if (!passesGraphRehearsal(parts.graphRehearsal)) return [];
   const draft: PlanDraft = {
     ...parts,
     ...unboundDraftParts(parts, { knowledge: agent.knowledge, inventory, incident, cause, nowMs }),
@@ -95,29 +93,5 @@ export function findingPatchDrafts(agent: AgentStateForPlanner, incident: Incide
     summary: templated(phrase('Apply the suggested fix to {0}'), formatEngineObjectRef(preview.patch.object)),
     trust: incident.trust ?? 'engine',
   };
-  return [draft];
-}
-
-const changesOf = ({ steps }: Pick<Plan, 'steps'>): string =>
-  canonicalJson(steps.map(({ action }) => [entityKey(action.target), settingsOf(action).fields?.patch.diff ?? null]));
-
-/** An undo replaces the instances, which can end the incident and open another for the same fault. */
-const failureCountsMs = 6 * 3_600_000;
-
-/** Whether the same values were rejected for this incident, or have not helped lately. */
-function wasTurnedDown(
-  { knowledge }: AgentStateForPlanner,
-  { id }: Incident,
-  parts: Pick<Plan, 'steps'>,
-  nowMs: number,
-) {
-  return knowledge.decisions
-    .values()
-    .filter(({ plan }) => plan.verification.repairs !== undefined)
-    .filter(({ plan, approval, outcome }) =>
-      outcome?.result === 'failed'
-        ? plan.incidentId === id || nowMs - outcome.atMs < failureCountsMs
-        : plan.incidentId === id && approval?.state === 'rejected',
-    )
-    .some(({ plan }) => changesOf(plan) === changesOf(parts));
+  return [{ draft }];
 }

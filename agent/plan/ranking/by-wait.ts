@@ -1,0 +1,62 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
+import type { EntityKey } from '../../../model/entity.ts';
+import type { Plan } from '../../../model/plan.ts';
+import type { GuardCheck } from '../../../model/verdict.ts';
+import { causeOnsetMs } from '../../guard/guard.ts';
+import type { Candidate } from '../candidate.ts';
+import { causeKeyOf } from '../plan-effects.ts';
+import { ownTrialsOf, type Situation } from '../situation.ts';
+import { causalEvidence } from '../sources/evidence.ts';
+import type { Criterion } from './criterion.ts';
+import { type Wait, waitAmong, waitFor, waits } from './readiness.ts';
+
+/** With the mitigations that `awaitsDiagnosedPlan` leaves, this must not exceed the number of plans that the twin rehearses. */
+const deniedMax = 3;
+
+/** A mitigation for an SLO overtakes the plans that wait. A few denied ones stay ahead, since a rehearsal may permit them. */
+export const byFallback: Criterion = ({ rivals }) => {
+  if (!rivals.some(({ evidence }) => evidence === 'slo')) return null;
+  const denied = rivals
+    .filter((rival) => causalEvidence.includes(rival.evidence) && waitAmong(rival, rivals) === waits.change)
+    .slice(0, deniedMax);
+  return (candidate) => [Number(!denied.includes(candidate)), Number(candidate.evidence !== 'slo')];
+};
+
+/** Causes that can be treated now come first, so that one blocked target does not delay the others. */
+export const byWaitOfCause: Criterion = ({ situation, rivals }, bestOf) => {
+  const cures = rivals.filter(({ evidence }) => causalEvidence.includes(evidence));
+  const byCause = Map.groupBy(cures, ({ plan }) => causeKeyOf(plan));
+  if (byCause.size < 2) return null;
+  // A check that blocks all plans does not affect their order.
+  const isShared = ({ name }: GuardCheck) =>
+    cures.every(({ obstacles }) => obstacles.some((check) => check.name === name));
+  const waitOf = memoizeWeak(
+    ({ plan, obstacles }: Candidate): Wait =>
+      hasRelapsedOnOthers(plan, situation, byCause)
+        ? waits.change
+        : waitFor(obstacles.filter((check) => !isShared(check))),
+  );
+  const shared = new Map<Candidate, Wait>();
+  for (const same of byCause.values()) {
+    // Plans for one cause keep their order, so all take the wait of the first that can eventually run.
+    const able = same.filter((cure) => waitOf(cure) !== waits.change);
+    const first = bestOf(able);
+    for (const cure of same) shared.set(cure, first && able.includes(cure) ? waitOf(first) : waits.change);
+  }
+  return (candidate) => [shared.get(candidate) ?? waits.nothing];
+};
+
+/** A playbook is deprioritized once this many targets that it remediated have become unhealthy again. */
+const relapsesMax = 2;
+
+/** If the same playbook ran on other targets since this fault began, and they are unhealthy again, the cause is elsewhere. */
+function hasRelapsedOnOthers(plan: Plan, situation: Situation, unhealthy: ReadonlyMap<EntityKey, unknown>): boolean {
+  const sinceMs = causeOnsetMs(situation.agent, plan, situation.nowMs);
+  const again = ownTrialsOf(situation)
+    .filter(
+      ({ plan: earlier, result }) => result !== null && earlier.playbook === plan.playbook && earlier.atMs > sinceMs,
+    )
+    .map((trial) => causeKeyOf(trial.plan))
+    .filter((key) => key !== causeKeyOf(plan) && unhealthy.has(key));
+  return new Set(again).size >= relapsesMax;
+}

@@ -1,0 +1,60 @@
+import type { RecordedChange } from '../../model/changes/recorded-change.ts';
+import { findRecordedChange } from '../../model/changes/revertible-change.ts';
+import { lazily } from '../../model/collections/memoize.ts';
+import type { Diagnosis, Incident } from '../../model/incident.ts';
+import type { Decision } from '../knowledge/knowledge-types.ts';
+import { type PlanTrial, planTrialsOf } from '../knowledge/plan-trials.ts';
+import { likelyChangesOf } from '../knowledge/undo-queries.ts';
+import { hasInventory } from '../monitor/monitor.ts';
+import { type Topology, topologyOf } from '../monitor/topology.ts';
+import { type Fault, faultOf } from './moves/fault.ts';
+import type { AgentStateForPlanner } from './planner-scope.ts';
+import { currentDecision, incidentPlanningOf } from './planner-state.ts';
+
+/** What sources, vetoes and the ranking know during one review of one incident. */
+export interface Situation {
+  readonly agent: AgentStateForPlanner;
+  readonly incident: Incident;
+  readonly diagnosis: Diagnosis;
+  /** What the engines report. */
+  readonly topology: Topology;
+  /** The incident's current decision, which may have ended. */
+  readonly last: Decision | null;
+  /** The recorded changes on which the incident is blamed, the likeliest first. */
+  readonly blamedChanges: readonly RecordedChange[];
+  /** Null unless the incident does harm now. */
+  readonly fault: Fault | null;
+  /** Of all incidents, oldest first. */
+  readonly trials: readonly PlanTrial[];
+  readonly nowMs: number;
+}
+
+/** Null until there is a diagnosis and an inventory. */
+export function situationOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number): Situation | null {
+  const { knowledge, monitor, planner } = agent;
+  const { inventory } = monitor;
+  const diagnosis = knowledge.diagnoses.get(incident.id);
+  if (diagnosis === undefined || inventory === null || !hasInventory(monitor)) return null;
+  const fault = lazily(() => faultOf(agent, incident, nowMs));
+  const trials = lazily(() => planTrialsOf(knowledge));
+  return {
+    agent,
+    incident,
+    diagnosis,
+    topology: topologyOf(inventory),
+    last: currentDecision(knowledge, incidentPlanningOf(planner, incident.id)),
+    blamedChanges: likelyChangesOf(knowledge, incident.id).flatMap(
+      ({ entity, id }) => findRecordedChange(inventory, entity.id, id) ?? [],
+    ),
+    get fault() {
+      return fault();
+    },
+    get trials() {
+      return trials();
+    },
+    nowMs,
+  };
+}
+
+export const ownTrialsOf = ({ trials, incident }: Situation): PlanTrial[] =>
+  trials.filter(({ plan }) => plan.incidentId === incident.id);

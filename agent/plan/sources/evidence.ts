@@ -1,0 +1,38 @@
+import { isGenericMitigation } from '../../../model/plan.ts';
+import type { Statement } from '../../../model/statement.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+
+/** What speaks for a plan. */
+export type EvidenceKind =
+  /** It treats a diagnosed cause. */
+  | 'diagnosis'
+  /** It corrects a field that an engine has proven wrong. */
+  | 'finding'
+  /** It undoes a blamed change. */
+  | 'change'
+  /** An SLO is at risk, and its target stands out. */
+  | 'slo'
+  /** It has ended the same fault before. */
+  | 'precedent'
+  /** A measurement of its target calls for it, such as a kill at the memory limit. */
+  | 'fact'
+  | 'guess';
+
+/** These say why the fault is there. */
+export const causalEvidence: readonly EvidenceKind[] = ['diagnosis', 'finding', 'change'];
+/** These name a fault or an SLO, against which the plan's own checks and the twin can test it. */
+export const testableEvidence: readonly EvidenceKind[] = [...causalEvidence, 'slo'];
+
+/** Reads it from the plan, so that it is known for the plans in a journal too. */
+export function evidenceKindOf(plan: PlanDraft): EvidenceKind {
+  const { move, undoes, verification } = plan;
+  if (move !== undefined) return move.source === 'operator' ? 'precedent' : move.source;
+  if (undoes !== undefined) return 'change';
+  if (verification.repairs !== undefined) return 'finding';
+  return isGenericMitigation(plan) ? 'slo' : 'diagnosis';
+}
+
+export const isTestable = (plan: PlanDraft): boolean => testableEvidence.includes(evidenceKindOf(plan));
+
+/** Why a plan is offered. */
+export const reasonFor = ({ move, summary }: PlanDraft): Statement => move?.why ?? summary;

@@ -1,0 +1,51 @@
+import { isSameEntity } from '../../../model/entity.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import type { ManualRepair, MoveBasis, UndoMove } from '../../../model/plans/moves.ts';
+import { statement, templated } from '../../../model/statement.ts';
+import { dateText } from '../../../model/text.ts';
+import type { Offer } from '../candidate.ts';
+import type { Fault } from '../moves/fault.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import type { Situation } from '../situation.ts';
+import { undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
+import { draftMove, partsOfMove } from './draft-move.ts';
+import { editOf, isByHand, type Precedent, precedentsOf } from './precedents.ts';
+import { mayUndo } from './undo.ts';
+
+const successesToAdopt = 3;
+
+/** Repeats what operators did by hand about the same fault. */
+export function movesFromPrecedents(situation: Situation): Offer[] {
+  const { fault } = situation;
+  if (fault === null) return [];
+  return precedentsOf(situation).flatMap((precedent) => {
+    const { original } = precedent;
+    if (!isByHand(original)) return [];
+    const { move } = original;
+    const basis = basisOf(original, precedent);
+    const draft = move.kind === 'undo' ? draftUndo(fault, move, original, basis) : draftMove(fault, move, basis);
+    return draft === null ? [] : [{ draft }];
+  });
+}
+
+function basisOf({ incidentId, move, changedAtMs }: ManualRepair, { successes, repeatedAs }: Precedent): MoveBasis {
+  const record = phrase('an operator did this in {0} on {1}, and the same symptoms ended; successes so far: {2}');
+  const adopt = phrase('to adopt it as a playbook with its policy rule: homeostat playbook new --from {0}');
+  const all = [
+    templated(record, incidentId, dateText(changedAtMs), successes),
+    ...(repeatedAs && successes >= successesToAdopt && move.kind !== 'undo' ? [templated(adopt, repeatedAs)] : []),
+  ];
+  return { source: 'operator', why: statement('each', { all }), learntFrom: incidentId };
+}
+
+/** Null unless the change that the operator took back has been made again. */
+function draftUndo(fault: Fault, { entity, edit }: UndoMove, repair: ManualRepair, basis: MoveBasis): PlanDraft | null {
+  const change = fault.topology.inventory.recordedChanges?.find(
+    (found) => isSameEntity(found.entity, entity) && editOf(found) === edit,
+  );
+  // The operator's own repair has the same fields.
+  if (!change || change.atMs <= repair.atMs || change.atMs > fault.incident.openedAtMs) return null;
+  if (!mayUndo(fault.agent, change)) return null;
+  const parts = undoPlanParts([change]);
+  return { ...parts, ...partsOfMove(fault, parts.steps, basis), playbook: undoPlaybook };
+}

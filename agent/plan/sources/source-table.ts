@@ -1,0 +1,36 @@
+import { type Candidate, candidateOf, type Offer } from '../candidate.ts';
+import type { Situation } from '../situation.ts';
+import { areOptInActionsGranted } from '../vetoes/reverts.ts';
+import { movesFromFacts } from './facts.ts';
+import { findingPatches } from './finding-patches.ts';
+import { genericMitigations } from './generic.ts';
+import { playbookPlans } from './playbooks.ts';
+import { movesFromPrecedents } from './repeat-by-hand.ts';
+import { undoOfBlamedChanges } from './undo.ts';
+
+interface Source {
+  readonly propose: (situation: Situation) => readonly Offer[];
+  /** The policy key without which it is left out. */
+  readonly optIn?: 'generalMoves' | 'genericMitigations';
+}
+
+/** Among candidates that rank alike, the earlier source wins. */
+const sources: readonly Source[] = [
+  { propose: findingPatches },
+  { propose: playbookPlans },
+  { propose: genericMitigations, optIn: 'genericMitigations' },
+  { propose: undoOfBlamedChanges },
+  { propose: movesFromPrecedents, optIn: 'generalMoves' },
+  { propose: movesFromFacts, optIn: 'generalMoves' },
+];
+
+export function proposeCandidates(situation: Situation): Candidate[] {
+  // The diagnosis is stale while the incident has no active signal.
+  if (situation.incident.pendingRecovery) return [];
+  const { policy } = situation.agent.guard;
+  return sources
+    .filter(({ optIn }) => optIn === undefined || policy[optIn])
+    .flatMap(({ propose }) => propose(situation))
+    .filter(({ draft }) => areOptInActionsGranted(draft, policy))
+    .map((offer) => candidateOf(offer, situation));
+}

@@ -1,0 +1,35 @@
+import { missingOptIns, type RecordedChange } from '../../../model/changes/recorded-change.ts';
+import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
+import type { Offer } from '../candidate.ts';
+import { unboundDraftParts } from '../candidates/unbound-draft.ts';
+import type { AgentStateForPlanner } from '../planner-scope.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import type { Situation } from '../situation.ts';
+import { undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
+
+export const mayUndo = ({ guard, monitor }: AgentStateForPlanner, change: RecordedChange): boolean =>
+  missingOptIns(change, guard.policy.limits.widerRepairs).length === 0 &&
+  whyNotUndoable(change, monitor.inventory?.workloads ?? []) === null;
+
+/** One plan that undoes all blamed changes. None if the likeliest cannot be undone. */
+export function undoOfBlamedChanges(situation: Situation): Offer[] {
+  const {
+    agent,
+    incident,
+    diagnosis,
+    topology: { inventory },
+    blamedChanges,
+    nowMs,
+  } = situation;
+  const changes = blamedChanges.filter((change) => mayUndo(agent, change));
+  if (changes.length === 0 || changes[0] !== blamedChanges[0]) return [];
+  const parts = undoPlanParts(changes);
+  const [cause] = diagnosis.causes;
+  const draft: PlanDraft = {
+    ...parts,
+    ...unboundDraftParts(parts, { knowledge: agent.knowledge, inventory, incident, cause, nowMs }),
+    playbook: undoPlaybook,
+    trust: cause?.suspected ? 'pushed' : (incident.trust ?? 'engine'),
+  };
+  return [{ draft }];
+}

@@ -1,0 +1,178 @@
+import { settingsOf } from '../../../model/actions.ts';
+import { clearThroughputGainRatio, type Throughput } from '../../../model/capacity/throughput.ts';
+import { entityKey, isSameEntity } from '../../../model/entity.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
+import { canonicalJson } from '../../knowledge/hash-chain.ts';
+import type { PlanTrial } from '../../knowledge/plan-trials.ts';
+import { hasRelapsedOn } from '../../knowledge/relapse.ts';
+import { capacitySetBy, measureThroughput, type ThroughputQuery } from '../../monitor/throughput.ts';
+import type { Candidate, Veto } from '../candidate.ts';
+import { conditionFacts } from '../conditions/condition-facts.ts';
+import { causeKeyOf, covers, targetsOfAction } from '../plan-effects.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import { ownTrialsOf, type Situation } from '../situation.ts';
+import { evidenceKindOf, testableEvidence } from '../sources/evidence.ts';
+
+/** How much of a candidate's allowance an earlier trial has used up, from 0 to 1. */
+type Weight = (trial: PlanTrial, candidate: Candidate, situation: Situation) => number;
+
+/** A diagnosed cure gets two tries. One that ended before its first action, as when a check changed, counts half. */
+const shares = { all: 1, try: 1 / 2, unstarted: 1 / 4 };
+const pauseMsMax = 5 * minuteMs;
+/** An undo replaces the instances, which can end the incident and open another for the same fault. */
+const patchFailureCountsMs = 6 * hourMs;
+const failuresMax = 3;
+
+/** Weighs every earlier trial against a candidate, and drops it once its allowance is used up. */
+export const alreadyTried: Veto = (candidate, situation) => {
+  if (isPageOnlyPlan(candidate.draft)) return null;
+  let used = 0;
+  for (const trial of situation.trials.toReversed()) {
+    used += Math.max(...weights.map((weigh) => weigh(trial, candidate, situation)));
+    if (used >= shares.all) return reasonOf(trial);
+  }
+  return null;
+};
+
+export const operatorTakesOver: Veto = (_candidate, situation) => {
+  const { length } = ownTrialsOf(situation).filter((trial) => isSpent(trial) && trial.result !== 'succeeded');
+  return length < failuresMax
+    ? null
+    : templated(phrase('{0} plans have failed or were rejected, so an operator takes over'), length);
+};
+
+const isSpent = ({ hasActed, answer }: PlanTrial): boolean => hasActed || answer === 'rejected';
+
+function reasonOf({ id, answer, gainless }: PlanTrial): Statement {
+  if (gainless !== undefined) return templated(phrase('an earlier scale-out did not raise the throughput'));
+  return templated(
+    answer === 'rejected' ? phrase('it was rejected as {0}') : phrase('{0} has tried it, and the fault lasts'),
+    id,
+  );
+}
+
+/** Without a known cause, one try shows that the target was probably wrong. */
+const sameAttempt: Weight = (trial, { draft, evidence }, situation) => {
+  if (trial.plan.incidentId !== draft.incidentId) return 0;
+  if (!testableEvidence.includes(evidence) && isSpent(trial) && !trial.wasTooSmall && covers(trial.plan, draft))
+    return shares.all;
+  if (!hasFailedAt(trial, draft) || hasRoomSince(trial, situation) || isLeftToBreaker(trial, draft, situation))
+    return 0;
+  if (!trial.hasActed) return shares.unstarted;
+  const wasWrong = evidenceKindOf(trial.plan) === 'slo' && trial.result !== 'succeeded' && !trial.wasTooSmall;
+  return wasWrong ? shares.all : shares.try;
+};
+
+/** For any incident. The guard's cooldown counts from the action, so it may be over when a long verification fails. */
+const sameValues: Weight = (trial, { draft }, { nowMs }) => {
+  const { plan, result, answer, endedAtMs } = trial;
+  const isPatch = draft.verification.repairs !== undefined;
+  const pauseMs = isPatch ? patchFailureCountsMs : Math.min(pauseMsMax, draft.cooldownMs);
+  const isRecent = result === 'failed' && Math.abs(nowMs - (endedAtMs ?? 0)) < pauseMs;
+  const isSettled = isPatch && plan.incidentId === draft.incidentId && (result === 'failed' || answer === 'rejected');
+  // Starts of instances have a back-off of their own, and must never wait longer.
+  if (!(isRecent || isSettled) || draft.steps.every(({ action }) => action.target.kind === 'instance')) return 0;
+  return Number(valuesSetBy(plan) === valuesSetBy(draft));
+};
+
+/** An approver who wants to keep a change is not asked again for another incident. */
+const keptChange: Weight = ({ plan, answer }, { draft }, { blamedChanges: [blamed] }) =>
+  Number(answer === 'rejected' && [plan, draft].every(({ undoes }) => undoes?.some(({ id }) => id === blamed?.id)));
+
+/** One partial drain may be due to its node. Two suggest that no node has room, and more would only use change budget. */
+const noRoom: Weight = (trial, { draft }, situation) => {
+  const isRecent = trial.foundNoRoom && Math.abs(situation.nowMs - (trial.endedAtMs ?? Infinity)) < pauseMsMax;
+  return isRecent && targetsOfAction(draft, 'node.drain').length > 0 && !hasRoomSince(trial, situation)
+    ? shares.try
+    : 0;
+};
+
+const noGain: Weight = (trial, { draft }, { agent: { monitor, analysis }, nowMs }) =>
+  Number(
+    meetsSameLimit(
+      trial,
+      draft,
+      (query) => measureThroughput(conditionFacts({ monitor, analysis, holds: [], nowMs }), query),
+      nowMs,
+    ),
+  );
+
+const weights: readonly Weight[] = [sameAttempt, sameValues, keptChange, noRoom, noGain];
+
+/**
+ * Whether a plan repeats a scale-out that did not help, in the same incident or within a day. It does not once the target
+ * gets clearly more done than it did then, because the limit that it met has gone.
+ */
+export function meetsSameLimit(
+  { gainless }: PlanTrial,
+  { steps: [step, ...others], incidentId }: PlanDraft,
+  measure: (query: ThroughputQuery) => Throughput | null,
+  nowMs: number,
+): boolean {
+  if (gainless?.throughput === undefined || step === undefined || others.length > 0) return false;
+  const {
+    spec: { target },
+    throughput: before,
+  } = gainless;
+  if (!isSameEntity(target, step.action.target) || (capacitySetBy(step.action) ?? 0) <= before.capacity) return false;
+  if (gainless.incidentId !== incidentId && nowMs - gainless.atMs >= dayMs) return false;
+  const now = measure({ target, stepId: before.step?.id });
+  // Lost replicas may always be made up for.
+  return now === null || (now.capacity >= before.capacity && now.perS <= before.perS * (1 + clearThroughputGainRatio));
+}
+
+/** Shedding another share is the same attempt. Another version or replica count is a new one. */
+function valuesSetBy({ steps }: PlanDraft): string {
+  return canonicalJson(
+    steps.map(({ action }) => [
+      action.name,
+      entityKey(action.target),
+      action.name === 'traffic.shed' ? null : (settingsOf(action).fields?.patch.diff ?? action.params),
+    ]),
+  );
+}
+
+/** Whether a trial of the same incident was this attempt, and did not end the fault. */
+function hasFailedAt(trial: PlanTrial, draft: PlanDraft): boolean {
+  const { plan, result, relapsed, wasInterrupted } = trial;
+  // Each successful restart in a rolling restart is progress.
+  const hasHelped = result === 'succeeded' && (!relapsed || plan.cause.kind === 'planned-restart');
+  if (result === null || wasInterrupted || hasHelped || plan.playbook !== draft.playbook) return false;
+  // A zone's nodes are handled a few at a time, so tries are counted per node.
+  if (draft.cause.entity.kind === 'zone' && draft.steps.every(({ action }) => action.target.kind === 'node'))
+    return Object.keys(draft.footprint.targets).some((key) => key in plan.footprint.targets);
+  if (!startsStopped(draft)) return causeKeyOf(plan) === causeKeyOf(draft);
+  // Starts are counted per instance, so that one in a crash loop does not block the others of its batch.
+  return draft.steps.every(
+    ({ action: { target } }) =>
+      plan.steps.some(({ action }) => action.target.id === target.id) && (!relapsed || hasRelapsedOn(trial, target.id)),
+  );
+}
+
+function startsStopped({ steps, exits = {} }: PlanDraft): boolean {
+  return steps.every(({ action }) => Object.hasOwn(exits, action.target.id));
+}
+
+const hasRoomSince = ({ foundNoRoom, endedAtMs }: PlanTrial, { agent }: Situation): boolean =>
+  foundNoRoom &&
+  agent.monitor.events.some(
+    ({ name, observedAtMs }) => name === 'node.uncordoned' && observedAtMs > (endedAtMs ?? Infinity),
+  );
+
+/**
+ * The guard must see the start that follows one that did not last, to open the breaker. Once that is open, the start
+ * stays on offer, so that an operator can approve it.
+ */
+function isLeftToBreaker(trial: PlanTrial, draft: PlanDraft, situation: Situation): boolean {
+  if (!startsStopped(draft)) return false;
+  if (trial.hadEffect && trial === ownTrialsOf(situation).findLast((own) => hasFailedAt(own, draft))) return true;
+  return situation.agent.knowledge.controls.some(
+    ({ event, incidentId, entity }) =>
+      event === 'breaker-opened' &&
+      incidentId === draft.incidentId &&
+      draft.steps.some(({ action }) => action.target.id === entity?.id),
+  );
+}

@@ -1,0 +1,38 @@
+import { isDataDurable, isDataStore } from '../../../model/cluster/stored-data.ts';
+import type { Workload } from '../../../model/inventory.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { templated } from '../../../model/statement.ts';
+import { mustRunOnce } from '../../guard/run-once.ts';
+import type { Candidate, Veto } from '../candidate.ts';
+import { membersOf, stillServes } from '../moves/workload-facts.ts';
+import type { Situation } from '../situation.ts';
+
+export const copiesSingleton: Veto = ({ effect }, { agent, topology }) => {
+  if (effect?.kind !== 'scale') return null;
+  const workload = topology.workloads.get(effect.workloadId);
+  const facts = { inventory: topology.inventory, ranSeveral: agent.guard.replicas.ranSeveral };
+  return workload === undefined || isDataStore(workload) || mustRunOnce(workload, facts) !== null
+    ? templated(phrase('{0} holds data or must run once, so it is not copied'), effect.workloadId)
+    : null;
+};
+
+function storeInterruptedBy({ effect }: Candidate, { topology }: Situation): Workload | undefined {
+  const workload = topology.workloads.get(effect?.workloadId ?? '');
+  const isResize = effect?.kind === 'cpu' || effect?.kind === 'memory';
+  const interrupts = effect?.kind === 'restart' || (isResize && !workload?.pace?.resizesInPlace);
+  return interrupts && isDataStore(workload) ? workload : undefined;
+}
+
+export const interruptsServingStore: Veto = (candidate, situation) => {
+  const store = storeInterruptedBy(candidate, situation);
+  return store && situation.fault && stillServes(situation.fault, store.id)
+    ? templated(phrase('{0} is a data store that still serves, so it is not restarted'), store.id)
+    : null;
+};
+
+export const losesData: Veto = (candidate, situation) => {
+  const store = storeInterruptedBy(candidate, situation);
+  if (store === undefined || isDataDurable(store)) return null;
+  const hasData = membersOf(situation, store.id).some(({ state }) => state === 'running' || state === 'paused');
+  return hasData ? templated(phrase('a restart of {0} may lose its data'), store.id) : null;
+};
