@@ -1,10 +1,10 @@
-import type { EntityRef } from '../../model/entity.ts';
-import { entityKey } from '../../model/entity.ts';
+import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { type Inventory, isWorkProtectionVeto } from '../../model/inventory.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import { aftermathMs } from '../analyze/diagnose/rank-changes.ts';
 import { isBlockedBeforeSloLoss, type RemediationBlock, remediationBlocksOfIncident } from '../knowledge/blocks.ts';
-import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { Knowledge } from '../knowledge/knowledge-types.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
 
 /**
@@ -20,8 +20,17 @@ export function incidentNeedsOperator(knowledge: Knowledge, incident: Incident, 
     code === 'GUARD_SAME_DEFECT' ||
     (found?.code === 'objection' && isWorkProtectionVeto(found.values.objection));
   return (
-    isBlockedBeforeSloLoss(knowledge, incident) || remediationBlocksOfIncident(knowledge, incident, nowMs).some(isFinal)
+    isBlockedBeforeSloLoss(knowledge, incident) ||
+    isHangLeftAlone(knowledge, incident, nowMs) ||
+    remediationBlocksOfIncident(knowledge, incident, nowMs).some(isFinal)
   );
+}
+
+/** A hang pages nobody because it is restarted. If every restart is vetoed and it does not pass, an operator must decide. */
+function isHangLeftAlone({ diagnoses, options }: Knowledge, { id, openedAtMs }: Incident, nowMs: number): boolean {
+  if (diagnoses.get(id)?.causes[0]?.kind !== 'instance-hang' || nowMs - openedAtMs < aftermathMs) return false;
+  const considered = options.get(id)?.options ?? [];
+  return considered.length > 0 && considered.every(({ droppedBecause }) => droppedBecause !== null);
 }
 
 /** A playbook pages for a broken stage of a pipeline. With a monitoring server alone, no playbook runs. */

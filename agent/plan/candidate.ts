@@ -21,7 +21,7 @@ export interface Candidate extends Offer {
   /** The draft as the next decision would hold it, or the current decision's plan if that is the same. */
   readonly plan: Plan;
   readonly evidence: EvidenceKind;
-  /** Null if it does something else, such as a rollback, a drain or a page. */
+  /** Null if it does something else, such as a start, a rollback, a drain or a page. */
   readonly effect: MoveEffect | null;
   /** The guard's checks that it fails. Reading this asks the guard, once. */
   readonly obstacles: readonly GuardCheck[];

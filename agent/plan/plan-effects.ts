@@ -7,6 +7,7 @@ import { servicesBehind } from '../analyze/services/service-graph.ts';
 import { canonicalJson } from '../knowledge/hash-chain.ts';
 import type { Topology } from '../monitor/topology.ts';
 import type { PlanDraft } from './playbooks/bind-playbook.ts';
+import { replicasAddedBy } from './ranking/plan-cost.ts';
 import { isTestable } from './sources/evidence.ts';
 
 /** What a plan does to a workload, in the terms that hold for any program. */
@@ -20,11 +21,12 @@ function moveKindOf(step: PlanStep): Move['kind'] | null {
   return isCustomAction(action) ? 'custom' : null;
 }
 
-/** Goes by the first step that is more than a preparation. */
-export function moveEffectOf({ steps }: PlanDraft, topology: Topology): MoveEffect | null {
-  const step = steps.find((found) => !isPreparationStep(found));
-  if (step === undefined) return null;
+/** Goes by the first step that is more than a preparation. Bringing back what is stopped or missing has none. */
+export function moveEffectOf(draft: PlanDraft, topology: Topology): MoveEffect | null {
+  const step = draft.steps.find((found) => !isPreparationStep(found));
+  if (step === undefined || startsStopped(draft)) return null;
   const [kind, [workloadId]] = [moveKindOf(step), servicesBehind(topology, step.action.target)];
+  if (kind === 'scale' && replicasAddedBy(step.action, topology.inventory) === 0) return null;
   return kind === null || workloadId === undefined ? null : { kind, workloadId };
 }
 
@@ -52,4 +54,8 @@ export function effectKeyOf(plan: Plan): string {
       ? [plan.steps[0]!.action.target, review.object, review.diff]
       : plan.steps.map(({ action, undo }) => [action, undo]),
   );
+}
+
+export function startsStopped({ steps, exits = {} }: PlanDraft): boolean {
+  return steps.every(({ action }) => Object.hasOwn(exits, action.target.id));
 }

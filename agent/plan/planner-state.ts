@@ -74,7 +74,9 @@ export interface RepairWatch {
   /** When harm was last seen. */
   hurtAtMs: number;
   readonly hurtIds: Set<string>;
-  readonly before: ReadonlyMap<string, WorkloadSize>;
+  /** The workloads that were blamed while they ran. */
+  readonly culpritIds: Set<string>;
+  readonly before: Map<string, WorkloadSize>;
   /** When each was first seen. */
   readonly symptoms: Map<string, number>;
   readonly causes: Map<string, number>;

@@ -22,6 +22,8 @@ export interface MoveBasis {
   readonly why: Statement;
   /** The incident that an operator last ended this way. */
   readonly learntFrom?: IncidentId;
+  /** That repair has ended the fault more than once. */
+  readonly isConfirmed?: true;
 }
 
 export interface PlanOption {

@@ -1,11 +1,12 @@
+import type { ProcessExit } from '../../../model/cluster/inventory-terms.ts';
 import { listChanges } from '../../../model/collections/list-changes.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import {
   type Instance,
   type InstanceState,
+  isInstanceReady,
   onlyRuntimeManaged,
-  type ProcessExit,
   type Workload,
 } from '../../../model/inventory.ts';
 import type { EventName } from '../../../model/observation.ts';
@@ -37,6 +38,8 @@ interface KnownInstance {
   lastSeenMs: number;
   /** When its state was last unknown, for example during a network partition; 0 if never. */
   unknownAtMs: number;
+  /** The start time of its latest run that was seen ready. */
+  readyRunAtMs?: number | null;
 }
 
 // Grace period after a start before an instance's health check counts.
@@ -77,14 +80,14 @@ function relist(known: KnownInstances, { inventory, topology }: AnalysisContext)
     last.lastSeenMs = known.listedAtMs;
     known.gone.set(id, last);
   }
-  for (const { id, workloadId } of onlyRuntimeManaged(added)) {
+  for (const instance of onlyRuntimeManaged(added)) {
+    const { id, workloadId } = instance;
     known.gone.delete(id);
-    const last = known.get(id);
-    if (last === undefined) known.set(id, { workloadId, lastSeenMs: stillListed, unknownAtMs: 0 });
-    else {
-      last.workloadId = workloadId;
-      last.lastSeenMs = stillListed;
-    }
+    const last = known.get(id) ?? { workloadId, lastSeenMs: stillListed, unknownAtMs: 0 };
+    last.workloadId = workloadId;
+    last.lastSeenMs = stillListed;
+    if (isInstanceReady(instance)) last.readyRunAtMs = instance.startedAtMs;
+    known.set(id, last);
   }
   known.listed = inventory.instances;
 }

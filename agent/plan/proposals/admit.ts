@@ -13,10 +13,13 @@ import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { StepLog } from '../../step-log.ts';
+import { candidateOf } from '../candidate.ts';
 import { effectKeyOf } from '../plan-effects.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
 import { discardUnreliableRehearsal } from '../rehearsal/stale-rehearsal.ts';
 import { askTwin, twinAnswerTo, twinTimeoutMs } from '../rehearsal/twin-requests.ts';
+import { situationOf } from '../situation.ts';
+import { applyVetoes } from '../vetoes/veto-table.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { openRequestIncident, requestIncidentOf } from './request-incident.ts';
 import type { AgentStateForProposals } from './scope.ts';
@@ -64,13 +67,16 @@ export function processProposalQueue(agent: AgentStateForProposals, log: StepLog
 
 /**
  * Whether a remembered repair must not be offered now. From other values it is another change: the limit that once was a
- * raise may now be a cut. And a denial that will end by itself must not use up the offer.
+ * raise may now be a cut. It passes the planner's vetoes, and a denial that will end by itself must not use up the offer.
  */
 function isUntimelyOffer(agent: AgentStateForProposals, plan: Plan, nowMs: number): boolean {
   const id = plan.proposal?.remembered;
   if (id === undefined) return false;
   const earlier = agent.knowledge.decisions.get(id)?.plan;
   if (earlier === undefined || effectKeyOf(earlier) !== effectKeyOf(plan)) return true;
+  const incident = agent.knowledge.incidents.get(plan.incidentId);
+  const situation = incident && situationOf(agent, incident, nowMs);
+  if (situation && applyVetoes([candidateOf({ draft: plan }, situation)], situation).kept.length === 0) return true;
   return onlyHasToWait(agent, plan, evaluatePlan(agent, plan, 'apply', nowMs)!);
 }
 

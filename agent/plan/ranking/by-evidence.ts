@@ -1,5 +1,6 @@
 import type { ActionName } from '../../../model/actions.ts';
 import type { Candidate } from '../candidate.ts';
+import { covers } from '../plan-effects.ts';
 import { testableEvidence } from '../sources/evidence.ts';
 import type { Contest, Criterion } from './criterion.ts';
 import { obstaclesInAnyMode, runsUnattended, waitFor, waits } from './readiness.ts';
@@ -28,7 +29,8 @@ export const byUnattendedCure: Criterion = (contest) => {
   return (candidate) => [Number(!(mayCure(candidate) && runsUnattended(candidate)))];
 };
 
-const places = { unattended: 0, precedent: 1, undo: 2, askable: 3, untested: 4, blocked: 5 };
+/** `cure` is a move that a measurement of the culprit calls for. */
+const places = { unattended: 0, precedent: 1, undo: 2, askable: 3, cure: 4, untested: 5, blocked: 6 };
 
 /** Plans with testable evidence share one place, which depends on how soon the best of them can run. */
 export const byEvidence: Criterion = (contest, bestOf) => {
@@ -39,9 +41,12 @@ export const byEvidence: Criterion = (contest, bestOf) => {
   const waitOf = (candidate: Candidate) => waitFor(obstaclesInAnyMode(candidate));
   const best = bestOf(testable.filter((rival) => !refused.has(rival.plan.planHash) && waitOf(rival) !== waits.change));
   const wait = best === undefined ? waits.change : waitOf(best);
+  const cures = rivals.filter(({ evidence, isNeighbour }) => evidence === 'fact' && !isNeighbour);
   const placeOf = (candidate: Candidate) => {
     if (candidate === undo) return places.undo;
-    if (!testable.includes(candidate)) return candidate.evidence === 'precedent' ? places.precedent : places.untested;
+    if (candidate.evidence === 'precedent') return places.precedent;
+    if (!testable.includes(candidate))
+      return cures.some(({ draft }) => covers(candidate.draft, draft)) ? places.cure : places.untested;
     if (wait > waits.people) return places.blocked;
     return wait === waits.nothing && undo === undefined ? places.unattended : places.askable;
   };

@@ -12,8 +12,10 @@ export type EvidenceKind =
   | 'change'
   /** An SLO is at risk, and its target stands out. */
   | 'slo'
-  /** It has ended the same fault before. */
+  /** It has ended the same fault before: in a verified trial, or more than once. */
   | 'precedent'
+  /** The same fault once ended after an operator did this, which may have been chance. */
+  | 'sighting'
   /** A measurement of its target calls for it, such as a kill at the memory limit. */
   | 'fact'
   | 'guess';
@@ -25,8 +27,10 @@ export const testableEvidence: readonly EvidenceKind[] = [...causalEvidence, 'sl
 
 /** Reads it from the plan, so that it is known for the plans in a journal too. */
 export function evidenceKindOf(plan: PlanDraft): EvidenceKind {
-  const { move, undoes, verification } = plan;
-  if (move !== undefined) return move.source === 'operator' ? 'precedent' : move.source;
+  const { move, proposal, undoes, verification } = plan;
+  if (move?.source === 'operator') return move.isConfirmed ? 'precedent' : 'sighting';
+  if (move !== undefined) return move.source;
+  if (proposal?.remembered) return 'precedent';
   if (undoes !== undefined) return 'change';
   if (verification.repairs !== undefined) return 'finding';
   return isGenericMitigation(plan) ? 'slo' : 'diagnosis';

@@ -8,7 +8,7 @@ import { causesByElimination } from '../../analyze/services/repair-aftermath.ts'
 import type { PlanTrial } from '../../knowledge/plan-trials.ts';
 import { knowledgeRetentionMs } from '../../knowledge/summaries.ts';
 import type { Fault } from '../moves/fault.ts';
-import { workloadsBehind } from '../moves/workload-facts.ts';
+import { explainsWhy, workloadsBehind } from '../moves/workload-facts.ts';
 import { effectKeyOf } from '../plan-effects.ts';
 import { causeOf } from '../proposals/compose.ts';
 import { isFaultSignal, type ProposalContext, proposalContext } from '../proposals/context.ts';
@@ -114,12 +114,19 @@ export function signatureOf(fault: Fault): Pick<ManualRepair, 'symptoms' | 'caus
 
 export const editOf = ({ verb, fields }: RecordedChange): string => [verb, ...fields.map(({ path }) => path)].join(' ');
 
+/**
+ * A fault gains symptoms as it lasts, and its leading cause may change between names that only say where it shows.
+ * Neither ends the match; a cause that says why does.
+ */
 function fitsRepair(fault: Fault, repair: ManualRepair): boolean {
   const { symptoms, causes } = signatureOf(fault);
-  return (
-    causes.every((cause) => repair.causes.length === 0 || repair.causes.includes(cause)) &&
-    2 * symptoms.filter((symptom) => repair.symptoms.includes(symptom)).length >= symptoms.length
-  );
+  const earlier = fault.agent.planner.byIncident.get(fault.incident.id)?.watch?.causes.keys() ?? [];
+  const seen = fault.cause && !explainsWhy(fault.cause) ? [...causes, ...earlier] : causes;
+  const hasCause =
+    seen.length === 0 || repair.causes.length === 0 || seen.some((cause) => repair.causes.includes(cause));
+  const shared = symptoms.filter((symptom) => repair.symptoms.includes(symptom));
+  const hasAll = shared.length > 0 && repair.symptoms.every((symptom) => shared.includes(symptom));
+  return hasCause && (hasAll || 2 * shared.length >= symptoms.length);
 }
 
 function fitsProposal(context: ProposalContext | ProposalRefusal, { plan }: PlanTrial): boolean {

@@ -1,8 +1,9 @@
 import type { Incident } from '../../../model/incident.ts';
-import type { Workload } from '../../../model/inventory.ts';
+import type { Instance, Workload } from '../../../model/inventory.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { ManualRepair } from '../../../model/plans/moves.ts';
 import { aftermathMs } from '../../analyze/diagnose/rank-changes.ts';
+import { settlesMs } from '../../analyze/diagnose/service-changes.ts';
 import {
   namespaceOf,
   servicesBehind,
@@ -14,8 +15,8 @@ import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { isObserved, isResponseTo } from '../../knowledge/trials.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';
-import { faultOf } from '../moves/fault.ts';
-import { membersOf, workloadsBehind } from '../moves/workload-facts.ts';
+import { type Fault, faultOf } from '../moves/fault.ts';
+import { isCulprit, membersOf, workloadsBehind } from '../moves/workload-facts.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { IncidentPlanning, RepairWatch, WorkloadSize } from '../planner-state.ts';
 import { limitOf } from '../playbooks/limited-container.ts';
@@ -51,6 +52,7 @@ export function watchForRepair(
       sinceMs: nowMs,
       hurtAtMs: nowMs,
       hurtIds: new Set(),
+      culpritIds: new Set(),
       before,
       symptoms: new Map(),
       causes: new Map(),
@@ -59,10 +61,23 @@ export function watchForRepair(
   const { watch } = planning;
   watch.hurtAtMs = nowMs;
   for (const id of hurtIds) watch.hurtIds.add(id);
+  noteStops(fault, watch);
   const signature = signatureOf(fault);
   for (const part of ['symptoms', 'causes'] as const)
     for (const key of signature[part])
       if (watch[part].size < keysMax && !watch[part].has(key)) watch[part].set(key, nowMs);
+}
+
+/** Stopping a workload that was not at fault is an outage of its own, so starting it again repairs only that. */
+function noteStops(fault: Fault, { before, culpritIds }: RepairWatch): void {
+  const isStopped = ({ state }: Instance) => state === 'stopped';
+  // A restart is seen as a stop for a moment.
+  const hasLasted = ({ exits }: Instance) => fault.nowMs - (exits.at(-1)?.atMs ?? 0) > watchEveryMs;
+  for (const [id, size] of before) {
+    const stopped = membersOf(fault, id).filter(isStopped);
+    if (stopped.length === 0 && isCulprit(fault, id)) culpritIds.add(id);
+    if (stopped.some(hasLasted) && !culpritIds.has(id)) before.set(id, { ...size, wasRunning: false });
+  }
 }
 
 interface Intervention {
@@ -81,7 +96,10 @@ interface Ended {
   readonly acted: readonly Decision[];
 }
 
-/** The last change before a recovery, if it was not the agent's. One without an edge to the fault counts only alone. */
+/**
+ * The one change before a recovery, if it was not the agent's. Several teach nothing. One without an edge to the fault
+ * counts only if nothing else changed, and the harm ended as soon as the rates could show it.
+ */
 export function repairToLearn(
   agent: AgentStateForPlanner,
   incident: Incident,
@@ -102,11 +120,13 @@ export function repairToLearn(
   const all = interventionsOf({ agent, watch, facts, topology, acted }).filter(({ atMs }) => atMs > watch.sinceMs);
   const timely = all
     .filter(({ atMs }) => isResponseTo(incident, atMs))
-    .filter(({ atMs }) => watch.hurtAtMs - atMs < aftermathMs && atMs <= watch.hurtAtMs + 2 * watchEveryMs)
-    .sort((a, b) => b.atMs - a.atMs);
+    .filter(({ atMs }) => watch.hurtAtMs - atMs < aftermathMs && atMs <= watch.hurtAtMs + 2 * watchEveryMs);
   const isAlone = all.length === 1 && !acted.some(({ plan, outcome }) => plan.incidentId === incident.id && !outcome);
-  const last = timely.find(({ workloadIds }) => isAlone || workloadIds.some((id) => related.has(id)));
-  if (!last?.move) return null;
+  const [last, ...others] = timely.filter(
+    ({ atMs, workloadIds }) =>
+      workloadIds.some((id) => related.has(id)) || (isAlone && watch.hurtAtMs - atMs < settlesMs),
+  );
+  if (!last?.move || others.length > 0) return null;
   const mayHaveCured = ({ plan, actions, outcome }: Decision) =>
     (plan.incidentId === incident.id || plan.blastRadius.workloads.some((id) => related.has(id))) &&
     (outcome?.result === 'succeeded' || actions.values().some(({ atMs }) => atMs >= last.atMs));

@@ -35,7 +35,12 @@ function basisOf({ incidentId, move, changedAtMs }: ManualRepair, { successes, r
     templated(record, incidentId, dateText(changedAtMs), successes),
     ...(repeatedAs && successes >= successesToAdopt && move.kind !== 'undo' ? [templated(adopt, repeatedAs)] : []),
   ];
-  return { source: 'operator', why: statement('each', { all }), learntFrom: incidentId };
+  return {
+    source: 'operator',
+    why: statement('each', { all }),
+    learntFrom: incidentId,
+    ...(successes > 1 && { isConfirmed: true }),
+  };
 }
 
 /** Null unless the change that the operator took back has been made again. */

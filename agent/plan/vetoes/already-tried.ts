@@ -3,6 +3,7 @@ import { clearThroughputGainRatio, type Throughput } from '../../../model/capaci
 import { entityKey, isSameEntity } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { onlyRestarts } from '../../../model/plans/moves.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
@@ -11,10 +12,10 @@ import { hasRelapsedOn } from '../../knowledge/relapse.ts';
 import { capacitySetBy, measureThroughput, type ThroughputQuery } from '../../monitor/throughput.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import { conditionFacts } from '../conditions/condition-facts.ts';
-import { causeKeyOf, covers, targetsOfAction } from '../plan-effects.ts';
+import { causeKeyOf, covers, startsStopped, targetsOfAction } from '../plan-effects.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import { ownTrialsOf, type Situation } from '../situation.ts';
-import { evidenceKindOf, testableEvidence } from '../sources/evidence.ts';
+import { testableEvidence } from '../sources/evidence.ts';
 
 /** How much of a candidate's allowance an earlier trial has used up, from 0 to 1. */
 type Weight = (trial: PlanTrial, candidate: Candidate, situation: Situation) => number;
@@ -62,7 +63,7 @@ const sameAttempt: Weight = (trial, { draft, evidence }, situation) => {
   if (!hasFailedAt(trial, draft) || hasRoomSince(trial, situation) || isLeftToBreaker(trial, draft, situation))
     return 0;
   if (!trial.hasActed) return shares.unstarted;
-  const wasWrong = evidenceKindOf(trial.plan) === 'slo' && trial.result !== 'succeeded' && !trial.wasTooSmall;
+  const wasWrong = evidence === 'slo' && trial.result !== 'succeeded' && !trial.wasTooSmall;
   return wasWrong ? shares.all : shares.try;
 };
 
@@ -140,7 +141,10 @@ function hasFailedAt(trial: PlanTrial, draft: PlanDraft): boolean {
   const { plan, result, relapsed, wasInterrupted } = trial;
   // Each successful restart in a rolling restart is progress.
   const hasHelped = result === 'succeeded' && (!relapsed || plan.cause.kind === 'planned-restart');
-  if (result === null || wasInterrupted || hasHelped || plan.playbook !== draft.playbook) return false;
+  if (result === null || wasInterrupted || hasHelped) return false;
+  // A restart is the same whoever chose it. Other plans differ in their values.
+  if (plan.playbook !== draft.playbook)
+    return trial.hasActed && onlyRestarts(draft) && ![plan, draft].some(startsStopped) && covers(plan, draft);
   // A zone's nodes are handled a few at a time, so tries are counted per node.
   if (draft.cause.entity.kind === 'zone' && draft.steps.every(({ action }) => action.target.kind === 'node'))
     return Object.keys(draft.footprint.targets).some((key) => key in plan.footprint.targets);
@@ -150,10 +154,6 @@ function hasFailedAt(trial: PlanTrial, draft: PlanDraft): boolean {
     ({ action: { target } }) =>
       plan.steps.some(({ action }) => action.target.id === target.id) && (!relapsed || hasRelapsedOn(trial, target.id)),
   );
-}
-
-function startsStopped({ steps, exits = {} }: PlanDraft): boolean {
-  return steps.every(({ action }) => Object.hasOwn(exits, action.target.id));
 }
 
 const hasRoomSince = ({ foundNoRoom, endedAtMs }: PlanTrial, { agent }: Situation): boolean =>

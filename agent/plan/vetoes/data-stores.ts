@@ -6,6 +6,8 @@ import { mustRunOnce } from '../../guard/run-once.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import { membersOf, stillServes } from '../moves/workload-facts.ts';
 import type { Situation } from '../situation.ts';
+import { causalEvidence } from '../sources/evidence.ts';
+import { restartedOnSuspicion, servesAlone } from './progress.ts';
 
 export const copiesSingleton: Veto = ({ effect }, { agent, topology }) => {
   if (effect?.kind !== 'scale') return null;
@@ -23,11 +25,15 @@ function storeInterruptedBy({ effect }: Candidate, { topology }: Situation): Wor
   return interrupts && isDataStore(workload) ? workload : undefined;
 }
 
+/** A diagnosed cure, such as for a leak or for a hung member of a group, goes ahead unless the store's work refutes it. */
 export const interruptsServingStore: Veto = (candidate, situation) => {
   const store = storeInterruptedBy(candidate, situation);
-  return store && situation.fault && stillServes(situation.fault, store.id)
-    ? templated(phrase('{0} is a data store that still serves, so it is not restarted'), store.id)
-    : null;
+  const fault = store && situation.fault;
+  if (!store || !fault) return null;
+  const serves =
+    restartedOnSuspicion(candidate, situation).some((instance) => servesAlone(fault, instance)) ||
+    (!causalEvidence.includes(candidate.evidence) && stillServes(fault, store.id));
+  return serves ? templated(phrase('{0} is a data store that still serves, so it is not restarted'), store.id) : null;
 };
 
 export const losesData: Veto = (candidate, situation) => {

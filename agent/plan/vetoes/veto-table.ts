@@ -13,6 +13,7 @@ import { futileForProgram, missesCause, restartedSinceOnset } from './misses-cau
 import { awaitsDependencies, awaitsLeaderTransfer, awaitsReplacement } from './must-follow.ts';
 import { noHarm } from './no-harm.ts';
 import { needlessNodeScaleOut } from './node-fault-scale-outs.ts';
+import { interruptsProgress } from './progress.ts';
 import { spendsRollbackReserve } from './rollback-reserve.ts';
 import { deployIsRunning, returnsToBadVersion, rollbackIsRunning } from './rollbacks.ts';
 import { tooEarly } from './too-early.ts';
@@ -28,21 +29,22 @@ interface Row {
 const vetoes: readonly Row[] = [
   // It would do harm.
   { veto: copiesSingleton, unless: testableEvidence },
-  { veto: interruptsServingStore, unless: testableEvidence },
+  { veto: interruptsServingStore },
+  { veto: interruptsProgress },
   { veto: losesData, unless: testableEvidence },
   { veto: returnsToBadVersion },
   // It cannot help.
   { veto: needlessNodeScaleOut },
   { veto: alreadyTried },
   { veto: operatorTakesOver, unless: testableEvidence },
-  { veto: noHarm, unless: [...testableEvidence, 'precedent'] },
-  { veto: futileForProgram, unless: [...testableEvidence, 'precedent'] },
-  { veto: missesCause, unless: [...causalEvidence, 'precedent', 'fact'] },
+  { veto: noHarm, unless: [...testableEvidence, 'precedent', 'sighting'] },
+  { veto: futileForProgram, unless: ['precedent'] },
+  { veto: missesCause, unless: [...causalEvidence, 'precedent', 'sighting', 'fact'] },
   { veto: restartedSinceOnset, unless: [...testableEvidence, 'precedent'] },
   { veto: dependencyAtFault, unless: ['precedent'] },
   // It is not its turn.
   { veto: awaitsLikelierSuspect },
-  { veto: duplicatesRival, unless: [...testableEvidence, 'precedent'] },
+  { veto: duplicatesRival, unless: [...testableEvidence, 'precedent', 'sighting'] },
   { veto: tooEarly, unless: testableEvidence },
   { veto: rollbackIsRunning },
   { veto: deployIsRunning },

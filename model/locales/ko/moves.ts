@@ -25,6 +25,11 @@ export const moveTexts = {
     '{0}은(는) 데이터를 보관하거나 하나만 실행해야 하므로 복제하지 않음',
   '{0} is a data store that still serves, so it is not restarted':
     '{0}은(는) 아직 응답하는 데이터 저장소이므로 재시작하지 않음',
+  '{0} is still starting and uses CPU, and a restart would begin that again':
+    '{0}이(가) 아직 시작 중이며 CPU를 사용하고 있어, 재시작하면 처음부터 다시 시작합니다',
+  '{0} fails its health check, but its work gets done': '{0}의 헬스 체크는 실패하지만 작업은 처리되고 있습니다',
+  'health checks of unrelated services failed together, which points at node {0}':
+    '서로 무관한 서비스의 헬스 체크가 함께 실패하여 노드 {0}이(가) 의심됩니다',
   'a restart of {0} may lose its data': '{0}을(를) 재시작하면 데이터를 잃을 수 있음',
   'no harm is measured yet': '아직 측정된 피해가 없음',
   'it does not remove the diagnosed cause': '진단된 원인을 없애지 못함',
@@ -37,7 +42,6 @@ export const moveTexts = {
   'the backlog does not come from too few replicas': '적체의 원인이 레플리카 부족이 아님',
   'an earlier scale-out did not raise the throughput': '이전 스케일 아웃으로 처리량이 늘지 않았음',
   'it has failed before, or returns to a version that was rolled back': '이전에 실패했거나 롤백된 버전으로 돌아감',
-  'it has just failed': '방금 실패함',
   'a rollback is already running': '롤백이 이미 진행 중임',
   'a deploy is still running': '배포가 아직 진행 중임',
   'a temporary measure still occupies its target': '임시 조치가 아직 대상에 적용 중임',

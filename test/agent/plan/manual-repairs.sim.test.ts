@@ -120,6 +120,62 @@ describe('repairs by hand', () => {
     ]);
   });
 
+  test('a fixed release and a restart of the proxy together teach nothing', () => {
+    const watched = start(nobodyAnswers);
+    watched.stack.deploy('api', 'failing');
+    watched.run(120).stack.deploy('api', 'v3');
+    watched.run(15).stack.restart('nginx-1');
+    expect(watched.run(400).summary().incidents).toEqual(['recovered']);
+    expect(watched.shell.agent.knowledge.repairs).toEqual([]);
+  });
+
+  test('an unconnected pod that was replaced 200 s before the recovery is not its cure', () => {
+    const watched = start(nobodyAnswers);
+    const { workloads, instances, frozen } = watched.stack;
+    workloads.set('blog', { ...workloads.get('tax')!, id: 'blog' });
+    instances.set('blog-1', { ...instances.get('tax-1')!, id: 'blog-1', workloadId: 'blog' });
+    frozen.add('redis');
+    watched.run(120).stack.restart('blog-1');
+    watched.run(200).stack.frozen.clear();
+    expect(watched.run(400).summary().incidents).not.toContain('open');
+    expect(watched.shell.agent.knowledge.repairs).toEqual([]);
+  });
+
+  test.each([
+    ['a bystander', 'nginx-1', 0],
+    ['the culprit', 'api-1', 1],
+  ])('a stop and a later start of %s (%s) teach %i repairs', (_, id, count) => {
+    const watched = start(nobodyAnswers);
+    breakApi(watched, restartOf(id));
+    const exits = [{ atMs: watched.run(180).kernel.nowMs(), reason: 'exited', code: 0 }] as const;
+    watched.stack.set(id, { state: 'stopped', ready: false, stoppedBy: 'operator', exits });
+    restart(id)(watched.run(20).stack);
+    expect(watched.run(400).shell.agent.knowledge.repairs).toHaveLength(count);
+  });
+
+  test('one sighting ranks below the rollback of a diagnosed release', () => {
+    const watched = start(nobodyAnswers);
+    breakApi(watched, restartOf('nginx-1'));
+    restart('nginx-1')(watched.run(180).stack);
+    const { repairs } = watched.run(900).shell.agent.knowledge;
+    Object.assign(repairs[0]!, { causes: ['bad-deploy api'] });
+    const sinceMs = watched.kernel.nowMs();
+    watched.stack.deploy('api', 'failing');
+    expect(offers(watched.run(200), sinceMs).map(({ plan }) => plan.playbook)).toEqual(['rollback-bad-deploy']);
+    const { options } = [...watched.shell.agent.knowledge.options.values()].at(-1)!;
+    expect(options[1]).toMatchObject({ steps: [{ action: { target: { id: 'nginx-1' } } }], droppedBecause: null });
+  });
+
+  test('a learnt repair stays on offer when the leading cause gets another name', () => {
+    const watched = start(nobodyAnswers);
+    const { decisionId, incidentId } = repeatAfter(restart('nginx-1'), watched);
+    const { diagnoses } = watched.shell.agent.knowledge;
+    const diagnosis = diagnoses.get(incidentId)!;
+    diagnoses.set(incidentId, { ...diagnosis, causes: [{ ...diagnosis.causes[0]!, kind: 'errors-logged' }] });
+    expect(offers(watched.run(15)).at(-1)).toMatchObject({ id: decisionId, approval: { state: 'requested' } });
+    expect(diagnoses.get(incidentId)?.causes[0]?.kind).toBe('errors-logged');
+  });
+
   test('other symptoms do not bring it back', () => {
     const watched = start(nobodyAnswers);
     breakApi(watched, restartOf('nginx-1'));

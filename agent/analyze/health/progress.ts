@@ -1,0 +1,52 @@
+import type { Instance } from '../../../model/inventory.ts';
+import { secondMs } from '../../../model/time.ts';
+import type { KnownInstances } from '../detectors/instance-state.ts';
+import {
+  newestVitals,
+  recentMean,
+  recentMs,
+  type ServiceScope,
+  seriesFor,
+  vitalsAt,
+  vitalsBefore,
+} from '../services/readings.ts';
+import { callersOf } from '../services/service-graph.ts';
+import { failingAbove } from '../services/symptoms.ts';
+
+/* Evidence that a process works although its health check fails. Log text is none: it must not block a repair. */
+
+/** An idle process and its health checks use less of its CPU limit. */
+const busyCpuRatio = 0.1;
+/** With fewer requests or tasks due in the recent samples, seeing few is no evidence. */
+const expectedMin = 10;
+/** Below this share of its usual work, a service has stalled. */
+const stalledRatio = 0.25;
+
+/** NaN if it is not measured. */
+function cpuRatioOf(scope: ServiceScope, { id, startedAtMs }: Instance): number {
+  const [series] = seriesFor(scope, { kind: 'instance', id }, 'cpu.utilization');
+  return series === undefined ? Number.NaN : recentMean(scope, scope.nowMs, startedAtMs ?? undefined)(series, false);
+}
+
+export const isFrozen = (scope: ServiceScope, instance: Instance): boolean =>
+  instance.state !== 'running' || cpuRatioOf(scope, instance) === 0;
+
+/** Whether an instance has not been ready since its start, and is busy, as while it replays a log or builds an index. */
+export const isStartingUp = (scope: ServiceScope, known: KnownInstances, instance: Instance): boolean =>
+  instance.ready === false &&
+  known.get(instance.id)?.readyRunAtMs !== instance.startedAtMs &&
+  cpuRatioOf(scope, instance) >= busyCpuRatio;
+
+/** Whether a service gets its work done, however slowly; null if its samples cannot say. */
+function completesWork(scope: ServiceScope, id: string, onsetMs: number): boolean | null {
+  const [now, newest, usual] = [vitalsAt(scope, id), newestVitals(scope, id), vitalsBefore(scope, id, onsetMs)];
+  if (now.failedRatio >= 2 * failingAbove(usual.failedRatio)) return false;
+  const isBusy = (usual.donePerS * recentMs) / secondMs >= expectedMin;
+  return isBusy ? newest.donePerS > 0 && now.donePerS >= stalledRatio * usual.donePerS : now.donePerS > 0 || null;
+}
+
+/** Whether a workload or one of its clients is measured to get work done, and none of them to fail or stall. */
+export function isWorkGettingDone(scope: ServiceScope, workloadId: string, onsetMs: number): boolean {
+  const results = [workloadId, ...callersOf(scope.topology, workloadId)].map((id) => completesWork(scope, id, onsetMs));
+  return results.includes(true) && !results.includes(false);
+}
