@@ -1,4 +1,5 @@
 import type { ChangeLoad } from '../../model/changes/recorded-change.ts';
+import type { RollbackChange } from '../../model/changes/rollback-change.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { FieldChange } from '../../model/conditions/condition.ts';
 import type { Instance } from '../../model/inventory.ts';
@@ -6,6 +7,7 @@ import { phrase } from '../../model/messages/language.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { dayMs, secondMs } from '../../model/time.ts';
+import { redactedFieldChange } from './field-change.ts';
 
 /* What the change histories of all engines have in common. */
 
@@ -98,3 +100,35 @@ export function settingProtectionOf(fields: readonly FieldChange[]): Statement |
 
 export const privilegeProtection = (path: string): Statement =>
   templated(phrase('a limit on privileges, host access or exposure in {0}'), path);
+
+/** A field that going back would write, with unredacted values. */
+export interface RestoredField {
+  readonly path: string;
+  /** The key or variable that holds the values. */
+  readonly name: string;
+  /** The value that would return. */
+  readonly before: unknown;
+  readonly after: unknown;
+  /** It is about privileges, host access or exposure. */
+  readonly isPrivilege: boolean;
+}
+
+/** What going back would expose. A rollback, a revert and an undo are all judged by this. */
+export function exposureOf(restored: readonly RestoredField[]): Pick<RollbackChange, 'credentials' | 'protections'> {
+  return {
+    credentials: restored.flatMap(({ path, name, before, after }) =>
+      restoresCredential(before, after, name) ? path : [],
+    ),
+    protections: restored.flatMap((field) =>
+      field.isPrivilege
+        ? privilegeProtection(field.path)
+        : (settingProtectionOf([redactedFieldChange(field, field.name)]) ?? []),
+    ),
+  };
+}
+
+export const rollbackChangeOf = (toVersion: string, restored: readonly RestoredField[]): RollbackChange => ({
+  toVersion,
+  fields: restored.map((field) => redactedFieldChange(field, field.name)),
+  ...exposureOf(restored),
+});

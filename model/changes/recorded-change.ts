@@ -27,10 +27,19 @@ export type ChangeTrait =
   /** Returns to the state before an earlier change. */
   | 'takes-back';
 
+/** One run of a deployment tool. Its changes share a `setId`, and are undone together. */
+export interface Deploy {
+  /** The tool and what it deployed, such as `Helm release shop/web`. */
+  readonly name: string;
+  /** The tool's own command that takes all of it back. */
+  readonly rollbackCommand?: string;
+}
+
 /** One change of one object, as operators see it. */
 export interface DescribedChange extends Omit<ObjectChange, 'revertible'> {
   /** Shared by what one author did within a short time. */
   readonly setId: string;
+  readonly deploy?: Deploy;
   readonly verb: ChangeVerb;
   /** The changed object: a workload that exists, or else a `resource`. */
   readonly entity: EntityRef;
@@ -65,8 +74,19 @@ export interface SuspectChange extends DescribedChange {
 }
 
 export function describedPartOf(change: DescribedChange): DescribedChange {
-  const { id, setId, verb, entity, object, atMs, by, fields, protection } = change;
-  return { id, setId, verb, entity, object, atMs, by, fields, ...(protection && { protection }) };
+  const { id, setId, verb, entity, object, atMs, by, fields, protection, deploy } = change;
+  return {
+    id,
+    setId,
+    verb,
+    entity,
+    object,
+    atMs,
+    by,
+    fields,
+    ...(protection && { protection }),
+    ...(deploy && { deploy }),
+  };
 }
 
 /** The entries of `limits.widerRepairs` that undoing a change needs, and that a policy lacks. */
