@@ -1,6 +1,8 @@
 import { entityKey } from '../../model/entity.ts';
 import type { Plan } from '../../model/plan.ts';
 import { warmUpMs } from '../analyze/recovery/recovery.ts';
+import type { AgentStateForGuard } from '../guard/guard.ts';
+import { lastingDenialsOf } from '../guard/waiting.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
 
 /** An approval request younger than this is assumed to be unread, so it may still be replaced by a larger plan. */
@@ -27,4 +29,10 @@ export function shouldKeepApprovalRequest(current: Decision | null, best: Plan |
 export function isRequestAwaitingWarmUp({ approval }: Decision, beganAtMs: number | null, nowMs: number): boolean {
   if (approval?.state !== 'requested' || beganAtMs === null) return false;
   return approval.requestedAtMs < beganAtMs && Math.abs(nowMs - beganAtMs) < warmUpMs;
+}
+
+/** Whether an approved plan only waits for its turn. No rival replaces it then; the wait ends with the approval. */
+export function isApprovedAndWaiting(agent: AgentStateForGuard, decision: Decision | null, nowMs: number): boolean {
+  if (decision?.approval?.state !== 'approved' || decision.outcome !== null) return false;
+  return lastingDenialsOf(agent, decision.plan, nowMs).length === 0;
 }

@@ -18,7 +18,7 @@ import { isInLlmPreferenceWindow } from './llm-ranking/preference.ts';
 import { moveDrafts } from './moves/move-drafts.ts';
 import { repairToLearn, watchForRepair } from './moves/repair-watch.ts';
 import { Dropped, recordOptions } from './options.ts';
-import { isRequestAwaitingWarmUp } from './pending-approval.ts';
+import { isApprovedAndWaiting, isRequestAwaitingWarmUp } from './pending-approval.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, incidentPlanningOf } from './planner-state.ts';
 import type { PlanDraft } from './playbooks/bind-playbook.ts';
@@ -121,6 +121,8 @@ function proposeFor(log: StepLog, given: Omit<Pass, 'dropped'>): void {
     if (last !== null && isAwaitingPlanEffect(last, nowMs)) return;
     if (last !== null && isRequestAwaitingWarmUp(last, agent.monitor.beganAtMs, nowMs)) return;
     dropCurrent(agent, log, planning, nowMs, statement('no-playbook-fits'));
+  } else if (isApprovedAndWaiting(agent, last, nowMs)) {
+    return;
   } else if (hasTrustChanged(last, drafts)) {
     dropCurrent(agent, log, planning, nowMs, statement('trust-changed'));
     // In this pass, or weaker evidence would delay the plan.
