@@ -56,6 +56,7 @@ import {
   ingestPushedObservations,
 } from './monitor/ingest.ts';
 import { indexInventory, pullRequestOf } from './monitor/inventory-index.ts';
+import { latencyOf } from './monitor/monitor.ts';
 import { allocatePushQuotas } from './monitor/push-quotas.ts';
 import { measureThroughput } from './monitor/throughput.ts';
 import { runPatchRollout } from './patching/run-rollout.ts';
@@ -290,7 +291,7 @@ function runExecutor(agent: AgentState, log: StepLog, nowMs: number, inputs: rea
       nowMs,
     );
   }
-  log.requests.push(...followUpUnansweredCalls(agent.executions, nowMs));
+  log.requests.push(...followUpUnansweredCalls(agent.executions, nowMs, latencyOf(agent.monitor)));
 }
 
 /** After a restart, resumes interrupted plans before any new one starts. */
@@ -327,6 +328,7 @@ function executionContext(agent: AgentState, decision: Decision | null, nowMs: n
     health: (plan) => clusterHealthOf(facts(), agent.knowledge, plan),
     telemetry: agent,
     knowledge: agent.knowledge,
+    latencyOf: (integration) => latencyOf(monitor, integration),
     addressOf: (action) => actionRoutingOf(monitor, action),
     sloLost: decision === null ? null : sloLostSince(agent, decision.plan, nowMs),
     pullRequest: decision && pullRequestOf(decision.id, monitor.inventory),

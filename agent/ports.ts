@@ -149,7 +149,15 @@ export interface ActionCall {
   readonly generation: string | null;
   /** Start time of the target's process by the engine's clock. Null if none was running; absent if unknown. */
   readonly startedAtMs?: number | null | undefined;
+  /** Bounds the whole call, and already allows for `latencyMs`. */
   readonly timeoutMs: number;
+  /** The engine's slowest recent request, for `allowedMs`; absent if it answers at once. */
+  readonly latencyMs?: number | undefined;
+  /**
+   * Set if the call may outlast the lease; ask it before each write. The emergency stop holds back only a call that has
+   * not begun to write, so that nothing is left half done.
+   */
+  readonly whyNotWrite?: ((hasBegun: boolean) => string | null) | undefined;
   /** The guard's bound on the instances that a rollout may have unavailable; absent if its own strategy will do. */
   readonly unavailableMax?: number;
   /** Lets a read-back take back the call's own request, if that has expired and could still take effect later. */

@@ -15,6 +15,7 @@ import { redactText } from './knowledge/redact.ts';
 import { step } from './loop.ts';
 import { sourceIdsOf, toSourceIds } from './monitor/aliases.ts';
 import { combineIntegrationAnswers } from './monitor/join-facts.ts';
+import { latencyOf } from './monitor/monitor.ts';
 import { mapEntityRefId } from './monitor/rename.ts';
 import { NotificationOutbox } from './paging/outbox.ts';
 import { proposalRefusal } from './plan/proposals/refusal.ts';
@@ -418,7 +419,15 @@ class PortShell implements AgentShell {
 
   #actionPorts() {
     const { journal, lease, killSwitch, actuators, clock } = this.#ports;
-    return { journal, lease, killSwitch, actuators, clock, holder: this.#options.holder };
+    return {
+      journal,
+      lease,
+      killSwitch,
+      actuators,
+      clock,
+      holder: this.#options.holder,
+      latencyOf: (name: string) => latencyOf(this.agent.monitor, name),
+    };
   }
 
   #answerTo(actionId: ActionId) {

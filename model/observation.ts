@@ -191,6 +191,8 @@ export interface SecurityObservation extends ObservationBase {
 /** A full snapshot of the entity kinds that one source covers. It replaces that source's previous snapshot. */
 export interface InventoryObservation extends ObservationBase {
   readonly kind: 'inventory';
+  /** The source's slowest recent request; absent if it answers at once. Deadlines follow it (`model/deadline.ts`). */
+  readonly latencyMs?: number;
   readonly part: InventoryPart;
 }
 

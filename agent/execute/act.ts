@@ -7,6 +7,7 @@ import type { ActionCallResult, AddressedAction } from '../core.ts';
 import { toSourceIds } from '../monitor/aliases.ts';
 import { mapActionCallIds } from '../monitor/rename.ts';
 import type { ActionCall, Actuator, Clock, Journal, KillSwitch, Lease } from '../ports.ts';
+import { leasedCallMsMax } from './requests.ts';
 
 export interface ActionPorts {
   readonly journal: Journal;
@@ -15,6 +16,8 @@ export interface ActionPorts {
   readonly actuators: readonly Actuator[];
   readonly clock: Clock;
   readonly holder: string;
+  /** An integration's measured latency; 0 if absent. */
+  readonly latencyOf?: (integration: string) => number;
 }
 
 /**
@@ -25,7 +28,7 @@ export interface ActionPorts {
  * 4. Call the actuator.
  * All four happen synchronously. With an asynchronous journal, `sendAction` does steps 3 and 4 later.
  * @param action in state `intended`; its id is the idempotency key at the engine
- * @param timeoutMs timeout of the call; the lease must last at least as long
+ * @param timeoutMs timeout of the call; the lease must last as long, or be checked before each write
  * @param done called once with the result. If the agent itself refuses, this is called before the function returns, so
  * callers must queue the result.
  * @returns the journalled intent, or no rows if the action was refused first
@@ -64,7 +67,7 @@ export function sendAction(
 ): void {
   const late = checkStopAndLease(action, timeoutMs, ports);
   if (late !== null) done(late);
-  else callActuator(actuatorFor(action, ports.actuators)!, action, timeoutMs, done);
+  else callActuator(actuatorFor(action, ports.actuators)!, action, timeoutMs, ports, done);
 }
 
 /**
@@ -112,10 +115,18 @@ function callActuator(
   actuator: Actuator,
   action: Action,
   timeoutMs: number,
+  ports: ActionPorts,
   done: (answer: ActionCallResult) => void,
 ): void {
+  const whyNotWrite = (hasBegun: boolean): string | null => {
+    if (ports.lease.current(ports.holder, ports.clock.nowMs())?.epoch !== action.epoch)
+      return 'the agent lost its lease before the request was sent';
+    return hasBegun || ports.killSwitch.engaged() === null ? null : 'the emergency stop is engaged';
+  };
+  const latencyMs = ports.latencyOf?.(actuator.name) ?? 0;
+  const isLong = latencyMs > 0 || timeoutMs > leasedCallMsMax;
   try {
-    actuator.apply(callOf(action, timeoutMs), done);
+    actuator.apply({ ...callOf(action, timeoutMs), ...(isLong && { latencyMs, whyNotWrite }) }, done);
   } catch (error) {
     // The request may have been sent before the adapter threw, so the status is unknown, not refused.
     const detail = statement('engine-failed', { integration: actuator.name, detail: (error as Error).message });
@@ -152,7 +163,8 @@ function checkStopAndLease(action: Action, timeoutMs: number, ports: ActionPorts
     return refuse('GUARD_LEASE', statement('lease-of-other-epoch', { epoch, planned: action.epoch }));
   }
   const leftMs = grant.expiresAtMs - nowMs;
-  if (leftMs < timeoutMs) return refuse('GUARD_LEASE', statement('lease-too-short', { leftMs, timeoutMs }));
+  if (leftMs < Math.min(timeoutMs, leasedCallMsMax))
+    return refuse('GUARD_LEASE', statement('lease-too-short', { leftMs, timeoutMs }));
   return null;
 }
 

@@ -44,6 +44,8 @@ export interface ExecutionContext {
   readonly knowledge?: TrialKnowledge;
   /** The integration that executes an action, and what that integration reported about the target. */
   addressOf(action: ActionSpec): ActionRouting;
+  /** The measured latency of an integration, or of the slowest if none is named. */
+  latencyOf?(integration?: string | null): number;
   /**
    * How long SLOs have been violated since the plan was made (`lostMs`), out of the total time elapsed (`overMs`). Null
    * if not measured.

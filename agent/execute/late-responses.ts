@@ -1,5 +1,6 @@
 import type { Action } from '../../model/action.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
+import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { ActionId } from '../../model/entity.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { statement } from '../../model/statement.ts';
@@ -31,13 +32,18 @@ const followUpsMax = 8;
  * Asks the engine again whether unanswered calls took effect, since an earlier read-back may have been lost too. Covers
  * only calls that no plan is waiting for.
  */
-export function followUpUnansweredCalls({ followUps, unanswered }: Executions, nowMs: number): CoreRequest[] {
+export function followUpUnansweredCalls(
+  { followUps, unanswered }: Executions,
+  nowMs: number,
+  latencyMs = 0,
+): CoreRequest[] {
+  const timeoutMs = allowedMs(readBackTimeoutMs, latencyMs, requestsIn.read);
   return [...followUps].flatMap(([id, one]): CoreRequest[] => {
     if (!unanswered.has(id) || one.tries >= followUpsMax) followUps.delete(id);
     if (!followUps.has(id) || nowMs < one.dueAtMs) return [];
     one.tries += 1;
-    one.dueAtMs = nowMs + exponentialBackoffMs(readBackTimeoutMs, one.tries);
-    return [{ type: 'read-back', action: one.intended, timeoutMs: readBackTimeoutMs }];
+    one.dueAtMs = nowMs + Math.max(timeoutMs, exponentialBackoffMs(readBackTimeoutMs, one.tries));
+    return [{ type: 'read-back', action: one.intended, timeoutMs }];
   });
 }
 

@@ -1,24 +1,40 @@
+import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { PlanStep } from '../../model/plan.ts';
-import type { ExecutionTransitionContext } from './execution.ts';
+import type { ExecutionContext, ExecutionTransitionContext } from './execution.ts';
 
-/** Timeout for reading fresh facts from all sources, in ms. */
+/** Timeout for reading fresh facts from sources that answer at once, in ms. */
 const factsTimeoutMs = 5_000;
 
 /** Timeout for asking an engine whether an action took effect, in ms. */
 export const readBackTimeoutMs = 5_000;
 
 /**
- * Maximum timeout of one call to an engine, in ms. It must be shorter than the lease TTL, so that the lease cannot
- * expire during a call. For slower actions, the agent polls the engine for the result.
+ * Maximum timeout of one call to an engine that answers at once, in ms. It must be shorter than the lease TTL, so that
+ * the lease cannot expire during the call. A slow engine gets longer, and checks the lease before each write.
  */
-const callTimeoutMaxMs = 20_000;
+export const leasedCallMsMax = 20_000;
 
 /** Grace period after a timeout before a request counts as unanswered, in ms. */
 const graceMs = 1_000;
 
-export function actionCallTimeoutMs(step: PlanStep): number {
-  return Math.min(step.timeoutMs, callTimeoutMaxMs);
+export function actionCallTimeoutMs(step: PlanStep, context: ExecutionContext): number {
+  return allowedMs(Math.min(step.timeoutMs, leasedCallMsMax), latencyOfStep(step, context), requestsIn.action);
+}
+
+/** The time that a step has for all its calls and waits. */
+export function stepTimeoutMs(step: PlanStep, context: ExecutionContext): number {
+  return allowedMs(step.timeoutMs, latencyOfStep(step, context), requestsIn.action);
+}
+
+/** `baseMs`, and the time for one read of the slowest source. */
+export function withReadTimeMs(baseMs: number, context: ExecutionContext): number {
+  return allowedMs(baseMs, context.latencyOf?.() ?? 0, requestsIn.read);
+}
+
+function latencyOfStep({ action }: PlanStep, context: ExecutionContext): number {
+  const { integration } = context.addressOf(action);
+  return integration == null ? 0 : (context.latencyOf?.(integration) ?? 0);
 }
 
 /** The deadline for the response to a call that is sent now. */
@@ -36,15 +52,22 @@ export function sendDueExecutionRequest({ execution, context, requests }: Execut
       const { decisionId, steps } = execution.plan;
       const actuators = steps.map(({ action }) => context.addressOf(action).integration);
       const needed = [...new Set(actuators)].filter((name) => typeof name === 'string');
-      requests.push({ type: 'read-facts', decisionId, entities: entitiesOf(steps), needed, timeoutMs: factsTimeoutMs });
-      execution.waitsUntilMs = responseDeadlineMs(nowMs, factsTimeoutMs);
+      const timeoutMs = allowedMs(
+        factsTimeoutMs,
+        Math.max(0, ...steps.map((step) => latencyOfStep(step, context))),
+        requestsIn.read,
+      );
+      requests.push({ type: 'read-facts', decisionId, entities: entitiesOf(steps), needed, timeoutMs });
+      execution.waitsUntilMs = responseDeadlineMs(nowMs, timeoutMs);
       return;
     }
-    case 'reading-back':
+    case 'reading-back': {
       if (execution.intended === null) return;
-      requests.push({ type: 'read-back', action: execution.intended, timeoutMs: readBackTimeoutMs });
-      execution.waitsUntilMs = responseDeadlineMs(nowMs, readBackTimeoutMs);
+      const timeoutMs = withReadTimeMs(readBackTimeoutMs, context);
+      requests.push({ type: 'read-back', action: execution.intended, timeoutMs });
+      execution.waitsUntilMs = responseDeadlineMs(nowMs, timeoutMs);
       return;
+    }
     case 'acting':
       // Nothing to send: the action was sent when the execution entered the `acting` phase.
       return;

@@ -18,7 +18,7 @@ import { goalOf } from './judge-trial.ts';
 import { trackUnansweredCall } from './late-responses.ts';
 import { finishAfterUndo, finishExecution, finishStoppedExecution } from './record-outcome.ts';
 import { awaitObservationPeriod } from './regression.ts';
-import { actionCallTimeoutMs, responseDeadlineMs } from './requests.ts';
+import { actionCallTimeoutMs, responseDeadlineMs, stepTimeoutMs } from './requests.ts';
 import { allowedUndoStage, isUndoStage, undoStageMs } from './staged-undo.ts';
 import {
   beginCompletingHalfDoneStep,
@@ -129,7 +129,7 @@ function waitOrStop(turn: ExecutionTransitionContext, { effect, rule, why, retry
   // This step is continuing after a partial call. The instances that the partial call replaced may still be starting.
   const isResumed = call?.stepId === step.id && call.purpose === execution.purpose && call.ok === false;
   const isTemporary = retryAfterMs !== null || (isResumed && rule === 'limits.keepHealthy');
-  if (effect === 'deny' && isTemporary && retryAtMs <= execution.stepBeganAtMs + step.timeoutMs) {
+  if (effect === 'deny' && isTemporary && retryAtMs <= execution.stepBeganAtMs + stepTimeoutMs(step, context)) {
     execution.nextAtMs = retryAtMs;
     return;
   }
@@ -175,8 +175,9 @@ function requestAction(
   enterExecutionPhase(execution, 'acting', context.nowMs);
   execution.call = action;
   execution.intended = action;
-  execution.waitsUntilMs = responseDeadlineMs(context.nowMs, actionCallTimeoutMs(step));
-  requests.push({ type: 'act', action, timeoutMs: actionCallTimeoutMs(step) });
+  const timeoutMs = actionCallTimeoutMs(step, context);
+  execution.waitsUntilMs = responseDeadlineMs(context.nowMs, timeoutMs);
+  requests.push({ type: 'act', action, timeoutMs });
   if (isStartedWithNext(execution)) {
     trackUnansweredCall(executions, action);
     executions.awaited.add(action.id);
@@ -272,7 +273,7 @@ export const failPartialStep: ExecutionTransition = (turn, detail) => {
  */
 export const resumePartialStep: ExecutionTransition = (turn, detail) => {
   const { execution, context } = turn;
-  if (context.nowMs >= execution.stepBeganAtMs + currentPlanStep(execution).timeoutMs) {
+  if (context.nowMs >= execution.stepBeganAtMs + stepTimeoutMs(currentPlanStep(execution), context)) {
     failPartialStep(turn, detail);
     return;
   }
@@ -312,7 +313,7 @@ export const retryActionReadBack: ExecutionTransition = (turn, detail) => {
   execution.waitsUntilMs = null;
   execution.attempts += 1;
   const step = currentPlanStep(execution);
-  if (execution.attempts < readBackTries || context.nowMs < execution.stepBeganAtMs + step.timeoutMs) {
+  if (execution.attempts < readBackTries || context.nowMs < execution.stepBeganAtMs + stepTimeoutMs(step, context)) {
     execution.nextAtMs = context.nowMs + retryDelayMs;
     return;
   }

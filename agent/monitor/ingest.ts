@@ -184,7 +184,8 @@ function rejectionReasonFor(
 }
 
 function ingestSnapshot(monitor: Monitor, observation: InventoryObservation): boolean {
-  const { source, observedAtMs, part } = observation;
+  const { source, observedAtMs, part, latencyMs = 0 } = observation;
+  monitor.latencyMs.set(source, latencyMs > 0 ? Math.ceil(latencyMs) : 0);
   const known = monitor.rawParts.get(source);
   // A late snapshot must not overwrite a newer one.
   if (known !== undefined && observedAtMs < known.observedAtMs) return false;

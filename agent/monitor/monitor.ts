@@ -1,6 +1,7 @@
 import type { Profile } from '../../config/profile.ts';
 import { mayAllBeScaledToZero } from '../../model/capacity/serverless.ts';
 import type { UserCause } from '../../model/conditions/user-cause.ts';
+import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { ClusterId, EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type {
@@ -125,6 +126,8 @@ export interface Monitor extends TelemetryStore {
   matches: ReadonlyMap<string, EntityAliases>;
   /** Typical interval between full snapshots per source, in ms. */
   readonly cadenceMs: Map<string, number>;
+  /** The latency that each source reported with its last snapshot. */
+  readonly latencyMs: Map<string, number>;
   readonly eventRetentionMs: number;
   readonly baseline: InstanceCountBaseline;
   /** The expected number of instances, for detecting an inventory collapse. */
@@ -180,6 +183,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     aliases: new Map(),
     matches: new Map(),
     cadenceMs: new Map(),
+    latencyMs: new Map(),
     eventRetentionMs: options.eventRetentionMs ?? 30 * minuteMs,
     calls: new CallMap(),
     pipeline: new Pipeline(),
@@ -207,8 +211,14 @@ const lateCadences = 5;
 const lateMsMin = 15_000;
 
 /** Age in ms at which a source's last snapshot counts as stale. */
-export function snapshotStaleAfterMs({ cadenceMs }: Monitor, source: string): number {
-  return Math.max(lateMsMin, lateCadences * (cadenceMs.get(source) ?? 0));
+export function snapshotStaleAfterMs(monitor: Monitor, source: string): number {
+  const readMs = allowedMs(lateMsMin, latencyOf(monitor, source), requestsIn.read);
+  return Math.max(readMs, lateCadences * (monitor.cadenceMs.get(source) ?? 0));
+}
+
+/** The measured latency of a source, or of the slowest if none is named; 0 if it answers at once. */
+export function latencyOf({ latencyMs }: Monitor, source?: string | null): number {
+  return source == null ? Math.max(0, ...latencyMs.values()) : (latencyMs.get(source) ?? 0);
 }
 
 /** Whether a source has sent no snapshot yet, or its last one is stale. */

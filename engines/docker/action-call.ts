@@ -15,7 +15,8 @@ import type { ContainerLifecycles } from './lifecycles.ts';
 import type { RemovedContainers } from './removed-containers.ts';
 
 /** The state of one action call while it runs. */
-export interface DockerActionCall<Spec extends ActionCall['spec'] = ActionCall['spec']> {
+export interface DockerActionCall<Spec extends ActionCall['spec'] = ActionCall['spec']>
+  extends Pick<ActionCall, 'latencyMs' | 'whyNotWrite'> {
   readonly docker: Docker;
   /** The `key=value` label of the cluster's containers. Containers without it are never touched. */
   readonly label: string;
@@ -49,6 +50,8 @@ export interface DockerActionCall<Spec extends ActionCall['spec'] = ActionCall['
 export async function sendDockerMutation<Value>(call: DockerActionCall, request: () => Promise<Value>): Promise<Value> {
   call.signal.throwIfAborted();
   if (Date.now() > call.notAfterMs) throw new Error('the action timed out before the request was sent');
+  const refusal = call.whyNotWrite?.(call.sent.count > 0);
+  if (refusal) throw new Error(refusal);
   call.sent.count += 1;
   return request();
 }

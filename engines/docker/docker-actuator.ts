@@ -72,6 +72,8 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
     startedAtMs: call.startedAtMs,
     removed: options.removed ?? { of: () => [], missed: () => [] },
     lifecycles: options.lifecycles ?? new ContainerLifecycles(),
+    latencyMs: call.latencyMs,
+    whyNotWrite: call.whyNotWrite,
     notAfterMs,
     signal,
     sent: { count: 0 },

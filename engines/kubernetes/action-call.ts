@@ -12,7 +12,10 @@ import type { KubeDriftTracker } from './sources/drift-tracker.ts';
 
 /** The state of one action call while it runs. */
 export interface KubeActionCall<Spec extends ActionCall['spec'] = ActionCall['spec']>
-  extends Pick<ActionCall, 'actionId' | 'incidentId' | 'generation' | 'mayWithdraw' | 'unavailableMax'> {
+  extends Pick<
+    ActionCall,
+    'actionId' | 'incidentId' | 'generation' | 'mayWithdraw' | 'unavailableMax' | 'whyNotWrite'
+  > {
   readonly api: KubernetesApi;
   readonly spec: Spec;
   readonly drifts?: KubeDriftTracker | undefined;
@@ -72,12 +75,10 @@ export async function sendKubeDryRun({ api, signal }: KubeActionCall, request: K
  * Sends one mutating request. Its body carries the `resourceVersion` or `uid` that was read, so a concurrent change
  * causes a 409.
  */
-export async function sendKubeMutation(
-  { api, signal, notAfterMs, sent }: KubeActionCall,
-  request: KubeRequest,
-): Promise<unknown> {
+export async function sendKubeMutation(call: KubeActionCall, request: KubeRequest): Promise<unknown> {
+  const { api, signal, sent } = call;
   signal.throwIfAborted();
-  if (Date.now() > notAfterMs) throw new ActionRefusedError('the action timed out before the request was sent');
+  assertMayWrite(call);
   sent.isOpen = true;
   const answer = await api
     .request({ ...request, signal, path: `${request.path}?fieldManager=${agentKubeFieldManagerName}` })
@@ -88,6 +89,12 @@ export async function sendKubeMutation(
   sent.isOpen = false;
   sent.count += 1;
   return answer;
+}
+
+export function assertMayWrite({ notAfterMs, whyNotWrite, sent }: KubeActionCall): void {
+  if (Date.now() > notAfterMs) throw new ActionRefusedError('the action timed out before the request was sent');
+  const refusal = whyNotWrite?.(sent.count > 0);
+  if (refusal) throw new ActionRefusedError(refusal);
 }
 
 /** An object fetched by name, with its API path. */

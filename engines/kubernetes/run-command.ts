@@ -9,6 +9,7 @@ import { BoundedOutput, exitResponse, runInInstances } from '../shared/instance-
 import { KubeApiError } from '../shared/kube-api.ts';
 import {
   ActionRefusedError,
+  assertMayWrite,
   fetchKubeObject,
   type KubeActionCall,
   kubeErrorToActionResponse,
@@ -97,15 +98,11 @@ async function sendSignal(
 
 const notStarted = /executable file .*not found|unable to start container process/;
 
-async function execute(
-  { api, notAfterMs }: KubeActionCall,
-  path: string,
-  timeoutMs: number,
-): Promise<EngineActionResponse> {
-  if (Date.now() > notAfterMs) throw new ActionRefusedError('the action timed out before the request was sent');
+async function execute(call: KubeActionCall, path: string, timeoutMs: number): Promise<EngineActionResponse> {
+  assertMayWrite(call);
   const [output, signal] = [new BoundedOutput(), AbortSignal.timeout(timeoutMs)];
   try {
-    const socket = await api.webSocket({ path, signal }, execProtocol);
+    const socket = await call.api.webSocket({ path, signal }, execProtocol);
     const { status, message = '', details } = await readExecStream(addAbortSignal(signal, socket), output);
     const code = status === 'Success' ? 0 : details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message;
     if (code !== undefined) return exitResponse(Number(code), output);
