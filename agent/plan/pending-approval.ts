@@ -4,6 +4,8 @@ import { warmUpMs } from '../analyze/recovery/recovery.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
 import { lastingDenialsOf } from '../guard/waiting.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
+import { actionRoutingOf } from '../monitor/action-address.ts';
+import { isSourceSilent, type Monitor } from '../monitor/monitor.ts';
 
 /** An approval request younger than this is assumed to be unread, so it may still be replaced by a larger plan. */
 const unreadMs = 15_000;
@@ -35,4 +37,13 @@ export function isRequestAwaitingWarmUp({ approval }: Decision, beganAtMs: numbe
 export function isApprovedAndWaiting(agent: AgentStateForGuard, decision: Decision | null, nowMs: number): boolean {
   if (decision?.approval?.state !== 'approved' || decision.outcome !== null) return false;
   return lastingDenialsOf(agent, decision.plan, nowMs).length === 0;
+}
+
+/** Whether a request or an approval is about an engine that is silent. A fault that is out of sight has not ended. */
+export function isApprovalAwaitingEngine(monitor: Monitor, decision: Decision | null, nowMs: number): boolean {
+  if (decision?.outcome !== null || !['requested', 'approved'].includes(decision.approval?.state ?? '')) return false;
+  return decision.plan.steps.some(({ action }) => {
+    const { integration } = actionRoutingOf(monitor, action);
+    return integration != null && monitor.rawParts.has(integration) && isSourceSilent(monitor, integration, nowMs);
+  });
 }

@@ -18,7 +18,7 @@ import { isInLlmPreferenceWindow } from './llm-ranking/preference.ts';
 import { moveDrafts } from './moves/move-drafts.ts';
 import { repairToLearn, watchForRepair } from './moves/repair-watch.ts';
 import { Dropped, recordOptions } from './options.ts';
-import { isApprovedAndWaiting, isRequestAwaitingWarmUp } from './pending-approval.ts';
+import { isApprovalAwaitingEngine, isApprovedAndWaiting, isRequestAwaitingWarmUp } from './pending-approval.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, incidentPlanningOf } from './planner-state.ts';
 import type { PlanDraft } from './playbooks/bind-playbook.ts';
@@ -113,6 +113,7 @@ function proposeFor(log: StepLog, given: Omit<Pass, 'dropped'>): void {
   const diagnosis = agent.knowledge.diagnoses.get(incident.id);
   if (diagnosis === undefined || !hasInventory(agent.monitor)) return;
   const last = currentDecision(agent.knowledge, planning);
+  if (isApprovalAwaitingEngine(agent.monitor, last, nowMs)) return;
   const helpful = withoutVetoed(cannotHelp, pass, candidatesFor(pass, diagnosis));
   const drafts = permitted(pass, draftsAllowedAfterLastPlan(agent, helpful, last, nowMs), last);
   let ranked: readonly Plan[] = [];
