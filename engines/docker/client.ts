@@ -3,6 +3,7 @@ import type { DockerOptions } from 'dockerode';
 import type { ApiCallBudget } from '../../agent/ports.ts';
 import { t } from '../../model/messages/language.ts';
 import { callBudgetUsedUpMessage } from '../../net/rest-client.ts';
+import type { EngineLatency } from '../shared/engine-latency.ts';
 import type { Preflight } from '../shared/preflight.ts';
 
 /** Where the Docker Engine listens. If absent, the client library uses `DOCKER_HOST` or `/var/run/docker.sock`. */
@@ -17,11 +18,12 @@ export type LazyDockerClient = () => Promise<Docker>;
 export function createLazyDockerClient(
   address: DockerAddress | undefined,
   calls: ApiCallBudget | null = null,
+  latency: EngineLatency | null = null,
 ): LazyDockerClient {
   let opened: Promise<Docker> | null = null;
   return () => {
     opened ??= import('dockerode').then(({ default: Client }) =>
-      withBudget(new Client(exclusiveOptions(address)), calls),
+      withBudget(measured(new Client(exclusiveOptions(address)), latency), calls),
     );
     return opened;
   };
@@ -37,7 +39,10 @@ function exclusiveOptions(address: DockerAddress | undefined): DockerOptions | u
 }
 
 interface Modem {
-  dial(options: { readonly method?: string }, done: (error: Error | null, body?: unknown) => void): void;
+  dial(
+    options: { readonly method?: string; readonly path?: string },
+    done: (error: Error | null, body?: unknown) => void,
+  ): void;
 }
 
 /** Makes a Docker client respect the API call limit, by wrapping `dial`, through which it sends every request. */
@@ -48,6 +53,25 @@ function withBudget(docker: Docker, calls: ApiCallBudget | null): Docker {
   modem.dial = (options, done) => {
     if (calls.take(1)) dial(options, done);
     else queueMicrotask(() => done(new Error(callBudgetUsedUpMessage())));
+  };
+  return docker;
+}
+
+/** These wait for a sample, a log line or a file, so their time is not the engine's. */
+const unmeasuredPaths = /\/(stats|logs|archive)\??$/;
+
+function measured(docker: Docker, latency: EngineLatency | null): Docker {
+  if (latency === null) return docker;
+  const modem = docker.modem as Modem;
+  const dial = modem.dial.bind(modem);
+  modem.dial = (options, done) => {
+    let end = unmeasuredPaths.test(options.path ?? '') ? null : latency.begin();
+    dial(options, (error, body) => {
+      // A stream calls back again when it breaks.
+      end?.();
+      end = null;
+      done(error, body);
+    });
   };
   return docker;
 }

@@ -3,6 +3,7 @@ import type { ContainerInspectInfo } from 'dockerode';
 import type { Clock, IntegrationStateStore } from '../../agent/ports.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { ClusterEvent, InventoryObservation } from '../../model/observation.ts';
+import type { EngineLatency } from '../shared/engine-latency.ts';
 import { storeSection } from '../shared/store-section.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
 import { dockerErrorMessage, type LazyDockerClient } from './client.ts';
@@ -61,6 +62,7 @@ export interface DockerClusterReader {
 }
 
 interface ReaderOptions {
+  readonly latency?: EngineLatency;
   readonly shutdownGraceMs?: number | undefined;
   readonly versions?: ContainerVersionHistory | undefined;
   readonly changes?: DockerChangeHistory;
@@ -78,7 +80,7 @@ export function dockerClusterReader(
   label: string,
   clock: Clock,
   store: IntegrationStateStore | null,
-  { shutdownGraceMs, versions, changes: changeHistory }: ReaderOptions = {},
+  { latency, shutdownGraceMs, versions, changes: changeHistory }: ReaderOptions = {},
 ): DockerClusterReader {
   const revisions = new ComposeRevisions(store && storeSection(store, 'revisions'));
   const memory: ReaderState = {
@@ -92,13 +94,13 @@ export function dockerClusterReader(
     ignored: new Set(),
   };
   const { history, removed, lifecycles, configs, addresses } = memory;
-  const swarm = new SwarmServicePoller(label);
+  const swarm = new SwarmServicePoller(label, latency);
   return {
     history,
     removed,
     lifecycles,
     configs,
-    async read(signal) {
+    read: inTurn(async (signal) => {
       const observedAtMs = clock.nowMs();
       try {
         // Race the calls below against the abort signal, because some Docker client calls ignore it.
@@ -114,11 +116,15 @@ export function dockerClusterReader(
         changeHistory?.recordSnapshot(memory.members ?? [], own.workloads ?? [], snapshot.info, observedAtMs);
         const recorded = changeHistory && { recordedChanges: changeHistory.list() };
         const part = { ...own, ...ofSwarm, ...recorded, ...(conditions.length > 0 && { conditions }) };
-        return { ok: true, inventory: { kind: 'inventory', source: 'docker', observedAtMs, part }, changes };
+        return {
+          ok: true,
+          inventory: { kind: 'inventory', source: 'docker', observedAtMs, part, ...latency?.reported },
+          changes,
+        };
       } catch (error) {
         return { ok: false, why: dockerErrorMessage(error) };
       }
-    },
+    }),
     containers: () => memory.members ?? [],
     isIgnored: (containerId) => memory.ignored.has(containerId),
     endpoints: () =>
@@ -126,6 +132,20 @@ export function dockerClusterReader(
         toMetricsEndpoint(container, container.State.Running ? containerAddressOf(container) : null),
       ),
     lastAddressOf: (instanceId) => addresses.get(instanceId) ?? null,
+  };
+}
+
+/** Lets one read run at a time. An older snapshot that arrived after a newer one would look like a change back. */
+function inTurn(read: DockerClusterReader['read']): DockerClusterReader['read'] {
+  let queue: Promise<unknown> = Promise.resolve();
+  return (signal) => {
+    const earlier = queue;
+    const result = Promise.race([aborted(signal), earlier]).then(
+      () => read(signal),
+      (error): DockerReadResult => ({ ok: false, why: dockerErrorMessage(error) }),
+    );
+    queue = earlier.then(() => result);
+    return result;
   };
 }
 
@@ -231,6 +251,7 @@ function partOf(memory: ReaderState, snapshot: DockerSnapshot, nowMs: number): I
 
 function aborted(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
+    signal.throwIfAborted();
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
 }

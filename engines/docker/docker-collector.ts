@@ -8,8 +8,10 @@ import type {
   IntegrationStateStore,
   Timer,
 } from '../../agent/ports.ts';
+import { requestsIn } from '../../model/deadline.ts';
 import type { Observation } from '../../model/observation.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
+import { EngineLatency } from '../shared/engine-latency.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
 import { createLazyDockerClient, type DockerAddress } from './client.ts';
 import { type DockerClusterReader, dockerClusterReader } from './cluster-reader.ts';
@@ -51,7 +53,7 @@ export interface DockerCollector extends Collector {
   readonly lifecycles: ContainerLifecycles;
 }
 
-/** Timeout of background requests to the engine. */
+/** Timeout of background requests to an engine that answers at once. */
 const snapshotTimeoutMs = 5_000;
 /** Spreads the reads of mounted files, so that they leave the API call budget to the inventory. */
 const configReadsPerPoll = 4;
@@ -62,6 +64,7 @@ const answerMarginMs = 100;
 interface Watch {
   readonly options: DockerCollectorOptions;
   readonly reader: DockerClusterReader;
+  readonly latency: EngineLatency;
   readonly stats: ContainerStatsStreams;
   readonly logs: ContainerLogStreams;
   readonly emit: (batch: readonly Observation[]) => void;
@@ -75,8 +78,12 @@ interface Watch {
  * metrics that workers serve themselves.
  */
 export function dockerCollector(options: DockerCollectorOptions): DockerCollector {
-  const docker = createLazyDockerClient(options.address, options.calls ?? null);
-  const reader = dockerClusterReader(docker, options.label, options.clock, options.store ?? null, options);
+  const latency = new EngineLatency(options.clock);
+  const docker = createLazyDockerClient(options.address, options.calls ?? null, latency);
+  const reader = dockerClusterReader(docker, options.label, options.clock, options.store ?? null, {
+    ...options,
+    latency,
+  });
   let sink: ((batch: readonly Observation[]) => void) | null = null;
   let stopWatching = (): void => {};
   const emit = (batch: readonly Observation[]): void => {
@@ -94,7 +101,16 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
       sink = emitBatch;
       const ending = new AbortController();
       const { signal } = ending;
-      const watch: Watch = { options, reader, stats, logs, emit, report: (why) => sink && report(why), signal };
+      const watch: Watch = {
+        options,
+        reader,
+        latency,
+        stats,
+        logs,
+        emit,
+        report: (why) => sink && report(why),
+        signal,
+      };
       const snapshots = startRepeatingTask(pollSchedule(options), () => pollOnce(watch));
       const scrapeWorkers = createWorkerScraper();
       const metrics = startRepeatingTask(pollSchedule(options), async () => {
@@ -156,8 +172,8 @@ const pollSchedule = ({ clock, timer, intervalMs = 2_000 }: DockerCollectorOptio
  * Reads one inventory snapshot and emits it. An unchanged snapshot is emitted too, so that the inventory does not go
  * stale.
  */
-async function pollOnce({ reader, stats, logs, emit, report, signal }: Watch): Promise<void> {
-  const seen = await reader.read(AbortSignal.any([signal, AbortSignal.timeout(snapshotTimeoutMs)]));
+async function pollOnce({ reader, latency, stats, logs, emit, report, signal }: Watch): Promise<void> {
+  const seen = await reader.read(AbortSignal.any([signal, latency.deadline(snapshotTimeoutMs, requestsIn.read)]));
   if (signal.aborted) return;
   if (!seen.ok) return report(`inventory: ${seen.why}`);
   emit([...seen.changes, seen.inventory]);
@@ -174,8 +190,8 @@ async function pollOnce({ reader, stats, logs, emit, report, signal }: Watch): P
 }
 
 /** Runs apart from the poll, so that a slow file delays no snapshot. */
-function readConfigs({ reader, signal }: Watch): Promise<void> {
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(snapshotTimeoutMs)]);
+function readConfigs({ reader, latency, signal }: Watch): Promise<void> {
+  const deadline = AbortSignal.any([signal, latency.deadline(snapshotTimeoutMs, configReadsPerPoll)]);
   return reader.configs.read(reader.containers(), configReadsPerPoll, deadline);
 }
 
@@ -211,8 +227,10 @@ async function readFreshFacts(
   const named = new Set(request.entities.filter(({ kind }) => kind === 'instance').map(({ id }) => id));
   const running = reader.containers().filter((one) => one.State.Running && named.has(containerInstanceIdOf(one)));
   const reachable = reader.endpoints().filter(({ instanceId }) => named.has(instanceId));
+  // The snapshot ages while a sample is awaited.
+  const sampling = AbortSignal.any([signal, AbortSignal.timeout(snapshotTimeoutMs)]);
   const [frames, work] = await Promise.all([
-    Promise.all(running.map((container) => stats.next(toStatsTarget(container), signal))),
+    Promise.all(running.map((container) => stats.next(toStatsTarget(container), sampling))),
     Promise.all(reachable.map((endpoint) => readWorkerMetrics(endpoint, clock.nowMs(), signal))),
   ]);
   return { ok: true, observations: [...seen.changes, seen.inventory, ...frames.flat(), ...work.flat()] };

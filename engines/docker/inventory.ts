@@ -73,10 +73,15 @@ export async function readContainers(
   signal: AbortSignal,
 ): Promise<ContainerInspectInfo[]> {
   const filters = { label: [clusterLabel] };
-  const listed = await docker.listContainers({ all: true, filters, abortSignal: signal });
-  const inspected = await Promise.all(
-    listed.map(({ Id }) => docker.getContainer(Id).inspect({ abortSignal: signal }).catch(nullIfNotFound)),
-  );
+  const inspectAll = async () => {
+    const listed = await docker.listContainers({ all: true, filters, abortSignal: signal });
+    return Promise.all(
+      listed.map(({ Id }) => docker.getContainer(Id).inspect({ abortSignal: signal }).catch(nullIfNotFound)),
+    );
+  };
+  const first = await inspectAll();
+  // A container that is gone may have a successor that the list lacked. Without it, a deploy would look like a removal.
+  const inspected = first.includes(null) ? await inspectAll() : first;
   const containers = inspected.filter((container) => container !== null);
   return containers.sort((a, b) => Date.parse(a.Created) - Date.parse(b.Created) || (a.Name < b.Name ? -1 : 1));
 }

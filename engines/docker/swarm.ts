@@ -1,9 +1,11 @@
 import type Docker from 'dockerode';
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
+import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { templated, verbatimStatement } from '../../model/statement.ts';
+import type { EngineLatency } from '../shared/engine-latency.ts';
 import { sanitizeErrorLine } from '../shared/error-text.ts';
 import { dockerErrorMessage, dockerErrorStatus } from './client.ts';
 import { matchesDockerLabel } from './container.ts';
@@ -46,11 +48,13 @@ const firstAwaitedMs = 2_000;
 /** Polls the services of a swarm in the background. The agent only reports them: Swarm runs their tasks. */
 export class SwarmServicePoller {
   readonly #label: string;
+  readonly #latency: EngineLatency | undefined;
   #conditions: readonly Condition[] | null = null;
   #error: string | null = null;
   #polledAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(label: string) {
+  constructor(label: string, latency?: EngineLatency) {
+    this.#latency = latency;
     this.#label = label;
   }
 
@@ -72,7 +76,8 @@ export class SwarmServicePoller {
   async #poll(docker: Docker, nowMs: number): Promise<void> {
     this.#polledAtMs = nowMs;
     try {
-      const services = await readServices(docker, this.#label, nowMs, AbortSignal.timeout(pollTimeoutMs));
+      const signal = AbortSignal.timeout(allowedMs(pollTimeoutMs, this.#latency?.ms ?? 0, requestsIn.read));
+      const services = await readServices(docker, this.#label, nowMs, signal);
       this.#conditions = services.flatMap(({ condition }) => condition ?? []);
       this.#error = null;
     } catch (error) {

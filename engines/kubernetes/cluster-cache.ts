@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../../agent/ports.ts';
+import { allowedMs } from '../../model/deadline.ts';
 import { durationText } from '../../model/text.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { headroomPlaceholderLabel } from '../shared/kube-headroom-settings.ts';
@@ -70,10 +71,12 @@ interface WatchSource {
 
 /** A cache of the cluster's objects, kept up to date by watches. */
 export class KubeClusterCache implements SyncedKubeObjects {
+  readonly #api: KubeClusterCacheOptions['api'];
   readonly #sources: readonly WatchSource[];
   readonly #byName: ReadonlyMap<KubeCollectionName, readonly WatchSource[]>;
 
   constructor({ namespaces, onChange, history, ...ports }: KubeClusterCacheOptions) {
+    this.#api = ports.api;
     this.#sources = kubeCollectionNames.flatMap((name) => {
       const isSplit = namespaces.length > 0 && (name === 'namespaces' || !kubeCollections[name].ofCluster);
       return (isSplit ? namespaces : [null]).map((namespace) => {
@@ -163,7 +166,8 @@ export class KubeClusterCache implements SyncedKubeObjects {
       if (!kubeCollections[name].needed) continue;
       if (followed.error !== null) return `${name}: ${followed.error}`;
       const quietMs = nowMs - (followed.lastSyncAtMs ?? nowMs);
-      if (quietMs > quietMaxMs) return `${name}: no update from the watch for ${durationText(quietMs)}`;
+      if (quietMs > allowedMs(quietMaxMs, this.#api.latency?.ms ?? 0, 1))
+        return `${name}: no update from the watch for ${durationText(quietMs)}`;
     }
     return null;
   }

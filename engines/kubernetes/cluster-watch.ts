@@ -3,10 +3,12 @@ import type { Clock, FreshFactsRequest, Timer } from '../../agent/ports.ts';
 import type { PullRequest } from '../../model/changes/field-source.ts';
 import type { ResourceScope } from '../../model/changes/revertible-change.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
+import { requestsIn } from '../../model/deadline.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { EarlyWarning } from '../../model/prediction/warning.ts';
 import { containmentConditions } from '../../model/security/containment.ts';
+import { kubeDeadline } from '../shared/kube-latency.ts';
 import { backfilledRolloutEvent, kubeChangeToClusterEvents } from './change-events.ts';
 import { KubeClusterCache, type KubeObjects } from './cluster-cache.ts';
 import { isDiagnosisOnlyCollection, kubeCollections } from './collections.ts';
@@ -165,6 +167,10 @@ export class KubeClusterWatch {
     return this.#diagnostician.graph();
   }
 
+  get latencyMs(): number {
+    return this.#options.api.latency?.ms ?? 0;
+  }
+
   objects(): KubeObjects {
     return this.#cluster;
   }
@@ -175,7 +181,7 @@ export class KubeClusterWatch {
     patchTargets?.note(scope, applied);
     const observedAtMs = clock.nowMs();
     if (!isDeepStrictEqual(patchTargets?.all(history), this.#lastInventory?.part.patchTargets))
-      emit([{ kind: 'inventory', source, observedAtMs, part: this.#buildInventory(observedAtMs) }]);
+      emit([this.#snapshotOf(this.#buildInventory(observedAtMs), observedAtMs)]);
   }
 
   /**
@@ -189,7 +195,7 @@ export class KubeClusterWatch {
     if (this.#lastInventory === null) await this.readScaleUps();
     // The next poll asks again after a failure, which must not hold back the inventory.
     await this.#patchRights
-      .refresh(api, this.#cluster, clock.nowMs(), AbortSignal.timeout(rightsWithinMs))
+      .refresh(api, this.#cluster, clock.nowMs(), kubeDeadline(api, rightsWithinMs))
       .catch(() => {});
     const nowMs = clock.nowMs();
     const lastInventory = this.#lastInventory;
@@ -206,17 +212,14 @@ export class KubeClusterWatch {
     const part =
       lastInventory !== null && isCurrent ? this.#withNewChanges(lastInventory, nowMs) : this.#buildInventory(nowMs);
     history.save(nowMs);
-    emit([
-      { kind: 'inventory', source, observedAtMs: nowMs, part },
-      ...(lastInventory === null ? this.#rolloutsBefore() : []),
-    ]);
+    emit([this.#snapshotOf(part, nowMs), ...(lastInventory === null ? this.#rolloutsBefore() : [])]);
   }
 
   async measure(): Promise<void> {
     const { api, clock, emit } = this.#options;
     const nowMs = clock.nowMs();
     if (Math.abs(nowMs - this.#certificates.atMs) > certificatesEveryMs) {
-      this.#certificates = { atMs: nowMs, ends: await api.certificates(AbortSignal.timeout(livenessTimeoutMs)) };
+      this.#certificates = { atMs: nowMs, ends: await api.certificates(kubeDeadline(api, livenessTimeoutMs)) };
       this.#hasChanged = true;
     }
     const sizes = () => [...this.#usage.volumes].map(([id, { capacityBytes }]) => `${id} ${capacityBytes}`).join();
@@ -233,7 +236,7 @@ export class KubeClusterWatch {
     if (this.#lastInventory === null || this.#cluster.syncError(this.#options.clock.nowMs()) !== null) return;
     await this.#diagnostician.readLogs(
       logBudget,
-      AbortSignal.any([this.#ending.signal, AbortSignal.timeout(logsWithinMs)]),
+      AbortSignal.any([this.#ending.signal, kubeDeadline(this.#options.api, logsWithinMs)]),
     );
     const lines = this.#diagnostician.logs.freshLines(this.#members);
     if (lines.length > 0) this.#options.emit(lines);
@@ -248,12 +251,15 @@ export class KubeClusterWatch {
 
   /** Discovery errors are ignored: they mean an API server fault, which `poll` reports. */
   readCustomResources(): Promise<void> {
-    const signal = AbortSignal.any([this.#ending.signal, AbortSignal.timeout(customWithinMs)]);
+    const signal = AbortSignal.any([
+      this.#ending.signal,
+      kubeDeadline(this.#options.api, customWithinMs, requestsIn.read),
+    ]);
     return this.#diagnostician.readCustomResources(signal).catch(() => {});
   }
 
   async readScaleUps(): Promise<void> {
-    const signal = AbortSignal.any([this.#ending.signal, AbortSignal.timeout(logsWithinMs)]);
+    const signal = AbortSignal.any([this.#ending.signal, kubeDeadline(this.#options.api, logsWithinMs)]);
     if (await this.#diagnostician.readScaleUps(signal)) this.#hasChanged = true;
   }
 
@@ -263,7 +269,7 @@ export class KubeClusterWatch {
     const nodes = entities.flatMap(({ kind, id }) => (kind === 'node' ? id : []));
     await this.#cluster.reread([...namespaces], nodes, AbortSignal.timeout(timeoutMs));
     await this.#ensureAlive();
-    return { kind: 'inventory', source, observedAtMs, part: this.#buildInventory(observedAtMs) };
+    return this.#snapshotOf(this.#buildInventory(observedAtMs), observedAtMs);
   }
 
   end(): void {
@@ -272,6 +278,10 @@ export class KubeClusterWatch {
     for (const watch of this.#secretWatches) watch.end();
     // Before the first inventory, the history lacks the objects that have not been listed yet.
     if (this.#lastInventory !== null) this.#options.history.save(this.#options.clock.nowMs(), 'now');
+  }
+
+  #snapshotOf(part: InventoryPart, observedAtMs: number): Observation {
+    return { kind: 'inventory', source, observedAtMs, part, ...this.#options.api.latency?.reported };
   }
 
   /** Most changes are of objects that the rest of the inventory does not show. */
@@ -284,10 +294,12 @@ export class KubeClusterWatch {
 
   async #ensureAlive(): Promise<void> {
     const { api, clock } = this.#options;
-    const failure = await api.text({ path: '/readyz', signal: AbortSignal.timeout(livenessTimeoutMs) }).then(
-      () => this.#cluster.syncError(clock.nowMs()),
-      (error: Error) => `the API server is not ready: ${error.message}`,
-    );
+    const failure = await api
+      .text({ path: '/readyz', signal: kubeDeadline(api, livenessTimeoutMs, requestsIn.read) })
+      .then(
+        () => this.#cluster.syncError(clock.nowMs()),
+        (error: Error) => `the API server is not ready: ${error.message}`,
+      );
     const nowMs = clock.nowMs();
     if (failure !== null) {
       this.#unreachableAtMs = nowMs;

@@ -2,6 +2,7 @@ import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/por
 import { refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { ResourceScope } from '../../model/changes/revertible-change.ts';
+import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { AcceptedPatchPreview, PatchPreview, PatchRequest } from '../../model/patches/resource-patch.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
@@ -83,12 +84,20 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
     apply: (call, done) => void once.run(call.actionId, () => apply(call)).then(done),
     preflight: preflightOf(apply),
     readBack: (call, intendedAtMs, done) => void readBack(call, intendedAtMs).then(done),
-    cleanUp: strategyRestorer(() => options.watch?.()?.objects(), begin, options.pullRequests),
+    cleanUp: strategyRestorer(
+      () => options.watch?.()?.objects(),
+      (call) => begin({ ...call, timeoutMs: withLatencyMs(call.timeoutMs, options) }),
+      options.pullRequests,
+    ),
     previewPatch: (request, done) => void preview(request, options).catch(patchRefusalOfError).then(done),
   };
 }
 
 const previewTimeoutMs = 15_000;
+
+/** For the work whose deadline the agent does not set. */
+const withLatencyMs = (baseMs: number, { watch }: KubernetesActuatorOptions): number =>
+  allowedMs(baseMs, watch?.()?.latencyMs ?? 0, requestsIn.preflight);
 
 function knownCluster({ watch, reverts }: KubernetesActuatorOptions) {
   const graph = watch?.()?.graph();
@@ -97,7 +106,7 @@ function knownCluster({ watch, reverts }: KubernetesActuatorOptions) {
 }
 
 async function preview(request: PatchRequest, options: KubernetesActuatorOptions): Promise<PatchPreview> {
-  const access = { api: await options.open(), signal: AbortSignal.timeout(previewTimeoutMs) };
+  const access = { api: await options.open(), signal: AbortSignal.timeout(withLatencyMs(previewTimeoutMs, options)) };
   const found = await previewKubePatch({ ...access, ...knownCluster(options) }, request, options.pullRequests);
   if (found.ok && found.target.kind === 'resource') options.watch?.()?.addPatchTarget(scopeOf(found));
   return found;

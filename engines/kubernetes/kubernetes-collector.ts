@@ -1,6 +1,9 @@
 import type { Collector } from '../../agent/ports.ts';
+import { requestsIn } from '../../model/deadline.ts';
 import { type RepeatingTask, startRepeatingTask } from '../../net/repeat.ts';
+import { EngineLatency } from '../shared/engine-latency.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
+import { kubeDeadline, measuredKubeApi } from '../shared/kube-latency.ts';
 import { KubeClusterWatch, type KubeClusterWatchOptions } from './cluster-watch.ts';
 import { namespacesToWatch } from './namespaces.ts';
 import type { Pod } from './objects.ts';
@@ -36,6 +39,7 @@ export function kubernetesCollector({
   statusCauses = [],
   ...options
 }: KubernetesCollectorOptions): KubernetesCollector {
+  const latency = new EngineLatency(options.clock);
   let watch: KubeClusterWatch | null = null;
   let rounds: RepeatingTask[] = [];
 
@@ -52,8 +56,8 @@ export function kubernetesCollector({
         );
       // Retry until connected: the kubeconfig may appear later.
       every(pollEveryMs, async () => {
-        const api = await open();
-        const namespaces = await namespacesToWatch(api, options.namespaces, AbortSignal.timeout(10_000));
+        const api = measuredKubeApi(await open(), latency);
+        const namespaces = await namespacesToWatch(api, options.namespaces, kubeDeadline(api, 10_000, requestsIn.read));
         if (rounds !== own) return;
         own[0]!.end();
         const opened = new KubeClusterWatch({

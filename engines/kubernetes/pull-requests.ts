@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import type { Clock, IntegrationStateStore } from '../../agent/ports.ts';
 import type { PullRequest } from '../../model/changes/field-source.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
+import { kubeDeadline } from '../shared/kube-latency.ts';
 import { fetchKubeObject, type KubeActionCall } from './action-call.ts';
 import type { KubeObjectEdit } from './edits.ts';
 import { type DesiredField, fieldsNotAtDesiredValue } from './fields.ts';
@@ -107,7 +108,7 @@ export class PullRequestTracker {
     if (ageMs > 2 * mergeTimeoutMs) return this.#replace(one.actionId, null);
     if (one.state === 'closed') return;
     if (ageMs > mergeTimeoutMs) return this.#replace(one.actionId, { ...one, state: 'closed' });
-    const signal = AbortSignal.timeout(10_000);
+    const signal = kubeDeadline(api, 10_000);
     const { object } = await fetchKubeObject({ api, signal }, one.path);
     if (fieldsNotAtDesiredValue(object, one.fields).length === 0) return this.#replace(one.actionId, null);
     const { state = 'closed' } = (await this.#forgeOf(one.owner, { signal })?.requestOf(one.branch)) ?? {};

@@ -3,6 +3,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';
 import { httpsUrlOf } from '../shared/kube-connect.ts';
+import { kubeDeadline } from '../shared/kube-latency.ts';
 import { kubeApiPath, kubeCollectionPath } from './collections.ts';
 import { podContainersOf } from './containers.ts';
 import { type ContainerCpuUse, CpuLimitTracker } from './cpu-limits.ts';
@@ -139,7 +140,7 @@ export class KubeUsageReader {
     this.#countersDueAtMs.set(next[0], nowMs + kubeletBackOffMs);
     const path = `${kubeCollectionPath('nodes', null, next[0])}/proxy/metrics/cadvisor`;
     // Without the counters, throttling is judged from usage.
-    const text = await api.text({ path, signal: AbortSignal.timeout(countersTimeoutMs) }).catch(() => '');
+    const text = await api.text({ path, signal: kubeDeadline(api, countersTimeoutMs) }).catch(() => '');
     this.cpuLimits.recordCounters(text, nowMs);
   }
 
@@ -150,7 +151,7 @@ export class KubeUsageReader {
       api
         .request({
           path: kubeApiPath('metrics.k8s.io/v1beta1', plural, namespace),
-          signal: AbortSignal.timeout(requestTimeoutMs),
+          signal: kubeDeadline(api, requestTimeoutMs),
         })
         .then((answer) => (answer as { readonly items: readonly Metrics[] }).items.map(toUse))
         .catch((error) => (error instanceof KubeApiError ? null : Promise.reject(error)));
@@ -184,7 +185,7 @@ export class KubeUsageReader {
 
   async #queryKubelet({ metadata, status }: KubeNode): Promise<Summary> {
     const { api, kubelets } = this.#options;
-    const request = { path: '/stats/summary', signal: AbortSignal.timeout(requestTimeoutMs) };
+    const request = { path: '/stats/summary', signal: kubeDeadline(api, requestTimeoutMs) };
     if (kubelets === 'proxy')
       return (await api.request({
         ...request,

@@ -3,7 +3,9 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
 import type { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
+import { requestMsMax } from '../../model/deadline.ts';
 import { t } from '../../model/messages/language.ts';
+import type { EngineLatency } from './engine-latency.ts';
 
 /** An error response of the API server: the Kubernetes `Status` object. */
 export class KubeApiError extends Error {
@@ -39,6 +41,8 @@ export interface KubernetesApi {
   readonly namespace: string | null;
   /** The name of that context; absent with a pod's service account. */
   readonly context?: string;
+  /** Absent if this client does not measure. */
+  readonly latency?: EngineLatency;
   /** @throws KubeApiError, or a network error */
   request(request: KubeRequest): Promise<unknown>;
   /** The response as text, for non-JSON endpoints such as logs and metrics. */
@@ -98,7 +102,7 @@ export function kubernetesApi(server: string, sign: KubeRequestSigner, namespace
     return send(one, idleMs, through);
   };
   const text = async (one: KubeRequest): Promise<string> => {
-    const response = await open(one, 30_000);
+    const response = await open(one, requestMsMax);
     const whole = await readAll(response);
     if ((response.statusCode ?? 0) >= 400) throw toError(response.statusCode!, response.headers['retry-after'], whole);
     return whole;
@@ -115,13 +119,13 @@ export function kubernetesApi(server: string, sign: KubeRequestSigner, namespace
       await eachLine(response, onLine);
     },
     async webSocket(asked, protocol) {
-      const response = await open({ ...asked, headers: webSocketHeaders(protocol) }, 30_000, false);
+      const response = await open({ ...asked, headers: webSocketHeaders(protocol) }, requestMsMax, false);
       if (response.statusCode !== 101) throw toError(response.statusCode ?? 0, undefined, await readAll(response));
       return response.socket;
     },
     async certificates(signal) {
       // Use a new connection: a resumed TLS session exposes no peer certificate.
-      const response = await open({ path: '/version', signal }, 30_000, false);
+      const response = await open({ path: '/version', signal }, requestMsMax, false);
       const served = (response.socket as TLSSocket).getPeerX509Certificate()?.toString();
       response.destroy();
       const own: RequestOptions = { headers: {} };

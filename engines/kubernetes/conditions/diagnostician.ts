@@ -57,10 +57,9 @@ export class KubeDiagnostician {
     const due = dueLogRequests(this.graph());
     const failing = due.filter(({ isFailing }) => isFailing);
     const ready = due.filter(({ isFailing }) => !isFailing);
-    // Reserve up to half of the log reads for ready containers, so that many failing containers cannot use up the
-    // budget.
-    const first = failing.slice(0, Math.max(Math.ceil(reads / 2), reads - ready.length));
-    const chosen = [...first, ...ready.slice(0, reads - first.length)];
+    // They take turns, so that many failing containers use up neither the reads nor the time.
+    const alternating = failing.flatMap((request, index) => [request, ...ready.slice(index, index + 1)]);
+    const chosen = [...alternating, ...ready.slice(failing.length)].slice(0, reads);
     return due.length - (await this.logs.read(chosen, atOnce, () => this.#options.clock.nowMs(), signal));
   }
 

@@ -2,6 +2,7 @@ import type { LogCause } from '../../../model/conditions/user-cause.ts';
 import { hasOngoingErrors, hasPersistentErrors, type TimedLine } from '../../../model/logs/error-lines.ts';
 import type { LogLine } from '../../../model/observation.ts';
 import { KubeApiError, type KubernetesApi } from '../../shared/kube-api.ts';
+import { kubeDeadline } from '../../shared/kube-latency.ts';
 import { kubeCollectionPath } from '../collections.ts';
 import type { PodWithReplicaSlot } from '../pod-members.ts';
 import { logExcerptOf, logOpeningOf, timedLinesOf } from './log-lines.ts';
@@ -95,7 +96,7 @@ export class ContainerLogReader {
   ): Promise<string | null> {
     const tail = end === 'tail' ? `&tailLines=${limits.lines}` : '';
     const query = `container=${encodeURIComponent(container)}&previous=${previous}&timestamps=true${tail}&limitBytes=${limits.bytes}`;
-    const inTime = AbortSignal.any([signal, AbortSignal.timeout(limits.answerMs)]);
+    const inTime = AbortSignal.any([signal, kubeDeadline(this.#api, limits.answerMs)]);
     return this.#api
       .text({ path: `${kubeCollectionPath('pods', namespace, pod)}/log?${query}`, signal: inTime })
       .catch((error) => {

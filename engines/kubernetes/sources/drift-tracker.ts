@@ -5,6 +5,7 @@ import type { Drift } from '../../../model/changes/field-source.ts';
 import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import type { ActionId } from '../../../model/entity.ts';
 import { KubeApiError, type KubernetesApi } from '../../shared/kube-api.ts';
+import { kubeDeadline } from '../../shared/kube-latency.ts';
 import { hasDriftMark } from '../../shared/kube-managed-fields.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import type { KubernetesObject } from '../objects.ts';
@@ -77,7 +78,7 @@ export class KubeDriftTracker {
     const failures: unknown[] = [];
     for (const drift of this.#read()) {
       if (drift.state !== 'pending' || this.#writing.has(drift)) continue;
-      const state = await api.request({ path: drift.path, signal: AbortSignal.timeout(10_000) }).then(
+      const state = await api.request({ path: drift.path, signal: kubeDeadline(api, 10_000) }).then(
         (object) => stateOf(drift, object as KubernetesObject),
         (error): Drift['state'] => {
           if (error instanceof KubeApiError && error.status === 404) return 'overwritten';

@@ -1,6 +1,8 @@
 import { posix } from 'node:path';
 import type { FieldSource } from '../../../model/changes/field-source.ts';
+import { requestsIn } from '../../../model/deadline.ts';
 import type { KubernetesApi } from '../../shared/kube-api.ts';
+import { kubeDeadline } from '../../shared/kube-latency.ts';
 import type { KubeActionCall } from '../action-call.ts';
 import { kubeApiPath } from '../collections.ts';
 import { firstValueAtFieldPath } from '../conditions/field-paths.ts';
@@ -178,7 +180,7 @@ export class KubeReconcilers {
 
   async follow(api: KubernetesApi): Promise<void> {
     for (const [key, object] of [...this.#asked].slice(0, readsMax)) {
-      await this.refresh({ api, signal: AbortSignal.timeout(10_000) }, object);
+      await this.refresh({ api, signal: kubeDeadline(api, 10_000, requestsIn.read) }, object);
       this.#asked.delete(key);
     }
   }
