@@ -1,5 +1,6 @@
 import type { TimeSource } from '../../daemon/system-clock.ts';
 import type { MoveKind } from './move.ts';
+import type { CallDelays } from './slow-proxy.ts';
 import type { Stack } from './stack.ts';
 import type { StackCopy } from './stack-copy.ts';
 
@@ -51,6 +52,8 @@ export interface Engine<Evidence = unknown> {
   replaySource(cluster: string, folder: string): string[];
   /** The options of `init` that name a running copy. */
   liveSource(copy: StackCopy): Promise<string[]>;
+  /** Puts a slow proxy between the engine and the agent that `init` has set up in a folder. */
+  slowDown(copy: StackCopy, agentFolder: string, delays: CallDelays): Promise<Disposable>;
   /** The service that an entity of the agent belongs to. */
   serviceOf(cluster: string, entityId: string): string;
 }

@@ -1,14 +1,16 @@
 import { ComposeControls } from './compose/controls.ts';
 import { type ComposeEvidence, recordCompose } from './compose/record.ts';
 import { serveCompose } from './compose/serve.ts';
+import { slowDownDocker } from './compose/slow.ts';
 import { summarizeCompose } from './compose/summarize.ts';
 import type { Engine } from './engine.ts';
 import { KubernetesControls } from './kubernetes/controls.ts';
 import { type KubernetesEvidence, workloadOfPod } from './kubernetes/evidence.ts';
 import { clusterEnvironment, prometheusServiceUrl } from './kubernetes/example.ts';
-import { liveKubeconfig, replayKubeconfig } from './kubernetes/kubeconfig.ts';
+import { kubeconfigIn, liveKubeconfig, replayKubeconfig } from './kubernetes/kubeconfig.ts';
 import { recordKubernetes } from './kubernetes/record.ts';
 import { serveKubernetes } from './kubernetes/serve.ts';
+import { slowDownKubernetes } from './kubernetes/slow.ts';
 import { summarizeKubernetes } from './kubernetes/summarize.ts';
 import type { Stack } from './stack.ts';
 
@@ -20,6 +22,7 @@ const compose: Engine<ComposeEvidence> = {
   summarize: summarizeCompose,
   replaySource: (cluster) => ['--compose', cluster],
   liveSource: async ({ cluster }) => ['--compose', cluster],
+  slowDown: (_, agentFolder, delays) => slowDownDocker(agentFolder, delays),
   serviceOf: (cluster, id) => new RegExp(`${cluster}-(.+?)(-\\d+)?$`).exec(id)?.[1] ?? id,
 };
 
@@ -32,6 +35,7 @@ const kubernetes: Engine<KubernetesEvidence> = {
   summarize: summarizeKubernetes,
   replaySource: (cluster, folder) => ['--kubeconfig', replayKubeconfig(cluster, folder)],
   liveSource: async (copy) => ['--kubeconfig', await liveKubeconfig(copy)],
+  slowDown: ({ folder }, _, delays) => slowDownKubernetes(kubeconfigIn(folder), delays),
   serviceOf: (cluster, id) => (id.includes(`${cluster}/`) ? workloadOfPod(id.replace(/.*\//, '')) : id),
 };
 

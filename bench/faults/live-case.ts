@@ -12,12 +12,15 @@ import { type Attempt, type LiveScore, scoreAttempts } from './live-score.ts';
 import type { Truth } from './recording.ts';
 import { Run, schedule } from './run.ts';
 import { type Score, scoreJournal } from './score.ts';
+import { seededDelays } from './slow-proxy.ts';
 import type { Stack } from './stack.ts';
 
 export type LiveResult = Score &
   LiveScore & {
     readonly faultsAtMs: readonly number[];
     readonly approvals: number;
+    /** Pages and notices, but not the messages that resolve them. */
+    readonly messages: number;
     /** Over the last five minutes. A stack that is starved of CPU does not recover, whatever the agent does. */
     readonly loadAverage: number;
   };
@@ -39,7 +42,12 @@ export async function playLive(
   stack: Stack,
   truth: Truth,
   signal: AbortSignal,
-  { journalFile, llm, model }: Readonly<Partial<Record<'journalFile' | 'llm' | 'model', string | undefined>>>,
+  {
+    journalFile,
+    llm,
+    model,
+    slow,
+  }: Readonly<Partial<Record<'journalFile' | 'llm' | 'model' | 'slow', string | undefined>>>,
 ): Promise<LiveResult> {
   await using run = await Run.start(stack, truth, signal);
   const { copy } = run.stage;
@@ -53,6 +61,7 @@ export async function playLive(
     ...(llm ? ['--llm', llm] : []),
     ...(model ? ['--model', model] : []),
   );
+  using _proxy = slow ? await engine.slowDown(copy, folder, seededDelays(Number(slow))) : null;
   await using owner = await startApprovingOwner(folder);
   using approving = new DisposableStack();
   approving.defer(startRepeatingTask({ ...systemTime, intervalMs: 2_000 }, owner.approvePending).end);
@@ -60,7 +69,10 @@ export async function playLive(
   await run.leadIn(() => attempts().length > 0);
   await run.injectFaults();
   const times = { cluster: copy.cluster, faultsAtMs: run.injections.map(({ atMs }) => atMs), endsAtMs: Date.now() };
-  await run.watch(Date.now() + schedule.cureMs, () => attempts().every(({ isOver }) => isOver));
+  if (slow) await run.watch(Date.now() + schedule.slowExtraMs, () => attempts().length > 0);
+  await run.watch(Date.now() + schedule.cureMs + (slow ? schedule.slowExtraMs : 0), () =>
+    attempts().every(({ isOver }) => isOver),
+  );
   if (attempts().length > 0) await run.recovers();
   const journal = readJournal(folder);
   if (journalFile) writeFileSync(journalFile, journal.map((record) => `${JSON.stringify(record)}\n`).join(''));
@@ -69,6 +81,7 @@ export async function playLive(
     faultsAtMs: times.faultsAtMs,
     ...scoreAttempts(run.account, times.faultsAtMs, attempts()),
     approvals: owner.history(() => true).decisionIds.length,
+    messages: new Set(owner.records('notification').flatMap(({ id, kind }) => (kind === 'resolve' ? [] : id))).size,
     loadAverage: loadavg()[1] ?? 0,
   };
 }

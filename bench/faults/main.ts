@@ -14,7 +14,7 @@ import { ReplayPool } from './replay/replay-pool.ts';
 import { loadStack, type Stack, stackNames, stacksFolderOf } from './stack.ts';
 
 const usage =
-  'usage: npm run bench -- faults [--sealed] [STACK...] [--only CASE]... [-o json] [--accept | --without-profiles | --record | --risks | --live [--keep FOLDER] [--llm PROVIDER [--model NAME]]] [--jobs N]';
+  'usage: npm run bench -- faults [--sealed] [STACK...] [--only CASE]... [-o json] [--accept | --without-profiles | --record | --risks | --live [--slow SEED] [--keep FOLDER] [--llm PROVIDER [--model NAME]]] [--jobs N]';
 
 function parseOptions(argv: readonly string[]) {
   const { values, positionals } = parseArgs({
@@ -28,6 +28,7 @@ function parseOptions(argv: readonly string[]) {
       risks: { type: 'boolean' },
       live: { type: 'boolean' },
       sealed: { type: 'boolean' },
+      slow: { type: 'string' },
       keep: { type: 'string' },
       llm: { type: 'string' },
       model: { type: 'string' },
@@ -41,9 +42,12 @@ function parseOptions(argv: readonly string[]) {
   const names = stackNames(folder);
   requireKnown('stack', positionals, names);
   if (!/^[1-9]\d*$/.test(jobs)) throw new Error(`--jobs takes a whole number above 0, not ${jobs}`);
+  if (!/^\d{1,9}$/.test(values.slow ?? '0'))
+    throw new Error(`--slow takes a whole number as its seed, not ${values.slow}`);
   if ([accept, values['without-profiles'], record, risks, live].filter(Boolean).length > 1)
     throw new Error('choose one of --accept, --without-profiles, --record, --risks and --live');
   for (const [name, needed] of [
+    ['slow', 'live'],
     ['keep', 'live'],
     ['llm', 'live'],
     ['model', 'llm'],
@@ -73,16 +77,21 @@ function recordStack(stack: Stack, { only, isChosen, jobs }: Options): Promise<v
 }
 
 /** With `--keep`, each result and journal goes into that folder, and a case that has one is not played again. */
-async function playStack(stack: Stack, truths: readonly Truth[], { keep, jobs, llm, model }: Options) {
+async function playStack(stack: Stack, truths: readonly Truth[], { keep, jobs, llm, model, slow }: Options) {
   if (keep) mkdirSync(keep, { recursive: true });
   const results: LiveResult[] = [];
   const waiting = [...truths];
   const play = async (truth: Truth, signal: AbortSignal) => {
-    const file = keep && join(keep, `${stack.name}-${truth.id}.json`);
+    const file = keep && join(keep, `${stack.name}-${truth.id}${slow ? `-slow${slow}` : ''}.json`);
     const result: LiveResult =
       file && existsSync(file)
         ? JSON.parse(readFileSync(file, 'utf8'))
-        : await playLive(stack, truth, signal, { journalFile: file?.replace(/json$/, 'journal.jsonl'), llm, model });
+        : await playLive(stack, truth, signal, {
+            journalFile: file?.replace(/json$/, 'journal.jsonl'),
+            llm,
+            model,
+            slow,
+          });
     if (file) writeFileSync(file, JSON.stringify(result));
     results.push(result);
     return result;

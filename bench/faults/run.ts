@@ -16,6 +16,8 @@ export const schedule = {
   faultMs: 3 * minuteMs,
   healthyMs: 10 * minuteMs,
   cureMs: 8 * minuteMs,
+  /** Behind the slow proxy, the agent gets this much longer to begin a repair, and again to end it. */
+  slowExtraMs: 5 * minuteMs,
 };
 
 /** Deploying a service's only instance refuses requests until it is back. No other time may be bad without a fault. */

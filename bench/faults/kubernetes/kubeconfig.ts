@@ -6,8 +6,10 @@ import { kubectl } from './example.ts';
 
 export const recordedServer = 'https://recorded.invalid';
 
+export const kubeconfigIn = (folder: string): string => join(folder, 'kubeconfig');
+
 function writeKubeconfig(folder: string, namespace: string, cluster: object, user: object): string {
-  const [file, name] = [join(folder, 'kubeconfig'), 'example'];
+  const [file, name] = [kubeconfigIn(folder), 'example'];
   const config = {
     'current-context': name,
     contexts: [{ name, context: { cluster: name, user: name, namespace } }],
