@@ -21,6 +21,7 @@ import type { ProposalState } from '../plan/proposals/state.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { NotificationMessage, PagerAcknowledgement } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
+import { blindSpotNotice } from './blind-spot-notice.ts';
 import { isOnlyBacklogDraining } from './draining-backlog.ts';
 import { type ExhaustionWatch, exhaustionNewsOf, isSevereByPredictionsAlone } from './exhaustion-paging.ts';
 import { incidentNotification } from './incident-notification.ts';
@@ -47,6 +48,7 @@ interface PagingStatus extends ExhaustionWatch {
   aloneSinceMs: number | null;
   /** The key of the last notice about its investigation. */
   announced?: string | undefined;
+  isBlindSpotTold?: boolean;
 }
 
 /** In-memory state of on-call paging. */
@@ -74,6 +76,7 @@ export function pageOnCall(agent: PagingScope, log: StepLog, nowMs: number, inpu
   for (const incident of openIncidents(agent.knowledge)) {
     if (!pageIfUnattended(agent, log, incident, nowMs)) reportExhaustion(agent, log, incident, nowMs);
     reportInvestigation(agent, log, incident, nowMs);
+    reportBlindSpot(agent, log, incident, nowMs);
   }
   dropResolved(agent, log, nowMs);
   renewAlerts(agent, log, nowMs);
@@ -188,6 +191,14 @@ function reportInvestigation(agent: PagingScope, log: StepLog, incident: Inciden
   const status = pagingStatusOf(agent, incident);
   if (status.announced !== note.key) log.requests.push({ type: 'notify', note });
   status.announced = note.key;
+}
+
+function reportBlindSpot(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
+  const status = pagingStatusOf(agent, incident);
+  const note = status.isBlindSpotTold ? null : blindSpotNotice(agent.knowledge, incident, nowMs);
+  if (note === null || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
+  status.isBlindSpotTold = true;
+  log.requests.push({ type: 'notify', note });
 }
 
 /** Sends the notice or the page that the time left of a resource calls for. */

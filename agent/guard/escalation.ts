@@ -2,6 +2,7 @@ import type { PageRecord } from '../../model/alerts/page-record.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
+import { isBlindSpot, isBlindSpotOverdue } from '../knowledge/blind-spots.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { pagesOfIncident } from '../knowledge/notifications.ts';
 import type { Policy } from '../policy/policy.ts';
@@ -34,10 +35,21 @@ export function dueEscalationLevel(
     )
     .toSorted((a, b) => (a.rung ?? 1) - (b.rung ?? 1))
     .at(-1);
-  if (lastPage === undefined) return 1;
+  if (lastPage === undefined) return holdsBackBlindSpot(knowledge, { id, severity }, nowMs) ? null : 1;
   const next = (lastPage.rung ?? 1) + 1;
   const level = escalation[next - 1];
   return level !== undefined && Math.abs(nowMs - lastPage.atMs) >= level.afterMs ? next : null;
+}
+
+/** Lost telemetry pages late, and once. A page that is more severe than its incident is about something else. */
+function holdsBackBlindSpot(
+  knowledge: Knowledge,
+  { id, severity }: Pick<Incident, 'id' | 'severity'>,
+  nowMs: number,
+): boolean {
+  const incident = knowledge.incidents.get(id);
+  if (incident === undefined || severity < incident.severity || !isBlindSpot(knowledge, incident)) return false;
+  return !isBlindSpotOverdue(knowledge, incident, nowMs) || raisedPages(knowledge, id).length > 0;
 }
 
 /**

@@ -1,10 +1,11 @@
 import { flatMap } from '../../../model/collections/flat-map.ts';
+import { allowedMs, requestsIn } from '../../../model/deadline.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { onlyRuntimeManaged } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { trustLevelOfIntegration } from '../../integration.ts';
 import { redactText } from '../../knowledge/redact.ts';
-import { snapshotStaleAfterMs } from '../../monitor/monitor.ts';
+import { latencyOf, snapshotStaleAfterMs } from '../../monitor/monitor.ts';
 import type { SeriesId, SeriesStore } from '../../monitor/series-store.ts';
 import {
   findSeries,
@@ -62,6 +63,7 @@ export function findStaleData(context: AnalysisContext, known: KnownInstances): 
       ),
     );
   }
+  const silentMs = allowedMs(silentMsMin, latencyOf(monitor), requestsIn.read);
   for (const instance of context.inventory.instances) {
     if (instance.state !== 'running' || onStaleSource.has(instance.id)) continue;
     const entity: EntityRef = { kind: 'instance', id: instance.id };
@@ -72,7 +74,7 @@ export function findStaleData(context: AnalysisContext, known: KnownInstances): 
     // No samples are expected from the time when the instance was down or unreachable.
     const sinceMs = Math.max(newest.atMs, instance.startedAtMs ?? 0, known.get(instance.id)?.unknownAtMs ?? 0);
     const forMs = nowMs - sinceMs;
-    if (forMs <= Math.max(silentMsMin, staleCadences * newest.cadenceMs)) continue;
+    if (forMs <= Math.max(silentMs, staleCadences * newest.cadenceMs)) continue;
     findings.push(stale(entity, null, sinceMs, forMs, statement('no-samples', { forMs }), 'warning'));
   }
   return findings;

@@ -292,7 +292,7 @@ export function telemetryFaultHypotheses(context: DiagnosisContext): Hypothesis[
   const { entity: incidentEntity } = context.incident;
   const collapsed = context.own.find((s) => s.kind === 'inventory-collapsed');
   if (collapsed !== undefined) return [inventoryCollapseHypothesis(context, collapsed)];
-  if (stale.length > 1 && (incidentEntity.kind === 'zone' || incidentEntity.kind === 'cluster')) {
+  if (stale.length > 1 && ['node', 'zone', 'cluster'].includes(incidentEntity.kind)) {
     const text = statement('nothing-arrives', { instances: stale.length, of: incidentEntity.id });
     return [new HypothesisBuilder('telemetry-lost', incidentEntity).signal(stale[0], 2).fact(true, 3, text).hypothesis];
   }

@@ -1,6 +1,7 @@
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { type Diagnosis, diagnosisConfidenceMin, type RankedCause } from '../../../model/incident.ts';
 import { isConditionSignal, type Signal, signalTraits } from '../../../model/signal.ts';
+import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import { consumersOf, producersOf, queuesReadBy, type Topology } from '../../monitor/topology.ts';
 import { programSource } from '../programs/signals.ts';
 import { withAllCallers } from '../services/service-graph.ts';
@@ -35,6 +36,7 @@ export function incidentExplaining(
   const own = group.signals.filter((signal) => !isConsequence(signal));
   if (group.lead !== undefined) return undefined;
   return cases.values().find((one) => {
+    if (isOnlyLostTelemetry(one.signals.values()) && !isOnlyLostTelemetry(group.signals)) return false;
     if (isLateBacklogOf(one, group, topology)) return true;
     const cause = diagnosedCause(one);
     const isAsTrusted = isOfSameTier(one.incident, group);

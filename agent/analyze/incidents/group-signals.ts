@@ -175,8 +175,9 @@ function areAllInstancesAffected(nodeId: string, signal: Signal, all: readonly S
   return hosted.every((instance) =>
     all.some(
       (s) =>
-        // New log templates on several instances are no evidence of a node fault.
+        // New log templates or lost samples on several instances are no evidence of a node fault.
         s.kind !== 'log-new' &&
+        s.kind !== 'data-stale' &&
         s.entity.kind === 'instance' &&
         s.entity.id === instance.id &&
         hasSimilarOnset(s, signal) &&
@@ -228,19 +229,32 @@ function edgeSiteIfAllDown(zoneId: string, all: readonly Signal[], topology: Top
   return nodes.every((node) => isDown(node.id)) ? { kind: 'site', id: site.id } : null;
 }
 
-/** Returns the widest scope in which all samples are stale: the cluster, the zone or the instance. */
+/**
+ * The widest scope that explains an instance's stale samples. Samples go stale one after another, and some instances
+ * never had any, so most of the cluster or zone will do, if that is more than one node, and any two on a node.
+ */
 function widestStaleScope(entity: EntityRef, all: readonly Signal[], topology: Topology): EntityRef {
   const { inventory } = topology;
-  const isStale = (id: string) =>
-    all.some((s) => s.kind === 'data-stale' && s.entity.kind === 'instance' && s.entity.id === id);
+  const staleIds = new Set(
+    all.flatMap((s) => (s.kind === 'data-stale' && s.entity.kind === 'instance' ? s.entity.id : [])),
+  );
   const running = inventory.instances.filter((instance) => instance.state === 'running');
-  const zoneOf = (nodeId: string) => topology.nodes.get(nodeId)?.zoneId;
-  const zoneId = zoneOf(topology.instances.get(entity.id)?.nodeId ?? '');
-  const inZone = running.filter((instance) => zoneOf(instance.nodeId ?? '') === zoneId);
-  if (running.length > 1 && running.every((i) => isStale(i.id))) return { kind: 'cluster', id: inventory.clusterId };
-  if (zoneId !== undefined && inZone.length > 1 && inZone.every((i) => isStale(i.id)))
-    return { kind: 'zone', id: zoneId };
-  return entity;
+  const isBlind = (members: typeof running) => {
+    const stale = members.filter(({ id }) => staleIds.has(id));
+    const isSpread = stale.some((instance) => instance.nodeId !== stale[0]?.nodeId);
+    return stale.length > 1 && stale.length >= (isSpread ? workloadWideRatio : 1) * members.length;
+  };
+  const zoneOf = (nodeId: string | null | undefined) => topology.nodes.get(nodeId ?? '')?.zoneId;
+  const nodeId = topology.instances.get(entity.id)?.nodeId;
+  const zoneId = zoneOf(nodeId);
+  const { inZone = [], outside = [] } = Object.groupBy(running, (instance) =>
+    zoneOf(instance.nodeId) === zoneId ? 'inZone' : 'outside',
+  );
+  const isOfOneZone = outside.length > 0 && !outside.some(({ id }) => staleIds.has(id));
+  if (!isOfOneZone && isBlind(running)) return { kind: 'cluster', id: inventory.clusterId };
+  if (zoneId !== undefined && isBlind(inZone)) return { kind: 'zone', id: zoneId };
+  const onNode = inZone.filter((instance) => instance.nodeId === nodeId && staleIds.has(instance.id));
+  return nodeId && onNode.length > 1 ? { kind: 'node', id: nodeId } : entity;
 }
 
 function workloadIfMostAffected(

@@ -3,6 +3,7 @@ import type { EntityRef, IncidentId } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import type { Feedback } from '../../../model/incidents/feedback.ts';
+import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import { isAnomalySignal } from '../../knowledge/signal-shapes.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -153,8 +154,13 @@ function incidentsOfGroup(registry: IncidentRegistry, group: SignalGroup, nowMs:
     ({ signals }) => signals.values().map(intrusionIdOf).next().value === intrusion,
   );
   if (intrusion !== undefined) return alike;
+  // A blind spot that spreads must not take over the incident of a fault within it.
+  const isWideBlindSpot = group.anchor.kind !== 'instance' && isOnlyLostTelemetry(group.signals);
+  const isFaultWithin = ({ incident, signals }: TrackedIncident) =>
+    isWideBlindSpot && incident.entity.kind === 'instance' && !isOnlyLostTelemetry(signals.values());
   return alike.filter(
     (one) =>
+      !isFaultWithin(one) &&
       isOfSameTier(one.incident, group) &&
       (group.signals.some((signal) => one.signals.has(signal.id)) ||
         continuesLoss(one, group, nowMs) ||

@@ -2,11 +2,12 @@ import { type EntityRef, entityKey, type IncidentId, isSameEntity } from '../../
 import type { Incident } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { minuteMs } from '../../../model/time.ts';
+import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { proximityToIncident } from '../external/proximity.ts';
 import { isAlertSymptom, isPushed, isTextSignal } from '../signals/trust.ts';
 import { isAlertGroup, isPushedGroup } from './by-trust.ts';
-import { isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
+import type { SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { type IncidentRecoveryInput, markMerged } from './resolve.ts';
 import { onsetMsOf, sameOnsetMs } from './timing.ts';
@@ -66,9 +67,9 @@ function showsFaultOf(
   isAnyTime: boolean,
 ): boolean {
   const measured = [...signals.values()].filter((signal) =>
-    isAlertSymptom(signal) ? isPushedGroup(group) : !isTextSignal(signal) && !isSourceStaleSignal(signal),
+    isAlertSymptom(signal) ? isPushedGroup(group) : !isTextSignal(signal) && signal.kind !== 'data-stale',
   );
-  if (isPushed(incident)) return false;
+  if (isPushed(incident) || isOnlyLostTelemetry(signals.values())) return false;
   const isAlertOnSubject = isAnyTime && isSameEntity(group.anchor, incident.entity);
   // Log text can be forged, so its incident takes in an alert only once the entity is being repaired.
   if (isAlertOnSubject && wasRepaired?.(incident)) return true;

@@ -1,6 +1,7 @@
 import { isSameEntity } from '../../../model/entity.ts';
 import { diagnosisConfidenceMin } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import { diagnosedCause, isFault } from './by-cause.ts';
 import { isOfSameTier } from './by-trust.ts';
 import { isConsequence, type SignalGroup } from './group-signals.ts';
@@ -12,7 +13,7 @@ import { sameOnsetMs } from './timing.ts';
  * of a neighbour on its node. Gives those signals back to their incident, which would otherwise change its subject.
  */
 export function splitBySubject({ cases }: IncidentRegistry, group: SignalGroup, nowMs: number): SignalGroup[] {
-  if (group.lead !== undefined || group.symptoms !== undefined) return [group];
+  if (group.lead !== undefined || group.symptoms !== undefined || isOnlyLostTelemetry(group.signals)) return [group];
   const owners = [...cases.values()].filter(
     (tracked) =>
       hasSettledSubject(tracked, nowMs) &&

@@ -1,5 +1,7 @@
 export const briefingTexts = {
   'Rule: {0}': '규칙: {0}',
+  'Faults there may go unnoticed. This pages if it lasts {0} min.':
+    '그곳의 장애를 놓칠 수 있습니다. {0}분 동안 계속되면 호출합니다.',
   'Diagnosis: {0}': '진단: {0}',
   Where: '위치',
   Changed: '변경',

@@ -49,7 +49,7 @@ async function startProxy() {
 
 type Proxy = Awaited<ReturnType<typeof startProxy>>;
 
-/** Expects a page about stale data that resolves with the outage, and no other incident or action. */
+/** Expects a notice or a page about stale data that resolves with the outage, and no other incident or action. */
 async function expectOnlyStaleData(agent: KubernetesTestAgent, recover: (() => unknown) | null): Promise<void> {
   const found = () =>
     agent.records('incident').flatMap(({ signalIds }) => signalIds.filter((id) => !id.startsWith('data-stale:')));
@@ -57,7 +57,7 @@ async function expectOnlyStaleData(agent: KubernetesTestAgent, recover: (() => u
   await until(
     'a call',
     180_000,
-    () => agent.calls.some((call) => call.includes('telemetry-lost of')),
+    () => agent.calls.some((call) => /telemetry-lost of|may go unnoticed/.test(call)),
     agent.timeline,
     1_000,
   ).finally(() => {
@@ -77,10 +77,6 @@ const proxyFaults: Readonly<Record<string, (proxy: Proxy) => (() => unknown) | n
     expireWatches();
     return () => Object.assign(fault, { isBusy: false });
   },
-  'is slow'({ fault }) {
-    fault.delayMs = 8_000;
-    return () => Object.assign(fault, { delayMs: 0 });
-  },
   'is gone for good'(proxy) {
     proxy[Symbol.dispose]();
     return null;
@@ -97,6 +93,21 @@ export function apiConnectionFaultTests(): void {
         kubelets: 'none',
       });
       await expectOnlyStaleData(agent, begin(proxy));
+    });
+
+    test('it is slow, and a fault is still seen', async () => {
+      using proxy = await startProxy();
+      await using space = await TestNamespace.create();
+      await space.start(appManifest({ runs: serveReadyScript, replicas: 1 }));
+      await using agent = await startKubernetesAgent({
+        kubeconfig: proxy.kubeconfig,
+        namespaces: [space.name],
+        kubelets: 'none',
+      });
+      proxy.fault.delayMs = 8_000;
+      await space.kubectl('exec deployment/app -- rm /ready');
+      await agent.untilRecord('signal', 180_000, ({ kind }) => kind === 'not-ready');
+      expect(agent.calls.filter((call) => call.includes('telemetry-lost of'))).toEqual([]);
     });
 
     test('after 410 Gone it is heard again; behind a silent watch a pod that has recovered is not evicted', async () => {
