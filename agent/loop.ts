@@ -27,7 +27,7 @@ import { pageAfterAction, pageOnCall, recordPage } from './execute/paging.ts';
 import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
 import { expireEntities } from './expire-entities.ts';
 import { planGiveBacks } from './give-back/plan-give-backs.ts';
-import { requestApproval, withdrawApproval } from './guard/approvals.ts';
+import { approvedUntilMs, requestApproval, withdrawApproval } from './guard/approvals.ts';
 import { awaitPreflight, refreshApproval } from './guard/asking.ts';
 import { decideVerdictWithoutHints } from './guard/decide.ts';
 import {
@@ -248,7 +248,7 @@ function evaluateDecision(agent: AgentState, log: StepLog, decision: Decision, n
     if (wouldAsk) log.note(requestApproval(plan, verdict, nowMs));
   } else if (approval.state === 'approved' && actions.size === 0) {
     // If the guard asks again, the policy has changed and this approval no longer satisfies it.
-    if (verdict.effect === 'ask' || nowMs - approval.atMs >= approval.need.expiresMs)
+    if (verdict.effect === 'ask' || nowMs >= (approvedUntilMs(approval) ?? 0))
       log.note(withdrawApproval(approval, nowMs, statement('approval-unused', { why: verdict.why })));
   }
 }
@@ -332,6 +332,7 @@ function executionContext(agent: AgentState, decision: Decision | null, nowMs: n
     addressOf: (action) => actionRoutingOf(monitor, action),
     sloLost: decision === null ? null : sloLostSince(agent, decision.plan, nowMs),
     pullRequest: decision && pullRequestOf(decision.id, monitor.inventory),
+    approvedUntilMs: approvedUntilMs(decision?.approval),
     factsAtMs: decision === null ? 0 : (agent.guard.factsRead.get(decision.id)?.atMs ?? 0),
   };
 }

@@ -5,6 +5,7 @@ import { statement, templated } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { type ExecutionTransitionContext, reasonWithDetail } from './execution.ts';
+import { withReadTimeMs } from './requests.ts';
 import { failExecution } from './undo.ts';
 
 const pollMs = 2_000;
@@ -27,7 +28,8 @@ export function waitForPreviousStepConditions(turn: ExecutionTransitionContext):
       ?.map((condition) => context.evaluate(condition, previous.action.target))
       .find(({ value }) => value !== true);
   if (unmet === undefined) return false;
-  if (context.nowMs < execution.lastEffectAtMs + Math.max(previous.timeoutMs, restarting ? readyWithinMs : 0)) {
+  const withinMs = withReadTimeMs(Math.max(previous.timeoutMs, restarting ? readyWithinMs : 0), context);
+  if (context.nowMs < execution.lastEffectAtMs + withinMs) {
     // The wait does not count against the next step's own timeout.
     execution.stepBeganAtMs = context.nowMs;
     execution.nextAtMs = context.nowMs + pollMs;

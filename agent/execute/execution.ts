@@ -53,6 +53,8 @@ export interface ExecutionContext {
   readonly sloLost: { readonly lostMs: number; readonly overMs: number } | null;
   /** The pull request opened for this decision, while its change has not reached the cluster. */
   readonly pullRequest?: PullRequest | null;
+  /** When the plan's granted approval expires; absent if it has none. */
+  readonly approvedUntilMs?: number | undefined;
   /** When fresh facts were last read for this decision. */
   readonly factsAtMs: number;
 }

@@ -32,7 +32,7 @@ export function withReadTimeMs(baseMs: number, context: ExecutionContext): numbe
   return allowedMs(baseMs, context.latencyOf?.() ?? 0, requestsIn.read);
 }
 
-function latencyOfStep({ action }: PlanStep, context: ExecutionContext): number {
+export function latencyOfStep({ action }: PlanStep, context: ExecutionContext): number {
   const { integration } = context.addressOf(action);
   return integration == null ? 0 : (context.latencyOf?.(integration) ?? 0);
 }
@@ -40,6 +40,11 @@ function latencyOfStep({ action }: PlanStep, context: ExecutionContext): number 
 /** The deadline for the response to a call that is sent now. */
 export function responseDeadlineMs(nowMs: number, timeoutMs: number): number {
   return nowMs + timeoutMs + graceMs;
+}
+
+/** Whether the call that is being answered has used up its time. The engine's timer may fire a little early. */
+export function hasCallTimedOut({ execution: { phase, waitsUntilMs }, context }: ExecutionTransitionContext): boolean {
+  return phase === 'acting' && waitsUntilMs !== null && context.nowMs >= waitsUntilMs - 2 * graceMs;
 }
 
 /** Sends the request that the current execution phase needs, if none is outstanding and the lease is held. */

@@ -18,7 +18,7 @@ import { goalOf } from './judge-trial.ts';
 import { trackUnansweredCall } from './late-responses.ts';
 import { finishAfterUndo, finishExecution, finishStoppedExecution } from './record-outcome.ts';
 import { awaitObservationPeriod } from './regression.ts';
-import { actionCallTimeoutMs, responseDeadlineMs, stepTimeoutMs } from './requests.ts';
+import { actionCallTimeoutMs, hasCallTimedOut, latencyOfStep, responseDeadlineMs, stepTimeoutMs } from './requests.ts';
 import { allowedUndoStage, isUndoStage, undoStageMs } from './staged-undo.ts';
 import {
   beginCompletingHalfDoneStep,
@@ -37,7 +37,7 @@ export type ExecutionTransition = (turn: ExecutionTransitionContext, detail: Sta
 /** Delay before a request is retried, in ms. */
 const retryDelayMs = 2_000;
 
-/** Attempts to read fresh facts before a step; after that the plan fails. */
+/** Attempts to read fresh facts before a step, if neither an approval nor a slow engine calls for more. */
 const factsTries = 3;
 
 /**
@@ -73,16 +73,28 @@ export const checkGuardAndAct: ExecutionTransition = (turn) => {
     purpose === 'apply'
       ? context.checkGuard(plan, purpose, step)
       : context.checkGuard({ ...plan, steps: [singleStep] }, 'undo', step);
+  const stale = verdict.checks.find(({ code }) => code === 'GUARD_DATA_STALE');
+  if (verdict.effect !== 'auto' && stale !== undefined) {
+    // The read itself took so long that its facts are too old.
+    retryFactsRead(turn, stale.why);
+    return;
+  }
   if (verdict.effect !== 'auto') {
     const stage = allowedUndoStage(turn);
     if (stage === null) waitOrStop(turn, verdict);
     else requestAction(turn, epoch, verdict, stage);
     return;
   }
-  const unmet = purpose === 'apply' && execution.actionsSent === 0 ? unmetCheck(turn) : null;
+  const unmet = purpose === 'apply' && hasChangedNothing(execution) ? unmetCheck(turn) : null;
   if (unmet === null) requestAction(turn, epoch, verdict);
   else failExecution(turn, { result: 'error', why: unmet });
 };
+
+const hasChangedNothing = ({ actionsSent, applied, call }: Execution): boolean =>
+  actionsSent === 0 || (applied.length === 0 && call?.state === 'refused');
+
+const isStillApproved = ({ execution, context }: ExecutionTransitionContext): boolean =>
+  execution.stopWhy === null && context.approvedUntilMs !== undefined && context.nowMs < context.approvedUntilMs;
 
 /**
  * Returns the playbook's first unmet precondition. Call this only before the first action: later, the plan's own
@@ -103,7 +115,7 @@ function unmetCheck({ execution, context }: ExecutionTransitionContext): Stateme
  * touched it.
  */
 function isNoLongerNeeded({ execution, context }: ExecutionTransitionContext): boolean {
-  const { plan, purpose, stepIndex, actionsSent, applied } = execution;
+  const { plan, purpose, stepIndex, applied } = execution;
   // The part of this step that is done may itself have made its conditions false.
   if (applied.includes(stepIndex)) return false;
   const {
@@ -112,7 +124,7 @@ function isNoLongerNeeded({ execution, context }: ExecutionTransitionContext): b
   } = currentPlanStep(execution);
   if (purpose === 'apply' && onlyIf !== undefined) return context.evaluate(onlyIf, target).value === false;
   const isTouched = plan.steps.slice(0, stepIndex).some(({ action }) => isSameEntity(action.target, target));
-  if (purpose !== 'apply' || actionsSent === 0 || isTouched || isPreparationStep(currentPlanStep(execution)))
+  if (purpose !== 'apply' || hasChangedNothing(execution) || isTouched || isPreparationStep(currentPlanStep(execution)))
     return false;
   return plan.checks.some((check) => context.evaluate(check, target).value === false);
 }
@@ -209,10 +221,16 @@ export const retryFactsRead: ExecutionTransition = (turn, detail) => {
   const { execution, context } = turn;
   execution.waitsUntilMs = null;
   execution.attempts += 1;
-  if (execution.attempts < factsTries) {
-    execution.nextAtMs = context.nowMs + retryDelayMs;
+  execution.nextAtMs = context.nowMs + retryDelayMs;
+  if (execution.attempts < factsTries) return;
+  if (isStillApproved(turn)) {
+    // A plan that has sent nothing goes back to waiting, where it blocks no other and still ends with its incident.
+    if (execution.actionsSent === 0) turn.executions.running.delete(execution.plan.decisionId);
     return;
   }
+  const step = currentPlanStep(execution);
+  const isSlow = execution.actionsSent > 0 && latencyOfStep(step, context) > 0;
+  if (isSlow && context.nowMs < execution.stepBeganAtMs + stepTimeoutMs(step, context)) return;
   failExecution(turn, { result: 'error', why: reasonWithDetail('GUARD_FACTS_NOT_FRESH', detail) });
 };
 
@@ -250,7 +268,13 @@ function nextStep(turn: ExecutionTransitionContext): void {
 /** Handles a refused call, which changed nothing. */
 export const onStepRefused: ExecutionTransition = (turn, detail) => {
   const { execution } = turn;
+  const mayRetry = hasCallTimedOut(turn) && isStillApproved(turn);
   recordCallState(turn, 'refused', false, detail);
+  if (mayRetry) {
+    // The engine turned slow after the facts were read, and time ran out before the first write.
+    beginPlanStep(execution, execution.stepIndex, turn.context.nowMs + retryDelayMs);
+    return;
+  }
   const why = reasonWithDetail('STEP_REFUSED', aboutStep(execution, detail));
   if (execution.purpose === 'undo') finishAfterUndo(turn, 'undo-failed', why);
   else failExecution(turn, { result: 'error', why });

@@ -14,6 +14,7 @@ import {
 import { type Judgement, judgeTrial } from './judge-trial.ts';
 import { isPredictedEffectMet } from './prediction-checks.ts';
 import { finishExecution } from './record-outcome.ts';
+import { withReadTimeMs } from './requests.ts';
 import { failExecution, undoTemporaryChanges } from './undo.ts';
 import { readEffects } from './verify-effects.ts';
 import { readScaleOut, scaleOutWarmUpMs } from './verify-throughput.ts';
@@ -105,7 +106,7 @@ function checkScaleOut(turn: ExecutionTransitionContext, holds: boolean): boolea
   else execution.readings.delete(throughputKey);
   if (reading === null) return false;
   const { value, why, isFinal } = reading;
-  const isDue = context.nowMs >= execution.verifyUntilMs;
+  const isDue = context.nowMs >= execution.verifyUntilMs + withReadTimeMs(0, context);
   if (value && (holds || !isDue || !isFinal)) return true;
   if (!isFinal && !isDue) return false;
   if (value) finishExecution(turn, 'inconclusive', 'not-needed', describeReadings(execution));
@@ -196,9 +197,10 @@ function continueOrConclude(turn: ExecutionTransitionContext, judgement?: Judgem
   const mayExtend = context.nowMs - execution.lastEffectAtMs < progressWaitMsMax;
   if (mayExtend && (planTargets(execution.plan).some(context.isCatchingUp) || isDrainingBacklog(turn)))
     execution.verifyUntilMs = Math.max(execution.verifyUntilMs, context.nowMs + catchUpMs);
-  if (context.nowMs < execution.verifyUntilMs) {
+  const untilMs = execution.verifyUntilMs + withReadTimeMs(0, context);
+  if (context.nowMs < untilMs) {
     const waitMs = execution.plan.verification.background ? backgroundPollMs : pollMs;
-    execution.nextAtMs = Math.min(context.nowMs + waitMs, execution.verifyUntilMs);
+    execution.nextAtMs = Math.min(context.nowMs + waitMs, untilMs);
     return;
   }
   const unmet = [...execution.readings].filter(([, reading]) => !reading.value);

@@ -147,3 +147,8 @@ export function revokeApproval(approval: Approval, operator: Operator, nowMs: nu
 export function supersedeApproval(approval: Approval, nowMs: number, why: Statement): Approval {
   return transition(approval, 'supersede', nowMs, why);
 }
+
+/** When a granted approval expires if it is not used; undefined if none is granted. */
+export function approvedUntilMs(approval: Approval | null | undefined): number | undefined {
+  return approval?.state === 'approved' ? approval.atMs + approval.need.expiresMs : undefined;
+}

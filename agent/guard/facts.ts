@@ -46,6 +46,11 @@ export interface ClusterFacts {
   readonly freshlyRead: boolean;
   /** Age of the oldest data that the plan is based on. */
   readonly dataAgeMs: number;
+  /**
+   * How much older the data may be because a slow engine's poll takes that long. It lets a plan be offered and begin its
+   * own read, and is absent when an action is judged.
+   */
+  readonly pollTimeMs?: number;
   /** Severity of the plan's incident; absent if it is unknown. */
   readonly severity?: number;
   /** The severity by engine-reported signals alone; absent if the incident has no others. */

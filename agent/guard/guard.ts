@@ -1,6 +1,7 @@
 import { ownPageKey } from '../../model/alerts/own-problem.ts';
 import type { TeamDomain } from '../../model/cluster/domain.ts';
 import type { FleetUpdate } from '../../model/cluster/fleet.ts';
+import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { DecisionId, EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
@@ -27,7 +28,7 @@ import { teamDeclaredSlos } from '../monitor/domains.ts';
 import { withAliasedHolds } from '../monitor/find-entities.ts';
 import { pullRequestOf } from '../monitor/inventory-index.ts';
 import { isInstanceListExpectedEmpty } from '../monitor/match-members.ts';
-import { isSourceSilent, type Monitor } from '../monitor/monitor.ts';
+import { isSourceSilent, latencyOf, type Monitor } from '../monitor/monitor.ts';
 import { executingIntegrationOf } from '../monitor/owners.ts';
 import { unmatchedMembers } from '../monitor/unmatched-members.ts';
 import { findUnreachableIntegrations } from '../monitor/unreachable-integrations.ts';
@@ -154,11 +155,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
   const ofTeams = new Set(teamDeclaredSlos(inventory).map(({ id }) => id));
   return {
     inventory,
-    freshlyRead: isFresh(agent, plan, nowMs),
-    dataAgeMs: monitor.dataAgeMs(
-      nowMs,
-      plan.steps.map((step) => step.action.target),
-    ),
+    ...freshnessOf(agent, plan, nowMs),
     unhealthyInstances: unhealthy,
     stalledInstances: stalledInstances(inventory, unhealthy),
     unresponsiveInstances: unresponsiveConsumerIds(raised),
@@ -207,11 +204,18 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
  * Whether the cluster state was read recently enough. The last regular poll is enough for planning, but an executing
  * plan needs a re-read of its own.
  */
-function isFresh(agent: AgentStateForGuard, plan: Plan, nowMs: number): boolean {
-  if (!agent.executions.has(plan.decisionId)) return true;
+function freshnessOf(
+  agent: AgentStateForGuard,
+  plan: Plan,
+  nowMs: number,
+): Pick<ClusterFacts, 'freshlyRead' | 'dataAgeMs' | 'pollTimeMs'> {
+  const targets = plan.steps.map((step) => step.action.target);
+  const dataAgeMs = agent.monitor.dataAgeMs(nowMs, targets);
+  if (!agent.executions.has(plan.decisionId))
+    return { freshlyRead: true, dataAgeMs, pollTimeMs: allowedMs(0, latencyOf(agent.monitor), requestsIn.read) };
   const readAtMs = agent.guard.factsRead.get(plan.decisionId)?.atMs;
   // The absolute difference keeps an old read from looking fresh after the clock is set back.
-  return readAtMs !== undefined && Math.abs(nowMs - readAtMs) <= factsFreshForMs;
+  return { freshlyRead: readAtMs !== undefined && Math.abs(nowMs - readAtMs) <= factsFreshForMs, dataAgeMs };
 }
 
 /**

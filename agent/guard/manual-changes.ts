@@ -1,4 +1,6 @@
+import type { Action } from '../../model/action.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
+import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { ClusterEvent, EventName } from '../../model/observation.ts';
@@ -7,6 +9,7 @@ import { type Statement, statement } from '../../model/statement.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { isActionUnsettled } from '../knowledge/restore.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
+import { latencyOf } from '../monitor/monitor.ts';
 import { disruptionOf } from './disruption.ts';
 import type { AgentStateForGuard } from './guard.ts';
 
@@ -51,7 +54,7 @@ export function detectManualChanges(
     if (guard.eventsChecked.has(event)) continue;
     guard.eventsChecked.add(event);
     const did = changeKindOf(event);
-    if (did === null || isAgentChange(event, knowledge, inventory, nowMs)) continue;
+    if (did === null || isAgentChange(event, knowledge, inventory, latencyOf(monitor, event.source), nowMs)) continue;
     const record = recordOf(event, did, nowMs);
     if (![...knowledge.controls, ...records].some((known) => isSameChange(known, record))) records.push(record);
   }
@@ -69,17 +72,37 @@ function changeKindOf({ name, attributes }: ClusterEvent): ChangeKind | null {
  * Whether one of the agent's journaled actions caused the event. Both the event's timestamp and the current time are
  * compared with the action, because clocks differ.
  */
-function isAgentChange(event: ClusterEvent, { decisions }: Knowledge, inventory: Inventory, nowMs: number): boolean {
+function isAgentChange(
+  event: ClusterEvent,
+  { decisions }: Knowledge,
+  inventory: Inventory,
+  latencyMs: number,
+  nowMs: number,
+): boolean {
   if (event.attributes.person !== undefined || event.attributes.tool !== undefined) return false;
   for (const { actions, intendedAtMs, outcome } of decisions.values()) {
     for (const action of actions.values()) {
-      const fromMs = (intendedAtMs.get(action.id) ?? action.atMs) - leewayMs;
+      const sentAtMs = intendedAtMs.get(action.id) ?? action.atMs;
+      const fromMs = sentAtMs - leewayMs;
       const endedAtMs = isActionUnsettled(action) ? (outcome?.atMs ?? Number.POSITIVE_INFINITY) : action.atMs;
-      const isDuringAction = [event.observedAtMs, nowMs].some((atMs) => atMs >= fromMs && atMs <= endedAtMs + leewayMs);
+      const untilMs = endedAtMs + lateEffectMs(action, sentAtMs, event, latencyMs);
+      const isDuringAction = [event.observedAtMs, nowMs].some((atMs) => atMs >= fromMs && atMs <= untilMs);
       if (isDuringAction && affects(action.spec, event.entity, inventory)) return true;
     }
   }
   return false;
+}
+
+/**
+ * How long after an action's end an event may still be its effect. A slow engine reports late, and may yet carry out a
+ * call that timed out. How long that call went unanswered is then the best measure of its latency.
+ */
+function lateEffectMs({ spec, ok, atMs }: Action, sentAtMs: number, event: ClusterEvent, latencyMs: number): number {
+  const kind = changeKinds[spec.name];
+  if (kind !== undefined && kind !== changeKindOf(event)) return leewayMs;
+  return ok
+    ? allowedMs(leewayMs, latencyMs, 1)
+    : allowedMs(leewayMs, Math.max(latencyMs, atMs - sentAtMs), requestsIn.read);
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { PreflightResult } from '../../model/actions/action-answer.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
+import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { Plan } from '../../model/plan.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { Verdict } from '../../model/verdict.ts';
@@ -11,12 +12,12 @@ import { redactText } from '../knowledge/redact.ts';
 import { actionRoutingOf } from '../monitor/action-address.ts';
 import { entityRevisionOf } from '../monitor/generation.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
-import type { Monitor } from '../monitor/monitor.ts';
+import { latencyOf, type Monitor } from '../monitor/monitor.ts';
 import type { StepLog } from '../step-log.ts';
 
 /** A request for approval waits this long for the engine. A refusal that comes later withdraws it. */
 const waitMsMax = 5_000;
-const timeoutMs = 30_000;
+const answerMs = 30_000;
 /** How long an answer counts. A refusal is then checked again, ever less often, since that may read a whole repository. */
 const freshMs = minuteMs;
 const recheckMsMax = 10 * minuteMs;
@@ -64,7 +65,7 @@ export class Preflights {
         generation: null,
         ...(unavailableMax !== undefined && { unavailableMax }),
       };
-      return this.#send(log, key, { action, askedAtMs: nowMs, rechecks: 0, result: null });
+      return this.#send(monitor, log, key, { action, askedAtMs: nowMs, rechecks: 0, result: null });
     });
     return questions.some(({ result, askedAtMs }) => result === null && Math.abs(nowMs - askedAtMs) < waitMsMax);
   }
@@ -81,19 +82,28 @@ export class Preflights {
     for (const [key, question] of this.#questions) {
       const { action, askedAtMs, rechecks, result } = question;
       const isKept = result?.status === 'refused' && incidents.get(action.incidentId)?.resolvedAtMs === null;
-      if (Math.abs(nowMs - askedAtMs) < exponentialBackoffMs(freshMs, isKept ? rechecks : 0, recheckMsMax)) continue;
+      const countsMs = exponentialBackoffMs(freshMs, isKept ? rechecks : 0, recheckMsMax);
+      if (Math.abs(nowMs - askedAtMs) < withLatencyMs(countsMs, monitor, action)) continue;
       if (isKept && key === keyOf(monitor, action.spec))
-        this.#send(log, key, { ...question, askedAtMs: nowMs, rechecks: rechecks + 1 });
+        this.#send(monitor, log, key, { ...question, askedAtMs: nowMs, rechecks: rechecks + 1 });
       else this.#questions.delete(key);
     }
   }
 
-  #send(log: StepLog, key: string, question: Question): Question {
+  #send(monitor: Monitor, log: StepLog, key: string, question: Question): Question {
     this.#questions.set(key, question);
-    log.requests.push({ type: 'preflight', key, action: question.action, timeoutMs });
+    log.requests.push({
+      type: 'preflight',
+      key,
+      action: question.action,
+      timeoutMs: withLatencyMs(answerMs, monitor, question.action),
+    });
     return question;
   }
 }
+
+const withLatencyMs = (baseMs: number, monitor: Monitor, { integration }: AddressedAction): number =>
+  allowedMs(baseMs, latencyOf(monitor, integration), requestsIn.preflight);
 
 /** An answer is about one state of the target: what was refused for a running instance may start a stopped one. */
 function keyOf({ inventory }: Monitor, spec: ActionSpec): string {

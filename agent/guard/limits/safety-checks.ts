@@ -83,8 +83,9 @@ export function checkFreshFacts({ facts }: GuardContext): GuardCheck {
 export function checkDataAge(context: GuardContext): GuardCheck {
   const { facts, policy } = context;
   const { max, effect } = policy.limits.dataAge;
-  const numbers = statement('data-age', { ageMs: facts.dataAgeMs, maxMs: max });
-  if (facts.dataAgeMs <= max) return passedCheck('limits.dataAge', numbers);
+  const maxMs = max + (facts.pollTimeMs ?? 0);
+  const numbers = statement('data-age', { ageMs: facts.dataAgeMs, maxMs });
+  if (facts.dataAgeMs <= maxMs) return passedCheck('limits.dataAge', numbers);
   return passCheckIfPageOnly(context, failedCheck('limits.dataAge', effect, 'GUARD_DATA_STALE', numbers));
 }
 

@@ -1,7 +1,9 @@
+import { allowedMs, requestsIn } from '../../../model/deadline.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { PatchPreview } from '../../../model/patches/resource-patch.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import type { CoreInput } from '../../core.ts';
+import { latencyOf } from '../../monitor/monitor.ts';
 import type { StepLog } from '../../step-log.ts';
 import { patchPlanParts } from '../candidates/patch-plan.ts';
 import { finalizePlan } from '../playbooks/bind-playbook.ts';
@@ -56,7 +58,8 @@ export function applyPatchPreviews(
     const isUnavailable = input === undefined || (!input.preview.ok && input.preview.code === 'PATCH_UNAVAILABLE');
     // An automatic draft has no caller who could try again, so one slow answer would lose it.
     const mayRetry = isUnavailable && caller === null && proposer.source === 'model' && retries < retriesMax;
-    if ((input === undefined || mayRetry) && Math.abs(nowMs - submission.sinceMs) < previewTimeoutMs) continue;
+    const timeoutMs = allowedMs(previewTimeoutMs, latencyOf(agent.monitor), requestsIn.preflight);
+    if ((input === undefined || mayRetry) && Math.abs(nowMs - submission.sinceMs) < timeoutMs) continue;
     previewing.delete(requestId);
     if (mayRetry && whyClosedToProposals(agent, incidentId, nowMs) === null) {
       submitPatchProposal(agent, log, { ...submission, retries: retries + 1 }, nowMs);
