@@ -1,4 +1,5 @@
 import { containmentSubjectsOf } from '../../../model/actions/containment-subjects.ts';
+import { scaledValueOf } from '../../../model/actions/workload.ts';
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
 import { lastingChangeOf, type OutstandingChange } from '../../../model/changes/outstanding-change.ts';
 import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
@@ -43,14 +44,27 @@ function liftsOnlyWrongBlocks(action: ActionSpec, { facts: { ledger, ownerLogins
   return containmentSubjectsOf(action).every((address) => cleared.includes(address));
 }
 
-function whyDenied(change: OutstandingChange, action: ActionSpec, { facts }: GuardContext): string | null {
+function whyDenied(change: OutstandingChange, action: ActionSpec, context: GuardContext): string | null {
+  const { facts } = context;
   const { spec, restore } = change;
   if (change.class === 'containment' || facts.underInvestigation?.has(entityKey(spec.target)))
     return phrase('{0} is contained, or suspected of an intrusion');
-  if (lastingChangeOf(spec)!.isInForce?.(spec.target.id, topologyOf(facts.inventory), spec.params) === false)
+  if (
+    lastingChangeOf(spec)!.isInForce?.(spec.target.id, topologyOf(facts.inventory), spec.params) === false &&
+    !isPartlyGivenBack(spec, action, context)
+  )
     return phrase('{0} no longer has the value that the agent set');
   const isAllowed = restore !== null && leadsBack(action, spec, restore);
   return isAllowed ? null : phrase('it does not lead back to what the owner of {0} declared');
+}
+
+/** An engine may remove one replica per call. The counts on the way are then this plan's own. */
+function isPartlyGivenBack(from: ActionSpec, action: ActionSpec, { facts, plan }: GuardContext): boolean {
+  const workload = topologyOf(facts.inventory).workloads.get(action.target.id);
+  const [most, least] = [from, action].map((spec) => settingsOf(spec).replicas);
+  if (workload === undefined || most === undefined || least === undefined) return false;
+  const last = facts.history.findLast(({ target }) => isSameEntity(target, action.target));
+  return last?.decisionId === plan.decisionId && scaledValueOf(workload) >= least && scaledValueOf(workload) < most;
 }
 
 function leadsBack(action: ActionSpec, from: ActionSpec, declared: ActionSpec): boolean {

@@ -96,3 +96,12 @@ test('a give-back uses neither the budget nor the cooldown of a remediation', ()
     }),
   ).toBe('auto any');
 });
+
+test.each([
+  ['its own first call', 'D-7', 'auto any'],
+  ['another plan', 'D-6', 'deny giveBack'],
+] as const)('a count halfway back, after %s', (_, decisionId, expected) => {
+  const history = [priorAction({ target: out.spec.target, decisionId, atMs: noonMs - hourMs })];
+  const given = { plan: { kind: 'give-back', decisionId: 'D-7' }, facts: { history } } as const;
+  expect(verdict({ ...out, spec: scale(desired + 1) }, given)).toBe(expected);
+});
