@@ -1,13 +1,13 @@
 import type { ChangeLoad } from '../../model/changes/recorded-change.ts';
 import type { RollbackChange } from '../../model/changes/rollback-change.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
-import type { FieldChange } from '../../model/conditions/condition.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { dayMs, secondMs } from '../../model/time.ts';
 import { redactedFieldChange } from './field-change.ts';
+import { touchesSecuritySetting } from './security-settings.ts';
 
 /* What the change histories of all engines have in common. */
 
@@ -74,27 +74,11 @@ export function restoresCredential(before: unknown, after: unknown, name: string
   return secretsOf(before, name).some((secret) => !kept.includes(secret));
 }
 
-const securityWords =
-  /\b(m?tls|ssl|https|cert(ificate)?s?|auth[a-z]*|oauth2?|oidc|jwt|sasl|kerberos|acl|requirepass|passw(or)?d|verify|(in)?secure|encrypt[a-z]*|(allow|deny|white|black)list|source ranges?)\b/i;
-
-/** Splits `requireTLS` and `ssl_mode` into words. */
-const spaced = (text: string): string => text.replace(/([a-z])([A-Z])/g, '$1 $2').replace(/[_.-]|\\n/g, ' ');
-
-/**
- * The protection that a change of settings may have added. Nothing tells whether `tls: x` is stricter than `tls: y`, so
- * every change that touches such a setting counts.
- */
-export function settingProtectionOf(fields: readonly FieldChange[]): Statement | undefined {
-  const touched = fields.find(({ path, before, after }) => {
-    const wordsOf = (text: string | null) => spaced(text ?? '').split(/\W+/);
-    const [was, is] = [wordsOf(before), wordsOf(after)];
-    const differing = [...was.filter((word) => !is.includes(word)), ...is.filter((word) => !was.includes(word))];
-    // Of a file, the changed lines count. Of any other value, such as an address, only what differs.
-    const isFile = `${before}${after}`.includes('\\n');
-    const setting = path.replace(/^.*(?=\.env)/, '').replace(/containers\[.*?\]/, '');
-    if (path.endsWith('image')) return false;
-    return securityWords.test(isFile ? spaced(`${before} ${after}`) : `${spaced(setting)} ${differing.join(' ')}`);
-  });
+/** The protection that a change of settings may have added. */
+export function settingProtectionOf(
+  fields: readonly { path: string; before: unknown; after: unknown }[],
+): Statement | undefined {
+  const touched = fields.find(touchesSecuritySetting);
   return touched && templated(phrase('a setting of TLS or authentication in {0}'), touched.path);
 }
 
@@ -120,9 +104,7 @@ export function exposureOf(restored: readonly RestoredField[]): Pick<RollbackCha
       restoresCredential(before, after, name) ? path : [],
     ),
     protections: restored.flatMap((field) =>
-      field.isPrivilege
-        ? privilegeProtection(field.path)
-        : (settingProtectionOf([redactedFieldChange(field, field.name)]) ?? []),
+      field.isPrivilege ? privilegeProtection(field.path) : (settingProtectionOf([field]) ?? []),
     ),
   };
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { FieldChange } from '../../model/conditions/condition.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 
@@ -11,21 +12,32 @@ export function redactedFieldChange(
   field: { path: string; before: unknown; after: unknown },
   name: string,
 ): FieldChange {
-  const [before, after] = changedLines(redactObjectSecrets(field.before, name), redactObjectSecrets(field.after, name));
+  const [before, after] = changedPart(redactObjectSecrets(field.before, name), redactObjectSecrets(field.after, name));
   return { path: field.path, before: toJson(before), after: toJson(after) };
 }
 
-/** For multi-line values, only the lines from the first to the last that differ. */
-function changedLines(before: unknown, after: unknown): unknown[] {
-  if (typeof before !== 'string' || typeof after !== 'string' || before === after) return [before, after];
-  const [was, is] = [before.split('\n'), after.split('\n')];
+/** Of a multi-line value or a list, only the part from the first to the last line or item that differs. */
+function changedPart(before: unknown, after: unknown): unknown[] {
+  if (isDeepStrictEqual(before, after)) return [before, after];
+  if (Array.isArray(before) && Array.isArray(after)) return changedItems(before, after);
+  if (typeof before !== 'string' || typeof after !== 'string') return [before, after];
+  return changedItems(before.split('\n'), after.split('\n')).map((lines) => lines.join('\n'));
+}
+
+const isBareFlag = (item: unknown): boolean => /^--?\w[\w.-]*$/.test(`${item}`);
+
+function changedItems(was: readonly unknown[], is: readonly unknown[]): unknown[][] {
   const shortest = Math.min(was.length, is.length);
   let [head, tail] = [0, 0];
-  while (head < shortest && was[head] === is[head]) head += 1;
-  while (head + tail < shortest && was.at(-1 - tail) === is.at(-1 - tail)) tail += 1;
-  return [was, is].map((lines) =>
-    [...(head > 0 ? ['…'] : []), ...lines.slice(head, lines.length - tail), ...(tail > 0 ? ['…'] : [])].join('\n'),
-  );
+  while (head < shortest && isDeepStrictEqual(was[head], is[head])) head += 1;
+  while (head + tail < shortest && isDeepStrictEqual(was.at(-1 - tail), is.at(-1 - tail))) tail += 1;
+  // A value means little without its flag.
+  if (isBareFlag(was[head - 1]) && !`${is[head] ?? was[head]}`.startsWith('-')) head -= 1;
+  return [was, is].map((items) => [
+    ...(head > 0 ? ['…'] : []),
+    ...items.slice(head, items.length - tail),
+    ...(tail > 0 ? ['…'] : []),
+  ]);
 }
 
 function toJson(value: unknown): string | null {

@@ -1,5 +1,5 @@
 import { minuteMs } from '../../../model/time.ts';
-import { restoresCredential, settingProtectionOf } from '../../shared/change-sets.ts';
+import { exposureOf } from '../../shared/change-sets.ts';
 import type { KubeObjectEdit } from '../edits.ts';
 import type { GitHost, RepositoryFile } from '../git-hosts.ts';
 import { diffKubeFields } from '../history/diff.ts';
@@ -117,10 +117,10 @@ function whyNotReverted(before: string, after: string): string | null {
   const kind = touched.map((text) => neverReverted.exec(text)?.[1]).find(Boolean);
   if (kind !== undefined) return `would change a ${kind}`;
   const [removed, added] = [linesOnlyIn(before, after), linesOnlyIn(after, before)];
-  if (restoresCredential(removed, added, '')) return 'would restore a credential';
-  const lines = { path: 'file', before: JSON.stringify(`${removed}\n`), after: JSON.stringify(`${added}\n`) };
-  const touchesPrivileges = /securityContext|privileged|runAs|host(Network|PID|Path)|serviceAccount/.test(
-    removed + added,
-  );
-  return touchesPrivileges || settingProtectionOf([lines]) ? 'may remove a protection' : null;
+  const isPrivilege = /securityContext|privileged|runAs|host(Network|PID|Path)|serviceAccount/.test(removed + added);
+  const { credentials, protections } = exposureOf([
+    { path: 'file', name: '', before: `${removed}\n`, after: `${added}\n`, isPrivilege },
+  ]);
+  if (credentials.length > 0) return 'would restore a credential';
+  return protections.length > 0 ? 'may remove a protection' : null;
 }
