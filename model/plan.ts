@@ -316,12 +316,17 @@ export function isPreparationStep({ until }: { readonly until?: readonly string[
 }
 
 /** Whether each step leaves its target in service, so that the next starts from the same capacity. A recovery does not wait. */
-export function runsInTurn({ kind, steps, blastRadius }: Pick<Plan, 'kind' | 'steps' | 'blastRadius'>): boolean {
+export function runsInTurn({
+  kind,
+  steps,
+  blastRadius,
+  undoes,
+}: Pick<Plan, 'kind' | 'steps' | 'blastRadius' | 'undoes'>): boolean {
   const { healthyInstances, replicaGroups } = blastRadius;
   return (
     (kind === 'remediation' || kind === 'proposal') &&
     steps.length > 1 &&
-    steps.every(({ action }) => leavesInService(action)) &&
+    (undoes !== undefined || steps.every(({ action }) => leavesInService(action))) &&
     (healthyInstances.length > 0 || steps.some(({ action }) => isCustomAction(action))) &&
     // Ready does not mean in sync.
     replicaGroups.length === 0

@@ -1,26 +1,22 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import { settingsOf } from '../model/actions.ts';
 import type { ChangeRecord } from '../model/changes/change.ts';
-import {
-  changeHeading,
-  optInHint,
-  protectionWarning,
-  shownFieldsOf,
-  undoCommandOf,
-} from '../model/changes/change-lines.ts';
+import { changeHeading, protectionWarning, shownFieldsOf, undoCommandOf } from '../model/changes/change-lines.ts';
+import { partLeftOut, partsOfDeploy, wholeRollbackHint } from '../model/changes/deploys.ts';
 import {
   type ChangeVerb,
   cancelsWithinMs,
+  type Deploy,
   type DescribedChange,
-  missingOptIns,
   type RecordedChange,
 } from '../model/changes/recorded-change.ts';
-import { whyNotUndoable } from '../model/changes/undo-bounds.ts';
+import { whyNotPermitted } from '../model/changes/undo-bounds.ts';
 import { formatEngineObjectRef } from '../model/conditions/condition.ts';
 import type { Inventory } from '../model/inventory.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { diffLines } from '../model/patches/patch-lines.ts';
-import type { Statement } from '../model/statement.ts';
+import type { Plan } from '../model/plan.ts';
 import { entityDisplayName, isoTime } from '../model/text.ts';
 import { dayMs } from '../model/time.ts';
 
@@ -41,6 +37,8 @@ export interface ChangeSetView {
   readonly id: string;
   readonly atMs: number;
   readonly by: string | null;
+  /** Set for one run of a deployment tool. `leftOut` says which of its parts an undo cannot write. */
+  readonly deploy?: Deploy & { readonly leftOut: readonly string[] };
   readonly objects: readonly ChangedObjectView[];
   /** Whether any part of it can be undone, under the policy in force. */
   readonly undoable: boolean;
@@ -64,9 +62,15 @@ export function changeSetsView(
   reader: ChangeReader,
 ): ChangeSetView[] {
   const { recordedChanges = [], workloads = [] } = inventory ?? {};
-  const whyNotOf = (change: RecordedChange): Statement | null => {
-    const missing = missingOptIns(change, reader.widerRepairs);
-    return whyNotUndoable(change, workloads) ?? (missing.length > 0 ? optInHint(missing) : null);
+  const whyNotOf = (change: RecordedChange) => whyNotPermitted(change, workloads, reader.widerRepairs);
+  const deployOf = (changes: readonly RecordedChange[]) => {
+    const first = changes.find(({ deploy }) => deploy);
+    if (first?.deploy === undefined) return {};
+    const leftOut = partsOfDeploy(first, changes).flatMap((part) => {
+      const whyNot = part.ended ? null : whyNotOf(part);
+      return whyNot ? partLeftOut(part, whyNot) : [];
+    });
+    return { deploy: renderForDisplay({ ...first.deploy, leftOut }) };
   };
   const objectOf = (change: RecordedChange): ChangedObjectView => {
     const fields = change.fields.map((field) => (reader.seesValues ? field : { ...field, before: null, after: null }));
@@ -85,7 +89,15 @@ export function changeSetsView(
     const undoable = objects.some(({ whyNot }) => whyNot === null);
     const by = changes.findLast((change) => change.by !== null)?.by ?? null;
     const atMs = Math.max(...changes.map((change) => change.atMs));
-    return { id, atMs, by, objects, undoable, whyNot: undoable ? null : (objects[0]?.whyNot ?? null) };
+    return {
+      id,
+      atMs,
+      by,
+      ...deployOf(changes),
+      objects,
+      undoable,
+      whyNot: undoable ? null : (objects[0]?.whyNot ?? null),
+    };
   });
   const reported = [...changesMade.values()].filter(
     ({ trust, atMs }) => trust !== undefined && reader.nowMs - atMs <= dayMs,
@@ -119,7 +131,9 @@ function withoutCancelled(changes: readonly RecordedChange[]): RecordedChange[] 
 }
 
 /** A change set as every front end prints it. */
-export function changeSetLines({ id, atMs, by, objects, undoable, whyNot }: ChangeSetView): string[] {
+export function changeSetLines({ id, atMs, by, deploy, objects, undoable, whyNot }: ChangeSetView): string[] {
+  const { leftOut = [], rollbackCommand } = deploy ?? {};
+  const advice = leftOut.length > 0 && rollbackCommand ? [renderForDisplay(wholeRollbackHint(rollbackCommand))] : [];
   const objectLines = objects.flatMap((part) => [
     `  ${part.object} ${term(part.verb)}${objects.length > 1 ? ` (${part.id})` : ''}`,
     ...(part.diff === '' ? [] : part.diff.split('\n').map((line) => `    ${line}`)),
@@ -127,7 +141,8 @@ export function changeSetLines({ id, atMs, by, objects, undoable, whyNot }: Chan
     ...(part.whyNot === null && part.protection ? [`    ${part.protection}`] : []),
   ]);
   return [
-    `${id}  ${isoTime(atMs)}  ${by ?? t`author not recorded`}`,
+    `${id}  ${isoTime(atMs)}  ${by ?? t`author not recorded`}${deploy ? `  ${deploy.name}` : ''}`,
+    ...[...(undoable ? leftOut : []), ...advice].map((line) => `  ${line}`),
     ...objectLines,
     undoable ? t`  undo: ${undoCommandOf(id)}` : t`  no undo: ${whyNot}`,
   ];
@@ -138,4 +153,13 @@ export const undoneChangeLines = (changes: readonly DescribedChange[]): string[]
   changes.flatMap((change) => {
     const back = change.fields.map((field) => ({ ...field, before: field.after, after: field.before }));
     return [t`undoes: ${renderForDisplay(changeHeading(change))}`, ...diffOfChange({ ...change, fields: back })];
+  });
+
+/** The fields that the rollbacks of a plan would write. */
+export const rollbackDiffLines = ({ steps }: Plan, inventory: Inventory | null): string[] =>
+  steps.flatMap(({ action }) => {
+    const workload = inventory?.workloads.find(({ id }) => id === action.target.id);
+    const { fields = [] } =
+      workload?.rollbacks?.find(({ toVersion }) => toVersion === settingsOf(action).version) ?? {};
+    return diffLines(fields.map(({ path, before, after }) => ({ field: path, before: after, after: before })));
   });

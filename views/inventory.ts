@@ -11,7 +11,7 @@ interface InstanceView extends Omit<Instance, 'placement' | 'isRescheduled'> {
 
 export interface ApiInventoryView
   extends Rendered<Omit<Inventory, 'conditions' | 'workloads' | 'revertibleChanges' | 'recordedChanges'>> {
-  readonly workloads: readonly Rendered<Omit<Workload, 'rollbackRehearsal'>>[];
+  readonly workloads: readonly Rendered<Omit<Workload, 'rollbackRehearsal' | 'rollbacks'>>[];
   readonly revertibleChanges?: readonly RevertibleChange[];
   readonly instances: readonly Rendered<InstanceView>[];
 }
@@ -28,7 +28,9 @@ export function inventoryView({ conditions: _, recordedChanges: _changes, ...inv
       return { ...instance, exitCode: exit?.code ?? null, killedForMemory: exit?.reason === 'out-of-memory' };
     },
   );
-  const workloads = inventory.workloads.map(({ rollbackRehearsal: _rehearsal, ...workload }) => workload);
+  const workloads = inventory.workloads.map(
+    ({ rollbackRehearsal: _rehearsal, rollbacks: _rollbacks, ...workload }) => workload,
+  );
   const revertibleChanges = inventory.revertibleChanges?.map(({ rehearsal: _rehearsal, ...change }) => change);
   return renderForDisplay({ ...inventory, instances, workloads, ...(revertibleChanges && { revertibleChanges }) });
 }

@@ -7,6 +7,7 @@ import { indexInventory } from '../monitor/inventory-index.ts';
 import { type ExecutionTransitionContext, reasonWithDetail } from './execution.ts';
 import { withReadTimeMs } from './requests.ts';
 import { failExecution } from './undo.ts';
+import { workloadAwaitedAfter } from './undo-turns.ts';
 
 const pollMs = 2_000;
 /** A step's timeout covers the restart itself, but not the health checks after it. */
@@ -47,6 +48,7 @@ export function waitForPreviousStepConditions(turn: ExecutionTransitionContext):
 function unfinishedRestart({ execution: { plan, applied }, context: { inventory } }: ExecutionTransitionContext) {
   const last = plan.steps[applied.at(-1) ?? -1];
   if (!last || !inventory || !plan.inTurn || !actionDoes(last.action, 'instance', 'interrupts')) return undefined;
+  if (plan.undoes) return notBack(workloadAwaitedAfter(last, plan, inventory));
   const { instances, workloads, instancesOfWorkload } = indexInventory(inventory);
   const { kind, id } = last.action.target;
   const instance = kind === 'instance' ? instances.get(id) : undefined;
@@ -56,5 +58,11 @@ function unfinishedRestart({ execution: { plan, applied }, context: { inventory 
   const isBack = instance
     ? isInstanceReady(instance)
     : (kind === 'workload' ? [id] : plan.blastRadius.workloads).every(isComplete);
-  return isBack ? undefined : { value: false, why: templated(phrase('{0} is not ready after its restart'), id) };
+  return notBack(isBack ? undefined : id);
+}
+
+function notBack(id: string | undefined) {
+  return id === undefined
+    ? undefined
+    : { value: false, why: templated(phrase('{0} is not ready after its restart'), id) };
 }

@@ -31,10 +31,11 @@ function judgeInTurn(limit: Limit, failed: GuardCheck, context: GuardContext): G
     .flatMap((step) => limit.check(buildGuardContext({ ...context, plan: { ...plan, steps: [step] } })));
   const first = ofSteps.find(({ ok }) => !ok) ?? ofSteps[0];
   if (first === undefined || failed.effect === 'ask' || ofSteps.some(({ effect }) => effect === 'deny')) return failed;
-  if (!context.policy.limits.inTurn)
+  const optIn = plan.undoes ? 'undoInTurn' : 'inTurn';
+  if (!context.policy.limits[optIn])
     return {
       ...failed,
-      why: templated(phrase('{0}; with `limits.inTurn: true`, an approver may run the steps in turn'), failed.why),
+      why: templated(phrase('{0}; with `limits.{1}: true`, an approver may run the steps in turn'), failed.why, optIn),
     };
   const template = phrase('{0} steps run in turn, each once the previous target is ready: {1}');
   return { ...failed, effect: 'ask', retryAfterMs: null, why: templated(template, plan.steps.length, first.why) };

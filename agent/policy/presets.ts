@@ -107,6 +107,8 @@ const ask = {
   rules: rulesWith(asks),
 };
 
+const ask2 = { ...ask, limits: { ...ask.limits, undoInTurn: true } };
+
 const onceEarned = {
   effect: 'auto',
   why: phrase('A bounded change of a workload without data.'),
@@ -115,11 +117,14 @@ const onceEarned = {
   earned: { succeededMin: 5, lowerBound: 0.55 },
 };
 
-export const presetNames = ['observe@1', 'ask@1', 'guarded@1'] as const;
+export const presetNames = ['observe@1', 'ask@1', 'guarded@1', 'observe@2', 'ask@2', 'guarded@2'] as const;
 export type PresetName = (typeof presetNames)[number];
 
 export const presets = {
   'observe@1': { ...ask, mode: 'observe' },
   'ask@1': ask,
   'guarded@1': { ...ask, mode: 'guarded', giveBack: true, rules: rulesWith(onceEarned) },
+  'observe@2': { ...ask2, mode: 'observe' },
+  'ask@2': ask2,
+  'guarded@2': { ...ask2, mode: 'guarded', giveBack: true, rules: rulesWith(onceEarned) },
 } satisfies Record<PresetName, object>;

@@ -31,6 +31,10 @@ export const workloadLimitKeys = {
     .boolean()
     .optional()
     .describe('an approver may run restarts and declared actions in turn, if each alone holds the limits'),
+  undoInTurn: z
+    .boolean()
+    .optional()
+    .describe('an approver may undo the parts of one change set in turn, if each alone holds the limits'),
   rollbackAfterDeploy: z
     .boolean()
     .optional()

@@ -37,6 +37,8 @@ export interface KubeClusterCacheOptions {
   readonly namespaces: readonly string[];
   /** If true, each resource type is listed once and not watched afterwards. */
   readonly isListedOnce?: boolean;
+  /** Gets each object as the server sent it, and the cached form of one that was deleted. */
+  readonly onWhole?: (kind: string, object: KubernetesObject, exists: boolean) => void;
   readonly history?: {
     seen(kind: string, object: object, nowMs: number): void;
     listed(kind: string, namespace: string | null, nowMs: number): void;
@@ -75,7 +77,7 @@ export class KubeClusterCache implements SyncedKubeObjects {
   readonly #sources: readonly WatchSource[];
   readonly #byName: ReadonlyMap<KubeCollectionName, readonly WatchSource[]>;
 
-  constructor({ namespaces, onChange, history, ...ports }: KubeClusterCacheOptions) {
+  constructor({ namespaces, onChange, history, onWhole, ...ports }: KubeClusterCacheOptions) {
     this.#api = ports.api;
     this.#sources = kubeCollectionNames.flatMap((name) => {
       const isSplit = namespaces.length > 0 && (name === 'namespaces' || !kubeCollections[name].ofCluster);
@@ -99,6 +101,8 @@ export class KubeClusterCache implements SyncedKubeObjects {
           transform: (object) => toCachedKubeObject(name, object),
           onWhole: ({ before, after }, isFirstList) => {
             if (kubeCollections[name].isCustom) return;
+            const object = after ?? before;
+            if (object !== null) onWhole?.(kind, object, after !== null);
             if (isFirstList && after !== null) history?.seen(kind, after, ports.clock.nowMs());
             // Pass the previous object only for a deletion. For an update, the history already has its own copy.
             else history?.record(kind, after === null ? before : null, after, ports.clock.nowMs());

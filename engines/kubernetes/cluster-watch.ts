@@ -17,8 +17,9 @@ import type { DiagnosisGraph } from './conditions/graph.ts';
 import { withAwaitedNodes } from './conditions/scale-up/pod-scale-up.ts';
 import type { CachedConfigMap } from './conditions/shapes.ts';
 import type { KubeChangeHistory } from './history/change-history.ts';
+import type { KubeRevertCandidates } from './history/change-list.ts';
 import { KubeChangeList } from './history/change-list.ts';
-import type { KubeRevertCandidates } from './history/revert-offers.ts';
+import { KubeRevisionTemplates } from './history/revision-templates.ts';
 import { watchSecretVersions } from './history/secret-watch.ts';
 import { toKubernetesInventory } from './inventory.ts';
 import { listIsolatedPods } from './isolation.ts';
@@ -30,12 +31,10 @@ import {
   type ReplicaSlots,
   replicaSetVersionOf,
 } from './pod-members.ts';
-import { paceOfRevert } from './rollout/pace-of-change.ts';
 import { serverlessLookup } from './serverless/serverless.ts';
 import type { KubeDriftTracker } from './sources/drift-tracker.ts';
 import { KubePatchRights } from './sources/patch-rights.ts';
 import { withReconciledSources } from './sources/reconciled-sources.ts';
-import { stateAfterRevert } from './state/after-revert.ts';
 import { strimziTopicsOf } from './strimzi/topics.ts';
 import { type KubeUsageOptions, KubeUsageReader } from './usage.ts';
 import { replicaSetsByDeployment } from './workloads.ts';
@@ -99,6 +98,7 @@ export class KubeClusterWatch {
   readonly #diagnostician: KubeDiagnostician;
   readonly #changes: KubeChangeList;
   readonly #secretWatches: readonly { end(): void }[];
+  readonly #templates = new KubeRevisionTemplates();
   readonly #patchRights = new KubePatchRights();
   #diagnosisError: string | null = null;
   #conditions: readonly Condition[] = [];
@@ -123,6 +123,7 @@ export class KubeClusterWatch {
       : [];
     this.#cluster = new KubeClusterCache({
       ...options,
+      onWhole: (kind, object, exists) => this.#templates.note(kind, object, exists),
       onChange: (name, change) => {
         if (name === 'configmaps' && !isDeepStrictEqual(hostsOf(change.before), hostsOf(change.after)))
           this.#hasChanged = true;
@@ -339,14 +340,12 @@ export class KubeClusterWatch {
     InventoryPart,
     'conditions' | 'revertibleChanges' | 'patchTargets' | 'containments' | 'managedTopics'
   > {
-    const { reverts, history } = this.#options;
+    const { history } = this.#options;
     const containments = listIsolatedPods(this.#cluster, this.#members);
     return {
       conditions: [...this.#conditions, ...containmentConditions(containments)],
-      revertibleChanges: reverts.offer(this.#conditions).map((change) => ({
+      revertibleChanges: this.#changes.revertible(this.#conditions).map((change) => ({
         ...change,
-        after: stateAfterRevert(this.#cluster, history, history.find(change.id)!, change.affectedIds),
-        ...paceOfRevert(() => this.#diagnostician.graph(), history, change.id),
         ...(change.isOffered && { rehearsal: this.#diagnostician.goingBack.ofRevert(history, change.id) }),
       })),
       patchTargets: this.#options.patchTargets?.all(history) ?? [],
@@ -378,7 +377,10 @@ export class KubeClusterWatch {
     ];
     const { reconcilers } = this.#options.reverts;
     const sourced = withReconciledSources(seen.workloads!, this.#cluster, reconcilers);
-    const workloads = this.#diagnostician.goingBack.withRollbacks(sourced, this.#conditions);
+    const workloads = this.#diagnostician.goingBack.withRollbacks(
+      this.#templates.withRollbacks(sourced),
+      this.#conditions,
+    );
     const instances = withAwaitedNodes(seen.instances!, this.#diagnostician.awaitedNodes);
     const part = {
       ...seen,

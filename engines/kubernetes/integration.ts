@@ -121,7 +121,7 @@ export const kubernetesIntegration: Integration<typeof settings> = {
       import('./kubernetes-actuator.ts'),
       import('../shared/kube-connect.ts'),
       import('./pull-requests.ts'),
-      import('./history/revert-offers.ts'),
+      import('./history/change-list.ts'),
     ]);
     const open = () => connectToKubernetes(accessOf(given, pathOf));
     const resolvedRepositories = repositories.map((one) => withResolvedPaths(one, pathOf));

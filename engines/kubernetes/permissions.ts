@@ -1,6 +1,6 @@
 import type { ActionName } from '../../model/actions.ts';
 import { apiGroupOfVersion, kubeCollections } from './collections.ts';
-import { revertibleKinds } from './history/revertible.ts';
+import { revertibleKinds } from './history/undo-scope.ts';
 import { knownKubeOperators } from './owners.ts';
 
 /** One RBAC permission, in the terms that roles use. */

@@ -43,9 +43,11 @@ export function suspectChangeLines(suspect: SuspectChange, fieldsMax = Number.PO
   ];
 }
 
-export function undoLinesOf({ id, whyNot, protection }: SuspectChange): Statement[] {
+export function undoLinesOf({ id, setId, deploy, whyNot, protection }: SuspectChange): Statement[] {
   return [
-    whyNot === null ? templated(phrase('  undo: {0}'), undoCommandOf(id)) : templated(phrase('  no undo: {0}'), whyNot),
+    whyNot === null
+      ? templated(phrase('  undo: {0}'), undoCommandOf(deploy ? setId : id))
+      : templated(phrase('  no undo: {0}'), whyNot),
     ...(whyNot === null && protection ? [templated('  {0}', protectionWarning(protection))] : []),
   ];
 }

@@ -1,7 +1,8 @@
 import type { Workload } from '../inventory.ts';
 import { phrase } from '../messages/language.ts';
 import { type Statement, templated } from '../statement.ts';
-import type { RecordedChange } from './recorded-change.ts';
+import { optInHint } from './change-lines.ts';
+import { missingOptIns, type RecordedChange } from './recorded-change.ts';
 
 /** Why a change cannot be undone. Engines and the core share the wording. */
 export const undoRefusals = {
@@ -30,6 +31,16 @@ export function whyNotUndoable(change: RecordedChange, workloads: readonly Workl
   if (whyNot !== undefined) return whyNot;
   const isUpgradeOfStore = traits.includes('version') && entity.kind === 'workload' && ownsData(entity.id, workloads);
   return isUpgradeOfStore ? templated(undoRefusals.dataStore, entity.id) : null;
+}
+
+/** The same, under a policy with these `limits.widerRepairs`. */
+export function whyNotPermitted(
+  change: RecordedChange,
+  workloads: readonly Workload[],
+  permitted: readonly string[] | undefined,
+): Statement | null {
+  const missing = missingOptIns(change, permitted);
+  return whyNotUndoable(change, workloads) ?? (missing.length > 0 ? optInHint(missing) : null);
 }
 
 /** A folder that several workloads write to is a place of exchange, and not in one program's own format. */

@@ -66,7 +66,7 @@ test('init declares the queue, and extends a preset', async () => {
   });
   expect(parse(bench.read('policy.yaml'))).toMatchObject({
     approval: { ownRequest: true },
-    extends: 'ask@1',
+    extends: 'ask@2',
   });
   expect(blindSpots).toContainEqual({
     kind: 'exporter',

@@ -75,7 +75,7 @@ test('scan reads the only project with its Prometheus, and its last line sets up
   const { stdout } = await run('scan');
   expect(scanned).toMatchObject([{ label: 'com.docker.compose.project=shop' }, { url: 'http://127.0.0.1:2' }]);
   expect(await run(/homeostat (init .*)\n$/.exec(stdout)?.[1] ?? '')).toMatchObject({ exitCode: 0 });
-  expect(written()).toMatch(/project=shop.*127\.0\.0\.1:2.*extends: ask@1/s);
+  expect(written()).toMatch(/project=shop.*127\.0\.0\.1:2.*extends: ask@2/s);
 });
 
 test.each([
@@ -135,7 +135,7 @@ test('a script gets the same template whatever is found, and a discovery replace
   expect(await bare.run('init')).toMatchObject({ exitCode: 1 });
   expect(await bare.run('init --compose ""')).toMatchObject({ exitCode: 2 });
   expect(await bare.run('init --discover')).toMatchObject({ exitCode: 0 });
-  expect(bare.written()).toMatch(/project=shop.*extends: observe@1/s);
+  expect(bare.written()).toMatch(/project=shop.*extends: observe@2/s);
 });
 
 test.each(['homeostat.yaml', 'policy.yaml', 'state'])('a template stays once its %s was written', async (name) => {
@@ -146,9 +146,9 @@ test.each(['homeostat.yaml', 'policy.yaml', 'state'])('a template stays once its
 });
 
 test.each([
-  [[], /project=blog.*extends: ask@1/s],
-  [['7', '2', 'n'], /project=shop.*extends: observe@1/s],
-  [['0'], /my-cluster.*extends: observe@1/s],
+  [[], /project=blog.*extends: ask@2/s],
+  [['7', '2', 'n'], /project=shop.*extends: observe@2/s],
+  [['0'], /my-cluster.*extends: observe@2/s],
 ])('on a terminal, init follows the answers %j', async (answers, expected) => {
   const { initAnswering, written } = await machineWith([...shop, container('blog')]);
   await initAnswering(answers);

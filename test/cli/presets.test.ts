@@ -19,6 +19,9 @@ test('a released preset never changes: add a version instead', () => {
     'observe@1 b686be07bb88961b',
     'ask@1 37ce51c04cb4c6a9',
     'guarded@1 4b8637ea070fea57',
+    'observe@2 98f3d6cf2a4197bb',
+    'ask@2 c42ece9457a7e3a0',
+    'guarded@2 60b8009ea751fe4d',
   ]);
 });
 

@@ -12,6 +12,7 @@ import type { Plan } from '../../model/plan.ts';
 import { isStateAfterCheck } from '../../model/plans/state-after.ts';
 import { entityDisplayName, formatAction, percentText } from '../../model/text.ts';
 import { rolloutOfApproval } from '../approvals.ts';
+import { rollbackDiffLines } from '../changes.ts';
 import { consequencesOf } from '../consequences.ts';
 import { patchLinesOf } from '../patch.ts';
 import { proposalApprovalWarnings, proposalReasonLines, proposalView } from '../proposal.ts';
@@ -48,15 +49,17 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
   const impacts = isAhead && incident ? impactsOfIncident(sources, incident) : [];
   const rollout = rolloutOfApproval(knowledge, id);
   const proposal = proposalView(plan);
-  const consequences = renderForDisplay(consequencesOf(verdict, plan));
+  const { checks = [] } = verdict ?? {};
+  const consequences = renderForDisplay(consequencesOf({ checks: checks.filter((check) => !isCaution(check)) }, plan));
   const rows = [
     row('warning', t`Caution`, [
+      ...checks.filter(isCaution).map(({ why }) => renderStatement(why)),
       ...proposalApprovalWarnings(proposal),
       plan.proposal?.leftOut
         ? t`leaves out ${someNames(plan.proposal.leftOut)}, since too few healthy instances would remain; ask again once all are healthy`
         : '',
       ...(isAhead ? [...repeatLines(sources, plan), ...secondReplicaLines(sources, plan)] : []),
-      ...(verdict?.checks ?? []).flatMap(({ code, why }) => (code === 'GUARD_BAD_VERSION' ? renderStatement(why) : [])),
+      ...checks.flatMap(({ code, why }) => (code === 'GUARD_BAD_VERSION' ? renderStatement(why) : [])),
     ]),
     row('why', t`Why`, whyLines(sources, decision)),
     row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, plan)),
@@ -76,13 +79,17 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
     expiresAtMs: state === 'approval' ? untilMs : null,
     rows: rows.filter(({ lines }) => lines.length > 0),
     unverified: proposalReasonLines(proposal),
-    diff: patchLinesOf(plan),
+    diff: [...patchLinesOf(plan), ...rollbackDiffLines(plan, sources.inventory ?? null)],
     chart: isAhead ? effectChart(sources, plan, impacts) : null,
     blocks: isAhead ? blocks : [],
     commands,
     folded: foldedPart(decision),
   });
 }
+
+/** What going back exposes or leaves out is read first. */
+const isCaution = ({ name }: { readonly name: string }): boolean =>
+  /^stateAfter\.(leftOut|credentials|protection)\./.test(name);
 
 function row(key: CardRow['key'], label: string, lines: readonly string[]): CardRow {
   return {

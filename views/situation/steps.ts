@@ -10,6 +10,8 @@ import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incide
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { trialsOf } from '../../agent/knowledge/trials.ts';
+import { likelyChangesOf } from '../../agent/knowledge/undo-queries.ts';
+import { manualRollbackOf } from '../../model/changes/deploys.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
@@ -212,6 +214,12 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
     const needsYou = nowMs - incident.atMs > recoveryMsMax && needsPerson(sources, incident);
     return { ...base, ...texts, state: 'verifying', needsYou, blocks: blocks.map((block) => stepBlock(block, id)) };
+  }
+  const rollback = manualRollbackOf(likelyChangesOf(knowledge, id));
+  if (rollback) {
+    const texts = { title: t`Roll back the whole deploy`, stateText: t`the agent cannot write all of it` };
+    const commands = [{ kind: 'shell', label: t`Command`, cli: rollback.command } as const, show];
+    return { ...base, ...texts, state: 'manual', needsYou: needsPerson(sources, incident, true), blocks: [], commands };
   }
   if (blocks.length === 0) {
     const texts = { title: t`Watch: ${title}`, stateText: t`the agent is looking for the next step` };

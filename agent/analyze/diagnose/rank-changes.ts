@@ -1,3 +1,4 @@
+import { isSameDeploy, partsOfDeploy } from '../../../model/changes/deploys.ts';
 import { describedPartOf, type RecordedChange, type SuspectChange } from '../../../model/changes/recorded-change.ts';
 import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
@@ -79,7 +80,10 @@ export function rankChanges(scope: Scope): SuspectChange[] {
   const near = candidates.flatMap((change) => featuresOf(change, fault).map((features) => ({ change, features })));
   const isUnexplained = fault.cause === undefined || symptomCauses.test(fault.cause.kind);
   const isAlone = (change: RecordedChange) =>
-    isUnexplained && near.length === 1 && !failsElsewhere(change, scope) && !isOfWellClient(change, fault);
+    isUnexplained &&
+    near.every((other) => other.change === change || isSameDeploy(other.change, change)) &&
+    !failsElsewhere(change, scope) &&
+    !isOfWellClient(change, fault);
   const all = rankSuspects(
     near
       .map(({ change, features }) => ({ change, features: { ...features, alone: isAlone(change) } }))
@@ -90,15 +94,37 @@ export function rankChanges(scope: Scope): SuspectChange[] {
   const likely =
     best === undefined || best.score < scoreMin.likely || scope.signals.every(showsNoHarm)
       ? []
-      : ranked.filter((other) => other === best || goesWith(other, best, fault));
+      : blamedWith(best, ranked, candidates, fault);
   const others = ranked.filter((other) => !likely.includes(other) && other.score >= scoreMin.listed);
   return [...likely, ...others.slice(0, othersMax)].map(({ change, features }, index) => ({
     ...describedPartOf(change),
     isLikely: index < likely.length,
-    why: reasonsOf(features),
+    why: Object.keys(features).length > 0 ? reasonsOf(features) : templated(phrase('it is part of the same deploy')),
     ...(change.ended && { ended: change.ended }),
     whyNot: whyNotUndoable(change, workloads),
   }));
+}
+
+/** The changes to undo together with the best, the one that decides whether an undo can help first. */
+function blamedWith(
+  best: Scored,
+  ranked: readonly Scored[],
+  candidates: readonly RecordedChange[],
+  fault: Fault,
+): Scored[] {
+  const { deploy, ended } = best.change;
+  if (deploy === undefined) return ranked.filter((other) => other === best || goesWith(other, best, fault));
+  const rest = partsOfDeploy(best.change, candidates).map(
+    (change) => ranked.find((other) => other.change === change) ?? { change, features: {}, score: 0 },
+  );
+  const parts = [...new Set([best, ...rest])];
+  const stays = ({ change }: Scored) =>
+    !change.ended && whyNotUndoable(change, fault.topology.inventory.workloads) !== null;
+  const restoredIds = parts.flatMap((part) => (stays(part) ? [] : part.change.workloadIds));
+  // A workload that would get nothing back may keep the fault, unless the instances of another show where that is.
+  const decisive = parts.find((part) => stays(part) && part.change.workloadIds.some((id) => !restoredIds.includes(id)));
+  const isLocated = ended === undefined && hasFailedSince(best.change, fault.topology);
+  return decisive && deploy.rollbackCommand && !isLocated ? [...new Set([decisive, ...parts])] : parts;
 }
 
 /** With no harm, a change is intent: a release may well use other amounts of CPU and memory. */

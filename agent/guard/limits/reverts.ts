@@ -1,15 +1,17 @@
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
 import { changeHeading, optInHint, protectionWarning } from '../../../model/changes/change-lines.ts';
+import { partLeftOut, partsOfDeploy, wholeRollbackHint } from '../../../model/changes/deploys.ts';
 import { missingOptIns, type RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { findRecordedChange, findRevertibleChange } from '../../../model/changes/revertible-change.ts';
-import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
+import { whyNotPermitted, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { RehearsedChange } from '../../../model/patches/graph-rehearsal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
+import { indexInventory } from '../../monitor/inventory-index.ts';
 import { quietPeriodMs } from '../../policy/workload-limits.ts';
-import { failedCheck } from '../check.ts';
+import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
 
 /** The recorded change that an action would revert; empty if it reverts none (docs/adr/0055). */
@@ -21,39 +23,91 @@ export function changesRevertedBy(action: ActionSpec, inventory: Inventory): Reh
 
 const notRevertible = (why: Statement): GuardCheck => failedCheck('revertible', 'deny', 'GUARD_NOT_REVERTIBLE', why);
 
+const ask = (name: string, why: Statement): GuardCheck => failedCheck(name, 'ask', 'GUARD_RECENT_CHANGE', why);
+
+/** The bounds of going back, whether by a rollback, a revert or an undo. */
 export function checkReverts(context: GuardContext): GuardCheck[] {
-  const { targets, facts, policy, nowMs } = context;
-  return targets.flatMap(({ action, sets: { revert } }) => {
-    if (revert === undefined) return [];
-    const { changeId, rollouts, scope } = revert;
-    const [change] = changesRevertedBy(action, facts.inventory);
-    const recorded = scope && findRecordedChange(facts.inventory, action.target.id, changeId);
-    if (change === undefined || !(recorded || change.isOffered) || change.rolledIds.length !== rollouts)
-      return notRevertible(statement('change-not-revertible', { changeId }));
-    if (recorded) return checkUndo(recorded, context);
-    const [agoMs, quietMs] = [nowMs - change.atMs, quietPeriodMs(action.target, policy.limits, facts.inventory)];
-    if (!change.mayBeManual || agoMs >= quietMs) return [];
-    const why = statement('change-is-recent', { changeId, agoMs, quietMs });
-    return failedCheck('recentChange', 'ask', 'GUARD_RECENT_CHANGE', why);
-  });
+  const ofTargets = context.targets.flatMap(({ action, sets: { version } }) =>
+    version === undefined ? checkRevert(action, context) : checkRollback(action.target.id, version, context),
+  );
+  return [...leftOutNotes(context), ...ofTargets];
 }
 
-/** The undo of a recorded change needs its opt-ins, and always an approver, who is told whose work it undoes. */
-function checkUndo(change: RecordedChange, { policy, facts, plan }: GuardContext): GuardCheck[] {
-  const { protection, triedAtMs = Number.NEGATIVE_INFINITY } = change;
-  const missing = missingOptIns(change, policy.limits.widerRepairs);
-  if (missing.length > 0) return [notRevertible(optInHint(missing))];
+function checkRevert(action: ActionSpec, context: GuardContext): GuardCheck[] {
+  const { facts, policy, plan, nowMs } = context;
+  const { revert } = settingsOf(action);
+  if (revert === undefined) return [];
+  const { changeId, rollouts, scope } = revert;
+  const [change] = changesRevertedBy(action, facts.inventory);
+  if (change === undefined || !(scope || change.isOffered) || change.rolledIds.length !== rollouts)
+    return [notRevertible(statement('change-not-revertible', { changeId }))];
+  // A recording of an early release has no history.
+  const recorded = findRecordedChange(facts.inventory, action.target.id, changeId);
+  const whyNot = recorded && whyOutOfBounds(recorded, scope === undefined, context);
+  if (whyNot) return [notRevertible(whyNot)];
+  const warnings = protectionChecks(action.target.id, recorded?.protection ? [recorded.protection] : []);
+  if (recorded && scope) {
+    // The changes of a set have one author, so the approver reads this once.
+    const heading = changeHeading(plan.undoes?.[0] ?? recorded);
+    return [ask('recentChange', templated(phrase('the change may have been intended: {0}'), heading)), ...warnings];
+  }
+  const [agoMs, quietMs] = [nowMs - change.atMs, quietPeriodMs(action.target, policy.limits, facts.inventory)];
+  if (!change.mayBeManual || agoMs >= quietMs) return warnings;
+  return [ask('recentChange', statement('change-is-recent', { changeId, agoMs, quietMs })), ...warnings];
+}
+
+/**
+ * @param isBlamed whether the engine itself blames the change. That needs no opt-in to change sets, and a data store's
+ * version is then left to `stateAfter`, as for a rollback.
+ */
+function whyOutOfBounds(
+  change: RecordedChange,
+  isBlamed: boolean,
+  { policy, facts, plan }: GuardContext,
+): Statement | null {
+  const { widerRepairs = [] } = policy.limits;
+  const missing = missingOptIns(change, isBlamed ? [...widerRepairs, 'change-sets'] : widerRepairs);
+  if (missing.length > 0) return optInHint(missing);
   // A step that was interrupted, or that replaces instances in turn, goes on although the values are back.
-  const isUnderWay = triedAtMs >= plan.atMs && change.ended?.how === 'taken-back';
-  const whyNot = isUnderWay ? null : whyNotUndoable(change, facts.inventory.workloads);
-  if (whyNot !== null) return [notRevertible(whyNot)];
-  const ask = (name: string, why: Statement) => failedCheck(name, 'ask', 'GUARD_RECENT_CHANGE', why);
-  // The changes of a set have one author, so the approver reads this once.
-  const whose = templated(phrase('the change may have been intended: {0}'), changeHeading(plan.undoes?.[0] ?? change));
-  return [
-    ask('recentChange', whose),
-    ...(protection ? [ask(`stateAfter.protection.${change.entity.id}`, protectionWarning(protection))] : []),
-  ];
+  const isUnderWay = (change.triedAtMs ?? Number.NEGATIVE_INFINITY) >= plan.atMs && change.ended?.how === 'taken-back';
+  return isBlamed || isUnderWay ? (change.whyNot ?? null) : whyNotUndoable(change, facts.inventory.workloads);
+}
+
+const protectionChecks = (id: string, all: readonly Statement[]): GuardCheck[] =>
+  all.length === 0 ? [] : [ask(`stateAfter.protection.${id}`, protectionWarning(statement('each', { all })))];
+
+/** A rollback may write what an undo may not, but only with an approver who has read it. */
+function checkRollback(id: string, version: string, { facts }: GuardContext): GuardCheck[] {
+  const workload = indexInventory(facts.inventory).workloads.get(id);
+  if (workload?.rollbacks === undefined) return [];
+  const name = `stateAfter.credentials.${id}`;
+  const rollback = workload.rollbacks.find(({ toVersion }) => toVersion === version);
+  if (rollback === undefined) {
+    const why = templated(phrase('it is not known whether version {0} of {1} has earlier credentials'), version, id);
+    return version === workload.version ? [] : [failedCheck(name, 'ask', 'GUARD_STATE_UNKNOWN', why)];
+  }
+  const { credentials, protections } = rollback;
+  const restored = templated(
+    phrase('the rollback restores earlier credentials of {0}: {1}'),
+    id,
+    credentials.join(', '),
+  );
+  return [...(credentials.length > 0 ? [ask(name, restored)] : []), ...protectionChecks(id, protections)];
+}
+
+/** Tells the approver which parts of a deploy its undo cannot write. */
+function leftOutNotes({ plan: { undoes: [undone] = [] }, facts, policy }: GuardContext): GuardCheck[] {
+  const { recordedChanges = [], workloads } = facts.inventory;
+  if (undone?.deploy === undefined) return [];
+  const parts = partsOfDeploy(undone, recordedChanges).filter(({ ended }) => ended?.how !== 'taken-back');
+  const notes = parts.flatMap((part) => {
+    const whyNot = whyNotPermitted(part, workloads, policy.limits.widerRepairs);
+    return whyNot ? partLeftOut(part, whyNot) : [];
+  });
+  const command = notes.length > 0 && parts[0]?.deploy?.rollbackCommand;
+  return [...notes, ...(command ? [wholeRollbackHint(command)] : [])].map((why, index) =>
+    passedCheck(`stateAfter.leftOut.${index + 1}`, why),
+  );
 }
 
 /** Whether the plan only undoes recorded changes. Its opt-in and its approval are left to `checkReverts`. */

@@ -8,7 +8,7 @@ import { dated, datedEvidence } from '../dated-figures.ts';
 import { isRequestIncident } from '../incident-queries.ts';
 import { incidentHeadline } from '../incident-title.ts';
 import type { Knowledge } from '../knowledge.ts';
-import { manualRepairOf, whatChanged } from './changes.ts';
+import { manualRepairOf, manualRollbackLines, whatChanged } from './changes.ts';
 import { inPlainWords, withoutRepeatedExitCode } from './plain-words.ts';
 
 /*
@@ -74,7 +74,11 @@ export function briefIncident(scope: Scope, incident: Incident, given: Given): A
       evidenceOf(scope, incident, given, signals).slice(0, given.evidenceMax),
       templated(phrase('no symptom is left')),
     ),
-    next: [...(repair ? [templated(phrase('Already done: {0}'), repair.text)] : []), ...given.next],
+    next: [
+      ...manualRollbackLines(knowledge, incident),
+      ...(repair ? [templated(phrase('Already done: {0}'), repair.text)] : []),
+      ...given.next,
+    ],
   };
   return questions.map(([key, label]) => ({ key, label: templated(label), lines: lines[key].map(inPlainWords) }));
 }

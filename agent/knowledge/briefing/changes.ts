@@ -1,4 +1,6 @@
+import { settingsOf } from '../../../model/actions.ts';
 import { shownFieldsOf, undoLinesOf } from '../../../model/changes/change-lines.ts';
+import { manualRollbackOf } from '../../../model/changes/deploys.ts';
 import type { ChangeVerb, DescribedChange, SuspectChange } from '../../../model/changes/recorded-change.ts';
 import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
 import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
@@ -29,14 +31,19 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
   const diffOf = (change: Pick<DescribedChange, 'verb' | 'fields'>) =>
     firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', withByteUnits(field))]);
   const isUnplanned = incident.resolvedAtMs === null && undoDecisionsFor(knowledge, incident.id).length === 0;
-  const undo = isUnplanned && likely[0] && !likely[0].ended ? undoAdvice(knowledge, incident, likely[0]) : [];
+  const undo =
+    isUnplanned && likely[0] && !likely[0].ended && !manualRollbackOf(likely)
+      ? undoAdvice(knowledge, incident, likely[0])
+      : [];
   if (blamed.length > 0)
     return firstOf(blamed, changesMax, (change) => [headingOf(change, incident), ...diffOf(change)]).concat(undo);
   const isCulprit = ({ entity }: Pick<DescribedChange, 'entity'>) => isSameEntity(entity, (cause ?? incident).entity);
   const unblamed = (text: Statement) => templated(phrase('not known to be related: {0}'), text);
-  const { suspects = [], changes = [] } = knowledge.contexts.get(incident.id) ?? {};
+  const { suspects: listed = [], changes = [] } = knowledge.contexts.get(incident.id) ?? {};
+  const stands = (change: TimedChange) => !wasUndone(knowledge, change, incident);
+  const suspects = listed.filter(stands);
   const onset = changesDuring(knowledge, incident).find(
-    (change) => isCulprit(change) && !isResponseTo(incident, change.atMs),
+    (change) => isCulprit(change) && stands(change) && !isResponseTo(incident, change.atMs),
   );
   const suspect = suspects.find(isCulprit) ?? suspects[0];
   if (onset && !suspects.some(isCulprit)) return [templated(phrase('{0}, as the incident began'), onset.what)];
@@ -44,12 +51,41 @@ export function whatChanged(knowledge: Knowledge, incident: Incident, cause: Ran
     return isCulprit(suspect)
       ? [headingOf(suspect, incident), ...diffOf(suspect)]
       : [unblamed(headingOf(suspect, incident))];
-  const near = changes.flatMap(({ id, nearness }) => (nearness !== 'elsewhere' && knowledge.changesMade.get(id)) || []);
+  const near = changes
+    .flatMap(({ id, nearness }) => (nearness !== 'elsewhere' && knowledge.changesMade.get(id)) || [])
+    .filter(stands);
   const nearest = near.find(isCulprit) ?? near[0];
   if (nearest === undefined) return [];
   const { what, from, to, atMs } = nearest;
   const text = timed(from && to ? templated('{0} ({1} → {2})', what, from, to) : what, atMs, incident);
   return [isCulprit(nearest) ? text : unblamed(text)];
+}
+
+type TimedChange = Pick<DescribedChange, 'entity' | 'atMs'> & { readonly kind?: string };
+
+/** An event and the history date the same change this far apart at most. */
+const sameChangeMs = 30_000;
+
+/** Whether the agent has taken a change back, other than as the repair of this incident. */
+function wasUndone({ decisions }: Knowledge, { entity, atMs, kind }: TimedChange, incident: Incident): boolean {
+  return decisions.values().some(({ plan, actions, outcome }) => {
+    if (plan.atMs < atMs || plan.atMs >= incident.openedAtMs || outcome?.undone === 'undone') return false;
+    const done = actions.values().find(({ ok, spec }) => ok && isSameEntity(spec.target, entity));
+    if (done === undefined) return false;
+    if (plan.undoes) return plan.undoes.some((undone) => Math.abs(undone.atMs - atMs) <= sameChangeMs);
+    const { version, revert } = settingsOf(done.spec);
+    return (kind ?? 'deploy') === 'deploy' && (version ?? revert) !== undefined;
+  });
+}
+
+/** What an operator must run, if the agent cannot undo the blamed deploy whole. */
+export function manualRollbackLines(knowledge: Knowledge, { id, resolvedAtMs }: Incident): Statement[] {
+  const manual = resolvedAtMs === null && manualRollbackOf(likelyChangesOf(knowledge, id));
+  if (!manual) return [];
+  return [
+    templated(phrase('{0}. Roll all of it back:'), manual.why),
+    statement('fix-command', { command: manual.command }),
+  ];
 }
 
 /** A rollback can be on offer where an undo is refused. Of the refusals, only the risk to data holds for both. */

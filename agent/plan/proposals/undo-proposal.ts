@@ -1,5 +1,5 @@
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
-import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
+import { whyNotPermitted, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
 import type { Proposal } from '../../../model/plans/proposal.ts';
@@ -14,7 +14,7 @@ import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refu
 
 const listChanges = statement('command', { command: 'homeostat change ls' });
 
-/** The plan that undoes one recorded change, or a change set. Of a set that an incident is blamed on, only that part. */
+/** The plan that undoes one recorded change, or a change set. Of a set that an incident is blamed on, only the blamed part, which is all of a deploy. */
 export function compileUndo(
   given: ProposalContext,
   proposal: Proposal & { readonly undo: string },
@@ -30,16 +30,23 @@ export function compileUndo(
     named.filter(({ id }) => likelyChangesOf(agent.knowledge, incidentId).some((suspect) => suspect.id === id));
   const incident = openIncidents(agent.knowledge).find(({ id }) => blamedPart(id).length > 0);
   const chosen = incident === undefined ? named : blamedPart(incident.id);
-  const changes = chosen.filter((change) => whyNotUndoable(change, workloads) === null);
+  const writable = chosen.filter((change) => whyNotUndoable(change, workloads) === null);
+  const { widerRepairs } = agent.guard.policy.limits;
+  const permitted = writable.filter(
+    (change) => !change.deploy || whyNotPermitted(change, workloads, widerRepairs) === null,
+  );
+  // If the policy permits no part, the guard says what it lacks.
+  const changes = permitted.length > 0 ? permitted : writable;
   if (changes.length === 0) {
     const [why] = chosen.flatMap((change) => whyNotUndoable(change, workloads) ?? []);
+    const command = chosen.find(({ ended }) => !ended)?.deploy?.rollbackCommand;
     const id = proposal.undo.slice(0, 80);
     return why === undefined
       ? proposalRefusal('PROPOSAL_TARGET_UNKNOWN', templated(phrase('no change {0} is on record'), id), listChanges)
       : proposalRefusal(
           'PROPOSAL_NOT_APPLICABLE',
           templated(phrase('{0} cannot be undone: {1}'), id, why),
-          listChanges,
+          command ? statement('command', { command }) : listChanges,
         );
   }
   const targets = changes.map(({ entity }) => entity);

@@ -1,4 +1,5 @@
 import { settingsOf } from '../../../model/actions.ts';
+import { needsManualRollback } from '../../../model/changes/deploys.ts';
 import { missingOptIns, type RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { findRecordedChange } from '../../../model/changes/revertible-change.ts';
 import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
@@ -15,7 +16,7 @@ import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import { runsUnattended } from '../ranking/ready-first.ts';
 import { areOptInActionsGranted } from '../vetoes/reverts.ts';
-import { undoPlanParts, undoPlaybook } from './undo-plan.ts';
+import { undoneAtOnce, undoPlanParts, undoPlaybook } from './undo-plan.ts';
 
 /** The recorded changes on which an incident is blamed, the likeliest first. */
 function blamedChangesOf(
@@ -39,7 +40,7 @@ export function undoDrafts(agent: AgentStateForPlanner, incident: Incident, nowM
   const changes = blamed.filter((change) => mayUndo(agent, change));
   if (inventory === null || changes.length === 0 || changes[0] !== blamed[0]) return [];
   if (undoDecisionsFor(knowledge, incident.id).some(({ approval }) => approval?.state === 'rejected')) return [];
-  const parts = undoPlanParts(changes);
+  const parts = undoPlanParts(guard.policy.limits.undoInTurn ? changes : undoneAtOnce(changes, inventory));
   if (!areOptInActionsGranted(parts, guard.policy)) return [];
   const [cause] = knowledge.diagnoses.get(incident.id)?.causes ?? [];
   const draft: PlanDraft = {
@@ -72,6 +73,7 @@ export function orderAroundUndo(
   const isDraining =
     best.triedAtMs !== undefined && best.ended !== undefined && nowMs - best.ended.atMs < aftermathMs / 2;
   if (isDraining || incidentUndoingFor(agent.knowledge, incident.id, nowMs) !== null) return unattended;
+  if (needsManualRollback(likelyChangesOf(agent.knowledge, incident.id))) return unattended;
   const undo = useful.find(({ undoes }) => undoes !== undefined);
   const isBlocked = (plan: Plan) =>
     failedChecksOfPlan(agent, plan, nowMs).some(

@@ -66,7 +66,7 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
   writeFileSync(policyFile, withRuleForActions(policy, remedies), { flag });
   const notes = [...(found?.notes ?? []), ...(llm ? llmNotes(llm) : [])];
   if (found && startingPoint === null)
-    notes.push(t`This policy only observes. To be offered repairs, set \`extends: ask@1\` in it.`);
+    notes.push(t`This policy only observes. To be offered repairs, set \`extends: ask@2\` in it.`);
   if (found && remedies.length < suggestedActions(found.stack).length)
     notes.push(t`Remedies for these programs are comments in homeostat.yaml; --remedies declares them.`);
   const discovered = found && { ...stackJson(found.stack), slos: suggestedSlos(found.stack) };

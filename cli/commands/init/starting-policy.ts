@@ -22,7 +22,7 @@ export function startingPolicyText(choice: string, cluster: string, zone: string
   return `# ${t`What the agent may do. \`homeostat policy expand\` prints all of it.`}
 version: 1
 ${name}
-extends: ${preset} # ${presetNames.join(' < ')}
+extends: ${preset} # ${presetNames.filter((known) => known.split('@')[1] === preset?.split('@')[1]).join(' < ')}
 timezone: ${zone}
 people:
   oncall: { users: ["token:local"], role: admin } # ${t`the token that the first start writes`}

@@ -55,3 +55,7 @@ export function serviceNameOf(host: string, namespace: string): { name: string; 
   if (inCluster === undefined && labels.length > 2) return null;
   return { name: labels.at(-2)!, namespace: labels.at(-1)! };
 }
+
+/** The domain after `.svc`, unless it is the default. The API does not say which one a cluster has. */
+export const customClusterDomainOf = (host: string): string | undefined =>
+  /\.svc\.(?!cluster\.local$)(.+)$/.exec(host)?.[1];

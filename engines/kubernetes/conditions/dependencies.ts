@@ -4,7 +4,7 @@ import { errorSignatureOf } from '../../../model/logs/error-signatures.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { objectRefOf } from '../objects.ts';
-import { hostAddressesInLogLine, serviceNameOf } from './addresses.ts';
+import { customClusterDomainOf, hostAddressesInLogLine, serviceNameOf } from './addresses.ts';
 import {
   causeConfidenceByEvidence,
   fieldEvidenceLine,
@@ -103,7 +103,7 @@ export function findUpstreamKubeCause(
   const calls = callsOf(subject, lines);
   for (const call of calls) {
     const cause = call.service
-      ? callCause(subject, call, call.service, kinds)
+      ? (domainCause(subject, call, call.service, lines) ?? callCause(subject, call, call.service, kinds))
       : unknownHostCause(subject, call, kinds, isSettled);
     if (cause === null) continue;
     const { source, host, port } = call;
@@ -147,6 +147,35 @@ function addressCause(
     confidence: path === undefined ? causeConfidenceByEvidence.likely : causeConfidenceByEvidence.reported,
   };
 }
+
+/** A name that does not resolve, although its Service has ready pods, never got as far as a port. */
+function domainCause(
+  subject: DiagnosisSubject,
+  call: OutboundCall,
+  service: DiagnosedService,
+  lines: readonly string[],
+): KubeCause | null {
+  const { graph, workload } = subject;
+  const domain = customClusterDomainOf(call.host);
+  const isUnknown = (line: string) => line.toLowerCase().includes(call.host) && unknownName.test(line);
+  if (domain === undefined || !lines.some(isUnknown)) return null;
+  const pods = serviceBackendsOf(graph, service).flatMap((backend) => backend.pods);
+  if (pods.length === 0 || !pods.every(isPodReady)) return null;
+  const summary = templated(
+    phrase('{0} cannot resolve {1}, although {2} exists'),
+    formatObjectRef(workload.ref),
+    call.host,
+    formatObjectRef(objectRefOf('Service', service)),
+  );
+  const text = templated(
+    phrase('Check that {0} is the DNS domain of this cluster; the default is cluster.local'),
+    domain,
+  );
+  return { ...addressCause(subject, call, summary, []), fix: { text } };
+}
+
+/** The resolver has answered, which it does not while it is down or blocked. */
+const unknownName = /no such host|NXDOMAIN|ENOTFOUND|not known|does not resolve|host not found|server misbehaving/i;
 
 function callCause(
   subject: DiagnosisSubject,

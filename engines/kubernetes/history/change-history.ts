@@ -1,16 +1,19 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { IntegrationStateStore } from '../../../agent/ports.ts';
 import { cancelsWithinMs } from '../../../model/changes/recorded-change.ts';
 import type { ObjectChange, ObjectRef } from '../../../model/conditions/condition.ts';
-import { changeHistoryLimits, setIdFor } from '../../shared/change-sets.ts';
+import { changeHistoryLimits } from '../../shared/change-sets.ts';
 import { type KubernetesObject, objectRefOf } from '../objects.ts';
 import { kubeOperatorOf } from '../owners.ts';
+import { checksumsOf, inferSecretChange } from './checksums.ts';
 import { userDeclaredFieldsOf } from './declared.ts';
 import { existenceChangeOf, type KubeObjectEvent, type NewKubeChange, updateOf } from './describe-update.ts';
+import { HelmReleases, helmReleaseOf } from './helm-releases.ts';
 import { KubeObjectCopies, type KubeObjectCopy, kubeObjectKeyOf } from './object-copies.ts';
 import type { RecordedKubeChange } from './recorded.ts';
 import { fieldMatchesSideOfChange } from './restore.ts';
-import { isKubeChangeRevertible } from './revertible.ts';
 import { recordedLengthOf, type SealedKubeHistory, StoredKubeHistory } from './stored-history.ts';
+import { isKubeChangeRevertible } from './undo-scope.ts';
 
 /** Kinds whose changes are not recorded: Secrets are never read, and controllers rewrite the others constantly. */
 const untracked = /^(Secret|Pod|Event|Lease|Endpoints|EndpointSlice|ReplicaSet|ControllerRevision|Job|StrimziPodSet)$/;
@@ -22,6 +25,7 @@ const limits = { changesPerObject: 10, changes: 2_000, length: 4_000_000 } as co
  * The recent changes of watched objects. Callers must pass complete objects, as the API server sent them.
  */
 export class KubeChangeHistory {
+  readonly releases = new HelmReleases();
   readonly #copies = new KubeObjectCopies();
   /** The copies from before a restart whose objects have not been listed again yet. */
   #before = new Map<string, KubeObjectCopy>();
@@ -97,9 +101,13 @@ export class KubeChangeHistory {
     atMs: number,
     isFirstList: boolean,
   ): void {
-    const versionOnly = after && { metadata: after.metadata, revision: after.metadata.resourceVersion };
-    if (isFirstList && versionOnly !== null) this.#see('Secret', versionOnly, atMs);
-    else this.#record('Secret', after === null ? before : null, versionOnly, atMs);
+    const secret = after ?? before;
+    if (secret === null) return;
+    const versionOnly = userDeclaredFieldsOf({ metadata: {}, revision: secret.metadata.resourceVersion });
+    if (this.releases.noteSecret(secret, after !== null)) this.#touch(objectRefOf('Secret', secret));
+    else if (after === null) this.#record('Secret', before, null, atMs);
+    else if (isFirstList) this.#see('Secret', after, atMs, versionOnly);
+    else this.#record('Secret', null, after, atMs, versionOnly);
   }
 
   /** An object's changes, newest first, including deletions. */
@@ -160,7 +168,7 @@ export class KubeChangeHistory {
     return this.#byObject.get(kubeObjectKeyOf(object)) ?? [];
   }
 
-  #see(kind: string, object: KubernetesObject, nowMs: number): void {
+  #see(kind: string, object: KubernetesObject, nowMs: number, declared = userDeclaredFieldsOf(object)): void {
     this.open('', nowMs);
     const ref = objectRefOf(kind, object);
     const before = this.#before.get(kubeObjectKeyOf(ref));
@@ -170,7 +178,6 @@ export class KubeChangeHistory {
     const isNew = wasWatched && Date.parse(object.metadata.creationTimestamp) > savedAtMs;
     const writtenAtMs = lastWrittenAtMs(object);
     const atMs = writtenAtMs >= savedAtMs - 1_000 ? Math.min(writtenAtMs, nowMs) : nowMs;
-    const declared = userDeclaredFieldsOf(object);
     if (before !== undefined || !isNew) this.#copies.set(before ?? copyOf(ref, object, declared));
     this.#record(kind, null, object, atMs, declared);
     this.#refresh(ref, object, declared, atMs);
@@ -191,6 +198,12 @@ export class KubeChangeHistory {
     const is = declared && copyOf(ref, object, declared);
     if (is === null) this.#copies.delete(ref);
     else this.#copies.set(is);
+    if (was?.checksums && is && !isDeepStrictEqual(was.checksums, is.checksums)) {
+      const earlier = this.entries().filter(({ uid, checksums }) => checksums && uid === is.uid);
+      const inferred = inferSecretChange({ ref, object, atMs }, was.checksums, earlier);
+      this.#touch(ref);
+      if (inferred !== null) this.#addToSet(inferred, object);
+    }
     if (was?.json === is?.json && was?.uid === is?.uid) return;
     const entry = entryOf({ ref, object, atMs, earlier: this.#entriesOf(ref) }, was, declared);
     this.#refresh(ref, object, declared, atMs);
@@ -198,14 +211,13 @@ export class KubeChangeHistory {
     if (entry === null) return;
     const [deletion] = this.#entriesOf(ref);
     if (entry.verb === 'recreated' && deletion?.verb === 'deleted' && !deletion.undoAttempt) this.#drop(deletion);
-    const setId = setIdFor(entry.change, this.#recentIn(ref.namespace, atMs));
-    this.#add({ ...entry, setId, ...((is ?? was)?.isOwned && { isOwned: true }) });
+    this.#addToSet({ ...entry, ...((is ?? was)?.isOwned && { isOwned: true }) }, object);
   }
 
-  #recentIn(namespace: string | null, atMs: number) {
-    const isNear = ({ object, atMs: otherMs }: ObjectChange) =>
-      object.namespace === namespace && Math.abs(atMs - otherMs) <= changeHistoryLimits.setGapMs;
-    return this.entries().flatMap(({ change, setId }) => (isNear(change) ? { ...change, setId } : []));
+  #addToSet(given: NewKubeChange, object: KubernetesObject): void {
+    const release = helmReleaseOf(object, given.change.by);
+    const entry = { ...given, ...(release && { release }) };
+    this.#add({ ...entry, setId: this.releases.setIdOf(entry, this.entries()) });
   }
 
   /** Updates which of an object's changes are in effect. One is only while all its fields keep the values that it set. */
@@ -220,7 +232,10 @@ export class KubeChangeHistory {
       const how = isBack ? 'taken-back' : 'overwritten';
       if (isInEffect) entry.ended = undefined;
       else if (entry.ended?.how !== how) entry.ended = { how, atMs: entry.ended?.atMs ?? atMs };
-      entry.change = { ...change, revertible: isInEffect && isKubeChangeRevertible(ref.kind, object, differences) };
+      entry.change = {
+        ...change,
+        revertible: isInEffect && differences.length > 0 && isKubeChangeRevertible(entry, object),
+      };
     }
   }
 
@@ -232,8 +247,9 @@ export class KubeChangeHistory {
   #add(entry: RecordedKubeChange): void {
     const { id, object, atMs } = entry.change;
     if (this.#entries.has(id)) return;
-    const ofObject = [entry, ...this.#entriesOf(object)];
-    this.#byObject.set(kubeObjectKeyOf(object), ofObject);
+    // What is only inferred is not in the history of the object that it names.
+    const ofObject = entry.checksums ? [] : [entry, ...this.#entriesOf(object)];
+    if (ofObject.length > 0) this.#byObject.set(kubeObjectKeyOf(object), ofObject);
     this.#entries.set(id, entry);
     this.#entriesLength += recordedLengthOf(entry);
     this.#touch(object);
@@ -260,6 +276,7 @@ const copyOf = (ref: ObjectRef, object: KubernetesObject, declared: object): Kub
   uid: object.metadata.uid,
   json: JSON.stringify(declared),
   isOwned: kubeOperatorOf(object) !== null,
+  checksums: checksumsOf(object),
 });
 
 /** Controllers write the status, and their own notes, whenever a pod comes or goes. */

@@ -1,19 +1,20 @@
 import type { ChangeTrait } from '../../../model/changes/recorded-change.ts';
+import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
-import { privilegeProtection, settingProtectionOf } from '../../shared/change-sets.ts';
+import { exposureOf, type RestoredField } from '../../shared/change-sets.ts';
 import { matchesLabelSelector } from '../label-selector.ts';
 import { formatKubeFieldPath, valueAtPath } from '../paths.ts';
 import { parseQuantity } from '../quantity.ts';
-import type { KubeChangeHistory } from './change-history.ts';
-import { isReplicas } from './describe-update.ts';
-import type { KubeFieldDifference } from './diff.ts';
-import type { RecordedKubeChange } from './recorded.ts';
+import { isReplicas, type KubeFieldDifference } from './diff.ts';
+import type { KnownKubeObjects, RecordedKubeChange } from './recorded.ts';
+import { nameAt } from './redact.ts';
 import { objectAtSideOfChange } from './restore.ts';
-import { kubeWorkloadKinds, readersOf } from './revert-scope.ts';
 
 /* What a recorded change does, and to which workloads. */
+
+export const kubeWorkloadKinds: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet'];
 
 /** Objects of these kinds only restrict, so removing one removes a protection. */
 export const restrictingKinds: ReadonlyMap<string, { readonly apiVersion: string; readonly plural: string }> = new Map([
@@ -56,27 +57,45 @@ const privileges =
   /securityContext|\bhost(Network|PID|IPC|Path|Port)\b|[sS]erviceAccount|loadBalancerSourceRanges|externalIPs|^spec\.type$/;
 
 /** The protection that undoing a change would remove. */
-export function protectionOf({ change: { object, fields }, verb, edits }: RecordedKubeChange): Statement | undefined {
+export function protectionOf({ change: { object }, verb, edits }: RecordedKubeChange): Statement | undefined {
   if (restrictingKinds.has(object.kind))
     return verb === 'deleted' ? undefined : templated(phrase('the {0} {1}'), object.kind, object.name);
-  if (verb === 'created' || verb === 'deleted') return undefined;
-  const isExposure = /^(Ingress|HTTPRoute)$/.test(object.kind);
-  const privilege = edits.find(({ at, before, after }) => {
-    const removed = after === undefined ? JSON.stringify(before) : '';
-    return privileges.test(formatKubeFieldPath(at)) || privileges.test(removed) || (isExposure && removed !== '');
-  });
-  return privilege ? privilegeProtection(formatKubeFieldPath(privilege.at)) : settingProtectionOf(fields);
+  return exposureOf(restoredFieldsOf(object.kind, edits)).protections[0];
 }
 
+export function restoredFieldsOf(kind: string, edits: readonly KubeFieldDifference[]): RestoredField[] {
+  const isExposure = /^(Ingress|HTTPRoute)$/.test(kind);
+  return edits.map(({ at, before, after }) => {
+    const [path, removed] = [formatKubeFieldPath(at), after === undefined ? JSON.stringify(before) : ''];
+    const isPrivilege = privileges.test(path) || privileges.test(removed) || (isExposure && removed !== '');
+    return { path, name: nameAt(at), before, after, isPrivilege };
+  });
+}
+
+/** The names of the ConfigMaps, or of the Secrets, that a workload reads. */
+export function namesReadBy(value: unknown, kind: string): string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  const reference = kind === 'Secret' ? /^secret(Ref|KeyRef)?$/ : /^configMap(Ref|KeyRef)?$/;
+  return Object.entries(value).flatMap(([field, inner]) =>
+    reference.test(field) && isPlainMap(inner) ? `${inner.name ?? inner.secretName}` : namesReadBy(inner, kind),
+  );
+}
+
+/** The workloads that read a ConfigMap or a Secret. */
+export const readersOf = ({ kind, namespace, name }: ObjectRef, history: KnownKubeObjects): ObjectRef[] =>
+  history
+    .mentioning(kubeWorkloadKinds, namespace, name)
+    .filter((reader) => namesReadBy(history.copyOf(reader), kind).includes(name));
+
 /** The workloads that a change's object is, configures, scales or selects, before or after it. */
-export function reachOf(recorded: RecordedKubeChange, history: KubeChangeHistory): readonly ObjectRef[] {
+export function reachOf(recorded: RecordedKubeChange, history: KnownKubeObjects): readonly ObjectRef[] {
   recorded.reach ??= findReach(recorded, history);
   return recorded.reach;
 }
 
 function findReach(
   { change: { object: ref }, edits, deleted }: RecordedKubeChange,
-  history: KubeChangeHistory,
+  history: KnownKubeObjects,
 ): ObjectRef[] {
   if (kubeWorkloadKinds.includes(ref.kind)) return [ref];
   if (ref.kind === 'ConfigMap' || ref.kind === 'Secret') return readersOf(ref, history);

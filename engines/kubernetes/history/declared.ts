@@ -76,3 +76,9 @@ export function fieldSetHas(fields: unknown, [step, ...rest]: readonly KubeField
   const hasOtherKey = (key: string) => Object.keys(step).some((name) => !(name in JSON.parse(key.slice(2))));
   return (same.length > 0 ? same : items.filter(hasOtherKey)).some((key) => fieldSetHas(fields[key], rest));
 }
+
+export const fieldsShownMax = 20;
+
+/** The approver must see every field that an undo would restore. */
+export const isShownWhole = (edits: readonly KubeFieldDifference[]): boolean =>
+  edits.length <= fieldsShownMax && edits.every(isFieldDifferenceUntruncated);

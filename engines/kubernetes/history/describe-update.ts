@@ -4,18 +4,17 @@ import type { FieldChange, ObjectRef } from '../../../model/conditions/condition
 import { changeHistoryLimits } from '../../shared/change-sets.ts';
 import { agentKubeFieldManagerName } from '../field-authors.ts';
 import type { KubernetesObject } from '../objects.ts';
-import { formatKubeFieldPath, valueAtPath } from '../paths.ts';
+import { valueAtPath } from '../paths.ts';
 import { sourceOfChange } from '../sources/deployer.ts';
-import { changeAuthorOf, isFieldDifferenceUntruncated, userDeclaredFieldsOf } from './declared.ts';
-import { diffKubeFields, type KubeFieldDifference } from './diff.ts';
+import { changeAuthorOf, fieldsShownMax, userDeclaredFieldsOf } from './declared.ts';
+import { diffKubeFields, isReplicas, type KubeFieldDifference } from './diff.ts';
+import { helmIfJustWritten, helmManager } from './helm-releases.ts';
 import { lastAttemptAtMs, type RecordedKubeChange } from './recorded.ts';
 import { toRedactedFieldChange } from './redact.ts';
 import { objectAtSideOfChange } from './restore.ts';
-import { isKubeChangeRevertible } from './revertible.ts';
+import { isKubeChangeRevertible } from './undo-scope.ts';
 
 /* Turns what the API server reports of an object into an entry of the change history. */
-
-const fieldsShownMax = 20;
 
 export type NewKubeChange = Omit<RecordedKubeChange, 'setId'>;
 
@@ -28,7 +27,7 @@ export interface KubeObjectEvent {
 }
 
 /** A change id that is the same in every process that sees the change. */
-const idOf = ({ metadata }: KubernetesObject, what = ''): string =>
+export const kubeChangeIdOf = ({ metadata }: KubernetesObject, what = ''): string =>
   `C-${hash('sha256', `${metadata.uid}/${metadata.resourceVersion}${what}`).slice(0, 10)}`;
 
 /** The API server records no author of a deletion, or when a field is only removed. */
@@ -45,19 +44,13 @@ export function existenceChangeOf(event: KubeObjectEvent, verb: 'created' | 'del
   const deleter =
     ownAuthorOf(event) ?? (ofOwnObject && ref.kind === 'NetworkPolicy' ? agentKubeFieldManagerName : null);
   const by = verb === 'deleted' ? deleter : (object.metadata.managedFields?.[0]?.manager ?? null);
-  const id = idOf(object, verb === 'deleted' ? verb : '');
+  const id = kubeChangeIdOf(object, verb === 'deleted' ? verb : '');
   const change = { id, object: ref, atMs, by, fields: [toRedactedFieldChange(name)], revertible: false };
   return { change, uid: object.metadata.uid, verb, edits: [], differences: [] };
 }
 
-/** The approver must see every field that an undo would restore. */
-export const isShownWhole = (edits: readonly KubeFieldDifference[]): boolean =>
-  edits.length <= fieldsShownMax && edits.every(isFieldDifferenceUntruncated);
-
 /** The field managers of the HPA, KEDA and Knative. */
 const autoscalers = /^(kube-controller-manager|keda|autoscaler)$/;
-
-export const isReplicas = ({ at }: KubeFieldDifference): boolean => formatKubeFieldPath(at) === 'spec.replicas';
 
 /** Null if nothing differs, or an autoscaler has only set the count. */
 export function updateOf(
@@ -69,18 +62,19 @@ export function updateOf(
   const { ref, object, atMs, earlier } = event;
   // The server gives a new Service another address.
   const direct = diffKubeFields(was, is).filter(({ at }) => verb === 'updated' || !/^clusterIPs?$/.test(`${at[1]}`));
-  const by = changeAuthorOf(object, direct)?.manager ?? ownAuthorOf(event);
+  const by = changeAuthorOf(object, direct)?.manager ?? ownAuthorOf(event) ?? helmIfJustWritten(object, atMs);
   if (direct.length === 0 || (autoscalers.test(by ?? '') && direct.every(isReplicas))) return null;
   const takesBack = earlier.some(
     ({ edits }) => edits.length > 0 && edits.every((edit) => direct.some((other) => isInverse(edit, other))),
   );
-  const draft = takesBack ? undefined : earlier.find((entry) => isDraftOf(entry, direct, by, atMs));
+  // Each revision of a release is a state of its own.
+  const draft =
+    takesBack || by === helmManager ? undefined : earlier.find((entry) => isDraftOf(entry, direct, by, atMs));
   const edits = draft ? diffKubeFields(objectAtSideOfChange(was, draft.edits, 'before'), is) : direct;
-  const mayRevert = verb === 'updated' && by !== agentKubeFieldManagerName && isShownWhole(edits);
-  const revertible = mayRevert && isKubeChangeRevertible(ref.kind, object, edits);
+  const revertible = isKubeChangeRevertible({ change: { object: ref, by }, verb, edits }, object);
   const fields = edits.slice(0, fieldsShownMax).map(toRedactedFieldChange);
   return {
-    change: { id: idOf(object), object: ref, atMs, by, fields, revertible },
+    change: { id: kubeChangeIdOf(object), object: ref, atMs, by, fields, revertible },
     uid: object.metadata.uid,
     verb,
     edits,

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isPlainMap } from '../../../model/collections/plain-map.ts';
-import { type KubeFieldPathStep, valueAtPath } from '../paths.ts';
+import { formatKubeFieldPath, type KubeFieldPathStep, valueAtPath } from '../paths.ts';
 
 /** One field that differs, with its unredacted values. A value is undefined if the field is absent. */
 export interface KubeFieldDifference {
@@ -60,3 +60,5 @@ function identifies(key: string, list: readonly unknown[]): boolean {
   const ids = list.map((item) => (isPlainMap(item) ? item[key] : undefined));
   return ids.every((id) => typeof id === 'string' || typeof id === 'number') && new Set(ids).size === ids.length;
 }
+
+export const isReplicas = ({ at }: KubeFieldDifference): boolean => formatKubeFieldPath(at) === 'spec.replicas';

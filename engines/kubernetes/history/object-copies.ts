@@ -8,6 +8,8 @@ export interface KubeObjectCopy {
   readonly json: string;
   /** A Kubernetes operator manages it. */
   readonly isOwned: boolean;
+  /** The checksums in its pod template, which `json` leaves out. */
+  readonly checksums?: Readonly<Record<string, string>> | undefined;
 }
 
 /** In characters of JSON. */

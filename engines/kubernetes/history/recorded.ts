@@ -27,6 +27,10 @@ export interface RecordedKubeChange {
   readonly isOwned?: true;
   /** It returns to the state before an earlier change. */
   readonly takesBack?: true;
+  /** Set if Helm made the change, or may have. */
+  readonly release?: HelmRelease;
+  /** Set if it is only inferred from these checksums in the template of the workload that it reaches. */
+  readonly checksums?: readonly string[];
   readonly source?: FieldSource | undefined;
   ended?: ChangeEnd | undefined;
   /** The workloads that it reaches, once they have been looked up. */
@@ -41,3 +45,17 @@ export interface RecordedKubeChange {
 /** When the agent last wrote the object, to revert or to undo this change. */
 export const lastAttemptAtMs = ({ attempt, undoAttempt }: RecordedKubeChange): number =>
   Math.max(attempt?.atMs ?? Number.NEGATIVE_INFINITY, undoAttempt?.atMs ?? Number.NEGATIVE_INFINITY);
+
+/** The last known state of the watched objects. */
+export interface KnownKubeObjects {
+  copyOf(object: ObjectRef): object;
+  has(object: ObjectRef): boolean;
+  mentioning(kinds: readonly string[], namespace: string | null, text?: string): ObjectRef[];
+}
+
+export interface HelmRelease {
+  readonly namespace: string;
+  readonly name: string;
+  /** When Helm wrote the object, by the clock of the API server. Absent if the change has no author. */
+  readonly writtenAtMs?: number;
+}

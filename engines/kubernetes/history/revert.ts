@@ -25,15 +25,14 @@ import { evictStuckPods } from '../patch/stuck-pods.ts';
 import { formatKubeFieldPath } from '../paths.ts';
 import type { PullRequestTracker } from '../pull-requests.ts';
 import { revertingOwnerOf } from '../sources/reconcilers.ts';
+import type { KubeRevertCandidates } from './change-list.ts';
+import { kubeWorkloadKinds } from './change-traits.ts';
 import { userDeclaredFieldsOf } from './declared.ts';
 import type { RecordedKubeChange } from './recorded.ts';
 import { differenceContainsSecret } from './redact.ts';
 import { fieldMatchesSideOfChange, fieldsToRestore } from './restore.ts';
-import type { KubeRevertCandidates } from './revert-offers.ts';
-import { idOf, kubeWorkloadKinds } from './revert-scope.ts';
-import { isKubeChangeRevertible } from './revertible.ts';
 import { apiPathOf, readBackExistence, undoExistence } from './undo-existence.ts';
-import { entityOfChange, restartsAfterUndo, whyKubeChangeStays } from './undo-scope.ts';
+import { entityOfChange, idOf, isKubeChangeRevertible, restartsAfterUndo, whyKubeChangeStays } from './undo-scope.ts';
 
 type RevertCall = KubeActionCallOf<'change.revert'>;
 
@@ -167,8 +166,8 @@ function expectUnchanged(call: RevertCall, object: FetchedKubeObject['object'], 
   const what = `${object.kind} ${object.metadata.namespace}/${object.metadata.name}`;
   if (object.metadata.uid !== uid)
     throw new ActionRefusedError(`${what} was deleted and created again after change ${change.id}`);
-  if (scope) expectPermitted(call, recorded, object);
-  if (scope ? kubeOperatorOf(object) !== null : !isKubeChangeRevertible(object.kind, object, edits))
+  expectPermitted(call, recorded, object);
+  if (scope ? kubeOperatorOf(object) !== null : !isKubeChangeRevertible(recorded, object))
     throw new ActionRefusedError(`${what} is protected against this revert`);
   const declared = userDeclaredFieldsOf(object);
   if (edits.every((edit) => fieldMatchesSideOfChange(declared, edit, restore))) return;

@@ -19,7 +19,7 @@ import type { DiagnosisGraph } from '../conditions/graph.ts';
 import { idOfObjectRef } from '../conditions/workloads.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import { fieldsToRestore } from '../history/restore.ts';
-import { entityOfKubeObject } from '../history/revert-offers.ts';
+import { entityOfKubeObject } from '../history/undo-scope.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { ownerKindLabels, reconcilingOwnerOf } from '../owners.ts';
 import type { PullRequestTracker } from '../pull-requests.ts';

@@ -4,9 +4,9 @@ import type { DiagnosisGraph } from '../conditions/graph.ts';
 import { matchingNodes, untoleratedTaints } from '../conditions/node-fit.ts';
 import type { PodSpec } from '../conditions/shapes.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
+import { kubeWorkloadKinds } from '../history/change-traits.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import { objectAtSideOfChange } from '../history/restore.ts';
-import { kubeWorkloadKinds } from '../history/revert-scope.ts';
 import type { KubeNode, WorkloadController } from '../objects.ts';
 import { setsStrategy, strategyPaceOf } from './strategy.ts';
 

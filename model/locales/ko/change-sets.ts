@@ -74,4 +74,17 @@ export const changeSetTexts = {
   'Undo the deletion of {0}': '{0} 삭제 되돌리기',
   'Undo the creation of {0}': '{0} 생성 되돌리기',
   'Undo the change of {0} in {1}': '{1}의 {0} 변경 되돌리기',
+  '{0} changed {1}, which the agent cannot undo: {2}':
+    '{0}이(가) {1}을(를) 변경했으며, 에이전트는 이를 되돌릴 수 없습니다: {2}',
+  'to take all of it back, run: {0}': '전체를 되돌리려면 실행하세요: {0}',
+  '{0}. Roll all of it back:': '{0}. 전체를 롤백하세요:',
+  'Roll back the whole deploy': '배포 전체 롤백',
+  'the agent cannot write all of it': '에이전트가 일부를 쓸 수 없습니다',
+  'it is part of the same deploy': '같은 배포의 일부입니다',
+  'it is not known whether version {0} of {1} has earlier credentials':
+    '{1}의 버전 {0}에 이전 자격 증명이 있는지 알 수 없습니다',
+  'the rollback restores earlier credentials of {0}: {1}': '롤백하면 {0}의 이전 자격 증명이 복원됩니다: {1}',
+  '{0} cannot resolve {1}, although {2} exists': '{2}이(가) 있지만 {0}이(가) {1}의 주소를 찾지 못합니다',
+  'Check that {0} is the DNS domain of this cluster; the default is cluster.local':
+    '{0}이(가) 이 클러스터의 DNS 도메인인지 확인하세요. 기본값은 cluster.local입니다',
 };

@@ -10,8 +10,8 @@ export const presetTexts = {
     '정책의 시작점: observe, ask, guarded 또는 stateless',
   'declare the remedies for the programs found, each with an approval':
     '발견한 프로그램의 복구 조치를 선언(실행마다 승인 필요)',
-  'This policy only observes. To be offered repairs, set `extends: ask@1` in it.':
-    '이 정책은 관찰만 합니다. 복구 제안을 받으려면 정책에 `extends: ask@1`을 설정하세요.',
+  'This policy only observes. To be offered repairs, set `extends: ask@2` in it.':
+    '이 정책은 관찰만 합니다. 복구 제안을 받으려면 정책에 `extends: ask@2`을 설정하세요.',
   'Remedies for these programs are comments in homeostat.yaml; --remedies declares them.':
     '이 프로그램들의 복구 조치는 homeostat.yaml에 주석으로 있습니다. --remedies를 주면 선언됩니다.',
   'Declare these remedies? Each run needs an approval.': '이 복구 조치를 선언할까요? 실행할 때마다 승인이 필요합니다.',

@@ -5,6 +5,7 @@ import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { verbatimStatement } from '../../../model/statement.ts';
 import { noonMs, testCluster, testInstance } from '../guard/fixture.ts';
 import { recordedChange } from '../recorded-change.ts';
 
@@ -138,4 +139,23 @@ test.each([
   expect(blamed([scaleIn('gateway'), recordedChange('blog')], undefined, { workloads, instances, edges: [] })).toEqual(
     expected,
   );
+});
+
+const deploy = { name: 'Helm release shop/app', rollbackCommand: 'helm rollback app -n shop' };
+
+test('a deploy is blamed whole although its instances are ready, without its labels and without the next deploy', () => {
+  const parts = ['gateway', 'worker'].map((id) => recordedChange(id, { deploy }));
+  const others = [
+    recordedChange('broker', { deploy, traits: ['cosmetic'] }),
+    recordedChange('broker', { deploy, setId: 'CS-2' }),
+  ];
+  expect(blamed([...parts, ...others])).toEqual(['C-worker', 'C-gateway']);
+});
+
+test('a part that cannot be written comes first if its workload would get nothing back', () => {
+  const secretOf = (id: string) =>
+    recordedChange(id, { id: 'C-secret', deploy, whyNot: verbatimStatement('a Secret') });
+  const release = recordedChange('worker', { deploy, traits: ['program'] });
+  expect(blamed([release, secretOf('gateway')])).toEqual(['C-secret', 'C-worker']);
+  expect(blamed([release, secretOf('worker')])).toEqual(['C-worker', 'C-secret']);
 });

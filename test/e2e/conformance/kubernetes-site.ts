@@ -1,5 +1,5 @@
 import { vi } from 'vitest';
-import { KubeRevertCandidates } from '../../../engines/kubernetes/history/revert-offers.ts';
+import { KubeRevertCandidates } from '../../../engines/kubernetes/history/change-list.ts';
 import { connectToKubernetes } from '../../../engines/shared/kube-connect.ts';
 import { testCondition } from '../../agent/faulty-cluster.ts';
 import { startControlPlane } from '../../servers/controllers/control-plane.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { EngineActionResponse, FreshFactsResponse } from '../../../agent/ports.ts';
 import { systemTime } from '../../../daemon/system-clock.ts';
 import { KubeChangeHistory } from '../../../engines/kubernetes/history/change-history.ts';
-import { KubeRevertCandidates } from '../../../engines/kubernetes/history/revert-offers.ts';
+import { KubeRevertCandidates } from '../../../engines/kubernetes/history/change-list.ts';
 import { kubernetesActuator } from '../../../engines/kubernetes/kubernetes-actuator.ts';
 import { kubernetesCollector } from '../../../engines/kubernetes/kubernetes-collector.ts';
 import { PullRequestTracker } from '../../../engines/kubernetes/pull-requests.ts';

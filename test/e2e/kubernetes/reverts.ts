@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import type { EngineActionResponse } from '../../../agent/ports.ts';
 import { systemTime } from '../../../daemon/system-clock.ts';
 import { KubeChangeHistory } from '../../../engines/kubernetes/history/change-history.ts';
-import { KubeRevertCandidates } from '../../../engines/kubernetes/history/revert-offers.ts';
+import { KubeRevertCandidates } from '../../../engines/kubernetes/history/change-list.ts';
 import { kubernetesActuator } from '../../../engines/kubernetes/kubernetes-actuator.ts';
 import { PullRequestTracker } from '../../../engines/kubernetes/pull-requests.ts';
 import type { KubernetesApi } from '../../../engines/shared/kube-api.ts';

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { KubeChangeHistory } from '../../../engines/kubernetes/history/change-history.ts';
 import { protectionOf } from '../../../engines/kubernetes/history/change-traits.ts';
+import { KubeRevisionTemplates } from '../../../engines/kubernetes/history/revision-templates.ts';
 import { whyKubeChangeStays } from '../../../engines/kubernetes/history/undo-scope.ts';
+import type { Workload } from '../../../model/inventory.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 
 let version = 0;
@@ -107,4 +109,59 @@ test.each<Parameters<typeof changeOf>>([
   ['Deployment', running({}), running({ securityContext: { runAsNonRoot: true } })],
 ])('a %s can add a protection', (...change) => {
   expect(changeOf(...change)).toEqual({ whyNot: null, protection: expect.any(String) });
+});
+
+test.each([
+  ['PGSSLMODE', 'disable', 'require', true],
+  ['DATABASE_URL', 'postgres://db/app?sslmode=disable', 'postgres://db/app?sslmode=require', true],
+  ['MONGO_URL', 'mongodb://db/app?tls=false&w=true', 'mongodb://db/app?tls=true&w=false', true],
+  ['REDIS_URL', 'redis://cache:6379', 'rediss://cache:6379', true],
+  ['xpack.security.enabled', 'false', 'true', true],
+  ['OPTIONS', '--ssl-mode off', '--ssl-mode on', true],
+  ['CONF', 'tls:\n  enabled: false\n', 'tls:\n  enabled: true\n', true],
+  ['LONG', `${'x'.repeat(400)} useSSL=false`, `${'x'.repeat(400)} useSSL=true`, true],
+  ['DATABASE_URL', 'postgres://db:1/app?sslmode=require', 'postgres://db:2/app?sslmode=require', false],
+  ['UPSTREAM', 'https://auth:1', 'https://auth:2', false],
+  ['ACCESSLOG_TTLS', '1', '2', false],
+  ['CONF', 'tls:\n  enabled: true\nport: 1\n', 'tls:\n  enabled: true\nport: 2\n', false],
+])('whether a change of %s is one of a protection (%#)', (name, before, after, isProtection) => {
+  const setTo = (value: string) => running({ env: [{ name, value }] });
+  expect(changeOf('Deployment', setTo(before), setTo(after)).protection !== null).toBe(isProtection);
+});
+
+test.each([
+  [['-a', '--port=1', '-z'], '["…","--port=2","…"]'],
+  [['-a', '--port', '1'], '["…","--port","2"]'],
+])('of the arguments %j, only the changed one is shown', (args, after) => {
+  const history = new KubeChangeHistory();
+  history.seen('Deployment', object('web', running({ args })));
+  history.record('Deployment', null, object('web', running({ args: args.map((arg) => arg.replace('1', '2')) })), 1_000);
+  expect(history.all()).toMatchObject([{ fields: [{ after }] }]);
+});
+
+test('a rollback reports the credentials and protections that it would take back, without their values', () => {
+  const release = (image: string, password: string, mode: string) =>
+    running({
+      image,
+      env: [
+        { name: 'API_TOKEN', value: password },
+        { name: 'PGSSLMODE', value: mode },
+      ],
+    });
+  const owned = {
+    ownerReferences: [{ controller: true, kind: 'Deployment', name: 'web' }],
+    labels: { 'pod-template-hash': 'a' },
+  };
+  const templates = new KubeRevisionTemplates();
+  templates.note('ReplicaSet', object('web-a', release('web:1', 'hunter2', 'disable'), owned), true);
+  templates.note('Deployment', object('web', release('web:2', 'hunter3', 'require')), true);
+  const [workload] = templates.withRollbacks([{ id: 'shop/web', previousVersion: 'web:1 (a)' } as Workload]);
+  expect(renderForDisplay(workload?.rollbacks)).toMatchObject([
+    {
+      toVersion: 'web:1 (a)',
+      credentials: [expect.stringContaining('API_TOKEN')],
+      protections: [expect.stringContaining('PGSSLMODE')],
+    },
+  ]);
+  expect(JSON.stringify(workload)).not.toContain('hunter');
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { KubeChangeHistory } from '../../../engines/kubernetes/history/change-history.ts';
+import { KubeRevertCandidates } from '../../../engines/kubernetes/history/change-list.ts';
 import { diffPodTemplates } from '../../../engines/kubernetes/history/describe-update.ts';
-import { KubeRevertCandidates } from '../../../engines/kubernetes/history/revert-offers.ts';
 import { kubernetesStorePart } from '../../../engines/kubernetes/store-parts.ts';
 import type { Condition } from '../../../model/conditions/condition.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
@@ -164,7 +164,7 @@ describe('the change history', () => {
     next.seen('ConfigMap', states[2]!);
     const revertible = (history: KubeChangeHistory) => history.of(ref('ConfigMap')).map((one) => one.revertible);
     expect([revertible(first), revertible(next)]).toEqual([
-      [true, true],
+      [false, true],
       [false, true],
     ]);
     expect(stored).not.toContain('hunter');

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
 import { undoPlanParts } from '../../../../agent/plan/undo/undo-plan.ts';
 import type { RecordedChange } from '../../../../model/changes/recorded-change.ts';
+import type { RollbackChange } from '../../../../model/changes/rollback-change.ts';
 import type { Inventory } from '../../../../model/inventory.ts';
 import { verbatimStatement } from '../../../../model/statement.ts';
 import { recordedChange } from '../../recorded-change.ts';
-import { type GuardCase, noonMs, policyWith, priorAction, testCluster, verdictFor } from '../fixture.ts';
+import { actionOn, type GuardCase, noonMs, policyWith, priorAction, testCluster, verdictFor } from '../fixture.ts';
+import { revertWith } from '../state-after/cluster.ts';
 
 interface Given {
   readonly limits?: Record<string, string>;
@@ -18,7 +20,7 @@ function verdictOn(recordedChanges: RecordedChange[], { limits, facts, cluster }
   return verdictFor({
     policy: policyWith({ widerRepairs: '[change-sets]', ...limits }, rules),
     actions: steps.map(({ action }) => action),
-    plan: { undoes },
+    plan: { undoes, inTurn: true },
     facts: { inventory: testCluster({ recordedChanges, ...cluster }), ...facts },
   });
 }
@@ -85,4 +87,44 @@ test.each([
     facts: { inventory: testCluster({ recordedChanges: [change] }) },
   };
   expect(verdictFor(given)).toMatch(verdict);
+});
+
+test('workloads that are well take turns, with an opt-in of their own', () => {
+  const changes = [change, recordedChange('gateway')];
+  const limits = { targetsAtOnce: '1', inTurn: 'true' };
+  expect(verdictOn(changes, { limits })).toBe('deny limits.targetsAtOnce');
+  expect(verdictOn(changes, { limits: { ...limits, undoInTurn: 'true' } })).toMatch(/^ask /);
+});
+
+test.each<[string, Partial<RecordedChange>, string, RegExp]>([
+  ['an ordinary change', {}, '[]', /^auto /],
+  ['a protection', { protection: verbatimStatement('TLS') }, '[change-sets]', /^deny revertible/],
+  [
+    'a protection, with its opt-in',
+    { protection: verbatimStatement('TLS') },
+    '[protections]',
+    /^ask stateAfter.protection/,
+  ],
+  ['a credential', { whyNot: verbatimStatement('credential') }, '[protections]', /^deny revertible/],
+])('a revert has the bounds of an undo: %s', (_, more, widerRepairs, verdict) => {
+  const { action, revertibleChanges } = revertWith({});
+  const recordedChanges = [recordedChange('gateway', { id: 'C-1', entity: action.target, ...more })];
+  const policy = policyWith(
+    { widerRepairs },
+    'replace:rules: [{ id: any, effect: auto, actions: [change.revert], why: test }]',
+  );
+  const inventory = testCluster({ revertibleChanges, recordedChanges });
+  expect(verdictFor({ policy, actions: [action], facts: { inventory } })).toMatch(verdict);
+});
+
+test.each<[Partial<RollbackChange>, string]>([
+  [{}, 'auto any'],
+  [{ credentials: ['env.TOKEN'] }, 'ask stateAfter.credentials.worker'],
+  [{ protections: [verbatimStatement('TLS')] }, 'ask stateAfter.protection.worker'],
+  [{ toVersion: 'another' }, 'ask stateAfter.credentials.worker'],
+])('a rollback with %j gives %s', (more, verdict) => {
+  const rollbacks = [{ toVersion: 'old', fields: [], credentials: [], protections: [], ...more }];
+  const workloads = testCluster().workloads.map((workload) => ({ ...workload, previousVersion: 'old', rollbacks }));
+  const actions = [actionOn('workload.rollback', 'worker', { toVersion: 'old' })];
+  expect(verdictFor({ policy: policyWith(), actions, facts: { inventory: testCluster({ workloads }) } })).toBe(verdict);
 });
