@@ -8,8 +8,8 @@ interface Provider {
 }
 
 const providers = new Map<string, Provider>([
-  ['anthropic', { baseUrl: 'https://api.anthropic.com', api: 'anthropic', model: 'claude-sonnet-4-5' }],
-  ['openai', { baseUrl: 'https://api.openai.com/v1', api: 'responses', model: 'gpt-5.6' }],
+  ['anthropic', { baseUrl: 'https://api.anthropic.com', api: 'anthropic', model: 'claude-sonnet-5-6' }],
+  ['openai', { baseUrl: 'https://api.openai.com/v1', api: 'responses', model: 'gpt-5.6-sol' }],
   ['gemini', { baseUrl: 'https://generativelanguage.googleapis.com/v1beta/openai' }],
   ['ollama', { baseUrl: 'http://localhost:11434/v1' }],
 ]);

@@ -7,6 +7,7 @@ import { sum } from '../../model/statistics.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
 import { LlmHttpExchange } from './exchange.ts';
 import { LlmFailure, LlmHttpError } from './failure.ts';
+import { isUnknownModel, offeredModels } from './offered-models.ts';
 import { langChainModel } from './providers.ts';
 import type { LlmCall } from './request-body.ts';
 import { LlmServerCompatibility } from './server-compatibility.ts';
@@ -108,7 +109,12 @@ export class LlmClient {
       const [firstLine = ''] = String((error as Error).message).split('\n');
       const failure = exchange.failure ?? new LlmFailure('NO_ANSWER', firstLine, exchange.sent !== '');
       const usage = failure.mayBeBilled ? null : { inputTokens: 0, outputTokens: 0 };
-      return { ...this.#failed(failure, exchange, compatibility), usage };
+      const failed = { ...this.#failed(failure, exchange, compatibility), usage };
+      if (failed.retry !== null || !isUnknownModel(failure)) return failed;
+      const offered = await offeredModels(this.server, compatibility.api, this.#http, call.signal);
+      return offered
+        ? { ...failed, reason: `${failed.reason}; the server offers ${exchange.redacted(offered)}` }
+        : failed;
     }
   }
 

@@ -414,3 +414,27 @@ test.runIf(canRun('openssl'))(
     expect(await proxiedWith({})).toBe(false);
   },
 );
+
+describe('an unknown model', () => {
+  const data = [...Array.from({ length: 50 }, (_, index) => `other-${index}`), 'big-2'].map((id) => ({ id }));
+
+  test.each([
+    ['anthropic', 'model: big-1', 'x-api-key'],
+    ['responses', 'The model `big-1` does not exist or you do not have access to it.', 'authorization'],
+    ['chat', 'model "big-1" not found, try pulling it first', 'authorization'],
+  ])('of the API %s is reported with those that the server offers, the nearest first', async (api, message, header) => {
+    const { baseUrl, requests } = await serveModel(({ url }) =>
+      url.startsWith('/v1/models') ? { body: { data } } : refusal(message, null, 404),
+    );
+    const clients = createLlmClients(baseUrl, { api, model: 'big-1' });
+    const listed = expect.stringMatching(/big-1.*offers big-2, other-0.* and \d+ more$/);
+    expect(await clients.doctor()).toMatchObject([{ result: 'FAIL', says: listed }]);
+    expect(requests.at(-1)?.headers).toHaveProperty(header);
+    expect((await clients.ask()).model).toMatchObject({ problem: 'HTTP_404', reason: listed });
+  });
+
+  test('is reported as the server put it, if that lists none', async () => {
+    const { baseUrl } = await serveModel(() => refusal('unknown model', null, 404));
+    expect(await createLlmClients(baseUrl).advise()).toMatchObject({ code: 'HTTP_404', message: 'unknown model' });
+  });
+});
