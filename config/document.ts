@@ -195,8 +195,10 @@ function shapeProblems(issue: Issue, context: ProblemContext): Problem[] {
 }
 
 function valueProblem(issue: Issue, { format, where }: ProblemContext): Problem {
-  const [text, hint] = customMessage(issue) ?? schemaMessage(issue);
-  const message = `${formatFieldPath(issue.path)}: ${lowerFirst(text)}`;
+  const custom = customMessage(issue);
+  const [text, hint] = custom ?? schemaMessage(issue);
+  // A custom message may begin with what the user wrote, whose case can be the mistake.
+  const message = `${formatFieldPath(issue.path)}: ${custom ? text : lowerFirst(text)}`;
   return { code: `${format.prefix}_VALUE`, message, where: where(issue.path), hint };
 }
 
