@@ -208,6 +208,9 @@ const lists: Readonly<Record<string, Test>> = {
   recordedChanges: has({
     id: isId,
     setId: isId,
+    atMs: isNumber,
+    object: isObject,
+    fields: listOf(isFieldChange),
     entity: isEntity,
     workloadIds: listOf(isId),
     traits: listOf(isId),

@@ -1,5 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { compilePolicy } from '../../agent/policy/policy-reader.ts';
 import { exportIncident } from '../../daemon/replay/export-incident.ts';
 import { linesOf, Recorder } from '../../daemon/replay/recorder.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -77,4 +78,27 @@ test('a source with more samples than fit leaves room for the others, and is rec
   const sources = recorder.chunks().map((chunk) => [...new Set(linesOf(chunk).map((text) => JSON.parse(text).source))]);
   expect(sources).toEqual([['large'], ['small'], ['small'], ['large', 'small']]);
   expect(recorder.chunks()[1]?.omitted).toBe(200);
+});
+
+test('an export has only the labels that the agent, the policy or a placement rule reads', async () => {
+  const read = { 'homeostat.surge': 'true', tier: 'gold', 'a.io/team': 'shop', stage: 'live', app: 'api' };
+  const labels = { ...read, 'proxy.users': 'admin:swordfish', working_dir: '/home/maria' };
+  const placement = { antiAffinity: [{ topologyKey: 'zone', labels: [{ key: 'app', operator: 'Exists' }] }] };
+  const when = 'target.labels["a.io/team"] == "shop" && target.labels.stage == "live"';
+  const rules = [
+    { id: 'gold', actions: ['*'], effect: 'deny', match: { labels: { tier: 'gold' } }, when, why: 'Too risky.' },
+  ];
+  const compiled = compilePolicy(
+    JSON.stringify({ version: 1, name: 'p', timezone: 'UTC', extends: 'ask@1', rules }),
+    'policy.yaml',
+  );
+  if (!compiled.ok) throw new Error(JSON.stringify(compiled.problems));
+  const recorder = new Recorder(new SimulationKernel(startMs));
+  const seen = { ...about, kind: 'inventory', part: { instances: [{ labels, placement }] } };
+  recorder.add({ source: 'docker', observations: [seen as unknown as Observation] });
+  const incident = { id: 'INC-0001', openedAtMs: startMs, resolvedAtMs: null } as unknown as Incident;
+  const recording = await exportIncident(incident, recorder.chunks(), options, compiled.policy);
+  const [head = '', batch = ''] = String(gunzipSync(Buffer.from(recording?.content ?? '', 'base64'))).split('\n');
+  expect(JSON.parse(batch).observations[0].part.instances).toEqual([{ labels: read, placement }]);
+  expect(JSON.parse(head).omittedLabels).toHaveLength(2);
 });

@@ -162,7 +162,7 @@ test('an export needs a token and an incident, and a damaged or oversized record
     [whole.subarray(0, -20), 'damaged'],
     [edited('"version":1', '"version":2'), 'line 1 has no valid version'],
     [edited('{"atMs":', '{"atMs":1'), 'line 2 has no valid atMs'],
-    [edited(/\n.*/, ''), 'batches'],
+    [edited(/\n.*/s, ''), 'batches'],
     [edited('"kind":"metric"', '"kind":"other"'), 'no valid observations'],
   ] as const) {
     writeFileSync(broken, content);

@@ -1273,6 +1273,9 @@ export const cliTexts = {
   '… lines that do not fit: {0}': '… {0}줄 생략',
   'a recording has its own source and period': '기록 파일에는 출처와 기간이 정해져 있습니다',
   'leave out --{0}': '--{0} 옵션을 빼세요',
+  'an observation up to line {0} is incomplete': '{0}번째 줄까지의 관측값 중 하나가 불완전합니다',
+  'The label {0} was not exported, so rules that read it may decide otherwise.':
+    '{0} 레이블은 내보내지 않았으므로 이를 읽는 규칙의 판정이 달라질 수 있습니다.',
   'the recording cannot be played: {0}': '기록을 재생할 수 없습니다: {0}',
   'write it again with homeostat incident export, from this version or an older one':
     '이 버전이나 이전 버전의 homeostat incident export로 다시 내보내세요',

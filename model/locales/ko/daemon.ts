@@ -210,6 +210,11 @@ export const daemonTexts = {
   'run homeostat doctor to find the cause': 'homeostat doctor로 원인을 확인하세요',
   'the policy names the SLO {0}, which `slos` does not define':
     '정책이 SLO {0}을(를) 참조하지만 `slos`에 정의되어 있지 않습니다',
+  'it has more than {0} lines': '줄이 {0}개를 넘습니다',
+  'it has more than {0} values': '값이 {0}개를 넘습니다',
+  'line {0} has more than {1} values': '{0}번째 줄의 값이 {1}개를 넘습니다',
+  'line {0} is longer than {1} MiB': '{0}번째 줄이 {1} MiB보다 깁니다',
+  'The recording lacks {0} of its {1} lines.': '기록의 {1}줄 중 {0}줄이 빠져 있습니다.',
   'it has {0} of its {1} batches': '배치 {1}개 중 {0}개가 들어 있습니다',
   '{0} observations came too fast to be recorded.': '관측 {0}건은 너무 빨리 들어와 기록하지 못했습니다.',
   'it holds more than {0} MiB': '크기가 {0} MiB를 넘습니다',
