@@ -21,6 +21,8 @@ export function stateFiles(stateDir: string) {
     kept: join(stateDir, 'kept.json'),
     /** The engines' change histories with the last known state of each object, encrypted with `nameKey`. */
     changes: join(stateDir, 'changes.json'),
+    /** Hashes of the secrets that are masked by value, encrypted with `nameKey`. */
+    secretHashes: join(stateDir, 'secret-hashes.json'),
     /**
      * Cache of the last data received from the central database. Used by edge agents, which keep working while
      * disconnected.

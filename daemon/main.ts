@@ -23,6 +23,7 @@ import { loadDiskModel, loadPrompts } from './agent-files.ts';
 import type { DaemonOptions, LeadershipOptions } from './daemon-options.ts';
 import { joinAgentGroup, restrictPassiveGroupMember } from './group-member.ts';
 import { startAgentHeartbeat } from './heartbeat.ts';
+import { keepKnownSecrets } from './keep-known-secrets.ts';
 import { Leadership } from './leadership.ts';
 import { createLiveAgentApi, type LiveAgentApi } from './live-api.ts';
 import { ModelSupervisor } from './models/supervisor.ts';
@@ -113,9 +114,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const integrated = await openIntegrations(options, { ...time, calls }, onProblem);
   opened.defer(() => integrated.close());
   openStateDir(config);
-  const tokens = ensureApiTokenFile(config.stateDir);
-  if (!tokens.ok) throw new TokenFileError(tokens.problem);
-  const names = createSecretPseudonymizer(readPseudonymKey(config.stateDir));
+  const names = openSecrets(options, opened);
   const recorder = new Recorder(time.clock);
   const watched = withPager(recorder.watch(withPseudonymizedSecrets(names, integrated)), notifiers, () => api, config);
   const { slos, ...rest } = agentOptionsOf(options, watched);
@@ -167,6 +166,15 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   logger.info({ host: config.api.host, port: server.port, cluster: config.cluster.id }, 'homeostat is running');
   const { port, reloadTls } = server;
   return { port, reloadTls, reloadPolicy: () => leadership.reloadPolicy(), areModelsBusy: () => inference.isBusy };
+}
+
+/** Creates the API tokens, and starts what keeps secrets out of texts and names. */
+function openSecrets(options: Pick<LeadershipOptions, 'config' | 'logger' | 'time'>, opened: AsyncDisposableStack) {
+  const { stateDir } = options.config;
+  const tokens = ensureApiTokenFile(stateDir);
+  if (!tokens.ok) throw new TokenFileError(tokens.problem);
+  opened.defer(keepKnownSecrets(options));
+  return createSecretPseudonymizer(readPseudonymKey(stateDir));
 }
 
 async function openApiServer(

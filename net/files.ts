@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { decodeText } from '../config/files/encoding.ts';
 import { t } from '../model/messages/language.ts';
+import { learnSettingSecrets } from '../model/secrets/learn-secrets.ts';
 import { OutboundError } from './error.ts';
 
 /** @param setting the key that names the file */
@@ -8,7 +9,9 @@ export async function readSettingFile(path: string, setting: string): Promise<st
   try {
     const bytes = await readFile(path);
     // A file with NUL bytes is probably UTF-16, which Windows PowerShell's `>` writes, so detect its encoding.
-    return bytes.includes(0) ? decodeText(bytes, { file: path }).text : bytes.toString();
+    const text = bytes.includes(0) ? decodeText(bytes, { file: path }).text : bytes.toString();
+    learnSettingSecrets(setting.replace(/File$/, ''), text);
+    return text;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new OutboundError('file', t`${path} cannot be read (${code ?? message})`, { setting });

@@ -15,6 +15,7 @@ import {
   homeostatContainerLabels,
   parseDockerTimeMs,
 } from './container.ts';
+import { learnContainerSecrets } from './container-secrets.ts';
 import type { ContainerHistory } from './history.ts';
 import { dockerHostAddressesOf, toContainerProfile } from './profile.ts';
 import { dockerScaleRangeOf } from './scale-range.ts';
@@ -83,6 +84,7 @@ export async function readContainers(
   // A container that is gone may have a successor that the list lacked. Without it, a deploy would look like a removal.
   const inspected = first.includes(null) ? await inspectAll() : first;
   const containers = inspected.filter((container) => container !== null);
+  for (const container of containers) learnContainerSecrets(container);
   return containers.sort((a, b) => Date.parse(a.Created) - Date.parse(b.Created) || (a.Name < b.Name ? -1 : 1));
 }
 

@@ -1,9 +1,18 @@
+import type Docker from 'dockerode';
 import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
 import type { Translate } from '../../model/messages/language.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { createLazyDockerClient } from './client.ts';
+import { learnContainerSecrets } from './container-secrets.ts';
 
 const linesMax = 30;
+
+/** The container may be newer than the last inventory, and so may its secrets. */
+async function inspect(docker: Docker, name: string, abortSignal: AbortSignal) {
+  const container = await docker.getContainer(name).inspect({ abortSignal });
+  learnContainerSecrets(container);
+  return container;
+}
 
 /** The container's recent health check results. Docker keeps the last five. */
 export async function recentHealthChecks(
@@ -13,7 +22,7 @@ export async function recentHealthChecks(
   t: Translate,
 ): Promise<string[]> {
   const docker = await createLazyDockerClient({ socketPath })();
-  const { State } = await docker.getContainer(name).inspect({ abortSignal });
+  const { State } = await inspect(docker, name, abortSignal);
   return (State.Health?.Log ?? []).map(({ End, ExitCode, Output }) =>
     `${new Date(End).toISOString()} ${ExitCode === 0 ? t`passed` : t`failed`} ${Output}`.trim(),
   );
@@ -51,7 +60,7 @@ async function readLog(
 ) {
   const docker = await createLazyDockerClient({ socketPath })();
   const container = docker.getContainer(name);
-  const { Config, Created } = await container.inspect({ abortSignal: options.abortSignal });
+  const { Config, Created } = await inspect(docker, name, options.abortSignal);
   const written = await container.logs({ stdout: true, stderr: true, timestamps: true, ...options });
   const lines = String(Config.Tty ? written : withoutFrameHeaders(written))
     .split(/\r?\n/)
@@ -70,9 +79,7 @@ export async function containerSettings(
   abortSignal: AbortSignal,
 ): Promise<Inspection> {
   const docker = await createLazyDockerClient({ socketPath })();
-  const { Config, HostConfig, Mounts, NetworkSettings, State, Path, Args } = await docker
-    .getContainer(name)
-    .inspect({ abortSignal });
+  const { Config, HostConfig, Mounts, NetworkSettings, State, Path, Args } = await inspect(docker, name, abortSignal);
   const line = ([key, value]: readonly [string, unknown]) =>
     `${key}: ${JSON.stringify(redactObjectSecrets(value, key))}`;
   const { Status, ExitCode, OOMKilled, StartedAt } = State;

@@ -27,6 +27,7 @@ const levels: readonly (readonly [Secrecy, RegExp])[] = [
     /(?:secret|token|credentials?|authorization|cookie|_psk|_secret_id|_key_(?:base|data))$|_(?:account_key|password)_/,
   ],
   ['secret', /(?:api|access|secret|private|account|signing|licen[cs]e|encryption|master|shared|auth|app)_?key$/],
+  ['secret', /(?:basic|digest)_?auth_users$/],
   ['likely', /passw(?:or)?d|_(?:secrets?|token|api_?keys?)(?:_|$)|..key$|(?:jsession|phpsess)id$/],
   ['likely', lastWordOf('pass|auth|creds|sig|signature|salt|pepper|jwt|hmac')],
   ['possible', lastWordOf('keys?|tokens|session|session_?id')],

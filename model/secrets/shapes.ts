@@ -32,6 +32,18 @@ const passwordOptions = [
 ] as const;
 const argument = String.raw`(?:"[^"\n]{1,200}"|'[^'\n]{1,200}'|[^\s\x60"'-][^\s\x60"']*)`;
 
+/** Words of a link that grants something to whoever has it. */
+const linkWords =
+  'reset|recover|recovery|verify|verification|confirm|confirmation|activate|activation|invites?|invitations?|magic|' +
+  'unsubscribe|tokens?|ping|heartbeats?|push|(?:web)?hooks?';
+const uuid = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`;
+const opaque = new RegExp(String.raw`${uuid}|(?=[a-z]{0,19}\d)(?=\d{0,19}[a-z])[a-z\d]{20}`);
+
+/** In a log, a UUID that ends a URL names a record. In a setting it is most often all that authorizes the call. */
+const configuredLink: Shape = {
+  find: new RegExp(String.raw`(https?://[^\s"'?]{1,200}/)${uuid}(?![\w-]|/\w)`, 'gi'),
+};
+
 /** The shapes of a group are tried only on text that matches its hint, which few lines do. */
 const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
   [
@@ -64,6 +76,16 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
     /hook|\/bot\d|[?&]code=/,
     { find: /(hooks\.slack\.com\/\w{1,20}\/|\/api\/webhooks\/(?=\d)|\/webhookb2\/|\/bot\d{5,16}:)[\w/@-]+/g },
     { find: /([?&]code=)[\w%./=-]+/g, when: looksLikeSecret },
+  ],
+  [
+    new RegExp(String.raw`[/._-](?:${linkWords})[\w.:-]{0,40}/`, 'i'),
+    {
+      find: new RegExp(
+        String.raw`(/)(?=[\w-]{10})(?<=/(?:[\w.-]{0,40}[._-])?(?:${linkWords})(?:[._:-][\w.:-]{1,40}|password|email)?/(?:[\w-]{1,40}/)?)[\w-]+`,
+        'gi',
+      ),
+      when: (segment) => opaque.test(segment) || looksRandom(segment, 10),
+    },
   ],
   [
     / -[-a-zA-Z]|rabbitmqctl/,
@@ -103,7 +125,7 @@ const hinted = groups.map(([hint, ...shapes]) => ({ hint, shapes }));
 
 /** Configuration gets only the label `[secret]`, by which readers of a spec recognize a hidden value. */
 export function withoutShapedSecrets(text: string, isConfig: boolean): string {
-  let clean = text;
+  let clean = isConfig ? hide(text, configuredLink, true) : text;
   for (const { hint, shapes } of hinted)
     if (hint.test(clean)) clean = shapes.reduce((left, shape) => hide(left, shape, isConfig), clean);
   return clean;

@@ -1,4 +1,6 @@
 import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
+import { knownSecrets } from '../../../model/secrets/known-secrets.ts';
+import { learnObjectSecrets, learnSettingSecrets } from '../../../model/secrets/learn-secrets.ts';
 import type { KubeCollectionName } from '../collections.ts';
 import { configMapHostDigests } from '../config-map-hosts.ts';
 import { internByKey } from '../interned.ts';
@@ -10,10 +12,12 @@ import type { CachedConfigMap, DeclaredPodSpec, KubeLabels, PodSpec } from './sh
 
 /**
  * Reduces a Kubernetes object to what the cache stores. That is the trimmed object plus its pod spec or ConfigMap data,
- * with secrets redacted.
+ * with secrets redacted, and from then on known by their value.
  */
 export function toCachedKubeObject(name: KubeCollectionName, whole: KubernetesObject): KubernetesObject {
   const object = trimKubeObjectForCache(name, whole);
+  if (name !== 'pods' && name !== 'events')
+    for (const shown of [whole.metadata.name, whole.metadata.namespace]) knownSecrets.addPublicName(shown ?? '');
   if (name === 'configmaps') return cachedConfigMap(object);
   if (name === 'pods') return { ...object, declared: declaredOf(sharedPart(whole)) } as KubernetesObject;
   const template = ['spec.template', 'spec.jobTemplate.spec.template', 'data.spec.template']
@@ -47,6 +51,7 @@ function parseDeclared(json: string): DeclaredPodSpec {
   const { metadata, spec } = JSON.parse(json, (_, value) =>
     typeof value === 'string' && value.length > limits.textLength ? value.slice(0, limits.textLength) : value,
   );
+  learnObjectSecrets(spec);
   const declared = {
     ...(redactObjectSecrets({ metadata, spec }, '') as DeclaredPodSpec),
     addresses: addressesOf(spec),
@@ -82,6 +87,7 @@ function cachedConfigMap(object: KubernetesObject): CachedConfigMap {
     binaryData = {},
   } = object as KubernetesObject & { data?: KubeLabels; binaryData?: KubeLabels };
   const entries = Object.entries(data).filter(([, value]) => !value.startsWith('-----BEGIN'));
+  for (const [key, value] of entries.slice(0, limits.keys)) learnSettingSecrets(key, value);
   let remainingChars: number = limits.dataLength;
   const starts = entries.slice(0, limits.keys).flatMap(([key, value]) => {
     const start = value.slice(0, Math.max(0, Math.min(remainingChars, limits.valueLength)));
