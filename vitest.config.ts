@@ -84,6 +84,7 @@ process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, 'node_modules/.cach
 export default defineConfig({
   test: {
     reporters: ['dot'],
+    setupFiles: process.env.HOMEOSTAT_CI_REPORT ? ['tools/ci/cpu-time.ts'] : [],
     // Many tests take seconds by design; listing them would bury the failures.
     slowTestThreshold: Number.POSITIVE_INFINITY,
     coverage: {

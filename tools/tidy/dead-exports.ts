@@ -3,7 +3,9 @@ import type { RuleViolation } from './failure.ts';
 import type { ParsedSourceFile } from './source-file.ts';
 
 /** Unused exports that are allowed to stay, each with its reason. */
-const allowedDeadExports: Readonly<Record<string, string>> = {};
+const allowedDeadExports: Readonly<Record<string, string>> = {
+  'tools/ci/reporter.ts#default': 'Vitest loads it by its path',
+};
 
 const why =
   'code that the program cannot reach costs reading and tests, and an export that nobody imports promises for nothing';

@@ -2,8 +2,7 @@ name: Run a stage
 description: Installs the toolchains that .ci/run expects, runs one stage, and caches its downloads and builds.
 inputs:
   stage:
-    description: A stage of .ci/run, or nightly.
-    required: true
+    description: A stage of .ci/run, or nightly. Without it, the live suites take turns.
   entry:
     description: The entry of the nightly list.
   day:
@@ -29,7 +28,7 @@ runs:
       shell: bash
       run: echo "name=${NAME//[^a-zA-Z0-9]/_}" >>"$GITHUB_OUTPUT"
       env:
-        NAME: ${{ inputs.entry || inputs.stage }}
+        NAME: ${{ inputs.entry || inputs.stage || 'turns' }}
     - uses: actions/cache@v4
       with:
         path: ${{ runner.temp }}/npm-cache
@@ -45,15 +44,20 @@ runs:
       run: |
         mkdir -p "$RUNNER_TEMP"/{homeostat,npm}-cache
         sudo env "PATH=$PATH" "HOMEOSTAT_CACHE=$RUNNER_TEMP/homeostat-cache" "npm_config_cache=$RUNNER_TEMP/npm-cache" \
-          .ci/run "$STAGE" ${ENTRY:+"$ENTRY" --day "$DAY"}
+          .ci/run ${STAGE:+"$STAGE"} ${ENTRY:+"$ENTRY" --day "$DAY"}
       env:
         STAGE: ${{ inputs.stage }}
         ENTRY: ${{ inputs.entry }}
         DAY: ${{ inputs.day }}
-    - name: Make the caches readable
+    - name: Make the caches and logs readable
       if: ${{ !cancelled() }}
       shell: bash
-      run: sudo chown -R "$USER" "$RUNNER_TEMP"/{homeostat,npm}-cache
+      run: sudo chown -R "$USER" "$RUNNER_TEMP"/{homeostat,npm}-cache out
+    - uses: actions/upload-artifact@v4
+      if: ${{ failure() }}
+      with:
+        name: logs-${{ steps.job.outputs.name }}-${{ github.run_attempt }}
+        path: out/ci
     # Also after a failed test, or the next run would build everything again.
     - uses: actions/cache/save@v4
       if: ${{ !cancelled() && steps.cache.outputs.cache-hit != 'true' }}
