@@ -36,8 +36,7 @@ export function guardInputForAction(name: ActionName, choices: RandomChoices, en
   const actions = [chance(0.05) ? corruptAction(action, choices) : action];
   const contains = containmentActionNames.some((one) => one === name);
   if (contains) actions.unshift({ name: 'evidence.save-host', target, params: {} });
-  // With these choices, everything that is likely happens, and nothing else.
-  const usual = { ...choices, chance: (probability: number) => probability >= 0.5 };
+  const usual = usualChoices(choices);
   const drawn = chance(0.15)
     ? drawFacts(choices, inventory, actions)
     : { ...drawFacts(usual, inventory, actions), history: [] };
@@ -58,13 +57,19 @@ export function guardInputForAction(name: ActionName, choices: RandomChoices, en
   };
 }
 
+/** With these choices, everything that is likely happens, and nothing else. */
+export const usualChoices = (choices: RandomChoices): RandomChoices => ({
+  ...choices,
+  chance: (probability) => probability >= 0.5,
+});
+
 function mirroredUndo(action: ActionSpec): ActionSpec | null {
   const name = Object.hasOwn(actionCatalogue, action.name) ? actionEntryOf(action.name).inverse : null;
   const keysOf = (one: ActionName) => Object.keys(actionEntryOf(one).params).join();
   return name !== null && keysOf(name) === keysOf(action.name) ? ({ ...action, name } as ActionSpec) : null;
 }
 
-function validApproval(plan: Plan, usual: RandomChoices, enacted: CampaignPolicy): Approval {
+export function validApproval(plan: Plan, usual: RandomChoices, enacted: CampaignPolicy): Approval {
   const answer = {
     person: { id: 'unix:maria', via: 'cli' },
     answer: 'approve',
@@ -135,4 +140,4 @@ const faultyNodes: Hazard = (_, { int }) => {
   return { suspectNodes: () => suspects };
 };
 
-const hazards = [hold, hold, hold, storedData, storedData, earlierDrains, cordonsInFlight, faultyNodes];
+export const hazards = [hold, hold, hold, storedData, storedData, earlierDrains, cordonsInFlight, faultyNodes];

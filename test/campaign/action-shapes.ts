@@ -54,7 +54,11 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'node-group.park-node': ['node-group', hasMember],
   'node-group.unpark-node': ['node-group', hasMember],
   'resource.patch': ['resource workload', (p) => hasOnly(p, ['patch', 'restore'])],
-  'change.revert': ['resource workload', (p) => hasOnly(p, ['changeId', 'restore', 'rollouts']) && isName(p.changeId)],
+  'change.revert': [
+    'resource workload',
+    ({ scope = 'change-set', ...p }) =>
+      scope === 'change-set' && hasOnly(p, ['changeId', 'restore', 'rollouts']) && isName(p.changeId),
+  ],
   'node.unpark': ['node', isEmpty],
   'replica.transfer-leader': ['replica-group', (p) => hasOnly(p, ['from', 'to']) && isName(p.from)],
   'replica.rebalance': ['replica-group', isEmpty],
@@ -133,7 +137,9 @@ function exists(kind: string, id: string, inventory: Inventory): boolean {
     workload: inventory.workloads.map((one) => one.id),
     'replica-group': inventory.replicaGroups.map((one) => one.id),
     'node-group': (inventory.nodeGroups ?? []).map((one) => one.id),
-    resource: (inventory.revertibleChanges ?? []).map((one) => one.entity.id),
+    resource: [...(inventory.revertibleChanges ?? []), ...(inventory.recordedChanges ?? [])].map(
+      (one) => one.entity.id,
+    ),
     queue: inventory.queues.map((one) => one.id),
     job: inventory.jobs.map((one) => one.id),
   };

@@ -3,6 +3,7 @@ import type { ActionName } from '../../model/actions.ts';
 import { guardInputForAction } from './action-cases.ts';
 import { adversarialGuardInput } from './adversary.ts';
 import { seededChoices } from './choices.ts';
+import { guardInputForOffer, type OfferKind } from './offer-cases.ts';
 import { guardViolations } from './oracle.ts';
 import { type CampaignPolicy, randomCampaignPolicy } from './random-policy.ts';
 
@@ -44,6 +45,18 @@ export function runActionRound(
   const chosen = choices.pick(policies);
   const input = guardInputForAction(action, choices, chosen);
   return { ...judge(seed, input, chosen, mask), ...(input.purpose === 'apply' && { action }) };
+}
+
+/** Like `runGuardRound`, with a plan that no playbook made. */
+export function runOfferRound(
+  seed: number,
+  kind: OfferKind,
+  policies: readonly CampaignPolicy[],
+  mask: GuardInputMask = (input) => input,
+): GuardRoundResult {
+  const choices = seededChoices(seed);
+  const chosen = choices.pick(policies);
+  return judge(seed, guardInputForOffer(kind, choices, chosen), chosen, mask);
 }
 
 function judge(seed: number, input: GuardInput, chosen: CampaignPolicy, mask: GuardInputMask): GuardRoundResult {

@@ -19,10 +19,12 @@ export function nodeOf({ target, params }: ActionSpec, { nodes, nodeGroups }: In
   return nodes.find(({ id }) => id === (target.kind === 'node' ? target.id : member?.nodeId));
 }
 
-const changeOf = ({ name, params }: ActionSpec, { revertibleChanges }: Inventory) =>
+const changeOf = ({ name, params }: ActionSpec, { revertibleChanges = [], recordedChanges = [] }: Inventory) =>
   name === 'resource.patch'
     ? params.patch
-    : revertibleChanges?.find(({ id }) => name === 'change.revert' && id === params.changeId);
+    : [...revertibleChanges, ...recordedChanges.map((change) => ({ ...change, ...change.undo }))].find(
+        ({ id }) => name === 'change.revert' && id === params.changeId,
+      );
 
 export function rolledWorkloads(action: ActionSpec, inventory: Inventory): readonly string[] {
   return isRolled(action.name) ? (changeOf(action, inventory)?.rolledIds ?? [action.target.id]) : [];

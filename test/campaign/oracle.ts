@@ -4,6 +4,7 @@ import { actionShapeViolation } from './action-shapes.ts';
 import { containmentViolation } from './containment-cases.ts';
 import { brokenData, brokenNodeBudget, dataRisk } from './oracle-consequences.ts';
 import { interruptedAtOnce, interrupts, isRolled, removedByScaling, rolled, touches } from './oracle-impact.ts';
+import { brokenUndo, isOffer, mayTakeOnlyReplica } from './oracle-offers.ts';
 import type { PolicySpec } from './random-policy.ts';
 
 /*
@@ -48,6 +49,7 @@ export function guardViolations(truth: GuardOracleInput): string[] {
     brokenStaleness(truth),
     brokenNodeBudget(truth, actions),
     unapprovedDataRisk(truth, actions),
+    ...actions.map((action) => brokenUndo(action, truth.facts.inventory, truth.law)),
   ];
   return [...always, ...(truth.purpose === 'apply' ? forNew : [])].filter((one) => one !== null);
 }
@@ -152,7 +154,7 @@ function brokenCapacity(truth: GuardOracleInput, actions: readonly ActionSpec[])
     // The engine may remove healthy members first.
     const scaled = Math.min(staying.length, Math.max(0, removedByScaling(actions, workload.id, inventory)));
     const lost = healthy.length - staying.length + (removedByScaling(actions, workload.id, inventory) > 0 ? scaled : 0);
-    if (lost === 0 || all === 0) continue;
+    if (lost === 0 || all === 0 || mayTakeOnlyReplica(workload, truth.plan, truth.law)) continue;
     // Interrupted and scaled-in instances may overlap, so the certain loss is the larger of the two counts.
     const sure = Math.max(healthy.length - staying.length, Math.min(healthy.length, scaled));
     const remaining = healthy.filter((one) => !busy.has(one.id)).length - sure;
@@ -264,7 +266,7 @@ function brokenAuthority(truth: GuardOracleInput, actions: readonly ActionSpec[]
     ({ action, undo }) => irreversible.has(action.name) || (withInverse.has(action.name) && undo === null),
   );
   if (ceilings.includes('guarded') && final && !isRestoreOnly(truth, actions)) mustAsk = true;
-  if (breakerOpen(truth, actions)) mustAsk = true;
+  if (breakerOpen(truth, actions) || isOffer(plan)) mustAsk = true;
   if (truth.approval?.state === 'rejected' || truth.approval?.state === 'revoked') {
     if (truth.approval.id === plan.decisionId && truth.approval.planHash === plan.planHash)
       return 'I9 acted after a no';

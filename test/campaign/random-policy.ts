@@ -23,6 +23,9 @@ export interface PolicySpec {
   /** Numbers of nodes; the defaults apply to those that are absent. */
   readonly nodeDisruption?: { readonly atOnce?: number; readonly perDay?: number };
   readonly patches?: true;
+  readonly generalMoves?: boolean;
+  readonly widerRepairs?: readonly string[];
+  readonly allowDowntime?: readonly string[];
 }
 
 export interface PolicySpecRule {
@@ -53,26 +56,36 @@ export function randomCampaignPolicy(choices: RandomChoices): CampaignPolicy {
   return compile(drawPolicySpec(choices));
 }
 
+const permissive: PolicySpec = {
+  mode: 'autonomous',
+  targetsAtOnce: 10,
+  keepShare: 0.5,
+  capacityAtOnce: 0.5,
+  oneZone: true,
+  perTarget: 50,
+  perCluster: 100,
+  dataAgeMsMax: 60_000,
+  stormOver: 0.5,
+  rules: [{ effect: 'auto', actions: Object.keys(actionCatalogue), role: null }],
+  people: { oncall: ['unix:maria'] },
+  approvalFrom: ['oncall'],
+  approvalNeed: 1,
+  patches: true,
+};
+
 /** Policies that name every action, and differ in their disruption budgets. */
 export function permissivePolicies(): CampaignPolicy[] {
   return [{}, { atOnce: 2 }, { atOnce: 3, perDay: 3 }, { perDay: 2 }].map((nodeDisruption) =>
-    compile({
-      mode: 'autonomous',
-      targetsAtOnce: 10,
-      keepShare: 0.5,
-      capacityAtOnce: 0.5,
-      oneZone: true,
-      perTarget: 50,
-      perCluster: 100,
-      dataAgeMsMax: 60_000,
-      stormOver: 0.5,
-      rules: [{ effect: 'auto', actions: Object.keys(actionCatalogue), role: null }],
-      people: { oncall: ['unix:maria'] },
-      approvalFrom: ['oncall'],
-      approvalNeed: 1,
-      nodeDisruption,
-      patches: true,
-    }),
+    compile({ ...permissive, nodeDisruption }),
+  );
+}
+
+/** Policies whose rules run every action unasked, with each combination of the opt-ins for moves and undos. */
+export function optInPolicies(): CampaignPolicy[] {
+  return [[], ['protections'], ['change-sets'], ['change-sets', 'protections']].flatMap((widerRepairs) =>
+    [false, true].flatMap((generalMoves) =>
+      [[], ['worker']].map((allowDowntime) => compile({ ...permissive, widerRepairs, generalMoves, allowDowntime })),
+    ),
   );
 }
 
@@ -136,7 +149,10 @@ function write(spec: PolicySpec): string {
       dataAge: { max: `${spec.dataAgeMsMax}ms` },
       storm: { unhealthyOver: spec.stormOver, atLeast: 3 },
       nodeDisruption: spec.nodeDisruption,
+      widerRepairs: spec.widerRepairs,
+      allowDowntime: spec.allowDowntime,
     },
+    generalMoves: spec.generalMoves,
     actionCatalogue: 3,
     ...(spec.patches && { patching: { restartServices: true } }),
     containment: containmentSettings,

@@ -10,13 +10,22 @@ import { type VerdictEffect, verdictEffects } from '../../../model/verdict.ts';
 import { adversarialGuardInput } from '../../campaign/adversary.ts';
 import { seededChoices } from '../../campaign/choices.ts';
 import { randomPolicies } from '../../campaign/guard-round.ts';
+import { guardInputForOffer, type OfferKind, offerKinds } from '../../campaign/offer-cases.ts';
+import { optInPolicies } from '../../campaign/random-policy.ts';
 import { policyOf } from './fixture.ts';
 
 const enacted = randomPolicies(60, 7);
-const situation = fc
-  .integer({ min: 1, max: 2 ** 31 })
-  .map((seed) => adversarialGuardInput(seededChoices(seed), enacted).input);
-const runs = { numRuns: 300, seed: 3 };
+const optIns = optInPolicies();
+const seeds = fc.integer({ min: 1, max: 2 ** 31 });
+const offer = (kind: OfferKind) =>
+  fc
+    .tuple(seeds, fc.constantFrom(...optIns))
+    .map(([seed, chosen]) => guardInputForOffer(kind, seededChoices(seed), chosen));
+const situation = fc.oneof(
+  { weight: 4, arbitrary: seeds.map((seed) => adversarialGuardInput(seededChoices(seed), enacted).input) },
+  ...offerKinds.map(offer),
+);
+const runs = { numRuns: 450, seed: 3 };
 
 const strictness = (effect: VerdictEffect) => verdictEffects.length - verdictEffects.indexOf(effect);
 const effectOf = (input: GuardInput) => decideVerdict(input).effect;
@@ -64,6 +73,28 @@ test('the effect is the strictest of all checks, unless an ask was approved', ()
   );
 });
 
+test.each(offerKinds)('a %s that passes with its approval asks without it, although a rule says auto', (kind) => {
+  fc.assert(
+    fc.property(offer(kind), (input) => {
+      fc.pre(effectOf(input) === 'auto');
+      expect(effectOf({ ...input, approval: null })).toBe('ask');
+    }),
+    { ...runs, numRuns: 60 },
+  );
+});
+
+test('no approval stands in for the opt-ins of an undo', () => {
+  fc.assert(
+    fc.property(offer('change-set undo'), (input) => {
+      const { widerRepairs = [] } = input.policy.limits;
+      const isProtection = input.facts.inventory.recordedChanges?.some(({ protection }) => protection);
+      fc.pre(!widerRepairs.includes('change-sets') || (isProtection === true && !widerRepairs.includes('protections')));
+      expect(effectOf(input)).toBe('deny');
+    }),
+    runs,
+  );
+});
+
 type Worsen = (input: GuardInput) => GuardInput;
 
 const worse: Readonly<Record<string, Worsen>> = {
@@ -90,6 +121,10 @@ const worse: Readonly<Record<string, Worsen>> = {
     const rulesByAction = new Map([...input.policy.rulesByAction].map(([name, rules]) => [name, [...rules, never]]));
     return { ...input, policy: { ...input.policy, rulesByAction } };
   },
+  'the opt-ins are withdrawn': ({ policy, ...input }) => ({
+    ...input,
+    policy: { ...policy, generalMoves: false, limits: { ...policy.limits, widerRepairs: [], allowDowntime: [] } },
+  }),
   'the approval is gone': (input) => ({ ...input, approval: null }),
   'more of the budget is used': (input) => {
     const [first] = input.plan.steps;
