@@ -10,7 +10,10 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'instance.start': ['instance', isEmpty],
   'instance.reconnect-network': ['instance', isEmpty],
   'workload.scale': ['workload', (p) => hasOnly(p, ['to']) && isCount(p.to, 10_000)],
-  'workload.set-resources': ['workload', (p) => hasOnly(p, ['cpuCores', 'memoryBytes']) && Number(p.cpuCores) > 0],
+  'workload.set-resources': [
+    'workload',
+    (p) => hasOnly(p, ['cpuCores', 'memoryBytes']) && Number(p.cpuCores ?? p.memoryBytes) > 0,
+  ],
   'workload.rollback': ['workload', (p) => hasOnly(p, ['toVersion']) && isName(p.toVersion)],
   'workload.restart': ['workload', isEmpty],
   'workload.pause-rollout': ['workload', isEmpty],
