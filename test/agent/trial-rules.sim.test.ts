@@ -71,8 +71,12 @@ test.each([
 
 test.each([
   ['is planned if its data is on a volume', { dataVolumes: ['data'] }, true],
-  ['is not even planned if it has no volume', {}, false],
-  ['is not even planned if it keeps its data in memory', { dataVolumes: ['data'], keepsDataInMemory: true }, false],
+  ['is dropped by the planner if it has no volume', {}, false],
+  [
+    'is dropped by the planner if it keeps its data in memory',
+    { dataVolumes: ['data'], keepsDataInMemory: true },
+    false,
+  ],
 ] as const)('the restart of a frozen store %s', (_, facts, isPlanned) => {
   const watched = start();
   const { workloads, frozen } = watched.stack;

@@ -32,7 +32,7 @@ function drawCluster({ pick, chance }: RandomChoices): Inventory {
 
 const drawMove = ({ pick }: RandomChoices) =>
   pick<ActionSpec>([
-    { name: 'instance.restart', target: { kind: 'instance', id: 'worker-1' }, params: {} },
+    { name: 'instance.restart', target: { kind: 'instance', id: 'worker-1' }, params: { graceMs: 10_000 } },
     { name: 'workload.restart', target: worker, params: {} },
     { name: 'workload.scale', target: worker, params: { to: pick([2, 11]) } },
     { name: 'workload.set-resources', target: worker, params: { cpuCores: null, memoryBytes: 2 ** 30 } },
