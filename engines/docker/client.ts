@@ -57,8 +57,8 @@ function withBudget(docker: Docker, calls: ApiCallBudget | null): Docker {
   return docker;
 }
 
-/** These wait for a sample, a log line or a file, so their time is not the engine's. */
-const unmeasuredPaths = /\/(stats|logs|archive)\??$/;
+/** These wait for a sample, a log line, a file or Swarm's managers, so their time is not the engine's. */
+const unmeasuredPaths = /\/(stats|logs|archive|services|tasks)\??$/;
 
 function measured(docker: Docker, latency: EngineLatency | null): Docker {
   if (latency === null) return docker;

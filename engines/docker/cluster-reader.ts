@@ -94,7 +94,7 @@ export function dockerClusterReader(
     ignored: new Set(),
   };
   const { history, removed, lifecycles, configs, addresses } = memory;
-  const swarm = new SwarmServicePoller(label, latency);
+  const swarm = new SwarmServicePoller(label);
   return {
     history,
     removed,
@@ -111,7 +111,7 @@ export function dockerClusterReader(
         const changes = applySnapshot(memory, snapshot, observedAtMs);
         const own = partOf(memory, snapshot, observedAtMs);
         const tasks = snapshot.containers.filter(({ Config }) => swarmTaskLabel in Config.Labels).length;
-        const ofSwarm = await swarm.observe(client, snapshot.info.swarmRole ?? null, tasks, observedAtMs);
+        const ofSwarm = await swarm.observe(client, snapshot.info.swarmRole ?? null, tasks, clock.nowMs());
         const conditions = [...(own.conditions ?? []), ...(ofSwarm.conditions ?? [])];
         changeHistory?.recordSnapshot(memory.members ?? [], own.workloads ?? [], snapshot.info, observedAtMs);
         const recorded = changeHistory && { recordedChanges: changeHistory.list() };

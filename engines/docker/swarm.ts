@@ -1,11 +1,12 @@
 import type Docker from 'dockerode';
 import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
-import { allowedMs, requestsIn } from '../../model/deadline.ts';
+import { requestMsMax } from '../../model/deadline.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { templated, verbatimStatement } from '../../model/statement.ts';
-import type { EngineLatency } from '../shared/engine-latency.ts';
+import { rejectOnAbort } from '../../net/http-client.ts';
+import { EngineLatency } from '../shared/engine-latency.ts';
 import { sanitizeErrorLine } from '../shared/error-text.ts';
 import { dockerErrorMessage, dockerErrorStatus } from './client.ts';
 import { matchesDockerLabel } from './container.ts';
@@ -39,8 +40,9 @@ async function readServices(docker: Docker, label: string, nowMs: number, abortS
 
 const pollEveryMs = 10_000;
 const pollTimeoutMs = 8_000;
+const requestsPerPoll = 2;
 /**
- * Longest wait for the first Swarm poll. That poll can hang if the Swarm managers have no quorum, and must not delay
+ * Longest wait for a first or late Swarm poll. That poll can hang if the Swarm managers have no quorum, and must not delay
  * the container inventory.
  */
 const firstAwaitedMs = 2_000;
@@ -48,13 +50,13 @@ const firstAwaitedMs = 2_000;
 /** Polls the services of a swarm in the background. The agent only reports them: Swarm runs their tasks. */
 export class SwarmServicePoller {
   readonly #label: string;
-  readonly #latency: EngineLatency | undefined;
+  /** Of the polls that succeeded. The engine's latency will not do, because a lost quorum slows `docker info`. */
+  readonly #latency = new EngineLatency({ nowMs: () => Date.now() });
   #conditions: readonly Condition[] | null = null;
   #error: string | null = null;
   #polledAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(label: string, latency?: EngineLatency) {
-    this.#latency = latency;
+  constructor(label: string) {
     this.#label = label;
   }
 
@@ -66,8 +68,10 @@ export class SwarmServicePoller {
       return role && taskCount > 0 ? { warnings: [{ kind: 'unusable', about: 'Swarm services', detail }] } : {};
     }
     if (Math.abs(nowMs - this.#polledAtMs) >= pollEveryMs) {
+      // If snapshots are rare, the next one would bring the answer much later.
+      const isOverdue = nowMs - this.#polledAtMs >= 2 * pollEveryMs;
       const polling = this.#poll(docker, nowMs);
-      if (this.#conditions === null && this.#error === null)
+      if (isOverdue || (this.#conditions === null && this.#error === null))
         await Promise.race([polling, new Promise((resolve) => setTimeout(resolve, firstAwaitedMs).unref())]);
     }
     return { conditions: [...(this.#conditions ?? []), ...(this.#error === null ? [] : [unreadable(this.#error)])] };
@@ -76,10 +80,15 @@ export class SwarmServicePoller {
   async #poll(docker: Docker, nowMs: number): Promise<void> {
     this.#polledAtMs = nowMs;
     try {
-      const signal = AbortSignal.timeout(allowedMs(pollTimeoutMs, this.#latency?.ms ?? 0, requestsIn.read));
-      const services = await readServices(docker, this.#label, nowMs, signal);
-      this.#conditions = services.flatMap(({ condition }) => condition ?? []);
-      this.#error = null;
+      const end = this.#latency.begin();
+      const limit = AbortSignal.timeout(requestsPerPoll * requestMsMax);
+      // An answer that comes after the deadline still counts.
+      const reading = readServices(docker, this.#label, nowMs, limit).then((services) => {
+        end();
+        this.#conditions = services.flatMap(({ condition }) => condition ?? []);
+        this.#error = null;
+      });
+      await rejectOnAbort(reading, this.#latency.deadline(pollTimeoutMs, requestsPerPoll));
     } catch (error) {
       // HTTP 403 means that a socket proxy deliberately forbids Swarm calls. That is not a fault; `doctor` reports it.
       if (dockerErrorStatus(error) === 403) this.#conditions = [];
