@@ -76,6 +76,8 @@ export interface Collector {
    */
   start(emit: (batch: readonly Observation[]) => void, report: (problem: string) => void): void;
   stop(): void;
+  /** The latency that a snapshot would carry now, for the time before the first. */
+  readonly latencyMs?: (() => number) | undefined;
   /** Reads the source now, bypassing all caches: its full inventory, and samples for the named entities. */
   readFacts(request: FreshFactsRequest, done: (answer: FreshFactsResponse) => void): void;
 }

@@ -189,6 +189,7 @@ function safeCollector(names: SecretPseudonymizer, inner: Collector): Collector 
     name: inner.name,
     start: (emit, report) => inner.start((batch) => emit(hideIn(names, batch)), report),
     stop: () => inner.stop(),
+    latencyMs: inner.latencyMs,
     readFacts: (request, done) =>
       inner.readFacts(names.reveal(request) ?? request, (answer) =>
         done(answer.ok ? { ok: true, observations: hideIn(names, answer.observations) } : answer),

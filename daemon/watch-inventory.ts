@@ -1,3 +1,5 @@
+import type { Collector } from '../agent/ports.ts';
+import { allowedMs, requestsIn } from '../model/deadline.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import type { AgentStatus } from '../views/agent-api.ts';
 import type { AgentFaultTracker } from './self-fault.ts';
@@ -16,6 +18,7 @@ export function pageIfNoInventory(
   status: () => Pick<AgentStatus, 'holdsLease' | 'ready'>,
   selfFault: AgentFaultTracker,
   { clock, timer }: TimeSource,
+  collectors: readonly Collector[] = [],
 ): () => void {
   let missingSinceMs: number | null = null;
   let cancel = () => {};
@@ -24,7 +27,8 @@ export function pageIfNoInventory(
     const { holdsLease, ready } = status();
     if (holdsLease && !ready && !selfFault.has('database')) missingSinceMs ??= nowMs;
     else missingSinceMs = null;
-    if (missingSinceMs !== null && nowMs - missingSinceMs >= noInventoryMsMax)
+    const latencyMs = Math.max(0, ...collectors.map((collector) => collector.latencyMs?.() ?? 0));
+    if (missingSinceMs !== null && nowMs - missingSinceMs >= allowedMs(noInventoryMsMax, latencyMs, requestsIn.read))
       void selfFault.report('inventory', noInventory);
     else if (missingSinceMs === null) selfFault.clear('inventory');
     cancel = timer.setAt(nowMs + pollIntervalMs, poll);

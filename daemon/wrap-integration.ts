@@ -79,6 +79,7 @@ export function wrapCollector(inner: Collector, binding: IntegrationWrapperOptio
       }
     },
     stop: () => inner.stop(),
+    latencyMs: inner.latencyMs,
     readFacts(request, done) {
       let isOpen = true;
       let cancel = () => {};

@@ -35,6 +35,7 @@ export async function openReopenable(
       listeners = null;
       current.collector.stop();
     },
+    latencyMs: () => current.collector.latencyMs?.() ?? 0,
     readFacts: (request, done) => current.collector.readFacts(request, done),
   };
   return {

@@ -94,6 +94,7 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
 
   return {
     name: 'docker',
+    latencyMs: () => latency.ms,
     lastAddressOf: reader.lastAddressOf,
     removed: reader.removed,
     lifecycles: reader.lifecycles,

@@ -45,6 +45,7 @@ export function kubernetesCollector({
 
   return {
     name: 'kubernetes',
+    latencyMs: () => latency.ms,
     podInSlot: (slot) => watch?.podInSlot(slot) ?? null,
     watch: () => watch,
     start(emit, report) {

@@ -69,3 +69,24 @@ test('pages on-call within a minute if the agent receives no inventory', async (
     text: expect.stringContaining('it has received no inventory of its cluster since it started'),
   });
 });
+
+test('a slow engine gets longer for its first inventory', async () => {
+  const receiver = await strictServer([webhook]);
+  const slow: Integration = {
+    ...(toyIntegration as Integration),
+    async open(settings, context) {
+      const opened = await (toyIntegration as Integration).open(settings, context);
+      return opened.ok
+        ? { ...opened, collector: { ...opened.collector, start: () => {}, latencyMs: () => 10_000 } }
+        : opened;
+    },
+  };
+  const lab = await startDaemonLab('[{ kind: toy, workers: 2 }]', [slow], 0, {
+    notify: `{ webhookUrl: "${receiver.url}/" }`,
+  });
+  onTestFinished(lab.close);
+  await lab.pass(120);
+  expect((await lab.status()).problems ?? []).toEqual([]);
+  await lab.pass(30);
+  expect((await lab.status()).problems).toMatchObject([{ key: 'inventory' }]);
+});
