@@ -32,6 +32,11 @@ const changeKinds: Readonly<Partial<Record<EventName | ActionName, ChangeKind>>>
   'instance.start': 'start',
 };
 
+/** The actions that can show as several kinds of change. */
+const undoneKinds: Readonly<Partial<Record<ActionName, readonly ChangeKind[]>>> = {
+  'change.revert': ['version', 'settings', 'scale'],
+};
+
 /**
  * Tolerance for events that arrive after the action's response, and for clock skew between the engine and the agent.
  */
@@ -98,8 +103,8 @@ function isAgentChange(
  * call that timed out. How long that call went unanswered is then the best measure of its latency.
  */
 function lateEffectMs({ spec, ok, atMs }: Action, sentAtMs: number, event: ClusterEvent, latencyMs: number): number {
-  const kind = changeKinds[spec.name];
-  if (kind !== undefined && kind !== changeKindOf(event)) return leewayMs;
+  const kinds = undoneKinds[spec.name] ?? [changeKinds[spec.name]];
+  if (!kinds.some((kind) => kind === changeKindOf(event))) return leewayMs;
   return ok
     ? allowedMs(leewayMs, latencyMs, 1)
     : allowedMs(leewayMs, Math.max(latencyMs, atMs - sentAtMs), requestsIn.read);

@@ -60,6 +60,9 @@ export class FaultyCluster {
   workloads: Record<string, Partial<Workload>> = {};
   more: InventoryPart = {};
   isSilent = false;
+  latencyMs = 0;
+  /** How old fresh facts are when they are sent; null if the read fails. */
+  factsAgeMs: number | null = 0;
   /** The answer to a dry run; null for none. */
   preview: PatchPreview | null = null;
   dryRuns = 0;
@@ -133,7 +136,7 @@ export class FaultyCluster {
     return incidentText(incidentView(this.agent.knowledge, this.incidents()[0]!.id, this.nowMs)!);
   }
 
-  #inventory(): Observation {
+  #inventory(ageMs = 0): Observation {
     const { sites, zones, nodes }: Inventory = testCluster();
     const workloads = ['shop/web', 'shop/db', 'blog/wiki'].map((id): Workload => {
       const desired = this.instances.filter(({ workloadId }) => workloadId === id).length;
@@ -141,13 +144,16 @@ export class FaultyCluster {
     });
     const { instances, conditions } = this;
     const part = { sites, zones, nodes, workloads, instances, conditions, ...this.more };
-    return { kind: 'inventory', source: 'engine', observedAtMs: this.nowMs, part };
+    return { kind: 'inventory', source: 'engine', observedAtMs: this.nowMs - ageMs, part, latencyMs: this.latencyMs };
   }
 
   #answer(request: CoreRequest): CoreInput[] {
     if (request.type === 'notify') this.pages.push(request.note.text.map((line) => renderStatement(line)).join('\n'));
     if (request.type === 'read-facts') {
-      const answer = { ok: true, observations: [this.#inventory()], unheard: [] } as const;
+      const answer =
+        this.factsAgeMs === null
+          ? ({ ok: false, code: 'SLOW', message: 'no answer' } as const)
+          : ({ ok: true, observations: [this.#inventory(this.factsAgeMs)], unheard: [] } as const);
       return [{ type: 'facts', decisionId: request.decisionId, answer }];
     }
     if (request.type === 'preview-patch') {

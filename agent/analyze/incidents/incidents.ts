@@ -101,11 +101,10 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
       group.lead === undefined &&
       group.signals.some((signal) => followsConsumerRollout(signal, input.monitor, topology));
     const held = claimIncidents(sharing, group, topology, isRollout);
-    const open = [...registry.cases.values()].map(({ incident }) => incident);
     const unexcused = group.signals.filter(({ id }) => !input.excused?.has(id));
     const mayOpen = () =>
       warrantsIncident(unexcused.filter((signal) => !isExpectedOfRollout(signal, input, topology))) &&
-      canOpenIncident(open, group) &&
+      canOpenIncident(openFaultsOf(registry), group) &&
       admitWithinLogIncidentLimit(registry, group, input.nowMs);
     if (held.length === 0 && !mayOpen()) continue;
     const explaining = held[0] ?? (isAlertGroup(group) ? undefined : incidentExplaining(registry, group, topology));
@@ -128,6 +127,13 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     .map((one) => one.incident)
     .filter((i) => hasIncidentChanged(before.get(i.id), i));
   return { incidents: [...changed, ...over], diagnoses };
+}
+
+/** Lost telemetry is left out: it says nothing of what an alert on the same entity reports. */
+function openFaultsOf({ cases }: IncidentRegistry): Incident[] {
+  return [...cases.values()].flatMap(({ incident, signals }) =>
+    incident.trust === undefined && isOnlyLostTelemetry(signals.values()) ? [] : incident,
+  );
 }
 
 /** Compares incidents by content, ignoring `atMs`, because two updates in one tick may cancel out. */

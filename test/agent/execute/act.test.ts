@@ -182,3 +182,15 @@ function withNewEpoch(ports: ActionPorts): ActionPorts {
   ports.lease.acquire(holder, 10_000, 500);
   return ports;
 }
+
+test('a call that may outlast the lease writes only while it is held, and does not begin under the emergency stop', () => {
+  const ports = portsOf({ latencyOf: () => 30_000 });
+  ports.lease.acquire(holder, 30_000, nowMs);
+  act(ports, 900_000);
+  const mayWrite = () => [false, true].map((hasBegun) => applied[0]?.whyNotWrite?.(hasBegun) === null);
+  expect(mayWrite()).toEqual([true, true]);
+  ports.killSwitch.engage('test');
+  expect(mayWrite()).toEqual([false, true]);
+  nowMs += 31_000;
+  expect(mayWrite()).toEqual([false, false]);
+});

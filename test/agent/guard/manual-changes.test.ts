@@ -138,6 +138,13 @@ describe('the agent recognizes its own actions', () => {
     expect(agentThatDid([own])(receivedAtMs, restarted(observedAtMs))).toEqual([]);
   });
 
+  test('when the engine carries out a call late that had timed out, but not for ever, nor another kind of change', () => {
+    const receive = agentThatDid([{ spec: restart, intendedAtMs: noonMs - 21_000, answeredAtMs: noonMs }]);
+    expect(receive(noonMs + 90_000, restarted(noonMs + 90_000))).toEqual([]);
+    expect(receive(noonMs + 91_000, event('config.changed', { observedAtMs: noonMs + 91_000 }))).toHaveLength(1);
+    expect(receive(noonMs + 300_000, restarted(noonMs + 300_000))).toHaveLength(1);
+  });
+
   test('including side effects: new limits of a workload affect its instances, and no others', () => {
     const spec = actionOn('workload.set-resources', 'worker', { cpuCores: null, memoryBytes: 1 });
     const receive = agentThatDid([{ spec, intendedAtMs: noonMs - 2_000, answeredAtMs: noonMs }]);

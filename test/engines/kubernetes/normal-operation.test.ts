@@ -237,7 +237,7 @@ describe('the log of a ready pod', () => {
       expect(await verdictOfLog(noise, options)).toBe('incident');
   });
 
-  test('is read even while failing pods could use up the budget', async () => {
+  test('is read even while failing pods could use up the budget or the time', async () => {
     const podOf = (name: string, status: object) => pod(name, 'StatefulSet', status, ownedBy('StatefulSet', name));
     const failing = ['a', 'b', 'c', 'd', 'e'];
     const crashed = { name: 'app', restartCount: 3, state: { terminated: { exitCode: 1 } } };
@@ -250,7 +250,7 @@ describe('the log of a ready pod', () => {
       { reads: 4, atOnce: 1 },
       new AbortController().signal,
     );
-    expect(read).toEqual(['a', 'b', 'c', 'web']);
+    expect(read).toEqual(['a', 'web', 'b', 'c']);
   });
 
   test('an annotation dismisses the warning, but no incident', async () => {
