@@ -17,8 +17,8 @@ const patterns = [
   /((?:password|passwd|pwd|secret|token|api[_-]?key|access[_-]?key|private[_-]?key|credentials?)["']?\s*[:=]\s*)(?:"[^"]*"|'[^']*'|[^\s"',;&]+)/gi,
 ];
 
-/** Ports (`token:8080`) and plain words after a vendor's key prefix (`sk-orders-worker-1`). */
-const harmless = /^\d{1,5}$|^(?:sk|xapp)-(?!.*[a-z0-9]{16})/i;
+/** Ports (`token:8080`), what is hidden already, and plain words after a vendor's key prefix (`sk-orders-worker-1`). */
+const harmless = /^(?:\d{1,5}|\[secret\])$|^(?:sk|xapp)-(?!.*[a-z0-9]{16})/i;
 
 /** Replaces each secret in an entity name with a placeholder. Addresses are left unchanged. */
 export function redactName(name: string, placeholderFor: (secret: string) => string): string {

@@ -13,6 +13,7 @@ import type { ContainerSettings } from '../../engines/docker/container.ts';
 import { learnContainerSecrets } from '../../engines/docker/container-secrets.ts';
 import { toCachedKubeObject } from '../../engines/kubernetes/conditions/cached-form.ts';
 import type { KubernetesObject } from '../../engines/kubernetes/objects.ts';
+import { redactName } from '../../model/secrets/in-names.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { KnownSecrets, knownSecrets } from '../../model/secrets/known-secrets.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
@@ -132,6 +133,10 @@ test('a token in a link is hidden, and the id of a record stays', () => {
     expect(redactText(line)).toBe(line);
   expect(redactObjectSecrets(`https://a.invalid/${uuid}`, 'URL')).toBe('https://a.invalid/[secret]');
   expect(redactObjectSecrets(`https://a.invalid/${uuid}/v2.0`, 'ISSUER')).toContain(uuid);
+});
+
+test('a masked value gets no pseudonym, which would show two passwords as equal', () => {
+  expect(redactName('Server=db;Password=[secret];', () => 'pseudonym')).toBe('Server=db;Password=[secret];');
 });
 
 test('any strong value is found at any place, and is not kept', () => {
