@@ -54,6 +54,8 @@ export interface Action {
   readonly wasInForce?: boolean;
   /** The chart or manifest from which the action makes its target drift. */
   readonly source?: FieldSource;
+  /** The call did a part of its step, and the next call goes on from there. */
+  readonly resumable?: true;
   readonly ok: boolean | null;
   /** Why a provider could not deliver a node. */
   readonly launchCause?: LaunchCause | undefined;

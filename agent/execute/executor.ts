@@ -17,6 +17,7 @@ import { handleLateResponse } from './late-responses.ts';
 import { undoProposalIfRegressed } from './regression.ts';
 import { sendDueExecutionRequest } from './requests.ts';
 import {
+  awaitCallInProgress,
   beginActionReadBack,
   checkGuardAndAct,
   type ExecutionTransition,
@@ -133,6 +134,8 @@ export function handleActionResponse(
     execution.call = { ...execution.call!, evidence: { text: sanitizeEvidenceLines(answer.evidence) } };
   if ('cause' in answer && answer.cause !== undefined)
     execution.call = { ...execution.call!, launchCause: answer.cause };
+  if (answer.status === 'unknown' && answer.isInProgress && execution.phase === 'reading-back')
+    return runTurn(executions, execution, context, (t) => awaitCallInProgress(t, callResultDetail(answer)));
   if (answer.status === 'partial' && answer.resumable && execution.purpose !== 'finish')
     return runTurn(executions, execution, context, (t) => resumePartialStep(t, callResultDetail(answer)));
   return dispatchEvent(executions, execution, context, answer.status, callResultDetail(answer));

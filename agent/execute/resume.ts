@@ -111,6 +111,10 @@ function continueFrom(turn: ExecutionTransitionContext, last: Action): void {
     enterExecutionPhase(execution, 'reading-back', context.nowMs);
     return;
   }
+  if (last.state === 'answered' && last.resumable && execution.purpose === 'apply') {
+    beginPlanStep(execution, execution.stepIndex, context.nowMs);
+    return;
+  }
   if (last.state === 'answered' && last.ok === false && canCompleteHalfDoneStep(execution)) {
     beginCompletingHalfDoneStep(execution, context.nowMs);
     return;

@@ -46,6 +46,9 @@ const factsTries = 3;
  */
 const readBackTries = 3;
 
+/** The longest grace period that a stop waits for. */
+const callInProgressMsMax = 3_600_000;
+
 /** Re-evaluates the guard on the facts just read, and sends the call at once if it is allowed. */
 export const checkGuardAndAct: ExecutionTransition = (turn) => {
   const { execution, context } = turn;
@@ -301,6 +304,7 @@ export const resumePartialStep: ExecutionTransition = (turn, detail) => {
     failPartialStep(turn, detail);
     return;
   }
+  execution.call &&= { ...execution.call, resumable: true };
   recordCallState(turn, 'answered', false, detail);
   markApplied(execution);
   enterExecutionPhase(execution, 'checking', context.nowMs);
@@ -331,6 +335,16 @@ export const beginActionReadBack: ExecutionTransition = (turn, detail) => {
   if (execution.call !== null) trackUnansweredCall(executions, execution.call);
   enterExecutionPhase(execution, 'reading-back', context.nowMs);
 };
+
+/**
+ * The actuator is still finishing or reversing the call. That time does not count against the step, so that the journal
+ * gets the result, and the next replica its turn.
+ */
+export function awaitCallInProgress(turn: ExecutionTransitionContext, detail: Statement): void {
+  const { execution, context } = turn;
+  if (context.nowMs - (execution.intended?.atMs ?? 0) < callInProgressMsMax) execution.stepBeganAtMs = context.nowMs;
+  retryActionReadBack(turn, detail);
+}
 
 export const retryActionReadBack: ExecutionTransition = (turn, detail) => {
   const { execution, context } = turn;

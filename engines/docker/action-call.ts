@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { ActionCall, EngineActionResponse } from '../../agent/ports.ts';
 import { refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
+import { allowedMs } from '../../model/deadline.ts';
 import type { Preflight } from '../shared/preflight.ts';
 import { dockerErrorMessage, dockerErrorStatus } from './client.ts';
 import {
@@ -30,6 +31,8 @@ export interface DockerActionCall<Spec extends ActionCall['spec'] = ActionCall['
   readonly startedAtMs: number | null | undefined;
   readonly removed: Pick<RemovedContainers, 'of' | 'missed'>;
   readonly lifecycles: ContainerLifecycles;
+  /** The files that were last seen copied into a workload's containers, and whether a deploy has changed one. */
+  readonly copiesOf: (workloadId: string) => { readonly paths: readonly string[]; readonly haveChanged: boolean };
   /** Deadline for sending requests, in Unix ms. After it, another agent process may have taken over as leader. */
   readonly notAfterMs: number;
   /**
@@ -55,6 +58,16 @@ export async function sendDockerMutation<Value>(call: DockerActionCall, request:
   call.sent.count += 1;
   return request();
 }
+
+/** Whether to begin with another container: the reads before its first write must fit into the call. */
+export const hasTimeForContainer = ({ latencyMs = 0, notAfterMs }: DockerActionCall): boolean =>
+  Date.now() + allowedMs(10_000, latencyMs, 5) < notAfterMs;
+
+export const resumableResponse = (progress: string): EngineActionResponse => ({
+  status: 'partial',
+  detail: `in progress: ${progress}`,
+  resumable: true,
+});
 
 /** Ignores HTTP 304, which the engine returns if the container is already in the requested state. */
 export function ignoreDockerNotModified(error: unknown): void {
@@ -125,9 +138,10 @@ export async function findTargetContainer(
 export async function findTargetWorkloadContainers(
   call: DockerActionCall,
   minContainers: 0 | 1 = 1,
+  members?: readonly ContainerInspectInfo[],
 ): Promise<readonly ContainerInspectInfo[] | EngineActionResponse> {
   const { id } = call.spec.target;
-  const containers = await readMembers(call);
+  const containers = members ?? (await readMembers(call));
   const own = containers.filter((container) => containerWorkloadIdOf(container) === id);
   const missed = call.removed.missed(containers).filter((container) => containerWorkloadIdOf(container) === id);
   const newest = own.at(-1) ?? missed[0];

@@ -1,13 +1,18 @@
-import type { ContainerCreateOptions, EndpointSettings } from 'dockerode';
+import { posix } from 'node:path';
+import type { ContainerCreateOptions, EndpointSettings, HostConfig, MountSettings } from 'dockerode';
 import type { ActionId } from '../../model/entity.ts';
 import {
   type ContainerSettings,
   composeServiceOf,
   containerInstanceIdOf,
+  declaredHostnameOf,
   dockerComposeLabels,
   homeostatContainerLabels,
   requiredContainerNetworkOf,
+  withLabels,
 } from './container.ts';
+import { volumeSourcesOf } from './replace/peers.ts';
+import { isAnonymousVolume } from './volumes.ts';
 
 /** Names a cloned container: the template's prefix plus the lowest unused number, such as `worker-7`. */
 export function nextContainerName(template: string, taken: ReadonlySet<string>): string {
@@ -34,95 +39,138 @@ export function whyContainerNotClonable({ HostConfig, Mounts, Config, Name: name
   return own === undefined ? null : `it writes to its own volume ${own.Name}`;
 }
 
-export interface ContainerCloneRequest {
+interface ContainerCloneRequest {
   readonly name: string;
   readonly actionId: ActionId;
   /** The workload's new desired replica count, which is stored in a label on the clone. */
   readonly desired: number;
 }
 
+/** The settings of a container that a scale-out adds. Under the template's own name, it is that container again. */
+export function cloneOf(template: ContainerSettings, { name, actionId, desired }: ContainerCloneRequest) {
+  const { Labels } = template.Config;
+  // On a Compose container, the count would go stale the next time Compose scales the service.
+  const isCounted = homeostatContainerLabels.desired in Labels || composeServiceOf(Labels) === null;
+  return withLabels(name === containerInstanceIdOf(template) ? template : asReplica(template, name), {
+    [homeostatContainerLabels.createdBy]: actionId,
+    [homeostatContainerLabels.desired]: isCounted ? String(desired) : undefined,
+  });
+}
+
 /**
- * Builds the options to create a clone of a container. Any host name, environment value or argument equal to the
- * template's name is replaced by the new name. A fixed IP address is kept only if the name is unchanged, which means
- * that the same container is being recreated.
+ * A container's settings for another replica. Any host name, alias, environment value or argument equal to its name
+ * becomes the new name.
+ * @param existing that replica, whose fixed addresses and anonymous volumes stay its own. A new one has none.
  */
-export function cloneCreateOptions(
-  template: ContainerSettings,
-  request: ContainerCloneRequest,
-): ContainerCreateOptions {
-  const { Hostname, Healthcheck, Entrypoint, ...Config } = template.Config;
+export function asReplica<Container extends ContainerSettings>(
+  template: Container,
+  name: string,
+  existing?: ContainerSettings,
+): Container {
+  const { Config, Mounts, NetworkSettings } = template;
   const oldName = containerInstanceIdOf(template);
   const rename = (text: string): string => {
     const [key, ...rest] = text.split('=');
-    if (text === oldName) return request.name;
-    return rest.join('=') === oldName ? `${key}=${request.name}` : text;
+    if (text === oldName) return name;
+    return rest.join('=') === oldName ? `${key}=${name}` : text;
   };
-  const [first] = endpointsOf(template, request.name);
-  // When recreating a container, keep its host name if one was set explicitly. Docker's default host name is a prefix
-  // of the container id.
-  const isHostNamed = request.name === oldName && first !== undefined && !template.Id.startsWith(Hostname);
+  const endpoints = Object.entries(NetworkSettings.Networks).map(([network, endpoint]) => {
+    const IPAMConfig = existing?.NetworkSettings.Networks[network]?.IPAMConfig;
+    return [network, { ...endpoint, Aliases: endpoint.Aliases?.map(rename), IPAMConfig }];
+  });
+  const { MacAddress } = (existing?.Config ?? {}) as { MacAddress?: string };
+  const Hostname = Config.Hostname === oldName ? name : existing && declaredHostnameOf(existing);
+  const renamed = {
+    ...template,
+    Name: existing?.Name ?? `/${name}`,
+    Config: { ...Config, Hostname, MacAddress, Env: Config.Env?.map(rename), Cmd: Config.Cmd?.map(rename) },
+    Mounts: [
+      ...Mounts.filter((mount) => !isAnonymousVolume(mount)),
+      ...(existing?.Mounts.filter(isAnonymousVolume) ?? []),
+    ],
+    NetworkSettings: { Networks: Object.fromEntries(endpoints) },
+  };
+  const { instance, workload, address } = homeostatContainerLabels;
+  const { number, replaces } = dockerComposeLabels;
+  return withLabels(renamed, {
+    [instance]: Config.Labels[instance] && name,
+    // A container without such labels is a workload of its own name, which its clone would not join.
+    [workload]: Config.Labels[workload] ?? (composeServiceOf(Config.Labels) === null ? oldName : undefined),
+    [address]: existing?.Config.Labels[address],
+    [replaces]: undefined,
+    [number]: Config.Labels[number] && (/\d+$/.exec(name)?.[0] ?? '1'),
+  });
+}
+
+/** The request that creates a container with exactly these settings, on its main network. */
+export function createOptionsOf(container: ContainerSettings): ContainerCreateOptions {
+  const { Hostname: _, Healthcheck, Entrypoint, ...Config } = container.Config;
+  const Hostname = declaredHostnameOf(container);
+  const [first] = endpointsOf(container);
+  // The engine rejects the ports that an image exposes if they are asked for in another container's network.
+  const isGuest = container.HostConfig.NetworkMode?.startsWith('container:');
   return {
     ...Config,
-    name: request.name,
-    Env: (Config.Env ?? []).map(rename),
-    Cmd: (Config.Cmd ?? []).map(rename),
+    name: container.Name.slice(1),
     ...(Entrypoint ? { Entrypoint } : {}),
     ...(Healthcheck ? { Healthcheck } : {}),
-    ...(Hostname === oldName || isHostNamed ? { Hostname: rename(Hostname) } : {}),
-    ExposedPorts: Config.ExposedPorts ?? {},
-    Labels: labelsOf(template, request),
-    HostConfig: template.HostConfig,
+    ...(Hostname ? { Hostname } : {}),
+    ExposedPorts: isGuest ? {} : (Config.ExposedPorts ?? {}),
+    HostConfig: { ...container.HostConfig, ...mountOptionsOf(container) },
     ...(first === undefined ? {} : { NetworkingConfig: { EndpointsConfig: Object.fromEntries([first]) } }),
   };
 }
 
-/** Networks to connect before the container starts, since the engine accepts only one at creation. */
-export function extraNetworksOf(template: ContainerSettings, name: string): readonly Endpoint[] {
-  return endpointsOf(template, name).slice(1);
+/** Attaches each anonymous volume by its name, as Compose does. Where `Mounts` lists none, the engine makes a new one. */
+function mountOptionsOf(container: ContainerSettings): Pick<HostConfig, 'Mounts' | 'VolumesFrom'> {
+  const { HostConfig: options, Mounts, peerNames = {} } = container;
+  const declared = (options.Mounts ?? []).map((mount) => {
+    if (mount.Type !== 'volume' || !/^([0-9a-f]{64})?$/.test(mount.Source ?? '')) return mount;
+    return { ...mount, Source: Mounts.find(({ Destination }) => Destination === cleanPath(mount.Target))?.Name ?? '' };
+  });
+  const bound = (options.Binds ?? []).map((bind) => bind.split(':')[1] ?? bind);
+  const taken = new Set(
+    [...bound, ...declared.map(({ Target }) => Target), ...Object.keys(options.Tmpfs ?? {})].map(cleanPath),
+  );
+  // The container that lent its volumes may have been replaced since.
+  const isLenderGone = volumeSourcesOf(container).some((reference) => !(reference in peerNames));
+  const inherited = Mounts.filter(
+    (mount) => !taken.has(mount.Destination) && (isLenderGone || isAnonymousVolume(mount)),
+  ).map(
+    ({ Type, Name, Source, Destination, RW }) =>
+      ({ Type, Source: Name || Source, Target: Destination, ReadOnly: !RW }) as MountSettings,
+  );
+  return { Mounts: [...declared, ...inherited], ...(isLenderGone && { VolumesFrom: [] }) };
 }
+
+const cleanPath = (path: string): string => posix.resolve('/', path);
+
+/** Networks to connect before the container starts, since the engine accepts only one at creation. */
+export const extraNetworksOf = (container: ContainerSettings): readonly Endpoint[] => endpointsOf(container).slice(1);
 
 type Endpoint = readonly [network: string, settings: EndpointSettings];
 
-/** The network settings for a clone, with the container's primary network first. */
-function endpointsOf(template: ContainerSettings, name: string): readonly Endpoint[] {
-  const declared = requiredContainerNetworkOf(template);
-  if (declared === null) return [];
-  const oldName = containerInstanceIdOf(template);
-  const { [homeostatContainerLabels.address]: address } = template.Config.Labels;
-  const { [declared]: known, ...others } = template.NetworkSettings.Networks;
-  const endpoint = (settings: EndpointSettings | undefined, IPv4Address?: string): EndpointSettings => {
-    // Drop the alias that is the template's short container id. Docker gives the clone its own.
-    const names = (settings?.Aliases ?? []).filter((alias) => !template.Id.startsWith(alias));
-    const IPAMConfig = IPv4Address === undefined ? settings?.IPAMConfig : { IPv4Address };
-    return {
-      ...(names.length > 0 ? { Aliases: names.map((alias) => (alias === oldName ? name : alias)) } : {}),
-      ...(name === oldName && IPAMConfig ? { IPAMConfig } : {}),
-    };
-  };
-  const further = Object.entries(others).map(([network, settings]) => [network, endpoint(settings)] as const);
-  return [[declared, endpoint(known, address)], ...further];
+/** What was asked for on a network, without what the engine assigned, such as the alias that is the short id. */
+export function declaredEndpointOf({ Id }: ContainerSettings, endpoint: EndpointSettings): EndpointSettings {
+  const { Links, IPAMConfig, DriverOpts, GwPriority } = endpoint as EndpointSettings & { GwPriority?: number };
+  const Aliases = endpoint.Aliases?.filter((alias) => alias !== Id.slice(0, 12));
+  const given = Object.entries({ Aliases, Links, IPAMConfig, DriverOpts }).filter(
+    ([, value]) => Object.keys(value ?? {}).length > 0,
+  );
+  return Object.fromEntries(GwPriority ? [...given, ['GwPriority', GwPriority]] : given);
 }
 
-/**
- * The labels for a clone. It keeps the template's Compose labels, so that Compose recognizes it, but an additional
- * replica gets its own container number.
- */
-function labelsOf(
-  template: ContainerSettings,
-  { name, actionId, desired }: ContainerCloneRequest,
-): Record<string, string> {
-  const { Labels } = template.Config;
-  const labels: Record<string, string> = { ...Labels, [homeostatContainerLabels.createdBy]: actionId };
-  if (homeostatContainerLabels.instance in labels) labels[homeostatContainerLabels.instance] = name;
-  // Add no desired-replicas label to a Compose container that has none. The label would go stale the next time Compose
-  // scales the service.
-  if (homeostatContainerLabels.desired in labels || composeServiceOf(Labels) === null)
-    labels[homeostatContainerLabels.desired] = String(desired);
-  if (name === containerInstanceIdOf(template)) return labels;
-  // A container without such labels is a workload of its own name, which its clone would not join.
-  if (composeServiceOf(Labels) === null) labels[homeostatContainerLabels.workload] ??= containerInstanceIdOf(template);
-  delete labels[homeostatContainerLabels.address];
-  delete labels[dockerComposeLabels.replaces];
-  if (dockerComposeLabels.number in labels) labels[dockerComposeLabels.number] = /\d+$/.exec(name)?.[0] ?? '1';
-  return labels;
+/** With the container's main network first, even if it is disconnected from that. */
+function endpointsOf(container: ContainerSettings): readonly Endpoint[] {
+  const required = requiredContainerNetworkOf(container);
+  if (required === null) return [];
+  const { [homeostatContainerLabels.address]: IPv4Address, [dockerComposeLabels.service]: service } =
+    container.Config.Labels;
+  const { Networks } = container.NetworkSettings;
+  const main = Object.keys(Networks).find((name) => Networks[name]?.NetworkID === required) ?? required;
+  const { [main]: known = { Aliases: service && main !== 'bridge' ? [service] : [] }, ...others } = Networks;
+  return [
+    [main, { ...declaredEndpointOf(container, known), ...(IPv4Address && { IPAMConfig: { IPv4Address } }) }],
+    ...Object.entries(others).map(([network, endpoint]) => [network, declaredEndpointOf(container, endpoint)] as const),
+  ];
 }

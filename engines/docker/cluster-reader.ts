@@ -1,11 +1,12 @@
 import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Clock, IntegrationStateStore } from '../../agent/ports.ts';
-import type { InventoryPart } from '../../model/inventory.ts';
+import type { InventoryPart, Workload } from '../../model/inventory.ts';
 import type { ClusterEvent, InventoryObservation } from '../../model/observation.ts';
 import type { EngineLatency } from '../shared/engine-latency.ts';
 import { storeSection } from '../shared/store-section.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
+import { copiedFileWatch } from './changes/copied-file-watch.ts';
 import { dockerErrorMessage, type LazyDockerClient } from './client.ts';
 import { ComposeRevisions } from './compose-revisions.ts';
 import {
@@ -28,6 +29,7 @@ import { ContainerLifecycles } from './lifecycles.ts';
 import { memoryKillConditions } from './memory-kills.ts';
 import { MountedConfigs } from './mounted-configs.ts';
 import { RemovedContainers } from './removed-containers.ts';
+import { sourcesOfContainer } from './sources.ts';
 import { SwarmServicePoller } from './swarm.ts';
 import type { ContainerVersionHistory } from './versions.ts';
 import { inferDockerWorkloadChanges } from './workload-changes.ts';
@@ -51,6 +53,8 @@ export interface DockerClusterReader {
   readonly lifecycles: ContainerLifecycles;
   /** What these have read shows in the edges of later snapshots. */
   readonly configs: MountedConfigs;
+  /** Set if containers may be replaced. */
+  readonly readCopies: ReturnType<typeof copiedFileWatch> | null;
   read(signal: AbortSignal): Promise<DockerReadResult>;
   /** Containers in the last snapshot, oldest first. */
   containers(): readonly ContainerInspectInfo[];
@@ -95,7 +99,9 @@ export function dockerClusterReader(
   };
   const { history, removed, lifecycles, configs, addresses } = memory;
   const swarm = new SwarmServicePoller(label);
+  versions?.remember(changeHistory?.replacedContainers(clock.nowMs()) ?? []);
   return {
+    readCopies: changeHistory?.mayRecreate ? copiedFileWatch(docker, changeHistory) : null,
     history,
     removed,
     lifecycles,
@@ -113,7 +119,13 @@ export function dockerClusterReader(
         const tasks = snapshot.containers.filter(({ Config }) => swarmTaskLabel in Config.Labels).length;
         const ofSwarm = await swarm.observe(client, snapshot.info.swarmRole ?? null, tasks, clock.nowMs());
         const conditions = [...(own.conditions ?? []), ...(ofSwarm.conditions ?? [])];
-        changeHistory?.recordSnapshot(memory.members ?? [], own.workloads ?? [], snapshot.info, observedAtMs);
+        changeHistory?.recordSnapshot(
+          memory.members ?? [],
+          own.workloads ?? [],
+          snapshot.info,
+          observedAtMs,
+          lifecycles.replacing,
+        );
         const recorded = changeHistory && { recordedChanges: changeHistory.list() };
         const part = { ...own, ...ofSwarm, ...recorded, ...(conditions.length > 0 && { conditions }) };
         return {
@@ -194,7 +206,7 @@ function applySnapshot(memory: ReaderState, snapshot: DockerSnapshot, observedAt
   const changes = before && inferDockerWorkloadChanges({ before, now: members, removed }, observedAtMs);
   removed.forget(memory.ignored);
   removed.recordSnapshot(members, observedAtMs);
-  memory.versions?.record(members, (id) => removed.of(id).length > 0);
+  memory.versions?.record(members, snapshot.info, (id) => removed.of(id).length > 0);
   history.retainOnly(memberIds);
   for (const container of members) {
     const address = containerAddressOf(container);
@@ -240,7 +252,7 @@ function partOf(memory: ReaderState, snapshot: DockerSnapshot, nowMs: number): I
     ...part,
     workloads: part.workloads!.map((workload) => ({
       ...workload,
-      previousVersion: versions?.previousOf(workload.id) ?? null,
+      ...(versions && rollbackFactsOf(workload.id, versions, containers)),
       ...(rolling.has(workload.id) && { rollout: 'rolling' }),
     })),
     instances,
@@ -254,4 +266,16 @@ function aborted(signal: AbortSignal): Promise<never> {
     signal.throwIfAborted();
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
+}
+
+function rollbackFactsOf(
+  workloadId: string,
+  versions: ContainerVersionHistory,
+  members: readonly ContainerInspectInfo[],
+): Partial<Workload> {
+  const [previousVersion, rollbacks] = [versions.previousOf(workloadId), versions.rollbacksOf(workloadId)];
+  if (rollbacks === undefined) return { previousVersion };
+  const paths = rollbacks.find(({ toVersion }) => toVersion === previousVersion)?.fields.map(({ path }) => path);
+  const newest = members.findLast((container) => containerWorkloadIdOf(container) === workloadId);
+  return { previousVersion, rollbacks, ...(newest && { sources: sourcesOfContainer(newest, paths) }) };
 }

@@ -22,7 +22,7 @@ export async function composeProjects(docker: Docker, signal: AbortSignal): Prom
 /** The Compose projects of an engine, each with the Prometheus server that it publishes. */
 export async function findComposeProjects(socketPath: string, workDir: string): Promise<LocalSearch> {
   if (socketPath.includes('://'))
-    return { whyNone: t`DOCKER_HOST names a remote engine; run Homeostat on that machine` };
+    return { whyNone: t`DOCKER_HOST or the Docker context names a remote engine; run Homeostat on that machine` };
   try {
     const docker = await createLazyDockerClient({ socketPath })();
     const projects = await containersByProject(docker, AbortSignal.timeout(searchTimeoutMs));

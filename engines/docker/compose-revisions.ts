@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { IntegrationStateStore } from '../../agent/ports.ts';
 import {
+  composeDefinitionOf,
   containerVersionOf,
   containerWorkloadIdOf,
-  dockerComposeLabels,
   homeostatContainerLabels,
 } from './container.ts';
 
@@ -27,7 +27,7 @@ export class ComposeRevisions {
   /** The container, with its revision in the version label if it needs one. Call it for the oldest container first. */
   versioned(container: ContainerInspectInfo): ContainerInspectInfo {
     const { Config, Image } = container;
-    const definition = Config.Labels[dockerComposeLabels.configHash];
+    const definition = composeDefinitionOf(container);
     if (definition === undefined) return container;
     const version = containerVersionOf(container);
     const revision = createHash('sha256').update(`${Image} ${definition}`).digest('hex').slice(0, 7);

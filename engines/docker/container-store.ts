@@ -78,8 +78,9 @@ function digestOf({ present, gone, stopped, removedAtMs }: KnownContainers): str
 
 /** Only the settings of a container, without its runtime state and health log. */
 export function containerSettingsOf(container: ContainerSettings): ContainerSettings {
-  const { Id, Name, Created, Config, HostConfig, Mounts, NetworkSettings } = container;
-  return { Id, Name, Created, Config, HostConfig, Mounts, NetworkSettings: { Networks: NetworkSettings.Networks } };
+  const { Id, Name, Created, Config, HostConfig, Mounts, NetworkSettings, Image, peerNames } = container;
+  const { Networks } = NetworkSettings;
+  return { Id, Name, Created, Config, HostConfig, Mounts, NetworkSettings: { Networks }, Image, peerNames };
 }
 
 /**

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Instance, InstanceState, ProcessExit, WorkloadRole } from '../../model/inventory.ts';
 import { workloadRoles } from '../../model/inventory.ts';
+import { withoutInterimRole } from './replace/interim-names.ts';
 
 /** Labels that describe a container, in addition to the label that selects its cluster. */
 export const homeostatContainerLabels = {
@@ -31,6 +32,10 @@ export const homeostatContainerLabels = {
   metricsPort: 'homeostat.metrics-port',
   /** Id of the action that created the container. Only such containers may be removed by a scale-in. */
   createdBy: 'homeostat.created-by-action',
+  /** Id of the action that created the container, also as a replacement. */
+  writtenBy: 'homeostat.written-by-action',
+  /** The image's name, if the container was created from its id because the tag had moved. */
+  image: 'homeostat.image',
 } as const;
 
 /** Labels by which Docker Compose identifies its containers. */
@@ -42,6 +47,8 @@ export const dockerComposeLabels = {
   configHash: 'com.docker.compose.config-hash',
   /** `True` on containers started by `docker compose run`. */
   oneOff: 'com.docker.compose.oneoff',
+  imageId: 'com.docker.compose.image',
+  version: 'com.docker.compose.version',
   replaces: 'com.docker.compose.replace',
   /** Label with the service's `depends_on` entries, as comma-separated `SERVICE:CONDITION:RESTART`. */
   dependsOn: 'com.docker.compose.depends_on',
@@ -66,7 +73,40 @@ export function composeServiceOf(labels: Readonly<Record<string, string>>): stri
 export type ContainerSettings = Pick<
   ContainerInspectInfo,
   'Id' | 'Name' | 'Created' | 'Config' | 'HostConfig' | 'Mounts'
-> & { readonly NetworkSettings: Pick<ContainerInspectInfo['NetworkSettings'], 'Networks'> };
+> & {
+  readonly NetworkSettings: Pick<ContainerInspectInfo['NetworkSettings'], 'Networks'>;
+  /** The image's id. Earlier releases did not store it. */
+  readonly Image?: string | undefined;
+  /** The names of the containers whose namespaces or volumes it shares, by how its settings refer to them. */
+  readonly peerNames?: Readonly<Record<string, string>> | undefined;
+};
+
+/** An undefined value removes the label. */
+export function withLabels<Container extends ContainerSettings>(
+  container: Container,
+  labels: Readonly<Record<string, string | undefined>>,
+): Container {
+  const entries = Object.entries({ ...container.Config.Labels, ...labels }).filter(([, value]) => value !== undefined);
+  return { ...container, Config: { ...container.Config, Labels: Object.fromEntries(entries) } };
+}
+
+/** Appended to Compose's hash if copied files may differ from that definition, so that `compose up` renews them. */
+export const otherFilesMark = '-other-files';
+
+export const composeDefinitionOf = ({ Config }: ContainerSettings): string | undefined =>
+  Config.Labels[dockerComposeLabels.configHash]?.replace(otherFilesMark, '');
+
+export const writingActionOf = ({ Config }: ContainerSettings): string | undefined =>
+  Config.Labels[homeostatContainerLabels.writtenBy];
+
+export const containerImageNameOf = ({ Config }: ContainerSettings): string =>
+  Config.Labels[homeostatContainerLabels.image] ?? Config.Image;
+
+/** Undefined if the engine chose it: the container's short id, or the name of the container whose network it shares. */
+export function declaredHostnameOf({ Id, Config: { Hostname }, HostConfig }: ContainerSettings): string | undefined {
+  const isShared = HostConfig.NetworkMode?.startsWith('container:') || HostConfig.UTSMode === 'host';
+  return !Hostname || isShared || Hostname === Id.slice(0, 12) ? undefined : Hostname;
+}
 
 /**
  * Whether labels (or an event's attributes, which include them) match `key=value`, or contain `key` if no value is
@@ -83,7 +123,7 @@ const nanosPerCore = 1e9;
 const unlimitedStopMs = 3_600_000;
 
 function nameOf(container: ContainerSettings): string {
-  return container.Name.replace(/^\//, '');
+  return withoutInterimRole(container.Name).replace(/^\//, '');
 }
 
 /** While Compose replaces a container, one of the two has the old one's short id before its name. */
@@ -107,7 +147,11 @@ export function containerRoleOf(container: ContainerSettings): WorkloadRole {
 }
 
 export function containerVersionOf(container: ContainerSettings): string {
-  return container.Config.Labels[homeostatContainerLabels.version] ?? container.Config.Image;
+  return container.Config.Labels[homeostatContainerLabels.version] ?? containerImageNameOf(container);
+}
+
+export function isContainerReplaceable(container: ContainerSettings): boolean {
+  return ['worker', 'gateway'].includes(containerRoleOf(container));
 }
 
 /**
@@ -158,7 +202,7 @@ function readyOf(container: ContainerInspectInfo): boolean | null {
   return container.State.Running && health === 'healthy';
 }
 
-export function containerCpuLimitOf({ HostConfig }: ContainerSettings): number | null {
+export function containerCpuLimitOf({ HostConfig }: Pick<ContainerSettings, 'HostConfig'>): number | null {
   if (HostConfig.NanoCpus) return HostConfig.NanoCpus / nanosPerCore;
   if (HostConfig.CpuQuota && HostConfig.CpuQuota > 0) return HostConfig.CpuQuota / (HostConfig.CpuPeriod || 100_000);
   return null;
@@ -174,6 +218,9 @@ export function stopTimeoutMsOf({ Config }: ContainerInspectInfo): number | null
   if (seconds == null) return null;
   return seconds < 0 ? unlimitedStopMs : seconds * 1_000;
 }
+
+/** How long a stop waits for the container; Docker's default is 10 s. */
+export const graceMsOf = (container: ContainerInspectInfo): number => stopTimeoutMsOf(container) ?? 10_000;
 
 /** Name of the network that the container must be on; null for the network modes `host`, `none` and `container:`. */
 export function requiredContainerNetworkOf(container: ContainerSettings): string | null {

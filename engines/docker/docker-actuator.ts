@@ -8,7 +8,13 @@ import { dockerActions } from './actions.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
 import type { DockerChangeKind } from './changes/recorded.ts';
 import { readBackDockerUndo, undoDockerChange } from './changes/undo.ts';
-import { createLazyDockerClient, type DockerAddress, dockerErrorMessage, readOnlyDockerClient } from './client.ts';
+import {
+  createLazyDockerClient,
+  type DockerAddress,
+  dockerErrorMessage,
+  type LazyDockerClient,
+  readOnlyDockerClient,
+} from './client.ts';
 import {
   readBackContainerNetwork,
   readBackContainerRestart,
@@ -20,6 +26,10 @@ import {
 } from './instance-actions.ts';
 import { ContainerLifecycles } from './lifecycles.ts';
 import type { RemovedContainers } from './removed-containers.ts';
+import { LongCalls } from './replace/long-calls.ts';
+import { readBackAfterRecovery } from './replace/read-back.ts';
+import { ReplacementRecovery } from './replace/recovery.ts';
+import { patiently } from './replace/swap.ts';
 import { readBackContainerLimits, setContainerResources } from './resources.ts';
 import { readBackContainerRollback, rollBackContainers } from './rollback.ts';
 import { runInContainers } from './run-command.ts';
@@ -50,6 +60,7 @@ type SupportedSpec = Extract<ActionSpec, { name: (typeof dockerActions)[number] 
 /**
  * Creates the actuator, which runs actions on one Docker Engine. It sends no request after an action's timeout, because
  * another agent process may be the leader by then and Docker cannot reject the old one (docs/adr/0003).
+ * Only a change of a workload that has begun goes on, until it is finished or reversed.
  */
 export function dockerActuator(options: DockerActuatorOptions): Actuator {
   const docker = createLazyDockerClient(options.address);
@@ -57,7 +68,66 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
   const actions: ReadonlySet<ActionName> = new Set(dockerActions);
   const lastAddressOf = options.lastAddressOf ?? (() => null);
 
-  const open = async (
+  const open = callOpener(options, docker);
+  const recovery = new ReplacementRecovery(docker, options.label);
+  const longCalls = new LongCalls();
+
+  const execute = async (call: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> => {
+    const opened = await open(call, Date.now() + call.timeoutMs, AbortSignal.timeout(call.timeoutMs), preflight);
+    if (call.command)
+      return runInContainers(opened, call.command).catch((error) => dockerErrorToActionResponse(error, opened));
+    if (!isSupported(call.spec))
+      return refusedActionResponse(`the Docker integration does not support ${call.spec.name}`);
+    const isLong = isOfWorkload(call) && !preflight;
+    const timedOut = whenAborted(opened.signal, () => {
+      if (opened.sent.count === 0) return refusedActionResponse(`not started within ${call.timeoutMs} ms`);
+      return isLong ? goesOn : unknownActionResponse(`the engine has not answered within ${call.timeoutMs} ms`);
+    });
+    const work = () =>
+      perform(opened as DockerActionCall<SupportedSpec>, lastAddressOf, options).catch((error) =>
+        dockerErrorToActionResponse(error, opened),
+      );
+    if (!isLong) return Promise.race([work(), timedOut]);
+    const ownWork = () => recovery.during(call, () => asOwnChange(call.spec, options.changes, work));
+    return longCalls.answer(call.actionId, ownWork, timedOut);
+  };
+
+  const readBackEffect = async (call: ActionCall, intendedAtMs: number): Promise<EngineActionResponse> => {
+    if (!isSupported(call.spec))
+      return refusedActionResponse(`the Docker integration does not support ${call.spec.name}`);
+    if (once.isInFlight(call.actionId)) return unknownActionResponse('the action is still in progress');
+    const deadline = AbortSignal.timeout(call.timeoutMs);
+    const timedOut = whenAborted(deadline, () => unknownActionResponse('the Docker Engine did not answer in time'));
+    const reader = (signal: AbortSignal) => open(call, Number.POSITIVE_INFINITY, signal);
+    const inspect = (opened: DockerActionCall) =>
+      inspectEffect(opened as DockerActionCall<SupportedSpec>, intendedAtMs, options);
+    const unknown = (error: unknown) => unknownActionResponse(dockerErrorMessage(error));
+    if (!isOfWorkload(call)) return Promise.race([reader(deadline).then(inspect).catch(unknown), timedOut]);
+    const recover = async () => {
+      const ends = await recovery.settle(call, intendedAtMs);
+      return readBackAfterRecovery(await reader(patiently().abortSignal), { ends, intendedAtMs, inspect });
+    };
+    return longCalls.answer(
+      call.actionId,
+      () => recover().catch(unknown),
+      timedOut.then((silence) => (recovery.isWriting(call) ? goesOn : silence)),
+    );
+  };
+
+  return {
+    name: 'docker',
+    actions,
+    apply: (call, done) => void once.run(call.actionId, () => execute(call)).then(done),
+    preflight: preflightOf(execute),
+    readBack: (call, intendedAtMs, done) => void readBackEffect(call, intendedAtMs).then(done),
+    cleanUp(report) {
+      if (options.lifecycles?.replacing.size) recovery.cleanUp(report);
+    },
+  };
+}
+
+function callOpener(options: DockerActuatorOptions, docker: LazyDockerClient) {
+  return async (
     call: ActionCall,
     notAfterMs: number,
     signal: AbortSignal,
@@ -74,50 +144,20 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
     lifecycles: options.lifecycles ?? new ContainerLifecycles(),
     latencyMs: call.latencyMs,
     whyNotWrite: call.whyNotWrite,
+    copiesOf: (workloadId) => options.changes?.copiesOf(workloadId) ?? { paths: [], haveChanged: false },
     notAfterMs,
     signal,
     sent: { count: 0 },
   });
-
-  const execute = async (call: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> => {
-    const opened = await open(call, Date.now() + call.timeoutMs, AbortSignal.timeout(call.timeoutMs), preflight);
-    if (call.command)
-      return runInContainers(opened, call.command).catch((error) => dockerErrorToActionResponse(error, opened));
-    if (!isSupported(call.spec))
-      return refusedActionResponse(`the Docker integration does not support ${call.spec.name}`);
-    const timedOut = whenAborted(opened.signal, () =>
-      opened.sent.count === 0
-        ? refusedActionResponse(`not started within ${call.timeoutMs} ms`)
-        : unknownActionResponse(`the engine has not answered within ${call.timeoutMs} ms`),
-    );
-    const work = perform(opened as DockerActionCall<SupportedSpec>, lastAddressOf, options).catch((error) =>
-      dockerErrorToActionResponse(error, opened),
-    );
-    return Promise.race([work, timedOut]);
-  };
-
-  const readBackEffect = async (call: ActionCall, intendedAtMs: number): Promise<EngineActionResponse> => {
-    if (!isSupported(call.spec))
-      return refusedActionResponse(`the Docker integration does not support ${call.spec.name}`);
-    if (once.isInFlight(call.actionId)) return unknownActionResponse('the action is still in progress');
-    const opened = await open(call, Number.POSITIVE_INFINITY, AbortSignal.timeout(call.timeoutMs));
-    const timedOut = whenAborted(opened.signal, () =>
-      unknownActionResponse('the Docker Engine did not answer in time'),
-    );
-    const inspection = inspectEffect(opened as DockerActionCall<SupportedSpec>, intendedAtMs, options).catch((error) =>
-      unknownActionResponse(dockerErrorMessage(error)),
-    );
-    return Promise.race([inspection, timedOut]);
-  };
-
-  return {
-    name: 'docker',
-    actions,
-    apply: (call, done) => void once.run(call.actionId, () => execute(call)).then(done),
-    preflight: preflightOf(execute),
-    readBack: (call, intendedAtMs, done) => void readBackEffect(call, intendedAtMs).then(done),
-  };
 }
+
+const goesOn: EngineActionResponse = {
+  status: 'unknown',
+  detail: 'the action is still in progress',
+  isInProgress: true,
+};
+
+const isOfWorkload = ({ spec }: ActionCall): boolean => spec.target.kind !== 'instance';
 
 function isSupported(spec: ActionSpec): spec is SupportedSpec {
   return dockerActions.some((name) => name === spec.name);
@@ -126,8 +166,18 @@ function isSupported(spec: ActionSpec): spec is SupportedSpec {
 const changeKinds: Partial<Record<ActionName, DockerChangeKind>> = {
   'workload.scale': 'count',
   'workload.set-resources': 'limits',
-  'workload.rollback': 'settings',
 };
+
+function asOwnChange(
+  spec: ActionSpec,
+  changes: DockerChangeHistory | undefined,
+  work: () => Promise<EngineActionResponse>,
+) {
+  const undone = spec.name === 'change.revert' ? changes?.find(spec.params.changeId) : undefined;
+  const kind = undone?.kind ?? changeKinds[spec.name];
+  const end = kind && changes?.noteOwn(kind, undone?.workloadId ?? spec.target.id, Date.now());
+  return work().finally(() => end?.(Date.now()));
+}
 
 function perform(
   call: DockerActionCall<SupportedSpec>,
@@ -135,8 +185,6 @@ function perform(
   { versions, changes }: DockerActuatorOptions,
 ): Promise<EngineActionResponse> {
   const { spec } = call;
-  const kind = changeKinds[spec.name];
-  if (kind && !call.preflight) changes?.noteOwn(kind, spec.target.id, Date.now());
   switch (spec.name) {
     case 'instance.restart':
       return restartContainer({ ...call, spec });

@@ -191,9 +191,12 @@ async function pollOnce({ reader, latency, stats, logs, emit, report, signal }: 
 }
 
 /** Runs apart from the poll, so that a slow file delays no snapshot. */
-function readConfigs({ reader, latency, signal }: Watch): Promise<void> {
+async function readConfigs({ options, reader, latency, signal }: Watch): Promise<void> {
   const deadline = AbortSignal.any([signal, latency.deadline(snapshotTimeoutMs, configReadsPerPoll)]);
-  return reader.configs.read(reader.containers(), configReadsPerPoll, deadline);
+  await Promise.all([
+    reader.configs.read(reader.containers(), configReadsPerPoll, deadline),
+    reader.readCopies?.(reader.containers(), options.clock.nowMs(), deadline),
+  ]);
 }
 
 /**

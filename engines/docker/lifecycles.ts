@@ -23,6 +23,8 @@ import {
   composeWaitingStateOf,
   lastRunDurationMs,
 } from './one-shot.ts';
+import { interimRoleOf } from './replace/interim-names.ts';
+import { withPeerNames } from './replace/peers.ts';
 
 /** Facts about a container that `docker inspect` does not keep: the signals it was sent and its last IP address. */
 interface Remembered {
@@ -35,6 +37,9 @@ interface Remembered {
 
 /** How long Compose may take, on a busy host, from one step with a container to the next. */
 const composeStepMs = 15_000;
+
+/** A container that the agent has stopped to replace it counts as down after this time, as under an emergency stop. */
+const replacementMsMax = 120_000;
 
 type LifecycleState = Pick<Instance, 'state' | 'pending' | 'graceEndsAtMs'>;
 
@@ -49,6 +54,7 @@ export class ContainerLifecycles {
   readonly #waitedAtMs = new Map<string, number>();
   readonly #dependencies = new Map<string, string>();
   readonly #revisions: ComposeRevisions;
+  #replacing: ReadonlySet<string> = new Set();
   #written: string;
   #engineUpSinceMs: number | null = null;
 
@@ -64,6 +70,11 @@ export class ContainerLifecycles {
     this.#written = JSON.stringify([...this.#remembered]);
   }
 
+  /** The workloads that had an unfinished replacement in the last snapshot. */
+  get replacing(): ReadonlySet<string> {
+    return this.#replacing;
+  }
+
   recordEvent({ Type, Action, Actor: { ID, Attributes }, timeNano }: DockerEvent): void {
     if (Type !== 'container' || Action !== 'kill' || Attributes?.signal === undefined) return;
     const before = this.#remembered.get(ID);
@@ -74,6 +85,7 @@ export class ContainerLifecycles {
   /** Records a snapshot of all containers with the cluster's label, and forgets all others. */
   recordSnapshot({ containers, info }: DockerSnapshot): void {
     this.#engineUpSinceMs = info.upSinceMs;
+    this.#replacing = new Set(containers.filter(({ Name }) => interimRoleOf(Name)).map(containerWorkloadIdOf));
     const ids = new Set(containers.map(({ Id }) => Id));
     for (const known of [this.#remembered, this.#restartedAtMs, this.#waitedAtMs])
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
@@ -108,16 +120,18 @@ export class ContainerLifecycles {
   }
 
   /**
-   * The container of each instance. Of one that Compose is replacing and its replacement, that is the running one, or
+   * The container of each instance. Of one that is being replaced and its replacement, that is the running one, or
    * else the older.
    */
   membersOf(all: readonly ContainerInspectInfo[]): ContainerInspectInfo[] {
-    const watched = all.filter((container) => !this.isIgnored(container, all));
+    const isUnborn = ({ Name, State }: ContainerInspectInfo) =>
+      interimRoleOf(Name) === 'new' && State.Status === 'created';
+    const watched = all.filter((container) => !isUnborn(container) && !this.isIgnored(container, all));
     const namesakes = [...Map.groupBy(watched, lastingNameOf).values()];
     const current = new Set(namesakes.map((pair) => pair.find(({ State }) => State.Running) ?? pair[0]));
     return watched
       .filter((container) => current.has(container))
-      .map((container) => this.#revisions.versioned(this.#withDependencies(container)));
+      .map((container) => this.#revisions.versioned(this.#withDependencies(withPeerNames(container, all))));
   }
 
   /** `compose up --no-deps` leaves `depends_on` out of the new container's labels. */
@@ -154,6 +168,9 @@ export class ContainerLifecycles {
   stateOf(container: ContainerInspectInfo, all: readonly ContainerInspectInfo[], nowMs: number): LifecycleState | null {
     const graceEndsAtMs = this.graceEndsAtMs(container, nowMs);
     if (graceEndsAtMs !== null) return { state: 'terminating', graceEndsAtMs };
+    const { Name, State } = container;
+    if (interimRoleOf(Name) === 'old' && !State.Running && nowMs - Date.parse(State.FinishedAt) < replacementMsMax)
+      return { state: 'starting' };
     const isRestarting = container.State.Status === 'exited' && nowMs <= (this.#restartedAtMs.get(container.Id) ?? 0);
     return isRestarting ? { state: 'starting' } : this.#composeStateOf(container, all, nowMs);
   }

@@ -60,7 +60,9 @@ export class MountedConfigs {
   async read(containers: readonly ContainerInspectInfo[], readsMax: number, signal: AbortSignal): Promise<void> {
     const unread = containers
       .flatMap((container) => this.#configsOf(container).map((config) => ({ container, config })))
-      .filter(({ container, config }) => this.#isDue(container, config) && this.#hasAllSources(container));
+      .filter(
+        ({ container, config }) => this.#isDue(container, config) && hasAllBindSources(container, this.#clock.nowMs()),
+      );
     for (const { container, config } of unread.slice(0, readsMax)) {
       if (signal.aborted) return;
       config.lastRead = { startedAt: container.State.StartedAt, atMs: this.#clock.nowMs() };
@@ -84,12 +86,6 @@ export class MountedConfigs {
     return lastRead.startedAt !== State.StartedAt && nowMs - lastRead.atMs >= rereadAfterMs;
   }
 
-  /** A read makes Docker create each missing source of a bind mount as a directory on the host, as a start does. */
-  #hasAllSources({ State, Mounts }: ContainerInspectInfo): boolean {
-    const hasJustStarted = Math.abs(this.#clock.nowMs() - Date.parse(State.StartedAt)) < minuteMs;
-    return hasJustStarted || Mounts.every(({ Type, Source }) => Type !== 'bind' || existsSync(Source));
-  }
-
   #configsOf(container: ContainerSettings): readonly MountedConfig[] {
     const configs =
       this.#byContainer.get(container.Id) ??
@@ -111,6 +107,12 @@ export class MountedConfigs {
     }
     return Buffer.concat(chunks, Math.min(bytes, configLengthMax));
   }
+}
+
+/** A read makes Docker create each missing source of a bind mount as a directory on the host, as a start does. */
+export function hasAllBindSources({ State, Mounts }: ContainerInspectInfo, nowMs: number): boolean {
+  const hasJustStarted = Math.abs(nowMs - Date.parse(State.StartedAt)) < minuteMs;
+  return hasJustStarted || Mounts.every(({ Type, Source }) => Type !== 'bind' || existsSync(Source));
 }
 
 function fileReadOf(container: ContainerInspectInfo, path: string, archive: Buffer): MountedFileRead {

@@ -11,6 +11,7 @@ import {
   parseDockerTimeMs,
   swarmTaskLabel,
 } from './container.ts';
+import { interimRoleOf } from './replace/interim-names.ts';
 
 /*
  * Infers whether a container is a long-running service or a run-once task, which Docker does not record
@@ -50,6 +51,7 @@ export function classifyContainerLifecycle(
 ): ContainerLifecycle {
   const { Config, State } = container;
   if (swarmTaskLabel in Config.Labels) return 'swarm-task';
+  if (interimRoleOf(container.Name)) return 'service';
   // A `docker compose run` container always runs once. Check this before the `homeostat.lifecycle` label, which it
   // inherits from its service.
   if (Config.Labels[dockerComposeLabels.oneOff] === 'True') return 'one-shot';

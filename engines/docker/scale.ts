@@ -1,35 +1,32 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { EngineActionResponse } from '../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
+import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import {
   type DockerActionCall,
   findTargetWorkloadContainers,
-  ignoreDockerNotModified,
+  hasTimeForContainer,
   isEngineActionResponse,
   refuseIfContainerTerminating,
+  resumableResponse,
   sendDockerMutation,
 } from './action-call.ts';
-import { cloneCreateOptions, extraNetworksOf, nextContainerName, whyContainerNotClonable } from './clone.ts';
+import { cloneOf, nextContainerName, whyContainerNotClonable } from './clone.ts';
 import {
   type ContainerSettings,
+  composeDefinitionOf,
   containerInstanceIdOf,
   containerStateOf,
   containerVersionOf,
-  dockerComposeLabels,
+  graceMsOf,
   homeostatContainerLabels,
 } from './container.ts';
 import { desiredReplicasOf } from './inventory.ts';
+import { putContainers } from './replace/put-container.ts';
+import { patiently, stopGracefully } from './replace/swap.ts';
 import { isAddedByAgent } from './scale-range.ts';
 
 type ScaleCall = DockerActionCall<Extract<ActionSpec, { name: 'workload.scale' }>>;
-
-/** Grace period for an instance to finish its work before it is removed. */
-const removalGraceSeconds = 10;
-/** What a busy engine takes to create and start a container, or to remove one. */
-const containerMs = 6_000;
-
-const inProgress = (detail: string): EngineActionResponse => ({ status: 'partial', detail, resumable: true });
 
 /**
  * Scales a workload to the given number of containers. Scaling out first recreates removed containers and then adds
@@ -47,7 +44,8 @@ export async function scaleDockerWorkload(call: ScaleCall): Promise<EngineAction
 async function grow(call: ScaleCall, own: readonly ContainerInspectInfo[]): Promise<EngineActionResponse> {
   const { to } = call.spec.params;
   const earlier = call.removed.of(call.spec.target.id);
-  const template = own.findLast((container) => containerStateOf(container) === 'running') ?? own.at(-1) ?? earlier[0]!;
+  const sibling = own.findLast((container) => containerStateOf(container) === 'running') ?? own.at(-1);
+  const template = sibling ?? earlier[0]!;
   const present = new Set(own.map(containerInstanceIdOf));
   const removed = earlier
     .filter((one) => isSameVersion(one, template) && !present.has(containerInstanceIdOf(one)))
@@ -58,13 +56,15 @@ async function grow(call: ScaleCall, own: readonly ContainerInspectInfo[]): Prom
   const declared = Math.min(to, desiredReplicasOf(own));
   const added: string[] = [];
   for (let count = own.length + 1; count <= to; count += 1) {
-    if (added.length > 0 && Date.now() + containerMs > call.notAfterMs)
-      return inProgress(`in progress: ${call.spec.target.id} has ${count - 1} of ${to}`);
+    if (added.length > 0 && !hasTimeForContainer(call))
+      return resumableResponse(`${call.spec.target.id} has ${count - 1} of ${to}`);
     const again = removed[added.length];
     const name =
       again === undefined ? nextContainerName(containerInstanceIdOf(template), names) : containerInstanceIdOf(again);
     const desired = Math.max(declared, count);
-    await addOne(call, again ?? template, { name, actionId: call.actionId, desired });
+    const settings = cloneOf(again ?? template, { name, actionId: call.actionId, desired });
+    const { end, detail } = await putContainers(call, [{ settings, sibling }]);
+    if (end !== 'finished') return partialActionResponse(`${detail}; ${call.spec.target.id} has ${count - 1} of ${to}`);
     names.add(name);
     added.push(name);
   }
@@ -73,29 +73,9 @@ async function grow(call: ScaleCall, own: readonly ContainerInspectInfo[]): Prom
 
 /** True if two containers have the same version and the same Compose configuration. */
 function isSameVersion(one: ContainerSettings, other: ContainerSettings): boolean {
-  const hashOf = ({ Config }: ContainerSettings) => Config.Labels[dockerComposeLabels.configHash];
-  return containerVersionOf(one) === containerVersionOf(other) && hashOf(one) === hashOf(other);
-}
-
-async function addOne(
-  call: ScaleCall,
-  template: ContainerSettings,
-  request: Parameters<typeof cloneCreateOptions>[1],
-): Promise<void> {
-  const container = await sendDockerMutation(call, () =>
-    call.docker.createContainer({ ...cloneCreateOptions(template, request), abortSignal: call.signal }),
+  return (
+    containerVersionOf(one) === containerVersionOf(other) && composeDefinitionOf(one) === composeDefinitionOf(other)
   );
-  try {
-    for (const [network, EndpointConfig] of extraNetworksOf(template, request.name))
-      await sendDockerMutation(call, () =>
-        call.docker.getNetwork(network).connect({ Container: container.id, EndpointConfig }),
-      );
-    await sendDockerMutation(call, () => container.start({ abortSignal: call.signal }));
-  } catch (error) {
-    // Remove a clone that cannot start: it adds no capacity, but would be counted and restarted.
-    await container.remove({ force: true });
-    throw error;
-  }
 }
 
 async function shrink(
@@ -118,13 +98,12 @@ async function shrink(
   const refusal = refuseIfContainerTerminating(call, removable);
   if (refusal !== null) return refusal;
   for (const [done, found] of removable.toReversed().entries()) {
-    if (done > 0 && Date.now() + removalGraceSeconds * 1_000 + containerMs > call.notAfterMs)
-      return inProgress(`in progress: ${call.spec.target.id} has ${own.length - done}, and is to have ${to}`);
-    const container = call.docker.getContainer(found.Id);
-    await sendDockerMutation(call, () => container.stop({ t: removalGraceSeconds, abortSignal: call.signal })).catch(
-      ignoreDockerNotModified,
-    );
-    await sendDockerMutation(call, () => container.remove({ v: true, abortSignal: call.signal }));
+    if (done > 0 && !hasTimeForContainer({ ...call, notAfterMs: call.notAfterMs - graceMsOf(found) }))
+      return resumableResponse(`${call.spec.target.id} has ${own.length - done}, and is to have ${to}`);
+    await sendDockerMutation(call, () => stopGracefully(call.docker, found));
+    // Also after the deadline, or the stopped container would count as a crashed replica.
+    call.sent.count += 1;
+    await call.docker.getContainer(found.Id).remove({ v: true, ...patiently() });
   }
   return okActionResponse(
     `${call.spec.target.id} has ${to}: removed ${removable.map(containerInstanceIdOf).join(', ')}`,
@@ -148,6 +127,6 @@ export async function readBackDockerScale(call: ScaleCall): Promise<EngineAction
     (container) => container.Config.Labels[homeostatContainerLabels.createdBy] === call.actionId,
   );
   return byThis.length > 0
-    ? inProgress(`${detail}: only ${byThis.length} of the requested containers were added`)
+    ? resumableResponse(`${detail}: only ${byThis.length} of the requested containers were added`)
     : refusedActionResponse(detail);
 }

@@ -25,7 +25,8 @@ export async function scanDocker(
   label: string,
   { clock, signal }: ClusterScanContext,
 ): Promise<ClusterScanResult> {
-  if (socketPath.includes('://')) throw new Error(t`DOCKER_HOST names a remote engine; run Homeostat on that machine`);
+  if (socketPath.includes('://'))
+    throw new Error(t`DOCKER_HOST or the Docker context names a remote engine; run Homeostat on that machine`);
   const docker = createLazyDockerClient({ socketPath });
   const reader = dockerClusterReader(docker, label, clock, null);
   const seen = await reader.read(signal);

@@ -14,14 +14,18 @@ export function composeSourceOf(
 ): FieldSource | undefined {
   if (composeServiceOf(Labels) === null) return undefined;
   const { [dockerComposeLabels.project]: project, [dockerComposeLabels.service]: service } = Labels;
-  const field = paths.map((path) => `services.${service}.${path}`).join(', ');
+  const keys = [...new Set(paths.map((path) => path.replace(/^image .*/, 'image')))].slice(0, 3);
+  const field = keys.map((path) => `services.${service}.${path}`).join(', ');
   return { owner: `docker compose -p ${project} up`, field, reverts: 'at-deploy' };
 }
 
-/** What would revert a repair of a container's workload, and what to change there. */
-export function sourcesOfContainer(container: ContainerSettings): ActionSource[] {
+/**
+ * What would revert a repair of a container's workload, and what to change there.
+ * @param rolledBack the settings that a rollback would write, if known
+ */
+export function sourcesOfContainer(container: ContainerSettings, rolledBack: readonly string[] = []): ActionSource[] {
   const sources = Object.entries(composeFields).flatMap(([action, field]) => {
-    const source = composeSourceOf(container, [field]);
+    const source = composeSourceOf(container, field === 'image' && rolledBack.length > 0 ? rolledBack : [field]);
     return source ? { action, ...source } : [];
   });
   return sources.length > 0

@@ -1,44 +1,54 @@
-import type { ContainerInspectInfo } from 'dockerode';
+import type { RollbackChange } from '../../model/changes/rollback-change.ts';
+import { rollbackChangeOf } from '../shared/change-sets.ts';
+import { earlierSelfOf, withEarlierSettings } from './changes/restore.ts';
+import type { HostSize } from './changes/setting-table.ts';
+import { definitionPath, diffSettings, type KeptContainer, restoredFieldsOf } from './changes/settings.ts';
 import {
-  type ContainerSettings,
   containerInstanceIdOf,
-  containerRoleOf,
   containerVersionOf,
   containerWorkloadIdOf,
+  isContainerReplaceable,
 } from './container.ts';
-import { isAnonymousVolume } from './volumes.ts';
 
 /** Number of versions remembered per workload: several bad releases may follow the last good one. */
 const retainedVersions = 5;
 
-type ByInstance = Map<string, ContainerInspectInfo>;
+interface WorkloadVersions {
+  /** By version, the most recently deployed last, and then by instance. */
+  readonly versions: Map<string, Map<string, KeptContainer>>;
+  present: readonly KeptContainer[];
+  described?: { readonly key: string; readonly rollbacks: readonly RollbackChange[] };
+}
 
-/**
- * The container settings of each workload's last few versions, which the engine forgets when a container is replaced.
- * They are held in memory only, so a restarted agent cannot roll back a rollout that finished before it started.
- */
+/** The container settings of each workload's last few versions, which the engine forgets when a container is replaced. */
 export class ContainerVersionHistory {
-  /** By workload, then by version, with the most recently deployed version last. */
-  readonly #known = new Map<string, Map<string, ByInstance>>();
+  readonly #known = new Map<string, WorkloadVersions>();
+  #host: HostSize = { cpuCores: 0, memoryBytes: 0 };
 
   /**
    * Records the settings of the current containers under their workload and version.
    * @param members the containers, oldest first
    * @param isRemembered whether to keep the history of a workload that has no containers left
    */
-  record(members: readonly ContainerInspectInfo[], isRemembered: (workloadId: string) => boolean): void {
+  record(members: readonly KeptContainer[], host: HostSize, isRemembered: (workloadId: string) => boolean): void {
+    this.#host = host;
     const present = Map.groupBy(members, containerWorkloadIdOf);
     for (const id of this.#known.keys()) if (!present.has(id) && !isRemembered(id)) this.#known.delete(id);
-    for (const [id, own] of present) {
-      const versions = this.#known.get(id) ?? new Map<string, ByInstance>();
-      this.#known.set(id, versions);
-      for (const container of own) {
-        const version = containerVersionOf(container);
-        const seen: ByInstance = versions.get(version) ?? new Map();
-        versions.delete(version);
-        versions.set(version, seen.set(containerInstanceIdOf(container), container));
-      }
-      for (const version of [...versions.keys()].slice(0, -retainedVersions)) versions.delete(version);
+    this.remember(members);
+    for (const [id, known] of this.#known) known.present = present.get(id) ?? [];
+  }
+
+  /** @param containers oldest first; they need not exist any more */
+  remember(containers: readonly KeptContainer[]): void {
+    for (const container of containers) {
+      const [id, version] = [containerWorkloadIdOf(container), containerVersionOf(container)];
+      const known: WorkloadVersions = this.#known.get(id) ?? { versions: new Map(), present: [] };
+      this.#known.set(id, known);
+      const { versions } = known;
+      const seen = versions.get(version) ?? new Map<string, KeptContainer>();
+      versions.delete(version);
+      versions.set(version, seen.set(containerInstanceIdOf(container), container));
+      for (const oldest of [...versions.keys()].slice(0, -retainedVersions)) versions.delete(oldest);
     }
   }
 
@@ -46,23 +56,44 @@ export class ContainerVersionHistory {
    * The version to which a workload can be rolled back; null if there is none, or its containers must not be recreated.
    */
   previousOf(workloadId: string): string | null {
-    const versions = [...(this.#known.get(workloadId) ?? [])];
+    const versions = [...(this.#known.get(workloadId)?.versions ?? [])];
     const containers = versions.slice(-2).flatMap(([, seen]) => [...seen.values()]);
     return containers.every(isContainerReplaceable) ? (versions.at(-2)?.[0] ?? null) : null;
   }
 
-  /**
-   * The settings that this container had at the given version. Falls back on those of another container of the same
-   * workload.
-   */
-  templateOf(current: ContainerInspectInfo, version: string): ContainerInspectInfo | undefined {
-    const seen = this.#known.get(containerWorkloadIdOf(current))?.get(version);
-    return seen?.get(containerInstanceIdOf(current)) ?? seen?.values().next().value;
+  /** What a rollback to each known version would write. Undefined while there is only one. */
+  rollbacksOf(workloadId: string): readonly RollbackChange[] | undefined {
+    const known = this.#known.get(workloadId);
+    if (known === undefined || known.versions.size < 2) return undefined;
+    const { present, versions } = known;
+    const key = JSON.stringify(present.map((is) => [is.Id, is.HostConfig, Object.keys(is.NetworkSettings.Networks)]));
+    if (known.described?.key === key) return known.described.rollbacks;
+    const rollbacks = [...versions.keys()].map((version) => {
+      const edits = present.flatMap((container) => this.#wayBack(container, version)?.edits ?? []);
+      const distinct = new Map(edits.map((edit) => [JSON.stringify(edit), edit]));
+      return rollbackChangeOf(version, restoredFieldsOf([...distinct.values()]));
+    });
+    known.described = { key, rollbacks };
+    return rollbacks;
   }
-}
 
-/** Whether a container can be recreated without losing data: its role is stateless and it has no anonymous volume. */
-export function isContainerReplaceable(container: ContainerSettings): boolean {
-  const hasAnonymousVolume = container.Mounts.some(isAnonymousVolume);
-  return ['worker', 'gateway'].includes(containerRoleOf(container)) && !hasAnonymousVolume;
+  /**
+   * The container with the fields that `rollbacksOf` lists.
+   * @throws if there are none
+   */
+  rolledBack(present: KeptContainer, version: string): KeptContainer {
+    const id = containerInstanceIdOf(present);
+    const way = this.#wayBack(present, version);
+    if (way === undefined) throw new Error(`no container settings are recorded for ${id} at version ${version}`);
+    const paths = way.edits.map(({ path }) => path).filter((path) => path !== definitionPath);
+    if (paths.length === 0)
+      throw new Error(`${id} differs from ${version} in nothing that the engine reports; deploy that version yourself`);
+    return withEarlierSettings(present, way.earlier, paths, this.#host);
+  }
+
+  #wayBack(present: KeptContainer, version: string) {
+    const seen = this.#known.get(containerWorkloadIdOf(present))?.versions.get(version);
+    const earlier = seen && earlierSelfOf(present, [...seen.values()]);
+    return earlier && { earlier, edits: diffSettings(earlier, present, this.#host) };
+  }
 }

@@ -1,5 +1,5 @@
 import type { ClusterEvent } from '../../model/observation.ts';
-import { type ContainerSettings, containerVersionOf, containerWorkloadIdOf } from './container.ts';
+import { type ContainerSettings, containerVersionOf, containerWorkloadIdOf, writingActionOf } from './container.ts';
 import { desiredReplicasOf } from './inventory.ts';
 import type { RemovedContainers } from './removed-containers.ts';
 
@@ -34,7 +34,10 @@ export function inferDockerWorkloadChanges(
     const [last, newest] = [was.at(-1), is.at(-1)!];
     const beganAtMs = Math.min(...was.map(({ Created }) => Date.parse(Created)));
     if (last === undefined) return [];
-    const about = { kind: 'event', source: 'docker', observedAtMs, entity: { kind: 'workload', id } } as const;
+    // The core knows its own action by the time, and a slow engine shows the result long after it.
+    const isOwnWork = ![undefined, writingActionOf(last)].includes(writingActionOf(newest));
+    const atMs = isOwnWork ? Math.min(observedAtMs, Date.parse(newest.Created)) : observedAtMs;
+    const about = { kind: 'event', source: 'docker', observedAtMs: atMs, entity: { kind: 'workload', id } } as const;
     const [previous, version] = [containerVersionOf(last), containerVersionOf(newest)];
     if (version !== previous) return [{ ...about, name: 'workload.deployed', attributes: { version, previous } }];
     const [from, to] = [was, is].map((own) => Math.max(own.length, desiredReplicasOf(own))) as [number, number];

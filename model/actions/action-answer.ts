@@ -19,8 +19,13 @@ export type EngineActionResponse<Detail = string> =
       readonly resumable?: true;
       readonly cause?: LaunchCause;
     }
-  /** The action may or may not have taken effect. */
-  | { readonly status: 'unknown'; readonly detail: Detail; readonly evidence?: readonly string[] };
+  /** The action may or may not have taken effect. With `isInProgress`, work of a bounded length will tell. */
+  | {
+      readonly status: 'unknown';
+      readonly detail: Detail;
+      readonly evidence?: readonly string[];
+      readonly isInProgress?: true;
+    };
 
 /** An engine's answer to whether it would take an action now. `unknown`: it could not tell. */
 export type PreflightResult =

@@ -20,7 +20,7 @@ export const undoRefusals = {
   hostFile: phrase('the agent does not write files on the host; restore {0}, and restart its container'),
   switchedOff: phrase('recreating containers is off; set `rollback: true` in the settings of the integration'),
   volumes: phrase('it changed which volumes are mounted'),
-  stateful: phrase('{0} has a stateful role or an anonymous volume'),
+  stateful: phrase('{0} has a stateful role'),
 } as const;
 
 /** Null if the change can be undone now, as far as the policy permits. */

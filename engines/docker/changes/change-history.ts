@@ -7,8 +7,12 @@ import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { Workload } from '../../../model/inventory.ts';
 import { hourMs, secondMs } from '../../../model/time.ts';
 import { changeHistoryLimits, setIdFor } from '../../shared/change-sets.ts';
-import { composeServiceOf, containerGenerationOf, containerInstanceIdOf, containerWorkloadIdOf } from '../container.ts';
+import { asReplica } from '../clone.ts';
+import { containerInstanceIdOf, containerWorkloadIdOf, lastingNameOf, writingActionOf } from '../container.ts';
 import type { MountedFileRead } from '../mounted-configs.ts';
+import { hostsOf } from '../replace/peers.ts';
+import { composeStepOf, type SeenContainer, setIdOfRun } from './compose-runs.ts';
+import { OwnWrites } from './own-writes.ts';
 import {
   agentAuthor,
   composeAuthor,
@@ -16,9 +20,10 @@ import {
   describeDockerChange,
   type RecordedDockerChange,
 } from './recorded.ts';
+import type { HostSize } from './setting-table.ts';
 import {
+  areSameEdits,
   diffSettings,
-  type HostSize,
   isAtSide,
   type KeptContainer,
   keptContainerOf,
@@ -39,6 +44,8 @@ interface KnownWorkload {
   pending?: { readonly count: number; readonly sinceMs: number } | undefined;
   /** The digests of its mounted files, by their paths on the host. */
   files: Record<string, string>;
+  /** The digests of the files that Compose copied into it, by their paths there. */
+  copies?: Readonly<Record<string, string>>;
 }
 
 interface StoredDockerHistory {
@@ -61,8 +68,9 @@ export class DockerChangeHistory {
   /** Newest first. */
   #entries: readonly RecordedDockerChange[] = [];
   #host: HostSize = { cpuCores: 0, memoryBytes: 0 };
-  /** When the agent last wrote, by kind and workload. */
-  readonly #ownAtMs = new Map<string, number>();
+  readonly #ownWrites = new OwnWrites();
+  /** Whether a recent history was stored; null until the store is read. */
+  #wasStored: boolean | null = null;
   #saved: { readonly atMs: number; readonly entries: unknown } | null = null;
   #hasChanged = false;
 
@@ -88,25 +96,48 @@ export class DockerChangeHistory {
     return this.#entries.find((entry) => entry.id === id);
   }
 
-  /** Says that the agent is writing, so that what follows is not taken for a person's change. */
-  noteOwn(kind: DockerChangeKind, workloadId: string, nowMs: number): void {
-    this.#ownAtMs.set(`${kind} ${workloadId}`, nowMs);
+  /** The containers that recorded changes have replaced, oldest first, also from before the agent's start. */
+  replacedContainers(nowMs: number): KeptContainer[] {
+    this.#wasStored ??= this.#load(nowMs);
+    const lastSeen = [...this.#workloads.values()].flatMap(({ containers }) => containers);
+    return [...this.#entries.toReversed().flatMap(({ earlier }) => earlier), ...lastSeen];
   }
 
-  noteUndo({ id, kind, workloadId }: RecordedDockerChange, nowMs: number): void {
-    this.noteOwn(kind, workloadId, nowMs);
+  copiesOf(workloadId: string) {
+    const haveChanged = this.#entries.some(
+      (entry) => entry.workloadId === workloadId && entry.kind === 'file' && entry.step !== undefined,
+    );
+    return { paths: Object.keys(this.#workloads.get(workloadId)?.copies ?? {}), haveChanged };
+  }
+
+  /**
+   * Says that the agent is writing, so that what follows is not taken for a person's change.
+   * @returns a function to call when it has ended
+   */
+  noteOwn(kind: DockerChangeKind, workloadId: string, nowMs: number): (endedAtMs: number) => void {
+    return this.#ownWrites.begin(`${kind} ${workloadId}`, nowMs);
+  }
+
+  noteUndo({ id }: RecordedDockerChange, nowMs: number): void {
     this.#amend(id, { triedAtMs: nowMs });
     this.#save(nowMs);
   }
 
-  /** @param members the containers, oldest first */
+  /**
+   * @param members the containers, oldest first
+   * @param replacing the workloads with a replacement that may still be reversed
+   */
   recordSnapshot(
-    members: readonly KeptContainer[],
+    members: readonly SeenContainer[],
     workloads: readonly Workload[],
     host: HostSize,
     nowMs: number,
+    replacing: ReadonlySet<string> = new Set(),
   ): void {
-    const isFirst = this.#saved === null && !this.#load(nowMs);
+    this.#wasStored ??= this.#load(nowMs);
+    const isFirst = this.#saved === null && !this.#wasStored;
+    this.#ownWrites.noteSnapshot(nowMs);
+    this.#noteStarts(members, nowMs);
     this.#host = host;
     const present = Map.groupBy(members, containerWorkloadIdOf);
     const counts = new Map(workloads.map(({ id, desired }) => [id, desired]));
@@ -114,8 +145,9 @@ export class DockerChangeHistory {
       const [own, count] = [present.get(id) ?? [], counts.get(id) ?? 0];
       const known = this.#workloads.get(id) ?? { containers: [], count: isFirst ? count : 0, files: {} };
       this.#workloads.set(id, known);
+      if (replacing.has(id)) continue;
       for (const container of own) this.#recordContainer(id, known, container, nowMs);
-      this.#recordCount(id, known, count, nowMs);
+      this.#recordCount(id, known, count, own.at(-1), nowMs);
       if (known.pending === undefined && own.length >= Math.max(1, count) && known.containers.length > own.length)
         known.containers = own.map(keptContainerOf);
       this.#refresh(id, own, known, nowMs);
@@ -132,56 +164,109 @@ export class DockerChangeHistory {
     files[source] = digest;
     this.#hasChanged ||= before !== digest;
     if (before === undefined || before === digest) return;
-    const earlier = this.#entries.filter((entry) => entry.workloadId === workloadId && entry.object.name === source);
-    for (const { id, ended, digest: was } of earlier)
-      if (ended === undefined)
-        this.#amend(id, { ended: { how: was === digest ? 'taken-back' : 'overwritten', atMs: startedAtMs } });
     // A file that was copied or moved into place may have a much older time.
     const isPlausible = writtenAtMs <= startedAtMs && startedAtMs - writtenAtMs < changeHistoryLimits.ageMs - hourMs;
+    const atMs = isPlausible ? writtenAtMs : startedAtMs;
+    this.#addFile({ workloadId, atMs, by: null }, { path: source, before, after: digest }, startedAtMs);
+  }
+
+  /** Records the copied files that differ from those of the workload's last container. */
+  recordCopies(container: SeenContainer, copies: Readonly<Record<string, string>>, nowMs: number): void {
+    const workloadId = containerWorkloadIdOf(container);
+    const known = this.#workloads.get(workloadId);
+    if (known === undefined || isDeepStrictEqual(known.copies, copies)) return;
+    const atMs = Math.min(nowMs, Date.parse(container.Created));
+    const change = { workloadId, atMs, by: composeAuthor, step: composeStepOf(container, nowMs) };
+    for (const [path, after] of Object.entries(copies)) {
+      const before = known.copies?.[path] ?? after;
+      if (before !== after && !writingActionOf(container)) this.#addFile(change, { path, before, after }, atMs);
+    }
+    known.copies = copies;
+    this.#hasChanged = true;
+  }
+
+  #addFile(
+    change: Pick<NewChange, 'workloadId' | 'atMs' | 'by' | 'step'>,
+    { path, before, after }: Readonly<Record<keyof SettingEdit, string>>,
+    loadedAtMs: number,
+  ): void {
+    const { workloadId } = change;
+    const earlier = this.#entries.filter((entry) => entry.workloadId === workloadId && entry.object.name === path);
+    for (const { id, ended, digest } of earlier)
+      if (ended === undefined)
+        this.#amend(id, { ended: { how: digest === after ? 'taken-back' : 'overwritten', atMs: loadedAtMs } });
     this.#add({
-      ...{ kind: 'file', workloadId, by: null, edits: [], earlier: [], digest: before },
-      atMs: isPlausible ? writtenAtMs : startedAtMs,
-      object: { kind: 'File', namespace: null, name: source },
-      takesBack: earlier.some((entry) => entry.digest === digest),
-      loads: [{ workloadId, atMs: startedAtMs }],
+      ...{ ...change, kind: 'file', edits: [], earlier: [], digest: before },
+      object: { kind: 'File', namespace: null, name: path },
+      takesBack: earlier.some(({ digest }) => digest === after),
+      loads: [{ workloadId, atMs: loadedAtMs }],
     });
   }
 
-  #recordContainer(workloadId: string, known: KnownWorkload, container: KeptContainer, nowMs: number): void {
+  /** Ends the runs of Compose whose containers have been started, or have gone without that. */
+  #noteStarts(members: readonly SeenContainer[], nowMs: number): void {
+    for (const { id, step } of this.#entries) {
+      if (step?.startedAtMs !== null) continue;
+      const container = members.find(({ Id }) => Id === step.containerId);
+      const startedAtMs = container ? composeStepOf(container, nowMs)?.startedAtMs : step.createdAtMs;
+      if (startedAtMs) this.#amend(id, { step: { ...step, startedAtMs } });
+    }
+  }
+
+  #recordContainer(workloadId: string, known: KnownWorkload, container: SeenContainer, nowMs: number): void {
     const same = known.containers.find((other) => containerInstanceIdOf(other) === containerInstanceIdOf(container));
-    if (
-      same &&
-      containerGenerationOf(same) === containerGenerationOf(container) &&
-      same.HostConfig.PidsLimit === container.HostConfig.PidsLimit
-    )
-      return;
+    const isInPlace = same?.Id === container.Id;
+    const seen = isInPlace ? updatedInPlace(same, container) : keptContainerOf(container);
+    if (seen === same || (!isInPlace && isBeingSetUp(container, nowMs))) return;
     // A container of a new name replaces one that has gone, or else is a further replica.
     const was =
       same ?? (known.pending || known.count === known.containers.length ? known.containers.at(-1) : undefined);
-    known.containers = [...known.containers.filter((other) => other !== same), keptContainerOf(container)];
+    known.containers = [...known.containers.filter((other) => other !== same), seen];
     this.#hasChanged = true;
-    const edits = was ? diffSettings(was, container, this.#host) : [];
-    if (
-      was === undefined ||
-      edits.length === 0 ||
-      (!same && Date.parse(container.Created) - Date.parse(was.Created) < countSettlesMs)
-    )
+    if (was === undefined || (!same && Date.parse(container.Created) - Date.parse(was.Created) < countSettlesMs))
       return;
+    const comparable = same ?? asReplica(was, containerInstanceIdOf(seen), seen);
+    // A container that leaves or joins a network while it runs has a fault, or is being repaired.
+    const edits = diffSettings(comparable, seen, this.#host).filter(
+      ({ path }) => !isInPlace || !path.startsWith('networks.'),
+    );
+    if (edits.length === 0) return;
     const last = this.#entries.find(
       (entry) => entry.workloadId === workloadId && entry.kind !== 'count' && entry.kind !== 'file',
     );
-    if (last && last.ended === undefined && isDeepStrictEqual(last.edits, edits)) {
+    if (last && last.ended === undefined && areSameEdits(last.edits, edits)) {
       this.#amend(last.id, { earlier: [...last.earlier, was] });
       return;
     }
-    const isInPlace = was.Id === container.Id;
-    const atMs = isInPlace ? nowMs : Math.min(nowMs, Date.parse(container.Created));
     const kind = edits.every(({ path }) => kindOfSetting(path) === 'limit') ? 'limits' : 'settings';
-    const tool = isInPlace ? 'docker update' : composeServiceOf(container.Config.Labels) && composeAuthor;
-    this.#add({ kind, workloadId, atMs, by: tool, edits, earlier: [was] });
+    const change = { kind, workloadId, edits, earlier: [was], guestIds: this.#guestIdsOf(was) } as const;
+    if (isInPlace) {
+      const isOwn = kind === 'limits' && this.#ownWrites.covers(`${kind} ${workloadId}`, nowMs);
+      this.#add({ ...change, atMs: nowMs, by: isOwn ? agentAuthor : 'docker update' });
+      return;
+    }
+    // A tool that updates images copies the labels, the agent's too.
+    const isOwn = ![undefined, writingActionOf(was)].includes(writingActionOf(container));
+    const step = isOwn ? undefined : composeStepOf(container, nowMs);
+    const by = isOwn ? agentAuthor : step ? composeAuthor : null;
+    this.#add({ ...change, atMs: Math.min(nowMs, Date.parse(container.Created)), by, step });
   }
 
-  #recordCount(workloadId: string, known: KnownWorkload, count: number, nowMs: number): void {
+  #guestIdsOf(host: KeptContainer): string[] {
+    const isGuest = (other: KeptContainer) =>
+      hostsOf(other).some((reference) => other.peerNames?.[reference] === lastingNameOf(host));
+    return [...this.#workloads].flatMap(([id, { count, containers }]) =>
+      count > 0 && containers.some(isGuest) ? id : [],
+    );
+  }
+
+  #recordCount(
+    workloadId: string,
+    known: KnownWorkload,
+    count: number,
+    newest: SeenContainer | undefined,
+    nowMs: number,
+  ): void {
     if (count === known.count) {
       known.pending = undefined;
       return;
@@ -191,24 +276,30 @@ export class DockerChangeHistory {
     if (nowMs - atMs < countSettlesMs) return;
     const edits = [{ path: 'deploy.replicas', before: known.count, after: count }];
     const verb = count === 0 ? 'deleted' : known.count === 0 ? 'created' : 'updated';
-    this.#add({ kind: 'count', verb, workloadId, atMs, by: null, edits, earlier: known.containers });
+    const added = count > known.count ? newest : undefined;
+    const isOwn = added ? writingActionOf(added) !== undefined : this.#ownWrites.covers(`count ${workloadId}`, atMs);
+    const step = added && !isOwn ? composeStepOf(added, nowMs) : undefined;
+    this.#add({
+      kind: 'count',
+      verb,
+      workloadId,
+      atMs,
+      by: isOwn ? agentAuthor : null,
+      step,
+      edits,
+      earlier: known.containers,
+    });
     Object.assign(known, { count, pending: undefined });
   }
 
   #add(change: NewChange): void {
-    const { kind, workloadId, atMs, edits } = change;
+    const { kind, workloadId, atMs, edits, by, step } = change;
     const takesBack =
       change.takesBack ??
       this.#entries.some((entry) => entry.workloadId === workloadId && reverses(edits, entry.edits));
-    const sinceOwnMs = atMs - (this.#ownAtMs.get(`${kind} ${workloadId}`) ?? Number.NEGATIVE_INFINITY);
-    // The agent never deploys settings that the workload did not have before.
-    const isOwn = Math.abs(sinceOwnMs) < changeHistoryLimits.ownWithinMs && (kind !== 'settings' || takesBack);
-    const by = isOwn ? agentAuthor : change.by;
     const id = `C-${hash('sha256', `${workloadId} ${change.object?.name} ${kind} ${atMs}`).slice(0, 10)}`;
-    const setId = setIdFor(
-      { id, atMs, by },
-      this.#entries.filter((entry) => (entry.by === agentAuthor) === isOwn),
-    );
+    const alike = this.#entries.filter((entry) => (entry.by === agentAuthor) === (by === agentAuthor));
+    const setId = (step && setIdOfRun(step, alike)) ?? setIdFor({ id, atMs, by }, step ? [] : alike);
     const object = { kind: 'Workload', namespace: null, name: workloadId };
     const entry: RecordedDockerChange = { verb: 'updated', object, ...change, id, setId, by, takesBack };
     this.#entries = [entry, ...this.#entries].sort((a, b) => b.atMs - a.atMs);
@@ -282,3 +373,17 @@ const reverses = (edits: readonly SettingEdit[], earlier: readonly SettingEdit[]
   earlier.every(({ path, before }) =>
     edits.some((edit) => edit.path === path && isDeepStrictEqual(edit.after, before)),
   );
+
+/** `kept` itself, unless the engine has changed its settings or attached it to another network. */
+function updatedInPlace(kept: KeptContainer, present: KeptContainer): KeptContainer {
+  const { HostConfig, NetworkSettings, peerNames } = present;
+  const hasJoined = Object.keys(NetworkSettings.Networks).some((name) => !(name in kept.NetworkSettings.Networks));
+  // Earlier releases stored no names of peers.
+  if (peerNames && !kept.peerNames) Object.assign(kept, { peerNames });
+  if (!hasJoined && isDeepStrictEqual(HostConfig, kept.HostConfig)) return kept;
+  return { ...kept, HostConfig, ...(hasJoined && { NetworkSettings: { Networks: NetworkSettings.Networks } }) };
+}
+
+/** A client attaches all networks but the first after it has created the container. */
+const isBeingSetUp = ({ State, Created }: SeenContainer, nowMs: number): boolean =>
+  State?.Status === 'created' && !State.Error && nowMs - Date.parse(Created) < countSettlesMs;

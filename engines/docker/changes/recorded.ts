@@ -3,14 +3,14 @@ import type { ChangeEnd, ChangeUndo } from '../../../model/changes/revertible-ch
 import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
 import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
-import { privilegeProtection, restoresCredential, settingProtectionOf } from '../../shared/change-sets.ts';
+import { exposureOf } from '../../shared/change-sets.ts';
 import { redactedFieldChange } from '../../shared/field-change.ts';
-import { containerInstanceIdOf } from '../container.ts';
+import { containerInstanceIdOf, isContainerReplaceable } from '../container.ts';
 import { composeSourceOf } from '../sources.ts';
-import { isContainerReplaceable } from '../versions.ts';
-import { isAnonymousVolume } from '../volumes.ts';
-import { type KeptContainer, kindOfSetting, nameOfSetting, type SettingEdit } from './settings.ts';
+import type { ComposeStep } from './compose-runs.ts';
+import { definitionPath, type KeptContainer, kindOfSetting, restoredFieldsOf, type SettingEdit } from './settings.ts';
 
 /** What a change is of. `count` includes a workload's creation and its deletion. */
 export type DockerChangeKind = 'settings' | 'limits' | 'count' | 'file';
@@ -29,6 +29,10 @@ export interface RecordedDockerChange {
   readonly earlier: readonly KeptContainer[];
   /** Of a file, its digest before the change. */
   readonly digest?: string;
+  /** Set if a run of Compose made it. */
+  readonly step?: ComposeStep | undefined;
+  /** The workloads that share this one's namespaces, and so are replaced with it. */
+  readonly guestIds?: readonly string[];
   readonly takesBack: boolean;
   readonly loads?: readonly ChangeLoad[];
   readonly ended?: ChangeEnd | undefined;
@@ -37,7 +41,10 @@ export interface RecordedDockerChange {
 
 export const agentAuthor = 'homeostat';
 export const composeAuthor = 'docker compose';
-const fieldsShownMax = 20;
+const fieldsShownMax = 50;
+const copiedFile = phrase(
+  'Compose copied {0} into the container; restore its content, and run `docker compose up --force-recreate`',
+);
 
 export function entityOfDockerChange({ kind, verb, object, workloadId }: RecordedDockerChange): EntityRef {
   if (kind === 'file') return { kind: 'resource', id: `File/${object.name}` };
@@ -46,31 +53,30 @@ export function entityOfDockerChange({ kind, verb, object, workloadId }: Recorde
 
 /** @param mayRecreate whether the owner has let the agent recreate containers */
 export function describeDockerChange(entry: RecordedDockerChange, mayRecreate: boolean): RecordedChange {
-  const { id, setId, verb, object, atMs, by, workloadId, edits, loads = [], ended, triedAtMs } = entry;
-  const fields = edits
-    // The id tells something only if the tag has stayed the same.
-    .filter(({ path }) => path !== 'image id' || edits.every((edit) => edit.path !== 'image'))
-    .slice(0, fieldsShownMax)
-    .map((edit) => redactedFieldChange(edit, nameOfSetting(edit.path)));
-  const privilege = edits.find(({ path }) => kindOfSetting(path) === 'privilege');
-  const protection = privilege ? privilegeProtection(privilege.path) : settingProtectionOf(fields);
+  const { id, setId, verb, object, atMs, by, workloadId, edits, loads = [], ended, triedAtMs, step } = entry;
+  const restored = restoredFieldsOf(edits);
+  const fields = restored.slice(0, fieldsShownMax).map((field) => redactedFieldChange(field, field.name));
+  const [protection] = exposureOf(restored).protections;
   const whyNot = whyDockerChangeStays(entry, mayRecreate);
   return {
     ...{ id, setId, verb, object, atMs, by, fields, loads },
     entity: entityOfDockerChange(entry),
     traits: traitsOf(entry),
-    workloadIds: [workloadId],
+    workloadIds: [workloadId, ...(entry.guestIds ?? [])],
     ...(protection && { protection }),
+    ...(step && { deploy: { name: `Compose project ${step.project}` } }),
     ...(ended && { ended }),
     ...(by === agentAuthor && { isOwn: true }),
     ...(triedAtMs !== undefined && { triedAtMs }),
-    ...(whyNot ? { whyNot } : { undo: undoOf(entry) }),
+    ...(whyNot ? { whyNot } : { undo: undoOf(entry, mayRecreate) }),
   };
 }
 
 const amountOf = (value: unknown): number => (typeof value === 'number' ? value : Number.POSITIVE_INFINITY);
 
-function traitsOf({ kind, edits, takesBack }: RecordedDockerChange): ChangeTrait[] {
+function traitsOf({ kind, edits: all, takesBack }: RecordedDockerChange): ChangeTrait[] {
+  // Without a value, the bound on swap follows the memory, and so is not unlimited.
+  const edits = restoredFieldsOf(all).filter(({ path }) => path !== 'memswap_limit');
   const kinds = edits.map(({ path }) => (kind === 'count' ? 'limit' : kindOfSetting(path)));
   const growths = edits.map(({ before, after }, index) =>
     kinds[index] === 'limit' ? Math.sign(amountOf(after) - amountOf(before)) : 0,
@@ -79,7 +85,7 @@ function traitsOf({ kind, edits, takesBack }: RecordedDockerChange): ChangeTrait
     'takes-away': growths.includes(-1),
     adds: edits.length > 0 && growths.every((growth) => growth === 1),
     replicas: kind === 'count',
-    version: edits.some(({ path }) => path.startsWith('image')),
+    version: edits.some(({ path }) => path === 'image' || path === 'image id'),
     program: kinds.includes('program'),
     setting: kind === 'file' || kinds.some((other) => other !== 'program' && other !== 'limit'),
     'takes-back': takesBack,
@@ -88,34 +94,45 @@ function traitsOf({ kind, edits, takesBack }: RecordedDockerChange): ChangeTrait
 }
 
 export function whyDockerChangeStays(entry: RecordedDockerChange, mayRecreate: boolean): Statement | undefined {
-  const { kind, verb, by, object, edits, earlier } = entry;
+  const { kind, by, object, edits, earlier, step } = entry;
   if (by === agentAuthor) return templated(undoRefusals.own);
-  if (kind === 'file') return templated(undoRefusals.hostFile, object.name);
+  if (kind === 'file') return templated(step ? copiedFile : undoRefusals.hostFile, object.name);
   if (kind === 'limits') return undefined;
-  const stateful = (container: KeptContainer | undefined) =>
-    container && templated(undoRefusals.stateful, containerInstanceIdOf(container));
-  if (kind === 'count') {
-    if (edits.some(({ before, after }) => amountOf(after) > amountOf(before))) return templated(undoRefusals.creation);
-    // It would start with an empty volume in place of its data.
-    return verb === 'deleted' ? stateful(earlier.find(({ Mounts }) => Mounts.some(isAnonymousVolume))) : undefined;
-  }
+  if (kind === 'count')
+    return edits.some(({ before, after }) => amountOf(after) > amountOf(before))
+      ? templated(undoRefusals.creation)
+      : undefined;
+  const restored = restoredFieldsOf(edits);
   if (edits.some(({ path }) => kindOfSetting(path) === 'volumes')) return templated(undoRefusals.volumes);
-  if (edits.some(({ path, before, after }) => restoresCredential(before, after, nameOfSetting(path))))
-    return templated(undoRefusals.credential);
-  if (edits.length > fieldsShownMax + 1) return templated(undoRefusals.incomplete);
-  return (
-    stateful(earlier.find((container) => !isContainerReplaceable(container))) ??
-    (mayRecreate ? undefined : templated(undoRefusals.switchedOff))
-  );
+  if (exposureOf(restored).credentials.length > 0) return templated(undoRefusals.credential);
+  if (restored.length > fieldsShownMax || edits[0]?.path === definitionPath) return templated(undoRefusals.incomplete);
+  const stateful = earlier.find((container) => !isContainerReplaceable(container));
+  if (stateful) return templated(undoRefusals.stateful, containerInstanceIdOf(stateful));
+  return mayRecreate ? undefined : templated(undoRefusals.switchedOff);
 }
 
-function undoOf({ kind, verb, by, workloadId, edits, earlier }: RecordedDockerChange): ChangeUndo {
+/** Limits go back in place, except one that a deploy has added: the engine can only raise that, and not remove it. */
+export function isUndoneByReplacing(
+  { kind, step, edits, earlier }: RecordedDockerChange,
+  mayRecreate: boolean,
+): boolean {
+  if (kind !== 'limits') return kind === 'settings';
+  const isAdded = step !== undefined && edits.some(({ before }) => before === undefined);
+  return isAdded && mayRecreate && earlier.every(isContainerReplaceable);
+}
+
+function undoOf(entry: RecordedDockerChange, mayRecreate: boolean): ChangeUndo {
+  const { kind, verb, by, workloadId, edits, earlier, guestIds = [] } = entry;
   const [first] = edits;
-  const paths = edits.map(({ path }) => (path === 'image id' ? 'image' : path));
-  const source = earlier[0] && composeSourceOf(earlier[0], [...new Set(paths)].slice(0, 3));
+  const source =
+    earlier[0] &&
+    composeSourceOf(
+      earlier[0],
+      restoredFieldsOf(edits).map(({ path }) => path),
+    );
   const isScaling = kind === 'count' && verb === 'updated';
   return {
-    rolledIds: kind === 'settings' || verb === 'deleted' ? [workloadId] : [],
+    rolledIds: isUndoneByReplacing(entry, mayRecreate) || verb === 'deleted' ? [workloadId, ...guestIds] : [],
     ...(isScaling && { scales: { workloadId, before: amountOf(first?.before), after: amountOf(first?.after) } }),
     ...(source && by === composeAuthor && { source }),
   };

@@ -1,10 +1,28 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ContainerInspectInfo } from 'dockerode';
-import { type ContainerSettings, containerCpuLimitOf, containerInstanceIdOf } from '../container.ts';
+import type { RestoredField } from '../../shared/change-sets.ts';
+import { declaredEndpointOf } from '../clone.ts';
+import {
+  type ContainerSettings,
+  composeDefinitionOf,
+  containerImageNameOf,
+  containerInstanceIdOf,
+  containerVersionOf,
+  homeostatContainerLabels,
+  lastingNameOf,
+} from '../container.ts';
 import { containerSettingsOf } from '../container-store.ts';
-import { isAnonymousVolume } from '../volumes.ts';
+import { hostsOf, volumeSourcesOf } from '../replace/peers.ts';
+import {
+  type ContainerSetting,
+  containerSettingAt,
+  containerSettings,
+  type HostSize,
+  namedSettingKeys,
+  type SettingSection,
+} from './setting-table.ts';
 
-/* A container's settings, by the names that they have in a Compose file. */
+/* The one comparison of containers, behind the change history, undo and rollback. */
 
 /** What is needed to create a container again, with the image that it ran. */
 export type KeptContainer = ContainerSettings & Pick<ContainerInspectInfo, 'Image'>;
@@ -14,11 +32,6 @@ export const keptContainerOf = (container: KeptContainer): KeptContainer => ({
   Image: container.Image,
 });
 
-export interface HostSize {
-  readonly cpuCores: number;
-  readonly memoryBytes: number;
-}
-
 /** The values are not redacted. One that is not set is undefined. */
 export interface SettingEdit {
   readonly path: string;
@@ -26,109 +39,87 @@ export interface SettingEdit {
   readonly after: unknown;
 }
 
-type Section = 'Config' | 'HostConfig';
+/** The only edit if Compose has deployed another definition, and the engine shows no difference. */
+export const definitionPath = 'config hash';
 
-interface Setting {
-  /** `limit`: the engine changes it in a running container. */
-  readonly kind: 'program' | 'setting' | 'limit' | 'privilege' | 'volumes';
-  readonly section: Section;
-  readonly keys: readonly string[];
-  /** Defaults to the value of the first key. */
-  readonly read?: (container: KeptContainer, host: HostSize) => unknown;
+export const kindOfSetting = (path: string): ContainerSetting['kind'] => containerSettingAt(path)?.kind ?? 'setting';
+
+/** The edits as a card shows them, and as their bounds are judged. What only describes another image is left out. */
+export function restoredFieldsOf(edits: readonly SettingEdit[]): RestoredField[] {
+  const has = (wanted: string) => edits.some(({ path }) => path === wanted);
+  const describesImage = (path: string) => /^labels\.(org\.opencontainers\.image\.|org\.label-schema\.)/.test(path);
+  return edits
+    .filter(({ path }) => !(path === 'image id' && has('image')) && !(describesImage(path) && has('image id')))
+    .map((edit) => ({
+      ...edit,
+      name: edit.path.replace(/^(environment|labels)\./, '').replace(/^networks\..*/, 'networks'),
+      isPrivilege: kindOfSetting(edit.path) === 'privilege' || (edit.path.startsWith('networks.') && !edit.after),
+    }));
 }
 
-const plain = (kind: Setting['kind'], section: Section, key: string): Setting => ({ kind, section, keys: [key] });
-
-/** The engine cannot remove a limit from a container, so one of the host's whole size counts as none. */
-const below = (limit: number | null | undefined, size: number) =>
-  limit && limit > 0 && limit < size ? limit : undefined;
-
-const settings: Readonly<Record<string, Setting>> = {
-  image: plain('program', 'Config', 'Image'),
-  'image id': { kind: 'program', section: 'Config', keys: [], read: ({ Image }) => Image?.slice(0, 19) },
-  entrypoint: plain('program', 'Config', 'Entrypoint'),
-  command: plain('program', 'Config', 'Cmd'),
-  working_dir: plain('setting', 'Config', 'WorkingDir'),
-  healthcheck: plain('setting', 'Config', 'Healthcheck'),
-  extra_hosts: plain('setting', 'HostConfig', 'ExtraHosts'),
-  dns: plain('setting', 'HostConfig', 'Dns'),
-  ulimits: plain('setting', 'HostConfig', 'Ulimits'),
-  shm_size: plain('setting', 'HostConfig', 'ShmSize'),
-  cpus: {
-    kind: 'limit',
-    section: 'HostConfig',
-    keys: ['NanoCpus', 'CpuQuota', 'CpuPeriod'],
-    read: (container, host) => below(containerCpuLimitOf(container), host.cpuCores),
-  },
-  mem_limit: {
-    kind: 'limit',
-    section: 'HostConfig',
-    keys: ['Memory', 'MemorySwap'],
-    read: ({ HostConfig }, host) => below(HostConfig.Memory, host.memoryBytes),
-  },
-  pids_limit: {
-    ...plain('limit', 'HostConfig', 'PidsLimit'),
-    read: ({ HostConfig }) => below(HostConfig.PidsLimit, Number.POSITIVE_INFINITY),
-  },
-  user: plain('privilege', 'Config', 'User'),
-  privileged: plain('privilege', 'HostConfig', 'Privileged'),
-  cap_add: plain('privilege', 'HostConfig', 'CapAdd'),
-  cap_drop: plain('privilege', 'HostConfig', 'CapDrop'),
-  security_opt: plain('privilege', 'HostConfig', 'SecurityOpt'),
-  read_only: plain('privilege', 'HostConfig', 'ReadonlyRootfs'),
-  devices: plain('privilege', 'HostConfig', 'Devices'),
-  pid: plain('privilege', 'HostConfig', 'PidMode'),
-  ports: plain('privilege', 'HostConfig', 'PortBindings'),
-  network_mode: {
-    ...plain('privilege', 'HostConfig', 'NetworkMode'),
-    // A whole container id looks like a key.
-    read: ({ HostConfig }) => HostConfig.NetworkMode?.replace(/^(container:[0-9a-f]{12})[0-9a-f]+$/, '$1'),
-  },
-  volumes: {
-    kind: 'volumes',
-    section: 'HostConfig',
-    keys: ['Binds', 'Mounts'],
-    read: ({ Mounts }) =>
-      (Mounts ?? [])
-        .filter((mount) => !isAnonymousVolume(mount))
-        .map(({ Name, Source, Destination, RW }) => `${Name || Source}:${Destination}${RW ? '' : ':ro'}`)
-        .sort(),
-  },
-};
-
-const variablePrefix = 'environment.';
-
-export const kindOfSetting = (path: string): Setting['kind'] => settings[path]?.kind ?? 'setting';
-
-/** The name that tells whether a setting is a secret. */
-export const nameOfSetting = (path: string): string => path.replace(variablePrefix, '');
-
-const sectionOf = (container: KeptContainer, section: Section) =>
+export const sectionOf = (container: ContainerSettings, section: SettingSection) =>
   container[section] as unknown as Readonly<Record<string, unknown>>;
 
 /** The engine writes an unset value as null, false, '' or an empty list, depending on the client that created it. */
 const unlessEmpty = (value: unknown): unknown =>
   !value || (typeof value === 'object' && Object.keys(value).length === 0) ? undefined : value;
 
-function settingValuesOf(container: KeptContainer, host: HostSize): ReadonlyMap<string, unknown> {
-  const declared = Object.entries(settings).map(([path, { section, keys, read }]) => {
-    const value = read ? read(container, host) : sectionOf(container, section)[keys[0] ?? ''];
-    return [path, unlessEmpty(value)] as const;
-  });
-  // Replicas may differ in a variable that holds their own name.
-  const variables = (container.Config.Env ?? []).map((entry) => {
-    const [name, ...rest] = entry.split('=');
-    const value = rest.join('=');
-    return [`${variablePrefix}${name}`, value === containerInstanceIdOf(container) ? '$INSTANCE' : value] as const;
-  });
-  return new Map([...declared, ...variables]);
+const { version, instance, desired, createdBy, writtenBy, image, workload } = homeostatContainerLabels;
+const bookkeepingLabels: readonly string[] = [version, instance, desired, createdBy, writtenBy, image, workload];
+
+/** The owner's version label, without the revision that the agent appends. */
+export function declaredVersionOf(container: ContainerSettings): string | undefined {
+  const declared = containerVersionOf(container).replace(/(\+[0-9a-f]{7})+$/, '');
+  return declared === containerImageNameOf(container) ? undefined : declared;
 }
+
+function settingValuesOf(container: KeptContainer, host: HostSize): ReadonlyMap<string, unknown> {
+  const values = new Map<string, unknown>();
+  // Replicas may differ in a value that is their own name.
+  const ownNames: readonly unknown[] = [containerInstanceIdOf(container), lastingNameOf(container)];
+  const set = (path: string, value: unknown) => values.set(path, value === ownNames[0] ? '$INSTANCE' : value);
+  for (const [path, { section, keys, read }] of Object.entries(containerSettings))
+    set(path, unlessEmpty(read ? read(container, host) : sectionOf(container, section)[keys[0] ?? '']));
+  for (const section of ['Config', 'HostConfig'] as const)
+    for (const [key, value] of Object.entries(container[section]))
+      if (!namedSettingKeys.has(key)) set(`${section}.${key}`, unlessEmpty(value));
+  for (const [name, ...rest] of (container.Config.Env ?? []).map((entry) => entry.split('=')))
+    set(`environment.${name}`, rest.join('='));
+  for (const [name, value] of Object.entries(container.Config.Labels))
+    if (!/^(com\.docker\.compose\.|desktop\.docker\.io\/)/.test(name) && !bookkeepingLabels.includes(name))
+      set(`labels.${name}`, value);
+  set(`labels.${version}`, declaredVersionOf(container));
+  for (const [name, endpoint] of Object.entries(container.NetworkSettings.Networks)) {
+    const { Aliases = [], Links, IPAMConfig, ...rest } = declaredEndpointOf(container, endpoint);
+    const aliases = [...new Set(Aliases)].filter((alias) => !ownNames.includes(alias)).sort();
+    set(`networks.${name}`, { aliases, ...(Links && { links: Links.toSorted() }), ...IPAMConfig, ...rest });
+  }
+  return values.set(definitionPath, composeDefinitionOf(container)?.slice(0, 7));
+}
+
+function isSameValue(path: string, a: unknown, b: unknown): boolean {
+  const comparable = (value: unknown) =>
+    containerSettingAt(path)?.isUnordered && Array.isArray(value) ? new Set(value) : value;
+  return isDeepStrictEqual(comparable(a), comparable(b));
+}
+
+export const areSameEdits = (a: readonly SettingEdit[], b: readonly SettingEdit[]): boolean =>
+  a.length === b.length &&
+  a.every(({ path, before, after }) =>
+    b.some(
+      (edit) => edit.path === path && isSameValue(path, edit.before, before) && isSameValue(path, edit.after, after),
+    ),
+  );
 
 export function diffSettings(was: KeptContainer, is: KeptContainer, host: HostSize): SettingEdit[] {
   const [before, after] = [settingValuesOf(was, host), settingValuesOf(is, host)];
-  return [...new Set([...before.keys(), ...after.keys()])]
+  const edits = [...new Set([...before.keys(), ...after.keys()])]
     .map((path) => ({ path, before: before.get(path), after: after.get(path) }))
-    .filter((edit) => !isDeepStrictEqual(edit.before, edit.after));
+    .filter((edit) => !isSameValue(edit.path, edit.before, edit.after));
+  // Compose hashes the ids of other containers too. And after the agent, it only puts its own hash back.
+  const peerIdsOf = (container: KeptContainer) => [...hostsOf(container), ...volumeSourcesOf(container)].join();
+  const isExplained = edits.length > 1 || peerIdsOf(was) !== peerIdsOf(is) || writtenBy in was.Config.Labels;
+  return isExplained ? edits.filter(({ path }) => path !== definitionPath) : edits;
 }
 
 export function isAtSide(
@@ -138,27 +129,5 @@ export function isAtSide(
   host: HostSize,
 ): boolean {
   const values = settingValuesOf(container, host);
-  return edits.every((edit) => isDeepStrictEqual(values.get(edit.path), edit[side]));
-}
-
-/** `base`, with the values that `donor` has for some settings. */
-export function withSettingsOf(base: KeptContainer, donor: KeptContainer, paths: readonly string[]): KeptContainer {
-  const taken = (section: Section) =>
-    Object.fromEntries(
-      paths
-        .flatMap((path) => (settings[path]?.section === section ? settings[path].keys : []))
-        .map((key) => [key, sectionOf(donor, section)[key]]),
-    );
-  const isTaken = (entry: string) => paths.includes(`${variablePrefix}${entry.split('=')[0]}`);
-  const Env = [
-    ...(base.Config.Env ?? []).filter((entry) => !isTaken(entry)),
-    ...(donor.Config.Env ?? []).filter(isTaken),
-  ];
-  return {
-    ...base,
-    Image: paths.includes('image id') ? donor.Image : base.Image,
-    Mounts: paths.includes('volumes') ? donor.Mounts : base.Mounts,
-    Config: { ...base.Config, ...taken('Config'), Env },
-    HostConfig: { ...base.HostConfig, ...taken('HostConfig') },
-  };
+  return edits.every((edit) => isSameValue(edit.path, values.get(edit.path), edit[side]));
 }

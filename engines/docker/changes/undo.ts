@@ -1,23 +1,42 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { EngineActionResponse } from '../../../agent/ports.ts';
-import { okActionResponse, refusedActionResponse } from '../../../model/actions/action-answer.ts';
+import {
+  okActionResponse,
+  partialActionResponse,
+  refusedActionResponse,
+} from '../../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
-import { type DockerActionCall, isEngineActionResponse, readMembers, sendDockerMutation } from '../action-call.ts';
+import {
+  type DockerActionCall,
+  hasTimeForContainer,
+  isEngineActionResponse,
+  readMembers,
+  resumableResponse,
+} from '../action-call.ts';
 import { containerInstanceIdOf, containerWorkloadIdOf } from '../container.ts';
-import { nullIfNotFound } from '../inventory.ts';
-import { recreateContainer, replaceContainers } from '../rollback.ts';
+import { putContainers, requireVolumes } from '../replace/put-container.ts';
+import { rollContainers } from '../replace/roll.ts';
+import { updateLimits } from '../resources.ts';
 import { scaleDockerWorkload } from '../scale.ts';
 import type { DockerChangeHistory } from './change-history.ts';
-import { entityOfDockerChange, type RecordedDockerChange, whyDockerChangeStays } from './recorded.ts';
-import { diffSettings, type HostSize, isAtSide, type KeptContainer, withSettingsOf } from './settings.ts';
+import {
+  entityOfDockerChange,
+  isUndoneByReplacing,
+  type RecordedDockerChange,
+  whyDockerChangeStays,
+} from './recorded.ts';
+import { earlierSelfOf, withEarlierSettings } from './restore.ts';
+import type { HostSize } from './setting-table.ts';
+import { isAtSide } from './settings.ts';
 
 type UndoCall = DockerActionCall<Extract<ActionSpec, { name: 'change.revert' }>>;
 
 interface Subject {
   readonly entry: RecordedDockerChange;
   readonly host: HostSize;
+  readonly members: readonly ContainerInspectInfo[];
   /** The workload's containers, oldest first. */
   readonly own: readonly ContainerInspectInfo[];
   /** How many of them are back, and how many must be. */
@@ -36,13 +55,14 @@ async function subjectOf(
   const whyNot = whyDockerChangeStays(entry, history.mayRecreate);
   if (whyNot) return refusedActionResponse(`change ${changeId} cannot be undone: ${renderStatement(whyNot)}`);
   const { host } = history;
-  const own = (await readMembers(call)).filter((container) => containerWorkloadIdOf(container) === entry.workloadId);
+  const members = await readMembers(call);
+  const own = members.filter((container) => containerWorkloadIdOf(container) === entry.workloadId);
   if (entry.kind === 'count') {
     const [before, after] = [Number(entry.edits[0]?.before), Number(entry.edits[0]?.after)];
-    return { entry, host, own, done: own.length - after, wanted: before - after };
+    return { entry, host, members, own, done: own.length - after, wanted: before - after };
   }
   const done = own.filter((container) => isAtSide(container, entry.edits, 'before', host)).length;
-  return { entry, host, own, done, wanted: Math.max(1, own.length) };
+  return { entry, host, members, own, done, wanted: Math.max(1, own.length) };
 }
 
 /** Gives a workload the settings, limits or containers that it had before a recorded change (docs/adr/0055). */
@@ -52,7 +72,7 @@ export async function undoDockerChange(
 ): Promise<EngineActionResponse> {
   const subject = await subjectOf(call, history);
   if (isEngineActionResponse(subject)) return subject;
-  const { entry, host, own, done, wanted } = subject;
+  const { entry, host, members, own, done, wanted } = subject;
   if (isOverwritten(subject)) return refusedActionResponse(`${entry.workloadId} has changed since change ${entry.id}`);
   if (!call.preflight) history?.noteUndo(entry, Date.now());
   if (done === wanted) return okActionResponse(`${entry.workloadId} is as before change ${entry.id}`);
@@ -63,16 +83,28 @@ export async function undoDockerChange(
     return scaleDockerWorkload({ ...call, generation: null, spec: { name: 'workload.scale', target, params } });
   }
   const isDone = (container: ContainerInspectInfo) => isAtSide(container, entry.edits, 'before', host);
-  const templateOf = (container: ContainerInspectInfo) => templateFor(container, subject);
-  if (entry.kind === 'settings')
-    return replaceContainers(call, own, { goal: `the settings before ${entry.id}`, isDone, templateOf });
-  for (const container of own.filter((other) => !isDone(other))) {
-    const limits = limitsOf(templateOf(container) ?? container, container, host);
-    await sendDockerMutation(call, () =>
-      call.docker.getContainer(container.Id).update({ ...limits, abortSignal: call.signal }),
-    );
+  const paths = entry.edits.map(({ path }) => path);
+  const settingsFor = (present: ContainerInspectInfo) => {
+    const earlier = earlierSelfOf(present, entry.earlier);
+    if (earlier === undefined)
+      throw new Error(`no earlier settings are recorded for ${containerInstanceIdOf(present)}`);
+    return withEarlierSettings(present, earlier, paths, host);
+  };
+  if (isUndoneByReplacing(entry, history?.mayRecreate === true)) {
+    const coversGuest = (guest: ContainerInspectInfo) =>
+      entry.guestIds?.includes(containerWorkloadIdOf(guest)) === true;
+    return rollContainers(call, {
+      goal: `the settings before ${entry.id}`,
+      members,
+      own,
+      isDone,
+      settingsFor,
+      coversGuest,
+    });
   }
-  return okActionResponse(`${entry.workloadId} has its earlier limits`);
+  const outdated = own.filter((container) => !isDone(container));
+  const failure = await updateLimits(call, outdated, (container) => settingsFor(container).HostConfig);
+  return failure ?? okActionResponse(`${entry.workloadId} has its earlier limits`);
 }
 
 export async function readBackDockerUndo(
@@ -84,9 +116,8 @@ export async function readBackDockerUndo(
   const { entry, done, wanted } = subject;
   const detail = `${done} of ${wanted} containers of ${entry.workloadId} are as before change ${entry.id}`;
   if (done === wanted) return okActionResponse(detail);
-  return done <= 0 || isOverwritten(subject)
-    ? refusedActionResponse(detail)
-    : { status: 'partial', detail, resumable: true };
+  if (done <= 0) return refusedActionResponse(detail);
+  return isOverwritten(subject) ? partialActionResponse(detail) : resumableResponse(detail);
 }
 
 /** Whether somebody else has written what the change wrote. */
@@ -98,46 +129,18 @@ function isOverwritten({ entry, host, own, done, wanted }: Subject): boolean {
   return own.length === 0 || own.some((container) => !isAt(container, 'before') && !isAt(container, 'after'));
 }
 
-/** The container as it was before the change, with whatever else has been changed in it since. */
-function templateFor(current: ContainerInspectInfo, { entry, host }: Subject): KeptContainer | undefined {
-  const earlier =
-    entry.earlier.find((other) => containerInstanceIdOf(other) === containerInstanceIdOf(current)) ?? entry.earlier[0];
-  if (earlier === undefined) return undefined;
-  const since = diffSettings(earlier, current, host).filter(({ path }) =>
-    entry.edits.every((edit) => edit.path !== path),
-  );
-  return withSettingsOf(
-    earlier,
-    current,
-    since.map(({ path }) => path),
-  );
-}
-
-/** To the engine, 0 means "leave as it is", so a limit is removed by setting it to the host's whole size. */
-function limitsOf({ HostConfig: wanted }: KeptContainer, { HostConfig: current }: KeptContainer, host: HostSize) {
-  const cpu = current.CpuQuota
-    ? { CpuQuota: wanted.CpuQuota || -1, CpuPeriod: wanted.CpuPeriod }
-    : { NanoCpus: wanted.NanoCpus || (current.NanoCpus ? host.cpuCores * 1e9 : 0) };
-  // With cgroups v1, the runtime fails to raise a limit past the present bound on swap if that is lifted with -1.
-  const Memory = wanted.Memory || host.memoryBytes;
-  const memory = { Memory, MemorySwap: (wanted.Memory && wanted.MemorySwap) || 2 * Memory };
-  return {
-    ...cpu,
-    ...(wanted.Memory !== current.Memory && memory),
-    ...(wanted.PidsLimit !== current.PidsLimit && { PidsLimit: wanted.PidsLimit || -1 }),
-  };
-}
-
 async function recreateWorkload(call: UndoCall, { entry, own, wanted }: Subject): Promise<EngineActionResponse> {
   const missing = entry.earlier
     .slice(-wanted)
     .filter((was) => own.every((is) => containerInstanceIdOf(is) !== containerInstanceIdOf(was)));
-  // The engine would create an empty volume in place of a deleted one.
-  for (const { Name = '' } of missing.flatMap(({ Mounts }) => Mounts.filter(({ Type }) => Type === 'volume')))
-    if ((await call.docker.getVolume(Name).inspect().catch(nullIfNotFound)) === null)
-      return refusedActionResponse(
-        `the volume ${Name} of ${entry.workloadId} was deleted; restore its data, and deploy it yourself`,
-      );
-  for (const container of missing) await recreateContainer(call, container, container, wanted);
+  await requireVolumes(
+    call,
+    missing.flatMap(({ Mounts }) => Mounts),
+  );
+  for (const [done, settings] of missing.entries()) {
+    if (done > 0 && !hasTimeForContainer(call)) return resumableResponse(`recreated ${done} of ${missing.length}`);
+    const { end, detail } = await putContainers(call, [{ settings, sibling: own.at(-1) }]);
+    if (end !== 'finished') return partialActionResponse(detail);
+  }
   return okActionResponse(`recreated ${missing.map(containerInstanceIdOf).join(', ')}`);
 }

@@ -85,8 +85,8 @@ export const discoveryTexts: Readonly<Record<string, string>> = {
   'its log ends with: {0}': '로그의 마지막 내용: {0}',
   'it keeps exiting, and was restarted {0} times': '계속 종료되어 {0}번 재시작되었습니다',
   'it is stopped, with exit code {0}': '종료 코드 {0}(으)로 중지되었습니다',
-  'DOCKER_HOST names a remote engine; run Homeostat on that machine':
-    'DOCKER_HOST가 원격 엔진을 가리킵니다. 그 머신에서 Homeostat을 실행하세요',
+  'DOCKER_HOST or the Docker context names a remote engine; run Homeostat on that machine':
+    'DOCKER_HOST 또는 Docker 컨텍스트가 원격 엔진을 가리킵니다. 그 머신에서 Homeostat을 실행하세요',
   'no service has the label {0}; Compose projects on this engine: {1}':
     '레이블이 {0}인 서비스가 없습니다. 이 엔진의 Compose 프로젝트: {1}',
   'The log of {0} was not read: {1}': '{0}의 로그를 읽지 못했습니다: {1}',

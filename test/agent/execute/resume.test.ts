@@ -89,6 +89,18 @@ test('an undo that stopped halfway leaves its targets in quarantine', () => {
   expect(run.asks).toEqual(['notify']);
 });
 
+test('a step that was interrupted between two replicas goes on', () => {
+  const run = twoSteps().facts().answer('partial', { resumable: true }).restart().facts();
+  expect(run.sent).toEqual(['apply s1', 'apply s1']);
+});
+
+test('a call that is still being finished outlasts its step, for an hour at most', () => {
+  const run = twoSteps().facts().answer('unknown');
+  for (const minutes of [1, 2, 3, 59]) run.at(minutes * 60_000).answer('unknown', { isInProgress: true });
+  expect(run.phase).toBe('reading-back');
+  expect(run.at(61 * 60_000).answer('unknown', { isInProgress: true }).outcome).toMatchObject({ result: 'error' });
+});
+
 test('only a restart that is half done is finished', () => {
   const next = (status: 'ok' | 'partial' | 'refused') =>
     new SteppedExecution(planOf([{}, { action: actionOn('instance.restart', 'a'), undo: null }, {}]))

@@ -85,10 +85,11 @@ test('a deletion is recorded once it has lasted, and is taken back by the return
 
 test('what follows a write of the agent is its own', () => {
   const { see, state } = watch([web()]);
-  state.history.noteOwn('limits', 'shop-web', startMs + 58_000);
-  expect(see(60, web({ memory: 2 ** 28 }))).toMatchObject([
+  state.history.noteOwn('limits', 'shop-web', startMs + 58_000)(startMs + 200_000);
+  expect(see(320, web({ memory: 2 ** 28 }))).toMatchObject([
     { isOwn: true, whyNot: expect.stringContaining('outstanding ls') },
   ]);
+  expect(see(400, web({ memory: 2 ** 27 }))[0]).toMatchObject({ by: 'docker update' });
 });
 
 test('a mounted file that differs at a later start is explained, and not undone', () => {
@@ -132,3 +133,29 @@ test.each<ContainerOptions>([{ hostConfig: { ReadonlyRootfs: true } }, { config:
     ]);
   },
 );
+
+test.each<[string, ContainerOptions]>([
+  ['networks.orders-net', { networks: { 'orders-net': { Aliases: ['web', 'api'] } } }],
+  ['labels.proxy.port', { labels: { 'proxy.port': '8002' } }],
+  ['restart', { hostConfig: { RestartPolicy: { Name: 'always' } } }],
+  ['HostConfig.Novel', { hostConfig: { Novel: 1 } }],
+  ['config hash', { labels: { 'com.docker.compose.config-hash': 'abc' } }],
+])('a difference in %s is a change', (path, options) => {
+  expect(watch([deployed(-900, [])]).see(60, deployed(60, [], options))).toMatchObject([{ fields: [{ path }] }]);
+});
+
+test.each([
+  ['one slow deploy is one set', 200, 190, 1],
+  ['two deploys within seconds are two sets', 61, 63, 2],
+])('%s', (_, firstStartS, secondCreationS, sets) => {
+  const service = (name: string, createdS: number, startedS: number) =>
+    deployed(createdS, [`AT=${createdS}`], {
+      name,
+      labels: { 'homeostat.workload': name },
+      startedAt: new Date(startMs + startedS * 1_000).toISOString(),
+    });
+  const { see } = watch([service('a', -900, -899), service('b', -901, -899)]);
+  const changes = see(300, service('a', 60, firstStartS), service('b', secondCreationS, 201));
+  expect(changes.map(({ deploy }) => deploy?.name)).toEqual(['Compose project shop', 'Compose project shop']);
+  expect(new Set(changes.map(({ setId }) => setId)).size).toBe(sets);
+});

@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import type { ProposalContext } from '../../../agent/plan/proposals/context.ts';
 import { scaleRangeRefusal } from '../../../agent/plan/proposals/scale-range.ts';
 import {
-  cloneCreateOptions,
+  asReplica,
+  cloneOf,
+  createOptionsOf,
   extraNetworksOf,
   nextContainerName,
   whyContainerNotClonable,
@@ -34,6 +36,7 @@ const template = {
   NetworkSettings: { Networks: {} },
 } as unknown as ContainerInspectInfo;
 
+const cloneCreateOptions = (...given: Parameters<typeof cloneOf>) => createOptionsOf(cloneOf(...given));
 const clone = cloneCreateOptions(template, { name: 'worker-7', actionId: 'D-9.1', desired: 7 });
 
 test('replaces the old name only in values that equal it exactly', () => {
@@ -101,7 +104,7 @@ test('a recreated Compose container keeps its labels, networks and aliases', () 
   expect(again.NetworkingConfig).toEqual({
     EndpointsConfig: { shop_default: { Aliases: ['shop-worker-2', 'worker'] } },
   });
-  expect(extraNetworksOf(composed, 'shop-worker-2')).toEqual([
+  expect(extraNetworksOf(composed)).toEqual([
     ['shop_back', { Aliases: ['worker'], IPAMConfig: { IPv4Address: '10.0.1.9' } }],
   ]);
 });
@@ -117,7 +120,7 @@ test("an added Compose container gets its own number and address, and the servic
   expect(more.NetworkingConfig).toEqual({
     EndpointsConfig: { shop_default: { Aliases: ['shop-worker-3', 'worker'] } },
   });
-  expect(extraNetworksOf(composed, 'shop-worker-3')).toEqual([['shop_back', { Aliases: ['worker'] }]]);
+  expect(extraNetworksOf(asReplica(composed, 'shop-worker-3'))).toEqual([['shop_back', { Aliases: ['worker'] }]]);
 });
 
 test('refuses to clone a container with a published port or a writable volume', () => {

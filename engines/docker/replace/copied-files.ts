@@ -1,0 +1,124 @@
+import { existsSync, statSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { posix } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import type Docker from 'dockerode';
+import { secondMs } from '../../../model/time.ts';
+import { type ContainerSettings, containerInstanceIdOf, dockerComposeLabels } from '../container.ts';
+import { nullIfNotFound } from '../inventory.ts';
+import { type TarFile, tarFiles } from '../tar-files.ts';
+
+/*
+ * Compose copies inline configs and secrets into a container, and `inspect` does not list them. They came in a tar
+ * archive, so their times are whole seconds. That tells them from the PID files and caches of the program, which its
+ * successor must not inherit.
+ */
+
+/** Each costs a request. */
+const examinedMax = 200;
+const bytesMax = 32 * 2 ** 20;
+/** More files than this that are older than their container are an archive that the program has unpacked. */
+const olderFilesMax = 16;
+const changeKinds = { added: 1, deleted: 2 };
+/** Go's `fs.ModeType`: none of these bits is set for a regular file. */
+const typeBits = 0x8f28_0000;
+
+const isSecretPath = (path: string): boolean => path.startsWith('/run/secrets/');
+
+interface PathStat {
+  readonly path: string;
+  readonly size: number;
+  readonly mode: number;
+  readonly mtime: string;
+}
+
+interface CopyRead {
+  readonly docker: Docker;
+  readonly signal: AbortSignal;
+  /** Include what `docker cp` brought. Under another image, such a file could be a part of the earlier release. */
+  readonly withOlder: boolean;
+  readonly pathsMax?: number;
+}
+
+/**
+ * The files that were copied into a container, named by their whole paths.
+ * @throws if one cannot be read
+ */
+export async function readCopiedFiles(container: ContainerSettings, read: CopyRead): Promise<TarFile[]> {
+  if (container.HostConfig.ReadonlyRootfs) return [];
+  const { docker, signal: abortSignal, pathsMax = examinedMax } = read;
+  const handle = docker.getContainer(container.Id);
+  const answer = await handle.changes({ abortSignal });
+  // If nothing was written, the engine answers `null`, which the client returns as bytes.
+  const changes: { Path: string; Kind: number }[] = Array.isArray(answer) ? answer : [];
+  const written = changes.filter(({ Kind }) => Kind !== changeKinds.deleted).map(({ Path }) => Path);
+  const paths = candidatePaths(written, container);
+  const stats = await Promise.all(paths.slice(0, pathsMax).map((path) => statOf(handle, path, abortSignal)));
+  const archived = stats
+    .flat()
+    .filter(({ path, mode, mtime }) => (mode & typeBits) === 0 && (isSecretPath(path) || !mtime.includes('.')));
+  const { copied = [], older = [] } = Object.groupBy(archived, ({ path, mtime }) =>
+    isSecretPath(path) || Date.parse(mtime) >= Date.parse(container.Created) - secondMs ? 'copied' : 'older',
+  );
+  // The engine creates a missing folder for root, and another user's program could no longer write to it.
+  const isInOwnFolder = ({ path }: PathStat) =>
+    container.Config.User &&
+    changes.some(({ Path, Kind }) => Kind === changeKinds.added && Path === posix.dirname(path));
+  if (read.withOlder && paths.length <= pathsMax && older.length <= olderFilesMax)
+    copied.push(...older.filter((file) => !isInOwnFolder(file)));
+  const id = containerInstanceIdOf(container);
+  if (copied.reduce((sum, { size }) => sum + size, 0) > bytesMax)
+    throw new Error(`the files copied into ${id} exceed ${bytesMax / 2 ** 20} MiB; deploy it yourself`);
+  return Promise.all(
+    copied.map(async ({ path }) => {
+      const [file] = tarFiles(await buffer(await handle.getArchive({ path, abortSignal })));
+      if (file === undefined) throw new Error(`the copied file ${path} of ${id} cannot be read`);
+      return { ...file, name: path };
+    }),
+  );
+}
+
+/** Empty if the program has deleted the file meanwhile. */
+async function statOf(handle: Docker.Container, path: string, abortSignal: AbortSignal): Promise<PathStat[]> {
+  const response: IncomingMessage | null = await handle.infoArchive({ path, abortSignal }).catch(nullIfNotFound);
+  if (response === null) return [];
+  const encoded = String(response.resume().headers['x-docker-container-path-stat']);
+  return [{ ...JSON.parse(Buffer.from(encoded, 'base64').toString()), path }];
+}
+
+/** The written paths that may be copied files. Folders take turns, so that a large cache crowds out no other file. */
+export function candidatePaths(written: readonly string[], { Mounts, HostConfig }: ContainerSettings): string[] {
+  const mounted = new Set([...Mounts.map(({ Destination }) => Destination), ...Object.keys(HostConfig.Tmpfs ?? {})]);
+  const children = Map.groupBy(written.toSorted(), (path) => posix.dirname(path));
+  const leavesOf = (path: string): string[] => {
+    if (mounted.has(path) || /\/(__pycache__|docker-init)$/.test(path)) return [];
+    const inside = children.get(path)?.filter((child) => child !== path);
+    if (inside === undefined) return path === '/' ? [] : [path];
+    return inside
+      .flatMap((child) => leavesOf(child).map((leaf, turn) => ({ leaf, turn })))
+      .sort((a, b) => a.turn - b.turn)
+      .map(({ leaf }) => leaf);
+  };
+  return leavesOf('/').sort((a, b) => Number(isSecretPath(b)) - Number(isSecretPath(a)));
+}
+
+/**
+ * A mounted path that is gone from the host, as far as the agent sees the host's files. Docker would put an empty folder
+ * there at a start, and even at a read of the container's files.
+ */
+export function missingBindSourceOf({ Mounts, Config }: ContainerSettings): string | undefined {
+  const project = Config.Labels[`${dockerComposeLabels.project}.working_dir`];
+  const file = Config.Labels[`${dockerComposeLabels.project}.config_files`]?.split(',')[0];
+  if (!project || !file || !existsSync(file)) return undefined;
+  return Mounts.find(({ Type, Source }) => Type === 'bind' && Source.startsWith(`${project}/`) && isGone(Source))
+    ?.Source;
+}
+
+function isGone(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false }) === undefined;
+  } catch {
+    // The engine may see what the agent's user may not.
+    return false;
+  }
+}
