@@ -66,6 +66,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   budgeted('tue', 5, 'a stolen ingest token', 'attacker', 20_000),
 
   e2e('wed', 50, 'hosts', 'hosts'),
+  e2e('wed', 25, 'replacing containers', 'replacement-'),
   e2e('wed', 8, 'OpenStack', 'cloud-openstack'),
   budgeted('wed', 2, 'falsified journals', 'tamper', 100_000),
   budgeted('wed', 2, 'falsified databases', 'tamper --postgres', 5_000),
