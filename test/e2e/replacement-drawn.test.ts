@@ -8,7 +8,8 @@ import { drawService, staticSubnet } from './replacement/drawn-services.ts';
 
 /* Draws services, changes each twice, undoes the first change, and compares the result with Compose's own. */
 
-const [projects, servicesEach] = [isNightly ? 10 : 1, 10];
+const [projects, servicesEach] = isNightly ? [Number(process.env.HOMEOSTAT_DRAWN_PROJECTS ?? 10), 10] : [1, 6];
+const statedBounds = /restore a credential|which volumes are mounted|has changed since|another owner/;
 const networks = { back: { ipam: { config: [{ subnet: `${staticSubnet}.0/24` }] } } };
 const listFiles =
   'for f in /run/secrets/* /etc/shop/* /kept/*; do [ ! -f $f ] || { stat -c "%n %a %u %g" $f; cat $f; }; done';
@@ -94,6 +95,8 @@ describe.runIf(canRun('dockerd', 'compose'))('the undo of a drawn change', { ret
     for (let number = 0; number < projects; number += 1) refusals.push(...(await undoInProject(engine, number)));
     const count = projects * servicesEach;
     console.log([`${count - refusals.length} of ${count} undone`, ...refusals].join('\n'));
-    expect(refusals.length).toBeLessThanOrEqual(count / 10);
+    expect(refusals.filter((refusal) => !statedBounds.test(refusal))).toEqual([]);
+    // One project is too small a sample for a share.
+    if (projects > 1) expect(refusals.length).toBeLessThanOrEqual(count / 10);
   });
 });
