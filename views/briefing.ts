@@ -72,8 +72,9 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
     currentFigures: (signalId) => currentReasons(sources, signalId)?.map((text) => verbatimStatement(text)),
   });
   const others = causes.filter(({ kind, entity }) => cause && faultKey({ kind, entity }) !== faultKey(cause));
+  const stepCommands = steps.flatMap(({ commands }) => commands.map(({ cli }) => cli));
   const rows = answers.map(({ key, label, lines: statements }): BriefingRow => {
-    const lines = statements.map(lineOf);
+    const lines = statements.map(lineOf).filter(({ kind, text }) => kind !== 'command' || !stepCommands.includes(text));
     if (key === 'where' && others.length > 0)
       lines.push({ kind: 'text', text: `${t`Also`}: ${someNames(others.map(({ title }) => title))}` });
     return {

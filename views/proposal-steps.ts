@@ -107,6 +107,7 @@ export function proposalResultLines(result: ProposalResult): string[] {
   } = result;
   const isFinal = ({ action }: ProposedStep) => isBuiltInActionName(action) && !actionEntryOf(action).reversible;
   return [
+    ...(result.leftOut ?? []),
     ...steps.map(
       (step, index) => `${index + 1}. ${proposedStepText(step)}${isFinal(step) ? ` (${t`cannot be undone`})` : ''}`,
     ),
@@ -119,6 +120,6 @@ export function proposalResultLines(result: ProposalResult): string[] {
     t`verdict: ${term(effect).toUpperCase()}`,
     ...deniedBecause.map((reason) => `- ${reason}`),
     ...(deniedBecause.length > 0 && asksBecause.length > 0 ? [t`it would also need approval:`] : []),
-    ...asksBecause.map((reason) => `- ${reason}`),
+    ...new Set(asksBecause.map((reason) => `- ${reason}`)),
   ];
 }

@@ -19,14 +19,15 @@ export function redactedFieldChange(
 /** Of a multi-line value or a list, only the part from the first to the last line or item that differs. */
 function changedPart(before: unknown, after: unknown): unknown[] {
   if (isDeepStrictEqual(before, after)) return [before, after];
-  if (Array.isArray(before) && Array.isArray(after)) return changedItems(before, after);
+  // A diff escapes what is not ASCII in a list.
+  if (Array.isArray(before) && Array.isArray(after)) return changedItems(before, after, '...');
   if (typeof before !== 'string' || typeof after !== 'string') return [before, after];
-  return changedItems(before.split('\n'), after.split('\n')).map((lines) => lines.join('\n'));
+  return changedItems(before.split('\n'), after.split('\n'), '…').map((lines) => lines.join('\n'));
 }
 
 const isBareFlag = (item: unknown): boolean => /^--?\w[\w.-]*$/.test(`${item}`);
 
-function changedItems(was: readonly unknown[], is: readonly unknown[]): unknown[][] {
+function changedItems(was: readonly unknown[], is: readonly unknown[], gap: string): unknown[][] {
   const shortest = Math.min(was.length, is.length);
   let [head, tail] = [0, 0];
   while (head < shortest && isDeepStrictEqual(was[head], is[head])) head += 1;
@@ -34,9 +35,9 @@ function changedItems(was: readonly unknown[], is: readonly unknown[]): unknown[
   // A value means little without its flag.
   if (isBareFlag(was[head - 1]) && !`${is[head] ?? was[head]}`.startsWith('-')) head -= 1;
   return [was, is].map((items) => [
-    ...(head > 0 ? ['…'] : []),
+    ...(head > 0 ? [gap] : []),
     ...items.slice(head, items.length - tail),
-    ...(tail > 0 ? ['…'] : []),
+    ...(tail > 0 ? [gap] : []),
   ]);
 }
 

@@ -30,6 +30,15 @@ export function manualRollbackOf(blamed: readonly SuspectChange[]): { why: State
   return part?.whyNot && command !== undefined ? { why: partLeftOut(part, part.whyNot), command } : undefined;
 }
 
-/** Whether the deploy's own tool must take it back, since undoing only the other parts is not expected to help. */
-export const needsManualRollback = (blamed: readonly SuspectChange[]): boolean =>
-  (blamed.length > 1 || blamed[0]?.entity.kind === 'resource') && manualRollbackOf(blamed.slice(0, 1)) !== undefined;
+/**
+ * Whether a deploy is left to its own tool: undoing only the other parts is not expected to help, or the tool has begun
+ * to replace it since `sinceMs`.
+ */
+export function needsManualRollback(blamed: readonly SuspectChange[], sinceMs: number): boolean {
+  const [first] = blamed;
+  if (first?.deploy === undefined || (blamed.length === 1 && first.entity.kind === 'workload')) return false;
+  const isBeingReplaced = blamed.some(
+    ({ ended, entity }) => ended && ended.atMs > sinceMs && (ended.how === 'taken-back' || entity.kind === 'resource'),
+  );
+  return isBeingReplaced || manualRollbackOf([first]) !== undefined;
+}

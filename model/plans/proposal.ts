@@ -67,6 +67,8 @@ export interface ProposalResult<Text = string> {
   readonly rehearsal: Text extends string ? Rendered<Rehearsal> : Rehearsal;
   /** The rules and limits that require approval or deny the proposal. */
   readonly reasons: readonly Text[];
+  /** The parts of a deploy that its undo cannot write, and the command that can. */
+  readonly leftOut?: readonly Text[];
   /** Those of `reasons` that no approval lifts. */
   readonly deniedBecause?: readonly Text[];
   /** Set if the proposal is denied only by limits that end by themselves. */

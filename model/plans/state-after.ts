@@ -93,3 +93,6 @@ export interface ExpectedMove {
 /** Whether a guard check describes the state after a plan. Approval requests list all of these. */
 export const isStateAfterCheck = ({ name }: { readonly name: string }): boolean =>
   name.startsWith('stateAfter.') || name === 'resumePoint' || name === 'restartRisk';
+
+/** Whether it names a part of a deploy that an undo cannot write. */
+export const isLeftOutCheck = ({ name }: { readonly name: string }): boolean => name.startsWith('stateAfter.leftOut.');

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { manualRollbackLines, whatChanged } from '../../agent/knowledge/briefing/changes.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { undoPlanParts } from '../../agent/plan/undo/undo-plan.ts';
+import { needsManualRollback } from '../../model/changes/deploys.ts';
+import type { SuspectChange } from '../../model/changes/recorded-change.ts';
 import type { Incident } from '../../model/incident.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { verbatimStatement } from '../../model/statement.ts';
@@ -50,4 +52,15 @@ test('the briefing and the list of changes begin with what cannot be undone, and
   const inventory = testCluster({ recordedChanges: [{ ...change, deploy }, secret] });
   const sets = changeSetsView(knowledge, inventory, { nowMs: noonMs, widerRepairs: ['change-sets'], seesValues: true });
   expect(sets.flatMap(changeSetLines).slice(1, 3)).toEqual(advice);
+});
+
+test.each<[string, Partial<SuspectChange>, boolean]>([
+  ['cannot be written', { whyNot: verbatimStatement('a Secret') }, true],
+  ['has just been taken back', { ended: { how: 'taken-back', atMs: noonMs } }, true],
+  ['was taken back a while ago', { ended: { how: 'taken-back', atMs } }, false],
+  ['can be undone', {}, false],
+])('whether a deploy is left to its tool if its first part %s', (_, more, expected) => {
+  const deploy = { name: 'Helm release shop/app', rollbackCommand: 'helm rollback app -n shop' };
+  const part = { ...change, deploy, isLikely: true, why: verbatimStatement('test'), whyNot: null };
+  expect(needsManualRollback([{ ...part, ...more }, part], atMs)).toBe(expected);
 });

@@ -88,7 +88,8 @@ export function checkFootprint({ plan, facts }: GuardContext): GuardCheck {
     plan.steps.map(({ action }) => action),
     facts.inventory,
   );
-  for (const { action, entity } of planned.filter(isSubject))
+  // Restoring a configuration restarts its readers, which later steps may target.
+  for (const { action, entity } of planned.filter((effect) => isSubject(effect) || effect.how.includes('reverts')))
     if (actedOn.has(entityKey(action.target))) actedOn.add(entityKey(entity));
   const bound = plan.steps.find(({ action }) => !Object.hasOwn(plan.footprint.targets, entityKey(action.target)));
   const changed =

@@ -82,10 +82,7 @@ function wasUndone({ decisions }: Knowledge, { entity, atMs, kind }: TimedChange
 export function manualRollbackLines(knowledge: Knowledge, { id, resolvedAtMs }: Incident): Statement[] {
   const manual = resolvedAtMs === null && manualRollbackOf(likelyChangesOf(knowledge, id));
   if (!manual) return [];
-  return [
-    templated(phrase('{0}. Roll all of it back:'), manual.why),
-    statement('fix-command', { command: manual.command }),
-  ];
+  return [manual.why, statement('fix-command', { command: manual.command })];
 }
 
 /** A rollback can be on offer where an undo is refused. Of the refusals, only the risk to data holds for both. */

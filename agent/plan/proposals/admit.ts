@@ -2,6 +2,7 @@ import type { CommandResult } from '../../../model/command.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
 import { patchRequestOf, patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
+import { isLeftOutCheck } from '../../../model/plans/state-after.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
 import { withMissingApprover, withOwnUnblock } from '../../guard/approval-need.ts';
@@ -229,6 +230,7 @@ function resultOf(agent: AgentStateForProposals, plan: Plan, verdict: Verdict, d
     steps: proposal!.steps.map(({ action, target, value }) => ({ action, target, value })),
     summary,
     rehearsal,
+    ...(checks.some(isLeftOutCheck) && { leftOut: checks.filter(isLeftOutCheck).map((check) => check.why) }),
     reasons: failed.map(describe),
     deniedBecause: failed.filter(denies).map(describe),
     ...(onlyHasToWait(agent, plan, verdict) && { mustWait: true as const }),

@@ -73,7 +73,7 @@ export function orderAroundUndo(
   const isDraining =
     best.triedAtMs !== undefined && best.ended !== undefined && nowMs - best.ended.atMs < aftermathMs / 2;
   if (isDraining || incidentUndoingFor(agent.knowledge, incident.id, nowMs) !== null) return unattended;
-  if (needsManualRollback(likelyChangesOf(agent.knowledge, incident.id))) return unattended;
+  if (needsManualRollback(likelyChangesOf(agent.knowledge, incident.id), nowMs - aftermathMs / 2)) return unattended;
   const undo = useful.find(({ undoes }) => undoes !== undefined);
   const isBlocked = (plan: Plan) =>
     failedChecksOfPlan(agent, plan, nowMs).some(

@@ -79,7 +79,6 @@ export const changeSetTexts = {
   '{0} changed {1}, which the agent cannot undo: {2}':
     '{0}이(가) {1}을(를) 변경했으며, 에이전트는 이를 되돌릴 수 없습니다: {2}',
   'to take all of it back, run: {0}': '전체를 되돌리려면 실행하세요: {0}',
-  '{0}. Roll all of it back:': '{0}. 전체를 롤백하세요:',
   'Roll back the whole deploy': '배포 전체 롤백',
   'the agent cannot write all of it': '에이전트가 일부를 쓸 수 없습니다',
   'it is part of the same deploy': '같은 배포의 일부입니다',

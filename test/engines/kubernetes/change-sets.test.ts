@@ -130,8 +130,8 @@ test.each([
 });
 
 test.each([
-  [['-a', '--port=1', '-z'], '["…","--port=2","…"]'],
-  [['-a', '--port', '1'], '["…","--port","2"]'],
+  [['-a', '--port=1', '-z'], '["...","--port=2","..."]'],
+  [['-a', '--port', '1'], '["...","--port","2"]'],
 ])('of the arguments %j, only the changed one is shown', (args, after) => {
   const history = new KubeChangeHistory();
   history.seen('Deployment', object('web', running({ args })));

@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest';
+import { planFootprintOf } from '../../../../agent/guard/footprint.ts';
+import type { GuardContext } from '../../../../agent/guard/guard-input.ts';
+import { checkFootprint } from '../../../../agent/guard/limits/targets.ts';
 import { undoPlanParts } from '../../../../agent/plan/undo/undo-plan.ts';
 import type { RecordedChange } from '../../../../model/changes/recorded-change.ts';
 import type { RollbackChange } from '../../../../model/changes/rollback-change.ts';
@@ -127,4 +130,24 @@ test.each<[Partial<RollbackChange>, string]>([
   const workloads = testCluster().workloads.map((workload) => ({ ...workload, previousVersion: 'old', rollbacks }));
   const actions = [actionOn('workload.rollback', 'worker', { toVersion: 'old' })];
   expect(verdictFor({ policy: policyWith(), actions, facts: { inventory: testCluster({ workloads }) } })).toBe(verdict);
+});
+
+test.each([
+  ['worker', true],
+  ['gateway', false],
+])('whether a worker may have changed after the undo of a configuration that %s reads', (reader, holds) => {
+  const settings = recordedChange(reader, { id: 'C-settings', entity: { kind: 'resource', id: 'ConfigMap/settings' } });
+  const before = testCluster({ recordedChanges: [settings, change] });
+  const { steps } = undoPlanParts([settings, change]);
+  const plan = {
+    decisionId: 'D-7',
+    steps,
+    footprint: planFootprintOf(
+      steps.map(({ action }) => action),
+      before,
+    ),
+  };
+  const inventory = { ...before, workloads: before.workloads.map((workload) => ({ ...workload, generation: 'next' })) };
+  const history = [priorAction({ decisionId: 'D-7', target: settings.entity })];
+  expect(checkFootprint({ plan, facts: { inventory, history } } as unknown as GuardContext).ok).toBe(holds);
 });
