@@ -77,7 +77,7 @@ describe.runIf(canRun('dockerd', 'compose')).concurrent('replacing a container o
     const { driver, change, recordedChanges } = await changeMode(project, web, { guest });
     expect(recordedChanges).toMatchObject([{ undo: { rolledIds: ['vpn-web', 'vpn-guest'] } }]);
     for (const [command, status, detail] of [
-      ['touch', 'partial', 'code 3|non running'],
+      ['touch', 'partial', 'code 3'],
       ['rm', 'ok', 'is started'],
     ] as const) {
       await project.shell('web', `${command} /kept/broken-1`);

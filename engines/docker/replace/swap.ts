@@ -123,10 +123,13 @@ async function startSuccessors(docker: Docker, swap: Swap): Promise<string | und
   for (const { name, old } of pairs) if (old) await rename(docker, old, interimName(roleAsideOf(old), name));
   for (const { name, next } of pairs) await rename(docker, next, name);
   for (const { old } of pairs.toReversed()) if (old) await stopGracefully(docker, old);
-  for (const { next } of pairs) await start(docker, next.Id);
-  // A container that was down is nothing to return to, and its successor may need another service's undo first.
-  const watched = pairs.filter(({ old }) => old && roleAsideOf(old) === 'old');
-  return (await Promise.all(watched.map(({ next }) => whyNotRunning(docker, next.Id)))).find(Boolean);
+  for (const { old, next } of pairs) {
+    await start(docker, next.Id);
+    // A container that was down is nothing to return to, and its successor may need another service's undo first.
+    const why = old && roleAsideOf(old) === 'old' && (await whyNotRunning(docker, next.Id));
+    if (why) return why;
+  }
+  return undefined;
 }
 
 async function whyNotRunning(docker: Docker, id: string): Promise<string | undefined> {
