@@ -27,7 +27,9 @@ export function failExecution(turn: ExecutionTransitionContext, failure: Executi
     finishAfterUndo(turn, 'not-needed', null);
     return;
   }
+  // A call that failed may have been reversed, and its own answer says what runs.
   if (
+    execution.call?.ok !== false &&
     execution.plan.steps.some(
       (step, index) => execution.applied.includes(index) && leavesBadVersion(execution.plan, step),
     )
