@@ -27,7 +27,7 @@ import { resumeExecutions } from './execute/resume.ts';
 import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
 import { expireEntities } from './expire-entities.ts';
 import { planGiveBacks } from './give-back/plan-give-backs.ts';
-import { requestApproval, withdrawApproval } from './guard/approvals.ts';
+import { approvedUntilMs, requestApproval, withdrawApproval } from './guard/approvals.ts';
 import { awaitPreflight, refreshApproval } from './guard/asking.ts';
 import { decideVerdictWithoutHints } from './guard/decide.ts';
 import {
@@ -56,6 +56,7 @@ import {
   ingestPushedObservations,
 } from './monitor/ingest.ts';
 import { indexInventory, pullRequestOf } from './monitor/inventory-index.ts';
+import { latencyOf } from './monitor/monitor.ts';
 import { allocatePushQuotas } from './monitor/push-quotas.ts';
 import { measureThroughput } from './monitor/throughput.ts';
 import { runPatchRollout } from './patching/run-rollout.ts';
@@ -248,7 +249,7 @@ function evaluateDecision(agent: AgentState, log: StepLog, decision: Decision, n
     if (wouldAsk) log.note(requestApproval(plan, verdict, nowMs));
   } else if (approval.state === 'approved' && actions.size === 0) {
     // If the guard asks again, the policy has changed and this approval no longer satisfies it.
-    if (verdict.effect === 'ask' || nowMs - approval.atMs >= approval.need.expiresMs)
+    if (verdict.effect === 'ask' || nowMs >= (approvedUntilMs(approval) ?? 0))
       log.note(withdrawApproval(approval, nowMs, statement('approval-unused', { why: verdict.why })));
   }
 }
@@ -291,7 +292,7 @@ function runExecutor(agent: AgentState, log: StepLog, nowMs: number, inputs: rea
       nowMs,
     );
   }
-  log.requests.push(...followUpUnansweredCalls(agent.executions, nowMs));
+  log.requests.push(...followUpUnansweredCalls(agent.executions, nowMs, latencyOf(agent.monitor)));
 }
 
 /** After a restart, resumes interrupted plans before any new one starts. */
@@ -328,9 +329,11 @@ function executionContext(agent: AgentState, decision: Decision | null, nowMs: n
     health: (plan) => clusterHealthOf(facts(), agent.knowledge, plan),
     telemetry: agent,
     knowledge: agent.knowledge,
+    latencyOf: (integration) => latencyOf(monitor, integration),
     addressOf: (action) => actionRoutingOf(monitor, action),
     sloLost: decision === null ? null : sloLostSince(agent, decision.plan, nowMs),
     pullRequest: decision && pullRequestOf(decision.id, monitor.inventory),
+    approvedUntilMs: approvedUntilMs(decision?.approval),
     factsAtMs: decision === null ? 0 : (agent.guard.factsRead.get(decision.id)?.atMs ?? 0),
   };
 }

@@ -44,6 +44,8 @@ export interface ExecutionContext {
   readonly knowledge?: TrialKnowledge;
   /** The integration that executes an action, and what that integration reported about the target. */
   addressOf(action: ActionSpec): ActionRouting;
+  /** The measured latency of an integration, or of the slowest if none is named. */
+  latencyOf?(integration?: string | null): number;
   /**
    * How long SLOs have been violated since the plan was made (`lostMs`), out of the total time elapsed (`overMs`). Null
    * if not measured.
@@ -51,6 +53,8 @@ export interface ExecutionContext {
   readonly sloLost: { readonly lostMs: number; readonly overMs: number } | null;
   /** The pull request opened for this decision, while its change has not reached the cluster. */
   readonly pullRequest?: PullRequest | null;
+  /** When the plan's granted approval expires; absent if it has none. */
+  readonly approvedUntilMs?: number | undefined;
   /** When fresh facts were last read for this decision. */
   readonly factsAtMs: number;
 }

@@ -1,7 +1,11 @@
 import { entityKey } from '../../model/entity.ts';
 import type { Plan } from '../../model/plan.ts';
 import { warmUpMs } from '../analyze/recovery/recovery.ts';
+import type { AgentStateForGuard } from '../guard/guard.ts';
+import { lastingDenialsOf } from '../guard/waiting.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
+import { actionRoutingOf } from '../monitor/action-address.ts';
+import { isSourceSilent, type Monitor } from '../monitor/monitor.ts';
 
 /** An approval request younger than this is assumed to be unread, so it may still be replaced by a larger plan. */
 const unreadMs = 15_000;
@@ -27,4 +31,19 @@ export function shouldKeepApprovalRequest(current: Decision | null, best: Plan |
 export function isRequestAwaitingWarmUp({ approval }: Decision, beganAtMs: number | null, nowMs: number): boolean {
   if (approval?.state !== 'requested' || beganAtMs === null) return false;
   return approval.requestedAtMs < beganAtMs && Math.abs(nowMs - beganAtMs) < warmUpMs;
+}
+
+/** Whether an approved plan only waits for its turn. No rival replaces it then; the wait ends with the approval. */
+export function isApprovedAndWaiting(agent: AgentStateForGuard, decision: Decision | null, nowMs: number): boolean {
+  if (decision?.approval?.state !== 'approved' || decision.outcome !== null) return false;
+  return lastingDenialsOf(agent, decision.plan, nowMs).length === 0;
+}
+
+/** Whether a request or an approval is about an engine that is silent. A fault that is out of sight has not ended. */
+export function isApprovalAwaitingEngine(monitor: Monitor, decision: Decision | null, nowMs: number): boolean {
+  if (decision?.outcome !== null || !['requested', 'approved'].includes(decision.approval?.state ?? '')) return false;
+  return decision.plan.steps.some(({ action }) => {
+    const { integration } = actionRoutingOf(monitor, action);
+    return integration != null && monitor.rawParts.has(integration) && isSourceSilent(monitor, integration, nowMs);
+  });
 }

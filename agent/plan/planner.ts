@@ -10,7 +10,7 @@ import { adopt, dropCurrent, isPermanentlyDenied, unapprovedPlans } from './deci
 import { applyLlmRankings, requestLlmRankings } from './llm-ranking/llm-ranking.ts';
 import { isInLlmPreferenceWindow, isModelsChoice } from './llm-ranking/preference.ts';
 import { recordOptions } from './options.ts';
-import { isRequestAwaitingWarmUp } from './pending-approval.ts';
+import { isApprovalAwaitingEngine, isApprovedAndWaiting, isRequestAwaitingWarmUp } from './pending-approval.ts';
 import { causeKeyOf } from './plan-effects.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, incidentPlanningOf, isPending } from './planner-state.ts';
@@ -94,7 +94,7 @@ function dropStalledPreference(
 /** The sources propose, the vetoes drop, and the best of the rest becomes the decision. */
 function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, nowMs: number): void {
   const situation = situationOf(agent, incident, nowMs);
-  if (situation === null) return;
+  if (situation === null || isApprovalAwaitingEngine(agent.monitor, situation.last, nowMs)) return;
   const { last } = situation;
   const planning = incidentPlanningOf(agent.planner, incident.id);
   const { kept, dropped } = applyVetoes(proposeCandidates(situation), situation);
@@ -105,6 +105,8 @@ function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, n
     if (last !== null && isRequestAwaitingWarmUp(last, agent.monitor.beganAtMs, nowMs)) return;
     dropCurrent(agent, log, planning, nowMs, statement('no-playbook-fits'));
     recordOptions(situation, log, planning, { ranked: [], dropped });
+  } else if (isApprovedAndWaiting(agent, last, nowMs)) {
+    return;
   } else if (hasTrustChanged(last, drafts)) {
     dropCurrent(agent, log, planning, nowMs, statement('trust-changed'));
     // In this pass, or weaker evidence would delay the plan.

@@ -1,10 +1,12 @@
 import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Clock, IntegrationStateStore } from '../../agent/ports.ts';
-import type { InventoryPart } from '../../model/inventory.ts';
+import type { InventoryPart, Workload } from '../../model/inventory.ts';
 import type { ClusterEvent, InventoryObservation } from '../../model/observation.ts';
+import type { EngineLatency } from '../shared/engine-latency.ts';
 import { storeSection } from '../shared/store-section.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
+import { copiedFileWatch } from './changes/copied-file-watch.ts';
 import { dockerErrorMessage, type LazyDockerClient } from './client.ts';
 import { ComposeRevisions } from './compose-revisions.ts';
 import {
@@ -27,6 +29,7 @@ import { ContainerLifecycles } from './lifecycles.ts';
 import { memoryKillConditions } from './memory-kills.ts';
 import { MountedConfigs } from './mounted-configs.ts';
 import { RemovedContainers } from './removed-containers.ts';
+import { sourcesOfContainer } from './sources.ts';
 import { SwarmServicePoller } from './swarm.ts';
 import type { ContainerVersionHistory } from './versions.ts';
 import { inferDockerWorkloadChanges } from './workload-changes.ts';
@@ -50,6 +53,8 @@ export interface DockerClusterReader {
   readonly lifecycles: ContainerLifecycles;
   /** What these have read shows in the edges of later snapshots. */
   readonly configs: MountedConfigs;
+  /** Set if containers may be replaced. */
+  readonly readCopies: ReturnType<typeof copiedFileWatch> | null;
   read(signal: AbortSignal): Promise<DockerReadResult>;
   /** Containers in the last snapshot, oldest first. */
   containers(): readonly ContainerInspectInfo[];
@@ -61,6 +66,7 @@ export interface DockerClusterReader {
 }
 
 interface ReaderOptions {
+  readonly latency?: EngineLatency;
   readonly shutdownGraceMs?: number | undefined;
   readonly versions?: ContainerVersionHistory | undefined;
   readonly changes?: DockerChangeHistory;
@@ -78,7 +84,7 @@ export function dockerClusterReader(
   label: string,
   clock: Clock,
   store: IntegrationStateStore | null,
-  { shutdownGraceMs, versions, changes: changeHistory }: ReaderOptions = {},
+  { latency, shutdownGraceMs, versions, changes: changeHistory }: ReaderOptions = {},
 ): DockerClusterReader {
   const revisions = new ComposeRevisions(store && storeSection(store, 'revisions'));
   const memory: ReaderState = {
@@ -93,12 +99,14 @@ export function dockerClusterReader(
   };
   const { history, removed, lifecycles, configs, addresses } = memory;
   const swarm = new SwarmServicePoller(label);
+  versions?.remember(changeHistory?.replacedContainers(clock.nowMs()) ?? []);
   return {
+    readCopies: changeHistory?.mayRecreate ? copiedFileWatch(docker, changeHistory) : null,
     history,
     removed,
     lifecycles,
     configs,
-    async read(signal) {
+    read: inTurn(async (signal) => {
       const observedAtMs = clock.nowMs();
       try {
         // Race the calls below against the abort signal, because some Docker client calls ignore it.
@@ -109,16 +117,26 @@ export function dockerClusterReader(
         const changes = applySnapshot(memory, snapshot, observedAtMs);
         const own = partOf(memory, snapshot, observedAtMs);
         const tasks = snapshot.containers.filter(({ Config }) => swarmTaskLabel in Config.Labels).length;
-        const ofSwarm = await swarm.observe(client, snapshot.info.swarmRole ?? null, tasks, observedAtMs);
+        const ofSwarm = await swarm.observe(client, snapshot.info.swarmRole ?? null, tasks, clock.nowMs());
         const conditions = [...(own.conditions ?? []), ...(ofSwarm.conditions ?? [])];
-        changeHistory?.recordSnapshot(memory.members ?? [], own.workloads ?? [], snapshot.info, observedAtMs);
+        changeHistory?.recordSnapshot(
+          memory.members ?? [],
+          own.workloads ?? [],
+          snapshot.info,
+          observedAtMs,
+          lifecycles.replacing,
+        );
         const recorded = changeHistory && { recordedChanges: changeHistory.list() };
         const part = { ...own, ...ofSwarm, ...recorded, ...(conditions.length > 0 && { conditions }) };
-        return { ok: true, inventory: { kind: 'inventory', source: 'docker', observedAtMs, part }, changes };
+        return {
+          ok: true,
+          inventory: { kind: 'inventory', source: 'docker', observedAtMs, part, ...latency?.reported },
+          changes,
+        };
       } catch (error) {
         return { ok: false, why: dockerErrorMessage(error) };
       }
-    },
+    }),
     containers: () => memory.members ?? [],
     isIgnored: (containerId) => memory.ignored.has(containerId),
     endpoints: () =>
@@ -126,6 +144,20 @@ export function dockerClusterReader(
         toMetricsEndpoint(container, container.State.Running ? containerAddressOf(container) : null),
       ),
     lastAddressOf: (instanceId) => addresses.get(instanceId) ?? null,
+  };
+}
+
+/** Lets one read run at a time. An older snapshot that arrived after a newer one would look like a change back. */
+function inTurn(read: DockerClusterReader['read']): DockerClusterReader['read'] {
+  let queue: Promise<unknown> = Promise.resolve();
+  return (signal) => {
+    const earlier = queue;
+    const result = Promise.race([aborted(signal), earlier]).then(
+      () => read(signal),
+      (error): DockerReadResult => ({ ok: false, why: dockerErrorMessage(error) }),
+    );
+    queue = earlier.then(() => result);
+    return result;
   };
 }
 
@@ -174,7 +206,7 @@ function applySnapshot(memory: ReaderState, snapshot: DockerSnapshot, observedAt
   const changes = before && inferDockerWorkloadChanges({ before, now: members, removed }, observedAtMs);
   removed.forget(memory.ignored);
   removed.recordSnapshot(members, observedAtMs);
-  memory.versions?.record(members, (id) => removed.of(id).length > 0);
+  memory.versions?.record(members, snapshot.info, (id) => removed.of(id).length > 0);
   history.retainOnly(memberIds);
   for (const container of members) {
     const address = containerAddressOf(container);
@@ -220,7 +252,7 @@ function partOf(memory: ReaderState, snapshot: DockerSnapshot, nowMs: number): I
     ...part,
     workloads: part.workloads!.map((workload) => ({
       ...workload,
-      previousVersion: versions?.previousOf(workload.id) ?? null,
+      ...(versions && rollbackFactsOf(workload.id, versions, containers)),
       ...(rolling.has(workload.id) && { rollout: 'rolling' }),
     })),
     instances,
@@ -231,6 +263,19 @@ function partOf(memory: ReaderState, snapshot: DockerSnapshot, nowMs: number): I
 
 function aborted(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
+    signal.throwIfAborted();
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
+}
+
+function rollbackFactsOf(
+  workloadId: string,
+  versions: ContainerVersionHistory,
+  members: readonly ContainerInspectInfo[],
+): Partial<Workload> {
+  const [previousVersion, rollbacks] = [versions.previousOf(workloadId), versions.rollbacksOf(workloadId)];
+  if (rollbacks === undefined) return { previousVersion };
+  const paths = rollbacks.find(({ toVersion }) => toVersion === previousVersion)?.fields.map(({ path }) => path);
+  const newest = members.findLast((container) => containerWorkloadIdOf(container) === workloadId);
+  return { previousVersion, rollbacks, ...(newest && { sources: sourcesOfContainer(newest, paths) }) };
 }

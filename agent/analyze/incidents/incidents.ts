@@ -3,6 +3,7 @@ import type { EntityRef, IncidentId } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import type { Feedback } from '../../../model/incidents/feedback.ts';
+import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import { isAnomalySignal } from '../../knowledge/signal-shapes.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -100,11 +101,10 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
       group.lead === undefined &&
       group.signals.some((signal) => followsConsumerRollout(signal, input.monitor, topology));
     const held = claimIncidents(sharing, group, topology, isRollout);
-    const open = [...registry.cases.values()].map(({ incident }) => incident);
     const unexcused = group.signals.filter(({ id }) => !input.excused?.has(id));
     const mayOpen = () =>
       warrantsIncident(unexcused.filter((signal) => !isExpectedOfRollout(signal, input, topology))) &&
-      canOpenIncident(open, group) &&
+      canOpenIncident(openFaultsOf(registry), group) &&
       admitWithinLogIncidentLimit(registry, group, input.nowMs);
     if (held.length === 0 && !mayOpen()) continue;
     const explaining = held[0] ?? (isAlertGroup(group) ? undefined : incidentExplaining(registry, group, topology));
@@ -127,6 +127,13 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     .map((one) => one.incident)
     .filter((i) => hasIncidentChanged(before.get(i.id), i));
   return { incidents: [...changed, ...over], diagnoses };
+}
+
+/** Lost telemetry is left out: it says nothing of what an alert on the same entity reports. */
+function openFaultsOf({ cases }: IncidentRegistry): Incident[] {
+  return [...cases.values()].flatMap(({ incident, signals }) =>
+    incident.trust === undefined && isOnlyLostTelemetry(signals.values()) ? [] : incident,
+  );
 }
 
 /** Compares incidents by content, ignoring `atMs`, because two updates in one tick may cancel out. */
@@ -153,8 +160,13 @@ function incidentsOfGroup(registry: IncidentRegistry, group: SignalGroup, nowMs:
     ({ signals }) => signals.values().map(intrusionIdOf).next().value === intrusion,
   );
   if (intrusion !== undefined) return alike;
+  // A blind spot that spreads must not take over the incident of a fault within it.
+  const isWideBlindSpot = group.anchor.kind !== 'instance' && isOnlyLostTelemetry(group.signals);
+  const isFaultWithin = ({ incident, signals }: TrackedIncident) =>
+    isWideBlindSpot && incident.entity.kind === 'instance' && !isOnlyLostTelemetry(signals.values());
   return alike.filter(
     (one) =>
+      !isFaultWithin(one) &&
       isOfSameTier(one.incident, group) &&
       (group.signals.some((signal) => one.signals.has(signal.id)) ||
         continuesLoss(one, group, nowMs) ||

@@ -1,4 +1,5 @@
 import { settingsOf } from '../../../model/actions.ts';
+import { needsManualRollback } from '../../../model/changes/deploys.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
@@ -6,7 +7,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan, type Plan, type PlanStep } from '../../../model/plan.ts';
 import { templated } from '../../../model/statement.ts';
 import { aftermathMs, hasFailedSince } from '../../analyze/diagnose/rank-changes.ts';
-import { incidentUndoingFor } from '../../knowledge/undo-queries.ts';
+import { incidentUndoingFor, likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import type { Veto } from '../candidate.ts';
@@ -27,15 +28,16 @@ export const missesBlamedChange: Veto = (candidate, situation) => {
   const isUseless =
     reloadsChange(agent, plan, blamed) || (plan.steps.some(rollsBack) && isFixedByHand(agent, incident, blamed));
   // What runs by itself needs no approver's attention, and need not wait.
-  const mustWait = isBeingUndone(blamed, situation) && (isPageOnlyPlan(plan) || !runsUnattended(candidate));
+  const mustWait = awaitsUndo(blamed, situation) && (isPageOnlyPlan(plan) || !runsUnattended(candidate));
   return isUseless || mustWait
     ? templated(phrase('it does not fit the change that is blamed, or waits for its undo'))
     : null;
 };
 
-function isBeingUndone({ triedAtMs, ended }: RecordedChange, { agent, incident, nowMs }: Situation): boolean {
+function awaitsUndo({ triedAtMs, ended }: RecordedChange, { agent, incident, nowMs }: Situation): boolean {
   const isDraining = triedAtMs !== undefined && ended !== undefined && nowMs - ended.atMs < aftermathMs / 2;
-  return isDraining || incidentUndoingFor(agent.knowledge, incident.id, nowMs) !== null;
+  const isManual = needsManualRollback(likelyChangesOf(agent.knowledge, incident.id), nowMs - aftermathMs / 2);
+  return isDraining || isManual || incidentUndoingFor(agent.knowledge, incident.id, nowMs) !== null;
 }
 
 /** Whether a release that crashed has been replaced by one that does not. A rollback would then discard the fix. */
