@@ -69,21 +69,10 @@ function secretsOf(value: unknown, name: string): string[] {
 }
 
 /** Whether the earlier value has a credential that the later one lacks. Another port beside the same password does not. */
-export function restoresCredential(before: unknown, after: unknown, name: string): boolean {
+function restoresCredential(before: unknown, after: unknown, name: string): boolean {
   const kept = piecesOf(after);
   return secretsOf(before, name).some((secret) => !kept.includes(secret));
 }
-
-/** The protection that a change of settings may have added. */
-export function settingProtectionOf(
-  fields: readonly { path: string; before: unknown; after: unknown }[],
-): Statement | undefined {
-  const touched = fields.find(touchesSecuritySetting);
-  return touched && templated(phrase('a setting of TLS or authentication in {0}'), touched.path);
-}
-
-export const privilegeProtection = (path: string): Statement =>
-  templated(phrase('a limit on privileges, host access or exposure in {0}'), path);
 
 /** A field that going back would write, with unredacted values. */
 export interface RestoredField {
@@ -97,15 +86,21 @@ export interface RestoredField {
   readonly isPrivilege: boolean;
 }
 
+function protectionIn(field: RestoredField): Statement[] {
+  if (field.isPrivilege)
+    return [templated(phrase('a limit on privileges, host access or exposure in {0}'), field.path)];
+  return touchesSecuritySetting(field)
+    ? [templated(phrase('a setting of TLS or authentication in {0}'), field.path)]
+    : [];
+}
+
 /** What going back would expose. A rollback, a revert and an undo are all judged by this. */
 export function exposureOf(restored: readonly RestoredField[]): Pick<RollbackChange, 'credentials' | 'protections'> {
   return {
     credentials: restored.flatMap(({ path, name, before, after }) =>
       restoresCredential(before, after, name) ? path : [],
     ),
-    protections: restored.flatMap((field) =>
-      field.isPrivilege ? privilegeProtection(field.path) : (settingProtectionOf([field]) ?? []),
-    ),
+    protections: restored.flatMap(protectionIn),
   };
 }
 
