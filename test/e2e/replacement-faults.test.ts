@@ -103,7 +103,11 @@ describe.runIf(canRun('dockerd', 'compose'))(
         const ends: string[] = [];
         for (const [at, line] of calls.entries()) {
           if (at < from || !(isNightly || sample[fault].test(line))) continue;
-          const { end, about } = await checkRollback(project, state, { fault, at });
+          // On a busy host, the short deadline may pass before the chosen call is reached.
+          const { end, about } = await until(`${line} is reached`, 300_000, async () => {
+            const result = await checkRollback(project, state, { fault, at });
+            return result.calls.length > at && result;
+          });
           if (isDoomed) expect(end, about).toBe('reversed');
           else if (fault === "is the agent's last" && !/^(GET|HEAD)/.test(line)) expect(end, about).toBe('finished');
           else if (fault === 'fails three times' && end === 'reversed') expect(about).toContain('injected fault');

@@ -23,7 +23,7 @@ import { movedToHost } from './peers.ts';
 import { patiently, type SwapPair, type SwapResult, settleSwap } from './swap.ts';
 
 /** A container that is to run. */
-export interface WantedContainer {
+interface WantedContainer {
   readonly settings: ContainerSettings;
   /** The container that it replaces. */
   readonly old?: ContainerInspectInfo;
