@@ -38,6 +38,14 @@ const layers: readonly Layer[] = [
     instead: '',
   },
   {
+    name: 'hashes of secrets',
+    files: /^model\/secrets\/fingerprints\.ts$/,
+    mayImport: nothing,
+    packages: /^node:crypto$/,
+    why: 'every layer redacts, so this may add nothing but a pure hash function',
+    instead: 'move the behaviour to the layer that needs it',
+  },
+  {
     name: 'records',
     files: /^model\//,
     mayImport: /^model\//,
