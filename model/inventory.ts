@@ -5,6 +5,7 @@ import type { Serverless } from './capacity/serverless.ts';
 import type { Drift, FieldSource, PullRequest } from './changes/field-source.ts';
 import type { RecordedChange } from './changes/recorded-change.ts';
 import type { ResourceScope } from './changes/revertible-change.ts';
+import type { RollbackChange } from './changes/rollback-change.ts';
 import type { DeclaredContainer, InstanceContainer } from './cluster/containers.ts';
 import type { TeamDomain } from './cluster/domain.ts';
 import type { EntityAlias } from './cluster/entity-alias.ts';
@@ -93,6 +94,8 @@ export interface Volume {
 /** A set of instances that do the same work and are interchangeable, as far as their role allows. */
 export interface Workload extends WorkloadStateFacts, RehearsedRollback {
   readonly id: string;
+  /** One for each version that it can be rolled back to. Absent if a version is no more than a name. */
+  readonly rollbacks?: readonly RollbackChange[];
   readonly role: WorkloadRole;
   /**
    * True if only a data engine such as Kafka reports this workload. No configured platform, such as Docker or

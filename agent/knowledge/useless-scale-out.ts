@@ -1,5 +1,5 @@
 import type { Action } from '../../model/action.ts';
-import type { Decision } from './knowledge.ts';
+import type { Decision } from './knowledge-types.ts';
 
 /** The action of a decision that added capacity without raising throughput. */
 export function uselessScaleOutOf({ outcome, actions }: Pick<Decision, 'outcome' | 'actions'>): Action | undefined {

@@ -12,7 +12,6 @@ import { isModelsChoice, llmPreferredPlan, plansForLlm } from './llm-ranking/pre
 import { isRequestAwaitingWarmUp, shouldKeepApprovalRequest } from './pending-approval.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, isPending } from './planner-state.ts';
-import { isProposal } from './proposals/state.ts';
 import { chooseByRehearsal } from './ranking/choose.ts';
 import { cheapestEquivalent, replacementSize } from './ranking/plan-cost.ts';
 import { isAsReady } from './ranking/readiness.ts';
@@ -130,7 +129,7 @@ export function unapprovedPlans(agent: AgentStateForPlanner, planning: IncidentP
   let lastExpiredAtMs = Number.NEGATIVE_INFINITY;
   for (const decision of decisions.values()) {
     const { plan, approval } = decision;
-    if (plan.incidentId !== incidentId || approval === null || isProposal(plan)) continue;
+    if (plan.incidentId !== incidentId || approval === null || plan.kind === 'proposal') continue;
     if (approval.state === 'rejected') refused.set(plan.planHash, 'rejected');
     if (isModelsChoice(decision)) continue;
     if (approval.state !== 'expired' || approval.atMs <= planning.rerequestedAtMs) continue;

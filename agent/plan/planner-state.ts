@@ -8,7 +8,6 @@ import type { Statement } from '../../model/statement.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
 import type { PendingRankingQuery } from './llm-ranking/ranking-query.ts';
-import { isProposal } from './proposals/state.ts';
 import type { TwinRequest } from './rehearsal/twin-requests.ts';
 import { ReviewPace } from './review-pace.ts';
 
@@ -136,7 +135,7 @@ export function createPlanner(knowledge: Knowledge): Planner {
   };
   for (const { id, decisionIds } of openIncidents(knowledge)) {
     incidentPlanningOf(planner, id).current =
-      decisionIds.findLast((decisionId) => !isProposal(knowledge.decisions.get(decisionId)?.plan)) ?? null;
+      decisionIds.findLast((decisionId) => knowledge.decisions.get(decisionId)?.plan.kind !== 'proposal') ?? null;
   }
   return planner;
 }

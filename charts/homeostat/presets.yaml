@@ -8,10 +8,10 @@ observe@1:
   limits: &a3
     scope: namespace
     inTurn: true
-    allowDowntime:
+    allowDowntime: &a6
       - "*"
     rollbackAfterDeploy: true
-    widerRepairs:
+    widerRepairs: &a7
       - file-lines
       - heap-size
       - counts
@@ -20,10 +20,10 @@ observe@1:
       - dependencies
       - custom-actions
       - change-sets
-    changeBudget:
+    changeBudget: &a8
       perTarget: 4 per 30m
       perCluster: 30 per 1h
-    recovery:
+    recovery: &a9
       setAside:
         - changeBudget
   rules: &a4
@@ -120,9 +120,64 @@ guarded@1:
       effect: auto
       why: A bounded change of a workload without data.
       evidence: queried
-      earned:
+      earned: &a11
         succeededMin: 5
         lowerBound: 0.55
+      actions: *a1
+      when: '!target.holdsData && (action.name != "workload.scale" || plan.to >= 1 &&
+        plan.to <= 20) && (action.name != "workload.set-resources" || plan.bytes
+        <= 4294967296.0)'
+    - id: beyond-routine
+      effect: ask
+      why: An operator approves this change.
+      actions: *a1
+      when: '!(!target.holdsData && (action.name != "workload.scale" || plan.to >= 1
+        && plan.to <= 20) && (action.name != "workload.set-resources" ||
+        plan.bytes <= 4294967296.0))'
+    - id: ask-first
+      effect: ask
+      why: An operator approves this change.
+      actions: *a5
+    - id: page
+      effect: auto
+      why: A page changes nothing in the cluster.
+      actions:
+        - person.page
+  giveBack: true
+observe@2:
+  mode: observe
+  generalMoves: true
+  modelMoves: true
+  approval: *a2
+  limits: &a10
+    scope: namespace
+    inTurn: true
+    allowDowntime: *a6
+    rollbackAfterDeploy: true
+    widerRepairs: *a7
+    changeBudget: *a8
+    recovery: *a9
+    undoInTurn: true
+  rules: *a4
+ask@2:
+  mode: propose
+  generalMoves: true
+  modelMoves: true
+  approval: *a2
+  limits: *a10
+  rules: *a4
+guarded@2:
+  mode: guarded
+  generalMoves: true
+  modelMoves: true
+  approval: *a2
+  limits: *a10
+  rules:
+    - id: routine
+      effect: auto
+      why: A bounded change of a workload without data.
+      evidence: queried
+      earned: *a11
       actions: *a1
       when: '!target.holdsData && (action.name != "workload.scale" || plan.to >= 1 &&
         plan.to <= 20) && (action.name != "workload.set-resources" || plan.bytes

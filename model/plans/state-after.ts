@@ -1,5 +1,4 @@
 import type { ActionSource } from '../changes/field-source.ts';
-import type { RollbackChange } from '../changes/rollback-change.ts';
 import type { NodeScheduling, Placement } from '../cluster/placement.ts';
 import type { WorkloadPace } from '../cluster/rollout-pace.ts';
 
@@ -50,8 +49,6 @@ export interface WorkloadStateFacts {
   readonly missingReferences?: readonly NamedReference[];
   /** For a rollback to `previousVersion`. Absent if the engine has no references. */
   readonly afterRollback?: ReferencesAfter;
-  /** One for each version that it can be rolled back to. Absent if a version is no more than a name. */
-  readonly rollbacks?: readonly RollbackChange[];
   /** Who would revert each action on it. */
   readonly sources?: readonly ActionSource[];
 }

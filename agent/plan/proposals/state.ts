@@ -137,6 +137,3 @@ export function openProposalsOf({ open }: ProposalState, { decisions }: Knowledg
 export function waitingProposalCallers({ queue, listings, previewing, drafting }: ProposalState): ProposalCaller[] {
   return [...queue, ...listings, ...previewing.values(), ...drafting.values()].flatMap(({ caller }) => caller ?? []);
 }
-
-/** A proposal has its own queue, and is never an incident's current decision. */
-export const isProposal = (plan: Plan | undefined): boolean => plan?.proposal !== undefined;

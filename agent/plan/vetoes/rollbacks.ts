@@ -16,7 +16,7 @@ export const returnsToBadVersion: Veto = ({ draft }, { agent, topology }) =>
     ({ action }) =>
       (rejectionOf(agent.knowledge, action)?.standing ?? 'doubted') !== 'doubted' || returnsToUndone(action, topology),
   )
-    ? templated(phrase('it has failed before, or returns to a version that was rolled back'))
+    ? templated(phrase('it returns to a version that was rolled back'))
     : null;
 
 /** After an undo, a workload's previous version is the one that was undone. */

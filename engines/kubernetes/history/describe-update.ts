@@ -8,7 +8,7 @@ import { valueAtPath } from '../paths.ts';
 import { sourceOfChange } from '../sources/deployer.ts';
 import { changeAuthorOf, fieldsShownMax, userDeclaredFieldsOf } from './declared.ts';
 import { diffKubeFields, isReplicas, type KubeFieldDifference } from './diff.ts';
-import { helmIfJustWritten, helmManager } from './helm-releases.ts';
+import { helmAuthor, helmIfJustWritten } from './helm-releases.ts';
 import { lastAttemptAtMs, type RecordedKubeChange } from './recorded.ts';
 import { toRedactedFieldChange } from './redact.ts';
 import { objectAtSideOfChange } from './restore.ts';
@@ -69,7 +69,7 @@ export function updateOf(
   );
   // Each revision of a release is a state of its own.
   const draft =
-    takesBack || by === helmManager ? undefined : earlier.find((entry) => isDraftOf(entry, direct, by, atMs));
+    takesBack || by === helmAuthor ? undefined : earlier.find((entry) => isDraftOf(entry, direct, by, atMs));
   const edits = draft ? diffKubeFields(objectAtSideOfChange(was, draft.edits, 'before'), is) : direct;
   const revertible = isKubeChangeRevertible({ change: { object: ref, by }, verb, edits }, object);
   const fields = edits.slice(0, fieldsShownMax).map(toRedactedFieldChange);

@@ -4,15 +4,15 @@ import type { KubernetesObject } from '../objects.ts';
 import { kubeObjectKeyOf } from './object-copies.ts';
 import type { HelmRelease, RecordedKubeChange } from './recorded.ts';
 
-export const helmManager = 'helm';
+export const helmAuthor = 'helm';
 export const releaseAnnotations = ['meta.helm.sh/release-namespace', 'meta.helm.sh/release-name'] as const;
 
 const helmWriteAtMs = ({ metadata: { managedFields = [] } }: KubernetesObject): number =>
-  Math.max(0, ...managedFields.map(({ manager, time = '' }) => (manager === helmManager && Date.parse(time)) || 0));
+  Math.max(0, ...managedFields.map(({ manager, time = '' }) => (manager === helmAuthor && Date.parse(time)) || 0));
 
 /** The API server records no author of a removed field, but the time of each manager's last write. */
 export const helmIfJustWritten = (object: KubernetesObject, atMs: number): string | null =>
-  helmWriteAtMs(object) > Math.max(0, atMs - changeHistoryLimits.setGapMs) ? helmManager : null;
+  helmWriteAtMs(object) > Math.max(0, atMs - changeHistoryLimits.setGapMs) ? helmAuthor : null;
 
 /** The release that a change of this object may be part of. */
 export function helmReleaseOf(object: KubernetesObject, by: string | null): HelmRelease | undefined {
@@ -20,7 +20,7 @@ export function helmReleaseOf(object: KubernetesObject, by: string | null): Helm
   // The names go into a command that an operator may paste into a shell.
   if (![namespace, name].every((word) => /^[a-z0-9][a-z0-9.-]{0,62}$/.test(word))) return undefined;
   if (by === null) return { namespace, name };
-  return by === helmManager ? { namespace, name, writtenAtMs: helmWriteAtMs(object) } : undefined;
+  return by === helmAuthor ? { namespace, name, writtenAtMs: helmWriteAtMs(object) } : undefined;
 }
 
 const keyOf = (release: HelmRelease | undefined): string => `${release?.namespace}/${release?.name}`;

@@ -171,7 +171,7 @@ describe('repairs by hand', () => {
     const { decisionId, incidentId } = repeatAfter(restart('nginx-1'), watched);
     const { diagnoses } = watched.shell.agent.knowledge;
     const diagnosis = diagnoses.get(incidentId)!;
-    diagnoses.set(incidentId, { ...diagnosis, causes: [{ ...diagnosis.causes[0]!, kind: 'errors-logged' }] });
+    diagnoses.set(incidentId, { ...diagnosis, causes: [{ ...diagnosis.causes[0]!, kind: 'errors-logged' as never }] });
     expect(offers(watched.run(15)).at(-1)).toMatchObject({ id: decisionId, approval: { state: 'requested' } });
     expect(diagnoses.get(incidentId)?.causes[0]?.kind).toBe('errors-logged');
   });
