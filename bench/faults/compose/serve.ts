@@ -94,8 +94,8 @@ class RecordedDocker {
     const { evidence, state } = found;
     const nowMs = this.#time.clock.nowMs();
     if (part === 'json') return state;
-    // A recording holds only the hashes of mounted files.
-    if (part === 'archive') throw notFound('file');
+    // A recording holds only the hashes of mounted files, and no other file.
+    if (part === 'archive' || part === 'changes') throw notFound('file');
     if (part === 'stats' && call.isStream) {
       const frames = statsOf(evidence).filter(([atMs]) => atMs >= nowMs);
       return this.#stream(
