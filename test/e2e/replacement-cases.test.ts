@@ -4,6 +4,7 @@ import { afterAll, assert, beforeAll, describe, expect, test, vi } from 'vitest'
 import { actionOn } from '../agent/guard/fixture.ts';
 import { canRun } from '../servers/availability.ts';
 import type { PrivateDockerEngine } from './fixture/private-docker-engine.ts';
+import { until } from './fixture/until.ts';
 import { ComposeProject, idleScript, idleService, startEngineWithImages } from './replacement/compose-project.ts';
 import { dockerDriver } from './replacement/docker-driver.ts';
 
@@ -39,6 +40,15 @@ describe.runIf(canRun('dockerd', 'compose')).concurrent('replacing a container o
     rmSync(file);
     expect(await driver.undo(change)).toEqual({ status: 'refused', detail: expect.stringContaining(file) });
     expect([await project.shell('web', 'echo $MODE; cat /m'), existsSync(file)]).toEqual(['2\nmounted', false]);
+  });
+
+  test('works on one that waits for its next restart', async () => {
+    await using project = new ComposeProject(engine, 'looping');
+    const command = ['sh', '-c', `[ $$MODE = 1 ] || exit 1; ${idleScript}`];
+    const { driver, change } = await changeMode(project, { command, restart: 'always', network_mode: undefined });
+    await until('a long back-off', 120_000, async () => (await project.inspect('web')).RestartCount >= 8);
+    expect(await driver.undo(change)).toMatchObject({ status: 'ok' });
+    expect(await project.containers()).toEqual(['looping-web-1 running']);
   });
 
   test("keeps copied files and not the program's own, and so does a scale-out", async () => {

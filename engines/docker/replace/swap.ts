@@ -108,6 +108,12 @@ async function rename(docker: Docker, container: SwapPair['next'], name: string)
     await docker.getContainer(container.Id).rename({ name, ...patiently() });
 }
 
+/** The engine cannot rename a container that waits for its restart, because that has no network sandbox. */
+async function renameOld(docker: Docker, old: ContainerInspectInfo, name: string): Promise<void> {
+  if (old.State.Restarting && old.Name !== `/${name}`) await stopGracefully(docker, old);
+  await rename(docker, old, name);
+}
+
 const start = (docker: Docker, id: string) => docker.getContainer(id).start(patiently()).catch(ignoreDockerNotModified);
 
 export async function stopGracefully(docker: Docker, container: ContainerInspectInfo): Promise<void> {
@@ -120,7 +126,7 @@ export async function stopGracefully(docker: Docker, container: ContainerInspect
 async function startSuccessors(docker: Docker, swap: Swap): Promise<string | undefined> {
   const pairs = swap.flatMap(({ next, ...pair }) => (next ? { ...pair, next } : []));
   if (pairs.length < swap.length) return 'somebody else removed one of its containers';
-  for (const { name, old } of pairs) if (old) await rename(docker, old, interimName(roleAsideOf(old), name));
+  for (const { name, old } of pairs) if (old) await renameOld(docker, old, interimName(roleAsideOf(old), name));
   for (const { name, next } of pairs) await rename(docker, next, name);
   for (const { old } of pairs.toReversed()) if (old) await stopGracefully(docker, old);
   for (const { old, next } of pairs) {
@@ -171,7 +177,10 @@ async function reverse(docker: Docker, swap: Swap, isLastTry: boolean): Promise<
   const states: string[] = [];
   for (const { old } of swap) states.push(old ? await restore(docker, old, isLastTry) : 'no container was added');
   if (failed) throw failed.reason;
-  for (const { name, old } of swap.toReversed()) await rename(docker, old, name);
+  for (const { name, old } of swap.toReversed()) {
+    if (old) await renameOld(docker, old, name);
+    if (old?.State.Restarting) await start(docker, old.Id);
+  }
   return [...new Set(states)].join('; ');
 }
 
