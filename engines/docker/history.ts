@@ -40,7 +40,8 @@ export function containerHistory(): ContainerHistory {
     keepsExiting: ({ Id, State, RestartCount }, nowMs) =>
       State.Status === 'running' &&
       RestartCount >= loopRestarts &&
-      isBetweenCrashes(runsOf(Id).previousRunMs(), nowMs - Date.parse(State.StartedAt)),
+      // On a slow engine, the run may have started long after the read began.
+      isBetweenCrashes(runsOf(Id).previousRunMs(), Math.max(0, nowMs - Date.parse(State.StartedAt))),
     survivedKillsAtMs: (container, nowMs) => runsOf(container.Id).survivedKillsAtMs(container, nowMs),
     recordEvent(event) {
       const containerId = eventContainerId(event);

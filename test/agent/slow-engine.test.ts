@@ -97,6 +97,13 @@ test('a rival does not displace an approved plan that waits', () => {
   expect(statesOf(cluster)).toEqual(['requested', 'approved']);
 });
 
+test('a crash loop does not end while an old snapshot shows the instance between two crashes', () => {
+  const cluster = Object.assign(new FaultyCluster({ playbooks: [] }), { latencyMs: 30_000 }).run(10);
+  cluster.set('shop/web-1', { restarts: 4, startedAtMs: cluster.nowMs }).run(4);
+  expect(Object.assign(cluster, { isSilent: true }).run(90).open()).toHaveLength(1);
+  expect(Object.assign(cluster, { isSilent: false }).run(60).open()).toEqual([]);
+});
+
 describe('lost telemetry', () => {
   const silence = (cluster: FaultyCluster, seconds: number) => Object.assign(cluster, { isSilent: true }).run(seconds);
 

@@ -1,6 +1,7 @@
 import { listChanges } from '../../../model/collections/list-changes.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
+import { latencyOf } from '../../monitor/monitor.ts';
 import { startTimeOf } from '../../monitor/start-time.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 
@@ -81,10 +82,13 @@ function recordRestarts(context: AnalysisContext, history: RestartHistory, insta
   known.restarts = restarts;
   known.startedAtMs = startedAtMs;
   while (known.atMs.length > 0 && known.atMs[0]! < context.nowMs - withinMs) known.atMs.shift();
+  // A slow engine's snapshot does not show that the process has run since.
+  const { monitor, nowMs } = context;
+  const unseenMs = known.looping && latencyOf(monitor) > 0 ? monitor.dataAgeMs(nowMs, [{ kind: 'instance', id }]) : 0;
   const isSettled =
     state === 'running' &&
     startedAtMs !== null &&
-    context.nowMs - startTimeOf(context.monitor, instance, context.nowMs)! >
+    nowMs - unseenMs - startTimeOf(monitor, instance, nowMs)! >
       Math.min(withinMs, Math.max(settledMs, settledTimes * known.livedMs));
   known.looping = !isSettled && (known.looping || known.atMs.length >= loopRestarts || state === 'crash-looping');
   if (isSettled) known.livedMs = 0;

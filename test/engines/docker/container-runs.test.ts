@@ -42,6 +42,7 @@ test.each([
 
 test('a container keeps exiting until it has clearly outlasted its previous run', () => {
   expect([35, 70].map((nowS) => afterEvents(loop, nowS, { restarts: 3 }).keepsExiting)).toEqual([true, false]);
+  expect(afterEvents(loop, -20, { restarts: 3 }).keepsExiting).toBe(true);
   expect(afterEvents(['9000 die 1', '9001 start'], 9_005, { restarts: 3 }).keepsExiting).toBe(false);
 });
 
