@@ -10,6 +10,7 @@ import { withAllCallers } from '../../analyze/services/service-graph.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import type { Fault } from '../moves/fault.ts';
 import { membersOf } from '../moves/workload-facts.ts';
+import { runsUnattended } from '../ranking/readiness.ts';
 import type { Situation } from '../situation.ts';
 import { causalEvidence } from '../sources/evidence.ts';
 
@@ -33,18 +34,22 @@ export const servesAlone = (fault: Fault, { workloadId }: Instance): boolean =>
 /** A failed health check does not outweigh work that is being done. */
 export const interruptsProgress: Veto = (candidate, situation) => {
   const unready = restartedOnSuspicion(candidate, situation).filter(({ ready }) => ready === false);
-  const [why = null] = unready.flatMap((instance) => (situation.fault && progressOf(situation.fault, instance)) ?? []);
+  const [why = null] = unready.flatMap(
+    (instance) => (situation.fault && progressOf(situation.fault, instance, candidate)) ?? [],
+  );
   return why;
 };
 
-function progressOf(fault: Fault, instance: Instance): Statement | null {
+function progressOf(fault: Fault, instance: Instance, candidate: Candidate): Statement | null {
   const { id, nodeId } = instance;
   if (isStartingUp(fault.services, fault.agent.analysis.known, instance))
     return templated(phrase('{0} is still starting and uses CPU, and a restart would begin that again'), id);
   const own = fault.facts.signals.filter(({ entity }) => entity.kind === 'instance' && entity.id === id);
   const check = own.find(({ kind }) => kind === 'not-ready');
   if (check === undefined || own.some(({ kind }) => kind === 'hung' || kind === 'unheard')) return null;
-  if (servesAlone(fault, instance)) return templated(phrase('{0} fails its health check, but its work gets done'), id);
+  // The check may know more than the counts do, which an approver can weigh.
+  if (runsUnattended(candidate) && servesAlone(fault, instance))
+    return templated(phrase('{0} fails its health check, but its work gets done'), id);
   return nodeId !== null && failsWithItsNode(fault, instance, check)
     ? templated(phrase('health checks of unrelated services failed together, which points at node {0}'), nodeId)
     : null;
