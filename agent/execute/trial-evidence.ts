@@ -169,6 +169,8 @@ export function isPartOfRecovery(
   knowledge?: TrialKnowledge,
 ): boolean {
   if (knowledge === undefined || instanceIds.length === 0 || plan.proposal !== undefined) return false;
+  // A restart of what was up brings nothing back, so only the work can show that it helped.
+  if (instanceIds.every((id) => plan.blastRadius.healthyInstances.includes(id))) return false;
   const related = withAllCallees(topology, [...withAllCallers(topology, changedIds)]);
   const ownIds = knowledge.incidents.get(plan.incidentId)?.signalIds ?? [];
   const withNeeds = (id: string) =>

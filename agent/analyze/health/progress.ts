@@ -1,10 +1,8 @@
 import type { Instance } from '../../../model/inventory.ts';
-import { secondMs } from '../../../model/time.ts';
 import type { KnownInstances } from '../detectors/instance-state.ts';
 import {
   newestVitals,
   recentMean,
-  recentMs,
   type ServiceScope,
   seriesFor,
   vitalsAt,
@@ -12,15 +10,12 @@ import {
 } from '../services/readings.ts';
 import { callersOf } from '../services/service-graph.ts';
 import { failingAbove } from '../services/symptoms.ts';
+import { hasStalled } from './work.ts';
 
 /* Evidence that a process works although its health check fails. Log text is none: it must not block a repair. */
 
 /** An idle process and its health checks use less of its CPU limit. */
 const busyCpuRatio = 0.1;
-/** With fewer requests or tasks due in the recent samples, seeing few is no evidence. */
-const expectedMin = 10;
-/** Below this share of its usual work, a service has stalled. */
-const stalledRatio = 0.25;
 
 /** NaN if it is not measured. */
 function cpuRatioOf(scope: ServiceScope, { id, startedAtMs }: Instance): number {
@@ -41,8 +36,8 @@ export const isStartingUp = (scope: ServiceScope, known: KnownInstances, instanc
 function completesWork(scope: ServiceScope, id: string, onsetMs: number): boolean | null {
   const [now, newest, usual] = [vitalsAt(scope, id), newestVitals(scope, id), vitalsBefore(scope, id, onsetMs)];
   if (now.failedRatio >= 2 * failingAbove(usual.failedRatio)) return false;
-  const isBusy = (usual.donePerS * recentMs) / secondMs >= expectedMin;
-  return isBusy ? newest.donePerS > 0 && now.donePerS >= stalledRatio * usual.donePerS : now.donePerS > 0 || null;
+  const isStalled = hasStalled(now, usual);
+  return isStalled === null ? now.donePerS > 0 || null : newest.donePerS > 0 && !isStalled;
 }
 
 /** Whether a workload or one of its clients is measured to get work done, and none of them to fail or stall. */

@@ -1,10 +1,11 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
-import { minuteMs } from '../../../model/time.ts';
+import { minuteMs, secondMs } from '../../../model/time.ts';
 import {
   isService,
   newestVitals,
+  recentMs,
   type ServiceScope,
   type Vitals,
   vitalsAt,
@@ -19,6 +20,13 @@ import type { HealthReading } from './reading.ts';
 const showsWithinMs = 2 * minuteMs;
 /** With fewer requests or tasks due in that time, seeing none is no evidence. */
 const expectedMin = 10;
+
+/** Below this share of its usual work, a service has stalled. */
+const stalledRatio = 0.25;
+
+/** Whether a service does far less than usual; null if it is too quiet for its recent samples to tell. */
+export const hasStalled = (now: Vitals, usual: Vitals): boolean | null =>
+  (usual.donePerS * recentMs) / secondMs >= expectedMin ? now.donePerS < stalledRatio * usual.donePerS : null;
 
 const isMeasured = ({ donePerS, failedRatio, durationMs, tailMs, blocked }: Vitals): boolean =>
   [donePerS, failedRatio, durationMs, tailMs, blocked].some(Number.isFinite);
@@ -65,6 +73,8 @@ function readWorkAt(scope: ServiceScope, service: string, sinceMs: number, usual
     const isBusy = (usual.donePerS * showsWithinMs) / 1_000 >= expectedMin;
     const idle = statement('service-does-less', { service, now: 0, usual: usual.donePerS || 0 });
     if (now.donePerS === 0 && (hasWork || isBusy)) return hasWork && isBusy ? bad(idle) : unknown(idle);
+    if (hasStalled(now, usual))
+      return unknown(statement('service-does-less', { service, now: now.donePerS, usual: usual.donePerS }));
     const newest = newestVitals(scope, service);
     if (newest.donePerS === 0 && isBusy) return unknown(idle);
     if (newest.failedRatio > failingAbove(usual.failedRatio)) return unknown(fails(newest));
