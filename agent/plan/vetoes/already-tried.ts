@@ -58,8 +58,10 @@ function reasonOf({ id, answer, gainless }: PlanTrial): Statement {
 /** Without a known cause, one try shows that the target was probably wrong. */
 const sameAttempt: Weight = (trial, { draft, evidence }, situation) => {
   if (trial.plan.incidentId !== draft.incidentId) return 0;
-  if (!testableEvidence.includes(evidence) && isSpent(trial) && !trial.wasTooSmall && covers(trial.plan, draft))
-    return shares.all;
+  if (!testableEvidence.includes(evidence)) {
+    if (!covers(trial.plan, draft)) return 0;
+    if (isSpent(trial) && !trial.wasTooSmall) return shares.all;
+  }
   if (!hasFailedAt(trial, draft) || hasRoomSince(trial, situation) || isLeftToBreaker(trial, draft, situation))
     return 0;
   if (!trial.hasActed) return shares.unstarted;

@@ -41,6 +41,7 @@ test('what takes something away is blamed without an edge, also when the errors 
 
 test('a change is not blamed for an anomaly that shows no harm', () => {
   expect(blamed([recordedChange('worker')], undefined, {}, 'multivariate')).toEqual([]);
+  expect(blamed([recordedChange('worker')], undefined, {}, 'data-stale')).toEqual([]);
 });
 
 test('an old change is blamed only if the workload has just started with it', () => {
