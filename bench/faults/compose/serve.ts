@@ -81,10 +81,26 @@ class RecordedDocker {
   }
 
   #list(call: Call): object[] {
-    return this.#present().flatMap(({ state: { Id, Name, Config, State } }) =>
-      (call.options?.all || State.Running) && passes(call, Config.Labels, { status: [State.Status] })
-        ? { Id, Names: [Name], Image: Config.Image, Labels: Config.Labels, State: State.Status }
-        : [],
+    return this.#present().flatMap(
+      ({
+        state: {
+          Id,
+          Name,
+          Config,
+          State,
+          HostConfig: { NetworkMode },
+        },
+      }) =>
+        (call.options?.all || State.Running) && passes(call, Config.Labels, { status: [State.Status] })
+          ? {
+              Id,
+              Names: [Name],
+              Image: Config.Image,
+              Labels: Config.Labels,
+              State: State.Status,
+              HostConfig: { NetworkMode },
+            }
+          : [],
     );
   }
 
