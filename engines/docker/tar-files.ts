@@ -8,15 +8,17 @@ export interface TarFile {
   readonly writtenAtMs: number;
 }
 
-/** The regular files in the start of a tar archive. One that is cut off is left out. */
-export function* tarFiles(archive: Buffer): Generator<TarFile> {
+export const tarTypes = { file: '0', link: '2', folder: '5' } as const;
+
+/** The entries of these types in the start of a tar archive. One that is cut off is left out. */
+export function* tarFiles(archive: Buffer, types: readonly string[] = [tarTypes.file]): Generator<TarFile> {
   for (let at = 0; at + blockBytes <= archive.length; ) {
     const field = (from: number, length: number) =>
       archive.toString('latin1', at + from, at + from + length).replace(/\0.*/s, '');
     const [start, size] = [at + blockBytes, Number.parseInt(field(124, 12), 8)];
     if (!(size >= 0) || start + size > archive.length) return;
     const writtenAtMs = Number.parseInt(field(136, 12), 8) * 1_000;
-    if (field(156, 1) === '0')
+    if (types.includes(field(156, 1)))
       yield {
         header: archive.subarray(at, start),
         name: field(0, 100),

@@ -1,4 +1,4 @@
-import { existsSync, rmSync, utimesSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, assert, beforeAll, describe, expect, test, vi } from 'vitest';
 import { actionOn } from '../agent/guard/fixture.ts';
@@ -67,6 +67,20 @@ describe.runIf(canRun('dockerd', 'compose')).concurrent('replacing a container o
     const script = `echo $MODE $(cat /run/secrets/copied) $(cat ${target}) $(cat /by-hand) $(ls /tmp) $(ls /kept)`;
     expect(await project.shell('web', script)).toBe('1 made-up workers=4 mounted row');
     expect(await project.shell('web', script, 2)).toBe('1 made-up workers=4 mounted');
+  });
+
+  test('keeps the mode, the links and the empty folders of a copied folder', async () => {
+    await using project = new ComposeProject(engine, 'folder');
+    const { driver, change } = await changeMode(project, {});
+    const keys = join(project.folder, 'keys');
+    mkdirSync(join(keys, 'empty'), { recursive: true, mode: 0o700 });
+    writeFileSync(join(keys, 'v1.pem'), 'made-up');
+    symlinkSync('v1.pem', join(keys, 'current.pem'));
+    await project.docker('cp', 'keys', 'folder-web-1:/keys');
+    const list = () => project.shell('web', 'stat -c "%N %a %u %F" /keys /keys/*; cat /keys/current.pem');
+    const before = await list();
+    expect(await driver.undo(change)).toMatchObject({ status: 'ok' });
+    expect(await list()).toBe(before);
   });
 
   test('records a changed inline config with its deploy, and leaves it for Compose to restore', async () => {

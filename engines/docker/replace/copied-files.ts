@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import { secondMs } from '../../../model/time.ts';
 import { type ContainerSettings, containerInstanceIdOf, dockerComposeLabels } from '../container.ts';
 import { nullIfNotFound } from '../inventory.ts';
-import { type TarFile, tarFiles } from '../tar-files.ts';
+import { type TarFile, tarFiles, tarTypes } from '../tar-files.ts';
 
 /*
  * Compose copies inline configs and secrets into a container, and `inspect` does not list them. They came in a tar
@@ -22,6 +22,9 @@ const olderFilesMax = 16;
 const changeKinds = { added: 1, deleted: 2 };
 /** Go's `fs.ModeType`: none of these bits is set for a regular file. */
 const typeBits = 0x8f28_0000;
+/** Those of devices, pipes and sockets. */
+const specialBits = 0x0728_0000;
+const isFile = ({ mode }: PathStat): boolean => (mode & typeBits) === 0;
 
 const isSecretPath = (path: string): boolean => path.startsWith('/run/secrets/');
 
@@ -37,6 +40,8 @@ interface CopyRead {
   readonly signal: AbortSignal;
   /** Include what `docker cp` brought. Under another image, such a file could be a part of the earlier release. */
   readonly withOlder: boolean;
+  /** Include links and folders, which hold the owners and modes on the way to each file. */
+  readonly withFolders?: true;
   readonly pathsMax?: number;
 }
 
@@ -56,26 +61,37 @@ export async function readCopiedFiles(container: ContainerSettings, read: CopyRe
   const stats = await Promise.all(paths.slice(0, pathsMax).map((path) => statOf(handle, path, abortSignal)));
   const archived = stats
     .flat()
-    .filter(({ path, mode, mtime }) => (mode & typeBits) === 0 && (isSecretPath(path) || !mtime.includes('.')));
+    .filter((stat) => isFile(stat) || (read.withFolders && (stat.mode & specialBits) === 0))
+    .filter(({ path, mtime }) => isSecretPath(path) || !mtime.includes('.'));
   const { copied = [], older = [] } = Object.groupBy(archived, ({ path, mtime }) =>
     isSecretPath(path) || Date.parse(mtime) >= Date.parse(container.Created) - secondMs ? 'copied' : 'older',
   );
-  // The engine creates a missing folder for root, and another user's program could no longer write to it.
-  const isInOwnFolder = ({ path }: PathStat) =>
-    container.Config.User &&
-    changes.some(({ Path, Kind }) => Kind === changeKinds.added && Path === posix.dirname(path));
-  if (read.withOlder && paths.length <= pathsMax && older.length <= olderFilesMax)
-    copied.push(...older.filter((file) => !isInOwnFolder(file)));
+  if (read.withOlder && paths.length <= pathsMax && older.length <= olderFilesMax) copied.push(...older);
   const id = containerInstanceIdOf(container);
   if (copied.reduce((sum, { size }) => sum + size, 0) > bytesMax)
     throw new Error(`the files copied into ${id} exceed ${bytesMax / 2 ** 20} MiB; deploy it yourself`);
+  const holdsCopy = (folder: string) => copied.some(({ path }) => !isSecretPath(path) && path.startsWith(`${folder}/`));
+  const folders = changes.filter(({ Path, Kind }) => read.withFolders && Kind === changeKinds.added && holdsCopy(Path));
+  const filePaths = new Set(copied.filter(isFile).map(({ path }) => path));
   return Promise.all(
-    copied.map(async ({ path }) => {
-      const [file] = tarFiles(await buffer(await handle.getArchive({ path, abortSignal })));
-      if (file === undefined) throw new Error(`the copied file ${path} of ${id} cannot be read`);
-      return { ...file, name: path };
+    [...folders.map(({ Path }) => Path), ...copied.map(({ path }) => path)].sort().map(async (path) => {
+      const archive = await handle.getArchive({ path, abortSignal });
+      const [entry] = filePaths.has(path) ? tarFiles(await buffer(archive)) : await linkOrFolderIn(archive);
+      if (entry === undefined) throw new Error(`the copied file ${path} of ${id} cannot be read`);
+      return { ...entry, name: path };
     }),
   );
+}
+
+/** Stops before a folder's content. Empty for a link whose target does not fit its header. */
+async function linkOrFolderIn(archive: NodeJS.ReadableStream): Promise<TarFile[]> {
+  let start = Buffer.alloc(0);
+  for await (const chunk of archive) {
+    start = Buffer.concat([start, Buffer.from(chunk)]);
+    const [entry] = tarFiles(start, [tarTypes.link, tarTypes.folder]);
+    if (entry) return start.subarray(0, start.indexOf(entry.header)).includes(' linkpath=') ? [] : [entry];
+  }
+  return [];
 }
 
 /** Empty if the program has deleted the file meanwhile. */

@@ -87,7 +87,7 @@ async function checked({ docker, copiesOf }: DockerActionCall, wanted: WantedCon
 async function withFiles({ docker, signal, copiesOf }: DockerActionCall, wanted: WantedContainer): Promise<Blueprint> {
   const { settings, old, sibling: source = old } = wanted;
   const withOlder = source?.Image === settings.Image;
-  const files = source ? await readCopiedFiles(source, { docker, signal, withOlder }) : [];
+  const files = source ? await readCopiedFiles(source, { docker, signal, withOlder, withFolders: true }) : [];
   // Compose may have given a file to the container's user, and another user could not read it.
   const owned = source?.Config.User !== settings.Config.User && files.find((file) => ownerIdOf(file) !== 0);
   if (owned)
