@@ -71,6 +71,9 @@ export class ComposeProject {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.docker('compose', 'down', '--volumes', '--timeout', '0');
+    await this.docker('compose', 'down', '--volumes', '--timeout', '0').catch(async (error) => {
+      // The engine can lose count of a network's endpoints, and then keeps the empty network until it stops.
+      if (!error.message.includes('has active endpoints') || (await this.containers()).length > 0) throw error;
+    });
   }
 }
