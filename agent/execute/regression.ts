@@ -2,9 +2,10 @@ import { bringsInstanceUp, isCustomAction, leavesInService, settingsOf } from '.
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
-import { withAllCallees, withAllCallers } from '../analyze/services/service-graph.ts';
+import { withAllCallees, withAllCallers, withAllConnected } from '../analyze/services/service-graph.ts';
 import { disruptionOf } from '../guard/disruption.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
+import { topologyOf } from '../monitor/topology.ts';
 import type { ClusterHealth } from './cluster-snapshot.ts';
 import { type Execution, type ExecutionTransitionContext, reasonWithDetail } from './execution.ts';
 import { healthScopeOf } from './judge-trial.ts';
@@ -76,6 +77,12 @@ function workloadsNearOrderedRollback({ proposal, steps }: Plan, inventory: Inve
   return new Set([...targets, ...links.filter((ends) => ends.some((id) => targets.includes(id))).flat()]);
 }
 
+/** An undo brings back what ran before, and so reaches only what is connected with it; null for any other plan. */
+function workloadsReachedByUndo({ undoes, blastRadius }: Plan, inventory: Inventory): Set<string> | null {
+  if (!undoes?.every(({ entity }) => entity.kind === 'workload')) return null;
+  return withAllConnected(topologyOf(inventory), [...undoes.map(({ entity }) => entity.id), ...blastRadius.workloads]);
+}
+
 /** A restart cannot reach a service that neither calls its target nor is called by it. */
 function withoutUnrelatedSlos(
   { execution: { plan, goal }, context }: ExecutionTransitionContext,
@@ -112,7 +119,8 @@ function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: 
   // A patch is watched for minutes, in which some instance elsewhere in a large cluster always fails.
   const namespace = settingsOf(actions[0]!).fields?.patch.object.namespace;
   const isNear = (id: string) => !namespace || (id.split('/').at(-2) ?? namespace) === namespace;
-  const watched = workloadsNearOrderedRollback(plan, before.inventory);
+  const watched =
+    workloadsNearOrderedRollback(plan, before.inventory) ?? workloadsReachedByUndo(plan, before.inventory);
   // Instances that the plan restarts or adds are unready for a while, so they count as harmed only if they crash.
   const harmed = now.inventory.instances
     .filter(({ workloadId }) => watched?.has(workloadId) ?? true)

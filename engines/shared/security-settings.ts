@@ -1,7 +1,7 @@
 /* Recognizes changes of TLS and authentication. Nothing tells whether `tls: x` is stricter than `tls: y`, so each counts. */
 
 const wholeWords =
-  /\b(cert(ificate)?s?|auth[a-z]*|oidc|jwt|sasl|kerberos|acl|verify|(in)?secure|(allow|deny|white|black)list|source ranges?)\b/i;
+  /\b(cert(ificate)?s?|auth[a-z]*|oidc|saml|sso|mfa|login|middlewares|jwt|sasl|kerberos|acl|verify|(in)?secure|(allow|deny|white|black)list|source ranges?)\b/i;
 
 /** As in `PGSSLMODE` and `tlsverify`, but not in `accesslog`, `classloader` or `ttls`. */
 const withinNames =

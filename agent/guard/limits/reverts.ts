@@ -1,9 +1,10 @@
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
-import { changeHeading, optInHint, protectionWarning } from '../../../model/changes/change-lines.ts';
+import { changeHeading, optInHint, protectionWarning, undoCommandOf } from '../../../model/changes/change-lines.ts';
 import { partLeftOut, partsOfDeploy, wholeRollbackHint } from '../../../model/changes/deploys.ts';
 import { missingOptIns, type RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { findRecordedChange, findRevertibleChange } from '../../../model/changes/revertible-change.ts';
 import { whyNotPermitted, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
+import { isSameEntity } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { RehearsedChange } from '../../../model/patches/graph-rehearsal.ts';
@@ -95,14 +96,31 @@ function checkRollback(id: string, version: string, { facts }: GuardContext): Gu
   return [...(credentials.length > 0 ? [ask(name, restored)] : []), ...protectionChecks(id, protections)];
 }
 
-/** Tells the approver which parts of a deploy its undo cannot write. */
-function leftOutNotes({ plan: { undoes: [undone] = [] }, facts, policy }: GuardContext): GuardCheck[] {
+/** Tells the approver which parts of a deploy its undo does not write. A plan has one step for each object. */
+function leftOutNotes({ plan: { undoes = [] }, facts, policy }: GuardContext): GuardCheck[] {
   const { recordedChanges = [], workloads } = facts.inventory;
-  if (undone?.deploy === undefined) return [];
-  const parts = partsOfDeploy(undone, recordedChanges).filter(({ ended }) => ended?.how !== 'taken-back');
+  const undone = undoes.find(({ deploy }) => deploy) ?? undoes[0];
+  if (undone === undefined) return [];
+  const ofSameObjects = recordedChanges.filter(
+    ({ setId, entity, traits, ended }) =>
+      !ended &&
+      !traits.includes('adds') &&
+      undoes.some((part) => part.setId === setId && isSameEntity(part.entity, entity)),
+  );
+  const parts = [...new Set([...partsOfDeploy(undone, recordedChanges), ...ofSameObjects])].filter(
+    ({ ended }) => ended?.how !== 'taken-back',
+  );
   const notes = parts.flatMap((part) => {
     const whyNot = whyNotPermitted(part, workloads, policy.limits.widerRepairs);
-    return whyNot ? partLeftOut(part, whyNot) : [];
+    if (whyNot) return part.deploy ? partLeftOut(part, whyNot) : [];
+    if (undoes.some(({ id }) => id === part.id)) return [];
+    const paths = part.fields.map(({ path }) => path).join(', ');
+    return templated(
+      phrase('{0} keeps its new {1}; to undo that afterwards: {2}'),
+      part.entity.id,
+      paths,
+      undoCommandOf(part.id),
+    );
   });
   const command = notes.length > 0 && parts[0]?.deploy?.rollbackCommand;
   return [...notes, ...(command ? [wholeRollbackHint(command)] : [])].map((why, index) =>

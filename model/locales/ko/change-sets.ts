@@ -78,6 +78,7 @@ export const changeSetTexts = {
   'Undo the change of {0} in {1}': '{1}의 {0} 변경 되돌리기',
   '{0} changed {1}, which the agent cannot undo: {2}':
     '{0}이(가) {1}을(를) 변경했으며, 에이전트는 이를 되돌릴 수 없습니다: {2}',
+  '{0} keeps its new {1}; to undo that afterwards: {2}': '{0}의 새 {1} 값은 유지됩니다. 나중에 되돌리려면: {2}',
   'to take all of it back, run: {0}': '전체를 되돌리려면 실행하세요: {0}',
   'Roll back the whole deploy': '배포 전체 롤백',
   'the agent cannot write all of it': '에이전트가 일부를 쓸 수 없습니다',

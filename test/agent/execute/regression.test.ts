@@ -3,6 +3,7 @@ import type { ClusterHealth } from '../../../agent/execute/cluster-snapshot.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { actionOn, testCluster, testInstance } from '../guard/fixture.ts';
+import { recordedChange } from '../recorded-change.ts';
 import { planOf, proposal, reason, SteppedExecution, startMs } from './stepped-execution.ts';
 
 type Health = Partial<ClusterHealth>;
@@ -141,4 +142,15 @@ test.each([
   const plan = planOf([{ action, undo: null }], { proposal: { ...proposal, source } });
   const { outcome } = afterRestart({ inventory }, { inventory, ...down(id) }, plan).tick(10_000);
   expect(outcome?.result).toBe(fails ? 'failed' : undefined);
+});
+
+test.each([
+  ['blog', undefined],
+  ['worker', 'failed'],
+])('during an undo of worker, a failing instance of %s ends it as %s', (workloadId, result) => {
+  const inventory = testCluster({ instances: [testInstance('other-1', workloadId, 'node-1')] });
+  const plan = planOf([restart], { proposal, undoes: [recordedChange('worker')] });
+  expect(afterRestart({ inventory }, { inventory, ...down('other-1') }, plan).tick(10_000).outcome?.result).toBe(
+    result,
+  );
 });

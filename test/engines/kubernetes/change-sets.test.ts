@@ -113,6 +113,8 @@ test.each<Parameters<typeof changeOf>>([
 
 test.each([
   ['PGSSLMODE', 'disable', 'require', true],
+  ['ROUTER_MIDDLEWARES', 'gzip', 'gzip,staff@file', true],
+  ['GATE', 'none', 'sso', true],
   ['DATABASE_URL', 'postgres://db/app?sslmode=disable', 'postgres://db/app?sslmode=require', true],
   ['MONGO_URL', 'mongodb://db/app?tls=false&w=true', 'mongodb://db/app?tls=true&w=false', true],
   ['REDIS_URL', 'redis://cache:6379', 'rediss://cache:6379', true],

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { planFootprintOf } from '../../../../agent/guard/footprint.ts';
 import type { GuardContext } from '../../../../agent/guard/guard-input.ts';
+import { checkReverts } from '../../../../agent/guard/limits/reverts.ts';
 import { checkFootprint } from '../../../../agent/guard/limits/targets.ts';
 import { undoPlanParts } from '../../../../agent/plan/undo/undo-plan.ts';
 import type { RecordedChange } from '../../../../model/changes/recorded-change.ts';
@@ -150,4 +151,13 @@ test.each([
   const inventory = { ...before, workloads: before.workloads.map((workload) => ({ ...workload, generation: 'next' })) };
   const history = [priorAction({ decisionId: 'D-7', target: settings.entity })];
   expect(checkFootprint({ plan, facts: { inventory, history } } as unknown as GuardContext).ok).toBe(holds);
+});
+
+test('the approver is told of a second change of the same object, which needs its own undo', () => {
+  const notesFor = (recordedChanges: RecordedChange[]) => {
+    const known = { plan: undoPlanParts(recordedChanges), facts: { inventory: testCluster({ recordedChanges }) } };
+    return checkReverts({ ...known, targets: [], policy: { limits: { widerRepairs: ['change-sets'] } } } as never);
+  };
+  expect(notesFor([change])).toEqual([]);
+  expect(JSON.stringify(notesFor([change, { ...change, id: 'C-count' }]))).toContain('homeostat change undo C-count');
 });
