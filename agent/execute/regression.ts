@@ -2,7 +2,7 @@ import { bringsInstanceUp, isCustomAction, leavesInService, settingsOf } from '.
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
-import { withAllCallees, withAllCallers, withAllConnected } from '../analyze/services/service-graph.ts';
+import { withAllCallees, withAllCallers } from '../analyze/services/service-graph.ts';
 import { disruptionOf } from '../guard/disruption.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { topologyOf } from '../monitor/topology.ts';
@@ -77,10 +77,12 @@ function workloadsNearOrderedRollback({ proposal, steps }: Plan, inventory: Inve
   return new Set([...targets, ...links.filter((ends) => ends.some((id) => targets.includes(id))).flat()]);
 }
 
-/** An undo brings back what ran before, and so reaches only what is connected with it; null for any other plan. */
+/** An undo brings back what ran before, and so reaches only its dependencies and their callers; null for any other plan. */
 function workloadsReachedByUndo({ undoes, blastRadius }: Plan, inventory: Inventory): Set<string> | null {
   if (!undoes?.every(({ entity }) => entity.kind === 'workload')) return null;
-  return withAllConnected(topologyOf(inventory), [...undoes.map(({ entity }) => entity.id), ...blastRadius.workloads]);
+  const topology = topologyOf(inventory);
+  const needed = withAllCallees(topology, [...undoes.map(({ entity }) => entity.id), ...blastRadius.workloads]);
+  return withAllCallers(topology, [...needed]);
 }
 
 /** A restart cannot reach a service that neither calls its target nor is called by it. */
