@@ -69,7 +69,7 @@ export function checkPlanOrigin({ plan, policy }: GuardContext): GuardCheck {
       'origin',
       'ask',
       'GUARD_PROPOSAL',
-      templated(phrase('a move that no playbook made always asks')),
+      templated(phrase('a move that no playbook made asks, unless the policy grants its evidence')),
     );
   if (origin !== 'model') return passedCheck('origin', statement('plan-origin', { origin }));
   if (policy.modelMayChoose.has(playbook)) return passedCheck('origin', statement('model-may-choose', { playbook }));
