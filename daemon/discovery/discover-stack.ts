@@ -93,6 +93,7 @@ function servicesOf(
       isManaged: managed.has(id),
       isInfrastructure: [id, process?.programs[0] ?? ''].some((name) => infrastructureName.test(name)),
       isWorker: reports.has(id),
+      queueHints: [...(process?.queues ?? []), ...(process?.switches ?? [])],
     };
   });
 }

@@ -2,13 +2,14 @@ import type { StackQueue, StackService } from './stack.ts';
 
 const workerName = /worker|consumer|processor/i;
 
+/** Without their endings, so that `resizer` matches `resize`. */
 const wordsOf = (name: string): string[] =>
   (
     name
       .replace(/^.*\//, '')
       .toLowerCase()
       .match(/[a-z]{3,}/g) ?? []
-  ).map((word) => word.replace(/s$/, ''));
+  ).map((word) => word.replace(/s$/, '').replace(/(?<=.{3})(er?|or|ing)$/, ''));
 
 /**
  * Tells a queue's consumers from the other clients of its broker. The agent scales and restarts consumers, so it names
@@ -33,7 +34,8 @@ export function inferQueueRoles(
       services.filter(({ isWorker, isManaged }) => isWorker && !isManaged),
     ].find((found) => found.length > 0) ?? [];
   const namesakes = candidates.filter(({ name }) => wordsOf(name).some((word) => wordsOf(queueId).includes(word)));
-  const consumers = [candidates, namesakes].find((found) => found.length === 1) ?? [];
+  const told = candidates.filter(({ queueHints }) => queueHints?.includes(queueId));
+  const consumers = [candidates, told, namesakes].find((found) => found.length === 1) ?? [];
   const producers = clients.filter((client) => !candidates.includes(client));
   return { consumers: consumers.map(({ id }) => id), producers: producers.map(({ id }) => id) };
 }

@@ -29,6 +29,8 @@ export interface StackService {
   readonly isInfrastructure: boolean;
   /** Metrics show that it finishes tasks. */
   readonly isWorker: boolean;
+  /** The words of its command and settings that may name a queue. */
+  readonly queueHints?: readonly string[];
   /** A trusted SLI counts its work. Absent until the SLIs have been surveyed. */
   readonly hasSli?: boolean;
 }

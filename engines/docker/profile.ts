@@ -6,6 +6,7 @@ import {
   countsIn,
   localAddresses,
   programsInCommand,
+  queuesIn,
   setsHeapSize,
   specificBindAddress,
   switchesIn,
@@ -56,6 +57,7 @@ export function toContainerProfile(
     ports: portsOf(container),
     programs: [containerImageBaseName(Image), ...programsInCommand([Entrypoint ?? [], Cmd ?? []].flat())],
     ...countsIn([Entrypoint ?? [], Cmd ?? []].flat(), container.Config.Env ?? []),
+    ...queuesIn([Entrypoint ?? [], Cmd ?? []].flat(), container.Config.Env ?? []),
     ...switchesIn([Entrypoint ?? [], Cmd ?? []].flat()),
     restartsOnFailure:
       (container.HostConfig.RestartPolicy?.Name || 'no') !== 'no' || 'com.docker.swarm.service.id' in Labels,

@@ -6,6 +6,7 @@ import {
   countsIn,
   localAddresses,
   programsInCommand,
+  queuesIn,
   setsHeapSize,
   specificBindAddress,
   switchesIn,
@@ -42,6 +43,8 @@ export function basePodProfile(pod: Pod): Omit<InstanceProfile, 'machine'> {
   const hasFixedHeap = containers.some(({ command = [], args = [], env = [] }) =>
     setsHeapSize([...command, ...args, ...env.map(({ value = '' }) => value)]),
   );
+  const commandLine = [...(main?.command ?? []), ...(main?.args ?? [])];
+  const variables = (main?.env ?? []).map((variable) => `${variable.name}=${variable.value}`);
   return {
     memberIds: homeostatAnnotationListOf(pod, 'member'),
     addresses: hostNetwork || pod.status.podIP === undefined ? [] : [pod.status.podIP],
@@ -59,12 +62,7 @@ export function basePodProfile(pod: Pod): Omit<InstanceProfile, 'machine'> {
         ...programsInCommand([command[0] ?? '', ...command.slice(1), ...args]).filter(Boolean),
       ]),
     ),
-    ...internByValue(
-      countsIn(
-        [...(main?.command ?? []), ...(main?.args ?? [])],
-        (main?.env ?? []).map((variable) => `${variable.name}=${variable.value}`),
-      ),
-    ),
+    ...internByValue({ ...countsIn(commandLine, variables), ...queuesIn(commandLine, variables) }),
     ...internByValue(switchesIn([main?.command?.[0] ?? '', ...(main?.command?.slice(1) ?? []), ...(main?.args ?? [])])),
     ...timingOf(pod),
     mayKeepData:

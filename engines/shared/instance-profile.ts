@@ -99,6 +99,20 @@ export function switchesIn(command: readonly string[]): Pick<InstanceProfile, 's
   return switches.length === 0 ? {} : { switches: [...new Set(switches)] };
 }
 
+const queueSetting = /^-[qQ]$|(queue|topic|tube|function)s?([-_]names?)?$/i;
+const outgoing = /out|result|dest|target|publish|produc|next|reply|dead|dlq|error/i;
+
+/** The values of flags and `NAME=value` variables such as `-Q` and `INPUT_QUEUE`. */
+export function queuesIn(command: readonly string[], variables: readonly string[]): Pick<InstanceProfile, 'queues'> {
+  const queues = [
+    ...variables.flatMap((text) => [...text.matchAll(/^(\w{1,60})=([\w.,-]{1,200})$/g)]),
+    ...command.join(' ').matchAll(/(?<=^|\s)(-[\w-]{1,40})[= ](\w[\w.,-]{0,200})(?=$|[\s;'"])/g),
+  ].flatMap(([, name = '', value = '']) =>
+    queueSetting.test(name) && !outgoing.test(name) && !isSecretSetting(name) ? value.split(',') : [],
+  );
+  return queues.length === 0 ? {} : { queues: [...new Set(queues)] };
+}
+
 /** A bind address; null for a wildcard address. */
 export const specificBindAddress = (address: string | undefined): string | null =>
   !address || address === '0.0.0.0' || address === '::' ? null : address;

@@ -54,6 +54,8 @@ export interface InstanceProfile {
   readonly counts?: Readonly<Record<string, number>>;
   /** The subcommands and the flags without a value, such as `beat` or `-B`, and `FLAG=yes` for a flag with that value. */
   readonly switches?: readonly string[];
+  /** The queues that its settings name, apart from those that are named as its output. */
+  readonly queues?: readonly string[];
   /** Whether the engine starts the process again after a failure, if that differs between instances. */
   readonly restartsOnFailure?: boolean;
   /** The engine restarts the process after its health check has failed for this long. */
