@@ -57,7 +57,10 @@ export function pageTitleOf(scope: Scope, incident: Incident): Statement {
 export function impactAndCauseOf(scope: Scope, incident: Incident): Statement {
   const [worst] = impactSignals(scope, incident);
   const title = incidentHeadline(scope.knowledge, incident);
-  return worst ? statement('each', { all: [impactTitle(worst), title] }) : title;
+  if (worst === undefined) return title;
+  const repeatsIt =
+    title.code === 'trouble' && title.values.kind === worst.kind && title.values.entity === worst.entity.id;
+  return repeatsIt ? impactTitle(worst) : statement('each', { all: [impactTitle(worst), title] });
 }
 
 /** How far the impact goes, and the requests of other incidents whose approval would help the same quorum. */

@@ -28,6 +28,7 @@ import { incidentNotification } from './incident-notification.ts';
 import { investigationNotice } from './investigation-news.ts';
 import { incidentNeedsOperator, isStageFaultWithoutEngine } from './needs-operator.ts';
 import { pageTitleOf } from './page-impact.ts';
+import { isRepairWaiting } from './waiting-repair.ts';
 
 /**
  * How long a SEV1 or SEV2 incident may go unattended before on-call is paged, in ms. With 10 s for delivery, the page
@@ -176,7 +177,12 @@ function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, 
   attention.aloneSinceMs = isUnattended ? Math.min(attention.aloneSinceMs ?? nowMs, nowMs) : null;
   calls.attention.set(incident.id, attention);
   const isOverdue = attention.aloneSinceMs !== null && nowMs - attention.aloneSinceMs >= unattendedMsMax;
-  if (!isUrgent && !isOverdue) return false;
+  // Whoever grants by proof means to sleep, and watches no requests.
+  const awaitsProof = agent.guard.policy.rules.some(({ evidence }) => evidence === 'proven');
+  const wakes = awaitsProof && isRepairWaiting(agent, incident, nowMs) && !isBeingHandled(knowledge, incident, nowMs);
+  // Receivers may wake somebody only for SEV1 and SEV2.
+  const severity = wakes ? 2 : incident.severity;
+  if (!isUrgent && !isOverdue && !wakes) return false;
   // The journal learns of the page for a plan's outcome only after this step.
   if (log.requests.some((sent) => sent.type === 'notify' && sent.note.incidentId === incident.id && sent.note.rung))
     return true;
@@ -185,9 +191,8 @@ function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, 
   if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unattendedMsMax))
     return false;
   if (!isIncidentStillUnhealthy(knowledge, incident)) return false;
-  if (dueEscalationLevel(knowledge, agent.guard.policy, incident, nowMs) === null) return false;
+  if (dueEscalationLevel(knowledge, agent.guard.policy, { id: incident.id, severity }, nowMs) === null) return false;
   // Proof takes longer than a minute, so only a policy that grants by it may put off a page that is due.
-  const awaitsProof = agent.guard.policy.rules.some(({ evidence }) => evidence === 'proven');
   const mayWait = awaitsProof || !isOverdue || !(isHighSeverity(incident) || needsOperator);
   if (mayWait && urgency?.code !== 'INTRUSION_SUSPECTED' && hasRepairChance(agent, incident, nowMs)) return false;
   // The timer keeps running, so the page goes out as soon as the backlog stops falling.
@@ -195,7 +200,7 @@ function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, 
   const [block = isUrgent ? null : noPlanRemediationBlock] = remediationBlocksOfIncident(knowledge, incident, nowMs);
   const note = incidentNotification(agent, incident, block, nowMs);
   const reason = note.reason ?? urgency;
-  const page = toEscalationPage(agent, { ...note, reason }, incident, nowMs);
+  const page = toEscalationPage(agent, { ...note, severity, reason }, incident, nowMs);
   if (page !== null) log.requests.push({ type: 'notify', note: page });
   return page !== null;
 }

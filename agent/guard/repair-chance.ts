@@ -15,7 +15,7 @@ import type { Policy } from '../policy/policy.ts';
 import type { Guard } from './guard.ts';
 
 /** How long harm waits for an unattended repair to start. The evidence of a hang alone takes about a minute. */
-const startsWithinMs = 90 * secondMs;
+export const startsWithinMs = 90 * secondMs;
 /** Harm that outlasts this pages, whatever the agent is doing. */
 const endsWithinMs = 5 * minuteMs;
 
