@@ -1,13 +1,16 @@
 import type { RankedCause } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { statement, templated } from '../../../model/statement.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { type FaultEvidence, faultyDependencies } from '../../analyze/health/dependencies.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
+import { describeBadWork } from '../../analyze/slis/bad-work.ts';
+import { readSli } from '../../analyze/slis/read-sli.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
+import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import type { Fault } from '../moves/fault.ts';
-import { stillServes } from '../moves/workload-facts.ts';
+import { isCulprit, stillServes } from '../moves/workload-facts.ts';
 import { targetsOfAction } from '../plan-effects.ts';
 import type { Situation } from '../situation.ts';
 import { testableEvidence } from '../sources/evidence.ts';
@@ -39,11 +42,24 @@ function evidenceAgainst(
   if (testableEvidence.includes(evidence) || (effect?.kind !== 'restart' && effect?.kind !== 'scale')) return null;
   const { fault } = situation;
   if (fault === null) return null;
-  const measure = (service: string) =>
-    (fault.topology.workloads.get(service)?.desired ?? 0) > 0 && !stillServes(fault, service)
-      ? statement('service-down', { service })
-      : null;
+  // A client of a failing server may be its cause, but a guess at the one that complains would only lose what it buffers.
+  const isDoubted = evidence === 'guess' && isCulprit(fault, effect.workloadId);
+  const measure = (service: string) => {
+    if ((fault.topology.workloads.get(service)?.desired ?? 0) > 0 && !stillServes(fault, service))
+      return statement('service-down', { service });
+    return isDoubted ? failingWorkOf(fault, service) : null;
+  };
   return { ids: [effect.workloadId], evidence: { causes: causesOfOtherIncidents(fault), measure } };
+}
+
+/** Weak counts, as of an access log, are enough to doubt a guess. */
+function failingWorkOf({ services, onsetMs }: Fault, workloadId: string): Statement | null {
+  const failing = services.monitor.work
+    .list()
+    .filter((sli) => sli.workloadId === workloadId && !isPushedSli(sli))
+    .map((sli) => readSli(services, sli, { onsetMs }))
+    .find(({ reason }) => reason === 'failing');
+  return failing ? describeBadWork(failing) : null;
 }
 
 function causesOfOtherIncidents({ agent: { knowledge }, incident, cause }: Fault): RankedCause[] {
