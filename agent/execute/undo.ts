@@ -1,4 +1,6 @@
 import { halfDoneActionAndUndo } from '../../model/actions.ts';
+import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
+import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { leavesBadVersion } from '../knowledge/rejected-versions.ts';
@@ -58,6 +60,19 @@ function isKept(execution: Execution): boolean {
   );
 }
 
+/** A store that has outgrown its raised limit could not even read its data back under the old one. */
+function needsAddedMemory({ execution, context }: ExecutionTransitionContext): boolean {
+  const { action, undo } = currentPlanStep(execution);
+  const [to = 0, from = Infinity] = [action, undo].map((spec) =>
+    spec?.name === 'workload.set-resources' ? (spec.params.memoryBytes ?? undefined) : undefined,
+  );
+  const wasKilled = ({ workloadId, exits }: Instance) =>
+    workloadId === action.target.id &&
+    exits.some(({ reason, atMs }) => reason === 'out-of-memory' && atMs > execution.lastEffectAtMs);
+  const workload = context.inventory?.workloads.find(({ id }) => id === action.target.id);
+  return to > from && workloadHoldsData(workload) && context.inventory?.instances.some(wasKilled) === true;
+}
+
 /** Undoes a plan's temporary changes after verification has succeeded. */
 export function undoTemporaryChanges(turn: ExecutionTransitionContext, achieved: Statement): void {
   const { execution } = turn;
@@ -75,7 +90,7 @@ export function undoNextStep(turn: ExecutionTransitionContext): void {
     return;
   }
   execution.stepIndex = last;
-  if (currentActionSpec(execution) === null || isKept(execution)) {
+  if (currentActionSpec(execution) === null || isKept(execution) || needsAddedMemory(turn)) {
     execution.applied.pop();
     undoNextStep(turn);
     return;

@@ -103,8 +103,10 @@ function movesOn(fault: Fault, workloadId: string, trials: readonly PlanTrial[])
     return last?.reason === 'out-of-memory' && (state !== 'running' || last.atMs >= onsetMs);
   });
   const losesProcesses = own?.kind === 'process-oom-killed';
+  // Starting again and again takes all the CPU there is.
   const isBusy =
-    cpuLimitEvidence(services, workloadId) !== null || own?.condition?.field?.path.endsWith('.limits.cpu') === true;
+    (!wasKilled && cpuLimitEvidence(services, workloadId) !== null) ||
+    own?.condition?.field?.path.endsWith('.limits.cpu') === true;
   // The samples after a failed trial still describe the higher limit.
   const wasBusy = trials.some(
     ({ plan, result }) =>
