@@ -130,7 +130,10 @@ function ingestAlerts(
     const known = knowledge.alerts.get(id);
     if (known?.trust === 'queried' && trust === 'pushed') continue;
     if (one.endedAtMs === null) reports.lastSeenAtMs?.set(id, nowMs);
-    const plain = { ...alertOf(agent, one, nowMs), id, source, trust };
+    const read = alertOf(agent, one, nowMs);
+    // An alert outlasts its pod by its range, and is no new fault for that.
+    const { entity, isKnown } = known?.isKnown && !read.isKnown ? known : read;
+    const plain = { ...read, entity, isKnown, id, source, trust };
     const copies = elsewhere.get(alertKeyOf(plain)) ?? (known ? [known] : []);
     // A restart of the agent must not turn a fault that it knows into background.
     const isBackground = known ? known.isBackground : isStanding(plain, reports.startedAtMs ?? nowMs);
