@@ -22,6 +22,8 @@ const errorStart = /^(\S+ ){0,2}(error|fatal|panic)\b[: ]|^Traceback|^[\w.$]*(Er
 /** Client errors and routine disconnects, which a healthy server logs all day. */
 const routine =
   /client (closed|disconnected|aborted|went away|error|sent)|broken pipe|context cancell?ed|handshake error from|favicon|(status|code|HTTP\S*)\W{1,3}(400|404|409|422|499)\b|\b(404 not found|400 bad request)|validation (failed|error)|the object has been modified|\b(0|no) (errors|failures)\b/i;
+/** How a script, or a library without levels, reports a failure and its reason. */
+const statedFailure = /\b(error|failed|rejected)"?: ?"?(?!null|nil|none|false)[a-z{]/i;
 const recovered = /succeeded|recovered|reconnected|success/i;
 
 export function logLevelOf(text: string): 'error' | 'warning' | 'info' | null {
@@ -38,7 +40,8 @@ export function logLevelOf(text: string): 'error' | 'warning' | 'info' | null {
 function isError(text: string, recovers: boolean): boolean {
   const level = logLevelOf(text);
   if (level === 'info' || routine.test(text)) return false;
-  return level === 'error' || (!recovers && errorSignatureOf(text) !== undefined);
+  if (level === 'error') return true;
+  return !recovers && (errorSignatureOf(text) !== undefined || (level === null && statedFailure.test(text)));
 }
 
 /** @param isFailing the process is known to fail, so what it logs about its clients may matter too */
