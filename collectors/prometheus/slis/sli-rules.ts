@@ -3,6 +3,7 @@ import {
   matchesAnyLabel,
   type Profile,
   type ProfileCalls,
+  type ProfileMetric,
   type ProfileRequests,
 } from '../../../config/profile.ts';
 import type { MetricSli } from '../../../model/telemetry/metric-sli.ts';
@@ -142,10 +143,20 @@ function requestRules({ requests, calls }: Profile, reads: readonly SeriesRead[]
 function taskRules(profile: Profile, reads: readonly SeriesRead[]): SliRule[] {
   const mappingsOf = (wanted: string) => profile.metrics.filter(({ name }) => name === wanted);
   const isListed = ({ from }: { readonly from: string }) => reads.some(({ metric }) => metric === from);
-  const [completed, errors] = ['work.completed', 'work.errors'].map(
-    (name) => mappingsOf(name).find(isListed) ?? mappingsOf(name)[0],
+  const completions = mappingsOf('work.completed');
+  // A draft lists one pair for each role of its program, whereas other profiles list alternatives.
+  const pairs =
+    profile.draft && completions.length > 1
+      ? completions.map((completed) => [completed, profile.metrics[profile.metrics.indexOf(completed) + 1]])
+      : [[completions, mappingsOf('work.errors')].map((mappings) => mappings.find(isListed) ?? mappings[0])];
+  return pairs.flatMap(([completed, errors]) =>
+    completed && errors?.name === 'work.errors' && [completed, errors].some(isListed)
+      ? taskRule(profile, completed, errors)
+      : [],
   );
-  if (!completed || !errors || ![completed, errors].some(isListed)) return [];
+}
+
+function taskRule(profile: Profile, completed: ProfileMetric, errors: ProfileMetric): SliRule {
   const { workerLabel = [], queueLabel = [], ignore } = profile;
   const resultOf: SliRule['resultOf'] = (metric, labels) => {
     if (metric === errors.from && matchesWhere(labels, errors.where)) return 'bad';
@@ -156,5 +167,5 @@ function taskRules(profile: Profile, reads: readonly SeriesRead[]): SliRule[] {
   const metrics = [...new Set([completed.from, errors.from])];
   const labels = [workerLabel, queueLabel, Object.keys({ ...completed.where, ...errors.where })].flat();
   const measure = { key: `tasks ${metrics}`, name: completed.from, unit: 'jobs', slot: 'tasks' } as const;
-  return [{ ...measure, origin: 'profile', metrics, labels, ignore, resultOf, workers: profile }];
+  return { ...measure, origin: 'profile', metrics, labels, ignore, resultOf, workers: profile };
 }

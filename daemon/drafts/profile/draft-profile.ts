@@ -77,6 +77,7 @@ const holdsSecret = (value: unknown): boolean =>
 function slotOf(claim: ProfileClaim, { metrics }: SampledProgram): string {
   // One program may run in several roles, each with a counter of its own.
   if (claim.kind === 'requests') return `requests ${metrics.get(claim.metric)?.series[0]?.target}`;
+  if (claim.kind === 'jobs') return `jobs ${metrics.get(claim.done.metric)?.series[0]?.target}`;
   if (claim.kind === 'resource' || claim.kind === 'calls') return `${claim.kind} ${claim.metric}`;
   return 'title' in claim ? `${claim.kind} ${claimText(claim)}` : claim.kind;
 }

@@ -32,7 +32,7 @@ are literal, and may be ones that appear only in a fault; 5xx means its class. A
 is the whole metric. A histogram is named without _sum or _count. A wrong claim wakes a person, so leave out what you doubt.
 At most one of each:
 - requests: the counter of the requests that it serves, or one for each role that its workloads have; bad lists the values of label that are its own failures.
-- jobs: the counters of background work that succeeded and that failed. Acknowledgements, heartbeats and health checks are no work.
+- jobs: the counters of background work that succeeded and that failed, or one pair for each role. Acknowledgements, heartbeats and health checks are no work.
   workerLabel holds a worker's host name, if this program reports on other processes.
 - duration: the histogram of a job's run time.
 - active: the gauge of work in progress. blocked: the gauge of work that waits for a lock, normally 0; idle consumers are not blocked.
