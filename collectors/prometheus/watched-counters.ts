@@ -23,7 +23,7 @@ const steadyRatioMin = 0.99;
 
 /** Runtimes, exporters' own health, and amounts that count no events. */
 const ignored =
-  /^(go|process|python|nodejs|jvm|promhttp|prometheus|alertmanager|scrape|net|node|kube|container|machine|apiserver|etcd|otelcol)_|_exporter_|_(bucket|sum|created)$|_(bytes|seconds)_total$|:/i;
+  /^(go|process|python|nodejs|jvm|promhttp|prometheus|alertmanager|scrape|net|node|kube|container|machine|apiserver|etcd|otelcol)_|_exporter_|_(bucket|sum|created)$|_(bytes|seconds|time)_total$|:/i;
 /** Names what is measured, not an outcome, and in some exporters is a level such as a queue's length. */
 const histogramCount = /_(bytes|seconds)_count$/;
 const failureWords = /fail|error|exception|timeout|timed_out|reject|dropped|panic|dead_letter/i;

@@ -142,7 +142,9 @@ export function frozenGaugesOf(context: AnalysisContext, instanceId: string, sam
   if (constant.length < frozenSeriesMin) return null;
   const varying = ids.filter((id) => !series.names.isCounter(id) && usedToVary(context, id));
   const frozen = varying.filter((id) => constant.includes(id));
-  return frozen.length < frozenSeriesMin || frozen.length < varying.length ? null : frozen;
+  // The memory of a quiet process settles, in all its gauges at once.
+  const isSettled = frozen.every((id) => series.names.metricOf(id).startsWith('memory.'));
+  return isSettled || frozen.length < frozenSeriesMin || frozen.length < varying.length ? null : frozen;
 }
 
 function isConstant(context: AnalysisContext, id: SeriesId, samples: number): boolean {

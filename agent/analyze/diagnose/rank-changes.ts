@@ -147,7 +147,10 @@ function blamedWith(
 /** With no harm, a change is intent: a release may well use other amounts of CPU and memory. Lost telemetry is no harm. */
 function showsNoHarm({ kind, harm, severity }: Signal): boolean {
   const { alone, from } = signalTraits[kind];
-  return !harm && (severity === 'info' || kind === 'data-stale' || (alone === 'hint' && from !== 'text'));
+  return (
+    !harm &&
+    (severity === 'info' || kind === 'data-stale' || kind === 'data-frozen' || (alone === 'hint' && from !== 'text'))
+  );
 }
 
 /** A change that has ended does not explain what went wrong with a later one. */

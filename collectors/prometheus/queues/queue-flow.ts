@@ -24,6 +24,7 @@ interface Arrivals {
 /** Readings further apart say nothing about when the waiting messages arrived. */
 const gapMsMax = 10 * minuteMs;
 const arrivalsMax = 1_000;
+const standingDepthMax = 10;
 
 /** Derives a queue's counters and the age of its oldest message from its depth and whichever rates are known. */
 export class QueueFlow {
@@ -74,7 +75,10 @@ export class QueueFlow {
   }
 
   #addArrivals({ atMs, depth, enqueued, dequeued }: QueueReading, before: QueueReading | undefined): void {
-    if (before === undefined || atMs - before.atMs > gapMsMax) {
+    // With no rate, a few messages that are always there are more likely new ones each time.
+    const hasRate = this.#enqueued + this.#dequeued > 0 || (enqueued ?? dequeued) !== undefined;
+    const turnsOver = !hasRate && depth < standingDepthMax && depth <= (before?.depth ?? 0);
+    if (before === undefined || atMs - before.atMs > gapMsMax || turnsOver) {
       // Little's law.
       const perS = Math.max(enqueued?.perS ?? 0, dequeued?.perS ?? 0);
       this.#arrivals = [{ fromMs: perS > 0 ? atMs - (1_000 * depth) / perS : atMs, toMs: atMs, count: depth }];
