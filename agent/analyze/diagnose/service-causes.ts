@@ -163,7 +163,8 @@ function explain(context: DiagnosisContext, service: ServiceState, victim = serv
     return [
       blame(change.cause, service, 2).signal(findRaisedSignal(context, workloadRef(id), 'changed', change.event), 2),
     ];
-  if (isOnlySilent(service) && isIdleStore(context, service)) return unreached(context, service);
+  if (isOnlySilent(service) && isIdleStore(context, service))
+    return changedClientCauses(context, service) ?? unreached(context, service);
   // Its queue shows that there is nothing to take.
   if (isOnlySilent(service) && taskQueuesOf(context.topology, id).length > 0 && getsLittleWork(service)) return [];
   // The counters that still grow show that it is alive.
@@ -196,6 +197,16 @@ const isIdleStore = (context: DiagnosisContext, { id }: ServiceState): boolean =
   workloadHoldsData(context.topology.workloads.get(id)) &&
   callersOf(context.topology, id).length > 0 &&
   lapsedRatioOf(context, id) < 1;
+
+/** The one client that was changed as a store fell idle, and is not seen to work since. */
+function changedClientCauses(context: DiagnosisContext, store: ServiceState): HypothesisBuilder[] | null {
+  const [client, other] = callersOf(context.topology, store.id)
+    .map((id) => serviceStateOf(context, id, store.onsetMs))
+    .filter((caller) => caller.change !== undefined && !servesUsualLoad(caller));
+  if (client?.change === undefined || other !== undefined || store.silence === null) return null;
+  const cause = new HypothesisBuilder(client.change.cause, workloadRef(client.id));
+  return [cause.fact(true, 1.5, store.silence).fact(true, 1, statement('callers-changed', { callers: [client.id] }))];
+}
 
 function calleeStates(context: DiagnosisContext, caller: ServiceState): ServiceState[] {
   return calleesOf(context.topology, caller.id)

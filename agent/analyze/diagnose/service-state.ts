@@ -1,7 +1,8 @@
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import type { Signal } from '../../../model/signal.ts';
-import { type Statement, statement } from '../../../model/statement.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { isClearedByEvents } from '../changes/cleared-change.ts';
@@ -66,8 +67,14 @@ export const isAbnormal = ({ isDown, impairment, hasLostTraffic, silence, errors
   isDown || impairment !== null || hasLostTraffic || silence !== null || errors !== null;
 
 /** Whether a service has trouble of its own since its change. */
-export const hasRegressed = ({ change, impairment, silence, errors, burnsAlone }: ServiceState): boolean =>
-  change !== undefined && (impairment !== null || silence !== null || errors !== null || burnsAlone);
+export function hasRegressed(service: ServiceState): boolean {
+  const { change, impairment, silence, errors, burnsAlone, isBehind, hasSurge, now } = service;
+  const showsOnlyInQueue = isBehind && !hasSurge && Number.isNaN(now.donePerS);
+  return (
+    change !== undefined &&
+    (impairment !== null || silence !== null || errors !== null || burnsAlone || showsOnlyInQueue)
+  );
+}
 
 export const isOnlySilent = ({ impairment, silence, errors }: ServiceState): boolean =>
   silence !== null && impairment === null && errors === null;
@@ -304,6 +311,9 @@ function impairmentOf(
   const expectedPerS = usual.donePerS || now.demandPerS || 0;
   const doesLess = statement('service-does-less', { service, now: now.donePerS, usual: expectedPerS });
   if (hasWork && now.donePerS <= doneRatio.stalled * expectedPerS) return { kind: 'stalled', text: doesLess };
+  // A consumer that counts nothing would use more CPU, not less, if it were working off its backlog.
+  if (isBehind && Number.isNaN(now.donePerS) && now.cpuRatio < doneRatio.stalled * usual.cpuRatio)
+    return { kind: 'stalled', text: templated(phrase('work waits for {0}, which uses hardly any CPU'), service) };
   const delayMs = noticeableDelayMs(now, usual, isBehind, caller);
   const slower = (['durationMs', 'tailMs'] as const).find((key) => isSlower(now[key], usual[key], delayMs));
   if (slower !== undefined)

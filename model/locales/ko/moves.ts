@@ -1,7 +1,7 @@
 /** Moves that need no playbook, and an incident's options. */
 export const moveTexts = {
   'a move that no playbook made asks, unless the policy grants its evidence':
-    '플레이북이 만들지 않은 조치는 항상 승인이 필요함',
+    '플레이북이 만들지 않은 조치는 정책이 그 증거를 허용하지 않는 한 승인이 필요함',
   '{0} was killed at its memory limit': '{0}이(가) 메모리 한도에서 강제 종료됨',
   '{0} runs, but does no work': '{0}이(가) 실행 중이지만 작업을 처리하지 않음',
   '{0} is at its CPU limit': '{0}이(가) CPU 한도에 도달함',
