@@ -56,10 +56,14 @@ const ofEachChange =
 
 /** A setting with which an owner turns work away on purpose. */
 const closingSwitch = /maintenance|read[-_]?only$|kill[-_]?switch|lockdown/i;
+/** The earlier login may work now, and be revoked once its rotation ends. */
+const loginName = /(user(_?name)?|client_?id|key_?id)(\]\.value|\])?$/i;
 
 export const undoesAnEdit = ofEachChange(({ targetId, recorded, atMs, fields }, { nowMs }) => {
   const closing = fields.find(({ path }) => closingSwitch.test(path));
   if (closing) return unmet(phrase('{0} may turn work away on purpose'), closing.path);
+  const login = fields.find(({ path }) => loginName.test(path));
+  if (login) return unmet(phrase('{0} may be part of a rotation of credentials'), login.path);
   if (
     recorded?.verb === 'deleted' ||
     recorded?.verb === 'created' ||
