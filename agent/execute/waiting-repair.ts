@@ -43,7 +43,7 @@ export function isRepairWaiting(
 
 /** A forecast loses none yet, nor does a replica whose peers serve. */
 function mayLoseWork({ topology }: ServiceScope, { kind, severity, trust, model, entity, condition }: Signal): boolean {
-  if (severity === 'info' || trust === 'pushed' || condition?.advisory) return false;
+  if (severity === 'info' || trust === 'pushed' || condition?.advisory || condition?.dueAtMs) return false;
   if (model === serviceDetectorName || (kind === 'alert' && severity === 'critical')) return true;
   if (condition?.program || condition?.type === 'errors-logged') return condition.severity <= 3;
   return severity === 'critical' && servicesBehind(topology, entity).some((id) => hasNoReadyReplica(topology, id));

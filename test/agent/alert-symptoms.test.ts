@@ -216,3 +216,15 @@ test('what fired long before the start is listed as background, until it fires a
     ),
   ).toHaveLength(2);
 });
+
+test('an alert that outlasts its pod stays with it', () => {
+  const harness = started();
+  const nameWorker = (name: string) => {
+    const instances = harness.inventory.instances.map((own) => (own.id === 'worker-1' ? { ...own, name } : own));
+    harness.inventory = { ...harness.inventory, instances };
+    return harness.watch(5);
+  };
+  const alert = harness.alert({ alertname: 'TasksFail', pod: 'worker-old', severity: 'critical' });
+  for (const name of ['worker-old', 'worker-new']) poll(nameWorker(name), [alert]).watch(5);
+  expect(harness.incidents()).toMatchObject([{ entity: { id: 'worker-1' } }]);
+});

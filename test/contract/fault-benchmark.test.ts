@@ -32,6 +32,15 @@ const bench = (...args: string[]) =>
     encoding: 'utf8',
   });
 
+function replayWithDrafts(choice: readonly string[], sample: readonly string[]) {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-drafts-'));
+  const [replies, drafts] = [join(folder.path, 'replies'), join(folder.path, 'drafts')];
+  cpSync(join(import.meta.dirname, '../../bench/faults/replies'), replies, { recursive: true });
+  expect(bench(...choice, '--draft', drafts, '--answers', replies).stdout).toContain('(by the model)');
+  const only = sample.map((id) => `--only=${id}`);
+  return JSON.parse(bench(...choice, '--generic-profiles', '--with-drafts', drafts, '-o', 'json', ...only).stdout);
+}
+
 describe('the choice of stacks', () => {
   it('has only the open stacks without --sealed, and none of them with it', () => {
     expect(bench('../sealed/any')).toMatchObject({
@@ -56,14 +65,21 @@ describe.runIf(canRun('prometheus'))('the replay of real faults', () => {
     ['mail', ['01-hung-milter', '05-freeze-postgres']],
     ['airflow', ['14-freeze-airflow-worker']],
   ])('blames no exporter of %s with the profiles that a model drafted', { timeout: 600_000 }, (name, sample) => {
-    using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-drafts-'));
-    const [replies, drafts] = [join(folder.path, 'replies'), join(folder.path, 'drafts')];
-    cpSync(join(import.meta.dirname, '../../bench/faults/replies'), replies, { recursive: true });
-    expect(bench(name, '--draft', drafts, '--answers', replies).stdout).toContain('(by the model)');
-    const only = sample.map((id) => `--only=${id}`);
-    const { stdout } = bench(name, '--generic-profiles', '--with-drafts', drafts, '-o', 'json', ...only);
-    expect(JSON.parse(stdout)).toMatchObject({ located: sample.length, falseIncidents: 0 });
+    expect(replayWithDrafts([name], sample)).toMatchObject({ located: sample.length, falseIncidents: 0 });
   });
+
+  it.each([
+    ['compose', ['04-field-type', '08-spoil-setting-writer'], ['change.revert decoder', 'change.revert writer']],
+    ['kubernetes', ['13-spoil-setting-writer'], ['change.revert writer']],
+  ])(
+    'watches the workers of %s by drafts, and is quiet while they are well',
+    { timeout: 600_000 },
+    (name, sample, offers) => {
+      const { cases, falseIncidents } = replayWithDrafts(['--sealed', name], [...sample, 'healthy-1']);
+      expect(cases).toMatchObject([...offers, null].map((firstOffer) => ({ firstOffer })));
+      expect(falseIncidents).toBe(0);
+    },
+  );
 
   it('follows the work through a coordinator, and names who holds a resource', { timeout: 600_000 }, () => {
     const { stdout, stderr } = bench('--stacks', join(import.meta.dirname, '../../bench/faults/extra'), '-o', 'json');

@@ -8,6 +8,9 @@ import { noonMs, testCluster } from './fixture.ts';
 
 test.each([
   ['env.MAINTENANCE_MODE', false],
+  ['env.DB_USER', false],
+  ['spec.template.spec.containers[name=app].env[name=AWS_ACCESS_KEY_ID].value', false],
+  ['env.USER_SERVICE_URL', true],
   ['env.PORT', true],
 ])('a change of %s may be undone unattended: %s', (path, holds) => {
   const change = recordedChange('worker', { fields: [{ path, before: '0', after: '1' }] });

@@ -87,3 +87,17 @@ test('selectors are found among functions, keywords, strings and label lists', (
   expect(selectors.map(formatSelector)).toEqual([`a_total{p=~"x}y",q!='z'}`, 'job:b']);
   expect(selectors.map(({ rangeMs }) => rangeMs)).toEqual([90_000, null]);
 });
+
+test.each([
+  ['a few standing messages are not old', () => 2, undefined, false],
+  ['they are if none is taken', () => 2, { perS: 0, overMs: 30_000 }, true],
+  ['a growing queue is, whatever its rates', (scrape: number) => scrape, undefined, true],
+  ['and so is a long one that stands', () => 50, undefined, true],
+])('%s', (_, depthAt, dequeued, isOld) => {
+  const flow = new QueueFlow();
+  const agesMs = Array.from(
+    { length: 9 },
+    (_, scrape) => flow.next({ atMs: 15_000 * scrape, depth: depthAt(scrape), dequeued })['queue.oldest_age']!,
+  );
+  expect(agesMs.at(-1)! > 60_000).toBe(isOld);
+});
