@@ -8,6 +8,7 @@ import { readSli } from '../analyze/slis/read-sli.ts';
 import { startsWithinMs } from '../guard/repair-chance.ts';
 import { symptomAlertsOf } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge-types.ts';
+import { lastModelDecision } from '../knowledge/model-decisions.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { hasNoReadyReplica, topologyOf } from '../monitor/topology.ts';
 
@@ -22,9 +23,13 @@ export function isRepairWaiting(
 ): boolean {
   const { trust, openedAtMs, decisionIds, signalIds } = incident;
   if (isHighSeverity(incident) || trust === 'pushed' || nowMs - openedAtMs < startsWithinMs) return false;
-  const plans = decisionIds
-    .flatMap((id) => knowledge.decisions.get(id) ?? [])
-    .flatMap(({ plan, approval }) => (approval?.state === 'requested' && !isPageOnlyPlan(plan) ? plan : []));
+  // The incident lists a model's draft only once that is approved.
+  const plans = [
+    ...decisionIds.map((id) => knowledge.decisions.get(id)),
+    lastModelDecision(knowledge, incident.id),
+  ].flatMap((decision) =>
+    decision?.approval?.state === 'requested' && !isPageOnlyPlan(decision.plan) ? decision.plan : [],
+  );
   if (plans.length === 0 || monitor.observedInventory === null) return false;
   const scope = { monitor, topology: topologyOf(monitor.observedInventory), nowMs };
   const raised = signalIds.flatMap((id) => knowledge.signals.get(id) ?? []);
