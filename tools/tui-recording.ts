@@ -1,5 +1,5 @@
 /**
- * `node tools/tui-recording.ts` writes the README's recording and the guide's pictures of the terminal UI to docs/img.
+ * `node tools/tui-recording.ts` writes the guide's recording and pictures of the terminal UI to docs/img.
  * It presses keys in the UI while the agent works on a seeded simulation, so each run gives the same files.
  */
 import { writeFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ async function record(keys: string, seconds: number, caption: string, picture?: 
 }
 
 await night.playTo(27);
-await record('', 6, 'Several faults at once: the impact, the step that helps most, and the causes', 'tui-overview');
+await record('', 6, 'Several faults at once: the impact, the step that helps most, and the causes');
 await record(':pods\n', 3, ':pods lists the instances, the unhealthy first');
 await record(':queues\n\n', 4, 'Enter opens an entity', 'tui-entity');
 await record('1e', 4, 'e shows the evidence');
