@@ -1,4 +1,4 @@
-import type { ContainerInspectInfo } from 'dockerode';
+import type { Container, ContainerInspectInfo } from 'dockerode';
 import type { EngineActionResponse } from '../../agent/ports.ts';
 import { okActionResponse, partialActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
@@ -56,7 +56,7 @@ export async function updateLimits(
 ): Promise<EngineActionResponse | null> {
   const { NCPU: cpuCores, MemTotal: memoryBytes } = await call.docker.info();
   const update = (id: string, from: HostConfig, to: HostConfig) =>
-    call.docker.getContainer(id).update({ ...updateOf(from, to, { cpuCores, memoryBytes }), ...patiently() });
+    updateThroughExit(call.docker.getContainer(id), updateOf(from, to, { cpuCores, memoryBytes }));
   const turns = containers.map((container) => ({ container, wanted: wantedFor(container) }));
   for (const [done, { container, wanted }] of turns.entries()) {
     const send = () => update(container.Id, container.HostConfig, wanted);
@@ -77,6 +77,21 @@ export async function updateLimits(
     }
   }
   return null;
+}
+
+const triesMax = 5;
+
+/** In a crash loop, the process may have ended before Docker knows. It then rejects the update, and keeps the old limits. */
+export async function updateThroughExit(container: Container, limits: object): Promise<void> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await container.update({ ...limits, ...patiently() });
+    } catch (error) {
+      if (tries === triesMax || !/not running|stopped container/.test(dockerErrorMessage(error))) throw error;
+      // This waits while the engine handles the exit.
+      await container.inspect(patiently());
+    }
+  }
 }
 
 /** To the engine, 0 means "leave as it is", so a limit is removed by setting it to the host's whole size. */
