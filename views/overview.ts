@@ -104,10 +104,10 @@ export function buildOverview(
   };
 }
 
-function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {
+export function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {
   return [...knowledge.decisions.values()]
     .flatMap((decision) =>
-      [...decision.actions.values()].map((action) => ({
+      [...decision.actions.values()].filter(standsByItself).map((action) => ({
         atMs: action.atMs,
         decisionId: decision.id,
         does: formatAction(action.spec),
@@ -118,6 +118,11 @@ function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {
     .filter((action) => action.atMs >= sinceMs)
     .toSorted((a, b) => b.atMs - a.atMs);
 }
+
+/** A canary and the replicas that follow it are one change. */
+const standsByItself = ({ experiment, stepId }: Action, index: number, all: readonly Action[]): boolean =>
+  experiment?.stage !== 'canary' ||
+  !all.slice(index + 1).some((later) => later.stepId === stepId && later.purpose === 'apply');
 
 function proofOf(outcome: Outcome | null): Pick<LastAction, 'verifiedBy' | 'work'> {
   const { verifiedBy, work } = outcome ?? {};

@@ -3,6 +3,7 @@ import type { ActionCall } from '../../../agent/ports.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import type { Observation } from '../../../model/observation.ts';
 import type { WorkMeasure } from '../../../model/telemetry/sli.ts';
+import { lastActions } from '../../../views/overview.ts';
 import { askFirstPolicy, WatchedStack } from '../../fixtures/task-stack/watch.ts';
 
 const autoPolicy = askFirstPolicy
@@ -196,4 +197,14 @@ test('an SLO judges an experiment only if no counter shows the failures', () => 
       ?.experiment?.work.map(({ sli }) => sli.name);
   expect(judgesOf({ hasSlo: true })).toEqual(['requests']);
   expect(judgesOf({ measure: sloMeasure })).toContain('api-ok');
+});
+
+test.each([
+  [cure, 1],
+  [migrated, 2],
+])('the overview lists a canary with the replicas that follow it, and apart from its return', (fails, rows) => {
+  const { end, watched } = afterRelease({ fails });
+  const { decisionId } = end();
+  const listed = lastActions(watched.shell.agent.knowledge, 0).filter((action) => action.decisionId === decisionId);
+  expect(listed).toHaveLength(rows);
 });
