@@ -30,6 +30,8 @@ const pluralOfKind = new Map([
   ['KafkaMirrorMaker2', 'kafkamirrormaker2s'],
 ]);
 const pollMs = 1_000;
+/** A slow API server lengthens a call's deadline. The rest of the wait is left to the read-back, which can withdraw the request. */
+const waitMsMax = 20_000;
 
 const isSet = ({ metadata }: KubernetesObject, key: string) => metadata.annotations?.[key]?.toLowerCase() === 'true';
 const pathOfPod = ({ metadata }: Pod) => kubeCollectionPath('pods', metadata.namespace!, metadata.name);
@@ -120,7 +122,8 @@ export async function withdrawStrimziRolls(call: KubeActionCall, pods: readonly 
 export async function rollStrimziPod(call: KubeActionCall, pod: Pod): Promise<EngineActionResponse> {
   await assertStrimziReconciles(call, pod);
   await requestStrimziRoll(call, pod);
-  while (Date.now() + 3 * pollMs < call.notAfterMs) {
+  const untilMs = Math.min(call.notAfterMs, Date.now() + waitMsMax);
+  while (Date.now() + 3 * pollMs < untilMs) {
     await sleep(pollMs);
     const now = await fetchKubeObject<Pod>(call, pathOfPod(pod)).catch((error) =>
       hasHttpStatus(error, 404) ? null : undefined,
