@@ -18,8 +18,9 @@ describe.runIf(canRun('kubernetes'))('a real Kubernetes', () => {
 
   describe('the getting-started guide', gettingStartedTests);
   describe.concurrent('RBAC permissions', permissionTests);
-  describe.concurrent('workloads with other owners', ownerTests);
   describe('scan', scanTests);
+  // Not beside the permissions: this installs an operator's kind, for which `doctor` then misses a permission.
+  describe.concurrent('workloads with other owners', ownerTests);
   describe('concurrent changes by operators', concurrentChangeTests);
   if (isNightly) describe('faults that no rule can fix', longTailTests);
   if (isNightly) describe.concurrent('bad patches', badPatchTests);
