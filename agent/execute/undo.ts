@@ -1,8 +1,9 @@
-import { halfDoneActionAndUndo } from '../../model/actions.ts';
+import { halfDoneActionAndUndo, settingsOf } from '../../model/actions.ts';
 import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
+import { sizeSetBy } from '../guard/evidence/saturation.ts';
 import { leavesBadVersion } from '../knowledge/rejected-versions.ts';
 import {
   currentActionSpec,
@@ -64,7 +65,7 @@ function isKept(execution: Execution): boolean {
 function needsAddedMemory({ execution, context }: ExecutionTransitionContext): boolean {
   const { action, undo } = currentPlanStep(execution);
   const [to = 0, from = Infinity] = [action, undo].map((spec) =>
-    spec?.name === 'workload.set-resources' ? (spec.params.memoryBytes ?? undefined) : undefined,
+    spec && settingsOf(spec).replicas === undefined ? sizeSetBy(spec) : undefined,
   );
   const wasKilled = ({ workloadId, exits }: Instance) =>
     workloadId === action.target.id &&

@@ -1,10 +1,10 @@
 /**
  * Draws a real terminal as an SVG, as for the README's picture of the terminal UI in its dark theme:
- * `tmux capture-pane -pe | node tools/screen-picture.ts TITLE > docs/img/repair.svg`
+ * `tmux capture-pane -pe | node tools/tui-recording/screen.ts TITLE > docs/img/repair.svg`
  */
 import { text } from 'node:stream/consumers';
-import { lineWidth, type SpanStyle, styledSpan } from '../tui/view-model/text.ts';
-import { terminalSvg } from './tui-recording/svg.ts';
+import { lineWidth, type SpanStyle, styledSpan } from '../../tui/view-model/text.ts';
+import { terminalSvg } from './svg.ts';
 
 /** By SGR code. */
 const colors: Readonly<Record<string, SpanStyle>> = { 31: 'bad', 32: 'good', 33: 'warn', 35: 'acting', 36: 'accent' };
