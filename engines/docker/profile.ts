@@ -47,6 +47,7 @@ export function toContainerProfile(
     Labels[homeostatContainerLabels.address],
     ...networks.flatMap(([, one]) => [one.IPAddress, one.GlobalIPv6Address]),
   ];
+  const command = [Entrypoint ?? [], Cmd ?? []].flat();
   return {
     memberIds: Labels[memberLabel]?.match(/[^,\s]+/g) ?? [],
     addresses: present([...addresses, lastAddress ?? undefined]),
@@ -55,10 +56,10 @@ export function toContainerProfile(
     usesHostNetwork,
     published: publishedBy(container),
     ports: portsOf(container),
-    programs: [containerImageBaseName(Image), ...programsInCommand([Entrypoint ?? [], Cmd ?? []].flat())],
-    ...countsIn([Entrypoint ?? [], Cmd ?? []].flat(), container.Config.Env ?? []),
-    ...queuesIn([Entrypoint ?? [], Cmd ?? []].flat(), container.Config.Env ?? []),
-    ...switchesIn([Entrypoint ?? [], Cmd ?? []].flat()),
+    programs: [containerImageBaseName(Image), ...programsInCommand(command)],
+    ...countsIn(command, Env ?? []),
+    ...queuesIn(command, Env ?? []),
+    ...switchesIn(command),
     restartsOnFailure:
       (container.HostConfig.RestartPolicy?.Name || 'no') !== 'no' || 'com.docker.swarm.service.id' in Labels,
     mayKeepData: !(homeostatContainerLabels.role in Labels) && (container.Mounts ?? []).some(({ RW }) => RW),
