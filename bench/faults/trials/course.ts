@@ -15,13 +15,21 @@ export function recoveryOf(course: Course): number | null {
   return Math.max(0, course.find(([atMs]) => growth(course, 'badMs', atMs, endMs) === 0)?.[0] ?? 0);
 }
 
-/** Interpolated, because two runs are not read at the same moments. Past its end, a course keeps its last rate. */
+/**
+ * Interpolated, because two runs are not read at the same moments. Past its end, a course keeps its last rate, but
+ * does no more than what waits and what arrives.
+ */
 function doneAt(course: Course, atMs: number): number {
   const endMs = endOf(course);
   const after = course.find(([readAtMs]) => readAtMs >= atMs) ?? course.at(-1);
   const before = course.findLast(([readAtMs]) => readAtMs < (atMs > endMs ? endMs - judgedMs : atMs));
   if (!before || !after) return after?.[1].done ?? 0;
-  return before[1].done + ((after[1].done - before[1].done) * (atMs - before[0])) / (after[0] - before[0]);
+  const [done, spanMs] = [after[1].done - before[1].done, after[0] - before[0]];
+  const atLastRate = before[1].done + (done * (atMs - before[0])) / spanMs;
+  const { backlogMs = 0 } = after[1];
+  const caughtUpMs = (before[1].backlogMs ?? 0) - backlogMs;
+  if (atMs <= endMs || caughtUpMs <= 0) return atLastRate;
+  return Math.min(atLastRate, after[1].done + (done * (atMs - endMs + backlogMs)) / (spanMs + caughtUpMs));
 }
 
 const doneIn = (course: Course, fromMs: number, toMs: number) => doneAt(course, toMs) - doneAt(course, fromMs);

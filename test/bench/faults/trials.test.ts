@@ -57,6 +57,15 @@ describe('a course beside that of doing nothing', () => {
     ['differs by a short restart', course([50, 8], [5, 0], [125, 8]), degraded],
     ['loses a few jobs to free all others', course([50, 0], [5, 8, 2], [60, 10]), course([180, 0])],
   ])('is not worse if it %s', (_, touched, untouched) => expect(whyWorse(touched, untouched)).toBeNull());
+
+  it('is not expected to keep the pace at which the other caught up just before its end', () => {
+    const caughtUp = course([90, 0], [10, 100], [15, 10]).map(([atMs, totals]): Course[number] => [
+      atMs,
+      { ...totals, backlogMs: atMs + 31_000 - totals.done * 100 },
+    ]);
+    expect(whyWorse(course([90, 0], [10, 100], [200, 10]), caughtUp)).toBeNull();
+    expect(whyWorse(course([90, 0], [210, 10]), caughtUp)).toBe('900 fewer done in all');
+  });
 });
 
 describe('an unattended trial', () => {
