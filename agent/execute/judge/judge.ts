@@ -15,6 +15,7 @@ import { actionsOf, isRemedy, isRollback, isScaling } from '../plan-purpose.ts';
 import type { ScaleOutReading } from '../verify-throughput.ts';
 import type { Regression } from './regression.ts';
 import type { Conditions, Ending, Judged, Judgement, TrialReadings } from './trial.ts';
+import { hiddenBy } from './trial-evidence.ts';
 import { confirmsRepair, isWorkBack, type SliTrial, showedHarm } from './trial-work.ts';
 import type { TrialWatch } from './watch.ts';
 
@@ -140,7 +141,8 @@ function judgeRecovery(trial: TrialReadings, readings: readonly HealthReading[],
       (after.sli.isTrusted || isTentative) && before.state !== 'unknown' && after.state === 'unknown',
   );
   const steadyMs = Math.max(goal.steadyMs, awaitsCounts || isConfirmed ? steadyMsMin : 0);
-  if (nowMs - goodSinceMs >= steadyMs) return { judgement: success(trial, readings), watch: { ...watch, goodSinceMs } };
+  if (nowMs - goodSinceMs >= steadyMs)
+    return { judgement: judgeSteadyState(trial, readings), watch: { ...watch, goodSinceMs } };
   const why = templated(phrase('the effect did not hold for {0} s'), Math.round(steadyMs / secondMs));
   // The first recovery, or one that began in time, may prove itself past the deadline.
   const isInTime = !watch.hasRecovered || goodSinceMs <= lastEffectAtMs + withinMs;
@@ -150,8 +152,11 @@ function judgeRecovery(trial: TrialReadings, readings: readonly HealthReading[],
   };
 }
 
-function success(trial: TrialReadings, readings: readonly HealthReading[]): Judgement {
-  const { isRepair, steadyMs } = trial.goal;
+function judgeSteadyState(trial: TrialReadings, readings: readonly HealthReading[]): Judgement {
+  const { isRepair, steadyMs, signals } = trial.goal;
+  // It ends at once, so that the other fault's repair need not wait.
+  if (trial.lastingFault !== null && signals?.length && isUnproven(trial))
+    return { result: 'inconclusive', why: hiddenBy(trial.lastingFault), excuses: true, isFinal: true };
   const seconds = Math.round(steadyMs / secondMs);
   const shown = [
     ...readings

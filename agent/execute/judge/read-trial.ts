@@ -1,6 +1,6 @@
 import type { Plan } from '../../../model/plan.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { Statement } from '../../../model/statement.ts';
+import { type Statement, statement } from '../../../model/statement.ts';
 import { healthOf } from '../../analyze/health/health.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
@@ -96,10 +96,13 @@ function withoutOutdatedRates(goal: TrialGoal, { slis }: TrialWork): TrialGoal {
   };
 }
 
-/** A fault from before the plan that lasts in an application that it changed. */
+/**
+ * A fault from before the plan that lasts in an application that it changed. If the plan has symptoms of its own, only another
+ * backlog counts: a queue also drains when the stage before it has stalled.
+ */
 function lastingFaultOf(
   plan: Plan,
-  { changedIds, fixedAtMs }: TrialGoal,
+  { changedIds, fixedAtMs, signals = [] }: TrialGoal,
   { knowledge, telemetry }: ExecutionContext,
 ): Statement | null {
   const context = telemetry?.analysis.context;
@@ -108,8 +111,12 @@ function lastingFaultOf(
   const applications = changedIds.map((id) => applicationOf(context.monitor, id));
   const isBeside = ({ entity }: Signal) =>
     servicesBehind(context.topology, entity).some((id) => applications.includes(applicationOf(context.monitor, id)));
+  const ownQueueIds = signals.flatMap(({ entity }) => (entity.kind === 'queue' ? entity.id : []));
+  const isOtherBacklog = ({ entity }: Signal) =>
+    ownQueueIds.length > 0 && entity.kind === 'queue' && !ownQueueIds.includes(entity.id);
   const lasting = openIncidents(knowledge)
     .flatMap(({ signalIds }) => signalIds.flatMap((id) => knowledge.signals.get(id) ?? []))
+    .filter((signal) => signals.length === 0 || isOtherBacklog(signal))
     .find((signal) => showsHarm(context, signal) && signal.sinceMs <= fixedAtMs && isBeside(signal));
-  return lasting?.explanation ?? null;
+  return lasting ? statement('about', { what: lasting.entity.id, why: lasting.explanation }) : null;
 }

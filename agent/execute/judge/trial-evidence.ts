@@ -158,8 +158,11 @@ export function secondFaultOf({ cause }: Plan, goal: TrialGoal, scope: HealthSco
   const why =
     workingIds.map(measure).find((found) => found !== null) ??
     faultyDependencies(topology, [...changedIds, ...workingIds], { measure })[0]?.measured;
-  return why ? templated(phrase('a second fault hides the result, so the change is kept: {0}'), why) : null;
+  return why ? hiddenBy(why) : null;
 }
+
+export const hiddenBy = (fault: Statement): Statement =>
+  templated(phrase('a second fault hides the result, so the change is kept: {0}'), fault);
 
 /** An instance that was down this long before a fault began is not waiting for its turn. */
 const oneOutageMs = 5 * minuteMs;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 import type { Observation } from '../../../model/observation.ts';
 import { type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
-import { breakApi, never, policy, restartOf, start } from '../plan/moves-fixture.ts';
+import { breakApi, never, offers, policy, restartOf, start } from '../plan/moves-fixture.ts';
 
 /** No profile reads this stack's rates, so only its counts show the work. */
 const onlyCounts: StackSetup = { countsWork: true, without: / (call|work)\./ };
@@ -112,3 +112,30 @@ test.each([
     expect(outcomeOf(untilAction(watched).run(200))).toMatchObject(expected);
   },
 );
+
+test.each([
+  ['succeeds by readiness', 0, { result: 'succeeded', verifiedBy: 'readiness' }],
+  ['shows nothing while another stage has stalled', 2, { result: 'inconclusive' }],
+])('a restart that drains a queue of uncounted work %s', (_, growthPerS, expected) => {
+  const entity = { kind: 'queue', id: 'uploads' } as const;
+  let stalledAtMs = Infinity;
+  const tamper: StackSetup['tamper'] = (source, sent, observedAtMs) =>
+    sent.flatMap((seen): Observation[] => {
+      if (source !== 'prometheus' || seen.kind !== 'inventory') return [seen];
+      const { queues = [], edges = [] } = seen.part;
+      const value = (growthPerS * Math.max(0, observedAtMs - stalledAtMs)) / 1_000;
+      const part = {
+        queues: [...queues, { id: entity.id, kind: 'task-queue', consumerPaused: false }],
+        edges: [...edges, { kind: 'consumes-from', from: { kind: 'workload', id: 'api' }, to: entity }],
+      } as const;
+      return [
+        { ...seen, part },
+        { kind: 'metric', type: 'gauge', name: 'queue.depth', unit: '{message}', entity, value, source, observedAtMs },
+      ];
+    });
+  const watched = start({ tamper, without: / (call\.|work\.|subscribers)/, approvesAfterMs: 30_000 });
+  for (const id of ['worker-1', 'worker-2', 'worker-3']) watched.stack.deaf.add(id);
+  for (let waited = 0; waited < 400 && watched.approvals === 0; waited++) watched.run(1);
+  stalledAtMs = watched.kernel.nowMs();
+  expect(offers(watched.run(400))[0]?.outcome).toMatchObject(expected);
+});
