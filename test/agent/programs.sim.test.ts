@@ -260,3 +260,14 @@ it('a store that refuses its exporter for lack of connections is not restarted, 
   measure('redis-connections-exhausted', 'redis');
   expect(result(120).actions).toEqual(['instance.restart api-1']);
 });
+
+it.each([
+  [true, 'worker logs a fault of a server that it calls'],
+  [false, 'tax is at maxmemory'],
+])('of two such servers, one is blamed only if it fails its check (both are ready: %s)', (ready, title) => {
+  const { stack, log, repeat, result } = watch(unanswered);
+  log('tax-1', recorded('redis/healthy'));
+  repeat('worker-1', recorded('redis/maxmemory.client'));
+  stack.set('tax-1', { ready });
+  expect(result(90).text).toContain(title);
+});

@@ -117,7 +117,10 @@ function isConfirmed({ topology }: ServiceScope, { rule, entity, sightings, meas
 
 export function describeFault(scope: ServiceScope, fault: ProgramFault): CurrentCondition {
   const { rule, entity, sightings, measured } = fault;
-  const { id, title, role, severity } = rule;
+  const { id, role, severity } = rule;
+  const isCulprit = (measured && rule.blames === 'program') || sightings.some(({ isStandIn }) => !isStandIn);
+  const title =
+    isCulprit || rule.blames !== 'program' ? rule.title : phrase('* logs a fault of a server that it calls');
   const quotes = sightings
     .toSorted((a, b) => Number(isSameEntity(b.witness, entity)) - Number(isSameEntity(a.witness, entity)))
     .slice(0, quotesMax)
@@ -126,7 +129,6 @@ export function describeFault(scope: ServiceScope, fault: ProgramFault): Current
     );
   const headline = statement('diagnosed-title', { template: title, entity: entity.id, trust: null });
   const [first = headline, ...others] = [...quotes, ...(measured ? [measured.summary, ...measured.evidence] : [])];
-  const isCulprit = (measured && rule.blames === 'program') || sightings.some(({ isStandIn }) => !isStandIn);
   const [remedy, declaration] = isCulprit ? [remedyOf(scope, fault), declarationOf(fault)] : [];
   const futile = isCulprit ? rule.futile : [];
   const isSure = isConfirmed(scope, fault);

@@ -54,10 +54,15 @@ function runsProgram({ monitor, topology }: ServiceScope, { kind, id }: EntityRe
 function serverOf(scope: ServiceScope, { id: client }: EntityRef, program: Profile): EntityRef | undefined {
   const among = (ids: readonly string[]) => ids.map(workloadRef).filter((other) => runsProgram(scope, other, program));
   const called = among(calleesOf(scope.topology, client));
-  const [server, other] =
+  const known =
     called.length > 0
       ? called
       : among([...scope.topology.workloads.keys()].filter((id) => namespaceOf(id) === namespaceOf(client)));
+  // Of several, it is the one that answers but fails its health check.
+  const unready = called.filter(({ id }) =>
+    scope.topology.instancesOfWorkload.get(id)?.some(({ state, ready }) => state === 'running' && ready === false),
+  );
+  const [server, other] = unready.length > 0 ? unready : known;
   return other === undefined ? server : undefined;
 }
 

@@ -220,6 +220,7 @@ export const profileTexts = {
   'Repair the network, choose the side to trust, and restart the nodes of the other side.':
     '네트워크를 복구하고 신뢰할 쪽을 정한 뒤 다른 쪽 노드를 재시작하세요.',
   '* cannot connect to its broker': '*이(가) 브로커에 연결하지 못함',
+  '* logs a fault of a server that it calls': '*의 로그에 호출 대상 서버의 장애가 있음',
   '* is at maxmemory and refuses writes': '*이(가) maxmemory에 도달해 쓰기를 거부함',
   'Find what grew with redis-cli --bigkeys, or raise maxmemory. Choose an eviction policy only for a cache: it would drop queued tasks.':
     'redis-cli --bigkeys로 커진 키를 찾거나 maxmemory를 올리세요. 축출 정책은 대기 중인 작업을 버리므로 캐시에만 쓰세요.',
