@@ -253,7 +253,10 @@ function urgencyOf(agent: PagingScope, incident: Incident, nowMs: number): Agent
   const knowsAllPages = Math.abs(nowMs - (agent.calls.firstStepAtMs ?? nowMs)) >= handOverMs;
   // Nobody else would learn of a SEV1 that the agent takes on alone.
   const isUnwatched = knowsAllPages && incident.severity === 1 && unattendedRepairsOf(agent, incident).length > 0;
-  return isUnwatched || raised.some(isTrustedHarm) ? { rule: 'harm', code: 'HARM_LASTS' } : null;
+  // A signal's window outlasts the harm.
+  const outcome = lastDecision(agent.knowledge, incident)?.outcome;
+  const isJustRepaired = outcome?.verifiedBy === 'work' && Math.abs(nowMs - outcome.atMs) < unattendedMsMax;
+  return isUnwatched || (raised.some(isTrustedHarm) && !isJustRepaired) ? { rule: 'harm', code: 'HARM_LASTS' } : null;
 }
 
 /**
