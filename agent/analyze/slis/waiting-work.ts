@@ -1,5 +1,6 @@
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { steadyMsMin } from '../../../model/outcome.ts';
 import { type Sli, sumWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { consumersOf, hasNoReadyReplica, queuesWrittenBy } from '../../monitor/topology.ts';
@@ -16,6 +17,7 @@ import {
   vitalsBefore,
 } from '../services/readings.ts';
 import {
+  calleesOf,
   callersOf,
   isTaskQueue,
   sendersOf,
@@ -102,6 +104,15 @@ function hadEndedBy({ topology }: ServiceScope, workloadId: string, atMs: number
   );
 }
 
+/** Whether all replicas of a workload were interrupted at about this time. Its clients may not have connected again. */
+function wasInterruptedAt({ topology }: ServiceScope, workloadId: string, atMs: number): boolean {
+  const members = topology.instancesOfWorkload.get(workloadId) ?? [];
+  const isThen = (eventMs: number | null = null) => eventMs !== null && Math.abs(eventMs - atMs) <= steadyMsMin;
+  return (
+    members.length > 0 && members.every(({ startedAtMs, exits }) => isThen(startedAtMs) || isThen(exits.at(-1)?.atMs))
+  );
+}
+
 const arrivalWords = /_(requests?|connects|connections|received|accepted)(_|$)/i;
 
 /**
@@ -156,6 +167,8 @@ export function isWorkDue(scope: ServiceScope, workloadId: string, sinceMs: numb
   const callers = callersOf(topology, workloadId);
   if (callers.some((id) => haveCallsMoved(scope, id, workloadId, sinceMs - minuteMs))) return false;
   const arrivals = callers.flatMap((id) => arrivalsOf(scope, id, sinceMs) ?? []);
+  if (depths.length + arrivals.length === 0)
+    return calleesOf(topology, workloadId).some((id) => wasInterruptedAt(scope, id, sinceMs));
   return (
     arrivals.some(({ usual }) => usualPerS >= callerDemand.shareMin * usual) &&
     arrivals.every(({ now, usual }) => now >= callerDemand.keptRatio * usual)
