@@ -9,7 +9,7 @@ import { indexInventory } from './inventory-index.ts';
 
 const lineCharsMax = 500;
 const migration =
-  /migrat(e|ion|ing)|alembic|flyway|liquibase|\b(alter|drop|rename) (table|column)\b|\b(upgrad|convert)\w* (the )?(schema|database|data|format)|schema (change|upgrade|update)|\bapplying \w+\.\d{4}_/i;
+  /migrat(e|ion|ing)|alembic|flyway|liquibase|\b(alter|drop|rename) (table|column)\b|\b(upgrad|convert)\w* (the )?(schema|database|data|format)|schema (change|upgrade|update)|\bapplying \w+\.\d{4}_|\brunning (upgrade|changeset)\b|\bupdating (the )?(database )?schema|\b(applying|applied|ok) +\S+\.sql\b/i;
 const nothingMigrated = /\bno (pending |new )?migrations?\b|nothing to migrate/gi;
 
 export const mentionsMigration = (text: string): boolean =>

@@ -55,21 +55,18 @@ function isWritten(key: string, { policy, facts }: GuardContext): boolean {
 }
 
 /** Whether somebody has stopped a target, or has restarted or scaled it during the fault. */
-function isPersonAtWork({ facts, effects, policy, nowMs }: GuardContext): boolean {
+function isPersonAtWork({ facts, effects, policy, granted, nowMs }: GuardContext): boolean {
   const affected = affectedWithAncestors(effects);
-  return facts.history.some(({ did, target, atMs }) => {
-    if (
-      did?.code !== 'changed-by-person' ||
-      !affected.has(entityKey(target)) ||
-      nowMs - atMs >= policy.limits.personQuiet
-    )
-      return false;
-    const { did: kind } = did.values;
-    // An engine may report the last part of a deploy after its first symptom.
-    return (
-      kind === 'stop' ||
-      kind === 'other' ||
-      (kind !== 'version' && kind !== 'settings' && atMs > facts.causeSinceMs + rolloutSeenWithinMs)
-    );
-  });
+  const recent = facts.history.flatMap(({ did, target, atMs }) =>
+    did?.code === 'changed-by-person' && affected.has(entityKey(target)) && nowMs - atMs < policy.limits.personQuiet
+      ? { kind: did.values.did, atMs }
+      : [],
+  );
+  const deploys = recent.filter(({ kind }) => kind === 'version' || kind === 'settings');
+  // A symptom that returns keeps its earlier age, but a regression begins with its deploy.
+  const onsetMs = Math.max(facts.causeSinceMs, ...(granted === 'regression' ? deploys.map(({ atMs }) => atMs) : []));
+  // An engine may report the last part of a deploy after its first symptom.
+  return recent
+    .filter((change) => !deploys.includes(change))
+    .some(({ kind, atMs }) => kind === 'stop' || kind === 'other' || atMs > onsetMs + rolloutSeenWithinMs);
 }

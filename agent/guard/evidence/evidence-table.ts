@@ -16,6 +16,7 @@ import {
 import {
   canReturn,
   isNotRedeployed,
+  logsNoStoreFault,
   showsNoMigration,
   undoesAnEdit,
   wasGoodBefore,
@@ -89,6 +90,7 @@ export const evidenceTable: readonly Grant[] = [
       'good-before': wasGoodBefore,
       'bad-after': wentBadRightAfter,
       'no-migration': showsNoMigration,
+      dependencies: logsNoStoreFault,
       'first-undo': isNotRedeployed,
       experiment: canReturn,
       record: hasNotFailed('regression'),

@@ -26,6 +26,7 @@ import {
   describeSliReading,
   type EvidenceCase,
   met,
+  ofEachWorkload,
   replicasIn,
   trustedSlisThrough,
   unmet,
@@ -263,6 +264,20 @@ export const showsNoMigration = ofEachChange(({ targetId, workloadIds, atMs, fie
   return sign === undefined
     ? met(phrase('no log, command or job near {0} mentions a migration'), targetId)
     : unmet(phrase('{0} may run a migration'), sign);
+});
+
+/** An undo would hardly cure it. The lines count before they have lasted long enough to raise a signal. */
+export const logsNoStoreFault = ofEachWorkload((id, { monitor, nowMs }) => {
+  const fault = monitor.programs.services
+    .get(`workload/${id}`)
+    ?.runs.values()
+    .find(
+      ({ rule: { profile, role, blames, heldByClients }, last }) =>
+        profile.holdsData && role === 'fault' && blames === 'program' && !heldByClients && nowMs - last.atMs < recentMs,
+    );
+  return fault === undefined
+    ? met(phrase('{0} logs no known fault of a data store'), id)
+    : unmet(phrase('{0} logs a fault of a data store: {1}'), id, fault.rule.id);
 });
 
 export const isNotRedeployed: ConditionTest = (given) => {

@@ -32,6 +32,8 @@ export const sliTexts = {
   'the work is worse': '작업이 악화됨',
   'too little work was counted to tell': '집계된 작업이 너무 적어 판단할 수 없음',
   '    check: {0}': '    점검: {0}',
+  '{0} logs no known fault of a data store': '{0}의 로그에 알려진 데이터 저장소 장애가 없음',
+  '{0} logs a fault of a data store: {1}': '{0}의 로그에 데이터 저장소 장애가 있음: {1}',
   '{0} may be part of a rotation of credentials': '{0}은(는) 자격 증명 교체의 일부일 수 있음',
   'work waits for {0}, which uses hardly any CPU': '{0}에 작업이 밀려 있지만 CPU를 거의 쓰지 않음',
   '{0} may turn work away on purpose': '{0}은(는) 의도적으로 작업을 거부하는 설정일 수 있음',

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { Night } from '../../fixtures/task-stack/night.ts';
+
+const unmetIn = (night: Night) =>
+  night.verdicts().flatMap(({ evidence }) => evidence?.conditions.flatMap(({ name, holds }) => (holds ? [] : name)));
+const pagesIn = ({ watched }: Night) => watched.records.filter(({ type }) => type === 'call');
+
+function byHand(night: Night, kind: 'instance' | 'workload', id: string, action: string): void {
+  night.stack.events.push({ entity: { kind, id }, name: 'person.acted', attributes: { action } });
+}
+
+test.each([
+  ['INFO Running upgrade 0038 -> 0039', 'no-migration'],
+  ['OK   20240101_split_results.sql (12ms)', 'no-migration'],
+  ["ERROR OOM command not allowed when used memory > 'maxmemory'", 'dependencies'],
+])('a failing release that logs "%s" is not undone alone', (line, condition) => {
+  const night = new Night();
+  night.logs.set('api-1', line);
+  night.stack.deploy('api', 'failing');
+  expect(unmetIn(night.run(150))).toContain(condition);
+  expect(night.watched.actions).toEqual([]);
+});
+
+test('a restart by hand that ended an earlier fault does not hold back the undo of a later release', () => {
+  const night = new Night();
+  night.stack.isApiBroken = true;
+  night.run(330).stack.restart('api-1');
+  byHand(night, 'instance', 'api-1', 'instance.restart');
+  night.stack.isApiBroken = false;
+  night.run(120).stack.deploy('api', 'failing');
+  byHand(night, 'workload', 'api', 'workload.rollback');
+  expect(night.run(120).watched.actions).toEqual(['workload.rollback api']);
+});
+
+test.each([
+  ['pages if its broker restarted then', true, 1],
+  ['may be the end of demand otherwise', false, 0],
+])('work that stops behind an unmeasured queue %s', (_, restarts, pages) => {
+  const night = new Night({ without: /./ });
+  if (restarts) night.stack.restart('redis-1', 1_000);
+  for (const id of ['worker-1', 'worker-2', 'worker-3']) night.stack.deaf.add(id);
+  expect(pagesIn(night.run(240))).toHaveLength(pages);
+});
+
+test('a restart of the broker after which work goes on opens nothing', () => {
+  const night = new Night({ without: /./ });
+  night.stack.restart('redis-1', 1_000);
+  expect(night.run(240).watched.summary().incidents).toEqual([]);
+});
