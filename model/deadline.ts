@@ -19,3 +19,6 @@ export const requestsIn = { read: 4, preflight: 8, action: 20 } as const;
 export function allowedMs(baseMs: number, latencyMs: number, requests: number): number {
   return baseMs + Math.min(addedMsMax, requests * Math.min(requestMsMax, headroom * latencyMs));
 }
+
+/** Nothing listens at the engine's address. That is an outage, which waiting does not end. */
+export const showsEngineDown = (error: string): boolean => /\b(ECONNREFUSED|ENOENT)\b/.test(error);

@@ -1,3 +1,4 @@
+import { showsEngineDown } from '../../model/deadline.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Signal } from '../../model/signal.ts';
 import { minuteMs } from '../../model/time.ts';
@@ -12,10 +13,9 @@ export function isOnlyLostTelemetry(signals: Iterable<Signal>): boolean {
   return telling.length > 0 && telling.every(({ kind }) => kind === 'data-stale');
 }
 
-/** Nothing listens at the engine's address. That is an outage, which waiting does not end. */
 function isEngineDown({ explanation }: Signal): boolean {
   const isOfSource = explanation.code === 'no-picture' || explanation.code === 'no-picture-yet';
-  return isOfSource && /\b(ECONNREFUSED|ENOENT)\b/.test(String(explanation.values.detail));
+  return isOfSource && showsEngineDown(String(explanation.values.detail));
 }
 
 /** Whether all that is known of an incident is that the agent cannot see. */

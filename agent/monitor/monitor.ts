@@ -1,7 +1,7 @@
 import type { Profile } from '../../config/profile.ts';
 import { mayAllBeScaledToZero } from '../../model/capacity/serverless.ts';
 import type { UserCause } from '../../model/conditions/user-cause.ts';
-import { allowedMs, requestsIn } from '../../model/deadline.ts';
+import { allowedMs, requestsIn, showsEngineDown } from '../../model/deadline.ts';
 import type { ClusterId, EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type {
@@ -237,7 +237,10 @@ const lateMsMin = 15_000;
 
 /** Age in ms at which a source's last snapshot counts as stale. */
 export function snapshotStaleAfterMs(monitor: Monitor, source: string): number {
-  const readMs = allowedMs(lateMsMin, latencyOf(monitor, source), requestsIn.read);
+  const problem = monitor.problems.get(source);
+  const readAtMs = monitor.rawParts.get(source)?.observedAtMs ?? 0;
+  const isDown = problem !== undefined && problem.atMs >= readAtMs && showsEngineDown(problem.text);
+  const readMs = allowedMs(lateMsMin, isDown ? 0 : latencyOf(monitor, source), requestsIn.read);
   return Math.max(readMs, lateCadences * (monitor.cadenceMs.get(source) ?? 0));
 }
 

@@ -119,8 +119,9 @@ describe('lost telemetry', () => {
     expect(cluster.run(20).pages.at(-1)).toContain('homeostat ack');
   });
 
-  test('pages within a minute if nothing listens, because the engine is down', () => {
+  test.each([0, 20_000])('pages within a minute if nothing listens, after a latency of %d ms', (latencyMs) => {
     const cluster = new FaultyCluster().run(10);
+    cluster.agent.monitor.latencyMs.set('engine', latencyMs);
     cluster.agent.monitor.problems.set('engine', {
       text: 'connect ECONNREFUSED /run/docker.sock',
       atMs: cluster.nowMs,
