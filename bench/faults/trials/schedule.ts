@@ -60,5 +60,7 @@ export function isDecided(trial: Trial, course: Course, { isBusy, lastActedMs }:
   // With no bad time so far, the fault may not have begun to hurt.
   if (recoveredMs !== null) return (recoveredMs > 0 && lastActedMs > 0) || harmMs >= schedule.faultMs;
   const isDraining = lastActedMs > 0 && growth(course, 'backlogMs', nowMs - judgedMs, nowMs) < 0;
-  return harmMs >= patienceMs(trial) && !isDraining;
+  // A recovery counts only after 30 s, which it must be given.
+  const isRecovering = lastActedMs > 0 && growth(course, 'badMs', nowMs - judgedMs / 6, nowMs) === 0;
+  return harmMs >= patienceMs(trial) && !isDraining && !isRecovering;
 }

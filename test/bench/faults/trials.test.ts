@@ -97,6 +97,13 @@ describe('an unattended trial', () => {
     expect(isDecided(trap, course([360, 0]), { ...idle, isBusy: true })).toBe(true);
   });
 
+  it('does not end while a late recovery is still too short to count', () => {
+    const ended = [10, 0].map((donePerS) =>
+      isDecided(hang, course([300, 0], [20, donePerS]), { ...idle, lastActedMs: 1 }),
+    );
+    expect(ended).toEqual([false, true]);
+  });
+
   it('waits for a fault that builds up', () => {
     const reported = hang.stack.reported.map((report) => ({ ...report, buildUpMs: 120_000 }));
     const slow = { ...hang, stack: { ...hang.stack, reported } };
