@@ -45,3 +45,7 @@ export function canaryWorkloadOf({ steps: [step, ...others] }: UndoPlan, invento
 /** What an experiment has shown holds until somebody else changes its target. */
 export const wasChangedSince = (target: EntityRef, sinceMs: number, { recordedChanges = [] }: Inventory): boolean =>
   recordedChanges.some(({ isOwn, atMs, entity }) => !isOwn && atMs > sinceMs && isSameEntity(entity, target));
+
+/** The earlier login may work now, and be revoked once its rotation ends. */
+export const namesLogin = ({ path }: { readonly path: string }): boolean =>
+  /(user(_?name)?|client_?id|key_?id)(\]\.value|\])?$/i.test(path);

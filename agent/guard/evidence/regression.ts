@@ -2,7 +2,7 @@ import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
-import { isExperiment, returnOf } from '../../../model/plans/experiment.ts';
+import { isExperiment, namesLogin, returnOf } from '../../../model/plans/experiment.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Sli } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
@@ -57,13 +57,11 @@ const ofEachChange =
 
 /** A setting with which an owner turns work away on purpose. */
 const closingSwitch = /maintenance|read[-_]?only$|kill[-_]?switch|lockdown/i;
-/** The earlier login may work now, and be revoked once its rotation ends. */
-const loginName = /(user(_?name)?|client_?id|key_?id)(\]\.value|\])?$/i;
 
 export const undoesAnEdit = ofEachChange(({ targetId, recorded, atMs, fields }, { nowMs }) => {
   const closing = fields.find(({ path }) => closingSwitch.test(path));
   if (closing) return unmet(phrase('{0} may turn work away on purpose'), closing.path);
-  const login = fields.find(({ path }) => loginName.test(path));
+  const login = fields.find(namesLogin);
   if (login) return unmet(phrase('{0} may be part of a rotation of credentials'), login.path);
   if (
     recorded?.verb === 'deleted' ||

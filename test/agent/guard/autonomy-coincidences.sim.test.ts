@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { Night } from '../../fixtures/task-stack/night.ts';
+import { start } from '../plan/moves-fixture.ts';
+import { recordedChange } from '../recorded-change.ts';
 
 const unmetIn = (night: Night) =>
   night.verdicts().flatMap(({ evidence }) => evidence?.conditions.flatMap(({ name, holds }) => (holds ? [] : name)));
@@ -46,4 +48,29 @@ test('a restart of the broker after which work goes on opens nothing', () => {
   const night = new Night({ without: /./ });
   night.stack.restart('redis-1', 1_000);
   expect(night.run(240).watched.summary().incidents).toEqual([]);
+});
+
+test.each([
+  ['env.DB_USER', false, true],
+  ['env.DB_USER', true, false],
+  ['env.PORT', false, false],
+])('an approved undo of %s (the queue drains: %s) returns: %s', (path, drains, returns) => {
+  const changes: ReturnType<typeof recordedChange>[] = [];
+  const watched = start({
+    accepts: ['change.revert'],
+    tamper: (source, sent) =>
+      sent.map((seen) =>
+        source === 'docker' && seen.kind === 'inventory'
+          ? { ...seen, part: { ...seen.part, recordedChanges: [...changes] } }
+          : seen,
+      ),
+  });
+  const fields = [{ path, before: '"a"', after: '"b"' }];
+  changes.push(recordedChange('worker', { atMs: watched.kernel.nowMs(), fields }));
+  for (const id of ['worker-1', 'worker-2', 'worker-3']) watched.stack.deaf.add(id);
+  for (let waited = 0; waited < 400 && watched.actions.length === 0; waited++) watched.run(1);
+  expect(watched.actions).toEqual(['change.revert worker']);
+  if (drains) watched.stack.deaf.clear();
+  const stages = watched.run(120).records.map((record) => record.type === 'action' && record.experiment?.stage);
+  expect(stages.includes('return')).toBe(returns);
 });
