@@ -107,15 +107,16 @@ const noGain: Weight = (trial, { draft }, { agent: { monitor, analysis }, nowMs 
     ),
   );
 
-/** A rollback and an undo lead to the same state, so neither follows the other's harm, until the target changes again. */
-const didHarm: Weight = ({ plan, experiment }, { draft }, { topology: { inventory } }) => {
-  if (experiment !== 'worse' || !isExperiment(draft, inventory)) return 0;
+/** A rollback and an undo lead to the same state, so neither follows the other's return, until the target changes again. */
+const hasReturned: Weight = ({ plan, experiment, wasUndone }, { draft }, { topology: { inventory } }) => {
+  const isRefuted = experiment === 'worse' || (experiment === 'alike' && wasUndone);
+  if (!isRefuted || !isExperiment(draft, inventory)) return 0;
   const isAsTried = ({ action: { target } }: PlanStep) =>
     entityKey(target) in plan.footprint.targets && !wasChangedSince(target, plan.atMs, inventory);
   return Number(draft.steps.every(isAsTried));
 };
 
-const weights: readonly Weight[] = [sameAttempt, sameValues, keptChange, noRoom, noGain, didHarm];
+const weights: readonly Weight[] = [sameAttempt, sameValues, keptChange, noRoom, noGain, hasReturned];
 
 /**
  * Whether a plan repeats a scale-out that did not help, in the same incident or within a day. It does not once the target

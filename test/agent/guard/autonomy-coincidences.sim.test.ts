@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Night } from '../../fixtures/task-stack/night.ts';
-import { start } from '../plan/moves-fixture.ts';
+import { offers, start } from '../plan/moves-fixture.ts';
 import { recordedChange } from '../recorded-change.ts';
 
 const unmetIn = (night: Night) =>
@@ -73,4 +73,5 @@ test.each([
   if (drains) watched.stack.deaf.clear();
   const stages = watched.run(120).records.map((record) => record.type === 'action' && record.experiment?.stage);
   expect(stages.includes('return')).toBe(returns);
+  if (returns) expect(offers(watched.run(600)).filter(({ plan }) => plan.undoes)).toHaveLength(1);
 });
