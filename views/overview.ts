@@ -120,7 +120,7 @@ export function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[]
 }
 
 /** A canary and the replicas that follow it are one change. */
-const standsByItself = ({ experiment, stepId }: Action, index: number, all: readonly Action[]): boolean =>
+export const standsByItself = ({ experiment, stepId }: Action, index: number, all: readonly Action[]): boolean =>
   experiment?.stage !== 'canary' ||
   !all.slice(index + 1).some((later) => later.stepId === stepId && later.purpose === 'apply');
 

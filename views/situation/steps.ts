@@ -210,7 +210,8 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   const recovery =
     recoveryAfterRepair(sources, incident) ?? (started ? { title: started, stateText: term('verifying') } : null);
   if (recovery !== null) return { ...base, ...recovery, state: 'verifying', needsYou: false, blocks: [] };
-  if (pendingRecovery !== undefined) {
+  const isRepaired = blocks.length === 0 && lastDecision(knowledge, incident)?.outcome?.verifiedBy === 'work';
+  if (pendingRecovery !== undefined || isRepaired) {
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
     const needsYou = nowMs - incident.atMs > recoveryMsMax && needsPerson(sources, incident);
     return { ...base, ...texts, state: 'verifying', needsYou, blocks: blocks.map((block) => stepBlock(block, id)) };

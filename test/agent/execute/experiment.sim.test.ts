@@ -4,6 +4,7 @@ import { renderStatement } from '../../../model/messages/render-statement.ts';
 import type { Observation } from '../../../model/observation.ts';
 import type { WorkMeasure } from '../../../model/telemetry/sli.ts';
 import { lastActions } from '../../../views/overview.ts';
+import { screensOf } from '../../fixtures/task-stack/screens.ts';
 import { askFirstPolicy, WatchedStack } from '../../fixtures/task-stack/watch.ts';
 
 const autoPolicy = askFirstPolicy
@@ -207,4 +208,14 @@ test.each([
   const { decisionId } = end();
   const listed = lastActions(watched.shell.agent.knowledge, 0).filter((action) => action.decisionId === decisionId);
   expect(listed).toHaveLength(rows);
+});
+
+test('the web UI lists a repair once, and looks for no further step before its incident closes', () => {
+  const { watched, end } = afterRelease({ fails: { v1: 0, failing: 10 } });
+  expect(end()).toMatchObject({ verifiedBy: 'work' });
+  const { incidents } = watched.shell.agent.knowledge;
+  for (const [id, incident] of incidents) incidents.set(id, { ...incident, state: 'open', resolvedAtMs: null });
+  const { markup } = screensOf(watched).web;
+  expect(markup.match(/>Repaired</g)).toHaveLength(1);
+  expect(markup).toContain('Confirm the recovery');
 });
