@@ -1,3 +1,4 @@
+import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
@@ -168,7 +169,9 @@ export function isWorkDue(scope: ServiceScope, workloadId: string, sinceMs: numb
   if (callers.some((id) => haveCallsMoved(scope, id, workloadId, sinceMs - minuteMs))) return false;
   const arrivals = callers.flatMap((id) => arrivalsOf(scope, id, sinceMs) ?? []);
   if (depths.length + arrivals.length === 0)
-    return calleesOf(topology, workloadId).some((id) => wasInterruptedAt(scope, id, sinceMs));
+    return calleesOf(topology, workloadId).some(
+      (id) => isDataStore(topology.workloads.get(id)) && wasInterruptedAt(scope, id, sinceMs),
+    );
   return (
     arrivals.some(({ usual }) => usualPerS >= callerDemand.shareMin * usual) &&
     arrivals.every(({ now, usual }) => now >= callerDemand.keptRatio * usual)
