@@ -1,6 +1,6 @@
 // Compiles to dist/ from a clean folder. Runs as `prepare`, so `npm ci` leaves a working bin/homeostat.
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, realpathSync, rmSync, unlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packOnlyTrackedFiles } from './pack-tracked.mjs';
@@ -13,9 +13,31 @@ function run(node, ...args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
-function installDependencies(node, ...command) {
+function installDependencies(node) {
   const local = ['--global=false', '--location=project', `--prefix=${root}`];
-  run(node, env.npm_execpath, ...command, ...local, '--include=dev', '--include=optional', '--ignore-scripts');
+  run(
+    node,
+    env.npm_execpath,
+    'install',
+    '--no-save',
+    ...local,
+    '--include=dev',
+    '--include=optional',
+    '--ignore-scripts',
+  );
+}
+
+/** npm cannot install a part of a lock file, so package.json names only what the build reads meanwhile. */
+function installBuildDependencies() {
+  const path = join(root, 'package.json');
+  const text = readFileSync(path, 'utf8');
+  const { dependencies, devDependencies, optionalDependencies, bundleDependencies } = JSON.parse(text);
+  const joined = JSON.parse(readFileSync(join(root, 'tools/joined-packages.json'), 'utf8'));
+  const names = ['rolldown', ...joined, ...bundleDependencies];
+  const needed = Object.entries({ ...dependencies, ...devDependencies }).filter(([name]) => names.includes(name));
+  writeFileSync(path, JSON.stringify({ dependencies: Object.fromEntries(needed), optionalDependencies }));
+  installDependencies(process.execPath);
+  writeFileSync(path, text);
 }
 
 /**
@@ -28,7 +50,7 @@ function repairGlobalGitInstall() {
   if (!existsSync(target) || realpathSync(target) !== root) return;
   unlinkSync(target);
   mkdirSync(target);
-  installDependencies(process.execPath, 'ci');
+  installBuildDependencies();
 }
 
 // npm sets this only while it prepares a git dependency.
@@ -39,5 +61,5 @@ rmSync(join(root, 'dist'), { recursive: true, force: true });
 const node = process.features.typescript ? process.execPath : join(root, 'node_modules/.bin/node');
 // Below Node.js 20.19 and 22.12, npm silently leaves out the bundler's native package.
 const hasBundler = spawnSync(node, ['--eval', "import('rolldown')"], { cwd: root }).status === 0;
-if (!hasBundler && env.npm_execpath) installDependencies(node, 'install', '--no-save');
+if (!hasBundler && env.npm_execpath) installDependencies(node);
 run(node, 'tools/bundle.ts');

@@ -19,7 +19,8 @@ const sharedFiles = {
   schemas: ['config/config.ts', 'daemon/integrations.ts'],
 };
 /** The packages that short commands load, and the bundler's helpers. All others stay in node_modules. */
-const joinedPackages = /^(zod|yaml|commander|cli-table3|eventsource-parser|@oxc-project\/runtime)(\/|$)/;
+const joinedNames: string[] = JSON.parse(readFileSync(join(root, 'tools/joined-packages.json'), 'utf8'));
+const joinedPackages = new RegExp(`^(${joinedNames.join('|')}|@oxc-project/runtime)(/|$)`);
 const copiedAsWritten = ['web/browser', 'engines/hosts/packages/host', 'api/response-schemas.json'];
 
 const isOurs = (id: string) => /\.tsx?$/.test(id);
