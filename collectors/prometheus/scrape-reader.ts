@@ -67,6 +67,7 @@ function wantedBy(source: Pick<DirectScrapeSource, 'profiles'>): (name: string) 
     ofResources.has(name) ||
     /^kafka_/.test(name) ||
     isConsumerMetric(name) ||
+    isConventionalMetric(name) ||
     facts.has(name) ||
     measured.has(name) ||
     readOf(name) !== null;
@@ -103,8 +104,7 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
   const isRecognized = wantedBy(source);
   const declared = new Set(source.metricSlis?.flatMap(({ metric, failures }) => [metric, failures]));
   const limits = source.findLimits ? new ScrapedLimits(profilesOf(source)) : undefined;
-  const wanted = (name: string) =>
-    limits?.wants(name) || isRecognized(name) || declared.has(name) || isConventionalMetric(name);
+  const wanted = (name: string) => limits?.wants(name) || isRecognized(name) || declared.has(name);
   const targets = Object.entries(source.scrape).flatMap(([job, urls]) =>
     urls.map((url): ScrapeState => {
       const labels = { job, instance: new URL(url).host };

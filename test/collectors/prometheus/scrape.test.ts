@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { seededRandom } from '../../../bench/random.ts';
+import { checkScrapeTargets } from '../../../collectors/prometheus/check.ts';
 import { parsePrometheusExposition } from '../../../collectors/prometheus/exposition.ts';
 import { sampleSeriesKey } from '../../../collectors/prometheus/poll-samples.ts';
 import { metricMappingRules, sourceMetricNamesOfRule } from '../../../collectors/prometheus/rules.ts';
@@ -14,6 +15,7 @@ import { createDirectScrapeReader } from '../../../collectors/prometheus/scrape-
 import type { SeriesEntityLookups } from '../../../collectors/prometheus/series-entities.ts';
 
 const targetLabels = { job: 'job', instance: 'host:1' };
+const access = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
 const noNames: SeriesEntityLookups = { hosts: new Map(), shared: new Set(), pods: new Map() };
 const readerOf = (leftBytes = 2 ** 30) =>
   new ScrapeParser({ wanted: (name) => name !== 'unwanted', targetLabels, budget: { leftBytes } });
@@ -164,7 +166,6 @@ test('reports series beyond the memory budget, and other targets keep their seri
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const at = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const access = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
   const poll = async (collector: ReturnType<typeof createDirectScrapeReader>) => {
     const seen = await collector.readInventory(new AbortController().signal);
     return {
@@ -180,4 +181,15 @@ test('reports series beyond the memory budget, and other targets keep their seri
   expect(await poll(createDirectScrapeReader(source))).toMatchObject({ queues: { length: 1_001 }, leftOut: [] });
   floodLines = 10;
   expect(await poll(small)).toMatchObject({ queues: { length: 11 }, leftOut: [] });
+});
+
+test.each([
+  ['jobs_processed_total', 'ok'],
+  ['moon_phase', 'WARN'],
+])('the check of an endpoint with only %s is %s', async (name, result) => {
+  const server = createServer((_, response) => response.end(`${name} 1\n`));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  const scrape = { worker: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] };
+  expect(await checkScrapeTargets({ scrape, access }, new AbortController().signal)).toMatchObject([{ result }]);
 });
