@@ -49,3 +49,6 @@ export const wasChangedSince = (target: EntityRef, sinceMs: number, { recordedCh
 /** The earlier login may work now, and be revoked once its rotation ends. */
 export const namesLogin = ({ path }: { readonly path: string }): boolean =>
   /(user(_?name)?|client_?id|key_?id)(\]\.value|\])?$/i.test(path);
+
+export const restoresLogin = ({ origin, undoes = [] }: Plan): boolean =>
+  origin !== 'person' && undoes.some(({ fields }) => fields.some(namesLogin));

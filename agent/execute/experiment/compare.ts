@@ -23,6 +23,8 @@ export interface ExperimentReading {
   readonly down: { readonly before: number; readonly tried: number; readonly control: number };
   /** How long the changed replicas have been ready; or have failed, if any has. */
   readonly watchedMs: number;
+  /** An earlier login is back, and work still waits for the workload. */
+  readonly isLoginInDoubt?: boolean;
 }
 
 /** A replica that crashes at its start looks ready for a moment, and one that waits for a dependency looks failed. */
@@ -72,6 +74,7 @@ export function compareExperiment(reading: ExperimentReading): ExperimentFinding
 
   const [first] = harmed;
   if (first === undefined) {
+    if (isOver && reading.isLoginInDoubt) return findingOf('alike');
     const hasShown = compared.some(({ tried }) => totalWork(tried) >= workToShowHarm);
     return hasShown || watchedMs >= callersFollowMs ? findingOf('unmeasured') : null;
   }

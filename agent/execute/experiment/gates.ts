@@ -1,4 +1,4 @@
-import { namesLogin } from '../../../model/plans/experiment.ts';
+import { restoresLogin } from '../../../model/plans/experiment.ts';
 import {
   clearsChange,
   type ExperimentFinding,
@@ -7,8 +7,6 @@ import {
 } from '../../../model/plans/experiment-state.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
-import { taskQueuesOf } from '../../analyze/services/service-graph.ts';
-import { isTaskQueueBehind } from '../../analyze/services/symptoms.ts';
 import { currentPlanStep, type Execution, type ExecutionTransitionContext } from '../execution.ts';
 import { hasCallTimedOut, stepTimeoutMs, withReadTimeMs } from '../requests.ts';
 import { failExecution } from '../undo.ts';
@@ -63,10 +61,8 @@ export function watchWholeExperiment(turn: ExecutionTransitionContext): void {
   if (experiment?.stage !== 'whole' || phase !== 'verifying' || wasProposed || stopWhy !== null) return;
   const scope = settled?.isJudged ? null : workScopeOf(context);
   const reading = scope && readExperiment(execution, experiment, scope);
-  const counted = reading && compareExperiment(reading);
-  if (!scope || !reading || !counted) return;
-  const isUncounted = counted.result === 'unmeasured' && reading.watchedMs >= watchMsMax;
-  const finding = isUncounted && restoresLogin(execution) && isBehind(execution, scope) ? findingOf('alike') : counted;
+  const finding = reading && compareExperiment(reading);
+  if (!reading || !finding) return;
   // What happens later is no longer the undo's doing.
   if (execution.settled && (reading.watchedMs >= watchMsMax || isUnproven(finding.result)))
     execution.settled.isJudged = true;
@@ -77,14 +73,6 @@ export function watchWholeExperiment(turn: ExecutionTransitionContext): void {
   if (!isDoubtful || mustReturn(turn, finding)) returnsOn(turn, experiment, finding);
 }
 
-const isBehind = ({ plan }: Execution, scope: ServiceScope): boolean =>
-  plan.blastRadius.workloads.some((id) =>
-    taskQueuesOf(scope.topology, id).some((queue) => isTaskQueueBehind(scope, queue)),
-  );
-
-const restoresLogin = ({ plan }: Execution): boolean =>
-  plan.origin !== 'person' && (plan.undoes ?? []).some(({ fields }) => fields.some(namesLogin));
-
 const isUnattended = ({ execution: { plan }, context }: ExecutionTransitionContext): boolean =>
   context.approvedUntilMs === undefined && plan.origin !== 'person';
 
@@ -92,7 +80,7 @@ const isUnattended = ({ execution: { plan }, context }: ExecutionTransitionConte
 const mustReturn = (turn: ExecutionTransitionContext, { result }: ExperimentFinding): boolean =>
   result === 'worse' ||
   (isUnproven(result) && isUnattended(turn)) ||
-  (result === 'alike' && restoresLogin(turn.execution));
+  (result === 'alike' && restoresLogin(turn.execution.plan));
 
 /** Notes a finding, and begins the return if it calls for one. */
 function returnsOn(turn: ExecutionTransitionContext, experiment: ExperimentState, finding: ExperimentFinding): boolean {

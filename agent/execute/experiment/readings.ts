@@ -1,11 +1,13 @@
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { canaryWorkloadOf, isExperiment } from '../../../model/plans/experiment.ts';
+import { canaryWorkloadOf, isExperiment, restoresLogin } from '../../../model/plans/experiment.ts';
 import type { ExperimentState, WorkBaseline } from '../../../model/plans/experiment-state.ts';
 import { sum } from '../../../model/statistics.ts';
 import { type Sli, totalWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
+import { taskQueuesOf } from '../../analyze/services/service-graph.ts';
+import { isTaskQueueBehind } from '../../analyze/services/symptoms.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import { readSli } from '../../analyze/slis/read-sli.ts';
 import { topologyOf } from '../../monitor/topology.ts';
@@ -130,10 +132,12 @@ export function readExperiment(
       isDrained,
     };
   };
+  const isBehind = (id: string) => taskQueuesOf(topology, id).some((queue) => isTaskQueueBehind(scope, queue));
   return {
     isCanary: control.length > 0,
     work: work.map(sampleOf),
     down: { before: down, tried: failed.length, control: control.filter((replica) => isDown(replica, nowMs)).length },
     watchedMs: nowMs - sinceMs,
+    isLoginInDoubt: !isCanary && restoresLogin(execution.plan) && workloads.some(isBehind),
   };
 }
