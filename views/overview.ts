@@ -1,4 +1,4 @@
-import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { Action } from '../model/action.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
@@ -105,22 +105,26 @@ export function buildOverview(
 }
 
 export function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {
-  return [...knowledge.decisions.values()]
-    .flatMap((decision) =>
-      [...decision.actions.values()].filter(standsByItself).map((action) => ({
-        atMs: action.atMs,
-        decisionId: decision.id,
-        does: formatAction(action.spec),
-        result: resultOf(action, decision.outcome),
-        ...(action.purpose === 'undo' ? { isUndo: true as const } : proofOf(decision.outcome)),
-      })),
-    )
-    .filter((action) => action.atMs >= sinceMs)
-    .toSorted((a, b) => b.atMs - a.atMs);
+  return actionsSince(knowledge, sinceMs).map(({ action, decision: { id, outcome } }) => ({
+    atMs: action.atMs,
+    decisionId: id,
+    does: formatAction(action.spec),
+    result: resultOf(action, outcome),
+    ...(action.purpose === 'undo' ? { isUndo: true as const } : proofOf(outcome)),
+  }));
 }
 
+/** Newest first. */
+export const actionsSince = ({ decisions }: Knowledge, sinceMs: number): { action: Action; decision: Decision }[] =>
+  [...decisions.values()]
+    .flatMap((decision) =>
+      [...decision.actions.values()].filter(standsByItself).map((action) => ({ action, decision })),
+    )
+    .filter(({ action }) => action.atMs >= sinceMs)
+    .toSorted((a, b) => b.action.atMs - a.action.atMs);
+
 /** A canary and the replicas that follow it are one change. */
-export const standsByItself = ({ experiment, stepId }: Action, index: number, all: readonly Action[]): boolean =>
+const standsByItself = ({ experiment, stepId }: Action, index: number, all: readonly Action[]): boolean =>
   experiment?.stage !== 'canary' ||
   !all.slice(index + 1).some((later) => later.stepId === stepId && later.purpose === 'apply');
 

@@ -7,7 +7,12 @@ import type { ActiveAlertNotification, AgentNotification, CoreInput } from '../c
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../guard/escalation.ts';
 import { hasRepairChance, unattendedRepairsOf } from '../guard/repair-chance.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
-import { lastDecision, noPlanRemediationBlock, remediationBlocksOfIncident } from '../knowledge/blocks.ts';
+import {
+  countedRepairAtMs,
+  lastDecision,
+  noPlanRemediationBlock,
+  remediationBlocksOfIncident,
+} from '../knowledge/blocks.ts';
 import {
   externalSilenceOf,
   isIncidentStillUnhealthy,
@@ -254,8 +259,8 @@ function urgencyOf(agent: PagingScope, incident: Incident, nowMs: number): Agent
   // Nobody else would learn of a SEV1 that the agent takes on alone.
   const isUnwatched = knowsAllPages && incident.severity === 1 && unattendedRepairsOf(agent, incident).length > 0;
   // A signal's window outlasts the harm.
-  const outcome = lastDecision(agent.knowledge, incident)?.outcome;
-  const isJustRepaired = outcome?.verifiedBy === 'work' && Math.abs(nowMs - outcome.atMs) < unattendedMsMax;
+  const repairedAtMs = countedRepairAtMs(agent.knowledge, incident);
+  const isJustRepaired = repairedAtMs !== null && Math.abs(nowMs - repairedAtMs) < unattendedMsMax;
   return isUnwatched || (raised.some(isTrustedHarm) && !isJustRepaired) ? { rule: 'harm', code: 'HARM_LASTS' } : null;
 }
 

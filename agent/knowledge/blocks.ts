@@ -94,6 +94,12 @@ export function lastDecision({ decisions }: Knowledge, { decisionIds }: Incident
   return id === undefined ? null : (decisions.get(id) ?? null);
 }
 
+/** When a count of good work confirmed an incident's latest decision; null if none has. */
+export function countedRepairAtMs(knowledge: Knowledge, incident: Incident): number | null {
+  const outcome = lastDecision(knowledge, incident)?.outcome;
+  return outcome?.verifiedBy === 'work' ? outcome.atMs : null;
+}
+
 /** Whether an override would let the incident's blocked plan go ahead. Front ends offer one only then. */
 export function canOverrideIncident(knowledge: Knowledge, id: Incident['id']): boolean {
   const incident = knowledge.incidents.get(id);

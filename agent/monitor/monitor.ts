@@ -235,11 +235,15 @@ export function telemetryStoreFor(monitor: Monitor, trust: TrustLevel): Telemetr
 const lateCadences = 5;
 const lateMsMin = 15_000;
 
+/** What has gone wrong with a source since its last snapshot. */
+export function lastErrorOf({ problems, rawParts }: Monitor, source: string): string | undefined {
+  const problem = problems.get(source);
+  return problem && problem.atMs >= (rawParts.get(source)?.observedAtMs ?? 0) ? problem.text : undefined;
+}
+
 /** Age in ms at which a source's last snapshot counts as stale. */
 export function snapshotStaleAfterMs(monitor: Monitor, source: string): number {
-  const problem = monitor.problems.get(source);
-  const readAtMs = monitor.rawParts.get(source)?.observedAtMs ?? 0;
-  const isDown = problem !== undefined && problem.atMs >= readAtMs && showsEngineDown(problem.text);
+  const isDown = showsEngineDown(lastErrorOf(monitor, source) ?? '');
   const readMs = allowedMs(lateMsMin, isDown ? 0 : latencyOf(monitor, source), requestsIn.read);
   return Math.max(readMs, lateCadences * (monitor.cadenceMs.get(source) ?? 0));
 }

@@ -1,5 +1,6 @@
 import { measuredAfterMs } from '../../agent/analyze/services/repair-aftermath.ts';
 import {
+  countedRepairAtMs,
   isBlockedBeforeLoss,
   isDecisionBlocked,
   lastDecision,
@@ -210,7 +211,7 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   const recovery =
     recoveryAfterRepair(sources, incident) ?? (started ? { title: started, stateText: term('verifying') } : null);
   if (recovery !== null) return { ...base, ...recovery, state: 'verifying', needsYou: false, blocks: [] };
-  const isRepaired = blocks.length === 0 && lastDecision(knowledge, incident)?.outcome?.verifiedBy === 'work';
+  const isRepaired = blocks.length === 0 && countedRepairAtMs(knowledge, incident) !== null;
   if (pendingRecovery !== undefined || isRepaired) {
     const texts = { title: t`Confirm the recovery: ${title}`, stateText: term('verifying') };
     const needsYou = nowMs - incident.atMs > recoveryMsMax && needsPerson(sources, incident);

@@ -7,7 +7,7 @@ import { diskWarnings, forecastsView } from '../../views/forecasts.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { type TimelineRow, timelineChart } from '../../views/html/timeline-chart.ts';
 import { outcomeLabel, workText } from '../../views/outcome-reason.ts';
-import { standsByItself } from '../../views/overview.ts';
+import { actionsSince } from '../../views/overview.ts';
 import { currentRolloutView } from '../../views/rollout.ts';
 import { completedActionText } from '../../views/short-descriptions.ts';
 import type { AgentProblem } from '../../views/situation/types.ts';
@@ -107,13 +107,8 @@ function lastDay({ knowledge, nowMs }: WebScreenProps): Html {
 }
 
 function recentActions({ knowledge, nowMs }: WebScreenProps): Html | null {
-  const done = [...knowledge.decisions.values()]
-    .flatMap(({ actions, outcome }) =>
-      [...actions.values()].filter(standsByItself).map((action) => ({ action, outcome })),
-    )
-    .filter(({ action }) => action.purpose === 'apply' && action.atMs > nowMs - dayMs)
-    .sort((a, b) => b.action.atMs - a.action.atMs);
-  const rows = done.slice(0, rowsMax).map(({ action, outcome }) => {
+  const done = actionsSince(knowledge, nowMs - dayMs).filter(({ action }) => action.purpose === 'apply');
+  const rows = done.slice(0, rowsMax).map(({ action, decision: { outcome } }) => {
     const tone = outcome === null ? 'acted' : outcome.result === 'succeeded' ? 'held' : 'other';
     const counts = outcome && workText(outcome);
     return html`<span><time>${formatTimeOfDay(action.atMs).slice(0, 5)}</time> ${completedActionText(action.spec)}${counts ? html`<br/><small>${counts}</small>` : null}</span><span class="state ${tone}">${outcomeLabel(outcome)}</span>`;

@@ -5,7 +5,7 @@ import { onlyRuntimeManaged } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { trustLevelOfIntegration } from '../../integration.ts';
 import { redactText } from '../../knowledge/redact.ts';
-import { latencyOf, snapshotStaleAfterMs } from '../../monitor/monitor.ts';
+import { lastErrorOf, latencyOf, snapshotStaleAfterMs } from '../../monitor/monitor.ts';
 import type { SeriesId, SeriesStore } from '../../monitor/series-store.ts';
 import {
   findSeries,
@@ -32,10 +32,9 @@ export function findStaleData(context: AnalysisContext, known: KnownInstances): 
   const { monitor, nowMs } = context;
   const findings: Finding[] = [];
   const cluster: EntityRef = { kind: 'cluster', id: monitor.clusterId };
-  const lastError = (source: string, sinceMs: number) => {
-    const problem = monitor.problems.get(source);
-    if (problem === undefined || problem.atMs < sinceMs) return {};
-    return { detail: redactText(problem.text).slice(0, errorCharsMax) };
+  const detailOf = (source: string) => {
+    const error = lastErrorOf(monitor, source);
+    return error === undefined ? {} : { detail: redactText(error).slice(0, errorCharsMax) };
   };
   /** A stale source is one finding; its instances are not reported separately. */
   const onStaleSource = new Set<string>();
@@ -44,7 +43,7 @@ export function findStaleData(context: AnalysisContext, known: KnownInstances): 
     if (trustLevelOfIntegration(monitor.integrations, source) !== 'engine') continue;
     const ageMs = nowMs - observedAtMs;
     if (ageMs <= snapshotStaleAfterMs(monitor, source)) continue;
-    const what = statement('no-picture', { source, forMs: ageMs, ...lastError(source, observedAtMs) });
+    const what = statement('no-picture', { source, forMs: ageMs, ...detailOf(source) });
     findings.push(stale(cluster, source, observedAtMs, ageMs, what, 'critical'));
     for (const { id } of part.instances ?? []) onStaleSource.add(id);
   }
@@ -58,7 +57,7 @@ export function findStaleData(context: AnalysisContext, known: KnownInstances): 
         name,
         beganAtMs,
         forMs,
-        statement('no-picture-yet', { source: name, forMs, ...lastError(name, 0) }),
+        statement('no-picture-yet', { source: name, forMs, ...detailOf(name) }),
         'critical',
       ),
     );

@@ -116,11 +116,14 @@ const isCounted = ({ work, hasRateRecovered }: TrialReadings): boolean =>
 
 const isUnproven = (trial: TrialReadings): boolean => trial.goal.needsMoreThanReadiness && !isCounted(trial);
 
+/** A count of good work outweighs a fault that lasts beside it. */
+const unansweredFaultOf = (trial: TrialReadings): Statement | null => (isUnproven(trial) ? trial.lastingFault : null);
+
 /** A move on something healthy has shown nothing while the fault that it was made for lasts. */
 function doubtsOf(trial: TrialReadings): HealthReading[] {
-  const { lastingFault, goal } = trial;
-  if (lastingFault === null || !isUnproven(trial) || goal.signals?.length || !goal.workingIds?.length) return [];
-  return [{ state: 'unknown', of: 'symptom', why: templated(phrase('still reported: {0}'), lastingFault) }];
+  const fault = unansweredFaultOf(trial);
+  if (fault === null || trial.goal.signals?.length || !trial.goal.workingIds?.length) return [];
+  return [{ state: 'unknown', of: 'symptom', why: templated(phrase('still reported: {0}'), fault) }];
 }
 
 function judgeRecovery(trial: TrialReadings, readings: readonly HealthReading[], watch: TrialWatch): Judged {
@@ -154,9 +157,10 @@ function judgeRecovery(trial: TrialReadings, readings: readonly HealthReading[],
 
 function judgeSteadyState(trial: TrialReadings, readings: readonly HealthReading[]): Judgement {
   const { isRepair, steadyMs, signals } = trial.goal;
+  const fault = unansweredFaultOf(trial);
   // It ends at once, so that the other fault's repair need not wait.
-  if (trial.lastingFault !== null && signals?.length && isUnproven(trial))
-    return { result: 'inconclusive', why: hiddenBy(trial.lastingFault), excuses: true, isFinal: true };
+  if (fault !== null && signals?.length)
+    return { result: 'inconclusive', why: hiddenBy(fault), excuses: true, isFinal: true };
   const seconds = Math.round(steadyMs / secondMs);
   const shown = [
     ...readings

@@ -398,6 +398,15 @@ test('a falling backlog pages only once it has stopped falling', () => {
   expect(pages).toEqual([60_000]);
 });
 
+test.each([
+  ['work', 50_000],
+  ['readiness', 1],
+] as const)('harm that is still reported after a success verified by %s pages at %d ms', (verifiedBy, atMs) => {
+  const harm: Signal = { ...sample.signal, harm: true };
+  const { pagesAt } = pagingAfter(harm, ...planned(), { ...sample.outcome, verifiedBy });
+  expect(pagesAt(1, 49_999, 50_000)[0]).toBe(atMs);
+});
+
 describe('under a policy that acts alone on proof, harm pages', () => {
   const harm: Signal = { ...sample.signal, atMs: 0, sinceMs: 0, harm: true };
   const running = [...planned({ state: 'verifying' }), sample.action];
