@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { isNightly } from '../e2e/fixture/nightly.ts';
 
 /** Real servers that some suites need, each with a command that succeeds if it is available. */
 const probes = {
@@ -68,14 +69,15 @@ const root = new URL('../..', import.meta.url);
 
 /**
  * Whether this machine can run the named servers. Use as `describe.runIf(canRun('docker'))`: if one is missing, the
- * suite is skipped and the reason printed. With HOMEOSTAT_CI=1 it is always true, so that the suite fails instead.
+ * suite is skipped and the reason printed. In CI and in a nightly run, it fails instead.
  */
 export function canRun(...servers: readonly RealServer[]): boolean {
   if (process.env.HOMEOSTAT_CI === '1') return true;
   const missing = servers.filter((server) => !isAvailable(server));
+  const reasons = missing.map((server) => `${server} does not run here; needs ${probes[server].install}`);
+  if (isNightly && reasons.length > 0) throw new Error(reasons.join('\n'));
   // The test scripts show the console only for tests that fail.
-  for (const server of missing)
-    process.stderr.write(`skipped: ${server} does not run here; needs ${probes[server].install}\n`);
+  for (const reason of reasons) process.stderr.write(`skipped: ${reason}\n`);
   return missing.length === 0;
 }
 

@@ -76,3 +76,13 @@ test.each([
   expect(batches).toEqual(expected);
   expect(result).toEqual({ total: nowMs, exitCode });
 });
+
+test.each([
+  ['1', 1],
+  ['0', 0],
+])('with HOMEOSTAT_NIGHTLY=%s, a missing server is named and gives exit code %d', (HOMEOSTAT_NIGHTLY, status) => {
+  const code = "(await import('./test/servers/availability.ts')).canRun('docker')";
+  const env = { HOMEOSTAT_NIGHTLY, PATH: '/missing', DOCKER_HOST: 'unix:///missing' };
+  const ran = spawnSync(process.execPath, ['--eval', code], { cwd, env, encoding: 'utf8' });
+  expect(ran).toMatchObject({ status, stderr: expect.stringContaining('docker does not run here') });
+});
