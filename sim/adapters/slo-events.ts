@@ -18,7 +18,7 @@ export function simSloEventReader({ slos, state, clock, startMs }: SimWorld, sou
         { fromMs: last.atMs, toMs: now.atMs, errors: now.errors - last.errors, total: now.total - last.total },
       ];
       return [
-        { kind: 'slo', source, observedAtMs: now.atMs, sloId: id, counts, keepFromMs: startMs, isComplete: false },
+        { kind: 'slo', source, observedAtMs: now.atMs, sloId: id, counts, keepFromMs: startMs, isComplete: true },
       ];
     });
 }

@@ -29,7 +29,8 @@ function play(settings: Parameters<typeof startDemo>[1] = {}) {
     walk.advance(1_000);
     if (stage?.speed !== 0) demo.run.advanceTo(demo.run.nowMs() + 10_000);
   }
-  return { ...demo.finish(), lines, captions: [...captions] };
+  const { slos } = demo.run.api.status();
+  return { ...demo.finish(), slos, lines, captions: [...captions] };
 }
 
 describe('the shipped night, on another seed than the default', () => {
@@ -53,6 +54,10 @@ describe('the shipped night, on another seed than the default', () => {
       'undo-regression',
       'start-crashed',
     ]);
+  });
+
+  test('every SLO has a known budget', () => {
+    expect(night.slos.map(({ budgetUnknown = false }) => budgetUnknown)).toEqual([false, false, false]);
   });
 
   test('the undo is confirmed by the jobs that had failed', () => {
