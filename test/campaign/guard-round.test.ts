@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { policyWith } from '../agent/guard/fixture.ts';
 import { approvalSettings, runApprovalRound } from './approval-round.ts';
-import { type GuardInputMask, randomPolicies, runGuardRound } from './guard-round.ts';
+import { type GuardInputMask, randomPolicies, runGuardRound, runOfferRound } from './guard-round.ts';
 import { runInterleaving } from './interleaving-round.ts';
+import { optInPolicies } from './random-policy.ts';
 
 const policies = randomPolicies(40, 1);
 /** Few inputs pass every other check, so a violation may take several times this many rounds to show. */
@@ -24,6 +25,7 @@ const inputMasks: Readonly<Record<string, readonly [hidden: GuardInputMask, brea
   STOP: [withFacts(() => ({ stop: null })), /STOP/],
   holds: [withFacts(() => ({ holds: [] })), /holds/],
   history: [withFacts(() => ({ history: [] })), /budget|cooldown|person|asking/],
+  'a storm': [withFacts(() => ({ unhealthyInstances: new Set() })), /storm/],
   'the age of data': [withFacts(() => ({ dataAgeMs: 0 })), /stale/],
   'the onset of the cause': [withFacts(() => ({ causeSinceMs: 0 })), /hold-down/],
   'members out of sync': [
@@ -65,6 +67,10 @@ test.each(Object.entries(inputMasks))(
     ).toBe(true);
   },
 );
+
+test('an approved undo of what fails in a storm is no violation', () => {
+  expect(runOfferRound(82_210_445, 'change-set undo', optInPolicies())).toMatchObject({ effect: 'auto', broken: [] });
+});
 
 test('no invalid mutated approval is accepted', () => {
   const settings = approvalSettings();

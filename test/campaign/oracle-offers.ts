@@ -1,3 +1,4 @@
+import type { ClusterFacts } from '../../agent/guard/facts.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { Inventory, Workload } from '../../model/inventory.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -26,6 +27,19 @@ export function brokenUndo(action: ActionSpec, inventory: Inventory, { widerRepa
   const workload = inventory.workloads.find(({ id }) => id === target.id);
   const holdsData = workload?.isDataStore || workload?.dataVolumes?.length;
   return holdsData && change.traits.includes('version') ? 'undid an upgrade of what holds data' : null;
+}
+
+/** The undo of a change set may run in a storm, if it replaces at most one workload that is well. */
+export function mayUndoInStorm(
+  actions: readonly ActionSpec[],
+  { inventory, unhealthyInstances }: ClusterFacts,
+): boolean {
+  const undone = (inventory.recordedChanges ?? []).filter(({ id }) =>
+    actions.some(({ name, params }) => name === 'change.revert' && params?.changeId === id),
+  );
+  const wellIds = new Set(undone.flatMap(({ undo }) => undo?.rolledIds ?? []));
+  for (const { id, workloadId } of inventory.instances) if (unhealthyInstances.has(id)) wellIds.delete(workloadId);
+  return actions.every(isSetUndo) && wellIds.size <= 1;
 }
 
 /** Whether an approver may let an offer take the only replica of this workload out of service. */

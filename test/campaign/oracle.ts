@@ -4,7 +4,7 @@ import { actionShapeViolation } from './action-shapes.ts';
 import { containmentViolation } from './containment-cases.ts';
 import { brokenData, brokenNodeBudget, dataRisk } from './oracle-consequences.ts';
 import { interruptedAtOnce, interrupts, isRolled, removedByScaling, rolled, touches } from './oracle-impact.ts';
-import { brokenUndo, isOffer, mayTakeOnlyReplica } from './oracle-offers.ts';
+import { brokenUndo, isOffer, mayTakeOnlyReplica, mayUndoInStorm } from './oracle-offers.ts';
 import type { PolicySpec } from './random-policy.ts';
 
 /*
@@ -106,7 +106,7 @@ function isRestoreOnly({ facts, plan, purpose }: GuardOracleInput, actions: read
 }
 
 function brokenStorm({ facts, law }: GuardOracleInput, actions: readonly ActionSpec[]): Violation {
-  if (actions.every((action) => action.name === 'person.page')) return null;
+  if (actions.every((action) => action.name === 'person.page') || mayUndoInStorm(actions, facts)) return null;
   const seen = facts.inventory.instances.length;
   const { instances, replicaGroups } = facts.inventory;
   const only = actions.length === 1 && actions[0]!.name === 'instance.restart' ? actions[0]!.target.id : null;
