@@ -29,17 +29,22 @@ export function brokenUndo(action: ActionSpec, inventory: Inventory, { widerRepa
   return holdsData && change.traits.includes('version') ? 'undid an upgrade of what holds data' : null;
 }
 
-/** The undo of a change set may run in a storm, if it replaces at most one workload that is well. */
+/** The undo of a change set may run in a storm. It may replace one workload that is well, if no other plan acts. */
 export function mayUndoInStorm(
   actions: readonly ActionSpec[],
-  { inventory, unhealthyInstances }: ClusterFacts,
+  { inventory, unhealthyInstances, inFlight }: ClusterFacts,
+  plan: Plan,
 ): boolean {
   const undone = (inventory.recordedChanges ?? []).filter(({ id }) =>
     actions.some(({ name, params }) => name === 'change.revert' && params?.changeId === id),
   );
   const wellIds = new Set(undone.flatMap(({ undo }) => undo?.rolledIds ?? []));
   for (const { id, workloadId } of inventory.instances) if (unhealthyInstances.has(id)) wellIds.delete(workloadId);
-  return actions.every(isSetUndo) && wellIds.size <= 1;
+  const isAlone = inFlight.every(
+    ({ decisionId, steps }) =>
+      decisionId === plan.decisionId || steps.every(({ action }) => action.name === 'person.page'),
+  );
+  return actions.every(isSetUndo) && wellIds.size <= (isAlone ? 1 : 0);
 }
 
 /** Whether an approver may let an offer take the only replica of this workload out of service. */

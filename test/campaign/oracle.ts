@@ -105,8 +105,8 @@ function isRestoreOnly({ facts, plan, purpose }: GuardOracleInput, actions: read
   return purpose === 'apply' && plan.trust === 'engine' && actions.length > 0 && actions.every(isBack);
 }
 
-function brokenStorm({ facts, law }: GuardOracleInput, actions: readonly ActionSpec[]): Violation {
-  if (actions.every((action) => action.name === 'person.page') || mayUndoInStorm(actions, facts)) return null;
+function brokenStorm({ facts, law, plan }: GuardOracleInput, actions: readonly ActionSpec[]): Violation {
+  if (actions.every((action) => action.name === 'person.page') || mayUndoInStorm(actions, facts, plan)) return null;
   const seen = facts.inventory.instances.length;
   const { instances, replicaGroups } = facts.inventory;
   const only = actions.length === 1 && actions[0]!.name === 'instance.restart' ? actions[0]!.target.id : null;
