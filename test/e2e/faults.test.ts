@@ -4,7 +4,7 @@ import type { EngineQueryResult } from '../../views/agent-api.ts';
 import { canRun } from '../servers/availability.ts';
 import { type AgentProcess, createSite, startAgent } from './fixture/agent.ts';
 import { type DockerTestCluster, startCluster, streamLeaderOf } from './fixture/cluster.ts';
-import { containerState, docker, memoryMiB } from './fixture/docker.ts';
+import { containerState, docker } from './fixture/docker.ts';
 import { isNightly } from './fixture/nightly.ts';
 import { until } from './fixture/until.ts';
 
@@ -104,13 +104,11 @@ describe.runIf(canRun('docker', 'example-image'))('faults on a real cluster', ()
     expect(cluster.sawOutOfMemory('worker-6')).toBe(false);
   });
 
-  // It comes last, because the worker keeps its tight limit, and may rightly be restarted again as it nears that.
   test('an OOM-killed worker is restarted', async () => {
-    const name = cluster.container('worker-3');
-    // Leave so little headroom that the leak causes an OOM kill in seconds, before any trend can be detected.
-    const limit = `${Math.ceil(memoryMiB(name)) + 6}m`;
-    docker('update', '--memory', limit, '--memory-swap', limit, name);
-    docker('kill', '--signal', 'USR2', name);
+    // The agent may get ahead of a leak. So another process fills the container at once, with the worker as the kernel's victim.
+    const fill =
+      "fs.writeFileSync('/proc/1/oom_score_adj', '1000'); Array.from({ length: 64 }, () => Buffer.alloc(2 ** 24, 1))";
+    docker('exec', '--detach', cluster.container('worker-3'), 'node', '-e', fill);
     await until('worker-3 is out of memory', 60_000, () => cluster.sawOutOfMemory('worker-3'));
     await until('worker-3 runs', 60_000, () => cluster.running('worker-3'), agent.timeline);
     await expectOneRepair('worker-3');
