@@ -8,6 +8,8 @@ export interface WorkMeasure {
   readonly name: string;
   readonly source: SliSource;
   readonly unit: 'requests' | 'jobs' | 'probes';
+  /** Its good counts confirm no repair, because it cannot show a failure or cannot tell health checks from work. */
+  readonly cannotConfirm?: true;
 }
 
 /** A count of one workload's good and bad work. It needs no objective. */
