@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Night } from '../../test/fixtures/task-stack/night.ts';
 import type { TaskStack } from '../../test/fixtures/task-stack/stack.ts';
 import { askFirstPolicy, WatchedStack } from '../../test/fixtures/task-stack/watch.ts';
 import { type DecisionCase, decisionRows } from './rows.ts';
@@ -34,13 +35,24 @@ const passing: Record<string, Disturbance> = {
   'slow-dependency': (stack) => Object.assign(stack, { taxMs: 3_000 }),
 };
 
+const asking = (policy: string) => () => new WatchedStack({ policy }).run(200);
+
+/** Each starts a healthy stack under one policy. Under those that ask, every request is approved. */
 const policies = {
-  own: askFirstPolicy.replace('inTurn', 'changeBudget: { perTarget: 20 per 1h, perCluster: 50 per 1h }, inTurn'),
-  ask: readFileSync(join(import.meta.dirname, 'ask.yaml'), 'utf8'),
+  own: asking(
+    askFirstPolicy.replace('inTurn', 'changeBudget: { perTarget: 20 per 1h, perCluster: 50 per 1h }, inTurn'),
+  ),
+  ask: asking(readFileSync(join(import.meta.dirname, 'ask.yaml'), 'utf8')),
+  autonomous: () => new Night().watched,
 };
 
-function play(policy: string, { inject, isRepaired }: Repairable, disturb: Disturbance, offsetS: number): string[] {
-  const watched = new WatchedStack({ policy }).run(200);
+function play(
+  start: () => WatchedStack,
+  { inject, isRepaired }: Repairable,
+  disturb: Disturbance,
+  offsetS: number,
+): string[] {
+  const watched = start();
   const { stack } = watched;
   const fromMs = watched.kernel.nowMs();
   const [first, second] = offsetS < 0 ? [disturb, inject] : [inject, disturb];
@@ -53,16 +65,16 @@ function play(policy: string, { inject, isRepaired }: Repairable, disturb: Distu
   return [isRepaired(stack) ? 'repaired' : 'not repaired', ...decisionRows(watched.records, fromMs)];
 }
 
-/** A fault that the agent can repair, alone and beside a fault of a dependency. Every request is approved. */
+/** A fault that the agent can repair, alone and beside a fault of a dependency. */
 export const pairCases = (): DecisionCase[] =>
-  Object.entries(policies).flatMap(([policyName, policy]) =>
+  Object.entries(policies).flatMap(([policyName, start]) =>
     Object.entries(repairable).flatMap(([faultName, fault]) => {
       const prefix = `pair/${policyName}/${faultName}`;
       return [
-        { name: `${prefix}/alone`, play: () => play(policy, fault, () => {}, 90) },
+        { name: `${prefix}/alone`, play: () => play(start, fault, () => {}, 90) },
         ...Object.entries(passing).flatMap(([name, disturb]) => [
-          { name: `${prefix}/after-${name}`, play: () => play(policy, fault, disturb, -60) },
-          { name: `${prefix}/before-${name}`, play: () => play(policy, fault, disturb, 90) },
+          { name: `${prefix}/after-${name}`, play: () => play(start, fault, disturb, -60) },
+          { name: `${prefix}/before-${name}`, play: () => play(start, fault, disturb, 90) },
         ]),
       ];
     }),

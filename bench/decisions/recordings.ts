@@ -11,6 +11,7 @@ import { replayAndRead } from '../faults/replay/replay-case.ts';
 import { scoreJournal, stages } from '../faults/score.ts';
 import { type Agreement, type SliTimeline, scoreAgreement, watchSlis } from '../faults/slis/agreement.ts';
 import { loadStack, type Stack, stackNames } from '../faults/stack.ts';
+import { readCoverage } from '../faults/trials/coverage.ts';
 import { type DecisionCase, decisionRows } from './rows.ts';
 
 /** In a total outage, the load finished nothing in the recording's last minute. */
@@ -48,12 +49,29 @@ async function replay(stack: Stack, truth: Truth): Promise<string[]> {
   ];
 }
 
-/** Real stacks, on what `init` writes. Nobody approves. */
-export const recordingCases = (): DecisionCase[] =>
-  stackNames()
+/** A recording does not react, so only the rows up to the first unattended action show what would really happen. */
+async function replayUnattended(stack: Stack, { id }: Truth): Promise<string[]> {
+  const recording = readRecording(stack, id);
+  const journal = await replayAndRead(stack, recording, readJournal, undefined, 'autonomous');
+  return ['under autonomous@1', ...decisionRows(journal, Math.min(...recording.faultsAtMs))];
+}
+
+/**
+ * Real stacks, on what `init` writes. Nobody approves. A fault is also replayed under `autonomous@1`, unless that preset
+ * is labelled as not covering it; the row "would run alone" shows if it begins to.
+ */
+export function recordingCases(): DecisionCase[] {
+  const { uncovered } = readCoverage();
+  return stackNames()
     .map((name) => loadStack(name))
     .flatMap((stack) =>
       readTruths(stack)
         .filter(hasRecording)
-        .map((truth) => ({ name: `recording/${stack.name}/${truth.id}`, play: () => replay(stack, truth) })),
+        .flatMap((truth) => {
+          const id = `${stack.name}/${truth.id}`;
+          const unattended = { name: `unattended/${id}`, play: () => replayUnattended(stack, truth) };
+          const asked = { name: `recording/${id}`, play: () => replay(stack, truth) };
+          return truth.hurts && !(id in uncovered) ? [asked, unattended] : [asked];
+        }),
     );
+}

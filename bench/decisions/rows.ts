@@ -28,7 +28,7 @@ function verdictText(verdict: Verdict): string {
   return verdict.effect === 'deny' ? `deny ${verdict.rule}` : verdict.effect;
 }
 
-/** One row for each plan, with its verdicts and outcome, and for each new culprit and each new runner-up. */
+/** One row for each plan, with its verdicts and outcome, and for each new culprit, runner-up and page. */
 export function decisionRows(records: readonly AgentRecord[], fromMs: number): string[] {
   const secondsAt = (atMs: number) => `${Math.round((atMs - fromMs) / 1_000)}s`;
   const rows = new Map<string, { readonly text: string; readonly events: Map<string, number> }>();
@@ -44,6 +44,8 @@ export function decisionRows(records: readonly AgentRecord[], fromMs: number): s
     if (record.type === 'verdict') extend(record, verdictText(record));
     if (record.type === 'verdict' && record.wouldRunAlone) extend(record, 'would run alone');
     if (record.type === 'outcome') extend(record, record.result);
+    if (record.type === 'notification' && record.kind === 'page')
+      add(record.atMs, `paged   SEV${record.note.severity}`);
     if (record.type === 'diagnosis')
       for (const { kind, entity } of record.causes.slice(0, 1)) add(record.atMs, `culprit ${entity.id} (${kind})`);
     if (record.type === 'options')

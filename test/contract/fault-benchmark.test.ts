@@ -45,7 +45,9 @@ describe('the choice of stacks', () => {
   it('has only the open stacks without --sealed, and none of them with it', () => {
     expect(bench('../sealed/any')).toMatchObject({
       status: 2,
-      stderr: expect.stringContaining('there are airflow, mail, object-store, parcels, task-queue\n'),
+      stderr: expect.stringContaining(
+        'there are airflow, gearman, mail, mosquitto, object-store, parcels, task-queue\n',
+      ),
     });
     expect(bench('--sealed', 'parcels').status).toBe(2);
   });
@@ -69,13 +71,13 @@ describe.runIf(canRun('prometheus'))('the replay of real faults', () => {
   });
 
   it.each([
-    ['compose', ['04-field-type', '08-spoil-setting-writer'], ['change.revert decoder', 'change.revert writer']],
-    ['kubernetes', ['13-spoil-setting-writer'], ['change.revert writer']],
+    ['gearman', ['04-field-type', '08-spoil-setting-writer'], ['change.revert decoder', 'change.revert writer']],
+    ['mosquitto', ['13-spoil-setting-writer'], ['change.revert writer']],
   ])(
     'watches the workers of %s by drafts, and is quiet while they are well',
     { timeout: 600_000 },
     (name, sample, offers) => {
-      const { cases, falseIncidents } = replayWithDrafts(['--sealed', name], [...sample, 'healthy-1']);
+      const { cases, falseIncidents } = replayWithDrafts([name], [...sample, 'healthy-1']);
       expect(cases).toMatchObject([...offers, null].map((firstOffer) => ({ firstOffer })));
       expect(falseIncidents).toBe(0);
     },

@@ -1,10 +1,13 @@
 import { join } from 'node:path';
-import { readTruths, type Truth } from '../recording.ts';
+import { hasRecording, readTruths, type Truth } from '../recording.ts';
 import { loadStack, type Stack, stackNames, stacksFolderOf } from '../stack.ts';
 import { drawCovered } from './coverage.ts';
 
-/** `covered` are the drawn ones of the recorded faults, and `recorded` the rest. The other sets have no recordings. */
-export const trialSets = ['covered', 'traps', 'blind', 'ordinary', 'healthy', 'recorded'] as const;
+/**
+ * `covered` are the drawn ones of the recorded faults, `recorded` the rest, and `quiet` the healthy recordings. The other
+ * sets have no recordings.
+ */
+export const trialSets = ['covered', 'traps', 'blind', 'ordinary', 'healthy', 'recorded', 'quiet'] as const;
 
 export interface Trial {
   /** `STACK/CASE` */
@@ -43,14 +46,16 @@ function shopTrials(hasPrometheus: boolean): Trial[] {
   return [trialOf(stack, 'healthy', 'healthy', { operations }), ...reportedTrials(stack)];
 }
 
-/** The recorded faults of the stacks in a folder, and their traps. */
+/** The recordings of the stacks in a folder, and their traps. */
 export function trialsIn(folder: string): Trial[] {
   const drawn = drawCovered();
   return stackNames(folder).flatMap((name) => {
     const stack = loadStack(name, join(folder, name));
+    const setOf = ({ id, hurts }: Truth) =>
+      !hurts ? 'quiet' : drawn.includes(`${name}/${id}`) ? 'covered' : 'recorded';
     const recorded = readTruths(stack)
-      .filter(({ hurts }) => hurts)
-      .map((truth) => trialOf(stack, drawn.includes(`${name}/${truth.id}`) ? 'covered' : 'recorded', truth.id, truth));
+      .filter(hasRecording)
+      .map((truth) => trialOf(stack, setOf(truth), truth.id, truth));
     return [...recorded, ...reportedTrials(stack).filter(isTrap)];
   });
 }

@@ -13,7 +13,7 @@ const drawnCount = 15;
 /** The reason for each label, by `STACK/CASE`. */
 export const readCoverage = () =>
   z
-    .strictObject({ covered: reasons, uncovered: reasons })
+    .strictObject({ covered: reasons, coveredLater: reasons, uncovered: reasons })
     .parse(parse(readFileSync(join(import.meta.dirname, 'coverage.yaml'), 'utf8')));
 
 export const drawCovered = (): string[] =>

@@ -23,12 +23,28 @@ covered:
   task-queue/09-freeze-api: "restart: it is stopped, and fails its check"
   task-queue/13-surge-worker: "add replicas: demand rose, and twice the workers just meet it"
   task-queue/14-spoil-setting-api: "undo: requests fail right after a new setting"
+# These stacks were labelled after the draw and with the preset in view, so they take no part in the draw.
+coveredLater:
+  gearman/02-tag-values: "undo: its jobs fail right after a release"
+  gearman/04-field-type: "undo: jobs fail right after a release"
+  gearman/08-spoil-setting-writer: "undo: its jobs fail right after a new setting"
+  gearman/09-freeze-writer: "restart: it is stopped while work waits"
+  gearman/11-cut-link-writer: "restart and undo: one worker blocks, and the other fails after a new setting"
+  mosquitto/03-dead-listener: "restart: it idles while work waits"
+  mosquitto/12-surge-decoder: "add replicas: demand rose, and the workers are full"
+  mosquitto/13-spoil-setting-writer: "undo: its work stops right after a new setting"
+  mosquitto/15-cut-link-writer: "restart: it blocks while work waits, and the broker is well"
 uncovered:
   airflow/04-read-only-broker: restarts a data store
   airflow/05-wrong-key: its second fault is in a file of the host
   airflow/06-delete-object-redis: a person's deletion
   airflow/09-spoil-file-airflow-worker: edits a file of the host
   airflow/10-tighten-limit-postgres: changes a data store's limit
+  gearman/01-unread-queue: changes a data store's limit
+  gearman/03-timed-out-jobs: restarts a data store
+  gearman/05-open-connections: restarts a data store
+  gearman/13-delete-object-writer: a person's deletion
+  gearman/16-fill-disk-influxdb: deletes data
   mail/02-abandoned-sessions: restarts a service that has a data volume, and still logs
   mail/03-spool-owner: changes the owner of files
   mail/04-wrong-protocol: an undo on Postfix, whose spool is a writable data volume
@@ -39,6 +55,12 @@ uncovered:
   mail/11-spoil-file-dovecot: edits a file of the host
   mail/13-fill-disk-dovecot: deletes data
   mail/14-bad-image-postgres: changes a data store's version
+  mosquitto/01-retained-profiles: changes a data store's limit
+  mosquitto/02-tag-values: needs a new setting on a data store
+  mosquitto/04-absent-subscriber: needs the broker's own command
+  mosquitto/05-field-type: its second fault is a person's deletion
+  mosquitto/08-delete-object-writer: a person's deletion
+  mosquitto/10-spoil-file-influxdb: an undo on a data store
   object-store/01-stale-key: restarts a data store
   object-store/02-no-free-volumes: needs a new setting on a data store
   object-store/03-no-descriptors: restarts a service that still logs

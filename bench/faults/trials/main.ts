@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../config/package-root.ts';
 import { failureText, ProcessPool } from '../../process-pool.ts';
 import { runInLanes } from '../lanes.ts';
+import { withOnlyProfiles } from '../replay/replay-pool.ts';
 import { interleaved, type Trial } from './catalogue.ts';
 import { parseTrialOptions, type TrialOptions, trialUsage } from './options.ts';
 import { playBaseline } from './play-baseline.ts';
@@ -74,7 +75,8 @@ function playLive(options: TrialOptions): Promise<void> {
 
 async function replayAll(options: TrialOptions): Promise<void> {
   const { trials, jobs, policy } = options;
-  using pool = new ProcessPool<ReachJob, Reach>(join(import.meta.dirname, 'replay-process.ts'), jobs, []);
+  const nodeOptions = options['generic-profiles'] ? withOnlyProfiles({ generic: '' }) : [];
+  using pool = new ProcessPool<ReachJob, Reach>(join(import.meta.dirname, 'replay-process.ts'), jobs, nodeOptions);
   print(options, reachReport(await pool.run(trials.map((trial) => ({ ...trial, name: trial.id, policy })))));
 }
 

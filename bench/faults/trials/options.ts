@@ -7,7 +7,7 @@ import { isRecorded, listTrials, placebos, type Trial, trialSets, trialsIn } fro
 import { baselineKinds } from './stored-baselines.ts';
 
 export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--only CASE]... [--jobs N] [-o json] MODE
-  --unattended [--policy NAME]
+  --unattended [--policy NAME] [--generic-profiles]
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
       [--learn] [--llm PROVIDER [--model NAME]] [--approve-when-paged]
   --live --unattended --baseline nothing|plain
@@ -20,6 +20,7 @@ const flags = {
   live: { type: 'boolean' },
   unattended: { type: 'boolean' },
   placebo: { type: 'boolean' },
+  'generic-profiles': { type: 'boolean' },
   sealed: { type: 'boolean' },
   'without-prometheus': { type: 'boolean' },
   learn: { type: 'boolean' },
@@ -65,15 +66,17 @@ export function parseTrialOptions(argv: readonly string[]) {
   requireKnown('set', set, trialSets);
   if (placebo && (values.unattended || baseline)) throw new Error('choose one of --unattended and --placebo');
   for (const name of liveFlags) if (values[name] !== undefined && !live) throw new Error(`--${name} needs --live`);
+  if (live && values['generic-profiles']) throw new Error('--generic-profiles is only for replays; leave out --live');
   const isOffered = (trial: Trial) => {
     if (placebo) return trial.id in placebos;
-    if (!live) return isRecorded(trial);
-    if (trial.set === 'healthy' && baseline) return false;
+    if (!live) return isRecorded(trial) || trial.set === 'quiet';
+    if (trial.set === 'quiet' || (trial.set === 'healthy' && baseline)) return false;
     return values.sealed || only.length + set.length > 0 || !['healthy', 'recorded'].includes(trial.set);
   };
   // Nothing reads Prometheus in a baseline.
   const hasPrometheus = !(placebo || baseline || values['without-prometheus']);
   const offered = (values.sealed ? trialsIn(stacksFolderOf(true)) : listTrials(hasPrometheus)).filter(isOffered);
+  if (offered.length === 0) throw new Error(`${stacksFolderOf(values.sealed)} holds no NAME/stack.yaml`);
   const ofStacks = narrow(offered, 'stack', positionals, ({ stack }) => stack.name);
   const ofSets = narrow(ofStacks, 'set', set, (trial) => trial.set);
   return {

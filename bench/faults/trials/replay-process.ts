@@ -5,7 +5,7 @@ import { readRecording } from '../recording.ts';
 import { replayAndRead } from '../replay/replay-case.ts';
 import { scoreJournal } from '../score.ts';
 import type { Trial } from './catalogue.ts';
-import { scoreReach } from './scores.ts';
+import { scoreReach, scoreResponse } from './scores.ts';
 
 export type ReachJob = Trial & { readonly name: string; readonly policy: string };
 export type Reach = Awaited<ReturnType<typeof replay>>;
@@ -13,8 +13,13 @@ export type Reach = Awaited<ReturnType<typeof replay>>;
 async function replay({ id, stack, truth, policy }: ReachJob) {
   const recording = readRecording(stack, truth.id);
   const journal = await replayAndRead(stack, recording, readJournal, undefined, policy);
-  const { firstOffer, offered } = scoreJournal(stack, truth, recording, journal);
-  return { id, firstOffer, offered, ...scoreReach(journal, Math.min(...recording.faultsAtMs)) };
+  const { firstOffer, offered, detected, falseIncidents } = scoreJournal(stack, truth, recording, journal);
+  const [faultAtMs = recording.agentStartsAtMs] = recording.faultsAtMs;
+  return {
+    ...{ id, hurts: truth.hurts, firstOffer, offered, detected: truth.hurts ? detected : falseIncidents > 0 },
+    ...scoreReach(journal, faultAtMs),
+    ...scoreResponse(journal, recording.account, faultAtMs),
+  };
 }
 
 serveJobs(replay);

@@ -97,11 +97,15 @@ export function placeboReport(rows: Scored<ReturnType<typeof scorePlacebo>>): Re
 }
 
 export function reachReport(reaches: readonly Reach[]): Report {
-  const { covered } = readCoverage();
-  const fates = ['runsAlone', 'paged', 'onlyAsked', 'silent'] as const;
-  const json = [...Map.groupBy(reaches, ({ id }) => (id in covered ? 'covered' : 'uncovered'))].map(
-    ([label, cases]) => ({ label, faults: cases.length, ...totals(cases, 'firstRunsAlone', ...fates), cases }),
-  );
+  const { uncovered } = readCoverage();
+  const fates = ['runsAlone', 'paged', 'onlyAsked', 'silent', 'detected', 'respondedInTime'] as const;
+  const labelOf = ({ id, hurts }: Reach) => (!hurts ? 'healthy' : id in uncovered ? 'uncovered' : 'covered');
+  const json = [...Map.groupBy(reaches, labelOf)].map(([label, cases]) => ({
+    label,
+    faults: cases.length,
+    ...totals(cases, 'firstRunsAlone', ...fates),
+    cases,
+  }));
   const rows = json.flatMap(({ label, cases }) =>
     cases.map((reach) => [
       reach.id,
@@ -109,12 +113,15 @@ export function reachReport(reaches: readonly Reach[]): Report {
       reach.firstOffer === null ? '-' : `${reach.firstOffer}${reach.offered ? '' : ' (no cure)'}`,
       reach.aloneMove ? `${reach.aloneMove} after ${seconds(reach.aloneAfterMs)}` : '-',
       reach.pages,
+      reach.detected ? 'yes' : 'no',
+      seconds(reach.respondedAfterHarmMs),
     ]),
   );
+  const fateTitles = ['any runs alone', 'else paged', 'only asked', 'silent', 'incident', 'page or repair in 150 s'];
   const tables = [
-    tableText(['case', 'label', 'first plan', 'runs alone', 'pages'], rows),
+    tableText(['case', 'label', 'first plan', 'runs alone', 'pages', 'incident', 'page or repair after harm'], rows),
     tableText(
-      ['', 'faults', 'first plan runs alone', 'any runs alone', 'else paged', 'only asked', 'silent'],
+      ['', 'cases', 'first plan runs alone', ...fateTitles],
       json.map(({ cases: _, ...counts }) => Object.values(counts)),
     ),
   ];

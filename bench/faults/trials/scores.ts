@@ -1,8 +1,9 @@
 import type { DecisionId } from '../../../model/entity.ts';
+import { isHighSeverity } from '../../../model/incident.ts';
 import type { AgentRecord } from '../../../model/record.ts';
 import { sum } from '../../../model/statistics.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { isHurting } from '../account.ts';
+import { type Account, growth, isHurting } from '../account.ts';
 import { attemptsOf, countMessages } from '../journal.ts';
 import { scoreAttempts } from '../live-score.ts';
 import { firstOfferOf, scoreJournal } from '../score.ts';
@@ -87,10 +88,36 @@ export function scorePlacebo({ account, faultsAtMs, journal, notes, loadAverage 
   };
 }
 
+function firstUnattendedPlanOf(journal: readonly AgentRecord[], fromMs: number) {
+  const unasked = journal.filter((record) => record.type !== 'verdict' || record.effect === 'auto');
+  return firstOfferOf(unasked, fromMs);
+}
+
+const responseMsMax = 150_000;
+
+/**
+ * How long after the load's first bad second the agent began a repair, or sent a page that wakes someone (SEV1 or SEV2).
+ * It is negative if the agent was earlier than the harm.
+ */
+export function scoreResponse(journal: readonly AgentRecord[], account: Account, faultAtMs: number) {
+  const [harmAtMs = faultAtMs] = account.find(([atMs]) => growth(account, 'badMs', faultAtMs, atMs) > 0) ?? [];
+  const page = journal.find(
+    (record) =>
+      record.type === 'notification' &&
+      record.kind === 'page' &&
+      record.atMs >= faultAtMs &&
+      isHighSeverity(record.note),
+  );
+  const atMs = Math.min(page?.atMs ?? Infinity, firstUnattendedPlanOf(journal, faultAtMs)?.offeredAtMs ?? Infinity);
+  return {
+    respondedAfterHarmMs: atMs < Infinity ? atMs - harmAtMs : null,
+    respondedInTime: atMs - harmAtMs <= responseMsMax,
+  };
+}
+
 /** A recording does not react, so nothing counts after the first plan that would run alone. */
 export function scoreReach(journal: readonly AgentRecord[], faultAtMs: number) {
-  const unasked = journal.filter((record) => record.type !== 'verdict' || record.effect === 'auto');
-  const alone = firstOfferOf(unasked, 0);
+  const alone = firstUnattendedPlanOf(journal, 0);
   const before = journal.filter(({ atMs }) => atMs >= faultAtMs && atMs <= (alone?.offeredAtMs ?? Infinity));
   const pages = countMessages(before, 'page');
   const asks = before.some(({ type }) => type === 'approval');

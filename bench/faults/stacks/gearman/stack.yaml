@@ -1,7 +1,7 @@
 # bench/faults/stack.ts describes the keys. A change to the seed, the services or the operations changes the draw.
 seed: 3814
 engine: compose
-folder: bench/sealed/compose/app
+folder: bench/faults/stacks/gearman/app
 faults: 10
 ports: [GEARMAN_PORT, INFLUX_PORT, PROMETHEUS_PORT]
 up: ./up

@@ -1,7 +1,7 @@
 # bench/faults/stack.ts describes the keys. A change to the seed, the services or the operations changes the draw.
 seed: 7418
 engine: kubernetes
-folder: bench/sealed/kubernetes/app
+folder: bench/faults/stacks/mosquitto/app
 faults: 10
 up: ./up
 down: ./down
