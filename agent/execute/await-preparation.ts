@@ -4,6 +4,7 @@ import { phrase } from '../../model/messages/language.ts';
 import { statement, templated } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
+import { awaitFirstWork } from './await-first-work.ts';
 import { type ExecutionTransitionContext, reasonWithDetail } from './execution.ts';
 import { withReadTimeMs } from './requests.ts';
 import { failExecution } from './undo.ts';
@@ -28,7 +29,7 @@ export function waitForPreviousStepConditions(turn: ExecutionTransitionContext):
     previous.until
       ?.map((condition) => context.evaluate(condition, previous.action.target))
       .find(({ value }) => value !== true);
-  if (unmet === undefined) return false;
+  if (unmet === undefined) return awaitFirstWork(turn);
   const withinMs = withReadTimeMs(Math.max(previous.timeoutMs, restarting ? readyWithinMs : 0), context);
   if (context.nowMs < execution.lastEffectAtMs + withinMs) {
     // The wait does not count against the next step's own timeout.

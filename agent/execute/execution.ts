@@ -309,3 +309,7 @@ export function reasonWithDetail(code: ReasonCode, detail: Statement): Statement
 export function callResultDetail({ detail }: ActionCallResult): Statement {
   return typeof detail === 'string' ? verbatimStatement(detail) : detail;
 }
+
+/** Whether a plan runs without an operator's approval or order. */
+export const isUnattended = ({ execution: { plan }, context }: ExecutionTransitionContext): boolean =>
+  context.approvedUntilMs === undefined && plan.origin !== 'person';

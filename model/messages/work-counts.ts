@@ -1,5 +1,5 @@
 import { type Statement, templated } from '../statement.ts';
-import { type Sli, totalWork, type WorkComparison, type WorkCounts } from '../telemetry/sli.ts';
+import { type PeriodWork, type Sli, totalWork, type WorkComparison, type WorkCounts } from '../telemetry/sli.ts';
 import { phrase } from './language.ts';
 
 const goodOfAll = {
@@ -10,8 +10,10 @@ const goodOfAll = {
 
 const figuresOf = (counts: WorkCounts): number[] => [Math.round(counts.good), Math.round(totalWork(counts))];
 
-export const describeWork = (unit: Sli['unit'], counts: WorkCounts): Statement =>
-  templated(goodOfAll[unit], ...figuresOf(counts));
+export function describeWork(unit: Sli['unit'], work: PeriodWork): Statement {
+  const ended = templated(goodOfAll[unit], ...figuresOf(work));
+  return work.waiting ? templated(phrase('{0} and about {1} waiting'), ended, Math.round(work.waiting)) : ended;
+}
 
 export const describeWorkComparison = ({ unit, before, after }: WorkComparison): Statement =>
   templated(phrase('before: {0}; after: {1} of {2}'), describeWork(unit, before), ...figuresOf(after));

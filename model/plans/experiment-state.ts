@@ -1,5 +1,5 @@
 import type { Statement } from '../statement.ts';
-import type { Sli, WorkComparison, WorkCounts } from '../telemetry/sli.ts';
+import type { PeriodWork, Sli, WorkComparison } from '../telemetry/sli.ts';
 
 /**
  * How the earlier state compared with the suspected one. `alike`: both fail. `recovered`: both work again. `undecided`:
@@ -11,12 +11,16 @@ export interface ExperimentFinding {
   readonly result: ExperimentResult;
   readonly why: Statement;
   readonly work?: WorkComparison;
+  /** A dependency failed or recovered meanwhile, so neither harm nor recovery is known to be the undo's doing. */
+  readonly isVoid?: true;
 }
 
-/** One SLI in the last minute before an experiment. */
+/** One SLI during the fault, in the last minute before an experiment. */
 export interface WorkBaseline {
   readonly sli: Sli;
-  readonly counts: WorkCounts;
+  readonly counts: PeriodWork;
+  /** Nothing was measured then, so `counts` says nothing. */
+  readonly isUnmeasured?: true;
   readonly harm: 'failures' | 'delay' | null;
   /** It counts each replica of the changed workload. */
   readonly isPerReplica: boolean;

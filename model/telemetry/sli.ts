@@ -1,5 +1,6 @@
 export const sliSources = ['slo', 'metric', 'access-log', 'probe'] as const;
-export type SliSource = (typeof sliSources)[number];
+/** No collector reports a `rate` SLI: the agent derives it from the rates of an engine or a profile. */
+export type SliSource = (typeof sliSources)[number] | 'rate';
 export type SliState = 'good' | 'bad' | 'unknown';
 
 /** What a source says of the measure that it counts. */
@@ -32,6 +33,15 @@ export interface WorkCounts {
   readonly bad: number;
 }
 
+/** The work of one period: good, failed (`bad`) or waiting. */
+export interface PeriodWork extends WorkCounts {
+  /** An estimate of the jobs that were due and did not end. Requests do not wait: one without an answer has failed. */
+  readonly waiting?: number;
+  /** The counts are too coarse to leave out the good work from before the fault. */
+  readonly includesEarlierWork?: true;
+}
+
+/** The work that ended, well or not. */
 export const totalWork = ({ good, bad }: WorkCounts): number => good + bad;
 
 export function sumWork(parts: readonly WorkCounts[]): WorkCounts {

@@ -14,7 +14,7 @@ import { servicesBehind, workloadRef } from '../services/service-graph.ts';
 import { isOutage } from '../services/symptoms.ts';
 import { slisServedBy } from '../slis/application-state.ts';
 import { compareWork } from '../slis/compare-work.ts';
-import { readSli } from '../slis/read-sli.ts';
+import { isWorkSucceeding, readSli } from '../slis/read-sli.ts';
 import { describeSliChange } from '../slis/sli-change.ts';
 
 const listedMax = 3;
@@ -41,8 +41,8 @@ export function compareChange(
   const hurt = slis.filter(
     ({ before, after }) =>
       after.state === 'bad' &&
-      after.reason !== 'catching-up' &&
-      (before.state !== 'bad' || compareWork(before.counts, after.counts) === 'worse') &&
+      !isWorkSucceeding(after) &&
+      (before.state !== 'bad' || compareWork(before.work, after.work) === 'worse') &&
       (isSettled || isSignalled(after.sli)),
   );
   const down = raised.filter(

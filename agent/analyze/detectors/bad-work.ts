@@ -18,10 +18,13 @@ import {
   slisBeside,
 } from '../slis/bad-work.ts';
 import { readSli, type SliReading } from '../slis/read-sli.ts';
+import type { UsualWork } from '../slis/usual-work.ts';
 
 export interface BadWorkState {
   /** By the id of the SLI. */
   findings: Map<string, Finding>;
+  /** What was normal before each finding, since an outage must not become its own baseline. */
+  usuals: Map<string, UsualWork>;
   /** The access logs in which most work fails, by workload. They are text, and so raise only a suspected condition. */
   failingLogs: Map<string, WorkCounts>;
   /** When each workload last had a replica that was not ready. */
@@ -31,6 +34,7 @@ export interface BadWorkState {
 
 export const createBadWorkState = (): BadWorkState => ({
   findings: new Map(),
+  usuals: new Map(),
   failingLogs: new Map(),
   unreadyAtMs: new Map(),
   checkedAtMs: 0,
@@ -54,16 +58,20 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
     ...state.unreadyAtMs.entries().filter(([, atMs]) => nowMs - atMs < changeShowsWithinMs),
     ...unready.map(({ workloadId }) => [workloadId, nowMs] as const),
   ]);
+  const usuals = new Map<string, UsualWork>();
   const found = slis
     .filter(({ isTrusted }) => isTrusted)
     .flatMap((sli) => {
       const onsetMs = state.findings.get(sli.id)?.sinceMs ?? undefined;
-      const reading = readSli(context, sli, onsetMs === undefined ? {} : { onsetMs });
+      const usual = state.usuals.get(sli.id);
+      const reading = readSli(context, sli, onsetMs === undefined ? {} : { onsetMs, ...(usual && { usual }) });
       if (!isWorkLost(reading)) return [];
       const isSure = onsetMs !== undefined || isLasting(context, reading) || followsChange(context, state, reading);
+      if (onsetMs !== undefined) usuals.set(sli.id, reading.usual);
       return isSure ? [[sli.id, findingOf(context, reading, onsetMs ?? reading.sinceMs)] as const] : [];
     });
   state.findings = new Map(found);
+  state.usuals = usuals;
   state.failingLogs = findFailingLogs(context, state);
   return [...state.findings.values()];
 }

@@ -1,10 +1,14 @@
 import { memoizeWeakById } from '../../../model/collections/memoize.ts';
 import type { RankedCause } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
-import type { Statement } from '../../../model/statement.ts';
+import { type Statement, statement } from '../../../model/statement.ts';
+import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import type { Topology } from '../../monitor/topology.ts';
+import type { ServiceScope } from '../services/readings.ts';
 import { servicesBehind, withAllCallees } from '../services/service-graph.ts';
+import { isOutage } from '../services/symptoms.ts';
+import { isUnreachedByExporter } from '../services/unanswered.ts';
 
 /** What the caller trusts to show a fault. Only what is given counts. */
 export interface FaultEvidence {
@@ -50,4 +54,26 @@ export function faultyDependencies(
     }))
     .filter(({ id, signal, measured }) => signal !== undefined || measured !== null || blamedIds.includes(id))
     .sort((a, b) => placeOf(a) - placeOf(b));
+}
+
+/**
+ * Describes an outage of a dependency at any time since `sinceMs`, even one that has ended; null if there was none. Only
+ * the engine and the dependency's exporter count, because a faulty caller can make the dependency's own requests fail.
+ */
+export function dependencyOutageSince(
+  scope: ServiceScope,
+  knowledge: Pick<Knowledge, 'signals' | 'clearedSignals'> | undefined,
+  workloadIds: readonly string[],
+  sinceMs: number,
+): Statement | null {
+  // A replica that has been down for long, such as a job that has ended, was not needed for the work in between.
+  const signals = [...(knowledge?.signals.values() ?? []), ...(knowledge?.clearedSignals.values() ?? [])].filter(
+    (signal) => isOutage(signal) && signal.trust !== 'pushed' && (signal.clearedAtMs ?? signal.sinceMs) >= sinceMs,
+  );
+  const measure = (service: string) =>
+    isUnreachedByExporter(scope, service, sinceMs) ? statement('exporter-unanswered', { service }) : null;
+  const [faulty] = faultyDependencies(scope.topology, workloadIds, { signals, measure });
+  return faulty
+    ? statement('about', { what: faulty.id, why: faulty.measured ?? faulty.signal?.explanation ?? '' })
+    : null;
 }

@@ -13,7 +13,7 @@ import type { HealthReading } from './reading.ts';
 import { isJustBackFromCrash, readInstance, readReplicas } from './replicas.ts';
 import type { HealthScope, Telemetry } from './scope.ts';
 import { readDraining, readSymptom } from './symptoms.ts';
-import { readWork } from './work.ts';
+import { workHealthOf } from './work.ts';
 
 /** What showed a fault. */
 export interface FaultEvidence {
@@ -99,7 +99,7 @@ function readTelemetry(
     return series.length > 0 && !series.some((id) => isSeriesFresh(context, id));
   });
   return [
-    ...workingIds.flatMap((id) => readWork(services, id, sinceMs, onsetMs) ?? []),
+    ...workingIds.flatMap((id) => workHealthOf(services, id, sinceMs, onsetMs) ?? []),
     ...ofSymptoms,
     ...silent.map(
       ({ id }): HealthReading => ({

@@ -1,16 +1,9 @@
 import type { Instance } from '../../../model/inventory.ts';
 import type { KnownInstances } from '../detectors/instance-state.ts';
-import {
-  newestVitals,
-  recentMean,
-  type ServiceScope,
-  seriesFor,
-  vitalsAt,
-  vitalsBefore,
-} from '../services/readings.ts';
+import { recentMean, type ServiceScope, seriesFor } from '../services/readings.ts';
 import { callersOf } from '../services/service-graph.ts';
-import { failingAbove } from '../services/symptoms.ts';
-import { hasStalled } from './work.ts';
+import { rateSliOf } from '../slis/rate-slis.ts';
+import { readSli } from '../slis/read-sli.ts';
 
 /* Evidence that a process works although its health check fails. Log text is none: it must not block a repair. */
 
@@ -32,12 +25,12 @@ export const isStartingUp = (scope: ServiceScope, known: KnownInstances, instanc
   known.get(instance.id)?.readyRunAtMs !== instance.startedAtMs &&
   cpuRatioOf(scope, instance) >= busyCpuRatio;
 
-/** Whether a service gets its work done, however slowly; null if its samples cannot say. */
+/** Whether a service gets its work done, however slowly; null if its rates cannot say. */
 function completesWork(scope: ServiceScope, id: string, onsetMs: number): boolean | null {
-  const [now, newest, usual] = [vitalsAt(scope, id), newestVitals(scope, id), vitalsBefore(scope, id, onsetMs)];
-  if (now.failedRatio >= 2 * failingAbove(usual.failedRatio)) return false;
-  const isStalled = hasStalled(now, usual);
-  return isStalled === null ? now.donePerS > 0 || null : newest.donePerS > 0 && !isStalled;
+  const sli = rateSliOf(scope, id);
+  if (sli === null) return null;
+  const { reason, hasSlowed, counts } = readSli(scope, sli, { onsetMs });
+  return reason === 'failing' || hasSlowed ? false : counts.good > 0 || null;
 }
 
 /** Whether a workload or one of its clients is measured to get work done, and none of them to fail or stall. */

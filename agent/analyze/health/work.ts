@@ -2,106 +2,113 @@ import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
+import { badRatioOf } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
-import {
-  isService,
-  newestVitals,
-  recentMs,
-  type ServiceScope,
-  type Vitals,
-  vitalsAt,
-  vitalsBefore,
-} from '../services/readings.ts';
+import { isService, type ServiceScope, type Vitals, vitalsAt, vitalsBefore } from '../services/readings.ts';
 import { taskQueuesOf } from '../services/service-graph.ts';
-import { failingAbove, isTaskQueueBehind, slowAbove } from '../services/symptoms.ts';
+import { isTaskQueueBehind, slowAbove } from '../services/symptoms.ts';
 import { isUnreachedByExporter } from '../services/unanswered.ts';
-import { describeBadWork, isWorkLost, trustedSlisOf } from '../slis/bad-work.ts';
-import { readSli } from '../slis/read-sli.ts';
+import { describeBadWork, trustedSlisOf } from '../slis/bad-work.ts';
+import { rateSliOf } from '../slis/rate-slis.ts';
+import { isWorkSucceeding, readSli, type SliReading } from '../slis/read-sli.ts';
 import type { HealthReading } from './reading.ts';
 
 /** A rate that is averaged over any window has begun to move this long after a cure. */
 export const cureShowsWithinMs = 2 * minuteMs;
-/** With fewer requests or tasks due in that time, seeing none is no evidence. */
-const expectedMin = 10;
+/** The first averaged sample after a change mostly describes the time before it. */
+const averageLagsMs = steadyMsMin / 2;
 
-/** Below this share of its usual work, a service has stalled. */
-const stalledRatio = 0.25;
-
-/** Whether a service does far less than usual; null if it is too quiet for its recent samples to tell. */
-export const hasStalled = (now: Vitals, usual: Vitals): boolean | null =>
-  (usual.donePerS * recentMs) / secondMs >= expectedMin ? now.donePerS < stalledRatio * usual.donePerS : null;
-
-const isMeasured = ({ donePerS, failedRatio, durationMs, tailMs, blocked }: Vitals): boolean =>
-  [donePerS, failedRatio, durationMs, tailMs, blocked].some(Number.isFinite);
+const bad = (why: Statement): HealthReading => ({ state: 'bad', of: 'work', why });
+const unknown = (why: Statement): HealthReading => ({ state: 'unknown', of: 'work', why });
 
 /**
- * Judges the requests or tasks of a workload by the samples after `sinceMs`, beside those before `onsetMs`.
- * @returns null if its work was never measured
+ * The health of one workload's work after `sinceMs`, beside the time before `onsetMs`. It sums up what `readSli` reads in
+ * the workload's SLIs, and adds latency and locks, which no count shows.
+ * @returns null if nothing measures its work
  */
-export function readWork(scope: ServiceScope, id: string, sinceMs: number, onsetMs: number): HealthReading | null {
-  const counts = trustedSlisOf(scope, id).map((sli) => readSli(scope, sli, { sinceMs, onsetMs }));
-  const rates = readRates(scope, id, sinceMs, onsetMs);
-  const failing = counts.find(({ reason }) => reason === 'failing');
-  if (failing) return { state: 'bad', of: 'work', why: describeBadWork(failing) };
-  // A service that has stalled may only be waiting for its callers, which its rates and queues show.
-  if (counts.some(isWorkLost)) return rates && { ...rates, isCounted: false };
-  const good = counts.find(({ state, sli }) => state === 'good' && sli.source !== 'probe');
-  // Counts are exact, whereas a rate lags. Latency and locks are known only from samples.
-  if (!good || rates?.why.code === 'service-slow' || rates?.why.code === 'service-blocked') return rates;
-  const why = statement('about', { what: id, why: describeWork(good.sli.unit, good.counts) });
-  return { state: 'good', of: 'work', why, isCounted: true, sinceMs: Math.max(sinceMs, good.sinceMs) };
-}
-
-function readRates(scope: ServiceScope, id: string, sinceMs: number, onsetMs: number): HealthReading | null {
-  const usual = vitalsBefore(scope, id, onsetMs);
-  const reading = readWorkAt(scope, id, sinceMs, usual);
-  if (reading?.state !== 'bad') return reading;
-  const starts = scope.topology.instancesOfWorkload.get(id)?.map(({ startedAtMs }) => startedAtMs ?? scope.nowMs) ?? [];
-  const isRolling = scope.topology.workloads.get(id)?.rollout === 'rolling';
-  if (isRolling || scope.nowMs - Math.max(sinceMs, ...starts) < cureShowsWithinMs) return reading;
-  const earlier = [0.25, 0.5, 0.75].map((share) => ({ ...scope, nowMs: scope.nowMs - share * cureShowsWithinMs }));
-  const now = vitalsAt(scope, id);
-  const wasNoWorse = (then: ServiceScope) => {
-    const { failedRatio, durationMs } = vitalsAt(then, id);
-    const isFalling = now.failedRatio < 0.9 * failedRatio || (!now.failedRatio && now.durationMs < 0.9 * durationMs);
-    return !isFalling && readWorkAt(then, id, 0, usual)?.state === 'bad';
+export function workHealthOf(scope: ServiceScope, id: string, sinceMs: number, onsetMs: number): HealthReading | null {
+  const counted = trustedSlisOf(scope, id).map((sli) => readSli(scope, sli, { sinceMs, onsetMs }));
+  const failing = counted.find(({ reason }) => reason === 'failing');
+  if (failing) return bad(describeBadWork(failing));
+  const hasStalled = counted.some(({ reason }) => reason === 'stalled');
+  const good = hasStalled ? undefined : counted.find(({ state, sli }) => state === 'good' && sli.source !== 'probe');
+  const healthAt = (then: ServiceScope, fromMs: number): HealthReading | null => {
+    const delay = delayOf(then, id, fromMs, onsetMs);
+    // Counts are exact, so the rates are read only where no count decides.
+    if (good === undefined) return worseOf(rateHealthOf(then, id, fromMs, onsetMs), delay);
+    if (delay?.state === 'bad') return delay;
+    const why = statement('about', { what: id, why: describeWork(good.sli.unit, good.counts) });
+    const isCounted = !good.sli.cannotConfirm;
+    return { state: 'good', of: 'work', why, isCounted, sinceMs: Math.max(sinceMs, good.sinceMs) };
   };
-  return { ...reading, isFinal: earlier.every(wasNoWorse) };
+  const health = healthAt(scope, sinceMs);
+  if (health?.state !== 'bad') return hasStalled ? health && { ...health, isCounted: false } : health;
+  return { ...health, isFinal: hasStayedBad(scope, id, sinceMs, (then) => healthAt(then, 0)?.state === 'bad') };
 }
 
-function readWorkAt(scope: ServiceScope, service: string, sinceMs: number, usual: Vitals): HealthReading | null {
-  const bad = (why: Statement): HealthReading => ({ state: 'bad', of: 'work', why });
-  const unknown = (why: Statement): HealthReading => ({ state: 'unknown', of: 'work', why });
-  // A service's first sample after a change mostly describes the time before it.
-  const now = vitalsAt(scope, service, scope.nowMs, sinceMs + (isService(scope, service) ? steadyMsMin / 2 : 0));
-  if (!isMeasured(now) && (isMeasured(usual) || isMeasured(vitalsAt(scope, service, sinceMs))))
-    return unknown(statement('awaits-samples', { entity: service, metric: null }));
+/** The worse of two readings, or the first if they are alike. */
+const worseOf = (...readings: (HealthReading | null)[]): HealthReading | null =>
+  ['bad', 'unknown', 'good'].flatMap((state) => readings.find((one) => one?.state === state) ?? [])[0] ?? null;
+
+function rateHealthOf(scope: ServiceScope, service: string, sinceMs: number, onsetMs: number): HealthReading | null {
   if (isUnreachedByExporter(scope, service)) return unknown(statement('exporter-unanswered', { service }));
-  if (!isMeasured(now)) return null;
-  const fails = ({ failedRatio }: Vitals) =>
-    statement('service-fails', { service, now: failedRatio, usual: usual.failedRatio || 0 });
-  if (now.failedRatio > failingAbove(usual.failedRatio)) return bad(fails(now));
+  const sli = rateSliOf(scope, service);
+  if (sli === null) return null;
+  const reading = readSli(scope, sli, { sinceMs, onsetMs });
+  const { reason, counts, usual, hasSlowed } = reading;
+  const fails = statement('service-fails', { service, now: badRatioOf(counts), usual: usual.badRatio || 0 });
+  if (reason === 'failing') return bad(fails);
+  if (reading.work === null && !hasSlowed && reason !== 'idle')
+    return unknown(statement('awaits-samples', { entity: service, metric: null }));
+  if (!isService(scope, service)) return noFaultIn(service, scope, sinceMs, reading);
+  if (hasSlowed) {
+    const now = vitalsAt(scope, service).donePerS || 0;
+    const doesLess = statement('service-does-less', { service, now, usual: secondMs * usual.perMs });
+    // Without a backlog of its own, a service that has stalled may only be waiting for its callers.
+    const hasBacklog = taskQueuesOf(scope.topology, service).some((queue) => isTaskQueueBehind(scope, queue, 1));
+    return hasBacklog && reason === 'stalled' && counts.good === 0 ? bad(doesLess) : unknown(doesLess);
+  }
+  return reason === 'too-little' && counts.bad >= 1 ? unknown(fails) : noFaultIn(service, scope, sinceMs, reading);
+}
+
+function noFaultIn(service: string, { nowMs }: ServiceScope, sinceMs: number, rates?: SliReading): HealthReading {
+  const isCounted = rates !== undefined && isWorkSucceeding(rates) && !rates.sli.cannotConfirm;
+  const template = isCounted
+    ? phrase('the work of {0} is measured as normal')
+    : phrase('{0} shows no fault, but no good work is counted');
+  const goodSinceMs = Math.max(sinceMs, nowMs - steadyMsMin);
+  return { state: 'good', of: 'work', why: templated(template, service), isCounted, sinceMs: goodSinceMs };
+}
+
+const showsDelay = ({ durationMs, tailMs, blocked }: Vitals): boolean =>
+  [durationMs, tailMs, blocked].some(Number.isFinite);
+
+/** Whether a workload is slow or waits for locks; null if neither is measured. */
+function delayOf(scope: ServiceScope, service: string, sinceMs: number, onsetMs: number): HealthReading | null {
+  const usual = vitalsBefore(scope, service, onsetMs);
+  const now = vitalsAt(scope, service, scope.nowMs, sinceMs + (isService(scope, service) ? averageLagsMs : 0));
   if (now.blocked >= 1 + 2 * (usual.blocked || 0))
     return bad(statement('service-blocked', { service, now: now.blocked }));
-  if (isService(scope, service)) {
-    if (now.durationMs > slowAbove(usual.durationMs))
-      return bad(statement('service-slow', { service, now: now.durationMs, usual: usual.durationMs }));
-    const hasWork = taskQueuesOf(scope.topology, service).some((queue) => isTaskQueueBehind(scope, queue, 1));
-    const isBusy = (usual.donePerS * cureShowsWithinMs) / 1_000 >= expectedMin;
-    const idle = statement('service-does-less', { service, now: 0, usual: usual.donePerS || 0 });
-    if (now.donePerS === 0 && (hasWork || isBusy)) return hasWork && isBusy ? bad(idle) : unknown(idle);
-    if (hasStalled(now, usual))
-      return unknown(statement('service-does-less', { service, now: now.donePerS, usual: usual.donePerS }));
-    const newest = newestVitals(scope, service);
-    if (newest.donePerS === 0 && isBusy) return unknown(idle);
-    if (newest.failedRatio > failingAbove(usual.failedRatio)) return unknown(fails(newest));
-  }
-  const isCounted = now.donePerS > 0 && Number.isFinite(now.failedRatio);
-  const why = templated(
-    isCounted
-      ? phrase('the work of {0} is measured as normal')
-      : phrase('{0} shows no fault, but no good work is counted'),
-    service,
-  );
-  return { state: 'good', of: 'work', why, isCounted, sinceMs: Math.max(sinceMs, scope.nowMs - steadyMsMin) };
+  if (isService(scope, service) && now.durationMs > slowAbove(usual.durationMs))
+    return bad(statement('service-slow', { service, now: now.durationMs, usual: usual.durationMs }));
+  if (showsDelay(now)) return noFaultIn(service, scope, sinceMs);
+  // A service that does no work has no latency, which is no gap in its samples.
+  return showsDelay(usual) && Number.isNaN(now.donePerS)
+    ? unknown(statement('awaits-samples', { entity: service, metric: null }))
+    : null;
+}
+
+/** Whether averages have had time to show a cure, and have been bad throughout without beginning to fall. */
+function hasStayedBad(scope: ServiceScope, id: string, sinceMs: number, wasBad: (then: ServiceScope) => boolean) {
+  const { topology, nowMs } = scope;
+  const starts = topology.instancesOfWorkload.get(id)?.map(({ startedAtMs }) => startedAtMs ?? nowMs) ?? [];
+  const isRolling = topology.workloads.get(id)?.rollout === 'rolling';
+  if (isRolling || nowMs - Math.max(sinceMs, ...starts) < cureShowsWithinMs) return false;
+  const now = vitalsAt(scope, id);
+  return [0.25, 0.5, 0.75].every((share) => {
+    const then = { ...scope, nowMs: nowMs - share * cureShowsWithinMs };
+    const { failedRatio, durationMs } = vitalsAt(then, id);
+    const isFalling = now.failedRatio < 0.9 * failedRatio || (!now.failedRatio && now.durationMs < 0.9 * durationMs);
+    return !isFalling && wasBad(then);
+  });
 }

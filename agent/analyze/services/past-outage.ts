@@ -1,4 +1,4 @@
-import { readWork } from '../health/work.ts';
+import { workHealthOf } from '../health/work.ts';
 import type { ServiceScope } from './readings.ts';
 import { calleesOf, withAllCallees } from './service-graph.ts';
 
@@ -10,7 +10,7 @@ export function wasDuringPastOutage(scope: ServiceScope, workloadId: string, atM
   const callees = [...withAllCallees(scope.topology, calleesOf(scope.topology, workloadId))];
   const hasOutage = (nowMs: number) =>
     callees.some(
-      (id) => id !== workloadId && (readWork({ ...scope, nowMs }, id, 0, onsetMs)?.state ?? 'good') !== 'good',
+      (id) => id !== workloadId && (workHealthOf({ ...scope, nowMs }, id, 0, onsetMs)?.state ?? 'good') !== 'good',
     );
   return hasOutage(atMs) && !hasOutage(scope.nowMs);
 }

@@ -46,11 +46,21 @@ export function findUnansweringInstances(context: AnalysisContext): Finding[] {
   });
 }
 
-/** Whether a service's exporter runs, but gets no answer. The exporter may be at fault, so this only explains symptoms. */
-export function isUnreachedByExporter(scope: ServiceScope, workloadId: string): boolean {
+/** Whether a scrape failed at any time since then. */
+function hasScrapeFailedSince(scope: ServiceScope, entity: EntityRef, sinceMs: number): boolean {
+  const id = findSeries(scope.monitor.series, entity, metric);
+  return id !== null && levelsOf(scope, id, sinceMs, scope.nowMs).some(({ value }) => value === 0);
+}
+
+/**
+ * Whether a service's exporter runs, but gets no answer. The exporter may be at fault, so this only explains symptoms.
+ * @param sinceMs if given, any missing answer since then counts
+ */
+export function isUnreachedByExporter(scope: ServiceScope, workloadId: string, sinceMs?: number): boolean {
   const { inventory, instancesOfWorkload } = scope.topology;
+  const entity = workloadRef(workloadId);
   return (
-    failedScrapes(scope, workloadRef(workloadId)).length > 0 &&
+    (sinceMs === undefined ? failedScrapes(scope, entity).length > 0 : hasScrapeFailedSince(scope, entity, sinceMs)) &&
     watchedByExporter(inventory.edges)
       .entries()
       .every(

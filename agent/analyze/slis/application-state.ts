@@ -1,7 +1,8 @@
-import type { Sli, SliState } from '../../../model/telemetry/sli.ts';
+import { type Sli, type SliState, totalWork } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import type { ServiceScope } from '../services/readings.ts';
-import { sendersOf, servicesBehind, withAllCallers } from '../services/service-graph.ts';
+import { sendersOf, servicesBehind, taskQueuesOf, withAllCallers } from '../services/service-graph.ts';
+import { rateSliOf } from './rate-slis.ts';
 import type { SliReading } from './read-sli.ts';
 import { uncountedQueuesOf } from './waiting-work.ts';
 
@@ -13,6 +14,24 @@ export function slisServedBy(scope: ServiceScope, workloadIds: readonly string[]
     const consumers = uncountedQueuesOf(scope, workloadId).flatMap((queue) => servicesBehind(topology, queue));
     return [workloadId, ...sendersOf(topology, workloadId), ...consumers].some((id) => served.has(id));
   });
+}
+
+/**
+ * The SLIs by which a change to these workloads is judged. A consumer of a task queue that has no count of its own is judged
+ * by its rates. An SLI that has never counted anything decides nothing.
+ */
+export function slisJudging(scope: ServiceScope, workloadIds: readonly string[]): Sli[] {
+  const { monitor, topology, nowMs } = scope;
+  const counted = slisServedBy(scope, workloadIds).filter(({ id }) =>
+    monitor.work.steps(id, nowMs).some((step) => totalWork(step) > 0),
+  );
+  const isUncounted = (id: string) =>
+    taskQueuesOf(topology, id).length > 0 &&
+    !counted.some(({ workloadId, isTrusted, source }) => workloadId === id && isTrusted && source !== 'probe');
+  const rates = [...withAllCallers(topology, workloadIds)]
+    .filter(isUncounted)
+    .flatMap((id) => rateSliOf(scope, id) ?? []);
+  return [...counted, ...rates.filter(({ unit, cannotConfirm }) => unit === 'jobs' && !cannotConfirm)];
 }
 
 /** The state of an application. Anybody may push counts, so those decide only where it has no other SLI. */

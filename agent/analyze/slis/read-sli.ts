@@ -1,5 +1,6 @@
 import {
   badRatioOf,
+  type PeriodWork,
   type Sli,
   type SliState,
   sumWork,
@@ -8,34 +9,57 @@ import {
 } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
+import { consumersOf } from '../../monitor/topology.ts';
 import { newestVitals, type ServiceScope } from '../services/readings.ts';
 import { failingAbove } from '../services/symptoms.ts';
+import { isAveraged, rateSliOf, rateStepsOf } from './rate-slis.ts';
 import { type UsualWork, usualWorkOf } from './usual-work.ts';
-import { areTasksDone, isDown, isWorkDue, latenessOf, queueLatenessOf, uncountedQueuesOf } from './waiting-work.ts';
+import { isDown, isWorkDue, latenessOf, queueLatenessOf, uncountedQueuesOf } from './waiting-work.ts';
 
-export interface SliReading {
-  readonly sli: Sli;
+interface Verdict {
   /** Good means enough good work to tell, in line with demand. */
   readonly state: SliState;
   /**
    * Why it is not good. Bad: work is `failing`, `stalled` (it is due and hardly any ends), `late`, or late but
-   * `catching-up`. Unknown: the service is `idle`, there is `too-little` work to tell, or it is `unmeasured`.
+   * `catching-up`. Unknown: the service is `idle`, there is `too-little` work to tell, it is `unmeasured`, or work keeps
+   * failing and there is `no-baseline` to say whether that is normal.
    */
-  readonly reason: 'failing' | 'stalled' | 'late' | 'catching-up' | 'idle' | 'too-little' | 'unmeasured' | null;
+  readonly reason:
+    | 'failing'
+    | 'stalled'
+    | 'late'
+    | 'catching-up'
+    | 'idle'
+    | 'too-little'
+    | 'unmeasured'
+    | 'no-baseline'
+    | null;
   /** The work on which the state rests. */
   readonly counts: WorkCounts;
   /** Since when the counts have shown this state without a break. */
   readonly sinceMs: number;
 }
 
+export interface SliReading extends Verdict {
+  readonly sli: Sli;
+  /**
+   * The period that `compareWork` takes: the time since the change, or else the last minute, and of that only the time of
+   * a fault. Null if nothing was measured.
+   */
+  readonly work: PeriodWork | null;
+  readonly usual: UsualWork;
+  /** Far less work ends than usual, whether or not any is due. */
+  readonly hasSlowed: boolean;
+}
+
 export interface SliQuery {
-  /** Work up to this time is left out. */
+  /** The time of a change. Work up to this time is left out. */
   readonly sinceMs?: number;
   /** What is normal is taken from before this time. */
   readonly onsetMs?: number;
+  /** What was normal before the onset, for a fault that outlasts the history. */
+  readonly usual?: UsualWork;
 }
-
-type Verdict = Omit<SliReading, 'sli'>;
 
 /** Just under two scrapes of 15 s. Sparse work gets a longer window, until that holds enough events. */
 const window = { minMs: 28_000, maxMs: 10 * minuteMs, events: 10 };
@@ -47,6 +71,8 @@ const stall = { ratio: 0.25, dueMin: 8 };
 const luckMax = 0.001;
 /** A scrape is read by the next poll, and one may be missed. */
 const staleAfter = { periods: 2, plusMs: 20_000 };
+/** A lasting share of failures counts as normal only below this ratio, and after it has been seen for this long. */
+const normalFailures = { ratioMax: 0.2, seenMs: 30 * minuteMs };
 
 interface Evidence {
   readonly scope: ServiceScope;
@@ -62,18 +88,29 @@ interface Evidence {
   readonly isStale: boolean;
 }
 
-/** The state of an SLI at `scope.nowMs`, which may be in the past. */
+/** The one reading of work: the state of an SLI at `scope.nowMs`, which may be in the past. */
 export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): SliReading {
   const evidence = evidenceOf(scope, sli, query);
   const verdict = failing(evidence) ?? stalled(evidence) ?? late(evidence) ?? goodOrUnknown(evidence);
-  return { sli, ...verdict, sinceMs: Math.min(scope.nowMs, Math.max(evidence.afterMs, verdict.sinceMs)) };
+  return {
+    sli,
+    ...verdict,
+    sinceMs: Math.min(scope.nowMs, Math.max(evidence.afterMs, verdict.sinceMs)),
+    work: periodOf(evidence, verdict),
+    usual: evidence.usual,
+    hasSlowed:
+      verdict.reason === 'stalled' || (!evidence.isStale && (lullOf(evidence) !== null || hasPaused(evidence))),
+  };
 }
+
+/** Whether work ends well again. A backlog outlasts its cause, so work that is catching up counts. */
+export const isWorkSucceeding = ({ state, reason }: Verdict): boolean => state === 'good' || reason === 'catching-up';
 
 function evidenceOf(scope: ServiceScope, sli: Sli, query: SliQuery): Evidence {
   const { monitor, nowMs } = scope;
-  const all = monitor.work.steps(sli.id, nowMs);
+  const all = sli.source === 'rate' ? rateStepsOf(scope, sli) : monitor.work.steps(sli.id, nowMs);
   const { sinceMs: afterMs = -Infinity, onsetMs = Math.min(query.sinceMs ?? nowMs, nowMs - minuteMs) } = query;
-  const usual = usualWorkOf(all.filter(({ toMs }) => toMs <= onsetMs));
+  const usual = query.usual ?? usualWorkOf(all.filter(({ toMs }) => toMs <= onsetMs));
   const endMs = all.at(-1)?.toMs ?? nowMs;
   const periodMs = Math.max(window.minMs / 2, Math.min(...all.slice(-3).map(({ fromMs, toMs }) => toMs - fromMs)));
   const isStale = all.length === 0 || nowMs - endMs > staleAfter.periods * periodMs + staleAfter.plusMs;
@@ -81,9 +118,9 @@ function evidenceOf(scope: ServiceScope, sli: Sli, query: SliQuery): Evidence {
   return { scope, sli, all, steps, afterMs, onsetMs, usual, endMs, isStale };
 }
 
-/** The newest steps that hold enough work to judge. Each count of an SLO is a rate over a window already. */
-function windowOf({ source }: Sli, steps: readonly WorkPeriod[], eventsMin = window.events): WorkPeriod[] {
-  const [endMs, minMs] = [steps.at(-1)?.toMs ?? 0, source === 'slo' ? 1 : window.minMs];
+/** The newest steps that hold enough work to judge. An averaged count covers a window already. */
+function windowOf(sli: Sli, steps: readonly WorkPeriod[], eventsMin = window.events): WorkPeriod[] {
+  const [endMs, minMs] = [steps.at(-1)?.toMs ?? 0, isAveraged(sli) ? 1 : window.minMs];
   let events = 0;
   const before = steps.findLastIndex((step) => {
     const isOutside = endMs - step.toMs >= (events >= eventsMin ? minMs : window.maxMs);
@@ -141,10 +178,14 @@ function stalled(evidence: Evidence): Verdict | null {
   return { state: 'bad', reason: 'stalled', counts, sinceMs: lull.sinceMs };
 }
 
-function late({ scope, sli, steps, afterMs, onsetMs, isStale }: Evidence): Verdict | null {
+function late(evidence: Evidence): Verdict | null {
+  const { scope, sli, steps, afterMs, onsetMs, isStale } = evidence;
   if (sli.source === 'probe' || (steps.length === 0 && scope.nowMs - afterMs < window.minMs)) return null;
   const lateness = latenessOf(scope, sli.workloadId, onsetMs);
-  return lateness && { state: 'bad', ...lateness, counts: sumWork(isStale ? [] : windowOf(sli, steps)) };
+  if (lateness === null) return null;
+  // A queue also shrinks when every job fails, so after a change only good work shows that it is catching up.
+  if (lateness.reason === 'catching-up' && afterMs > -Infinity && goodOrUnknown(evidence).state !== 'good') return null;
+  return { state: 'bad', ...lateness, counts: sumWork(isStale ? [] : windowOf(sli, steps)) };
 }
 
 /** The share of work that failed just before `afterMs`; null if it did not fail. */
@@ -159,7 +200,7 @@ function failedRatioBefore({ sli, all, afterMs, usual }: Evidence): number | nul
 }
 
 function goodOrUnknown(evidence: Evidence): Verdict {
-  const { scope, sli, steps, afterMs, onsetMs, usual, endMs, isStale } = evidence;
+  const { sli, all, steps, afterMs, usual, endMs, isStale } = evidence;
   const failedRatio = failedRatioBefore(evidence);
   // Where one request in ten had failed, twenty good ones in a row are no news.
   const needed = Math.max(goodMin, failedRatio === null ? 0 : Math.log(luckMax) / Math.log(1 - failedRatio));
@@ -183,19 +224,48 @@ function goodOrUnknown(evidence: Evidence): Verdict {
     const usualRatio = usual.badRatio || 0;
     const isNoBetter = failedRatio !== null && badRatioOf(counts) > usualRatio + (failedRatio - usualRatio) / 5;
     if (isNoBetter || isFaltering(evidence)) return unknown('too-little');
-    // A queue also empties when every task fails.
-    const queues = uncountedQueuesOf(scope, sli.workloadId).filter((queue) => !areTasksDone(scope, queue, onsetMs));
-    if (failedRatio === null && queueLatenessOf({ ...scope, nowMs: afterMs }, queues, onsetMs))
-      return unknown('unmeasured');
+    if (failedRatio === null && hasUnprovenBacklog(evidence)) return unknown('unmeasured');
   }
+  // A fault that began before the history did looks like a service that has always failed so often.
+  const isEstablished = failedRatio !== null || endMs - (all[0]?.fromMs ?? endMs) >= normalFailures.seenMs;
+  const normalBelow = isEstablished ? normalFailures.ratioMax : failingAbove(0);
+  if (Math.min(usual.badRatio, badRatioOf(counts)) >= normalBelow && counts.bad > 1) return unknown('no-baseline');
   return { state: 'good', reason: null, counts, sinceMs: goodSinceMs(evidence) };
 }
 
-/** Whether the newest counts no longer show the good work that the window does, as when a fault returns. */
-function isFaltering({ scope, sli, steps, usual, endMs }: Evidence): boolean {
-  const newest = sumWork(steps.filter(({ toMs }) => endMs - toMs < window.minMs / 2));
+/**
+ * Whether a queue that this workload fills has been late since a change, and nothing shows that its jobs end well.
+ * Accepting a job says nothing about the workload that processes it.
+ */
+function hasUnprovenBacklog({ scope, sli, afterMs, onsetMs }: Evidence): boolean {
+  const succeeds = ({ id }: { readonly id: string }): boolean => {
+    // A workload that fills its own queue is judged by its own counts.
+    if (id === sli.workloadId) return true;
+    const rates = rateSliOf(scope, id);
+    return rates !== null && !rates.cannotConfirm && isWorkSucceeding(readSli(scope, rates, { onsetMs }));
+  };
+  return uncountedQueuesOf(scope, sli.workloadId).some(
+    (queue) =>
+      [afterMs, scope.nowMs].some((nowMs) => queueLatenessOf({ ...scope, nowMs }, [queue], onsetMs)) &&
+      !consumersOf(scope.topology, queue.id).every(succeeds),
+  );
+}
+
+const newestWorkOf = ({ steps, endMs }: Evidence): WorkCounts =>
+  sumWork(steps.filter(({ toMs }) => endMs - toMs < window.minMs / 2));
+
+/** Whether the newest counts show no good work, although the usual pace would have brought some. */
+function hasPaused(evidence: Evidence): boolean {
+  const { steps, usual } = evidence;
   const wasDue = usual.pauseMs === 0 && (usual.perMs * window.minMs) / 2 >= goodMin;
-  return isDown(scope, sli.workloadId) || (newest.bad > 1 && fails(newest, usual)) || (wasDue && newest.good === 0);
+  return wasDue && steps.length > 0 && newestWorkOf(evidence).good === 0;
+}
+
+/** Whether the newest counts no longer show the good work that the window does, as when a fault returns. */
+function isFaltering(evidence: Evidence): boolean {
+  const { scope, sli, usual } = evidence;
+  const newest = newestWorkOf(evidence);
+  return isDown(scope, sli.workloadId) || (newest.bad > 1 && fails(newest, usual)) || hasPaused(evidence);
 }
 
 function goodSinceMs({ steps, usual, endMs }: Evidence): number {
@@ -206,4 +276,27 @@ function goodSinceMs({ steps, usual, endMs }: Evidence): number {
     if (step.good > 0) sinceMs = step.fromMs;
   }
   return sinceMs;
+}
+
+function periodOf(evidence: Evidence, { state, reason, sinceMs }: Verdict): PeriodWork | null {
+  const { scope, sli, steps, afterMs, usual, endMs, isStale } = evidence;
+  const isAfterChange = afterMs > -Infinity;
+  const fromMs = isAfterChange ? afterMs : endMs - minuteMs;
+  const recent = steps.filter(({ toMs }) => toMs > fromMs);
+  if (reason === 'stalled') {
+    const ended = sumWork(recent.filter(({ toMs }) => toMs > sinceMs));
+    const due = usual.perMs * ((isStale ? scope.nowMs : endMs) - Math.max(fromMs, sinceMs));
+    const missing = Math.max(0, due - totalWork(ended));
+    return sli.unit === 'jobs' ? { ...ended, waiting: missing } : { ...ended, bad: ended.bad + missing };
+  }
+  if (isStale || recent.length === 0) return null;
+  if (reason === 'idle') return sli.unit === 'jobs' ? { good: 0, bad: 0 } : null;
+  const mayBeFailing = reason === 'failing' || (state === 'unknown' && !isAfterChange);
+  const beganAtMs = reason === 'failing' ? sinceMs : -Infinity;
+  const first = mayBeFailing ? recent.findIndex(({ toMs, bad }) => toMs > beganAtMs && bad > 0) : -1;
+  // The step in which the failures began also holds the good work from before them.
+  const isWholeStep = first === 0 && (isAfterChange || (steps.at(-recent.length - 1)?.bad ?? 0) > 0);
+  if (first < 0 || isWholeStep) return sumWork(recent);
+  const ofFault = sumWork(recent.slice(first + 1));
+  return ofFault.bad > 0 ? ofFault : { ...sumWork(recent.slice(first)), includesEarlierWork: true };
 }

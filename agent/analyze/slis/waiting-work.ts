@@ -27,7 +27,7 @@ import {
   withAllCallers,
   workloadRef,
 } from '../services/service-graph.ts';
-import { failingAbove, trailingRun } from '../services/symptoms.ts';
+import { trailingRun } from '../services/symptoms.ts';
 import { usualWorkOf } from './usual-work.ts';
 
 const countedWorkloads = memoizeWeak(
@@ -44,13 +44,6 @@ export function uncountedQueuesOf({ monitor, topology }: ServiceScope, workloadI
     return isUncounted && isTaskQueue(topology, queue) ? queue : [];
   });
 }
-
-/** Whether the rates of a queue's consumers show tasks that end well. A missing rate of failures shows nothing. */
-export const areTasksDone = (scope: ServiceScope, queue: EntityRef, onsetMs: number): boolean =>
-  consumersOf(scope.topology, queue.id).every(({ id }) => {
-    const { donePerS, failedRatio } = newestVitals(scope, id);
-    return donePerS > 0 && failedRatio < failingAbove(vitalsBefore(scope, id, onsetMs).failedRatio);
-  });
 
 export interface Lateness {
   readonly reason: 'late' | 'catching-up';

@@ -1,14 +1,14 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import type { ExperimentFinding, ExperimentResult, WorkBaseline } from '../../../model/plans/experiment-state.ts';
-import { templated } from '../../../model/statement.ts';
-import { badRatioOf, totalWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import { badRatioOf, type PeriodWork, totalWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import { secondMs } from '../../../model/time.ts';
 import { compareWork } from '../../analyze/slis/compare-work.ts';
 
 export interface WorkSample extends WorkBaseline {
   /** The work done with the undo. */
-  readonly tried: WorkCounts;
+  readonly tried: PeriodWork;
   /** The work of the unchanged replicas in the same time. Absent if the SLI does not tell them apart. */
   readonly control?: WorkCounts;
   readonly keepsUp: boolean;
@@ -23,6 +23,8 @@ export interface ExperimentReading {
   readonly down: { readonly before: number; readonly tried: number; readonly control: number };
   /** How long the changed replicas have been ready; or have failed, if any has. */
   readonly watchedMs: number;
+  /** The outage of a dependency during the experiment, if no unchanged replica went through it too. */
+  readonly outage?: Statement | null;
   /** An earlier login is back, and work still waits for the workload. */
   readonly isLoginInDoubt?: boolean;
 }
@@ -46,6 +48,13 @@ const texts: Readonly<Record<ExperimentResult, string>> = {
 
 /** Compares the earlier state with the suspected one. Null while more work may still tell. */
 export function compareExperiment(reading: ExperimentReading): ExperimentFinding | null {
+  const finding = compareStates(reading);
+  if (!reading.outage || !finding || finding.result === 'unmeasured') return finding;
+  const why = phrase('a dependency failed meanwhile, so nothing shows whether the undo helps: {0}');
+  return { result: 'undecided', why: templated(why, reading.outage), isVoid: true };
+}
+
+function compareStates(reading: ExperimentReading): ExperimentFinding | null {
   const { isCanary, work, down, watchedMs } = reading;
   const isOver = watchedMs >= watchMsMax;
   const compared = isCanary ? work.filter(({ control }) => control !== undefined) : work;
@@ -84,10 +93,11 @@ export function compareExperiment(reading: ExperimentReading): ExperimentFinding
 }
 
 /** A balancer may send nothing to replicas that fail. Their last minute then stands for them. */
-const referenceOf = ({ control, counts }: WorkSample): WorkCounts =>
+const referenceOf = ({ control, counts }: WorkSample): PeriodWork =>
   control && totalWork(control) > 0 ? control : counts;
 
-const differenceOf = (sample: WorkSample) => compareWork(referenceOf(sample), sample.tried);
+const differenceOf = (sample: WorkSample) =>
+  compareWork(sample.isUnmeasured ? null : referenceOf(sample), sample.tried);
 
 const hasRecoveredAlone = ({ counts, control }: WorkSample): boolean =>
   control !== undefined && compareWork(counts, control) === 'better' && badRatioOf(control) <= badRatioOf(counts) / 10;
@@ -99,11 +109,14 @@ function failsAlike(sample: WorkSample): boolean {
   return compareWork(reference, cured) === 'better' && badRatioOf(sample.tried) >= 0.75 * badRatioOf(reference);
 }
 
+const endedOf = ({ good, bad }: PeriodWork): WorkCounts => ({ good, bad });
+
 export function findingOf(result: ExperimentResult, sample?: WorkSample): ExperimentFinding {
   if (sample === undefined) return { result, why: templated(texts[result]) };
   const { id, unit, isTrusted } = sample.sli;
-  const work = { id, unit, isTrusted, before: referenceOf(sample), after: sample.tried };
-  const counts = [work.after, work.before].map((side) => describeWork(unit, side));
+  const [before, after] = [referenceOf(sample), sample.tried];
+  const work = { id, unit, isTrusted, before: endedOf(before), after: endedOf(after) };
+  const counts = [after, before].map((side) => describeWork(unit, side));
   return {
     work,
     result,

@@ -7,7 +7,7 @@ import {
 } from '../../../model/plans/experiment-state.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
-import { currentPlanStep, type Execution, type ExecutionTransitionContext } from '../execution.ts';
+import { currentPlanStep, type Execution, type ExecutionTransitionContext, isUnattended } from '../execution.ts';
 import { hasCallTimedOut, stepTimeoutMs, withReadTimeMs } from '../requests.ts';
 import { failExecution } from '../undo.ts';
 import { compareExperiment, findingOf, watchMsMax } from './compare.ts';
@@ -41,7 +41,7 @@ function judgeCanary(
   experiment: ExperimentState,
   scope: ServiceScope,
 ): ExperimentFinding | null {
-  const reading = readExperiment(execution, experiment, scope);
+  const reading = readExperiment({ execution, context }, experiment, scope);
   // A restarted agent has to count anew.
   const waitedMs = context.nowMs - Math.max(execution.lastEffectAtMs, execution.beganAtMs);
   const finding = reading && compareExperiment(reading);
@@ -60,7 +60,7 @@ export function watchWholeExperiment(turn: ExecutionTransitionContext): void {
   const { experiment, phase, wasProposed, stopWhy, settled } = execution;
   if (experiment?.stage !== 'whole' || phase !== 'verifying' || wasProposed || stopWhy !== null) return;
   const scope = settled?.isJudged ? null : workScopeOf(context);
-  const reading = scope && readExperiment(execution, experiment, scope);
+  const reading = scope && readExperiment(turn, experiment, scope);
   const finding = reading && compareExperiment(reading);
   if (!reading || !finding) return;
   // What happens later is no longer the undo's doing.
@@ -72,9 +72,6 @@ export function watchWholeExperiment(turn: ExecutionTransitionContext): void {
   const isDoubtful = clearsChange(finding.result) && !clearsChange(earlier);
   if (!isDoubtful || mustReturn(turn, finding)) returnsOn(turn, experiment, finding);
 }
-
-const isUnattended = ({ execution: { plan }, context }: ExecutionTransitionContext): boolean =>
-  context.approvedUntilMs === undefined && plan.origin !== 'person';
 
 /** An approver may keep an undo that proves nothing. But an earlier login that fails too has probably been revoked. */
 const mustReturn = (turn: ExecutionTransitionContext, { result }: ExperimentFinding): boolean =>

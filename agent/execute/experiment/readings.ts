@@ -5,17 +5,20 @@ import type { ExperimentState, WorkBaseline } from '../../../model/plans/experim
 import { sum } from '../../../model/statistics.ts';
 import { type Sli, totalWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
+import { dependencyOutageSince } from '../../analyze/health/dependencies.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { taskQueuesOf } from '../../analyze/services/service-graph.ts';
 import { isTaskQueueBehind } from '../../analyze/services/symptoms.ts';
-import { slisServedBy } from '../../analyze/slis/application-state.ts';
-import { readSli } from '../../analyze/slis/read-sli.ts';
+import { slisJudging } from '../../analyze/slis/application-state.ts';
+import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
 import { topologyOf } from '../../monitor/topology.ts';
-import type { Execution, ExecutionContext } from '../execution.ts';
+import type { ExecutionContext, ExecutionTransitionContext } from '../execution.ts';
 import type { ExperimentReading, WorkSample } from './compare.ts';
 
 /** Without a health check, a replica counts as ready before it listens, and its callers fail meanwhile. */
 const uncheckedStartMs = 15 * secondMs;
+/** An outage that ended this long before an undo is still in the counts with which the undo is compared. */
+const countsLagMs = 15 * secondMs;
 
 export function workScopeOf({ inventory, telemetry, nowMs }: ExecutionContext): ServiceScope | null {
   const monitor = telemetry?.analysis.context?.monitor;
@@ -44,8 +47,8 @@ export function baselineOf(plan: Plan, context: ExecutionContext): ExperimentSta
   const { workloads } = plan.blastRadius;
   const canaryId = canaryWorkloadOf(plan, topology.inventory);
   const replicas = replicasOf(scope, canaryId === undefined ? [] : [canaryId]);
-  // Anybody may have written a weak count, so it judges only what weak evidence opened.
-  const slis = slisServedBy(scope, workloads).filter(({ isTrusted }) => isTrusted || plan.trust === 'pushed');
+  // Anybody may have written a log line or a pushed count, so those judge only a plan that rests on such evidence.
+  const slis = slisJudging(scope, workloads).filter(({ isTrusted }) => isTrusted || plan.trust === 'pushed');
   const work = withoutLaggingRates(slis.map((sli) => lastMinuteOf(scope, sli, replicas)));
   const down = sum(
     workloads.map((id) => {
@@ -68,27 +71,23 @@ function withoutLaggingRates(work: readonly WorkBaseline[]): WorkBaseline[] {
 }
 
 function lastMinuteOf(scope: ServiceScope, sli: Sli, replicas: readonly Instance[]): WorkBaseline {
-  const { work } = scope.monitor;
   const minute = { fromMs: scope.nowMs - minuteMs, toMs: scope.nowMs };
-  const { state, reason, sinceMs } = readSli(scope, sli);
-  const firstFailure = work.periods(sli.id, minute).find(({ bad }) => bad > 0);
-  const fails = reason === 'failing' || (state === 'unknown' && firstFailure !== undefined);
-  // Good work from before the fault would make an undo that changes nothing look worse.
-  const ofFault = work.count(sli.id, { ...minute, fromMs: Math.max(sinceMs, firstFailure?.toMs ?? minute.fromMs) });
+  const { state, reason, work } = readSli(scope, sli);
+  const fails = reason === 'failing' || (state === 'unknown' && work !== null && work.bad > 0);
   return {
     sli,
-    counts: reason === 'failing' && ofFault.bad > 0 ? ofFault : work.count(sli.id, minute),
+    ...(work === null ? { counts: { good: 0, bad: 0 }, isUnmeasured: true } : { counts: work }),
     harm: fails ? 'failures' : state === 'bad' ? 'delay' : null,
     isPerReplica:
       replicas.length > 1 &&
-      replicas.every(({ id }) => totalWork(work.count(sli.id, { ...minute, instanceIds: [id] })) > 0),
+      replicas.every(({ id }) => totalWork(scope.monitor.work.count(sli.id, { ...minute, instanceIds: [id] })) > 0),
   };
 }
 
 /** What the changed replicas have done since they became ready, or failed. Null while they start. */
 export function readExperiment(
-  execution: Execution,
-  { stage, generations, work, down }: ExperimentState,
+  { execution, context }: Pick<ExecutionTransitionContext, 'execution' | 'context'>,
+  { stage, beganAtMs, generations, work, down }: ExperimentState,
   scope: ServiceScope,
 ): ExperimentReading | null {
   const { topology, monitor, nowMs } = scope;
@@ -122,14 +121,12 @@ export function readExperiment(
     const workOf = (some: readonly Instance[]) => monitor.work.count(sli.id, queryOf(some, fromMs));
     if (isCanary && isPerReplica)
       return { ...baseline, tried: workOf(tried), control: workOf(control), keepsUp: false };
-    const { state, reason, counts } = readSli(scope, sli, { sinceMs: servesFromMs });
-    const keepsUp = state === 'good' || reason === 'catching-up';
-    const isDrained = reason === 'unmeasured' && counts.good > 0;
+    const reading = readSli(scope, sli, { sinceMs: servesFromMs, onsetMs: execution.goal?.onsetMs ?? beganAtMs });
     return {
       ...baseline,
-      tried: monitor.work.count(sli.id, { fromMs: servesFromMs, toMs: nowMs }),
-      keepsUp,
-      isDrained,
+      tried: reading.work ?? { good: 0, bad: 0 },
+      keepsUp: isWorkSucceeding(reading),
+      isDrained: reading.reason === 'unmeasured' && reading.counts.good > 0,
     };
   };
   const isBehind = (id: string) => taskQueuesOf(topology, id).some((queue) => isTaskQueueBehind(scope, queue));
@@ -138,6 +135,7 @@ export function readExperiment(
     work: work.map(sampleOf),
     down: { before: down, tried: failed.length, control: control.filter((replica) => isDown(replica, nowMs)).length },
     watchedMs: nowMs - sinceMs,
+    outage: isCanary ? null : dependencyOutageSince(scope, context.knowledge, workloads, beganAtMs - countsLagMs),
     isLoginInDoubt: !isCanary && restoresLogin(execution.plan) && workloads.some(isBehind),
   };
 }

@@ -9,6 +9,8 @@ import { cureShowsWithinMs } from '../../analyze/health/work.ts';
 import { sameFaultMs } from '../../analyze/incidents/timing.ts';
 import { isWorkLost } from '../../analyze/slis/bad-work.ts';
 import { compareWork } from '../../analyze/slis/compare-work.ts';
+import { isAveraged } from '../../analyze/slis/rate-slis.ts';
+import { isWorkSucceeding } from '../../analyze/slis/read-sli.ts';
 import { describeSliChange } from '../../analyze/slis/sli-change.ts';
 import { reasonWithDetail } from '../execution.ts';
 import { actionsOf, isRemedy, isRollback, isScaling } from '../plan-purpose.ts';
@@ -16,13 +18,15 @@ import type { ScaleOutReading } from '../verify-throughput.ts';
 import type { Regression } from './regression.ts';
 import type { Conditions, Ending, Judged, Judgement, TrialReadings } from './trial.ts';
 import { hiddenBy } from './trial-evidence.ts';
-import { confirmsRepair, isWorkBack, type SliTrial, showedHarm } from './trial-work.ts';
+import { confirmsRepair, type SliTrial } from './trial-work.ts';
 import type { TrialWatch } from './watch.ts';
 
 /* The one judge of every plan. It reads only its arguments, and changes nothing. docs/reference/rules/health.md has its rules in words. */
 
 /** Rates and latencies are averages, which still show a fault this long after it has ended. */
 const samplesLagMs = 4 * minuteMs;
+/** An action has failed if its replicas have been ready for this long, work was due, and none has succeeded. */
+export const firstSuccessWithinMs = minuteMs;
 
 const all = (readings: readonly Pick<HealthReading, 'why'>[]): Statement =>
   statement('each', { all: readings.slice(0, 4).map(({ why }) => why) });
@@ -81,24 +85,33 @@ export function judge(trial: TrialReadings, last: TrialWatch): Judged {
 
 /** Only trusted counts can take a change back, and only once its own downtime has left them. */
 function hasWorsened({ before, after, isServed }: SliTrial, { goal, work, nowMs }: TrialReadings): boolean {
-  const hasLasted = nowMs - Math.max(work.sinceMs, after.sinceMs) >= steadyMsMin;
+  if (!isServed || !after.sli.isTrusted || !isWorkLost(after)) return false;
+  // A consumer that is still starting fails no jobs, so there is no downtime to wait out.
+  const failsWaitingJobs = before.reason === 'stalled' && after.reason === 'failing' && after.sli.unit === 'jobs';
+  const hasLasted = failsWaitingJobs || nowMs - Math.max(work.sinceMs, after.sinceMs) >= steadyMsMin;
   // The counts before a quick repair are mostly of the time before its fault.
-  const isComparable = !goal.isRepair || goal.fixedAtMs - (goal.onsetMs ?? 0) >= steadyMsMin;
-  if (!isServed || !after.sli.isTrusted || !isWorkLost(after) || !hasLasted || !isComparable) return false;
-  return after.reason === 'stalled' ? before.state === 'good' : compareWork(before.counts, after.counts) === 'worse';
+  const isComparable = before.state === 'bad' || !goal.isRepair || goal.fixedAtMs - (goal.onsetMs ?? 0) >= steadyMsMin;
+  return hasLasted && isComparable && compareWork(before.work, after.work) === 'worse';
+}
+
+/** Whether the work that is due has had time to succeed since the plan's replicas became ready, and has not. */
+function hasFailedForGood({ after }: SliTrial, { work, nowMs }: TrialReadings): boolean {
+  const hasNoSuccess = after.work?.good === 0 && !isAveraged(after.sli);
+  return nowMs - work.sinceMs >= (hasNoSuccess ? firstSuccessWithinMs : cureShowsWithinMs);
 }
 
 /** Null if an SLI says nothing of the trial. */
 function judgeSli(sli: SliTrial, trial: TrialReadings): HealthReading | null {
-  const { after, isServed, isDecisive } = sli;
-  const { goal, work, nowMs } = trial;
+  const { before, after, isServed, isDecisive } = sli;
+  const { goal, work } = trial;
+  const wasBad = before.state === 'bad';
   const why = describeSliChange(sli);
   // The measure that showed the harm must show good work. One that stayed good proves nothing.
   if (confirmsRepair(sli)) return { state: 'good', of: 'count', why, sinceMs: Math.max(work.sinceMs, after.sinceMs) };
-  if (isWorkBack(sli) || (!showedHarm(sli) && after.state !== 'bad')) return null;
+  if (isWorkSucceeding(after) || (!wasBad && after.state !== 'bad')) return null;
   // No plan fails for what it cannot reach, or was not meant to end. But not every path of work is known.
-  if (!isServed || (!goal.isRepair && showedHarm(sli))) {
-    const isSameFault = showedHarm(sli) && sli.before.sinceMs >= (goal.onsetMs ?? 0) - sameFaultMs;
+  if (!isServed || (!goal.isRepair && wasBad)) {
+    const isSameFault = wasBad && before.sinceMs >= (goal.onsetMs ?? 0) - sameFaultMs;
     return (isSameFault ? goal.needsMoreThanReadiness : isUnproven(trial))
       ? { state: 'unknown', of: 'count', why }
       : null;
@@ -108,7 +121,7 @@ function judgeSli(sli: SliTrial, trial: TrialReadings): HealthReading | null {
   // Weak evidence may doubt, but neither confirm nor fail.
   if (after.state !== 'bad' || !isDecisive) return { state: 'unknown', of: 'count', why };
   if (!isWorkLost(after)) return { state: 'bad', of: 'backlog', why };
-  return { state: 'bad', of: 'count', why, isFinal: nowMs - work.sinceMs >= cureShowsWithinMs };
+  return { state: 'bad', of: 'count', why, isFinal: hasFailedForGood(sli, trial) };
 }
 
 const isCounted = ({ work, hasRateRecovered }: TrialReadings): boolean =>
@@ -234,7 +247,7 @@ function judgeFault(trial: TrialReadings, readings: readonly HealthReading[], { 
 }
 
 const hasImproved = (sli: SliTrial): boolean =>
-  sli.isServed && sli.isDecisive && compareWork(sli.before.counts, sli.after.counts) === 'better';
+  sli.isServed && sli.isDecisive && compareWork(sli.before.work, sli.after.work) === 'better';
 
 /** How long new faults must last, so that one bad scrape does not trigger an undo. */
 const harmConfirmedMs = 10_000;

@@ -149,10 +149,8 @@ export function secondFaultOf({ cause }: Plan, goal: TrialGoal, scope: HealthSco
     // What was down while the service worked is not what it needs.
     const hadReplicas = before.instancesOfWorkload.get(id)?.some((member) => goal.isRepair || isInstanceReady(member));
     const { readings } = healthOf(scope, { runningIds: hadReplicas ? [id] : [], workingIds: [id], onsetMs });
-    // A dependency gets no requests because its caller is broken, not the other way round.
-    const fault = readings.find(
-      ({ state, why }) => state === 'bad' || (state === 'unknown' && why.code !== 'service-does-less'),
-    );
+    // Missing work or samples show no fault of a dependency, but an exporter that gets no answer from it does.
+    const fault = readings.find(({ state, why }) => state === 'bad' || why.code === 'exporter-unanswered');
     return fault?.why ?? null;
   };
   const why =

@@ -11,6 +11,7 @@ import { showsFault } from '../../analyze/health/symptoms.ts';
 import { workLostThrough } from '../../analyze/incidents/lost-work.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
+import { slisJudging } from '../../analyze/slis/application-state.ts';
 import { slisBeside } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { changesRevertedBy } from '../../guard/limits/reverts.ts';
@@ -134,7 +135,9 @@ function faultBefore(
   const ids = unique([...changedIds, ...signals.flatMap(({ entity }) => servicesBehind(topology, entity))]);
   const readings = context
     ? [
-        ...slisBeside(context, ids).map((sli) => readSli(context, sli, { onsetMs })),
+        ...[...new Set([...slisBeside(context, ids), ...slisJudging(context, ids)])].map((sli) =>
+          readSli(context, sli, { onsetMs }),
+        ),
         ...workLostThrough(context, raised),
       ]
     : [];

@@ -15,8 +15,8 @@ import {
 } from './hang.ts';
 import {
   canReturn,
+  dependenciesWereWell,
   isNotRedeployed,
-  logsNoStoreFault,
   showsNoMigration,
   undoesAnEdit,
   wasGoodBefore,
@@ -90,7 +90,7 @@ export const evidenceTable: readonly Grant[] = [
       'good-before': wasGoodBefore,
       'bad-after': wentBadRightAfter,
       'no-migration': showsNoMigration,
-      dependencies: logsNoStoreFault,
+      dependencies: dependenciesWereWell,
       'first-undo': isNotRedeployed,
       experiment: canReturn,
       record: hasNotFailed('regression'),

@@ -7,12 +7,13 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import type { Sli } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import { pendingReasonStatement } from '../../analyze/detectors/engine-reported-faults.ts';
+import { dependencyOutageSince } from '../../analyze/health/dependencies.ts';
 import { isStartingUp } from '../../analyze/health/progress.ts';
-import { readWork } from '../../analyze/health/work.ts';
+import { workHealthOf } from '../../analyze/health/work.ts';
 import { recentMs } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf, namespaceOf, withAllConnected } from '../../analyze/services/service-graph.ts';
 import { rolloutSeenWithinMs, rolloutsOf } from '../../analyze/services/symptoms.ts';
-import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
+import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { gracefulExitCodes, wasKilledFromOutside } from '../../knowledge/exits.ts';
 import { rejectedVersionsOf } from '../../knowledge/rejected-versions.ts';
 import { mentionsMigration } from '../../monitor/activity.ts';
@@ -147,7 +148,7 @@ export const wasGoodBefore = ofEachChange((change, given) =>
         return (reading.state === 'good' ? met : unmet)(phrase('before the change, {0}'), describeSliReading(reading));
       const { toMs } = timeBefore(change, id, given);
       const readyMs = readyMsBefore(change, id, given);
-      return readyMs >= steadyMsMin && readWork({ ...given, nowMs: toMs }, id, 0, toMs)?.state !== 'bad'
+      return readyMs >= steadyMsMin && workHealthOf({ ...given, nowMs: toMs }, id, 0, toMs)?.state !== 'bad'
         ? met(phrase('{0} had been ready for {1} s before the change'), id, wholeSeconds(readyMs))
         : unmeasured;
     }),
@@ -223,13 +224,13 @@ function lostWork(change: UndoneChange, id: string, given: EvidenceCase): Statem
   const moments = [given, { ...given, nowMs: Math.min(given.nowMs, sinceMs + rightAfterMs) }];
   for (const { sli } of readingsBefore(change, id, given).filter(({ state }) => state === 'good')) {
     const [now, early] = moments.map((scope) => readSli(scope, sli, { sinceMs, onsetMs: atMs }));
-    if (now?.state !== 'bad' || early?.state !== 'bad' || now.reason === 'catching-up') continue;
+    if (now?.state !== 'bad' || early?.state !== 'bad' || isWorkSucceeding(now)) continue;
     if (isServing || (answersBadly(sli) && now.reason === 'failing' && running.some(isInstanceReady)))
       return describeSliReading(now);
   }
   const { toMs } = timeBefore(change, id, given);
-  if (!isServing || readWork({ ...given, nowMs: toMs }, id, 0, toMs)?.state !== 'good') return undefined;
-  const [now, early] = moments.map((scope) => readWork(scope, id, sinceMs, toMs));
+  if (!isServing || workHealthOf({ ...given, nowMs: toMs }, id, 0, toMs)?.state !== 'good') return undefined;
+  const [now, early] = moments.map((scope) => workHealthOf(scope, id, sinceMs, toMs));
   return now?.state === 'bad' && early?.state === 'bad' ? now.why : undefined;
 }
 
@@ -265,7 +266,7 @@ export const showsNoMigration = ofEachChange(({ targetId, workloadIds, atMs, fie
 });
 
 /** An undo would hardly cure it. The lines count before they have lasted long enough to raise a signal. */
-export const logsNoStoreFault = ofEachWorkload((id, { monitor, nowMs }) => {
+const logsNoStoreFault = ofEachWorkload((id, { monitor, nowMs }) => {
   const fault = monitor.programs.services
     .get(`workload/${id}`)
     ?.runs.values()
@@ -277,6 +278,17 @@ export const logsNoStoreFault = ofEachWorkload((id, { monitor, nowMs }) => {
     ? met(phrase('{0} logs no known fault of a data store'), id)
     : unmet(phrase('{0} logs a fault of a data store: {1}'), id, fault.rule.id);
 });
+
+const hadNoDependencyOutage = ofEachChange(({ targetId, atMs }, given) => {
+  const outage = dependencyOutageSince(given, given.knowledge, given.workloadIds, atMs);
+  return outage === null
+    ? met(phrase('no dependency of {0} has failed since the change'), targetId)
+    : unmet(phrase('a dependency of {0} has failed since the change: {1}'), targetId, outage);
+});
+
+/** A dependency's fault explains the harm as well as the change does, even if that fault has ended. */
+export const dependenciesWereWell: ConditionTest = (given) =>
+  allMet([hadNoDependencyOutage(given), logsNoStoreFault(given)]);
 
 export const isNotRedeployed: ConditionTest = (given) => {
   const states = undoneStatesOf(given);

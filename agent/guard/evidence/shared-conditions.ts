@@ -4,16 +4,13 @@ import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
 import { readReplicas } from '../../analyze/health/replicas.ts';
-import { readWork } from '../../analyze/health/work.ts';
+import { workHealthOf } from '../../analyze/health/work.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isUnreachedByExporter } from '../../analyze/services/unanswered.ts';
-import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
-import { readSli } from '../../analyze/slis/read-sli.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import {
   type ConditionResult,
   type ConditionTest,
-  describeSliReading,
   type EvidenceCase,
   met,
   ofEachWorkload,
@@ -76,12 +73,8 @@ function faultOfDependency(id: string, given: EvidenceCase): Statement | null {
   const replicas = readReplicas(given, id, false);
   if (replicas.state !== 'good') return replicas.why;
   if (isUnreachedByExporter(given, id)) return statement('exporter-unanswered', { service: id });
-  const work = readWork(given, id, 0, given.facts.causeSinceMs);
+  const work = workHealthOf(given, id, 0, given.facts.causeSinceMs);
   if (work?.state === 'bad') return work.why;
-  const failing = trustedSlisOf(given, id)
-    .map((sli) => readSli(given, sli))
-    .find(({ reason }) => reason === 'failing');
-  if (failing) return describeSliReading(failing);
   const reported = given.signals.find(
     ({ entity, condition, severity }) => condition && severity === 'critical' && entity.id === id,
   );

@@ -150,7 +150,8 @@ function cover({ covered }: Entry, reporter: string, { fromMs, toMs }: WorkPerio
   return true;
 }
 
-function addToSteps(steps: WorkPeriod[], period: WorkPeriod): void {
+/** Adds a period to the step that ends within the same few seconds. */
+export function addToSteps(steps: WorkPeriod[], period: WorkPeriod): void {
   const index = countEndedBy(steps, stepEndOf(period) - stepMs);
   const next = steps[index];
   const parts = next !== undefined && stepEndOf(next) === stepEndOf(period) ? [next, period] : [period];

@@ -2,7 +2,7 @@ import type { EntityRef } from '../../../model/entity.ts';
 import { type RankedCause, stuckCauses } from '../../../model/incident.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { isClearlyAbove } from '../../analyze/diagnose/service-state.ts';
-import { readWork } from '../../analyze/health/work.ts';
+import { workHealthOf } from '../../analyze/health/work.ts';
 import { symptomCauses } from '../../analyze/programs/signals.ts';
 import { recentMean, steadyCountersOf, usualBefore, vitalsAt } from '../../analyze/services/readings.ts';
 import { callersOf, servicesBehind } from '../../analyze/services/service-graph.ts';
@@ -26,7 +26,7 @@ export function stillServes(fault: Fault, id: string): boolean {
   const members = membersOf(fault, id);
   const { services, onsetMs } = fault;
   const works = (client: string) =>
-    readWork(services, client, 0, onsetMs)?.state === 'good' && vitalsAt(services, client).donePerS > 0;
+    workHealthOf(services, client, 0, onsetMs)?.state === 'good' && vitalsAt(services, client).donePerS > 0;
   return (
     members.some(isInstanceReady) &&
     (members.length > 1 || !isStuck(fault, id) || callersOf(services.topology, id).some(works))

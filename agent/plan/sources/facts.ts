@@ -5,7 +5,7 @@ import type { Move, MoveBasis } from '../../../model/plans/moves.ts';
 import { provenKindOf } from '../../../model/plans/plan-evidence.ts';
 import { templated } from '../../../model/statement.ts';
 import { cpuLimitEvidence } from '../../analyze/diagnose/service-state.ts';
-import { readWork } from '../../analyze/health/work.ts';
+import { workHealthOf } from '../../analyze/health/work.ts';
 import { poolsBehind } from '../../analyze/services/pools.ts';
 import { vitalsAt } from '../../analyze/services/readings.ts';
 import { refusesAtLimit } from '../../analyze/services/refusals.ts';
@@ -159,7 +159,9 @@ function movesAround(fault: Fault, culprit: string): Suggestion[] {
   // A pool does the work, and its restart costs less than that of its coordinator.
   const unmeasured = [...poolsBehind(services, culprit), ...calleesOf(services.topology, culprit)].filter(
     (id) =>
-      !isMetricsRelay(id) && !isDataStore(topology.workloads.get(id)) && readWork(services, id, 0, onsetMs) === null,
+      !isMetricsRelay(id) &&
+      !isDataStore(topology.workloads.get(id)) &&
+      workHealthOf(services, id, 0, onsetMs) === null,
   );
   const { durationMs, blocked } = vitalsAt(services, culprit);
   // A caller's stale connection does not slow down the requests that arrive.

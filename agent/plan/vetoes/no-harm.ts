@@ -1,7 +1,7 @@
 import { phrase } from '../../../model/messages/language.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { templated } from '../../../model/statement.ts';
-import { readWork } from '../../analyze/health/work.ts';
+import { workHealthOf } from '../../analyze/health/work.ts';
 import { vitalsAt } from '../../analyze/services/readings.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
 import type { Veto } from '../candidate.ts';
@@ -21,7 +21,7 @@ export const noHarm: Veto = ({ effect, evidence }, { fault, incident }) => {
 /** An alert may be about anything, such as a certificate, a log may be noisy, and clients may send less. */
 function mayBeNoise(fault: Fault, targetId: string): boolean {
   const { symptoms, services, onsetMs } = fault;
-  const isWell = (id: string) => readWork(services, id, 0, onsetMs)?.isCounted === true;
+  const isWell = (id: string) => workHealthOf(services, id, 0, onsetMs)?.isCounted === true;
   const isHarmless = (signal: Signal) =>
     signal.kind === 'alert' || (isTextSignal(signal) && workloadsBehind(fault, signal).every(isWell));
   const isOnlyQuiet = isCulprit(fault, targetId) && symptoms.every(({ kind }) => kind === 'traffic-lost');

@@ -1,5 +1,11 @@
 /** An undo as an experiment. */
 export const experimentTexts = {
+  'a dependency failed meanwhile, so nothing shows whether the undo helps: {0}':
+    '그동안 의존 서비스에 장애가 있어 되돌리기의 효과를 알 수 없습니다: {0}',
+  '{0} has finished no work since its restart, so the other replicas were not restarted':
+    '{0}이(가) 재시작 후 작업을 끝내지 못해 다른 레플리카는 재시작하지 않았습니다',
+  'a dependency of {0} has failed since the change: {1}': '변경 이후 {0}의 의존 서비스에 장애가 있었습니다: {1}',
+  'no dependency of {0} has failed since the change': '변경 이후 {0}의 의존 서비스에 장애가 없었습니다',
   'the undo helped': '되돌리기가 효과가 있었습니다',
   'the undo made it worse': '되돌린 뒤 더 나빠졌습니다',
   'the earlier state fails alike, so the change is not the cause':

@@ -9,6 +9,7 @@ export const sliTexts = {
   'the counter {0} has started to grow, from {1} to {2} a minute':
     '카운터 {0}이(가) 증가하기 시작했습니다: 분당 {1}에서 {2}',
   '{0} of {1} requests good': '요청 {1}건 중 {0}건 정상',
+  '{0} and about {1} waiting': '{0}, 약 {1}건 대기 중',
   '{0} of {1} jobs good': '작업 {1}건 중 {0}건 정상',
   '{0} of {1} probes good': '프로브 {1}건 중 {0}건 정상',
   'before: {0}; after: {1} of {2}': '이전: {0}; 이후: {2}건 중 {1}건',

@@ -86,7 +86,9 @@ const stoppedAt = (scrape: number): Partial<Instance> => ({
 test.each<[string, Phase[], string | null, Surroundings?]>([
   ['two stray failures', [calm, [1, 28, 2]], null],
   ['one scrape of failures', [calm, [1, 0, 30]], 'failing'],
-  ['the usual tenth of failures', [[30, 27, 3]], null],
+  ['a tenth of failures since the start', [[30, 27, 3]], 'no-baseline'],
+  ['a tenth of failures for half an hour', [[130, 27, 3]], null],
+  ['three tenths of failures for an hour', [[240, 21, 9]], 'no-baseline'],
   ['failures that outlast the calm', [calm, [100, 22, 8]], 'failing'],
   ['failures from the start', [[20, 0, 30]], 'failing'],
   ['sparse work', [[40, 0.25]], null],

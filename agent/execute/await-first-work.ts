@@ -1,0 +1,50 @@
+import { actionDoes } from '../../model/actions.ts';
+import { phrase } from '../../model/messages/language.ts';
+import { templated } from '../../model/statement.ts';
+import { secondMs } from '../../model/time.ts';
+import { isWorkLost } from '../analyze/slis/bad-work.ts';
+import { readSli } from '../analyze/slis/read-sli.ts';
+import { type ExecutionTransitionContext, isUnattended, reasonWithDetail } from './execution.ts';
+import { workScopeOf } from './experiment/readings.ts';
+import { firstSuccessWithinMs } from './judge/judge.ts';
+import { withReadTimeMs } from './requests.ts';
+import { failExecution } from './undo.ts';
+
+const pollMs = 2 * secondMs;
+/** The replica has to start first, and its counts arrive with the next scrape. */
+const startAndScrapeMs = 20 * secondMs;
+
+/**
+ * A restart ends the jobs in flight. An unattended plan that restarts running replicas because their work is lost therefore
+ * goes on only once the first of them has finished some work, and fails if it does not.
+ * @returns whether the next step must keep waiting
+ */
+export function awaitFirstWork(turn: ExecutionTransitionContext): boolean {
+  const { execution, context } = turn;
+  const { plan, applied, goal, lastEffectAtMs } = execution;
+  const [first, next] = [plan.steps[applied[0] ?? -1], plan.steps[execution.stepIndex]];
+  const scope = workScopeOf(context);
+  if (applied.length !== 1 || !first || !next || !goal || !scope || !isUnattended(turn)) return false;
+  const [restarted, waiting] = [first, next].map(({ action }) =>
+    actionDoes(action, 'instance', 'interrupts') ? goal.before.instances.get(action.target.id) : undefined,
+  );
+  if (restarted === undefined || waiting?.state !== 'running' || waiting.workloadId !== restarted.workloadId)
+    return false;
+  const harmed = [...goal.badSlis.values()].filter(
+    (before) => before.sli.isTrusted && before.sli.workloadId === restarted.workloadId && isWorkLost(before),
+  );
+  const hasWorked = harmed.some(({ sli }) => (readSli(scope, sli, { sinceMs: lastEffectAtMs }).work?.good ?? 0) > 0);
+  if (harmed.length === 0 || hasWorked) return false;
+  // Where jobs end seldom, the first one may take longer.
+  const pauseMs = Math.max(...harmed.map(({ usual }) => usual.pauseMs));
+  const withinMs = withReadTimeMs(Math.max(firstSuccessWithinMs, 2 * pauseMs) + startAndScrapeMs, context);
+  if (context.nowMs < lastEffectAtMs + withinMs) {
+    // The wait does not count against the next step's own timeout.
+    execution.stepBeganAtMs = context.nowMs;
+    execution.nextAtMs = context.nowMs + pollMs;
+    return true;
+  }
+  const why = phrase('{0} has finished no work since its restart, so the other replicas were not restarted');
+  failExecution(turn, { result: 'failed', why: reasonWithDetail('VERIFY_NOT_MET', templated(why, restarted.id)) });
+  return true;
+}
