@@ -9,6 +9,7 @@ import {
   planConditionsWithTargets,
   planTargets,
 } from './execution.ts';
+import { returnsAfterFailure } from './experiment/gates.ts';
 import { conclude, judge, judgeRegression, judgeScaleOut } from './judge/judge.ts';
 import { readTrial } from './judge/read-trial.ts';
 import { readRegression } from './judge/regression.ts';
@@ -116,6 +117,7 @@ function endTrial(turn: ExecutionTransitionContext, { result, why, verifiedBy, i
   const { execution } = turn;
   const isTemporary = execution.plan.verification.afterwards === 'undo' && execution.stopWhy === null;
   execution.verifiedBy = verifiedBy;
+  if (result === 'failed' && !isWorse && returnsAfterFailure(turn, why)) return;
   if (result === 'succeeded' && isTemporary) undoTemporaryChanges(turn, why);
   // A merged pull request is not undone, because that would need another one.
   else if (result === 'failed' && !execution.wasProposed)

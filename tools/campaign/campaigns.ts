@@ -19,6 +19,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   guard: { script: 'test/campaign/guard.ts', countMin: 5_000 },
   hostile: { script: 'test/campaign/hostile.ts', countMin: 120 },
   interleavings: { script: 'test/campaign/interleavings.ts', countMin: 200 },
+  judge: { script: 'test/campaign/judge.ts', countMin: 100 },
   limit: { script: 'test/campaign/limit.ts', countMin: 1 },
   'long-run': { script: 'test/campaign/long-run.ts' },
   parsers: { script: 'test/campaign/parse.ts', countMin: 100_000 },

@@ -5,6 +5,7 @@ import {
   type ExperimentState,
   isUnproven,
 } from '../../../model/plans/experiment-state.ts';
+import type { Statement } from '../../../model/statement.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { currentPlanStep, type Execution, type ExecutionTransitionContext, isUnattended } from '../execution.ts';
@@ -78,6 +79,17 @@ const mustReturn = (turn: ExecutionTransitionContext, { result }: ExperimentFind
   result === 'worse' ||
   (isUnproven(result) && isUnattended(turn)) ||
   (result === 'alike' && restoresLogin(turn.execution.plan));
+
+/**
+ * The judge may find that no work succeeds before the comparison has ended. The earlier state then fails alike.
+ * @returns whether the undo is being taken back for that
+ */
+export function returnsAfterFailure(turn: ExecutionTransitionContext, why: Statement): boolean {
+  const { experiment, settled } = turn.execution;
+  const finding = { result: 'alike', why } as const;
+  const isOpen = experiment?.stage === 'whole' && !experiment.finding && settled?.hasFailures === false;
+  return isOpen && mustReturn(turn, finding) && returnsOn(turn, experiment, finding);
+}
 
 /** Notes a finding, and begins the return if it calls for one. */
 function returnsOn(turn: ExecutionTransitionContext, experiment: ExperimentState, finding: ExperimentFinding): boolean {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { vitalsAt, vitalsBefore } from '../../../agent/analyze/services/readings.ts';
-import { applicationStateOf, slisServedBy } from '../../../agent/analyze/slis/application-state.ts';
+import { applicationStateOf, slisJudging, slisServedBy } from '../../../agent/analyze/slis/application-state.ts';
 import { readSli } from '../../../agent/analyze/slis/read-sli.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
@@ -162,4 +162,31 @@ test('a consumer without a profile has the pace of its job counter, and none onc
 test('a bad SLI whose work is all good says why', () => {
   const { sli, ...reading } = readSli(scopeOf({ worker: [[23, 30]] }, { depths: [40, 60, 80] }), sliOf('worker'));
   expect(sliText({ ...sli, ...reading })).toBe('worker: 60 of 60 jobs good, but late');
+});
+
+// biome-ignore format: one case a line
+test.each<[string, Phase[], object | null, Surroundings?]>([
+  ['the last minute of good work', [calm], { good: 120, bad: 0 }],
+  ['the fault without the step in which it began', [calm, [1, 20, 10], [2, 0, 30]], { good: 0, bad: 60 }],
+  ['that step alone while there is no other', [calm, [1, 10, 20]], { good: 10, bad: 20, includesEarlierWork: true }],
+  ['the jobs that were due', [calm, [3, 0]], { good: 0, bad: 0, waiting: 90 }, { depths: [30, 60, 90] }],
+  ['nothing if the counts are missing', [calm, [4]], null],
+])('the period to compare is %s', (_, worker, work, surroundings) => {
+  expect(readSli(scopeOf({ worker }, surroundings), sliOf('worker')).work).toEqual(work);
+});
+
+test('a fault that outlasts the history is still read against the work before it', () => {
+  const { usual } = readSli(scopeOf({ worker: [calm] }), sliOf('worker'));
+  const scope = scopeOf({ worker: [calm, [300, 26, 4]] });
+  expect(readSli(scope, sliOf('worker'), { onsetMs: at(20), usual }).reason).toBe('failing');
+});
+
+test('a backlog that shrinks after a change is not catching up while nothing shows good work', () => {
+  const scope = scopeOf({ gateway: [[27, 30]] }, { depths: [50, 100, 150, 200, 150, 100, 50] });
+  expect(readSli(scope, sliOf('gateway')).reason).toBe('catching-up');
+  expect(readSli(scope, sliOf('gateway'), change).state).toBe('unknown');
+});
+
+test('an SLI that has never counted anything judges no change', () => {
+  expect(slisJudging(scopeOf({ gateway: [calm], worker: [[20, 0]] }), ['worker'])).toEqual([sliOf('gateway')]);
 });

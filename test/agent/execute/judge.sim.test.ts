@@ -139,3 +139,27 @@ test.each([
   stalledAtMs = watched.kernel.nowMs();
   expect(offers(watched.run(400))[0]?.outcome).toMatchObject(expected);
 });
+
+test('a restart after which no request succeeds has failed about a minute later', () => {
+  const watched = start(onlyCounts);
+  breakApi(watched, never);
+  expect(outcomeOf(untilAction(watched).run(75))?.result).toBe('failed');
+});
+
+test('a count that cannot show a failure confirms no repair', () => {
+  const tamper: StackSetup['tamper'] = (_, sent) =>
+    sent.map((seen) => (seen.kind === 'work' ? { ...seen, measure: { ...seen.measure, cannotConfirm: true } } : seen));
+  const watched = start({ ...onlyCounts, tamper });
+  breakApi(watched, restartOf('api-1'));
+  const outcome = outcomeOf(untilAction(watched).run(400));
+  expect(outcome?.result).toBeDefined();
+  expect(outcome?.verifiedBy).not.toBe('work');
+});
+
+test('a dependency whose samples have stopped is no second fault', () => {
+  const tamper: StackSetup['tamper'] = (_, sent) =>
+    sent.filter((seen) => !(watched.actions.length > 0 && seen.kind === 'metric' && seen.entity.id === 'db'));
+  const watched: WatchedStack = new WatchedStack({ policy, countsWork: true, tamper });
+  breakApi(watched.run(240), never);
+  expect(outcomeOf(untilAction(watched).run(400))?.result).toBe('failed');
+});
