@@ -172,7 +172,7 @@ export interface Incident {
   readonly workloadIds?: readonly string[];
   /** From 1 (most severe) to 4. */
   readonly severity: 1 | 2 | 3 | 4;
-  /** The severity by its signals alone, if counts of work have raised it. Those may come from a log. */
+  /** The severity by its signals alone, if harm or a merge has raised it. Counts of work may come from a log. */
   readonly signalSeverity?: 1 | 2 | 3 | 4;
   readonly title: Statement;
   readonly entity: EntityRef;

@@ -207,7 +207,7 @@ export interface Signal {
   readonly range?: readonly [low: number, high: number];
   /** Set if the signal is based on less trusted (pushed or queried) telemetry. Absent if an engine reported it. */
   readonly trust?: UnverifiedSource;
-  /** Work has been failing or late where it enters for `harmLastsMs`. That pages, whatever the agent is trying. */
+  /** Work has been failing or late where it enters for `harmLastsMs`. That is a SEV2, and pages. */
   readonly harm?: true;
   /** For the kind `condition`: the fault with its explanation. */
   readonly condition?: ReportedCondition;

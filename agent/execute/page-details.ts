@@ -1,7 +1,7 @@
 import { fixStatements, objectStatement } from '../../model/conditions/condition-lines.ts';
-import type { EntityRef } from '../../model/entity.ts';
+import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
-import type { Instance, Inventory } from '../../model/inventory.ts';
+import { type Instance, type Inventory, isWorkProtectionVeto } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
 import { readApplications } from '../analyze/slis/read-applications.ts';
@@ -13,7 +13,6 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 import { redactText } from '../knowledge/redact.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { listApplications } from '../monitor/slis/applications.ts';
-import { describeProtectedWork } from './needs-operator.ts';
 import { describeImpactForPage, impactSignals } from './page-impact.ts';
 
 /** The sources of detail for a page: recent log lines and, if available, the inventory. */
@@ -94,6 +93,23 @@ export function describeCauseForPage(
     ...describeSharedFailureTraits(entity, { logs, inventory }),
     ...logLines,
   ];
+}
+
+/** The first instance of a node or workload that the agent must not interrupt, and why. */
+function describeProtectedWork({ kind, id }: EntityRef, inventory: Inventory | null): Statement[] {
+  const within = new Set(
+    inventory?.instances.filter((one) => id === (kind === 'node' ? one.nodeId : one.workloadId)).map((one) => one.id),
+  );
+  const found = inventory?.objections?.find(
+    (one) =>
+      within.has(one.instanceId) &&
+      isWorkProtectionVeto(one.code) &&
+      !one.exceptRollouts &&
+      (kind === 'node' || !one.onlyAgainst),
+  );
+  if (found === undefined) return [];
+  const { by: source, instanceId: instance, code: objection, of, values: numbers } = found;
+  return [statement('objection', { source, instance, objection, of: entityKey(of), numbers })];
 }
 
 /** A diagnosis keeps a forecast after it was averted, as by a longer retention. Its deadline and fix would mislead. */

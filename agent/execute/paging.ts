@@ -2,46 +2,30 @@ import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { createControlRecord } from '../../model/record.ts';
 import { statement } from '../../model/statement.ts';
-import { isTrustedHarm } from '../analyze/signals/trust.ts';
 import type { ActiveAlertNotification, AgentNotification, CoreInput } from '../core.ts';
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../guard/escalation.ts';
-import { hasRepairChance, unattendedRepairsOf } from '../guard/repair-chance.ts';
+import { unattendedTrialsOf } from '../guard/unattended-trials.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import {
-  countedRepairAtMs,
+  isDecisionBlocked,
   lastDecision,
   noPlanRemediationBlock,
   remediationBlocksOfIncident,
 } from '../knowledge/blocks.ts';
-import {
-  externalSilenceOf,
-  isIncidentStillUnhealthy,
-  openIncidents,
-  silencedUntilMs,
-} from '../knowledge/incident-queries.ts';
+import { externalSilenceOf, openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { activeMuteOf, pagesOfIncident } from '../knowledge/notifications.ts';
-import type { Monitor } from '../monitor/monitor.ts';
 import type { ProposalState } from '../plan/proposals/state.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { NotificationMessage, PagerAcknowledgement } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
 import { blindSpotNotice } from './blind-spot-notice.ts';
-import { isOnlyBacklogDraining } from './draining-backlog.ts';
-import { type ExhaustionWatch, exhaustionNewsOf, isSevereByPredictionsAlone } from './exhaustion-paging.ts';
+import { type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { investigationNotice } from './investigation-news.ts';
-import { incidentNeedsOperator, isStageFaultWithoutEngine } from './needs-operator.ts';
 import { pageTitleOf } from './page-impact.ts';
-import { isRepairWaiting } from './waiting-repair.ts';
+import { isUnattended, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
 
-/**
- * How long a SEV1 or SEV2 incident may go unattended before on-call is paged, in ms. With 10 s for delivery, the page
- * arrives within a minute.
- */
-const unattendedMsMax = 50_000;
-/** How long a new leader may take to receive the pages that were sent while the store was away, in ms. */
-const handOverMs = 20_000;
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
 const renewMs = 60_000;
 /**
@@ -70,20 +54,18 @@ export function createPagingState(): PagingState {
   return { attention: new Map(), alertsRenewedAtMs: Number.NEGATIVE_INFINITY };
 }
 
-interface PagingScope {
+interface PagingScope extends PagingRuleScope {
   readonly calls: PagingState;
   readonly proposals?: Pick<ProposalState, 'drafting'>;
-  readonly knowledge: Knowledge;
-  readonly guard: { readonly policy: Pick<Policy, 'escalation' | 'people' | 'mode' | 'rules'> };
-  readonly monitor: Monitor;
+  readonly guard: PagingRuleScope['guard'] & { readonly policy: Pick<Policy, 'escalation' | 'people'> };
 }
 
-/** Pages on-call for every unattended SEV1 or SEV2 incident, and keeps the alerts already sent up to date. */
+/** Pages on-call for every incident that the paging rule names, and keeps the alerts already sent up to date. */
 export function pageOnCall(agent: PagingScope, log: StepLog, nowMs: number, inputs: readonly CoreInput[]): void {
   agent.calls.firstStepAtMs ??= nowMs;
   for (const input of inputs) if (input.type === 'taken') recordPagerAcknowledgement(agent, log, nowMs, input);
   for (const incident of openIncidents(agent.knowledge)) {
-    if (!pageIfUnattended(agent, log, incident, nowMs)) reportExhaustion(agent, log, incident, nowMs);
+    if (!pageIfDue(agent, log, incident, nowMs)) reportExhaustion(agent, log, incident, nowMs);
     reportInvestigation(agent, log, incident, nowMs);
     reportBlindSpot(agent, log, incident, nowMs);
   }
@@ -142,7 +124,7 @@ export function pageAfterAction(
   // nobody watched, and a plan that waits for a pull request, which only an operator can merge.
   const failedAlone =
     incident.resolvedAtMs === null &&
-    unattendedRepairsOf(agent, incident).some(
+    unattendedTrialsOf(agent, incident).some(
       (repair) => repair.id === notification.decisionId && repair.outcome?.result === 'failed',
     );
   const mayBeRemediated = isHighSeverity(incident) && !failedAlone && notification.reason?.code !== 'PLAN_AWAITS_MERGE';
@@ -167,27 +149,25 @@ function toEscalationPage(
   return rung === null ? null : { ...notification, severity, rung, to: pageRecipientsOf(agent.guard.policy, rung) };
 }
 
+/** A page says what blocks the repair. These are its reasons while nothing does. */
+const urgentReasons = {
+  intrusion: { rule: 'security', code: 'INTRUSION_SUSPECTED' },
+  harm: { rule: 'harm', code: 'HARM_LASTS' },
+  unattended: null,
+} as const;
+
 /** @returns whether it paged */
-function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): boolean {
+function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): boolean {
   const { knowledge, calls } = agent;
-  const attention = pagingStatusOf(agent, incident);
-  const urgency = isMutedOrSilenced(knowledge, incident.id, nowMs) ? null : urgencyOf(agent, incident, nowMs);
-  const isUrgent = urgency !== null;
-  const needsOperator = incidentNeedsOperator(knowledge, incident, nowMs);
-  const isUnattended =
-    ((isHighSeverity(incident) && !isSevereByPredictionsAlone(knowledge, incident)) ||
-      needsOperator ||
-      isStageFaultWithoutEngine(incident, agent.monitor)) &&
-    !isBeingHandled(knowledge, incident, nowMs);
-  attention.aloneSinceMs = isUnattended ? Math.min(attention.aloneSinceMs ?? nowMs, nowMs) : null;
-  calls.attention.set(incident.id, attention);
-  const isOverdue = attention.aloneSinceMs !== null && nowMs - attention.aloneSinceMs >= unattendedMsMax;
-  // Whoever grants by proof means to sleep, and watches no requests.
-  const awaitsProof = agent.guard.policy.rules.some(({ evidence }) => evidence === 'proven');
-  const wakes = awaitsProof && isRepairWaiting(agent, incident, nowMs) && !isBeingHandled(knowledge, incident, nowMs);
-  // Receivers may wake somebody only for SEV1 and SEV2.
-  const severity = wakes ? 2 : incident.severity;
-  if (!isUrgent && !isOverdue && !wakes) return false;
+  const status = pagingStatusOf(agent, incident);
+  const isMuted = isMutedOrSilenced(knowledge, incident.id, nowMs);
+  const isAlone = !isMuted && isUnattended(agent, incident, nowMs);
+  status.aloneSinceMs = isAlone ? Math.min(status.aloneSinceMs ?? nowMs, nowMs) : null;
+  calls.attention.set(incident.id, status);
+  const ledMs = Math.abs(nowMs - (calls.firstStepAtMs ?? nowMs));
+  const unattendedMs = nowMs - (status.aloneSinceMs ?? nowMs);
+  const why = isMuted ? null : reasonToPage(agent, incident, { nowMs, ledMs, unattendedMs });
+  if (why === null) return false;
   // The journal learns of the page for a plan's outcome only after this step.
   if (log.requests.some((sent) => sent.type === 'notify' && sent.note.incidentId === incident.id && sent.note.rung))
     return true;
@@ -195,17 +175,18 @@ function pageIfUnattended(agent: PagingScope, log: StepLog, incident: Incident, 
   // the one with the latest date.
   if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unattendedMsMax))
     return false;
-  if (!isIncidentStillUnhealthy(knowledge, incident)) return false;
-  if (dueEscalationLevel(knowledge, agent.guard.policy, { id: incident.id, severity }, nowMs) === null) return false;
-  // Proof takes longer than a minute, so only a policy that grants by it may put off a page that is due.
-  const mayWait = awaitsProof || !isOverdue || !(isHighSeverity(incident) || needsOperator);
-  if (mayWait && urgency?.code !== 'INTRUSION_SUSPECTED' && hasRepairChance(agent, incident, nowMs)) return false;
-  // The timer keeps running, so the page goes out as soon as the backlog stops falling.
-  if (isOnlyBacklogDraining(knowledge, agent.monitor.series, incident, nowMs)) return false;
-  const [block = isUrgent ? null : noPlanRemediationBlock] = remediationBlocksOfIncident(knowledge, incident, nowMs);
-  const note = incidentNotification(agent, incident, block, nowMs);
-  const reason = note.reason ?? urgency;
-  const page = toEscalationPage(agent, { ...note, severity, reason }, incident, nowMs);
+  if (dueEscalationLevel(knowledge, agent.guard.policy, incident, nowMs) === null) return false;
+  const urgency = urgentReasons[why];
+  const [block = urgency ? null : noPlanRemediationBlock] = remediationBlocksOfIncident(knowledge, incident, nowMs);
+  // A plan that will start by itself in a moment is not blocked.
+  const decision = lastDecision(knowledge, incident);
+  const isAboutToStart =
+    urgency !== null &&
+    decision?.verdict?.effect === 'deny' &&
+    decision.outcome === null &&
+    !isDecisionBlocked(decision);
+  const note = incidentNotification(agent, incident, isAboutToStart ? null : block, nowMs);
+  const page = toEscalationPage(agent, { ...note, reason: note.reason ?? urgency }, incident, nowMs);
   if (page !== null) log.requests.push({ type: 'notify', note: page });
   return page !== null;
 }
@@ -245,34 +226,6 @@ function reportExhaustion(agent: PagingScope, log: StepLog, incident: Incident, 
   if (rung === null || (rung === 1 && news.isRepeat)) return;
   const to = pageRecipientsOf(agent.guard.policy, rung);
   log.requests.push({ type: 'notify', note: { ...note(), severity, rung, to } });
-}
-
-/**
- * Why on-call is paged at once, even during remediation: blocking an attacker does not undo a login after password
- * guessing, and a repair that is being tried has not ended the harm. Pushed telemetry can be forged, so it wakes nobody.
- */
-function urgencyOf(agent: PagingScope, incident: Incident, nowMs: number): AgentNotification['reason'] {
-  const raised = incident.signalIds.flatMap((id) => agent.knowledge.signals.get(id) ?? []);
-  if (raised.some(({ condition }) => condition?.type === 'login-after-guessing' && !condition.suspected))
-    return { rule: 'security', code: 'INTRUSION_SUSPECTED' };
-  const knowsAllPages = Math.abs(nowMs - (agent.calls.firstStepAtMs ?? nowMs)) >= handOverMs;
-  // Nobody else would learn of a SEV1 that the agent takes on alone.
-  const isUnwatched = knowsAllPages && incident.severity === 1 && unattendedRepairsOf(agent, incident).length > 0;
-  // A signal's window outlasts the harm.
-  const repairedAtMs = countedRepairAtMs(agent.knowledge, incident);
-  const isJustRepaired = repairedAtMs !== null && Math.abs(nowMs - repairedAtMs) < unattendedMsMax;
-  return isUnwatched || (raised.some(isTrustedHarm) && !isJustRepaired) ? { rule: 'harm', code: 'HARM_LASTS' } : null;
-}
-
-/**
- * True if the incident is being remediated, is waiting for another incident to be fixed first, or was muted or silenced
- * by an operator.
- */
-function isBeingHandled(knowledge: Knowledge, incident: Incident, nowMs: number): boolean {
-  const decision = lastDecision(knowledge, incident);
-  // A plan that is still checking its preconditions does not count as under way.
-  const isUnderWay = decision !== null && decision.actions.size > 0 && decision.outcome === null;
-  return isUnderWay || incident.waitsFor != null || isMutedOrSilenced(knowledge, incident.id, nowMs);
 }
 
 export function isMutedOrSilenced(knowledge: Knowledge, id: IncidentId, nowMs: number): boolean {

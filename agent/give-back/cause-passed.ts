@@ -10,7 +10,7 @@ import type { Signal } from '../../model/signal.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import { dayMs, minuteMs } from '../../model/time.ts';
 import { awaitedForRecovery } from '../analyze/health/health.ts';
-import { showsFault } from '../analyze/health/symptoms.ts';
+import { showsFault } from '../analyze/signals/meaning.ts';
 import { outstandingChanges } from '../knowledge/outstanding.ts';
 import { standingNodePredictions } from '../knowledge/predictions.ts';
 import { isInInventory } from '../monitor/inventory-index.ts';

@@ -14,7 +14,7 @@ const escalationResetMs = 60 * 60_000;
 /**
  * The escalation level (from 1) to page for an incident now. Null if the incident is acknowledged or the last page has
  * not timed out.
- * Earlier low-severity pages are ignored once the incident is SEV1 or SEV2.
+ * An earlier page does not stand in for a more severe SEV1 or SEV2 page.
  */
 export function dueEscalationLevel(
   knowledge: Knowledge,
@@ -31,7 +31,8 @@ export function dueEscalationLevel(
   const followsHandBack = (atMs: number) => atMs >= handedBackAtMs || (handedBackAtMs > nowMs && atMs <= nowMs);
   const lastPage = raisedPages(knowledge, id)
     .filter(
-      (page) => isRecent(page) && followsHandBack(page.atMs) && (isHighSeverity(page) || !isHighSeverity({ severity })),
+      (page) =>
+        isRecent(page) && followsHandBack(page.atMs) && (page.severity <= severity || !isHighSeverity({ severity })),
     )
     .toSorted((a, b) => (a.rung ?? 1) - (b.rung ?? 1))
     .at(-1);

@@ -228,3 +228,18 @@ test('an alert that outlasts its pod stays with it', () => {
   for (const name of ['worker-old', 'worker-new']) poll(nameWorker(name), [alert]).watch(5);
   expect(harness.incidents()).toMatchObject([{ entity: { id: 'worker-1' } }]);
 });
+
+const pageSeveritiesOf = ({ sent }: ReportHarness) => [
+  ...new Set(sent.flatMap((request) => (request.type === 'notify' && request.note.rung ? request.note.severity : []))),
+];
+
+test.each([
+  ['critical', 'queried', [2]],
+  ['warning', 'queried', []],
+  ['critical', 'pushed', []],
+] as const)('after 90 s, a %s alert that is %s has paged with the severities %j', (severity, trust, expected) => {
+  const harness = started({ playbooks: [] });
+  poll(harness, [harness.alert({ ...failing, severity }, { startedAtMs: harness.nowMs })], { trust }).watch(85);
+  expect(pageSeveritiesOf(harness)).toEqual([]);
+  expect(pageSeveritiesOf(harness.watch(10))).toEqual(expected);
+});

@@ -95,9 +95,9 @@ describe('an access log', () => {
       return [...sent, ...Array.from({ length: 40 }, line)];
     };
 
-  it.each([false, true])('pages as a SEV3 for a lasting share of 5xx; sampled: %s', (isSampled) => {
+  it.each([false, true])('pages as a SEV2 for a lasting share of 5xx; sampled: %s', (isSampled) => {
     const watched = suffer(answers({ isSampled }), 180, { without: /./ });
-    expect(pagesOf(watched)).toMatchObject([{ severity: 3 }]);
+    expect(pagesOf(watched)).toMatchObject([{ severity: 2 }]);
     expect(watched.run(400).summary().incidents).toEqual(['recovered']);
   });
 

@@ -1,10 +1,9 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
-import { harmLastsMs } from '../../../model/signal.ts';
 import { sum } from '../../../model/statistics.ts';
 import type { Sli, WorkCounts } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import { suspectChangesOf } from '../diagnose/suspect-changes.ts';
-import { changeShowsWithinMs } from '../incidents/timing.ts';
+import { changeShowsWithinMs, harmPagesAfterMs } from '../incidents/timing.ts';
 import { serviceDetectorName } from '../services/readings.ts';
 import { withAllCallees, workloadRef } from '../services/service-graph.ts';
 import { failingLastsMs, startUpMs } from '../services/symptoms.ts';
@@ -95,7 +94,7 @@ function findFailingLogs(context: AnalysisContext, state: BadWorkState): BadWork
 
 /** Other detectors say sooner, and more exactly, why work has stalled. */
 const isLasting = (context: AnalysisContext, reading: SliReading): boolean =>
-  hasLossLasted(context, reading, reading.reason === 'stalled' ? harmLastsMs : failingLastsMs);
+  hasLossLasted(context, reading, reading.reason === 'stalled' ? harmPagesAfterMs : failingLastsMs);
 
 function followsChange(context: AnalysisContext, { unreadyAtMs }: BadWorkState, { sli, sinceMs }: SliReading): boolean {
   const { topology, monitor, nowMs } = context;
@@ -133,6 +132,6 @@ function findingOf({ nowMs }: AnalysisContext, reading: SliReading, sinceMs: num
     model: serviceDetectorName,
     explanation: describeBadWork(reading),
     trust: 'queried',
-    ...(nowMs - sinceMs >= harmLastsMs && { harm: true }),
+    ...(nowMs - sinceMs >= harmPagesAfterMs && { harm: true }),
   };
 }

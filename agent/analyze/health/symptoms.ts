@@ -1,24 +1,16 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { type Signal, signalTraits } from '../../../model/signal.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { statement, templated } from '../../../model/statement.ts';
-import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
+import { findSeries } from '../../monitor/series-store.ts';
 import { theilSen } from '../detectors/statistics.ts';
 import { tracksOfSignal } from '../recovery/measurements.ts';
 import { checkSignalRecovery } from '../recovery/recovery.ts';
-import { recentLevels, type ServiceScope, seriesFor, valuesOf } from '../services/readings.ts';
+import { recentLevels, type SeriesScope, valuesOf } from '../services/readings.ts';
 import { taskBacklogMin } from '../services/symptoms.ts';
 import type { HealthReading } from './reading.ts';
 import type { Telemetry } from './scope.ts';
 import { isSloRecovering, sloTrend } from './slo-trend.ts';
-
-/** Whether a signal is trusted evidence that something is wrong now. Log text, hints and pushed telemetry are not. */
-export function showsFault({ kind, metric, severity, trust, condition }: Signal): boolean {
-  const { alone, from } = signalTraits[kind];
-  if (severity === 'info' || trust === 'pushed' || condition?.advisory) return false;
-  if (from === 'text') return kind === 'alert';
-  return alone === 'by-metric' ? wellKnownMetric(metric)?.alone === 'trouble' : alone === undefined;
-}
 
 /** Work that has piled up outlasts its cause. */
 export function isBacklogSymptom({ kind, entity, metric }: Signal): boolean {
@@ -61,19 +53,21 @@ export function readDraining({ analysis, pushed }: Telemetry, signal: Signal, si
   // Errors and latency do not drain: where they still miss an SLO, a falling trend may be noise.
   const isOnTheMend =
     trend !== null && isSloRecovering(trend) && (trend.level <= 1 || slo?.events || entity.kind !== 'workload');
-  if (!isOnTheMend && !(isBacklogSymptom(signal) && isQueueDraining(context, entity, sinceMs))) return null;
+  if (!isOnTheMend && !(isBacklogSymptom(signal) && queueDrainsInMs(context, entity, sinceMs) < Infinity)) return null;
   return { state: 'good', of: 'backlog', why: templated(phrase('{0} is recovering'), entity.id), sinceMs };
 }
 
-function isQueueDraining(scope: ServiceScope, queue: EntityRef, sinceMs: number): boolean {
-  return seriesFor(scope, queue, 'queue.depth').some((id) => {
-    const levels = recentLevels(scope, id).filter(({ atMs }) => atMs >= sinceMs);
-    const depths = valuesOf(levels);
-    const line = theilSen(
-      levels.map(({ atMs }) => atMs),
-      depths,
-      2,
-    );
-    return line !== null && (line.slope < 0 || (depths.includes(0) && Math.max(...depths) < taskBacklogMin));
-  });
+/** How long a queue needs to empty at its present pace. Infinite if its depth is not falling, or is not measured. */
+export function queueDrainsInMs(scope: SeriesScope, queue: EntityRef, sinceMs = -Infinity): number {
+  const id = findSeries(scope.monitor.series, queue, 'queue.depth');
+  const levels = id === null ? [] : recentLevels(scope, id).filter(({ atMs }) => atMs >= sinceMs);
+  const depths = valuesOf(levels);
+  const line = theilSen(
+    levels.map(({ atMs }) => atMs),
+    depths,
+    2,
+  );
+  if (line === null) return Infinity;
+  if (depths.includes(0) && Math.max(...depths) < taskBacklogMin) return 0;
+  return line.slope < 0 ? (depths.at(-1) ?? 0) / -line.slope : Infinity;
 }

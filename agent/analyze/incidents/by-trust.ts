@@ -123,7 +123,10 @@ export function canOpenIncident(tracked: readonly TrackedIncident[], group: Sign
   if (related.some((other) => isKnown(other) && !(group.lead && isAlertIncident(other)))) return false;
   if (isAlertGroup(group)) {
     const severity = Math.max(pushedSeverity, incidentSeverityOf(group.signals));
-    return open.filter((other) => isAlertIncident(other) && other.severity === severity).length < alertIncidentsMax;
+    const alike = open.filter(
+      (other) => isAlertIncident(other) && (other.signalSeverity ?? other.severity) === severity,
+    );
+    return alike.length < alertIncidentsMax;
   }
   return !isAtIncidentLimit(open, trust);
 }
@@ -155,7 +158,7 @@ export function isAtIncidentLimit(open: readonly Incident[], trust: Signal['trus
   return trust === 'pushed' && open.filter((one) => one.trust === trust).length >= pushedMax;
 }
 
-/** Alerts alone never page, because their own routes do. */
+/** Pushed telemetry never wakes anybody. A critical alert does so only as harm that has lasted. */
 export function highestAllowedSeverityOf(incident: Incident, group: SignalGroup): Incident['severity'] {
   return isPushed(incident) || isAlertGroup(group) ? pushedSeverity : 1;
 }

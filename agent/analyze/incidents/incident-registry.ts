@@ -18,6 +18,9 @@ export interface TrackedIncident {
    * kept for two minutes after that.
    */
   aftermathSinceMs: number | null;
+  /** Since when it has harmed work without a break; null if it does not now. */
+  harmSinceMs: number | null;
+  harmCheckedAtMs: number;
   /** When it last held a broken stage together with symptoms at other stages. */
   foldedAtMs?: number;
 }
@@ -50,6 +53,8 @@ export function trackIncident(
     quietSinceMs: null,
     diagnosedAtMs: Number.NEGATIVE_INFINITY,
     aftermathSinceMs: null,
+    harmSinceMs: null,
+    harmCheckedAtMs: Number.NEGATIVE_INFINITY,
   };
   registry.cases.set(incident.id, tracked);
   return tracked;

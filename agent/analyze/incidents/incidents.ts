@@ -2,14 +2,16 @@ import { diagnosisConditions } from '../../../model/conditions/condition-lines.t
 import { type EntityRef, entityKey, type IncidentId } from '../../../model/entity.ts';
 import { type Diagnosis, type Incident, isHighSeverity } from '../../../model/incident.ts';
 import type { Feedback } from '../../../model/incidents/feedback.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import { isAnomalySignal } from '../../knowledge/signal-shapes.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { continuesLoss, isLossIncident } from '../pipeline/losses.ts';
 import { isLeftOfSymptoms, setSymptomsAside, withCauseAsTitle } from '../pipeline/stage-incidents.ts';
+import type { ServiceScope } from '../services/readings.ts';
 import { describesRepair } from '../services/repair-aftermath.ts';
-import { isEngineSignal } from '../signals/trust.ts';
+import { isEngineSignal, isPushed } from '../signals/trust.ts';
 import { isOnlyAftermath, setEndedSignalsAside } from './aftermath.ts';
 import { hasOtherAlerts, splitAlerts } from './by-alert.ts';
 import {
@@ -34,10 +36,12 @@ import {
 } from './by-trust.ts';
 import { diagnoseIncident } from './diagnose-incident.ts';
 import { isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
+import { harmSinceMsOf } from './harm.ts';
 import { type IncidentRegistry, type TrackedIncident, trackIncident } from './incident-registry.ts';
 import { expireJoinedSignals, joinTrustedIncident, signalsJoinedTo } from './join-pushed.ts';
 import { splitBySubject } from './keep-subjects.ts';
 import { isOutageOfWork } from './lost-work.ts';
+import { outdatedSignalFilter } from './outdated-signals.ts';
 import {
   type IncidentRecoveryInput,
   markMerged,
@@ -45,10 +49,10 @@ import {
   withoutPendingRecovery,
 } from './resolve.ts';
 import { followsConsumerRollout, isExpectedOfRollout } from './rollout-signals.ts';
-import { incidentSeverityOf, warrantsIncident } from './severity.ts';
+import { incidentSeverityOf, takeOverSeverity, warrantsIncident, withSeverityAtLeast } from './severity.ts';
 import { subjectOf, titleOf } from './subject.ts';
 import { quorumsLostThrough } from './symptoms.ts';
-import { catchUpMs } from './timing.ts';
+import { catchUpMs, harmPagesAfterMs } from './timing.ts';
 
 export interface IncidentInput extends IncidentRecoveryInput {
   readonly monitor: Monitor;
@@ -65,6 +69,8 @@ export interface IncidentChanges {
 
 // An open incident is diagnosed again at this interval, as evidence accumulates.
 const diagnoseEveryMs = 5_000;
+// Reading the SLIs of every open incident at every step would be costly in a large outage.
+const checkHarmEveryMs = 3_000;
 
 export function createIncidentRegistry(): IncidentRegistry {
   return { cases: new Map(), joined: new Map(), recovered: [], suspectedAtMs: [] };
@@ -83,7 +89,10 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   const before = new Map([...registry.cases].map(([id, one]) => [id, one.incident]));
   const over: Incident[] = [];
   let number = input.nextIncidentNumber;
-  const unaccepted = input.signals.filter((signal) => !input.isAccepted?.(signal));
+  const scope = { monitor: input.monitor, topology: topologyOf(observedInventory), nowMs: input.nowMs };
+  const isOutdated = outdatedSignalFilter(scope);
+  const isAccepted = (signal: Signal) => input.isAccepted?.(signal) === true || isOutdated(signal);
+  const unaccepted = input.signals.filter((signal) => !isAccepted(signal));
   const groups = groupSignalsByTrust(unaccepted, topologyFor, input.monitor)
     .flatMap(splitAlerts)
     .flatMap((group) => splitBySubject(registry, group, input.nowMs));
@@ -118,14 +127,38 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     setSymptomsAside(one, group, input.nowMs);
     one.incident = refreshIncident(one, group, { topology, groups, ...input });
   }
-  over.push(...resolveRecoveredIncidents(registry, input));
+  over.push(...resolveRecoveredIncidents(registry, { ...input, isAccepted }));
   const diagnoses = diagnoseOpen(registry, input, topologyFor);
   for (const [first, ...others] of incidentsWithSameCause(registry))
     over.push(...others.map((other) => mergeInto(registry, first!, other, input.nowMs)));
+  updateHarm(registry, scope, unaccepted);
   const changed = [...registry.cases.values()]
     .map((one) => one.incident)
     .filter((i) => hasIncidentChanged(before.get(i.id), i));
   return { incidents: [...changed, ...over], diagnoses };
+}
+
+/** Notes since when each open incident has harmed work, and makes it a SEV2 once that has lasted. */
+function updateHarm(registry: IncidentRegistry, scope: ServiceScope, signals: readonly Signal[]): void {
+  const { nowMs } = scope;
+  const raised = new Map(signals.map((signal) => [signal.id, signal]));
+  const hasLasted = ({ harmSinceMs }: TrackedIncident) =>
+    harmSinceMs !== null && nowMs - harmSinceMs >= harmPagesAfterMs;
+  for (const tracked of registry.cases.values()) {
+    const { id, atMs, severity } = tracked.incident;
+    const isDue = atMs === nowMs || Math.abs(nowMs - tracked.harmCheckedAtMs) >= checkHarmEveryMs;
+    if (isPushed(tracked.incident) || !(isDue || (severity > 2 && hasLasted(tracked)))) continue;
+    const own = [...tracked.signals.values(), ...signalsJoinedTo(registry, id)];
+    const sinceMs = harmSinceMsOf(
+      scope,
+      tracked,
+      own.flatMap((signal) => raised.get(signal.id) ?? []),
+    );
+    // One symptom may give way to another, as when a stopped replica begins to crash-loop.
+    tracked.harmSinceMs = sinceMs === null ? null : Math.min(tracked.harmSinceMs ?? sinceMs, sinceMs, nowMs);
+    tracked.harmCheckedAtMs = nowMs;
+    if (hasLasted(tracked)) tracked.incident = withSeverityAtLeast(tracked.incident, 2, nowMs);
+  }
 }
 
 /** Lost telemetry is left out: it says nothing of what an alert on the same entity reports. */
@@ -206,6 +239,7 @@ function mergeInto(
 ): Incident {
   for (const [id, signal] of other.signals) target.signals.set(id, signal);
   registry.cases.delete(other.incident.id);
+  takeOverSeverity(target, other, nowMs);
   return markMerged(other.incident, target.incident.id, nowMs);
 }
 

@@ -10,6 +10,7 @@ import { isAlertGroup, isPushedGroup } from './by-trust.ts';
 import type { SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { type IncidentRecoveryInput, markMerged } from './resolve.ts';
+import { takeOverSeverity } from './severity.ts';
 import { onsetMsOf, sameOnsetMs } from './timing.ts';
 
 type Scope = IncidentRecoveryInput & { readonly topology: Topology };
@@ -35,7 +36,7 @@ export function signalsJoinedTo({ joined }: IncidentRegistry, id: IncidentId): S
 
 /**
  * Lists alerts and pushed signals beside the trusted incident whose fault they show. They do not become its signals, so they change
- * neither its severity nor its plans, nor when it ends.
+ * neither its plans nor when it ends. The owner's critical alert still counts as its harm.
  * @param held the incidents that these signals have opened before
  * @returns those incidents as merged; null if the signals stay apart
  */
@@ -54,7 +55,10 @@ export function joinTrustedIncident(
   if (host === undefined) return group.signals.every(({ id }) => registry.joined.has(id)) ? [] : null;
   const incidentId = host.incident.id;
   for (const signal of group.signals) registry.joined.set(signal.id, { signal, incidentId, openAtMs: nowMs });
-  for (const { incident } of held) registry.cases.delete(incident.id);
+  for (const other of held) {
+    registry.cases.delete(other.incident.id);
+    takeOverSeverity(host, other, nowMs);
+  }
   return held.map(({ incident }) => markMerged(incident, incidentId, nowMs));
 }
 

@@ -2,6 +2,8 @@ import type { Incident } from '../../../model/incident.ts';
 import { isConditionSignal, type Signal, signalTraits } from '../../../model/signal.ts';
 import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import { serviceDetectorName } from '../services/readings.ts';
+import { isPushed } from '../signals/trust.ts';
+import type { TrackedIncident } from './incident-registry.ts';
 
 /** Whether signals are enough to open an incident: one that is sufficient alone, or any two above `info`. */
 export function warrantsIncident(signals: readonly Signal[]): boolean {
@@ -30,6 +32,22 @@ export function incidentSeverityOf(signals: readonly Signal[]): Incident['severi
     detectedSeverity(detected, hasConfirmedCondition),
     ...conditions.map((one) => one.severity),
   ) as Incident['severity'];
+}
+
+/**
+ * Raises an incident's severity for a reason other than its own signals, such as lasting harm or a merge. The severity by
+ * those signals is kept beside it, so that a policy permits no more than they justify.
+ */
+export function withSeverityAtLeast(incident: Incident, severity: Incident['severity'], nowMs: number): Incident {
+  if (incident.severity <= severity) return incident;
+  return { ...incident, atMs: nowMs, severity, signalSeverity: incident.signalSeverity ?? incident.severity };
+}
+
+/** A merge never lowers the severity, nor starts the time of the harm again. Pushed telemetry has no say in either. */
+export function takeOverSeverity(target: TrackedIncident, merged: TrackedIncident, nowMs: number): void {
+  if (isPushed(merged.incident) || isPushed(target.incident)) return;
+  target.incident = withSeverityAtLeast(target.incident, merged.incident.severity, nowMs);
+  if (merged.harmSinceMs !== null) target.harmSinceMs = Math.min(target.harmSinceMs ?? Infinity, merged.harmSinceMs);
 }
 
 function detectedSeverity(signals: readonly Signal[], hasConfirmedCondition: boolean): Incident['severity'] {

@@ -1,5 +1,5 @@
 import type { Signal } from '../../../model/signal.ts';
-import { minuteMs } from '../../../model/time.ts';
+import { minuteMs, secondMs } from '../../../model/time.ts';
 
 /** What one fault causes directly begins within this time, whichever source sees it. */
 export const sameOnsetMs = 2 * minuteMs;
@@ -11,6 +11,8 @@ export const causeLateMs = minuteMs;
 export const changeShowsWithinMs = 10 * minuteMs;
 /** Time for the others to rebalance and catch up after a replica has started or a fault has ended. */
 export const catchUpMs = 2 * minuteMs;
+/** Harm that has lasted this long makes its incident a SEV2, and pages. */
+export const harmPagesAfterMs = 90 * secondMs;
 
 export const onsetMsOf = (signals: readonly Pick<Signal, 'sinceMs'>[]): number =>
   Math.min(...signals.map(({ sinceMs }) => sinceMs));

@@ -15,6 +15,8 @@ export interface ServiceScope extends Pick<AnalysisContext, 'monitor' | 'topolog
   readonly recovered?: readonly { readonly signal: Signal; readonly atMs: number }[];
 }
 
+export type SeriesScope = Pick<ServiceScope, 'monitor' | 'nowMs'>;
+
 /** Detector name on findings about a service that has been impaired for longer than a burst or a restart explains. */
 export const serviceDetectorName = 'sustained';
 
@@ -24,7 +26,7 @@ export interface Level {
   readonly value: number;
 }
 
-export function levelsOf({ monitor: { series } }: ServiceScope, id: SeriesId, fromMs: number, toMs: number): Level[] {
+export function levelsOf({ monitor: { series } }: SeriesScope, id: SeriesId, fromMs: number, toMs: number): Level[] {
   const { atMs, values } = peekSeriesWindow(series, id, fromMs - maxSampleGapMs(series, id, 0), toMs);
   const samples = Array.from(values, (value, i) => ({ atMs: atMs[i] ?? 0, value }));
   const rateAt = (sample: Level, i: number): Level[] => {
@@ -112,7 +114,7 @@ export const valuesOf = (levels: readonly Level[]): number[] => levels.map(({ va
 export const recentMs = 30_000;
 
 /** The levels that count as current: at least two samples, while the series is fresh. */
-export function recentLevels(scope: ServiceScope, id: SeriesId, toMs = scope.nowMs): Level[] {
+export function recentLevels(scope: SeriesScope, id: SeriesId, toMs = scope.nowMs): Level[] {
   return levelsOf(scope, id, toMs - Math.max(recentMs, 2.7 * (scope.monitor.series.cadenceMs[id] ?? 0)), toMs);
 }
 

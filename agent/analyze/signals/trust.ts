@@ -11,7 +11,6 @@ import { type AnalysisContext, type Finding, signalIdOf } from './finding.ts';
 
 export const isEngineSignal = ({ trust }: Pick<Signal, 'trust'>): boolean => trust === undefined;
 export const isPushed = ({ trust }: { readonly trust?: TrustLevel | undefined }): boolean => trust === 'pushed';
-export const isTrustedHarm = (signal: Signal): boolean => signal.harm === true && !isPushed(signal);
 
 /** Whether a signal is an alert that was polled under `alertsAreSymptoms`. */
 export const isAlertSymptom = ({ kind, trust }: Signal): boolean => kind === 'alert' && trust === 'queried';

@@ -7,7 +7,7 @@ import { servicesBehind } from '../../analyze/services/service-graph.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
-import { showsHarm } from '../../plan/moves/fault.ts';
+import { callsForRepair } from '../../plan/moves/fault.ts';
 import type { Execution, ExecutionContext } from '../execution.ts';
 import type { TrialReadings } from './trial.ts';
 import {
@@ -117,6 +117,6 @@ function lastingFaultOf(
   const lasting = openIncidents(knowledge)
     .flatMap(({ signalIds }) => signalIds.flatMap((id) => knowledge.signals.get(id) ?? []))
     .filter((signal) => signals.length === 0 || isOtherBacklog(signal))
-    .find((signal) => showsHarm(context, signal) && signal.sinceMs <= fixedAtMs && isBeside(signal));
+    .find((signal) => callsForRepair(context, signal) && signal.sinceMs <= fixedAtMs && isBeside(signal));
   return lasting ? statement('about', { what: lasting.entity.id, why: lasting.explanation }) : null;
 }

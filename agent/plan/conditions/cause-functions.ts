@@ -1,9 +1,9 @@
 import { isSameEntity } from '../../../model/entity.ts';
 import { canSignalTriggerAction, type Signal } from '../../../model/signal.ts';
-import { showsFault } from '../../analyze/health/symptoms.ts';
 import { activeSignals } from '../../analyze/run-detectors.ts';
 import { servicesBehind, withAllCallers } from '../../analyze/services/service-graph.ts';
 import { isServiceSymptom } from '../../analyze/services/symptoms.ts';
+import { showsFault } from '../../analyze/signals/meaning.ts';
 import { type ConditionFunction, type PlaybookConditionFacts, requireTopology } from './condition-facts.ts';
 import { isHealthy } from './service-functions.ts';
 

@@ -26,7 +26,8 @@ export interface Fault extends ProposalContext {
 
 const forecasts: readonly Signal['kind'][] = ['trend-to-limit', 'slo-at-risk'];
 
-export function showsHarm(services: ServiceScope, signal: Signal): boolean {
+/** Whether a signal is of a kind that a general move may cure. One failed replica is, though its peers keep work from harm. */
+export function callsForRepair(services: ServiceScope, signal: Signal): boolean {
   const { kind, condition, severity } = signal;
   if (severity === 'info' || isPushed(signal) || forecasts.includes(kind)) return false;
   if (condition !== undefined) return !condition.advisory && condition.dueAtMs === undefined;
@@ -57,7 +58,7 @@ export function faultOf(agent: AgentStateForPlanner, incident: Incident, nowMs: 
   const symptoms = context.signals
     .filter(
       (signal) =>
-        showsHarm(services, signal) ||
+        callsForRepair(services, signal) ||
         (isTraced && exhaustionOfSignal(signal)?.resource === 'connections') ||
         predictedHolderOf(agent, signal) !== null,
     )

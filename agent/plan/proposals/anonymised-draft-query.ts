@@ -3,10 +3,11 @@ import type { EntityRef } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { showsFault } from '../../analyze/signals/meaning.ts';
 import { consumersOf, producersOf, type Topology } from '../../monitor/topology.ts';
 import { createEntityPseudonymizer, createMetricPseudonymizer } from '../llm-ranking/ranking-query.ts';
 import { type CandidateActionOffer, candidateOffersFor } from './candidate-actions.ts';
-import { isFaultSignal, type ProposalContext } from './context.ts';
+import type { ProposalContext } from './context.ts';
 import { mayBeDrafted, stepsOfOffer, triedFor } from './draft-offers.ts';
 
 /**
@@ -95,7 +96,7 @@ export function buildLlmDraftQuery(context: ProposalContext): PreparedLlmDraftQu
  * Priority of a signal for inclusion in the prompt. A recent change ranks like a fault, because it often explains one.
  */
 function rank(signal: Signal): number {
-  return Number(isFaultSignal(signal) || signal.kind === 'changed') + Number(signal.severity === 'critical');
+  return Number(showsFault(signal, 'any') || signal.kind === 'changed') + Number(signal.severity === 'critical');
 }
 
 function describeCandidate(

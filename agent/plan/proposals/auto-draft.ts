@@ -1,5 +1,6 @@
 import type { Incident } from '../../../model/incident.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { showsFault } from '../../analyze/signals/meaning.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { lastModelDecision } from '../../knowledge/model-decisions.ts';
@@ -7,7 +8,7 @@ import type { StepLog } from '../../step-log.ts';
 import { currentDecision, incidentPlanningOf } from '../planner-state.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { whyClosedToProposals } from './admit.ts';
-import { investigationContext, isFaultSignal } from './context.ts';
+import { investigationContext } from './context.ts';
 import { requestLlmDraft } from './draft.ts';
 import { draftInTheWayOf } from './draft-schedule.ts';
 import { isHardIncident, sharedInvestigationRecord } from './hard-incidents.ts';
@@ -57,7 +58,8 @@ export function draftForStalledIncidents(agent: AgentStateForProposals, log: Ste
     // Restart the timer, so that an LLM request that cannot be sent now is retried after the same delay.
     idleSinceMs.set(id, nowMs);
     const context = investigationContext(agent, id, nowMs);
-    if (!isProposalRefusal(context) && context.signals.some(isFaultSignal)) requestLlmDraft(agent, log, context, null);
+    if (!isProposalRefusal(context) && context.signals.some((signal) => showsFault(signal, 'any')))
+      requestLlmDraft(agent, log, context, null);
   }
 }
 

@@ -7,6 +7,7 @@ import type { Plan, PlanStep, Proposer, Verification } from '../../../model/plan
 import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
+import { showsFault } from '../../analyze/signals/meaning.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import { blastRadiusOf } from '../../guard/blast-radius.ts';
 import { disruptionOf } from '../../guard/disruption.ts';
@@ -18,7 +19,7 @@ import { withJobRestoreDetails } from '../candidates/restore-facts.ts';
 import { finalizePlan, riskClassOrder } from '../playbooks/bind-playbook.ts';
 import { withRevertedFields } from '../vetoes/reverts.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
-import { isFaultSignal, type ProposalContext } from './context.ts';
+import type { ProposalContext } from './context.ts';
 
 /** Minimum delay before a proposal is verified. A playbook may set a longer one. */
 const afterMsMin = 10_000;
@@ -201,7 +202,7 @@ function defaultClears({ signals }: ProposalContext, candidates: readonly Candid
   // Lifting a block cures nothing, so it is verified by the firewall alone.
   if (candidates.every(({ step }) => containmentKindLiftedBy(step.action.name) === 'block')) return [];
   const isMeasured = ({ kind }: Signal) => !['view', 'text'].includes(signalTraits[kind]?.from);
-  const faults = signals.filter(isFaultSignal);
+  const faults = signals.filter((signal) => showsFault(signal, 'any'));
   const actions = candidates
     .map(({ step }) => step.action)
     .filter(({ name }) => name !== 'node.drain' && name !== 'node.cordon');

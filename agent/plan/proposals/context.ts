@@ -1,7 +1,7 @@
 import { type EntityRef, type IncidentId, isSameEntity, noIncident } from '../../../model/entity.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import type { Inventory } from '../../../model/inventory.ts';
-import { type Signal, signalTraits } from '../../../model/signal.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import type { AgentStateForGuard } from '../../guard/guard.ts';
 import { openIncidents, symptomAlertsOf } from '../../knowledge/incident-queries.ts';
@@ -76,11 +76,6 @@ function contextOn(agent: ContextScope, incident: Incident, inventory: Inventory
     facts: conditionFacts({ monitor, analysis, knowledge: agent.knowledge, holds: [], nowMs }),
     nowMs,
   };
-}
-
-/** Whether a signal indicates a fault, rather than a hint or a change notification. */
-export function isFaultSignal({ kind, severity }: Signal): boolean {
-  return severity !== 'info' && kind !== 'changed' && signalTraits[kind]?.alone !== 'hint';
 }
 
 /** Stands in for the incident of a proposal that has none. */

@@ -3,11 +3,12 @@ import { type EntityKey, type EntityKind, type EntityRef, entityKey } from '../.
 import type { Instance } from '../../../model/inventory.ts';
 import { proposalStepsMax } from '../../../model/plans/proposal.ts';
 import { calleesOf, servicesBehind, workloadRef } from '../../analyze/services/service-graph.ts';
+import { showsFault } from '../../analyze/signals/meaning.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import { consumersOf, producersOf, queuesReadBy, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
 import { revertibleObjectOf } from '../vetoes/reverts.ts';
-import { isFaultSignal, type ProposalContext } from './context.ts';
+import type { ProposalContext } from './context.ts';
 
 export interface RelevantEntity {
   readonly entity: EntityRef;
@@ -72,7 +73,7 @@ function seedsOf({ incident, diagnosis, signals, topology }: ProposalContext): R
       })),
     ),
     { entity: incident.entity, weight: 1 },
-    ...signals.map((signal) => ({ entity: signal.entity, weight: isFaultSignal(signal) ? 1 : 0.6 })),
+    ...signals.map((signal) => ({ entity: signal.entity, weight: showsFault(signal, 'any') ? 1 : 0.6 })),
   ];
 }
 

@@ -5,13 +5,14 @@ import { patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { ManualRepair, UndoMove } from '../../../model/plans/moves.ts';
 import { causesByElimination } from '../../analyze/services/repair-aftermath.ts';
+import { showsFault } from '../../analyze/signals/meaning.ts';
 import type { PlanTrial } from '../../knowledge/plan-trials.ts';
 import { knowledgeRetentionMs } from '../../knowledge/summaries.ts';
 import type { Fault } from '../moves/fault.ts';
 import { explainsWhy, workloadsBehind } from '../moves/workload-facts.ts';
 import { effectKeyOf } from '../plan-effects.ts';
 import { causeOf } from '../proposals/compose.ts';
-import { isFaultSignal, type ProposalContext, proposalContext } from '../proposals/context.ts';
+import { type ProposalContext, proposalContext } from '../proposals/context.ts';
 import { isProposalRefusal, type ProposalRefusal } from '../proposals/refusal.ts';
 import type { Situation } from '../situation.ts';
 
@@ -130,7 +131,7 @@ function fitsRepair(fault: Fault, repair: ManualRepair): boolean {
 }
 
 function fitsProposal(context: ProposalContext | ProposalRefusal, { plan }: PlanTrial): boolean {
-  if (isProposalRefusal(context) || !context.signals.some(isFaultSignal)) return false;
+  if (isProposalRefusal(context) || !context.signals.some((signal) => showsFault(signal, 'any'))) return false;
   const { kind, entity } = causeOf(context, []);
   // Without a diagnosis, only the symptoms tell faults apart.
   const sharesSymptom = plan.proposal?.clears.some((old) =>

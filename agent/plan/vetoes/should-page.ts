@@ -2,7 +2,7 @@ import { entityKey } from '../../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../../model/incident.ts';
 import { dueEscalationLevel } from '../../guard/escalation.ts';
 import type { AgentStateForGuard } from '../../guard/guard.ts';
-import { hasRepairChance } from '../../guard/repair-chance.ts';
+import { awaitsTrial } from '../../guard/unattended-trials.ts';
 import { externalSilenceOf, isIncidentStillUnhealthy } from '../../knowledge/incident-queries.ts';
 import { activeMuteOf } from '../../knowledge/notifications.ts';
 import { quietPeriodMs } from '../../policy/workload-limits.ts';
@@ -12,7 +12,7 @@ import { quietPeriodMs } from '../../policy/workload-limits.ts';
  * - an operator already knows, or has just acted on the entity;
  * - the incident is muted, or silenced in an external alerting system;
  * - an approved patch is still being verified;
- * - the agent may still end it alone;
+ * - an unattended trial may still end it;
  * - the incident is SEV1 or SEV2, which are paged separately.
  */
 export function canPlanPage(
@@ -34,5 +34,5 @@ export function canPlanPage(
       Math.abs(nowMs - observedAtMs) < quietPeriodMs(entity, policy.limits, monitor.inventory),
   );
   if (isOperatorActive || dueEscalationLevel(knowledge, policy, incident, nowMs) !== 1) return false;
-  return !hasRepairChance({ knowledge, monitor, guard }, incident, nowMs);
+  return !awaitsTrial({ knowledge, monitor }, incident, null, nowMs);
 }

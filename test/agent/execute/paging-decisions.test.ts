@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { trackIncident } from '../../../agent/analyze/incidents/incident-registry.ts';
+import { createIncidentRegistry } from '../../../agent/analyze/incidents/incidents.ts';
 import type { AgentNotification, CoreInput } from '../../../agent/core.ts';
 import { createPagingState, pageAfterAction, pageOnCall, recordPage } from '../../../agent/execute/paging.ts';
 import { failedCheck } from '../../../agent/guard/check.ts';
@@ -81,6 +83,7 @@ function pagingAfter(...records: AgentRecord[]) {
   const agent = {
     calls: createPagingState(),
     knowledge: createKnowledge(),
+    analysis: { incidents: createIncidentRegistry() },
     guard: { policy },
     monitor: createMonitor({ clusterId: 'test' }),
   };
@@ -376,7 +379,10 @@ test.each([
   expect(pagesAt(49_999, 50_000)).toEqual(times);
 });
 
-test('a falling backlog pages only once it has stopped falling', () => {
+test.each([
+  ['has stopped falling', [900, 600, 900]],
+  ['needs over ten minutes to drain', [6_000, 5_900, 5_890]],
+])('a falling backlog pages only once it %s', (_, depths) => {
   const level = { entity: 'orders', metric: 'queue.depth', unit: '{message}', value: 900, bound: 50, rises: true };
   const { agent, pagesAt } = pagingAfter(
     incident({ signalIds: [], pendingRecovery: statement('awaits-level', level) }),
@@ -390,7 +396,7 @@ test('a falling backlog pages only once it has stopped falling', () => {
     type: 'gauge',
     unit: level.unit,
   } as const;
-  const pages = [900, 600, 900].flatMap((value, i) => {
+  const pages = depths.flatMap((value, i) => {
     const observedAtMs = 40_000 + i * 10_000;
     ingestObservations(agent.monitor, observedAtMs, [{ ...depth, observedAtMs, value }]);
     return pagesAt(observedAtMs);
@@ -398,51 +404,55 @@ test('a falling backlog pages only once it has stopped falling', () => {
   expect(pages).toEqual([60_000]);
 });
 
-test.each([
-  ['work', 50_000],
-  ['readiness', 1],
-] as const)('harm that is still reported after a success verified by %s pages at %d ms', (verifiedBy, atMs) => {
-  const harm: Signal = { ...sample.signal, harm: true };
-  const { pagesAt } = pagingAfter(harm, ...planned(), { ...sample.outcome, verifiedBy });
-  expect(pagesAt(1, 49_999, 50_000)[0]).toBe(atMs);
-});
-
-describe('under a policy that acts alone on proof, harm pages', () => {
+describe('harm that began at 0', () => {
   const harm: Signal = { ...sample.signal, atMs: 0, sinceMs: 0, harm: true };
   const running = [...planned({ state: 'verifying' }), sample.action];
   const answers = [{ person: { id: 'ann', via: 'cli' }, answer: 'approve', atMs: 0, reason: null }] as const;
-  test.each<[string, AgentRecord[], number]>([
-    ['after 90 s without a move', [], 90_000],
-    ['at once if the move is denied', [...planned(), denial('GUARD_WINDOW')], 1],
-    ['at once if the agent is paused', [control('paused')], 1],
-    ['after 5 min of a repair', running, 300_000],
-    ['after 5 min despite a success', [...running, { ...sample.outcome, result: 'succeeded' }], 300_000],
-    ['at once after a failed trial', [...running, { ...sample.outcome, result: 'failed' }], 1],
-    ['at once as a SEV1', [...planned({ severity: 1 }), sample.action], 1],
-    [
-      'after 90 s of an approved plan',
-      [...running, { ...sample.approval, state: 'approved', answers } as AgentRecord],
-      90_000,
-    ],
-  ])('%s', (_, records, atMs) => {
+  const approved = { ...sample.approval, state: 'approved', answers } as AgentRecord;
+
+  function firstPageAtMs(rule: Partial<(typeof policy.rules)[number]>, records: AgentRecord[]) {
     const { agent, pagesAt } = pagingAfter(harm, ...records);
-    agent.guard.policy = { ...policy, rules: policy.rules.map((rule) => ({ ...rule, evidence: 'proven' })) };
-    expect(pagesAt(1, 89_999, 90_000, 299_999, 300_000)[0]).toBe(atMs);
+    trackIncident(agent.analysis.incidents, incident()).harmSinceMs = 0;
+    agent.guard.policy = { ...policy, rules: policy.rules.map((given) => ({ ...given, ...rule })) };
+    return pagesAt(1, 49_999, 50_000, 89_999, 90_000, 119_999, 120_000, 299_999, 300_000)[0];
+  }
+
+  test.each<[string, AgentRecord[], number]>([
+    ['after 90 s without a repair', [], 90_000],
+    ['after 50 s if the repair is denied', [...planned(), denial('GUARD_WINDOW')], 50_000],
+    ['after 50 s if the agent is paused', [control('paused')], 50_000],
+    ['after 5 min of an unattended trial', running, 300_000],
+    ['50 s after a success that did not end it', [...running, { ...sample.outcome, atMs: 70_000 }], 120_000],
+    ['without waiting for a trial that has failed', [...running, { ...sample.outcome, result: 'failed' }], 90_000],
+    ['after 90 s of an approved plan', [...running, approved], 90_000],
+  ])('pages under a policy that repairs on proof %s', (_, records, atMs) => {
+    expect(firstPageAtMs({ evidence: 'proven' }, records)).toBe(atMs);
   });
 
   test.each<[string, AgentRecord[], number]>([
-    ['within a minute without a move', [], 50_000],
-    ['within a minute of a success that did not end it', [...running, sample.outcome], 50_000],
-    ['after 5 min of a repair', running, 300_000],
-  ])('where no rule asks for proof, %s', (_, records, atMs) => {
-    expect(pagingAfter(harm, ...records).pagesAt(1, 49_999, 50_000, 300_000)[0]).toBe(atMs);
+    ['after 50 s without a repair', [], 50_000],
+    ['50 s after a success that did not end it', [...running, sample.outcome], 50_000],
+    ['after 90 s of an approved plan', [...running, approved], 90_000],
+    ['after 5 min of an unattended trial', running, 300_000],
+  ])('pages under any other policy %s', (_, records, atMs) => {
+    expect(firstPageAtMs({}, records)).toBe(atMs);
   });
+});
 
-  test('at once where every rule asks', () => {
-    const { agent, pagesAt } = pagingAfter(harm);
-    agent.guard.policy = { ...policy, rules: policy.rules.map((rule) => ({ ...rule, effect: 'ask' })) };
-    expect(pagesAt(1)).toEqual([1]);
-  });
+test.each([
+  [1, 1],
+  [2, null],
+] as const)('after a SEV2 page, a SEV%d page about an action is sent with the severity %s', (severity, expected) => {
+  const note: AgentNotification = { severity, title: why, text: [], incidentId, decisionId: 'D-1', reason };
+  expect(pageAfterAction(pagingAfter(call()).agent, note, 7_000)?.severity ?? null).toBe(expected);
+  expect(pageAfterAction(pagingAfter(call({ severity: 1 })).agent, note, 7_000)).toBeNull();
+});
+
+test('an incident that rises to SEV1 pages at once, also after a SEV2 page', () => {
+  const { record, pagesAt } = pagingAfter(call());
+  expect(pagesAt(1, 30_000)).toEqual([]);
+  record(incident({ severity: 1 }));
+  expect(pagesAt(30_001)).toEqual([30_001]);
 });
 
 test('a page for an outcome is not repeated in its own step', () => {
@@ -452,7 +462,7 @@ test('a page for an outcome is not repeated in its own step', () => {
   expect(log.requests.filter(({ type }) => type === 'notify')).toHaveLength(1);
 });
 
-test('a new leader awaits the pages of an outage before it pages for a SEV1 that it repairs alone', () => {
+test('a new leader awaits the pages of an outage before it pages for a SEV1', () => {
   const { pagesAt } = pagingAfter(...planned({ severity: 1, state: 'verifying' }), sample.action);
   expect(pagesAt(1, 20_000, 20_001)).toEqual([20_001]);
 });

@@ -155,15 +155,16 @@ describe('a SEV1 incident whose plan the guard denies', () => {
     expect(pagesAbout(agent, sev1IncidentOf(agent))).toHaveLength(1);
   });
 
-  test('sends no page while it is silenced', () => {
-    const agent = startAgent({ restart: 'deny', faults: quorumLost });
+  test('sends no further page while it is silenced', () => {
+    const escalation = '[{ to: oncall }, { to: admins, after: 5m }]';
+    const agent = startAgent({ restart: 'deny', faults: quorumLost, escalation });
     agent.runForMs(130_000);
     const { id: incidentId } = sev1IncidentOf(agent);
     expect(agent.submit('unix:maria', { type: 'silence', incidentId, forMs: 600_000, why: 'known' }).ok).toBe(true);
     agent.runForMs(9 * 60_000);
-    expect(agent.ofType('call')).toEqual([]);
-    agent.runForMs(3 * 60_000);
     expect(agent.ofType('call')).toHaveLength(1);
+    agent.runForMs(90_000);
+    expect(agent.ofType('call')).toHaveLength(2);
   });
 });
 

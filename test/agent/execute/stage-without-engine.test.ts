@@ -1,10 +1,16 @@
 import { expect, test } from 'vitest';
-import { isStageFaultWithoutEngine } from '../../../agent/execute/needs-operator.ts';
+import { isUnattended } from '../../../agent/execute/paging-rule.ts';
+import type { Incident } from '../../../model/incident.ts';
+import { incident } from '../../views/records.ts';
 import { Line } from '../pipeline/line.ts';
 
-const { monitor } = new Line().harness.run(6).agent;
+const { agent } = new Line().harness.run(6);
+const { monitor } = agent;
 const queriedOnly = monitor.integrations.map((one) => ({ ...one, trust: 'queried' as const }));
 const stall = { severity: 3, trust: 'queried', entity: { kind: 'queue', id: 'shipping' } } as const;
+
+const needsPerson = (change: Partial<Incident>, integrations = monitor.integrations) =>
+  isUnattended({ ...agent, monitor: { ...monitor, integrations } }, { ...incident, ...stall, ...change }, 0);
 
 test.each([
   ['a SEV3 of a stage', true, {}],
@@ -12,10 +18,9 @@ test.each([
   ['pushed telemetry', false, { trust: 'pushed' }],
   ['another entity', false, { entity: { kind: 'node', id: 'a' } }],
 ] as const)('without an engine, %s pages: %s', (_, pages, change) => {
-  expect(isStageFaultWithoutEngine({ ...stall, ...change }, { ...monitor, integrations: queriedOnly })).toBe(pages);
+  expect(needsPerson(change, queriedOnly)).toBe(pages);
 });
 
-test('beside an engine, or without a pipeline, it does not apply', () => {
-  expect(isStageFaultWithoutEngine(stall, monitor)).toBe(false);
-  expect(isStageFaultWithoutEngine(stall, { integrations: queriedOnly })).toBe(false);
+test('beside an engine it does not apply', () => {
+  expect(needsPerson({})).toBe(false);
 });

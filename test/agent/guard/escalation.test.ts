@@ -76,9 +76,10 @@ test('a page at the instant of an approval is not due again', () => {
   expect(dueAfter(5, page(4, 1), answer('approve', 5))).toBe(1);
 });
 
-test('a SEV3 page does not count once the incident is SEV1', () => {
+test('a less severe page does not count once the incident is SEV1', () => {
   expect(dueAfter(5, page(0, 1, 3))).toBe(1);
-  expect(dueAfter(5, page(0, 1, 2))).toBeNull();
+  expect(dueAfter(5, page(0, 1, 2))).toBe(1);
+  expect(dueAfter(5, page(0, 1, 1))).toBeNull();
 });
 
 test('without an escalation policy, the approvers are paged', () => {

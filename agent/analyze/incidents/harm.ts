@@ -1,0 +1,159 @@
+import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
+import { harmLastsMs, type Signal } from '../../../model/signal.ts';
+import type { Sli, SliState } from '../../../model/telemetry/sli.ts';
+import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
+import { hasNoReadyReplica, queuesReadBy } from '../../monitor/topology.ts';
+import { type ServiceScope, serviceDetectorName } from '../services/readings.ts';
+import {
+  calleesOf,
+  callersOf,
+  exportedBy,
+  sendersOf,
+  servicesBehind,
+  withAllCallers,
+} from '../services/service-graph.ts';
+import { showsFault, showsHarm } from '../signals/meaning.ts';
+import { isAlertSymptom, isPushed } from '../signals/trust.ts';
+import { applicationStateOf, slisServedBy } from '../slis/application-state.ts';
+import { isStillFailing, slisBeside } from '../slis/bad-work.ts';
+import { rateSliOf } from '../slis/rate-slis.ts';
+import { readSli } from '../slis/read-sli.ts';
+import type { TrackedIncident } from './incident-registry.ts';
+import { onsetMsOf } from './timing.ts';
+
+/**
+ * Since when an incident has harmed work, or null if it does not now. Severity and paging both rest on this answer,
+ * which does not depend on the policy or on any repair.
+ * @param signals its raised signals, and the owner's alerts that show the same fault
+ */
+export function harmSinceMsOf(
+  scope: ServiceScope,
+  tracked: TrackedIncident,
+  signals: readonly Signal[],
+): number | null {
+  const faults = signals.filter(isPresentFault);
+  const shown = signals.filter(showsHarm);
+  const observedSinceMs = Math.min(
+    badWorkSinceMs(scope, faults),
+    outageSinceMs(scope, faults),
+    onsetMsOf(shown.filter((signal) => isAlertSymptom(signal) || !isContradicted(scope, signal))),
+  );
+  // What began before the agent was watching counts from then, so that it has time to start what has crashed.
+  const watchedSinceMs = Math.min(tracked.incident.openedAtMs, scope.monitor.beganAtMs ?? 0);
+  const sinceMs = Math.min(
+    Math.max(watchedSinceMs, observedSinceMs),
+    ...shown.filter(({ harm }) => harm).map(reportedSinceMs),
+    uncountedSymptomSinceMs(scope, tracked, faults),
+  );
+  return Number.isFinite(sinceMs) ? sinceMs : null;
+}
+
+/** Conditions and levels are marked as harm after `harmLastsMs` of it, which may have begun before they were raised. */
+const reportedSinceMs = ({ kind, sinceMs, atMs }: Signal): number =>
+  kind === 'condition' || kind === 'level-high' ? Math.min(sinceMs, atMs - harmLastsMs) : sinceMs;
+
+/** A forecast, advice or a gap in telemetry harms no work yet. An error in a log may be all that shows a fault. */
+function isPresentFault(signal: Signal): boolean {
+  const { kind, condition } = signal;
+  const isForecast = kind === 'trend-to-limit' || kind === 'slo-at-risk' || condition?.dueAtMs !== undefined;
+  return (
+    showsFault(signal, 'any') && !isPushed(signal) && !isForecast && !condition?.advisory && !kind.startsWith('data-')
+  );
+}
+
+const workloadsOf = ({ topology }: ServiceScope, faults: readonly Signal[]): string[] => [
+  ...new Set(
+    faults
+      .flatMap(({ entity, condition }) => [entity, ...(condition?.explains ?? [])])
+      .flatMap((entity) => servicesBehind(topology, entity)),
+  ),
+];
+
+/** Since when an SLI whose work passes through the faulty workloads has been bad. Work that is catching up needs nobody. */
+function badWorkSinceMs(scope: ServiceScope, faults: readonly Signal[]): number {
+  if (faults.length === 0) return Infinity;
+  const bad = slisServedBy(scope, workloadsOf(scope, faults))
+    .filter((sli) => !isPushedSli(sli))
+    .map((sli) => readSli(scope, sli, { onsetMs: onsetMsOf(faults) }))
+    .filter(({ state, reason }) => state === 'bad' && reason !== 'catching-up')
+    .filter((reading) => reading.reason !== 'failing' || isStillFailing(scope, reading));
+  return onsetMsOf(bad);
+}
+
+/** Since when a needed workload has had no ready replica, which is since its last replica failed. */
+function outageSinceMs(scope: ServiceScope, faults: readonly Signal[]): number {
+  const critical = faults.filter(({ severity }) => severity === 'critical');
+  const down = workloadsOf(scope, critical).filter(
+    (id) => hasNoReadyReplica(scope.topology, id) && isNeeded(scope, id),
+  );
+  return Math.min(
+    ...down.map((id) => {
+      const own = critical.filter((signal) => workloadsOf(scope, [signal]).includes(id));
+      return Math.max(...[...Map.groupBy(own, ({ entity }) => entity.id).values()].map(onsetMsOf));
+    }),
+  );
+}
+
+/**
+ * Where no count shows that a needed workload's work is good, a lasting symptom of its service or its program stands in
+ * for the count. It does not tell when the harm began, so the time runs from the opening of the incident at the earliest.
+ */
+function uncountedSymptomSinceMs(scope: ServiceScope, tracked: TrackedIncident, faults: readonly Signal[]): number {
+  const symptoms = faults.filter((signal) => {
+    const { model, condition } = signal;
+    const isOfProgram =
+      (condition?.program !== undefined || condition?.type === 'errors-logged') && condition.severity <= 3;
+    return (model === serviceDetectorName || isOfProgram) && !isContradicted(scope, signal);
+  });
+  // A counter also stops when demand ends, and logged errors may be harmless. They need an alert or a blamed change too.
+  const isWeak = symptoms.every(({ kind, condition }) => kind === 'counter-stopped' || condition?.suspected);
+  const cause = tracked.diagnosis?.causes[0]?.kind;
+  if (isWeak && !faults.some(isAlertSymptom) && cause !== 'bad-deploy' && cause !== 'config-error') return Infinity;
+  return Math.max(tracked.incident.openedAtMs, onsetMsOf(symptoms));
+}
+
+/** Whether a symptom is no harm after all, because the workloads behind it are not needed, or their work is good. */
+function isContradicted(scope: ServiceScope, { entity }: Signal): boolean {
+  const hasGoodWork = (id: string): boolean => {
+    const counted = stateOf(scope, slisCovering(scope, id));
+    // Consumers that work at their usual rate say nothing about a backlog.
+    if (counted !== 'unknown' || entity.kind === 'queue') return counted === 'good';
+    const ratesOf = (ids: Iterable<string>) => [...ids].flatMap((of) => rateSliOf(scope, of) ?? []).filter(canConfirm);
+    const callers = withAllCallers(scope.topology, [id]).difference(new Set([id]));
+    return [callers, [id]].some((ids) => stateOf(scope, ratesOf(ids)) === 'good');
+  };
+  const ids = servicesBehind(scope.topology, entity);
+  return ids.length > 0 && ids.every((id) => !isNeeded(scope, id) || hasGoodWork(id));
+}
+
+/**
+ * Not every dependency is known, so a workload is needed unless something shows otherwise: it only monitors, its engine
+ * routes nothing to it, or it stands apart from a known graph of services whose work is good without it.
+ */
+function isNeeded(scope: ServiceScope, id: string): boolean {
+  const { topology } = scope;
+  if (callersOf(topology, id).length > 0) return !infrastructureName.test(id) && sendersOf(topology, id).length === 0;
+  if (infrastructureName.test(id) || exportedBy(topology, id).length > 0) return false;
+  if (topology.workloads.get(id)?.carriesNoService) return false;
+  if (calleesOf(topology, id).length > 0 || queuesReadBy(topology, id).length > 0) return true;
+  const others = slisBeside(scope, [id]).filter(({ isTrusted }) => isTrusted);
+  const isGraphKnown = others.some(({ workloadId }) => calleesOf(topology, workloadId).length > 0);
+  return !isGraphKnown || others.some(({ workloadId }) => workloadId === id) || stateOf(scope, others) !== 'good';
+}
+
+/**
+ * The trusted SLIs that can show a workload's work to be good: its own, and those of the callers that wait for its
+ * answer. The SLI of a service that only queues jobs for it is not among them.
+ */
+export function slisCovering({ monitor, topology }: ServiceScope, id: string): Sli[] {
+  const waiting = withAllCallers(topology, [id]);
+  return monitor.work
+    .list()
+    .filter(canConfirm)
+    .filter(({ workloadId }) => [workloadId, ...sendersOf(topology, workloadId)].some((served) => waiting.has(served)));
+}
+
+const canConfirm = ({ isTrusted, cannotConfirm }: Sli): boolean => isTrusted && !cannotConfirm;
+
+const stateOf = (scope: ServiceScope, slis: readonly Sli[]): SliState =>
+  applicationStateOf(slis.map((sli) => readSli(scope, sli)));

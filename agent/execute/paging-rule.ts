@@ -1,0 +1,120 @@
+import { type Incident, isHighSeverity } from '../../model/incident.ts';
+import { isWorkProtectionVeto } from '../../model/inventory.ts';
+import type { ReasonCode } from '../../model/plans/reason-codes.ts';
+import { minuteMs, secondMs } from '../../model/time.ts';
+import { aftermathMs } from '../analyze/diagnose/rank-changes.ts';
+import { queueDrainsInMs } from '../analyze/health/symptoms.ts';
+import type { IncidentRegistry } from '../analyze/incidents/incident-registry.ts';
+import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
+import { showsHarm } from '../analyze/signals/meaning.ts';
+import type { Guard } from '../guard/guard.ts';
+import { awaitsTrial } from '../guard/unattended-trials.ts';
+import {
+  isBlockedBeforeSloLoss,
+  isDecisionBlocked,
+  lastDecision,
+  remediationBlocksOfIncident,
+} from '../knowledge/blocks.ts';
+import { isIncidentStillUnhealthy } from '../knowledge/incident-queries.ts';
+import type { Knowledge } from '../knowledge/knowledge.ts';
+import { hasEngine, type Monitor } from '../monitor/monitor.ts';
+import type { Policy } from '../policy/policy.ts';
+import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
+
+/** How long an incident that needs a person may go unattended. With 10 s for delivery, the page arrives within a minute. */
+export const unattendedMsMax = 50 * secondMs;
+/** How long a new leader may take to receive the pages that were sent while the store was away. */
+const handOverMs = 20 * secondMs;
+/** A backlog that needs longer than this to drain is worth a page. */
+const drainsWithinMs = 10 * minuteMs;
+
+export interface PagingRuleScope {
+  readonly knowledge: Knowledge;
+  readonly monitor: Monitor;
+  readonly analysis: { readonly incidents: Pick<IncidentRegistry, 'cases'> };
+  readonly guard: { readonly policy: Pick<Policy, 'mode' | 'rules'> } & Partial<Pick<Guard, 'mode' | 'stop'>>;
+}
+
+interface PagingClocks {
+  readonly nowMs: number;
+  /** How long this agent has been the leader. */
+  readonly ledMs: number;
+  /** How long `isUnattended` has held. */
+  readonly unattendedMs: number;
+}
+
+/**
+ * The rule that pages: why an incident calls for a person now, or null if it does not.
+ * 1. A break-in and a SEV1 page at once. So does an action that made things worse, through `pageAfterAction`.
+ * 2. Harm pages after 90 s. An unattended trial may put that off until 5 min after the harm began.
+ * 3. What else needs a person pages after 50 s in which nobody has worked on it.
+ */
+export function reasonToPage(
+  scope: PagingRuleScope,
+  incident: Incident,
+  { nowMs, ledMs, unattendedMs }: PagingClocks,
+): 'intrusion' | 'harm' | 'unattended' | null {
+  if (!isIncidentStillUnhealthy(scope.knowledge, incident) || isBacklogDraining(scope, incident, nowMs)) return null;
+  const raised = incident.signalIds.flatMap((id) => scope.knowledge.signals.get(id) ?? []);
+  if (raised.some(({ condition }) => condition?.type === 'login-after-guessing' && !condition.suspected))
+    return 'intrusion';
+  if (incident.severity === 1) return ledMs >= handOverMs ? 'harm' : null;
+
+  const harmSinceMs = scope.analysis.incidents.cases.get(incident.id)?.harmSinceMs ?? null;
+  const hasHarmLasted = harmSinceMs !== null && nowMs - harmSinceMs >= harmPagesAfterMs;
+  const isTrialAwaited = () => awaitsTrial(scope, incident, harmSinceMs, nowMs);
+  if (hasHarmLasted && !isTrialAwaited()) return 'harm';
+
+  if (unattendedMs < unattendedMsMax) return null;
+  // Proving a cause takes longer than 50 s, so an agent that repairs on proof has the whole time of rule 2.
+  const decision = lastDecision(scope.knowledge, incident);
+  const mayStartTrial = harmSinceMs !== null && raised.some(showsHarm) && !(decision && isDecisionBlocked(decision));
+  return repairsOnProof(scope) && (mayStartTrial || isTrialAwaited()) ? null : 'unattended';
+}
+
+/** Whether an incident needs a person, whatever it does to work, while no plan is under way for it or for its cause. */
+export function isUnattended({ knowledge, monitor }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
+  const decision = lastDecision(knowledge, incident);
+  // A plan that is still checking its preconditions does not count as under way.
+  if (incident.waitsFor != null || (decision?.outcome === null && decision.actions.size > 0)) return false;
+  if (isHighSeverity(incident) && !isSevereByPredictionsAlone(knowledge, incident)) return true;
+  // Elsewhere a playbook pages for a broken stage of a pipeline, but no playbook runs without an engine.
+  const { trust, severity, entity } = incident;
+  if (trust === 'queried' && severity === 3 && !hasEngine(monitor.integrations) && monitor.pipeline.nodeOf(entity))
+    return true;
+  return isBlockedBeforeSloLoss(knowledge, incident) || isRefusedForGood(knowledge, incident, nowMs);
+}
+
+const lastingDenials: readonly ReasonCode[] = [
+  'GUARD_SHARED_CAUSE',
+  'GUARD_FUTILE_RESTART',
+  'GUARD_NODES_FAULTY',
+  'GUARD_NODE_BUDGET',
+  'GUARD_SAME_DEFECT',
+];
+
+/** Whether the agent refuses a repair for a reason that only a person can remove, or has vetoed every restart of a hang. */
+function isRefusedForGood(knowledge: Knowledge, incident: Incident, nowMs: number): boolean {
+  const options = knowledge.options.get(incident.id)?.options ?? [];
+  const isHang = knowledge.diagnoses.get(incident.id)?.causes[0]?.kind === 'instance-hang';
+  const isAllVetoed = options.length > 0 && options.every(({ droppedBecause }) => droppedBecause !== null);
+  if (isHang && isAllVetoed && nowMs - incident.openedAtMs >= aftermathMs) return true;
+  return remediationBlocksOfIncident(knowledge, incident, nowMs).some(
+    ({ code, found }) =>
+      lastingDenials.includes(code) || (found?.code === 'objection' && isWorkProtectionVeto(found.values.objection)),
+  );
+}
+
+function repairsOnProof({ knowledge, guard: { policy, mode = policy.mode, stop } }: PagingRuleScope): boolean {
+  if (stop || knowledge.paused !== null || (mode !== 'guarded' && mode !== 'autonomous')) return false;
+  return policy.rules.some(({ effect, evidence }) => effect === 'auto' && evidence === 'proven');
+}
+
+/** Whether the fault is over, and only a backlog is left that will soon be gone. */
+function isBacklogDraining({ knowledge, monitor }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
+  const { pendingRecovery, signalIds } = incident;
+  if (pendingRecovery?.code !== 'awaits-level' || signalIds.some((id) => knowledge.signals.has(id))) return false;
+  const { entity, metric } = pendingRecovery.values;
+  if (typeof entity !== 'string' || (metric !== 'queue.depth' && metric !== 'queue.oldest_age')) return false;
+  return queueDrainsInMs({ monitor, nowMs }, { kind: 'queue', id: entity }) <= drainsWithinMs;
+}
