@@ -23,7 +23,7 @@ export function createLazyDockerClient(
   let opened: Promise<Docker> | null = null;
   return () => {
     opened ??= import('dockerode').then(({ default: Client }) =>
-      withBudget(measured(new Client(exclusiveOptions(address)), latency), calls),
+      withBudget(measured(withDeclaredMacAddress(new Client(exclusiveOptions(address))), latency), calls),
     );
     return opened;
   };
@@ -40,9 +40,54 @@ function exclusiveOptions(address: DockerAddress | undefined): DockerOptions | u
 
 interface Modem {
   dial(
-    options: { readonly method?: string; readonly path?: string },
+    options: {
+      readonly method?: string;
+      readonly path?: string;
+      readonly statusCodes?: object;
+      readonly abortSignal?: AbortSignal | undefined;
+    },
     done: (error: Error | null, body?: unknown) => void,
   ): void;
+}
+
+/** The last API version whose `inspect` tells a declared MAC address from a generated one, as `Config.MacAddress`. */
+const lastApiWithMacAddress = 51;
+const containerSettingsPaths = /^\/containers\/(create|[^/]+\/json)(\?|$)/;
+
+/** The prefix for that version if the engine would otherwise use a newer one, and still serves it; else empty. */
+function apiPrefixFor(engine: unknown): string {
+  const { ApiVersion, MinAPIVersion } = (engine ?? {}) as Partial<Docker.DockerVersion>;
+  const minorOf = (version = '') => Number(/^1\.(\d+)$/.exec(version)?.[1]);
+  const isNeeded = minorOf(ApiVersion) > lastApiWithMacAddress && minorOf(MinAPIVersion) <= lastApiWithMacAddress;
+  return isNeeded ? `/v1.${lastApiWithMacAddress}` : '';
+}
+
+/**
+ * Inspects and creates containers through an API version that keeps a declared MAC address. The newest API of Docker 29
+ * shows only the address in use, and copying a generated one could give two containers the same address.
+ */
+function withDeclaredMacAddress(docker: Docker): Docker {
+  const modem = docker.modem as Modem;
+  const dial = modem.dial.bind(modem);
+  let prefix: string | null = null;
+  modem.dial = (options, done) => {
+    const { path = '', abortSignal } = options;
+    const answer: typeof done = (error, body) => {
+      // An engine that was unreachable may come back in another version.
+      if (error && dockerErrorStatus(error) === null) prefix = null;
+      done(error, body);
+    };
+    if (!containerSettingsPaths.test(path)) return dial(options, answer);
+    if (prefix !== null) return dial({ ...options, path: prefix + path }, answer);
+    const statusCodes = { 200: true, 500: 'server error' };
+    dial({ path: '/version', method: 'GET', statusCodes, abortSignal }, (error, engine) => {
+      // A proxy in front of the socket may deny this path. Any other failure leaves the version open.
+      if (error && (dockerErrorStatus(error) ?? 500) >= 500) return done(error);
+      prefix = apiPrefixFor(engine);
+      dial({ ...options, path: prefix + path }, answer);
+    });
+  };
+  return docker;
 }
 
 /** Makes a Docker client respect the API call limit, by wrapping `dial`, through which it sends every request. */

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { createLazyDockerClient } from '../../../engines/docker/client.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'homeostat-engine-'));
@@ -11,8 +11,8 @@ const servers: Server[] = [];
 afterEach(() => {
   vi.unstubAllEnvs();
   for (const server of servers) server.close();
-  rmSync(folder, { recursive: true });
 });
+afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Starts a fake engine that responds only with its name. */
 async function engine(name: string, at: string | number): Promise<Server> {
@@ -30,3 +30,27 @@ test('uses the configured socket and ignores DOCKER_HOST', async () => {
   const docker = await createLazyDockerClient({ socketPath })();
   expect(await docker.info()).toMatchObject({ Name: 'configured' });
 });
+
+test.each([
+  ['Docker 29', { ApiVersion: '1.52', MinAPIVersion: '1.44' }, '/v1.51'],
+  ['Docker 20.10', { ApiVersion: '1.41', MinAPIVersion: '1.12' }, ''],
+  ['an engine that has dropped API 1.51', { ApiVersion: '1.60', MinAPIVersion: '1.52' }, ''],
+  ['a proxy that denies the version', null, ''],
+])(
+  'on %s, containers are read and created through the API that best keeps a MAC address',
+  async (_, version, prefix) => {
+    const paths: string[] = [];
+    const server = createServer(({ url = '' }, response) => {
+      paths.push(url.replace(/\?.*/, ''));
+      response.writeHead(url === '/version' && version === null ? 403 : 200);
+      response.end(JSON.stringify(url === '/version' ? (version ?? {}) : { Id: 'web' }));
+    });
+    servers.push(server);
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const docker = await createLazyDockerClient({ host: '127.0.0.1', port: (server.address() as AddressInfo).port })();
+    await docker.getContainer('web').inspect();
+    await docker.createContainer({ name: 'web' });
+    await docker.info();
+    expect(paths).toEqual(['/version', `${prefix}/containers/web/json`, `${prefix}/containers/create`, '/info']);
+  },
+);
