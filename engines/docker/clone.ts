@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type Docker from 'dockerode';
 import type { ContainerCreateOptions, EndpointSettings, HostConfig, MountSettings } from 'dockerode';
 import type { ActionId } from '../../model/entity.ts';
 import {
@@ -100,6 +101,20 @@ export function asReplica<Container extends ContainerSettings>(
     [replaces]: undefined,
     [number]: Config.Labels[number] && (/\d+$/.exec(name)?.[0] ?? '1'),
   });
+}
+
+/**
+ * Podman reports a swappiness for every container, although cgroup v2 has none. Its runtime then refuses to start a
+ * container that asks for that value.
+ */
+export async function withoutUnsupportedSettings(
+  docker: Pick<Docker, 'info'>,
+  container: ContainerSettings,
+): Promise<ContainerSettings> {
+  const { MemorySwappiness, ...HostConfig } = container.HostConfig;
+  if (typeof MemorySwappiness !== 'number') return container;
+  const { CgroupVersion } = await docker.info();
+  return CgroupVersion === '2' ? { ...container, HostConfig } : container;
 }
 
 /** The request that creates a container with exactly these settings, on its main network. */

@@ -1,7 +1,7 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import { type DockerActionCall, sendDockerMutation } from '../action-call.ts';
 import { dockerErrorMessage, dockerErrorStatus } from '../client.ts';
-import { createOptionsOf, extraNetworksOf } from '../clone.ts';
+import { createOptionsOf, extraNetworksOf, withoutUnsupportedSettings } from '../clone.ts';
 import {
   type ContainerSettings,
   composeDefinitionOf,
@@ -89,7 +89,9 @@ async function checked({ docker, copiesOf }: DockerActionCall, wanted: WantedCon
         `To keep it next time, run before the deploy: docker tag ${name} ${name.replace(/(:[^/]*|@.*)$/, '')}:last-good`,
     );
   const isPinned = tagged?.Id !== exact.Id;
-  const labelled = withLabels(settings, { [homeostatContainerLabels.image]: isPinned ? name : undefined });
+  const labelled = withLabels(await withoutUnsupportedSettings(docker, settings), {
+    [homeostatContainerLabels.image]: isPinned ? name : undefined,
+  });
   return { ...wanted, settings: { ...labelled, Config: { ...labelled.Config, Image: isPinned ? exact.Id : name } } };
 }
 

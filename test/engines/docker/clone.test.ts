@@ -9,6 +9,7 @@ import {
   extraNetworksOf,
   nextContainerName,
   whyContainerNotClonable,
+  withoutUnsupportedSettings,
 } from '../../../engines/docker/clone.ts';
 import { homeostatContainerLabels } from '../../../engines/docker/container.ts';
 import { dockerScaleRangeOf } from '../../../engines/docker/scale-range.ts';
@@ -157,4 +158,13 @@ test.each([
 ])('whether the Compose container %s can be cloned', (Name, why) => {
   const Config = { Labels: { 'com.docker.compose.container-number': '1' } };
   expect(whyContainerNotClonable({ Name, Config, HostConfig: {}, Mounts: [] } as never)).toEqual(why);
+});
+
+test.each([
+  ['2', undefined],
+  ['1', 0],
+])('on cgroup v%s, a reported swappiness of 0 is asked for as %s', async (CgroupVersion, expected) => {
+  const reported = { ...composed, HostConfig: { ...composed.HostConfig, MemorySwappiness: 0 } };
+  const settings = await withoutUnsupportedSettings({ info: async () => ({ CgroupVersion }) }, reported);
+  expect(createOptionsOf(settings).HostConfig?.MemorySwappiness).toBe(expected);
 });
