@@ -19,8 +19,11 @@ import { type TarFile, tarFiles, tarTypes } from '../tar-files.ts';
 const examinedMax = 50_000;
 const examinedAtOnce = 100;
 const bytesMax = 32 * 2 ** 20;
-/** More files than this that are older than their container are an archive that the program has unpacked. */
-const olderFilesMax = 16;
+/**
+ * Each takes a request to read. A file that is older than its container came from `docker cp`, or from an archive that the
+ * program has unpacked, and nothing tells which.
+ */
+const olderFilesMax = 256;
 const changeKinds = { added: 1, deleted: 2 };
 /** Go's `fs.ModeType`: none of these bits is set for a regular file. */
 const typeBits = 0x8f28_0000;
@@ -128,8 +131,13 @@ export async function readCopiedFiles(container: ContainerSettings, read: CopyRe
   const { copied = [], older = [] } = Object.groupBy(archived, ({ path, mtime }) =>
     isSecretPath(path) || isOfLifetime(Date.parse(mtime), container) ? 'copied' : 'older',
   );
-  if (read.withOlder && older.length <= olderFilesMax) copied.push(...older);
   const id = containerInstanceIdOf(container);
+  if (read.withOlder && older.length > olderFilesMax)
+    throw new Error(
+      `${id} has ${older.length} files that were copied or unpacked into it, and the agent carries over at most ` +
+        `${olderFilesMax}; deploy it yourself, and give those files a volume or tmpfs`,
+    );
+  if (read.withOlder) copied.push(...older);
   if (copied.reduce((sum, { size }) => sum + size, 0) > bytesMax)
     throw new Error(`the files copied into ${id} exceed ${bytesMax / 2 ** 20} MiB; deploy it yourself`);
   const holdsCopy = (folder: string) => copied.some(({ path }) => !isSecretPath(path) && path.startsWith(`${folder}/`));
