@@ -85,7 +85,8 @@ function stoppedTogether(members: readonly Instance[]): boolean {
   return Math.max(...times) - Math.min(...times) <= togetherMs;
 }
 
-function stoppedWithEngine({ nodeId, exits }: Instance, { facts }: GuardContext): boolean {
+/** Whether an instance ended shortly before its host or its engine started, as in a reboot. */
+export function stoppedWithEngine({ nodeId, exits }: Instance, { facts }: Pick<GuardContext, 'facts'>): boolean {
   const upSinceMs = topologyOf(facts.inventory).nodes.get(nodeId ?? '')?.upSinceMs;
   const endedAtMs = exits.at(-1)!.atMs;
   return upSinceMs !== undefined && endedAtMs <= upSinceMs && upSinceMs - endedAtMs <= backWithinMs;
