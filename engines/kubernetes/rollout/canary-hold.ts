@@ -1,6 +1,7 @@
 import type { ActionCall } from '../../../agent/ports.ts';
 import { type DesiredField, fieldsNotAtDesiredValue } from '../fields.ts';
 import { homeostatAnnotationOf, type KubernetesObject, type WorkloadController } from '../objects.ts';
+import { isRevivedNote } from './revived-note.ts';
 
 /*
  * Holds a Deployment's rollout after one new pod. With a long `minReadySeconds`, that pod gets traffic, but does not count
@@ -30,9 +31,19 @@ export function canaryHoldOf(object: KubernetesObject) {
   };
 }
 
-/** The owner's values. The note is void for a field that anyone else has set since. */
-function declaredOf(controller: WorkloadController) {
+/** Whether the hold's own `minReadySeconds` is in force. That shows a hold whoever wrote its note, as after a restore. */
+export function isHeld(controller: WorkloadController): boolean {
   const hold = canaryHoldOf(controller);
+  return (
+    hold !== undefined &&
+    hold.minReadySeconds !== canaryHoldSeconds &&
+    controller.spec.minReadySeconds === canaryHoldSeconds
+  );
+}
+
+/** The owner's values. The note is void if an undo has revived it, and for a field that anyone else has set since. */
+function declaredOf(controller: WorkloadController) {
+  const hold = isRevivedNote(controller, 'canary') && !isHeld(controller) ? undefined : canaryHoldOf(controller);
   const { minReadySeconds, strategy } = controller.spec;
   const maxSurge = strategy?.rollingUpdate?.maxSurge;
   return {

@@ -7,10 +7,12 @@ import {
   canaryHoldOf,
   canaryHoldSeconds,
   holdFieldsOf,
+  isHeld,
   releaseFieldsOf,
   revisionOf,
   withoutCanaryHold,
 } from './canary-hold.ts';
+import { isRevivedNote } from './revived-note.ts';
 
 /*
  * Reads a workload's update strategy, and lowers its `maxUnavailable` for the time of a rollout. The owner's value is
@@ -31,11 +33,12 @@ export function isPaceSuperseded(object: KubernetesObject): boolean {
   return revisionOf(object) > Number(/ after (\d+) /.exec(homeostatAnnotationOf(object, 'paced') ?? '')?.[1]) + 1;
 }
 
-/** The owner's `maxUnavailable`. The note is void once anyone else has set the field. */
+/** The owner's `maxUnavailable`. The note is void once anyone else has set the field, or if an undo has revived it. */
 function declaredUnavailableOf(controller: WorkloadController): number | string | undefined {
   const current = rollingUpdateOf(controller)?.maxUnavailable;
   const [, from, to] = /^(\d+%?) to (\d+) /.exec(homeostatAnnotationOf(controller, 'paced') ?? '') ?? [];
   if (from === undefined || Number(to) !== current) return current;
+  if (isRevivedNote(controller, 'paced') && !isHeld(controller)) return current;
   return from.endsWith('%') ? from : Number(from);
 }
 
@@ -46,7 +49,7 @@ export function withDeclaredStrategy(object: object): object {
   const controller = withoutCanaryHold(given);
   if (!hasPaceNote(controller) || !rollingUpdateOf(controller)) return controller;
   const key = strategyKeyOf(controller);
-  const rollingUpdate = { ...rollingUpdateOf(controller), maxUnavailable: declaredUnavailableOf(controller) };
+  const rollingUpdate = { ...rollingUpdateOf(controller), maxUnavailable: declaredUnavailableOf(given) };
   return { ...controller, spec: { ...controller.spec, [key]: { ...controller.spec[key], rollingUpdate } } };
 }
 

@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { diffKubeFields } from '../../../engines/kubernetes/history/diff.ts';
 import type { WorkloadController } from '../../../engines/kubernetes/objects.ts';
-import { isPaceSuperseded, paceFieldsOf, strategyPaceOf } from '../../../engines/kubernetes/rollout/strategy.ts';
+import { releaseFieldsOf } from '../../../engines/kubernetes/rollout/canary-hold.ts';
+import {
+  isPaceSuperseded,
+  paceFieldsOf,
+  strategyPaceOf,
+  withDeclaredStrategy,
+} from '../../../engines/kubernetes/rollout/strategy.ts';
 import { breaksClientSideMerge } from '../../../engines/kubernetes/sources/deployer.ts';
 import { isQuotaFullFor } from '../../../engines/kubernetes/state/replacement.ts';
 
@@ -47,4 +53,43 @@ test.each([
     containers: [{ name: 'app', ports: [{ ...(name && { name }), containerPort }] }],
   });
   expect(breaksClientSideMerge(diffKubeFields(specWith(80), specWith(8080)))).toBe(breaks);
+});
+
+/** A Deployment with `maxSurge: 1` and `maxUnavailable: 0`, and with the notes of a canary that this manager wrote. */
+function notedBy(manager: string, spec: object = {}): WorkloadController {
+  const annotations = {
+    'homeostat.dev/canary': 'surge 25% ready 0 after 4 by D-7.1 for INC-3',
+    'homeostat.dev/paced': '25% to 0 after 4 by D-7.1 for INC-3',
+  };
+  const noted = { 'f:homeostat.dev/canary': {}, 'f:homeostat.dev/paced': {} };
+  return {
+    metadata: { annotations, managedFields: [{ manager, fieldsV1: { 'f:metadata': { 'f:annotations': noted } } }] },
+    spec: { replicas: 4, strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }, ...spec },
+  } as unknown as WorkloadController;
+}
+
+function restoredFieldsOf(controller: WorkloadController) {
+  const call = { actionId: 'D-7.1', incidentId: 'INC-3' } as const;
+  const fields = [...paceFieldsOf('Deployment', controller, call), ...releaseFieldsOf(controller)];
+  return Object.fromEntries(fields.map(({ at, to }) => [at.at(-1), to]));
+}
+
+const removedNotes = { 'homeostat.dev/canary': undefined, 'homeostat.dev/paced': undefined };
+
+test('notes that `kubectl rollout undo` has revived are removed, and the owner’s strategy stays', () => {
+  const revived = notedBy('kubectl');
+  expect(restoredFieldsOf(revived)).toStrictEqual(removedNotes);
+  expect(withDeclaredStrategy(revived)).toEqual(revived);
+});
+
+test.each([
+  ['the agent wrote its notes', notedBy('homeostat'), {}],
+  ['a backup has restored a hold', notedBy('velero', { minReadySeconds: 300 }), { minReadySeconds: undefined }],
+])('the noted strategy returns if %s', (_, controller, more) => {
+  expect(restoredFieldsOf(controller)).toStrictEqual({
+    ...removedNotes,
+    maxSurge: '25%',
+    maxUnavailable: '25%',
+    ...more,
+  });
 });
