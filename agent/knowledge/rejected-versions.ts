@@ -54,7 +54,8 @@ export function rejectedVersionsOf(knowledge: Knowledge, workloadId: string): Ma
       if (version === undefined) continue;
       const isBlamed = leavesBadVersion(plan, step);
       const untilMs = knowledge.incidents.get(plan.incidentId)?.resolvedAtMs ?? Infinity;
-      const byHand = isBlamed ? deploys.find(({ atMs }) => atMs > plan.atMs && atMs <= untilMs) : undefined;
+      const replacements = isBlamed ? [...deploys, ...plansOnOtherVersions(knowledge, workloadId, version)] : [];
+      const byHand = replacements.find(({ atMs }) => atMs > plan.atMs && atMs <= untilMs);
       const standing = wasApplied(decision, step) ? standingAfter(outcome?.result, isBlamed) : byHand && 'bad';
       const atMs = Math.max(byHand?.atMs ?? plan.atMs, outcome?.atMs ?? 0);
       if (standing) rejected.set(version, { standing, decisionId, fallback: versionOf(step.action) ?? null, atMs });
@@ -73,6 +74,16 @@ export function rejectedVersionsOf(knowledge: Knowledge, workloadId: string): Ma
     if (replaced !== undefined && wasWellAt(replaced.atMs)) rejected.delete(version);
   }
   return rejected;
+}
+
+/**
+ * The plans that found a workload on another version than this one. They show that it was replaced even if the event of
+ * that deploy was lost, as while no agent was running.
+ */
+function plansOnOtherVersions({ decisions }: Knowledge, workloadId: string, version: string): Plan[] {
+  const startsElsewhere = ({ action, undo }: PlanStep) =>
+    action.target.id === workloadId && (versionOf(undo) ?? version) !== version;
+  return [...decisions.values()].map(({ plan }) => plan).filter(({ steps }) => steps.some(startsElsewhere));
 }
 
 const wasApplied = ({ actions }: Decision, { id }: PlanStep): boolean =>
