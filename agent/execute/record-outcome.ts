@@ -116,8 +116,8 @@ function pageAboutOutcome(
 ) {
   const { decisionId, incidentId, playbook, summary } = execution.plan;
   const title = statement('plan-ended', { decision: decisionId, result, undone, summary });
-  const severity =
-    undone === 'undo-failed' || execution.experiment?.finding?.result === 'worse' ? 1 : result === 'failed' ? 3 : 2;
+  const isWorse = execution.failure?.isWorse || execution.experiment?.finding?.result === 'worse';
+  const severity = undone === 'undo-failed' || isWorse ? 1 : result === 'failed' ? 3 : 2;
   const reason = { rule: playbook, code: 'PLAN_NOT_SUCCEEDED' } as const;
   requests.push({ type: 'notify', note: { severity, title, text: [why], incidentId, decisionId, reason } });
 }

@@ -2,6 +2,7 @@ import { memoizeWeakById } from '../../../model/collections/memoize.ts';
 import type { RankedCause } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -55,6 +56,9 @@ export function faultyDependencies(
     .filter(({ id, signal, measured }) => signal !== undefined || measured !== null || blamedIds.includes(id))
     .sort((a, b) => placeOf(a) - placeOf(b));
 }
+
+/** An outage shows in counts for two scrapes after it has ended, and in averages for longer. */
+export const outageShowsForMs = { counts: 30 * secondMs, averages: minuteMs };
 
 /**
  * Describes an outage of a dependency at any time since `sinceMs`, even one that has ended; null if there was none. Only

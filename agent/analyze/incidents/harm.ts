@@ -14,7 +14,7 @@ import {
 } from '../services/service-graph.ts';
 import { showsFault, showsHarm } from '../signals/meaning.ts';
 import { isAlertSymptom, isPushed } from '../signals/trust.ts';
-import { applicationStateOf, slisServedBy } from '../slis/application-state.ts';
+import { applicationStateOf, slisJudging } from '../slis/application-state.ts';
 import { isStillFailing, slisBeside } from '../slis/bad-work.ts';
 import { rateSliOf } from '../slis/rate-slis.ts';
 import { readSli } from '../slis/read-sli.ts';
@@ -72,7 +72,7 @@ const workloadsOf = ({ topology }: ServiceScope, faults: readonly Signal[]): str
 /** Since when an SLI whose work passes through the faulty workloads has been bad. Work that is catching up needs nobody. */
 function badWorkSinceMs(scope: ServiceScope, faults: readonly Signal[]): number {
   if (faults.length === 0) return Infinity;
-  const bad = slisServedBy(scope, workloadsOf(scope, faults))
+  const bad = slisJudging(scope, workloadsOf(scope, faults))
     .filter((sli) => !isPushedSli(sli))
     .map((sli) => readSli(scope, sli, { onsetMs: onsetMsOf(faults) }))
     .filter(({ state, reason }) => state === 'bad' && reason !== 'catching-up')

@@ -5,7 +5,7 @@ import type { ExperimentState, WorkBaseline } from '../../../model/plans/experim
 import { sum } from '../../../model/statistics.ts';
 import { type Sli, totalWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
-import { dependencyOutageSince } from '../../analyze/health/dependencies.ts';
+import { dependencyOutageSince, outageShowsForMs } from '../../analyze/health/dependencies.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { taskQueuesOf } from '../../analyze/services/service-graph.ts';
 import { isTaskQueueBehind } from '../../analyze/services/symptoms.ts';
@@ -17,8 +17,6 @@ import type { ExperimentReading, WorkSample } from './compare.ts';
 
 /** Without a health check, a replica counts as ready before it listens, and its callers fail meanwhile. */
 const uncheckedStartMs = 15 * secondMs;
-/** An outage that ended this long before an undo is still in the counts with which the undo is compared. */
-const countsLagMs = 15 * secondMs;
 
 export function workScopeOf({ inventory, telemetry, nowMs }: ExecutionContext): ServiceScope | null {
   const monitor = telemetry?.analysis.context?.monitor;
@@ -135,7 +133,9 @@ export function readExperiment(
     work: work.map(sampleOf),
     down: { before: down, tried: failed.length, control: control.filter((replica) => isDown(replica, nowMs)).length },
     watchedMs: nowMs - sinceMs,
-    outage: isCanary ? null : dependencyOutageSince(scope, context.knowledge, workloads, beganAtMs - countsLagMs),
+    outage: isCanary
+      ? null
+      : dependencyOutageSince(scope, context.knowledge, workloads, beganAtMs - outageShowsForMs.counts),
     isLoginInDoubt: !isCanary && restoresLogin(execution.plan) && workloads.some(isBehind),
   };
 }

@@ -12,6 +12,7 @@ import { compareWork } from '../../analyze/slis/compare-work.ts';
 import { isAveraged } from '../../analyze/slis/rate-slis.ts';
 import { isWorkSucceeding } from '../../analyze/slis/read-sli.ts';
 import { describeSliChange } from '../../analyze/slis/sli-change.ts';
+import { hasNoReadyReplica } from '../../monitor/topology.ts';
 import { reasonWithDetail } from '../execution.ts';
 import { actionsOf, isRemedy, isRollback, isScaling } from '../plan-purpose.ts';
 import type { ScaleOutReading } from '../verify-throughput.ts';
@@ -86,11 +87,14 @@ export function judge(trial: TrialReadings, last: TrialWatch): Judged {
 /** Only trusted counts can take a change back, and only once its own downtime has left them. */
 function hasWorsened({ before, after, isServed }: SliTrial, { goal, work, nowMs }: TrialReadings): boolean {
   if (!isServed || !after.sli.isTrusted || !isWorkLost(after)) return false;
+  const { unit, workloadId } = after.sli;
+  const didJobsWait = unit === 'jobs' && (before.reason === 'stalled' || hasNoReadyReplica(goal.before, workloadId));
   // A consumer that is still starting fails no jobs, so there is no downtime to wait out.
-  const failsWaitingJobs = before.reason === 'stalled' && after.reason === 'failing' && after.sli.unit === 'jobs';
-  const hasLasted = failsWaitingJobs || nowMs - Math.max(work.sinceMs, after.sinceMs) >= steadyMsMin;
+  const hasLasted =
+    (didJobsWait && after.reason === 'failing') || nowMs - Math.max(work.sinceMs, after.sinceMs) >= steadyMsMin;
   // The counts before a quick repair are mostly of the time before its fault.
-  const isComparable = before.state === 'bad' || !goal.isRepair || goal.fixedAtMs - (goal.onsetMs ?? 0) >= steadyMsMin;
+  const isComparable =
+    didJobsWait || before.state === 'bad' || !goal.isRepair || goal.fixedAtMs - (goal.onsetMs ?? 0) >= steadyMsMin;
   return hasLasted && isComparable && compareWork(before.work, after.work) === 'worse';
 }
 
@@ -174,6 +178,8 @@ function judgeSteadyState(trial: TrialReadings, readings: readonly HealthReading
   // It ends at once, so that the other fault's repair need not wait.
   if (fault !== null && signals?.length)
     return { result: 'inconclusive', why: hiddenBy(fault), excuses: true, isFinal: true };
+  if (trial.passedOutage !== null && isCounted(trial))
+    return { result: 'inconclusive', why: hiddenBy(trial.passedOutage), excuses: true, isFinal: true };
   const seconds = Math.round(steadyMs / secondMs);
   const shown = [
     ...readings

@@ -1,6 +1,7 @@
 import type { Plan } from '../../../model/plan.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import { dependencyOutageSince, outageShowsForMs } from '../../analyze/health/dependencies.ts';
 import { healthOf } from '../../analyze/health/health.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
@@ -73,11 +74,24 @@ export function readTrial(execution: Execution, context: ExecutionContext, holds
     overwritten: context.knowledge || repairs ? whyNotInPlace(execution, topology) : null,
     isPartOfRecovery: isPartOfRecovery(plan, goal, topology, context.knowledge),
     secondFault: secondFaultOf(plan, goal, scope),
+    passedOutage: passedOutageOf(goal, work, context),
     hasFaultReturned: hasFaultReturned(goal, scope, Math.max(lastEffectAtMs, readyAtMs)),
     targetWork: workOf(goal.changedIds),
-    hasRateRecovered: workOf(goal.hurtIds).readings.some(({ isCounted }) => isCounted),
+    hasRateRecovered: !work.hadRecovered && workOf(goal.hurtIds).readings.some(({ isCounted }) => isCounted),
     lastingFault: lastingFaultOf(plan, goal, context),
   };
+}
+
+/** A plan on ready replicas is known to have helped only if the harm had outlasted every outage of their dependencies. */
+function passedOutageOf(
+  { changedIds, fixedAtMs, needsMoreThanReadiness }: TrialGoal,
+  { slis }: TrialWork,
+  { knowledge, telemetry }: ExecutionContext,
+): Statement | null {
+  const scope = telemetry?.analysis.context;
+  if (!scope || !needsMoreThanReadiness) return null;
+  const sinceMs = fixedAtMs - outageShowsForMs[slis.some(confirmsRepair) ? 'counts' : 'averages'];
+  return dependencyOutageSince(scope, knowledge, changedIds, sinceMs);
 }
 
 /** A rate shows failures for a whole window after they have ended. Where counts show the work to be back, they decide. */

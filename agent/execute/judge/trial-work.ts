@@ -1,8 +1,10 @@
 import { badRatioOf } from '../../../model/telemetry/sli.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
+import type { ServiceScope } from '../../analyze/services/readings.ts';
+import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
-import { slisBeside } from '../../analyze/slis/bad-work.ts';
-import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
+import { isStillFailing, slisBeside } from '../../analyze/slis/bad-work.ts';
+import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import type { SliChange } from '../../analyze/slis/sli-change.ts';
 import type { TrialGoal } from './trial-goal.ts';
 
@@ -12,6 +14,8 @@ export interface SliTrial extends SliChange {
   readonly isServed: boolean;
   /** It can confirm and fail this trial. Weak counts can do so only where nothing better showed the fault. */
   readonly isDecisive: boolean;
+  /** It only lacked the calls of what the plan changed. That those are back does not show that the caller's work succeeds. */
+  readonly wasStarved: boolean;
 }
 
 /** What the counts say of a trial. */
@@ -20,23 +24,38 @@ export interface TrialWork {
   readonly slis: readonly SliTrial[];
   /** Work counts from this time. */
   readonly sinceMs: number;
+  /** Failures had ended before the plan began, although averages may still have shown them. */
+  readonly hadRecovered?: boolean;
 }
 
 /** A repair is counted if the SLI that was bad now shows good work. */
-export const confirmsRepair = ({ before, after, isDecisive }: SliTrial): boolean =>
-  isDecisive && !after.sli.cannotConfirm && before.state === 'bad' && isWorkSucceeding(after);
+export const confirmsRepair = ({ before, after, isDecisive, wasStarved }: SliTrial): boolean =>
+  isDecisive && !wasStarved && !after.sli.cannotConfirm && before.state === 'bad' && isWorkSucceeding(after);
+
+/** The good work since the last failure, if a reading's window still holds failures that have ended; otherwise null. */
+function readSinceFailuresEnded(scope: ServiceScope, reading: SliReading): SliReading | null {
+  if (reading.reason !== 'failing' || isStillFailing(scope, reading)) return null;
+  const { sli, usual } = reading;
+  const lastFailure = scope.monitor.work.steps(sli.id, scope.nowMs).findLast(({ bad }) => bad > 0);
+  return readSli(scope, sli, { sinceMs: lastFailure?.toMs ?? scope.nowMs, usual });
+}
 
 export function readTrialWork(goal: TrialGoal, { telemetry }: HealthScope, sinceMs: number): TrialWork {
   const scope = telemetry?.analysis.context;
   if (!scope || !goal.workingIds?.length) return { slis: [], sinceMs };
   const { changedIds, workingIds, fixedAtMs, onsetMs = fixedAtMs } = goal;
   const served = slisJudging(scope, [...changedIds, ...workingIds]);
-  const slis = [...new Set([...served, ...slisBeside(scope, changedIds)])].map((sli) => ({
+  const calleeIds = [...withAllCallees(scope.topology, changedIds)].filter((id) => !changedIds.includes(id));
+  const then = { ...scope, nowMs: fixedAtMs };
+  const slis = [...new Set([...served, ...slisBeside(scope, changedIds)])].map((sli) => {
     // Read anew each time, because the counts of the last seconds before the plan arrive after it.
-    before: goal.badSlis.get(sli.id) ?? readSli({ ...scope, nowMs: fixedAtMs }, sli, { onsetMs }),
-    after: readSli(scope, sli, { sinceMs, onsetMs }),
-    isServed: served.includes(sli),
-  }));
+    const before = goal.badSlis.get(sli.id) ?? readSli(then, sli, { onsetMs });
+    const recovered = readSinceFailuresEnded(then, before);
+    const after = readSli(scope, sli, { sinceMs, onsetMs });
+    const wasStarved = before.reason === 'stalled' && calleeIds.includes(sli.workloadId);
+    const hadRecovered = recovered !== null;
+    return { before: recovered ?? before, after, isServed: served.includes(sli), wasStarved, hadRecovered };
+  });
   const isWeakEnough = goal.restsOnText && !slis.some(({ before }) => before.state === 'bad' && before.sli.isTrusted);
   const hasBeenBad = ({ before, after }: SliChange) => before.state === 'bad' || after.state === 'bad';
   const rankOf = (sli: SliTrial) =>
@@ -46,6 +65,7 @@ export function readTrialWork(goal: TrialGoal, { telemetry }: HealthScope, since
     (badRatioOf(sli.before.counts) || 0);
   return {
     sinceMs,
+    hadRecovered: slis.some(({ hadRecovered }) => hadRecovered),
     slis: slis
       .map((found) => ({ ...found, isDecisive: found.before.sli.isTrusted || isWeakEnough }))
       .filter((sli) => sli.isServed || hasBeenBad(sli))

@@ -25,6 +25,8 @@ export interface TrialReadings {
   readonly overwritten: Statement | null;
   readonly isPartOfRecovery: boolean;
   readonly secondFault: Statement | null;
+  /** An outage of a dependency around the plan, whose end may be what brought the work back. */
+  readonly passedOutage: Statement | null;
   readonly hasFaultReturned: boolean;
   /** The requests or tasks of the changed workloads themselves. */
   readonly targetWork: Health;
