@@ -1,3 +1,4 @@
+import { parseRequestLine, type RequestLine } from '../model/logs/access-line.ts';
 import type { LogLine } from '../model/observation.ts';
 
 /** Maximum stored length of a log line. Log content is untrusted, and this much is enough to derive a log template. */
@@ -25,6 +26,15 @@ const levels: Readonly<Record<string, LogLine['severity']>> = {
 export function truncateLogText(text: string): string {
   return text.slice(0, textCharsMax).replaceAll('\0', '').trimEnd();
 }
+
+/** Reads the request in a line that is too long to keep, since its status may come after the cut. */
+export function requestBeforeCut(text: string, charsMax = textCharsMax): Pick<LogLine, 'request'> {
+  const request = text.length > charsMax ? parseRequestLine(text) : undefined;
+  return request === undefined ? {} : { request: withoutQuery(request) };
+}
+
+/** A query may hold a secret, and counting does not need it. */
+export const withoutQuery = (request: RequestLine): RequestLine => ({ ...request, path: request.path?.split('?')[0] });
 
 /** Adds a line to a stack trace. The exception comes last in Python, and the root cause in Java, so those displace frames. */
 export function withNextLine(trace: string, line: string): string {

@@ -13,7 +13,7 @@ const patternText = z.string().min(1).refine(isPattern, phrase('is not a regular
 const anchored = (text: string) => new RegExp(`^(?:${text})$`, 'u');
 export const namePattern = patternText.transform(anchored);
 /** Sent to the server, whose RE2 has a smaller syntax. */
-const valuePattern = patternText
+export const valuePattern = patternText
   .refine((text) => !/\(\?<?[=!]|\\[1-9]/.test(text), phrase('Prometheus supports no lookaround or backreference'))
   .transform(anchored);
 export const metricName = z.string().regex(/^[A-Za-z_][\w:]*$/, phrase('is not the name of a metric'));
@@ -21,6 +21,11 @@ export const labelName = z.string().regex(/^[A-Za-z_]\w*$/, phrase('is not the n
 
 /** Matches a series if any of the labels has a matching value. */
 export const labelMatch = z.strictObject({ labels: z.array(labelName).min(1), matches: valuePattern });
+/** Of several labels, the first that has a value counts. */
+export const namedService = z.strictObject({
+  name: z.array(labelName).min(1),
+  namespace: z.array(labelName).default([]),
+});
 export const selection = { from: metricName, where: z.record(labelName, valuePattern).default({}) };
 
 /** A repeated group that ends in a repetition, such as `(\w+ ?)*`, takes exponential time on a hostile line. */

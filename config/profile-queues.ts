@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { labelName, metricName, namePattern } from './profile-patterns.ts';
+import { labelName, metricName, namePattern, valuePattern } from './profile-patterns.ts';
 
 /** How discovery finds queues in a program's metrics. */
 export const profileQueues = z.strictObject({
@@ -7,6 +7,10 @@ export const profileQueues = z.strictObject({
   depth: z.array(namePattern).min(1),
   /** The first of these labels that a series has names its queue. */
   labels: z.array(labelName).min(1),
+  /** For gauges that count a queue's jobs in every state. Those in `depth` may have such a label too. */
+  byState: z
+    .strictObject({ depth: z.array(namePattern).default([]), labels: z.array(labelName).min(1), waiting: valuePattern })
+    .optional(),
   /** Labels that tell apart queues of one name, such as a virtual host. */
   within: z.array(labelName).default([]),
   /** Names that are no work queue. */

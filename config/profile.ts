@@ -2,9 +2,18 @@ import { z } from 'zod';
 import { phrase } from '../model/messages/language.ts';
 import { profileConcurrency } from './profile-concurrency.ts';
 import { profileConditions } from './profile-conditions.ts';
-import { labelMatch, labelName, linePatterns, metricName, namePattern, selection } from './profile-patterns.ts';
+import {
+  labelMatch,
+  labelName,
+  linePatterns,
+  metricName,
+  namedService,
+  namePattern,
+  selection,
+} from './profile-patterns.ts';
 import { profileQueues } from './profile-queues.ts';
 import { profileResource } from './profile-resources.ts';
+import { profileSli } from './profile-slis.ts';
 import { durationMsSchema } from './units.ts';
 
 const metricMapping = z
@@ -33,10 +42,8 @@ const requests = z.strictObject({
   protocol: z.string().default('http'),
   ...counted,
   repeatedBy: labelName.optional(),
+  service: namedService.optional(),
 });
-
-/** Of several labels, the first that has a value counts. */
-const namedService = z.strictObject({ name: z.array(labelName).min(1), namespace: z.array(labelName).default([]) });
 
 const calls = z.strictObject({
   ...counted,
@@ -100,6 +107,8 @@ export const profileSchema = z
     ignore: z.array(labelMatch).default([]),
     requests: requests.optional(),
     calls: z.array(calls).default([]),
+    slis: z.array(profileSli).default([]),
+    notWork: z.array(namePattern).default([]),
     metrics: z.array(metricMapping).default([]),
     resources: z.array(profileResource).default([]),
     tests: z.array(profileTest).default([]),
@@ -119,6 +128,10 @@ export type LabelMatch = z.output<typeof labelMatch>;
 export type ProfileMetric = z.output<typeof metricMapping>;
 export type ProfileRequests = z.output<typeof requests>;
 export type ProfileCalls = z.output<typeof calls>;
+
+/** Whether a profile says that a metric counts no work of the program that exports it. */
+export const isNotWork = (profiles: readonly Profile[], metric: string): boolean =>
+  profiles.some(({ notWork }) => notWork.some((pattern) => pattern.test(metric)));
 
 export function matchesAnyLabel(rules: readonly LabelMatch[], values: Readonly<Record<string, string>>): boolean {
   return rules.some(({ labels, matches }) => labels.some((label) => matches.test(values[label] ?? '')));

@@ -17,6 +17,13 @@ const pattern = name.refine(compiles, {
   message: phrase('is not a regular expression'),
   params: { hint: 'bad: "failed|5.."' },
 });
+const patterns = z.union([
+  pattern,
+  z
+    .array(z.union([pattern, z.int()]))
+    .min(1)
+    .max(50),
+]);
 const seconds = durationMsSchema.refine((ms) => ms >= 1_000 && ms <= 30_000, {
   message: phrase('is not between 1s and 30s'),
   params: { hint: 'every: 2s, timeout: 5s' },
@@ -87,8 +94,12 @@ const sliSchema = z
     probe: probeSchema.optional().describe('an HTTP GET that the agent sends'),
     metric: metricName.optional().describe('a counter of requests or jobs'),
     label: metricName.optional().describe('with `metric`: the label that holds the result'),
-    good: pattern.optional().describe('regular expression for the good values of `label`; default: all but the bad'),
-    bad: pattern.optional().describe('regular expression for the bad values of `label`; default: all but the good'),
+    good: patterns
+      .optional()
+      .describe('regular expression, or a list of them, for the good values of `label`; default: all but the bad'),
+    bad: patterns
+      .optional()
+      .describe('regular expression, or a list of them, for the bad values of `label`; default: all but the good'),
     failures: metricName.optional().describe('with `metric`: a second counter, of the bad work'),
     unit: z.enum(['requests', 'jobs']).optional().describe('what `metric` counts'),
     name: name.optional().describe('`access-log`, the id of an SLO, or your name for a probe'),
@@ -150,8 +161,12 @@ export const probesIn = (entries: readonly SliEntry[] = []): Probe[] =>
     entry.probe && entry.enabled ? { ...entry.probe, workload: entry.workload, name: sliNameOf(entry) } : [],
   );
 
+const anyOf = (listed: SliEntry['bad']): string | undefined => (Array.isArray(listed) ? listed.join('|') : listed);
+
 export const metricSlisIn = (entries: readonly SliEntry[] = []): MetricSli[] =>
-  entries.flatMap(({ metric, enabled, ...rest }) => (metric !== undefined && enabled ? { ...rest, metric } : []));
+  entries.flatMap(({ metric, enabled, good, bad, ...rest }) =>
+    metric !== undefined && enabled ? { ...rest, metric, good: anyOf(good), bad: anyOf(bad) } : [],
+  );
 
 export const sliSettingsOf = (entries: readonly SliEntry[] = []): SliSettings => ({
   disabled: entries.flatMap((entry) => (entry.enabled ? [] : { workload: entry.workload, name: sliNameOf(entry) })),

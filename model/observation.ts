@@ -3,6 +3,7 @@ import type { ReportedChange } from './changes/reported-change.ts';
 import type { EntityRef } from './entity.ts';
 import type { InventoryPart } from './inventory.ts';
 import type { LookName, LookResult } from './investigation/look.ts';
+import type { RequestLine } from './logs/access-line.ts';
 import type { ResourceType } from './prediction/resource.ts';
 import type { RunEnd } from './prediction/run-ends.ts';
 import type { EventProvenance, SecurityEvent } from './security/event.ts';
@@ -42,6 +43,10 @@ export interface LogLine extends ObservationBase {
   readonly text: string;
   /** From a tail that is read now and then. It comes late and with gaps, so it says nothing of a log's volume. */
   readonly isSampled?: true;
+  /** If `text` was cut: what the whole line says of a request. */
+  readonly request?: RequestLine;
+  /** The requests in the lines around this one that a rate limit left out. */
+  readonly omittedRequests?: readonly RequestLine[];
   /** The trace span in which the line was written, if the sender reports it. */
   readonly within?: { readonly traceId: string; readonly spanId: string };
 }

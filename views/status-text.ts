@@ -24,7 +24,7 @@ import {
 import { roughDuration } from './situation/chart.ts';
 import { causeLines, idCells, impactText, otherOptionsOfStep, stepLines, type TextLayout } from './situation/text.ts';
 import type { NextStep } from './situation/types.ts';
-import { missingSliText, sliStateText, sliText } from './work/text.ts';
+import { missingSliText, sliStateText, sliText, sliWarningTexts } from './work/text.ts';
 
 const impactsMax = 3;
 const rowsMax = 8;
@@ -186,6 +186,7 @@ function workLines({ slis = [], status }: Overview, width: number, showsAll: boo
     );
   return [
     ...firstRows(slis, linesOf, 'status --all', showsAll ? slis.length : rowsMax),
+    ...sliWarningTexts(slis).flatMap((warning) => hanging('', warning, width)),
     ...(missing === null ? [] : hanging('', missing, width)),
   ];
 }

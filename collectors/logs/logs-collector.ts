@@ -3,7 +3,7 @@ import type { EntityRef } from '../../model/entity.ts';
 import type { LogLine, SecurityObservation } from '../../model/observation.ts';
 import { isWaiting } from '../../model/time.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
-import { parseLogSeverity, truncateLogText } from '../log-text.ts';
+import { parseLogSeverity, requestBeforeCut, truncateLogText } from '../log-text.ts';
 import { journalSecurityEvents } from '../security/journal-events.ts';
 import type { LogFilePattern } from './file-pattern.ts';
 import { LogFilesTailer, type StoredFilePositions } from './followed-files.ts';
@@ -158,7 +158,15 @@ class LogReader {
 
 function lineOf(entity: EntityRef, written: string, observedAtMs: number): LogLine {
   const text = truncateLogText(written);
-  return { kind: 'log', source, observedAtMs, entity, severity: parseLogSeverity(text), text };
+  return {
+    kind: 'log',
+    source,
+    observedAtMs,
+    entity,
+    severity: parseLogSeverity(text),
+    text,
+    ...requestBeforeCut(written),
+  };
 }
 
 /**

@@ -35,7 +35,9 @@ export function splitLogEvents(
     const end = bytes.indexOf(newline, from);
     if (end < 0 && idleState !== 'abandoned') break;
     const to = end < 0 ? bytes.length : end + 1;
-    const line = bytes.toString('utf8', from, Math.min(to, from + lineBytesMax)).replace(/\r?\n$/, '');
+    const line = endsOf(bytes.subarray(from, to), lineBytesMax)
+      .toString('utf8')
+      .replace(/\r?\n$/, '');
     if (starts(line)) events.push({ lines: [], bytes: 0 });
     const event = events.at(-1)!;
     event.lines.push(line);
@@ -46,5 +48,11 @@ export function splitLogEvents(
   return events.map((event) => ({ text: event.lines.join('\n'), bytes: event.bytes }));
 }
 
-/** Lines are truncated to this many bytes. The agent stores only the beginning of a line anyway. */
-const defaultLineBytesMax = 8_192;
+/** The agent stores only the beginning of a line, and an access log may have the status at its end. */
+const defaultLineBytesMax = 16_384;
+
+/** A line of at most `bytesMax` bytes. A longer one loses its middle. */
+export function endsOf(line: Buffer, bytesMax = defaultLineBytesMax): Buffer {
+  const half = Math.floor(bytesMax / 2);
+  return line.length <= bytesMax ? line : Buffer.concat([line.subarray(0, half), line.subarray(-half)]);
+}

@@ -6,7 +6,7 @@ import {
   hashFileHead,
   type LogFilePosition,
 } from './file-position.ts';
-import { type LogFileIdleState, type RawLogEvent, splitLogEvents } from './split-events.ts';
+import { endsOf, type LogFileIdleState, type RawLogEvent, splitLogEvents } from './split-events.ts';
 
 /** Maximum bytes read from one file per poll. */
 const chunkBytesMax = 256 * 1_024;
@@ -31,6 +31,8 @@ export class FileTail {
   readonly id: string;
   /** Read position in the file. All events before it have been returned to the caller. */
   position: LogFilePosition;
+  /** Both ends of what has been read of a line that is longer than a chunk. */
+  #longLine: { readonly ends: Buffer; readonly toByte: number } | null = null;
   /** Consecutive polls in which the file size did not change. */
   idlePolls = 0;
   /** True if the file was rotated away. It is read to its end and then closed. */
@@ -79,14 +81,30 @@ export class FileTail {
     );
     const chunk = buffer.subarray(0, bytesRead);
     const isAtEnd = this.position.at + bytesRead >= size;
-    const events = splitLogEvents(chunk, isAtEnd ? this.#idleState() : 'no', eventsMax, lineBytesMax);
-    // An event that is longer than a whole chunk is returned in pieces.
-    if (events.length === 0 && bytesRead === chunkBytesMax) events.push(...splitLogEvents(chunk, 'abandoned', 1));
-    for (const { bytes } of events) this.#advance(bytes);
+    const events = this.#eventsIn(chunk, isAtEnd ? this.#idleState() : 'no', eventsMax, lineBytesMax);
     if (this.position.headBytes < Math.min(size, fileFingerprintBytesMax)) {
       this.position = { ...this.position, ...(await hashFileHead(this.file)) };
     }
     return { events, skippedBytes, writtenAtMs: Math.floor(mtimeMs) };
+  }
+
+  /** Splits a chunk into events, and moves the position past them. */
+  #eventsIn(chunk: Buffer, idleState: LogFileIdleState, eventsMax: number, lineBytesMax?: number): RawLogEvent[] {
+    const begun = this.#longLine?.toByte === this.position.at ? this.#longLine.ends : Buffer.alloc(0);
+    const bytes = begun.length > 0 ? Buffer.concat([begun, chunk]) : chunk;
+    const isFull = chunk.length === chunkBytesMax;
+    if (isFull && !chunk.includes('\n')) {
+      this.#advance(chunk.length);
+      this.#longLine = { ends: endsOf(bytes, lineBytesMax), toByte: this.position.at };
+      return [];
+    }
+    const events = splitLogEvents(bytes, idleState, eventsMax, lineBytesMax);
+    // An event of many lines that is longer than a whole chunk is returned in pieces.
+    if (events.length === 0 && isFull) events.push(...splitLogEvents(bytes, 'abandoned', 1));
+    if (events.length === 0) return events;
+    this.#advance(events.reduce((total, event) => total + event.bytes, -begun.length));
+    this.#longLine = null;
+    return events;
   }
 
   #idleState(): LogFileIdleState {

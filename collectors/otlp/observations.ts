@@ -3,6 +3,7 @@ import type { LogLine, MetricSample, SpanRecord } from '../../model/observation.
 import { sum } from '../../model/statistics.ts';
 import { wellKnownMetric, wellKnownMetrics } from '../../model/telemetry/metrics.ts';
 import type { HistogramBuckets, MetricPoint } from '../../model/telemetry/point.ts';
+import { requestBeforeCut } from '../log-text.ts';
 import { getOtlpAttribute, type OtlpAttributes } from './attributes.ts';
 import {
   type EntityResolver,
@@ -294,6 +295,7 @@ export function otlpLogLines(records: readonly OtlpLogRecord[], context: OtlpCon
           entity,
           severity: severityOf(severity),
           text: text.slice(0, textLengthMax),
+          ...requestBeforeCut(text, textLengthMax),
           ...(spanId === '' ? {} : { within }),
         },
       ];

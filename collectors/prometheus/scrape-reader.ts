@@ -14,7 +14,7 @@ import {
 import { ScrapedLimits } from './limits/scraped-limits.ts';
 import { kubeNumericMetrics, kubeStatusFlagMetrics } from './pods.ts';
 import { ProfileSampler } from './profiles/sampler.ts';
-import { seriesReadsOf } from './profiles/series-reads.ts';
+import { isSliMetric, seriesReadsOf } from './profiles/series-reads.ts';
 import { activeControllerMetricName } from './replicated.ts';
 import { processStart } from './resources/run-ends.ts';
 import { scrapedResources } from './resources/scraped-resources.ts';
@@ -60,17 +60,29 @@ const presenceOnly = new Set(['node_cpu_seconds_total', ...queueInventoryMetrics
 const states = new Set(kubeStatusFlagMetrics);
 const measured = new Set([...metricMappingRules.flatMap(sourceMetricNamesOfRule), ...diskSmartMetricNames]);
 
-function wantedBy(source: Pick<DirectScrapeSource, 'profiles'>): (name: string) => boolean {
+/** Every scrape asks about every name again. */
+const cachedNamesMax = 20_000;
+const cachedNameCharsMax = 200;
+
+export function wantedBy(source: Pick<DirectScrapeSource, 'profiles'>): (name: string) => boolean {
   const readOf = seriesReadsOf(profilesOf(source));
   const ofResources = resourceMetricsOf(profilesOf(source)).union(new Set([processStart]));
-  return (name) =>
+  const isWanted = (name: string) =>
     ofResources.has(name) ||
     /^kafka_/.test(name) ||
     isConsumerMetric(name) ||
     isConventionalMetric(name) ||
+    isSliMetric(profilesOf(source), name) ||
     facts.has(name) ||
     measured.has(name) ||
     readOf(name) !== null;
+  const known = new Map<string, boolean>();
+  return (name) => {
+    if (known.size >= cachedNamesMax) known.clear();
+    const wanted = known.get(name) ?? isWanted(name);
+    if (name.length <= cachedNameCharsMax) known.set(name, wanted);
+    return wanted;
+  };
 }
 
 /**
@@ -136,7 +148,11 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
       current: (snapshot) => sampler.sample(profileSeriesAt(source.clock.nowMs()), snapshot),
       work(snapshot) {
         const series = profileSeriesAt(source.clock.nowMs());
-        return slis.read(sampler.pollOf(series, snapshot), series.scrapes, scrapedCounters(answering()));
+        return slis.read(
+          sampler.pollOf(series, snapshot),
+          series.scrapes,
+          scrapedCounters(targets.filter(({ failure }) => failure === null)),
+        );
       },
     },
     resources: {

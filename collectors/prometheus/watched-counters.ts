@@ -11,7 +11,8 @@ import type { ProfilePoll } from './profiles/poll.ts';
 import { targetLabels } from './profiles/series-reads.ts';
 import { rateLimitedPrometheusRequest, runPromqlInstantQuery } from './query.ts';
 import type { PrometheusLabels } from './series.ts';
-import { countsRefusals, namesWork, resultOfLabels } from './slis/conventions.ts';
+import { countsRefusals, namesWork } from './slis/conventions.ts';
+import { resultOfLabels } from './slis/result-labels.ts';
 import type { PrometheusSource } from './source.ts';
 
 /** Each watched counter costs one query per poll, for all its workloads, and each look at another costs one. */

@@ -25,7 +25,7 @@ export function discoverStack(joined: JoinedScans, profiles: readonly Profile[])
   const services = servicesOf(joined, topology, surveys, profiles).sort((a, b) => a.id.localeCompare(b.id, 'en'));
   const queues = surveys
     .flatMap((survey) => survey.queues)
-    .map(({ exporter, ...queue }): StackQueue => {
+    .map(({ exporter, finishers = [], ...queue }): StackQueue => {
       if (exporter === null)
         return {
           ...queue,
@@ -35,7 +35,11 @@ export function discoverStack(joined: JoinedScans, profiles: readonly Profile[])
         };
       const isBroker = profiles.some(({ name, holdsData }) => name === exporter.profile && holdsData);
       const broker = isBroker ? serviceIdOf(joined, exporter.workload) : undefined;
-      return { ...queue, broker, ...inferQueueRoles(queue.id, broker, services) };
+      const hints = {
+        exporter: serviceIdOf(joined, exporter.workload),
+        finishers: finishers.map((name) => serviceIdOf(joined, name)),
+      };
+      return { ...queue, broker, ...inferQueueRoles(queue.id, broker, services, hints) };
     });
   return { ...sight, services, queues };
 }

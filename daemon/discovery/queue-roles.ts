@@ -19,6 +19,7 @@ export function inferQueueRoles(
   queueId: string,
   broker: string | undefined,
   services: readonly StackService[],
+  { exporter = '', finishers = [] }: { readonly exporter?: string; readonly finishers?: readonly string[] } = {},
 ): Pick<StackQueue, 'consumers' | 'producers'> {
   const own = services.filter(({ id, isInfrastructure }) => id !== broker && !isInfrastructure);
   const clients = own.filter(({ dependsOn }) => broker !== undefined && dependsOn.includes(broker));
@@ -26,16 +27,22 @@ export function inferQueueRoles(
   const namespace = broker?.replace(/[^/]*$/, '') ?? '';
   const possible = clients.length > 0 ? clients : own.filter(({ id }) => id.startsWith(namespace));
   const isCalled = ({ id, requests }: StackService) => requests || own.some(({ dependsOn }) => dependsOn.includes(id));
+  // What exports a queue's depth may also export the totals of the whole queue, without doing any of its work.
+  const finishing = possible.filter(
+    ({ id }) => finishers.includes(id) && id !== exporter && id.startsWith(exporter.replace(/[^/]*$/, '')),
+  );
   const candidates =
     [
       possible.filter(({ isWorker, name }) => isWorker || workerName.test(name)),
+      finishing,
       clients.length > 1 ? clients.filter((client) => !isCalled(client)) : [],
       // Without an engine, the job that reports on the workers stands for them.
       services.filter(({ isWorker, isManaged }) => isWorker && !isManaged),
     ].find((found) => found.length > 0) ?? [];
   const namesakes = candidates.filter(({ name }) => wordsOf(name).some((word) => wordsOf(queueId).includes(word)));
   const told = candidates.filter(({ queueHints }) => queueHints?.includes(queueId));
-  const consumers = [candidates, told, namesakes].find((found) => found.length === 1) ?? [];
+  const counting = candidates.filter((candidate) => finishing.includes(candidate));
+  const consumers = [candidates, told, namesakes, counting].find((found) => found.length === 1) ?? [];
   const producers = clients.filter((client) => !candidates.includes(client));
   return { consumers: consumers.map(({ id }) => id), producers: producers.map(({ id }) => id) };
 }

@@ -34,7 +34,9 @@ export function surveySlis(
     const id = idNamed([monitor.observedInventory ?? {}], 'instance', instance ?? '') ?? '';
     const subject = { entity: { kind: 'instance', id }, workloadId: serviceIdOf(joined, workload) } as const;
     const period = { reporter: String(index), fromMs: nowMs - presentMs, observedAtMs: nowMs };
-    ingestWork(monitor, { kind: 'work', source: 'scan', measure, good, bad, ...subject, ...period }, 'queried');
+    // No scan lists the jobs under `scrape`. The agent makes a workload of each, even without an engine.
+    const trust = monitor.observedInventory === null ? 'engine' : 'queried';
+    ingestWork(monitor, { kind: 'work', source: 'scan', measure, good, bad, ...subject, ...period }, trust);
   }
   const applications = listApplications(monitor);
   const covered = withSlo.map((id) => applicationOf(monitor, id));

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../agent/ports.ts';
 import type { ProbeSettings } from '../../config/sli.ts';
 import { t } from '../../model/messages/language.ts';
-import { isBadStatus } from '../../model/telemetry/http-work.ts';
+import { resultOfHttpStatus, type WorkResult } from '../../model/telemetry/results.ts';
 import { type OutboundError, toOutboundError } from '../../net/error.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
 
@@ -23,12 +23,19 @@ const bodyBytesMax = 64 * 1_024;
 const stalledMs = 1_000;
 const localErrorCodes = /^(EMFILE|ENFILE|ENOBUFS|ENOMEM|EADDR\w+|ENETUNREACH|ENETDOWN|EPERM|EACCES|ERR_INVALID\w+)$/;
 
-function resultOfStatus(status: number): ProbeAnswer['result'] {
-  if (status < 300) return 'good';
-  if (isBadStatus(status)) return 'bad';
-  // The probe's own credentials may have expired.
-  return status === 401 || status === 403 ? 'unknown' : 'missing';
-}
+/** A probe is no user: its own credentials may have expired, and a request that is turned away may be a wrong address. */
+const probeResults: Readonly<Record<WorkResult, ProbeAnswer['result']>> = {
+  good: 'good',
+  bad: 'bad',
+  denied: 'unknown',
+  missing: 'missing',
+  neither: 'missing',
+  unknown: 'unknown',
+};
+
+/** A redirect is not followed, so it shows no work. */
+const resultOfStatus = (status: number): ProbeAnswer['result'] =>
+  status >= 300 && status < 400 ? 'missing' : probeResults[resultOfHttpStatus(status)];
 
 function resultOfError({ kind, details: { code = '' } }: OutboundError): ProbeAnswer['result'] {
   const isOfServer =

@@ -1,5 +1,12 @@
-import { parseLogSeverity, truncateLogText, withNextLine } from '../../collectors/log-text.ts';
+import {
+  parseLogSeverity,
+  requestBeforeCut,
+  truncateLogText,
+  withNextLine,
+  withoutQuery,
+} from '../../collectors/log-text.ts';
 import { createLogEventStartDetector } from '../../collectors/stack-traces.ts';
+import { parseRequestLine, type RequestLine } from '../../model/logs/access-line.ts';
 import type { LogLine } from '../../model/observation.ts';
 
 /** Buffers the log lines of one container. */
@@ -13,12 +20,21 @@ export interface ContainerLog {
 }
 
 const eventsPerSecondMax = 100;
+/** Lines beyond that limit are only read for their requests, so that a busy server's work is still counted. */
+const omittedLinesPerSecondMax = 2_000;
+
+interface LogEvent extends Pick<LogLine, 'request'> {
+  readonly at: string;
+  text: string;
+}
 
 /** @param before timestamp up to which lines were already read */
 export function containerLog(instanceId: string, before: string): ContainerLog {
   const isWithinBudget = lineRateLimiter(eventsPerSecondMax, 1_000);
   let starts = createLogEventStartDetector();
-  let events: { readonly at: string; text: string }[] = [];
+  const mayReadOmitted = lineRateLimiter(omittedLinesPerSecondMax, 1_000);
+  let events: LogEvent[] = [];
+  let omitted: RequestLine[] = [];
   let isLeftOut = false;
   let lastAt = before;
   let cursor = before;
@@ -33,31 +49,39 @@ export function containerLog(instanceId: string, before: string): ContainerLog {
       // timestamps have a fixed format and can be compared as strings.
       if (space < 0 || at <= before) return;
       lastAt = at;
-      const text = truncateLogText(line.slice(space + 1));
+      // Docker repeats the timestamp after every 16 KiB of a line.
+      const written = line.slice(space + 1).replaceAll(`${at} `, '');
+      const text = truncateLogText(written);
       const last = events.at(-1);
-      if (!starts(text) && last !== undefined) {
-        if (!isLeftOut) last.text = withNextLine(last.text, text);
-        return;
-      }
-      isLeftOut = !isWithinBudget(nowMs);
-      if (!isLeftOut) events.push({ at, text });
+      if (starts(text) || last === undefined) {
+        isLeftOut = !isWithinBudget(nowMs);
+        if (!isLeftOut) events.push({ at, text, ...requestBeforeCut(written) });
+      } else if (!isLeftOut) last.text = withNextLine(last.text, text);
+      const hasRoom = isLeftOut && omitted.length < 2 * omittedLinesPerSecondMax && mayReadOmitted(nowMs);
+      const request = hasRoom ? parseRequestLine(written) : undefined;
+      if (request !== undefined) omitted.push(withoutQuery(request));
     },
     take() {
       const taken = events;
       cursor = lastAt;
       events = [];
       starts = createLogEventStartDetector();
-      return taken.flatMap(({ at, text }) => toLogLine(instanceId, at, text) ?? []);
+      const lines = taken.flatMap((event) => toLogLine(instanceId, event) ?? []);
+      const last = lines.at(-1);
+      if (last === undefined || omitted.length === 0) return lines;
+      const omittedRequests = omitted;
+      omitted = [];
+      return lines.with(-1, { ...last, omittedRequests });
     },
   };
 }
 
 /** @returns null for a line without a time or without text */
-function toLogLine(instanceId: string, at: string, text: string): LogLine | null {
+function toLogLine(instanceId: string, { at, text, ...more }: LogEvent): LogLine | null {
   const observedAtMs = Date.parse(at);
   if (Number.isNaN(observedAtMs) || text === '') return null;
   const entity = { kind: 'instance', id: instanceId } as const;
-  return { kind: 'log', source: 'docker', observedAtMs, entity, severity: parseLogSeverity(text), text };
+  return { kind: 'log', source: 'docker', observedAtMs, entity, severity: parseLogSeverity(text), text, ...more };
 }
 
 /** Allows at most `linesMax` log lines per `windowMs`, so that one noisy container cannot overload the agent. */

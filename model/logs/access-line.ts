@@ -1,44 +1,81 @@
-export interface LoggedRequest {
+import { noAnswerStatus } from '../telemetry/results.ts';
+
+/** What a server's log line says of a request: that it began, how it was answered, or both. */
+export interface RequestLine {
+  readonly format: string;
+  /** What joins the lines of one request, such as a request id or the tags of Rails. */
+  readonly id?: string | undefined;
   readonly method?: string | undefined;
   /** With its query. */
   readonly path?: string | undefined;
   /** Undefined if the format has none. */
   readonly userAgent?: string | undefined;
   readonly client?: string | undefined;
+  /** Undefined in the line that announces a request. */
+  readonly status?: number | undefined;
 }
 
 /** One answer in a server's access log. */
-export interface AccessLine extends LoggedRequest {
-  readonly format: string;
+export interface AccessLine extends RequestLine {
   readonly status: number;
-  /** What Rails puts before every line of one request. */
-  readonly tags?: string | undefined;
 }
 
+/** The format of JSON and logfmt lines. Unlike the others, a program may write it for some of its requests only. */
+export const fieldsFormat = 'fields';
+
 const verb = '(?<method>GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)';
-const request = String.raw`"(?<method>[A-Z]{3,9}) (?:https?://[^/\s]+)?(?<path>/\S*)(?: HTTP/[\d.]+)?"`;
+const target = String.raw`(?:https?://[^/\s]+)?(?<path>/\S*)`;
+const request = String.raw`"(?<method>[A-Z]{3,9}) ${target}(?: (?:HTTP/)?[\d.]+)?"`;
 const quoted = String.raw`(?:[^"\\]|\\.)*`;
-const railsPrefix = String.raw`^(?:[A-Z], \[[^\]]*\] +\w+ -- \w*: )?(?<tags>(?:\[[^\]]*\] )*)`;
-const railsStart = new RegExp(`${railsPrefix}Started ${verb} "(?<path>/[^"]*)" for `);
+const status = String.raw`(?<status>\d{3})`;
+/** A time, a level and a logger's name. A client's text would come after a quote or a slash. */
+const prefix = String.raw`^(?:[^\s"/]+ +){0,6}`;
+const railsPrefix = String.raw`^(?:[A-Z], \[[^\]]*\] +\w+ -- \w*: )?(?<id>(?:\[[^\]]*\] )*)`;
+const phoenixPrefix = String.raw`^(?:[\d:.]+ )?(?:request_id=(?<id>\S+) )?\[info\] +`;
+const istioEnd = String.raw`(?: "[^"]*" "[^"]*" "[^"]*" (?<cluster>\S+) \S+ \S+ (?<peer>\S+))?`;
 
 /** Each is anchored, so that it takes the status from its place, and never from a text that a client sent. */
-const textFormats = Object.entries({
-  gin: String.raw`^\[GIN\] [^|]*\| *(?<status>\d{3}) *\|[^|]*\|[^|]*\| *${verb} +"?(?<path>/[^"\s]*)`,
-  haproxy: String.raw`^[^"{]*?\] \S+ \S+/\S+ (?:-?\d+/){4}\+?\d+ (?<status>\d{3}|-1) [^"]*${request}`,
-  envoy: String.raw`^\[\d{4}-[\d-]+T[^\]]*\] ${request} (?<status>\d{3}|0) [A-Z,-]+ (?:\S+ \S+ "[^"]*" )?[\d -]+"[^"]*" "(?<userAgent>[^"]*)"`,
-  // nginx, Apache, Traefik, gunicorn, uvicorn, werkzeug and Django. A client's log has the server's URL before the request.
-  common: String.raw`^(?:(?<client>[\da-f.:]+) )?[^"]*(?=")(?<!://\S+ )${request} (?<status>\d{3})\b(?: \S+ "${quoted}" "(?<userAgent>${quoted})")?`,
-  morgan: String.raw`^(?:[^\s"/]+ +){0,5}${verb} (?<path>/\S*) (?:HTTP/[\d.]+ )?(?<status>\d{3})(?: |$)`,
-  rails: String.raw`${railsPrefix}Completed (?<status>\d{3}) [A-Za-z -]* in \d`,
-}).map(([format, pattern]) => ({ format, pattern: new RegExp(pattern) }));
+const textFormats = (
+  [
+    ['gin', String.raw`^\[GIN\] [^|]*\| *${status} *\|[^|]*\|[^|]*\| *${verb} +"?(?<path>/[^"\s]*)`],
+    ['haproxy', String.raw`^[^"{]*?\] \S+ \S+/\S+ (?:-?\d+/){4}\+?\d+ (?<status>\d{3}|-1) [^"]*${request}`],
+    [
+      'envoy',
+      String.raw`^\[\d{4}-[\d-]+T[^\]]*\] ${request} (?<status>\d{3}|0) [A-Z,-]+ (?:\S+ \S+ "[^"]*" )?[\d -]+"(?<forwardedFor>[^"]*)" "(?<userAgent>[^"]*)"${istioEnd}`,
+    ],
+    // nginx, Apache, Traefik, gunicorn, uvicorn, werkzeug and Django. A client's log has the server's URL before the request.
+    [
+      'common',
+      String.raw`^(?:(?<client>[\da-f.:]+) )?[^"]*(?=")(?<!://\S+ )${request} ${status}\b(?: \S+ "${quoted}" "(?<userAgent>${quoted})")?`,
+    ],
+    ['morgan', String.raw`${prefix}${verb} (?<path>/\S*) (?:HTTP/[\d.]+ )?${status}(?: |$)`],
+    ['serilog', String.raw`${prefix}HTTP "?${verb}"? "?(?<path>/[^"\s]*)"? responded ${status} in \d`],
+    ['aspnet', String.raw`${prefix} *Request finished HTTP/[\d.]+ ${verb} ${target} (?:\S+ \S+ )?- ${status} `],
+    ['chi', String.raw`^[^"]*${request} from \S+ - ${status} \d+B in `],
+    ['fiber', String.raw`^[\d:]+ \| *${status} *\|[^|]*\|[^|]*\| *${verb} *\| *(?<path>/\S*)`],
+    ['uwsgi', String.raw`^\[pid: [^/]*/[^/]*\] ${verb} (?<path>/\S*) => generated [^(]*\(HTTP/[\d.]+ ${status}\)`],
+    ['tornado', String.raw`${prefix}(?:\S*:)?${status} ${verb} (?<path>/\S*) \(\S+\) [\d.]+ms`],
+    ['phoenix', String.raw`${phoenixPrefix}Sent ${status} in \d`],
+    ['phoenix', String.raw`${phoenixPrefix}${verb} (?<path>/\S*)$`],
+    ['rails', String.raw`${railsPrefix}Completed ${status} [A-Za-z -]* in \d`],
+    ['rails', `${railsPrefix}Started ${verb} "(?<path>/[^"]*)" for `],
+  ] as const
+).map(([format, pattern]) => ({ format, pattern: new RegExp(pattern) }));
 
 /** Whole names, in lower case and without separators. A request's headers and parameters may be called `status` too. */
 const fieldNames = {
   status: /^(http)?(res|resp|response|downstream|request(?=status$))?(status|statuscode|code)$/,
-  path: /^(http)?(req|request)?(path|uri|url|urlpath|originalurl|target|route)$/,
+  /** Only in these does 0 or null mean that there was no answer. A plain `code` of 0 is often a success. */
+  sentStatus: /^(http)?((res|resp|response|downstream)(status|statuscode|code)|status|statuscode)$/,
+  responseStatus: /^(http)?(res|resp|response)(status|statuscode|code)$/,
+  path: /^(http)?(req|request|xenvoyorigin(al)?)?(path|uri|url|urlpath|originalurl|target|route)$/,
   method: /^(http)?(req|request)?method$/,
   userAgent: /^(http)?(req|request)?(headers)?(useragent(original)?|ua)0?$/,
   message: /^(request|msg|message|log)$/,
+  id: /^(http|x)?(req|request|correlation)id$/,
+  cluster: /^upstreamcluster$/,
+  forwardedFor: /^xforwardedfor$/,
+  peer: /^downstreamremoteaddress$/,
 };
 const nestingMax = 3;
 const pair = new RegExp(
@@ -46,56 +83,102 @@ const pair = new RegExp(
   'g',
 );
 const requestInText = new RegExp(String.raw`\b${verb} (?<path>/[^\s"]*)`);
-/** What nginx logs when a client gives up. Envoy logs 0, and HAProxy -1. */
-const clientGaveUp = 499;
+
+/** Of a longer line, both ends are read: its status may follow a long URL, or a large header. */
+const charsMax = { head: 32_768, tail: 8_192, word: 200, text: 2_000 };
 
 type Field = readonly [name: string, value: string];
+type Groups = Readonly<Record<string, string | undefined>>;
 
 /** Undefined for any other line, and for what a client logs of its own calls. */
-export function parseAccessLine(event: string): AccessLine | undefined {
-  if (!event.includes('/') && !event.includes('Completed ')) return undefined;
-  const text = plainFirstLine(event);
+export function parseRequestLine(event: string): RequestLine | undefined {
+  if (!/\/|Completed |Sent |status/i.test(event)) return undefined;
+  const whole = messageLineOf(event);
+  const text = whole.length > charsMax.text ? withShortWords(whole) : whole;
   const line = parseText(text);
-  if (line !== undefined || !/status|code|HTTP\//i.test(text)) return line;
-  return parseFields(jsonFieldsOf(text) ?? [...pairsOf(text), ['message', text]]);
+  if (line !== undefined) return line ?? undefined;
+  if (!/status|code|HTTP\/|(req(uest)?|correlation)[._-]?id|responded/i.test(whole)) return undefined;
+  return parseFields(jsonFieldsOf(whole) ?? [...pairsOf(text), ['message', text]]) ?? undefined;
 }
 
-/** Rails logs a request in one line, and its answer in a later one with the same tags. */
-export function parseRequestStart(event: string): (LoggedRequest & Pick<AccessLine, 'tags'>) | undefined {
-  return event.includes('Started ') ? railsStart.exec(plainFirstLine(event))?.groups : undefined;
+/** Whether a line is an answer by itself. A status among other fields is one only with the path of its request. */
+export const isAccessLine = (line: RequestLine): line is AccessLine =>
+  line.status !== undefined && (line.path !== undefined || line.format !== fieldsFormat);
+
+export function parseAccessLine(event: string): AccessLine | undefined {
+  const line = parseRequestLine(event);
+  return line && isAccessLine(line) ? line : undefined;
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
-const plainFirstLine = (event: string): string => event.slice(0, 2_000).replace(/\u001b\[[\d;]*m|\n.*/gs, '');
+/** The first line of an event, without colours. The console logger of .NET puts the message on the last. */
+function messageLineOf(event: string): string {
+  const { head, tail } = charsMax;
+  const ends = event.length > head + tail ? event.slice(0, head) + event.slice(-tail) : event;
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
+  const lines = ends.replace(/\u001b\[[\d;]*m/g, '').split('\n');
+  const [first = ''] = lines;
+  return first.endsWith('Microsoft.AspNetCore.Hosting.Diagnostics[2]') ? (lines.at(-1) ?? '') : first;
+}
 
-function parseText(text: string): AccessLine | undefined {
+/** Shortens URLs, cookies and tokens, so that the patterns see the whole line and still read a bounded text. */
+const withShortWords = (text: string): string =>
+  text.replace(/[^\s"\\]+/g, (word) => word.slice(0, charsMax.word)).slice(0, charsMax.text);
+
+/** Null for a call that the workload made itself. */
+function parseText(text: string): RequestLine | null | undefined {
   for (const { format, pattern } of textFormats) {
     const groups = pattern.exec(text)?.groups;
-    if (groups) return { ...groups, format, status: Number(groups.status) > 0 ? Number(groups.status) : clientGaveUp };
+    if (groups) return requestLineOf(format, groups);
   }
   return undefined;
 }
 
-function parseFields(fields: readonly Field[]): AccessLine | undefined {
+function requestLineOf(format: string, groups: Groups): RequestLine | null {
+  if (isOutgoingCall(groups)) return null;
+  const [id, method, path, userAgent, client] = (['id', 'method', 'path', 'userAgent', 'client'] as const).map((name) =>
+    groups[name]?.slice(0, charsMax.word),
+  );
+  const number = Number.parseInt(groups.status ?? '', 10);
+  const answered = number > 0 ? number : noAnswerStatus;
+  return { format, id, method, path, userAgent, client, status: groups.status === undefined ? undefined : answered };
+}
+
+/**
+ * Istio's sidecar also logs the calls that its pod makes. A gateway's requests are `outbound` too, and are its work;
+ * only a gateway appends its peer's address to `X-Forwarded-For`.
+ */
+function isOutgoingCall({ cluster = '', forwardedFor = '', peer = '' }: Groups): boolean {
+  if (!/^(outbound\||(Passthrough|BlackHole)Cluster)/.test(cluster)) return false;
+  return forwardedFor.split(',').at(-1)?.trim() !== peer.replace(/^\[|\]?:\d+$/g, '');
+}
+
+function parseFields(fields: readonly Field[]): RequestLine | null | undefined {
   const named = fields.map(([name, value]) => ({ name: name.toLowerCase().replace(/[._-]/g, ''), value }));
   const field = (key: keyof typeof fieldNames, form = /^/) =>
     named.find(({ name, value }) => fieldNames[key].test(name) && form.test(value))?.value;
-  const message = field('message', requestInText) ?? '';
-  const status = field('status', /^[1-5]\d\d\b/);
-  if (status === undefined) return parseText(message);
+  const message = withShortWords(field('message', /\//) ?? '');
   const inMessage = requestInText.exec(message)?.groups;
+  const method = field('method') ?? inMessage?.method;
+  const noAnswer = method && (field('sentStatus', /^(0+|-1)$/) ?? field('responseStatus', /^null$/));
+  const status = field('status', /^[1-5]\d\d\b/) ?? noAnswer;
+  const inText = status === undefined ? parseText(message) : undefined;
+  if (inText !== undefined) return inText;
   // A server logs the path that it was asked for; a client logs a whole URL.
   const path = field('path', /^\//) ?? inMessage?.path;
-  if (path === undefined) return undefined;
-  const method = field('method') ?? inMessage?.method;
-  return { format: 'fields', status: Number.parseInt(status, 10), path, method, userAgent: field('userAgent') };
+  const id = field('id');
+  const isWhole = path !== undefined && status !== undefined;
+  const isPart = path === undefined ? status !== undefined && field('path') === undefined : method !== undefined;
+  if (!isWhole && !(isPart && id !== undefined)) return undefined;
+  const route = { cluster: field('cluster'), forwardedFor: field('forwardedFor'), peer: field('peer') };
+  return requestLineOf(fieldsFormat, { id, method, path, status, userAgent: field('userAgent'), ...route });
 }
 
 /** The object may follow a prefix, as in Caddy's console format. */
 function jsonFieldsOf(text: string): Field[] | undefined {
-  const json = /^(?:[^"={]*\s)?(\{".*\})$/.exec(text)?.[1];
+  const start = text.indexOf('{"');
+  if (start < 0 || !text.endsWith('}') || !/^(?:[^"={]*\s)?$/.test(text.slice(0, start))) return undefined;
   try {
-    return json === undefined ? undefined : flatten(JSON.parse(json), '', 0);
+    return flatten(JSON.parse(text.slice(start)), '', 0);
   } catch {
     // The caller reads it as pairs instead.
     return undefined;
@@ -104,7 +187,8 @@ function jsonFieldsOf(text: string): Field[] | undefined {
 
 function flatten(value: unknown, name: string, depth: number): Field[] {
   if (typeof value !== 'object' || value === null) return [[name, String(value)]];
-  return depth > nestingMax ? [] : Object.entries(value).flatMap(([key, part]) => flatten(part, name + key, depth + 1));
+  if (depth > nestingMax) return [];
+  return Object.entries(value).flatMap(([key, part]) => flatten(part, name + key.slice(0, charsMax.word), depth + 1));
 }
 
 const pairsOf = (text: string): Field[] =>

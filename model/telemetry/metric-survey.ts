@@ -34,6 +34,8 @@ export interface SurveyedQueue {
   readonly queries: { readonly depth: string; readonly enqueued?: string; readonly dequeued?: string };
   /** The workload that exports the depth, and its profile. Null for a queue that the configuration declares. */
   readonly exporter: { readonly workload: string; readonly profile: string } | null;
+  /** The workloads whose own counters show that they finish its jobs, or finish jobs of no named queue. */
+  readonly finishers?: readonly string[];
   /** Over the last minute, oldest first. */
   readonly depths: readonly number[];
 }

@@ -1,3 +1,5 @@
+import type { Statement } from '../statement.ts';
+
 export const sliSources = ['slo', 'metric', 'access-log', 'probe'] as const;
 /** No collector reports a `rate` SLI: the agent derives it from the rates of an engine or a profile. */
 export type SliSource = (typeof sliSources)[number] | 'rate';
@@ -11,6 +13,8 @@ export interface WorkMeasure {
   readonly unit: 'requests' | 'jobs' | 'probes';
   /** Its good counts confirm no repair, because it cannot show a failure or cannot tell health checks from work. */
   readonly cannotConfirm?: true;
+  /** What looks wrong in the owner's definition of it. The API serves it as text. */
+  readonly warning?: Statement | string;
 }
 
 /** A count of one workload's good and bad work. It needs no objective. */

@@ -8,7 +8,8 @@ requests:
   durations: [istio_request_duration_milliseconds, envoy_http_downstream_rq_time]
   unit: ms
   failed:
-    - { labels: [response_code, envoy_response_code_class], matches: 5|5.. }
+    # The code is 0 if the caller gave up before an answer came.
+    - { labels: [response_code, envoy_response_code_class], matches: 0|5|5.. }
     # A gRPC call fails with the HTTP status 200. The other codes blame the caller.
     - &grpc { labels: [grpc_response_status], matches: 2|4|12|13|14|15 }
 # A sidecar also reports the requests that its pod sends, and a gateway reports only those.
@@ -16,7 +17,7 @@ calls:
   - where: { reporter: source }
     counters: [istio_requests_total]
     durations: [istio_request_duration_milliseconds]
-    failed: [{ labels: [response_code], matches: 5.. }, *grpc]
+    failed: [{ labels: [response_code], matches: 0|5.. }, *grpc]
     # The workload is `unknown` if no endpoint answered.
     callee:
       name: [destination_workload, destination_service_name]

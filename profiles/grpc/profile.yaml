@@ -15,3 +15,7 @@ requests:
     - labels: [grpc_code, grpc_status, code, statusCode, rpc_response_status_code]
       matches: Unknown|DeadlineExceeded|Unimplemented|Internal|Unavailable|DataLoss|UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS
     - { labels: [rpc_grpc_status_code], matches: 2|4|12|13|14|15 }
+  # Beyla and OpenTelemetry's eBPF agent report on every service of a node.
+  service:
+    name: [k8s_owner_name, k8s_deployment_name, k8s_statefulset_name, k8s_daemonset_name, service_name]
+    namespace: [k8s_namespace_name, service_namespace]

@@ -6,6 +6,9 @@ ignore:
     matches: '([A-Z]+ )?((/api)?(/v[0-9]+)?(/-|/q)?/?_*(health[zy]?|health[-_]?check|ready|readyz|readiness|livez|liveness|ping)(/(live|ready|liveness|readiness))?|/live|/up|(/q)?/metrics|/actuator(/.*)?|prometheus-django-metrics)/?'
   # Not `endpoint`, which the Prometheus Operator sets to the name of the scraped port.
   - { labels: [route, handler, view, exported_endpoint], matches: (prometheus_)?metrics }
+  # Handlers and controllers by name, such as `shop.views.healthz`, `health_check:home` or `rails/health`.
+  - labels: [handler, view, controller, route, exported_endpoint, endpoint]
+    matches: '([\w.]+[.:]|rails/)?_*([Hh]ealth([zy]|[-_]?[Cc]heck)?|[Rr]ead(yz|iness)|[Ll]ive(z|ness))(_?([Vv]iew|[Hh]andler|[Cc]ontroller))?([:#]\w+)?'
 requests:
   # Left out: outgoing requests, the agent's own queries, and counters that repeat a better one without its labels.
   counters:
@@ -20,6 +23,10 @@ requests:
   failed:
     - labels: [status, code, status_code, statusCode, response_code, http_status, http_status_code, http_response_status_code]
       matches: 5..
+  # Beyla and OpenTelemetry's eBPF agent report on every service of a node.
+  service:
+    name: [k8s_owner_name, k8s_deployment_name, k8s_statefulset_name, k8s_daemonset_name, service_name]
+    namespace: [k8s_namespace_name, service_namespace]
 metrics:
   - { name: work.active, from: http_server_active_requests }
   - { name: work.active, from: http_requests_in_progress }

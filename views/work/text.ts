@@ -14,6 +14,13 @@ export function sliText(sli: SliStatus): string {
   return sli.reason === 'stalled' && sli.counts.good > 0 ? t`${counts}, but far fewer than usual` : counts;
 }
 
+export const sliWarningTexts = (slis: readonly Pick<SliStatus, 'id' | 'warning'>[]): string[] =>
+  slis.flatMap(({ id, warning }) => {
+    if (warning === undefined) return [];
+    const text = typeof warning === 'string' ? warning : renderStatement(warning);
+    return escapeForDisplay(t`Warning about ${id}: ${text}`, 1_000);
+  });
+
 const stateLabels = { good: phrase('good'), bad: phrase('BAD'), unknown: phrase('unknown') } as const;
 
 export const sliStateText = (state: SliState): string => translated(stateLabels[state]);

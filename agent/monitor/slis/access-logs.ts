@@ -1,12 +1,14 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import {
   type AccessLine,
-  type LoggedRequest,
-  parseAccessLine,
-  parseRequestStart,
+  fieldsFormat,
+  isAccessLine,
+  parseRequestLine,
+  type RequestLine,
 } from '../../../model/logs/access-line.ts';
 import type { LogLine, WorkObservation } from '../../../model/observation.ts';
-import { isBadStatus, isHealthPath } from '../../../model/telemetry/http-work.ts';
+import { isHealthPath } from '../../../model/telemetry/http-work.ts';
+import { resultOfHttpStatus } from '../../../model/telemetry/results.ts';
 import { totalWork, type WorkMeasure } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 
@@ -19,7 +21,8 @@ const lateMsMax = minuteMs;
 /** The tail of a quiet log may be days old. */
 const ageMsMax = 10 * minuteMs;
 const writersMax = 5_000;
-const openRequestsMax = 100;
+/** For all writers together. The oldest is forgotten first. */
+const openRequestsMax = 20_000;
 
 const checker =
   /^(kube-probe|ELB-HealthChecker|GoogleHC|Envoy\/HC|Consul Health Check|Prometheus|vm_promscrape|homeostat)(\/|$)/;
@@ -41,7 +44,8 @@ interface Writer {
   readonly isSampled: boolean;
   /** By the period's end, then by format: a sidecar or a framework may log the same request again. */
   readonly open: Map<number, Map<string, Tally>>;
-  readonly started: Map<string | undefined, LoggedRequest>;
+  /** Whether it has logged anything but failures, or writes a format that has every request. */
+  showsSuccess: boolean;
   /** The end of the last period that was handed over; null before the first. */
   countedToMs: number | null;
   lastLineAtMs: number;
@@ -52,14 +56,15 @@ function isCheck({ method = 'GET', path = '', userAgent = '', client, status }: 
   if (isHealthPath(path)) return true;
   if (path === '/' && (client === '127.0.0.1' || client === '::1') && /^(curl|Wget)\b/.test(userAgent)) return true;
   // Anybody can claim to be a checker, so that excuses no failure but the 503 that a standby gives by design.
-  return checker.test(userAgent) && (!isBadStatus(status) || status === 503);
+  return checker.test(userAgent) && (resultOfHttpStatus(status) !== 'bad' || status === 503);
 }
 
 /** A client's own mistake is neither: a release that answers everything with 404 does no good work. */
 function outcomeOf(line: AccessLine): 'good' | 'bad' | 'rejected' | null {
   if (isCheck(line)) return null;
-  if (isBadStatus(line.status)) return 'bad';
-  return line.status < 400 ? 'good' : 'rejected';
+  const result = resultOfHttpStatus(line.status);
+  if (result === 'unknown') return null;
+  return result === 'good' || result === 'bad' ? result : 'rejected';
 }
 
 const periodEndOf = (atMs: number): number => Math.ceil(atMs / periodMs) * periodMs;
@@ -67,20 +72,40 @@ const periodEndOf = (atMs: number): number => Math.ceil(atMs / periodMs) * perio
 /** Turns the lines of access logs into counts of work, for each writer and period. */
 export class AccessLogs {
   readonly #writers = new Map<string, Writer>();
+  /** The requests that have been announced and not yet answered, by writer and id. */
+  readonly #started = new Map<string, RequestLine>();
 
   observe(line: LogLine, nowMs: number, probeCount: ProbeCount): void {
     const atMs = Math.min(line.observedAtMs, nowMs);
     if (nowMs - atMs > ageMsMax) return;
-    const answer = parseAccessLine(line.text);
-    const start = answer ? undefined : parseRequestStart(line.text);
-    const writer = (answer ?? start) && this.#writerOf(line);
-    if (writer === undefined) return;
-    writer.lastLineAtMs = Math.max(writer.lastLineAtMs, atMs);
-    if (writer.started.size > openRequestsMax) writer.started.clear();
-    if (start) writer.started.set(start.tags, start);
-    if (answer === undefined) return;
-    this.#count(writer, { ...writer.started.get(answer.tags), ...answer }, atMs, probeCount);
-    writer.started.delete(answer.tags);
+    for (const request of [line.request ?? parseRequestLine(line.text), ...(line.omittedRequests ?? [])]) {
+      const answer = request && this.#joined(line.entity, request);
+      const writer = answer && this.#writerOf(line);
+      if (answer === undefined || writer === undefined) continue;
+      writer.lastLineAtMs = Math.max(writer.lastLineAtMs, atMs);
+      writer.showsSuccess ||= answer.format !== fieldsFormat || resultOfHttpStatus(answer.status) !== 'bad';
+      this.#count(writer, answer, atMs, probeCount);
+    }
+  }
+
+  /** Some programs log only their errors with a path and a status. Those lines prove no failure rate. */
+  showsSuccess(entity: EntityRef): boolean {
+    return this.#writers.get(entityKey(entity))?.showsSuccess ?? false;
+  }
+
+  /** Some servers log a request in one line, and its answer in a later one with the same id. */
+  #joined(entity: EntityRef, line: RequestLine): AccessLine | undefined {
+    if (line.id === undefined) return isAccessLine(line) ? line : undefined;
+    const key = JSON.stringify([entityKey(entity), line.id]);
+    const start = this.#started.get(key);
+    this.#started.delete(key);
+    if (line.status === undefined) {
+      // A copy, since a part of a string keeps the whole line in memory.
+      this.#started.set(key, structuredClone(line));
+      if (this.#started.size > openRequestsMax) this.#started.delete(this.#started.keys().next().value ?? '');
+    }
+    const whole = start === undefined || line.path !== undefined ? line : { ...start, status: line.status };
+    return isAccessLine(whole) ? whole : undefined;
   }
 
   /**
@@ -140,7 +165,7 @@ export class AccessLogs {
   #writerOf({ entity, source, isSampled }: LogLine): Writer | undefined {
     const key = entityKey(entity);
     if (!this.#writers.has(key) && this.#writers.size < writersMax) {
-      const empty = { open: new Map(), started: new Map(), countedToMs: null, lastLineAtMs: 0 };
+      const empty = { open: new Map(), showsSuccess: false, countedToMs: null, lastLineAtMs: 0 };
       this.#writers.set(key, { entity, source, isSampled: isSampled === true, ...empty });
     }
     return this.#writers.get(key);

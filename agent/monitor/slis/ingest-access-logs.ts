@@ -34,8 +34,13 @@ export function ingestAccessLogs(monitor: Monitor, nowMs: number): void {
   for (const work of monitor.accessLogs.take(nowMs, isFollowed)) {
     // A host's log file belongs to no workload, and is counted under the host's name.
     const kind = work.entity.kind === 'instance' ? 'instance' : 'workload';
-    ingestWork(monitor, { ...work, entity: { kind, id: work.entity.id } }, 'engine');
+    ingestWork(
+      monitor,
+      { ...work, entity: { kind, id: work.entity.id } },
+      'engine',
+      monitor.accessLogs.showsSuccess(work.entity),
+    );
   }
   for (const work of monitor.pushed.accessLogs.take(nowMs, () => false))
-    if (isListed(work.entity)) ingestWork(monitor, work, 'pushed');
+    if (isListed(work.entity)) ingestWork(monitor, work, 'pushed', monitor.pushed.accessLogs.showsSuccess(work.entity));
 }

@@ -15,8 +15,16 @@ const pushedSuffix = ':pushed';
 
 export const isPushedSli = ({ id, isTrusted }: Sli): boolean => !isTrusted && id.endsWith(pushedSuffix);
 
-/** @returns false if there was no room for it */
-export function ingestWork(monitor: Monitor, observation: WorkObservation, trust: TrustLevel): boolean {
+/**
+ * @param showsSuccess false if the reporter has never shown a success; it then adds to an SLI, and begins none
+ * @returns false if there was no room for it
+ */
+export function ingestWork(
+  monitor: Monitor,
+  observation: WorkObservation,
+  trust: TrustLevel,
+  showsSuccess = true,
+): boolean {
   const { entity, measure, fromMs, observedAtMs: toMs, good, bad, reporter = entity.id } = observation;
   const { workloadId, ...instance } = subjectOfWork(monitor.observedInventory, observation, trust);
   if (workloadId === undefined || !isSliEnabled(monitor, workloadId, measure.name)) return true;
@@ -30,7 +38,10 @@ export function ingestWork(monitor: Monitor, observation: WorkObservation, trust
     application: applicationOf(monitor, workloadId),
     workloadId,
     isTrusted: !isPushed && measure.source !== 'access-log',
+    ...(measure.cannotConfirm && { cannotConfirm: true }),
+    ...(measure.warning && { warning: measure.warning }),
   };
+  if (!showsSuccess && !monitor.work.list().some(({ id }) => id === sli.id)) return true;
   const period = usersWorkOf(monitor, sli, { fromMs, toMs, good, bad, ...instance }, observation.rejected);
   return monitor.work.add(sli, period, { reporter, isPushed });
 }

@@ -1,3 +1,4 @@
+import { isSameData } from '../../../model/collections/same-data.ts';
 import { type Sli, sumWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 
@@ -130,7 +131,7 @@ export class WorkHistory {
   #entryOf(sli: Sli, pool: Pool): Entry | null {
     const known = this.#byId.get(sli.id);
     if (known !== undefined && known.pool !== pool) return null;
-    if (known?.sli.application === sli.application && known.sli.unit === sli.unit) return known;
+    if (known !== undefined && isSameData(known.sli, sli)) return known;
     if (known === undefined && this.#sizes[pool] >= pools[pool].slisMax) return null;
     if (known === undefined) this.#sizes[pool] += 1;
     const entry = { pool, periods: [], steps: [], summedToMs: -Infinity, covered: new Map(), ...known, sli };

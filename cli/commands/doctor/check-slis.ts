@@ -9,6 +9,7 @@ import { t, translated } from '../../../model/messages/language.ts';
 import { noSliAdvice } from '../../../model/messages/work-counts.ts';
 import { isEventSlo } from '../../../model/telemetry/slo.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
+import { sliWarningTexts } from '../../../views/work/text.ts';
 import { presentWorkText, shortList } from '../../stack-text.ts';
 import type { Scan } from '../scan/select-scans.ts';
 
@@ -37,6 +38,7 @@ export async function checkSlis(config: Config, scans: readonly Scan[], joined: 
   });
   const findings = [
     ...slis.flatMap((sli) => (sli.source === 'probe' ? [] : finding('ok', `${sli.id}: ${presentWorkText(sli)}`))),
+    ...sliWarningTexts(slis).map((warning) => finding('WARN', warning)),
     ...tried.map(({ counted: { workload, measure, ...counts }, problem }) => {
       const says = `${workload}:${measure.name}: ${problem ?? presentWorkText({ ...measure, ...counts, isTrusted: true })}`;
       return problem === null

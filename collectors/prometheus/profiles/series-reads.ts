@@ -1,4 +1,5 @@
-import type { LabelMatch, Profile, ProfileCalls, ProfileMetric, ProfileRequests } from '../../../config/profile.ts';
+import { isNotWork, type LabelMatch, type Profile, type ProfileCalls, type ProfileMetric, type ProfileRequests } from '../../../config/profile.ts';
+import { readsMetric } from '../../../config/profile-slis.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
 import type { NativeHistogram, PrometheusLabels } from '../series.ts';
@@ -49,6 +50,9 @@ export const targetLabels = ['job', 'instance', 'namespace', 'pod', 'exported_jo
 export const processLabels = ['instance', 'pod'];
 const cachedNamesMax = 50_000;
 
+export const isSliMetric = (profiles: readonly Profile[], metric: string): boolean =>
+  profiles.some(({ slis }) => slis.some((sli) => readsMetric(sli, metric)));
+
 /** Returns a function that finds how a metric is read, by the first profile that uses it; null if none does. */
 export const seriesReadsOf = memoizeWeak((profiles: readonly Profile[]) => {
   const known = new Map<string, SeriesRead | null>();
@@ -56,7 +60,10 @@ export const seriesReadsOf = memoizeWeak((profiles: readonly Profile[]) => {
     const cached = known.get(metric);
     if (cached !== undefined) return cached;
     if (known.size >= cachedNamesMax) known.clear();
-    const read = profiles.map((profile) => readIn(profile, metric)).find((found) => found !== null) ?? null;
+    const owner = profiles.find(
+      (profile) => readIn(profile, metric) !== null || isNotWork([profile], metric) || isSliMetric([profile], metric),
+    );
+    const read = owner === undefined ? null : readIn(owner, metric);
     known.set(metric, read);
     return read;
   };
@@ -66,7 +73,7 @@ export const seriesReadsOf = memoizeWeak((profiles: readonly Profile[]) => {
  * Keeps `ignore` from leaving out a whole target. The Prometheus Operator labels each with its port's name as
  * `endpoint`, which may well be `health`.
  */
-export function withoutTargetLabels(reads: readonly SeriesRead[], scrapes: readonly LabeledPoint[]): SeriesRead[] {
+export function withoutTargetLabels<Read extends Pick<SeriesRead, 'ignore'>>(reads: readonly Read[], scrapes: readonly LabeledPoint[]): Read[] {
   const narrowed = memoizeWeak((ignore: SeriesRead['ignore']) =>
     ignore.map(({ labels, matches }) => {
       const isOfTarget = (label: string) =>

@@ -6,7 +6,9 @@ import { minuteMs } from '../../../model/time.ts';
 import { targetLabels } from '../profiles/series-reads.ts';
 import { queuesNamed } from '../queues/declared-queue.ts';
 import { queryQueueDepth } from '../queues/queue-depth.ts';
+import { patternMatcher } from '../selectors.ts';
 import type { PrometheusLabels } from '../series.ts';
+import type { SliReport } from '../slis/rule-reader.ts';
 import { equalsMatcher, labelSetsOf, type SurveyReader, writtenSelector } from './survey-reader.ts';
 
 const queuesMax = 50;
@@ -19,10 +21,12 @@ interface QueueSeries {
   readonly name: string;
   readonly labels: PrometheusLabels;
   readonly workload: string;
+  /** The label with the jobs' state, if the metric has one. */
+  readonly stateLabel: string | undefined;
 }
 
 /** The declared queues, and those that the profiles find in the server's metrics. */
-export async function findQueues(reader: SurveyReader): Promise<SurveyedQueue[]> {
+export async function findQueues(reader: SurveyReader, slis: readonly SliReport[]): Promise<SurveyedQueue[]> {
   const { queues: declared = [] } = reader.source;
   const series = (await queueSeries(reader)).filter(({ name }) => queuesNamed(declared, name).length === 0);
   const distinct = [...Map.groupBy(series, ({ name }) => name).values()].flatMap(distinguish);
@@ -33,9 +37,11 @@ export async function findQueues(reader: SurveyReader): Promise<SurveyedQueue[]>
   const found: SurveyedQueue[] = [];
   for (const { id, depth } of declared)
     found.push({ id, queries: { depth }, exporter: null, depths: await recentDepths(reader, id, depth) });
-  for (const { id, matchers, metric, rule, workload, profile } of distinct.slice(0, queuesMax)) {
+  for (const { id, matchers, metric, rule, workload, profile, stateLabel, name } of distinct.slice(0, queuesMax)) {
     // Not a sum: replicas of an exporter each report the whole queue.
-    const depth = `max(${writtenSelector(reader, metric, matchers)})`;
+    const waiting = stateLabel && rule.byState ? [patternMatcher(stateLabel, rule.byState.waiting)] : [];
+    const selector = writtenSelector(reader, metric, [...matchers, ...waiting]);
+    const depth = stateLabel ? `sum(max by (${stateLabel}) (${selector}))` : `max(${selector})`;
     const enqueued = await rateQuery(reader, rule.enqueued, matchers);
     const dequeued = await rateQuery(reader, rule.dequeued, matchers);
     found.push({
@@ -43,6 +49,7 @@ export async function findQueues(reader: SurveyReader): Promise<SurveyedQueue[]>
       queries: { depth, ...(enqueued && { enqueued }), ...(dequeued && { dequeued }) },
       exporter: { workload, profile: profile.name },
       depths: await recentDepths(reader, id, depth),
+      finishers: finishersOf(name, rule, slis),
     });
   }
   return found;
@@ -55,18 +62,42 @@ async function queueSeries(reader: SurveyReader): Promise<QueueSeries[]> {
   for (const profile of reader.poll.profiles.toSorted((a, b) => Number(b.holdsData) - Number(a.holdsData))) {
     const { queues: rule, absentWhenZero } = profile;
     if (rule === undefined) continue;
-    for (const metric of rule.depth.flatMap((pattern) => reader.names.filter((name) => pattern.test(name)))) {
+    const { depth: byState = [], labels: stateLabels = [], waiting } = rule.byState ?? {};
+    for (const metric of [...rule.depth, ...byState].flatMap((pattern) =>
+      reader.names.filter((name) => pattern.test(name)),
+    )) {
       if (!unclaimed.delete(metric)) continue;
       const query = { metric, expression: absentWhenZero.includes(metric) ? 'last_over_time($[1d])' : '$' };
-      for (const labels of await labelSetsOf(reader, query, [...targetLabels, ...rule.labels, ...rule.within])) {
+      const isDepth = rule.depth.some((pattern) => pattern.test(metric));
+      for (const labels of await labelSetsOf(reader, query, [
+        ...targetLabels,
+        ...rule.labels,
+        ...rule.within,
+        ...stateLabels,
+      ])) {
         const label = rule.labels.find((candidate) => candidate in labels) ?? '';
+        const stateLabel = stateLabels.find((candidate) => candidate in labels);
+        const isWaiting = stateLabel === undefined ? isDepth : waiting?.test(labels[stateLabel] ?? '');
         const [name, workload] = [labels[label], reader.poll.ownerOf(labels)?.workloadId];
-        if (name && workload && !rule.except?.test(name))
-          found.push({ profile, rule, metric, label, name, labels, workload });
+        if (name && workload && isWaiting && !rule.except?.test(name))
+          found.push({ profile, rule, metric, label, name, labels, workload, stateLabel });
       }
     }
   }
   return found.sort((a, b) => a.name.localeCompare(b.name, 'en'));
+}
+
+/** The workloads that count finished jobs of a queue, or else finished jobs that name no queue. */
+function finishersOf(queue: string, rule: ProfileQueues, slis: readonly SliReport[]): string[] {
+  const counted = slis.flatMap(({ measure, workloadId, series }) =>
+    series
+      .filter(({ points }) => measure.unit === 'jobs' && points.some(({ value }) => value > 0))
+      .map(({ labels }) => ({ workloadId, queue: rule.labels.map((label) => labels[label]).find(Boolean) })),
+  );
+  const named = counted.filter((one) => one.queue === queue);
+  return [
+    ...new Set((named.length > 0 ? named : counted.filter((one) => !one.queue)).map(({ workloadId }) => workloadId)),
+  ];
 }
 
 /** The queues of one name, each with the fewest labels that select it. Other metrics of that name are duplicates. */

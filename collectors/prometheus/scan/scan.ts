@@ -44,12 +44,13 @@ export async function scanPrometheus(
   const finishing = (await readWork(poll, [])).filter(({ name, isRemote }) => name === 'work.completed' || isRemote);
   const slis = new MetricSlis({ ...source, metricSlis });
   const counters = { ...queriedCounters(source, signal, failures), surveysMax: sliSurveysMax };
+  const reports = await slis.read(poll, snapshot.scrapes, counters);
   const metrics: MetricSurvey = {
-    slis: surveyedSlisOf(await slis.read(poll, snapshot.scrapes, counters), poll.atMs),
+    slis: surveyedSlisOf(reports, poll.atMs),
     exports: await findExports(reader),
     requests: await findRequests(reader),
     goals: await findGoals(reader),
-    queues: await findQueues(reader),
+    queues: await findQueues(reader, reports),
     workers: finishing.map(({ instanceId, workloadId }) => ({ instance: instanceId, workload: workloadId })),
   };
   const conditions = [

@@ -2,6 +2,7 @@ import { growTypedArray } from '../../../model/collections/grow-typed-array.ts';
 import { expositionLineCharsMax, parseSeriesKeyLabels } from '../exposition.ts';
 import { canonicalMetricName, passesLabelFilters } from '../rules.ts';
 import type { PrometheusLabels } from '../series.ts';
+import { type MetricType, typedNamesOf } from '../slis/metric-types.ts';
 import {
   isSeriesKeyEnd,
   isTimestampStart,
@@ -39,6 +40,9 @@ interface SeriesList {
 const guaranteedBytes = 12 * 2 ** 20;
 /** Estimated memory of one series: its key, its parsed labels and the object overhead. */
 const costOf = (keyBytes: number): number => 2 * keyBytes + 200;
+const typesMax = 5_000;
+const typeLineBytesMax = 256;
+const capitalT = 84;
 const noBytes = Buffer.alloc(0);
 
 /**
@@ -50,6 +54,9 @@ export class ScrapeParser {
   byName: ReadonlyMap<string, readonly ScrapedSeries[]> = new Map();
   /** Number of lines in the last scrape that were dropped for exceeding the memory budget. */
   overBudget = 0;
+  /** What the `# TYPE` lines of the last complete scrape declare, also for a metric that has no series yet. */
+  types: ReadonlyMap<string, MetricType> = new Map();
+  #stagedTypes = new Map<string, MetricType>();
   readonly #options: ScrapeParserOptions;
   #lists = new Map<string, SeriesList>();
   readonly #keys = new SeriesKeyTable();
@@ -94,6 +101,7 @@ export class ScrapeParser {
     this.#previous = seriesNotFound;
     this.#rest = noBytes;
     this.overBudget = 0;
+    this.#stagedTypes = new Map();
   }
 
   write(chunk: Buffer): void {
@@ -114,6 +122,7 @@ export class ScrapeParser {
    */
   commit(nowMs: number, toMs: number): void {
     this.#readRest();
+    this.types = this.#stagedTypes;
     const before = this.#lists;
     this.#lists = new Map();
     let list: SeriesList = { series: [], count: 0 };
@@ -184,11 +193,20 @@ export class ScrapeParser {
    */
   #findSlot(bytes: Buffer, view: DataView, from: number): number {
     const afterName = metricNameEnd(bytes, from);
+    if (afterName === from) this.#readType(bytes, from);
     if (afterName === from || !this.#isWanted(bytes, from, afterName)) return seriesNotFound;
     const to = seriesKeyEnd(bytes, afterName);
     if (to === -1 || to - from > expositionLineCharsMax) return seriesNotFound;
     const known = this.#keys.find(view, from, to);
     return known === seriesNotFound ? this.#add(bytes.subarray(from, to)) : known;
+  }
+
+  #readType(bytes: Buffer, from: number): void {
+    if (bytes[from + 2] !== capitalT || this.#stagedTypes.size >= typesMax) return;
+    const line = bytes.toString('latin1', from, Math.min(from + typeLineBytesMax, bytes.indexOf(lineFeed, from)));
+    const [, family = '', type = ''] = /^# TYPE (\w+) (\w+)/.exec(line) ?? [];
+    for (const [name, own] of typedNamesOf(family, type))
+      if (this.#options.wanted(name)) this.#stagedTypes.set(name, own);
   }
 
   /** Lines of one metric are adjacent, so the result for the last name is cached. */

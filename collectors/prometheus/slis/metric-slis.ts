@@ -2,7 +2,6 @@ import { hasSameItems } from '../../../model/collections/same-data.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { WorkObservation } from '../../../model/observation.ts';
 import type { MetricSli } from '../../../model/telemetry/metric-sli.ts';
-import type { WorkMeasure } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import type { ProfilePoll } from '../profiles/poll.ts';
 import { replicaLabelsOf } from '../profiles/queried-series.ts';
@@ -10,7 +9,7 @@ import type { LabeledPoint } from '../series-snapshot.ts';
 import type { PrometheusSource } from '../source.ts';
 import { scrapeTargetKey } from '../targets.ts';
 import type { CounterSource } from './counter-source.ts';
-import { type Report, RuleReader, type SliPoll } from './rule-reader.ts';
+import { RuleReader, type SliPoll, type SliReport } from './rule-reader.ts';
 import { type SliRule, sliRulesFor } from './sli-rules.ts';
 
 /** Each rule in use costs a query per poll for each of its counters, however many workloads have them. */
@@ -24,7 +23,6 @@ interface Candidate {
   dueAtMs: number;
 }
 
-export type SliReport = Report & { readonly measure: WorkMeasure };
 type SliSettings = Pick<PrometheusSource, 'queues' | 'metricSlis'>;
 
 /** Finds the counters that tell each workload's good work from its bad, and reads them. */
@@ -33,9 +31,10 @@ export class MetricSlis {
   readonly #declared: readonly MetricSli[];
   #candidates = new Map<string, Candidate>();
   /** For each workload, its rules and when each last had series. A choice outlasts an outage, so an SLI keeps its name. */
-  readonly #chosen = new Map<string, Map<SliRule, number>>();
-  readonly #leftOut = new Map<SliRule, string[]>();
+  readonly #chosen = new Map<string, Map<RuleReader, number>>();
+  readonly #leftOut = new Map<RuleReader, string[]>();
   #names: readonly string[] | null = null;
+  #typedNames: readonly string[] = [];
   #beganAtMs: number | undefined;
 
   constructor({ queues = [], metricSlis = [] }: SliSettings) {
@@ -45,8 +44,8 @@ export class MetricSlis {
 
   /** What the budget leaves out, and what the configuration names in vain. */
   get notes(): string[] {
-    const leftOut = [...this.#leftOut].flatMap(([{ name }, ids]) => ids.map((id) => `${id}: ${name}`));
-    const used = new Set([...this.#rulesInUse()].map(({ name }) => name));
+    const leftOut = [...this.#leftOut].flatMap(([{ rule }, ids]) => ids.map((id) => `${id}: ${rule.name}`));
+    const used = new Set([...this.#rulesInUse()].map(({ rule }) => rule.name));
     const idle = this.#declared.flatMap(({ workload, metric }) => (used.has(metric) ? [] : `${workload}: ${metric}`));
     return [
       leftOut.length > 0 ? t`Left out by the budget for SLIs, unless \`slis\` lists them: ${leftOut.join(', ')}` : [],
@@ -61,79 +60,82 @@ export class MetricSlis {
     if (scrapes.length === 0) return [];
     const { atMs } = poll;
     const replicaLabels = replicaLabelsOf([...Map.groupBy(scrapes, ({ labels }) => scrapeTargetKey(labels)).values()]);
-    const context = { poll, counters, queues: this.#queues, replicaLabels };
+    const types = await counters.types(atMs);
+    const context = { poll, counters, queues: this.#queues, replicaLabels, scrapes, types };
     this.#refresh(context);
     const inUse = this.#rulesInUse();
-    const due = [...this.#candidates.values()].filter(
-      ({ reader, dueAtMs }) => !inUse.has(reader.rule) && dueAtMs <= atMs,
-    );
+    const due = [...this.#candidates.values()].filter(({ reader, dueAtMs }) => !inUse.has(reader) && dueAtMs <= atMs);
     const surveyed = new Set(due.sort((a, b) => a.dueAtMs - b.dueAtMs).slice(0, counters.surveysMax));
     const reports: SliReport[] = [];
     for (const candidate of this.#candidates.values()) {
       const { reader, sinceMs } = candidate;
-      const { rule } = reader;
       if (surveyed.has(candidate)) {
         await reader.survey(context);
-        const isHopeless = reader.isUnfit && rule.origin === 'label';
+        const isHopeless = reader.isUnfit && reader.rule.origin === 'convention';
         const waitMs = isHopeless ? 5 * minuteMs + 4 * (atMs - sinceMs) : (atMs - sinceMs) / 2;
         candidate.dueAtMs = atMs + Math.min(waitMs, retryMsMax[isHopeless ? 'unfit' : 'unused']);
         this.#choose(reader, inUse, atMs);
       }
-      if (!inUse.has(rule)) continue;
+      if (!inUse.has(reader)) continue;
       const found = await reader.read(context);
       this.#choose(reader, inUse, atMs);
-      const measure = { name: rule.name, source: 'metric', unit: rule.unit } as const;
-      for (const report of found)
-        if (this.#chosen.get(report.workloadId)?.has(rule)) reports.push({ ...report, measure });
+      for (const report of found) if (this.#chosen.get(report.workloadId)?.has(reader)) reports.push(report);
     }
     return reports;
   }
 
-  #rulesInUse(): Set<SliRule> {
+  #rulesInUse(): Set<RuleReader> {
     return new Set(this.#chosen.values().flatMap((rules) => rules.keys()));
   }
 
-  #refresh({ poll, counters: { names } }: SliPoll): void {
-    for (const [id, rules] of this.#chosen) {
-      for (const [rule, atMs] of rules) if (poll.atMs - atMs > hourMs) rules.delete(rule);
-      if (rules.size === 0) this.#chosen.delete(id);
+  #refresh({ poll, counters: { names }, types }: SliPoll): void {
+    for (const [id, readers] of this.#chosen) {
+      for (const [reader, atMs] of readers) if (poll.atMs - atMs > hourMs) readers.delete(reader);
+      if (readers.size === 0) this.#chosen.delete(id);
     }
-    if (this.#names !== null && hasSameItems(names, this.#names)) return;
+    if (this.#names !== null && hasSameItems(names, this.#names) && hasSameItems(types.names, this.#typedNames)) return;
     this.#names = names;
+    this.#typedNames = types.names;
     this.#beganAtMs ??= poll.atMs;
     const before = this.#candidates;
     this.#candidates = new Map();
-    // A restarted process has no labelled series until its first request.
-    for (const rule of [...sliRulesFor(names, poll, this.#declared), ...this.#rulesInUse()]) {
-      const fresh = { reader: new RuleReader(rule, this.#beganAtMs), sinceMs: poll.atMs, dueAtMs: 0 };
-      this.#candidates.set(rule.key, before.get(rule.key) ?? fresh);
+    const unused = [...new Set(types.names).difference(new Set(names))];
+    for (const rule of sliRulesFor({ names, unused }, poll, this.#declared)) {
+      const reader = before.get(rule.key)?.reader ?? new RuleReader(rule, this.#beganAtMs);
+      const known = reader.extend(rule) ? undefined : before.get(rule.key);
+      this.#candidates.set(rule.key, known ?? { reader, sinceMs: poll.atMs, dueAtMs: 0 });
     }
-    for (const rule of this.#leftOut.keys()) if (!this.#candidates.has(rule.key)) this.#leftOut.delete(rule);
+    // A restarted process has no labelled series until its first request.
+    const inUse = this.#rulesInUse();
+    for (const [key, candidate] of before)
+      if (inUse.has(candidate.reader) && !this.#candidates.has(key)) this.#candidates.set(key, candidate);
+    for (const reader of this.#leftOut.keys()) if (!this.#candidates.has(reader.rule.key)) this.#leftOut.delete(reader);
   }
 
   /** Gives a rule to each of its workloads that has room, and does not count the same work already. */
-  #choose({ rule, workloadIds }: RuleReader, inUse: Set<SliRule>, atMs: number): void {
+  #choose(reader: RuleReader, inUse: Set<RuleReader>, atMs: number): void {
+    const { rule, workloadIds } = reader;
     const isDeclared = this.#declared.some(({ metric }) => metric === rule.name);
     const leftOut: string[] = [];
     for (const id of workloadIds) {
-      const rules = this.#chosen.get(id) ?? new Map<SliRule, number>();
-      if (!rules.has(rule)) {
-        const rivals = [...rules].filter(
-          ([other]) => other.name === rule.name || (!isDeclared && repeats(rule, other)),
+      const readers = this.#chosen.get(id) ?? new Map<RuleReader, number>();
+      if (!readers.has(reader)) {
+        const rivals = [...readers].filter(
+          ([{ rule: other }]) => other.name === rule.name || (!isDeclared && repeats(rule, other)),
         );
         // A release may rename its metrics.
         if (rule.origin !== 'owner' && rivals.some(([, seenAtMs]) => atMs - seenAtMs < retryMsMax.unused)) continue;
-        for (const [rival] of rivals) rules.delete(rival);
-        const isFull = rules.size >= budget.perWorkload || (!inUse.has(rule) && inUse.size >= budget.rules);
+        for (const [rival] of rivals) readers.delete(rival);
+        const isFull = readers.size >= budget.perWorkload || (!inUse.has(reader) && inUse.size >= budget.rules);
         if (isFull && !isDeclared) {
           leftOut.push(id);
           continue;
         }
       }
-      this.#chosen.set(id, rules.set(rule, atMs));
-      inUse.add(rule);
+      this.#chosen.set(id, readers.set(reader, atMs));
+      inUse.add(reader);
     }
-    this.#leftOut.set(rule, leftOut);
+    this.#leftOut.set(reader, leftOut);
   }
 }
 

@@ -1,18 +1,23 @@
 import { matchesAnyLabel } from '../../../config/profile.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { sum } from '../../../model/statistics.ts';
-import { totalWork } from '../../../model/telemetry/sli.ts';
+import { isHealthPath } from '../../../model/telemetry/http-work.ts';
+import { totalWork, type WorkMeasure } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
-import { serviceNamed } from '../profiles/measured-calls.ts';
-import type { ProfilePoll, SeriesOwner } from '../profiles/poll.ts';
-import { matchesWhere, targetLabels } from '../profiles/series-reads.ts';
-import { workerNamed } from '../profiles/work-readings.ts';
-import { type DeclaredQueue, isSameServiceName } from '../queues/declared-queue.ts';
+import type { ProfilePoll } from '../profiles/poll.ts';
+import { matchesWhere, targetLabels, withoutTargetLabels } from '../profiles/series-reads.ts';
+import type { DeclaredQueue } from '../queues/declared-queue.ts';
 import { ScrapedSeries } from '../scrape/scraped-series.ts';
 import type { PrometheusLabels, PrometheusSeries } from '../series.ts';
-import { namesWork, type WorkResult } from './conventions.ts';
-import type { CounterRead, CounterSource } from './counter-source.ts';
+import type { LabeledPoint } from '../series-snapshot.ts';
+import { scrapeTargetKey } from '../targets.ts';
+import { conventionalSeriesOf, tellsResults, withUnlabelledSuccesses } from './conventional-series.ts';
+import { clientCallLabels, countsClientCalls } from './conventions.ts';
+import type { CounterRead, CounterSource, DeclaredTypes } from './counter-source.ts';
 import type { SliRule } from './sli-rules.ts';
-import { type CountedPeriod, type ResultSeries, TargetCounts } from './target-counts.ts';
+import { type Subject, subjectLabelsOf, subjectOf } from './sli-subject.ts';
+import { type CountedPeriod, type ResultSeries, type SeriesResult, TargetCounts } from './target-counts.ts';
+import { type SeriesTraits, WorkloadEvidence } from './workload-evidence.ts';
 
 export interface SliPoll {
   readonly poll: ProfilePoll;
@@ -20,49 +25,80 @@ export interface SliPoll {
   readonly queues: readonly DeclaredQueue[];
   /** The labels that tell apart the copies of a target in a replicated store. */
   readonly replicaLabels: readonly string[];
+  /** The `up` series. */
+  readonly scrapes: readonly LabeledPoint[];
+  readonly types: DeclaredTypes;
 }
 
-type Subject = Pick<SeriesOwner, 'workloadId' | 'instanceId'>;
-
 /** What one target reports of one instance or workload. */
-export interface Report extends Subject {
+export interface SliReport extends Subject {
   readonly reporter: string;
-  readonly series: readonly ResultSeries[];
+  readonly measure: WorkMeasure;
+  readonly series: readonly (ResultSeries & { readonly labels: PrometheusLabels })[];
   readonly periods: readonly CountedPeriod[];
 }
 
-type Described = Omit<ResultSeries, 'points'> & { readonly reporter: string; readonly labels: PrometheusLabels };
+interface Described extends Pick<ResultSeries, 'key' | 'repeat'>, SeriesTraits {
+  readonly metric: string;
+  /** Null if the series has no label with a result. */
+  readonly result: SeriesResult | null;
+  readonly reporter: string;
+  readonly labels: PrometheusLabels;
+}
 
 /** Two scrapes at an interval of a minute. The first read, and one after a gap, reach further back. */
 const lookbackMs = { min: 2 * minuteMs, max: 10 * minuteMs };
-const passesOnMetrics = /exporter|statsd|pushgateway|telegraf|collector/i;
+const routeLabels = [
+  ...['path', 'route', 'handler', 'uri', 'url', 'url_rule', 'url_path', 'path_template', 'view', 'endpoint'],
+  ...['exported_endpoint', 'http_route', 'http_target', 'controller'],
+];
 
 /** Reads the series of one rule. */
 export class RuleReader {
-  readonly rule: SliRule;
   /** The workloads for which the last survey or read could tell good work from bad. */
   workloadIds: readonly string[] = [];
   /** The metric has series, and none of them has a result. */
   isUnfit = false;
+  #rule: SliRule;
   readonly #beganAtMs: number;
   readonly #targets = new Map<string, TargetCounts>();
+  readonly #evidence = new Map<string, WorkloadEvidence>();
+  /** When each target last named several services. */
+  readonly #sharedAtMs = new Map<string, number>();
   /** A scraped series lives on between polls, and parsing its labels again is costly. */
-  readonly #described = new WeakMap<ScrapedSeries, Described | null>();
+  #described = new WeakMap<ScrapedSeries, Described | null>();
   #seriesCount = 0;
   #readAtMs = -Infinity;
   #peak = 0;
-  #hasTotal = false;
 
   constructor(rule: SliRule, beganAtMs: number) {
-    this.rule = rule;
+    this.#rule = rule;
     this.#beganAtMs = beganAtMs;
+  }
+
+  get rule(): SliRule {
+    return this.#rule;
+  }
+
+  /**
+   * Takes a newer form of its rule if that has a further metric. One that has lost a metric is no better, since a
+   * restarted process has no labelled series until it needs them.
+   * @returns whether it did
+   */
+  extend(rule: SliRule): boolean {
+    if (rule.metrics.every((metric) => this.#rule.metrics.includes(metric))) return false;
+    this.#rule = rule;
+    this.#described = new WeakMap();
+    return true;
   }
 
   /** Finds the workloads without reading any counts. */
   async survey(context: SliPoll): Promise<void> {
+    const { needsRoute, origin } = this.#rule;
+    const traitLabels = [needsRoute ? routeLabels : [], origin === 'convention' ? clientCallLabels : []].flat();
     const described: Described[] = [];
     let seriesCount = 0;
-    for (const read of this.#reads(context)) {
+    for (const read of this.#reads(context, traitLabels)) {
       const rows = await context.counters.survey(read);
       if (rows === null) return;
       seriesCount += sum(rows.map((row) => row.seriesCount));
@@ -70,17 +106,17 @@ export class RuleReader {
     }
     // It decides whether the server sums the series, and so may change only while none is followed.
     if (this.#targets.size === 0) this.#seriesCount = seriesCount;
-    this.isUnfit = seriesCount > 0 && described.length === 0;
-    this.#attribute(context, described);
+    this.isUnfit = seriesCount > 0 && described.every(({ result }) => result === null);
+    this.#attribute(context, described, true);
   }
 
   /** The work since the last read. If one counter of a pair cannot be read, neither counts. */
-  async read(context: SliPoll): Promise<Report[]> {
+  async read(context: SliPoll): Promise<SliReport[]> {
     const { atMs } = context.poll;
     // The clock was set back.
     if (atMs < this.#readAtMs - minuteMs) this.#targets.clear();
     const backMs = Math.min(lookbackMs.max, Math.max(lookbackMs.min, atMs - this.#readAtMs + minuteMs));
-    const found: (Described & ResultSeries)[] = [];
+    const found: (Described & Pick<ResultSeries, 'points'>)[] = [];
     for (const read of this.#reads(context)) {
       const all = await context.counters.totals(read, backMs, this.#seriesCount);
       if (all === null) return [];
@@ -91,22 +127,32 @@ export class RuleReader {
     }
     this.#readAtMs = atMs;
     for (const [key, target] of this.#targets) if (atMs - target.atMs > hourMs) this.#targets.delete(key);
-    this.#hasTotal ||= found.some(({ result, points }) => result === 'ended' && points.some(({ value }) => value > 0));
     const newAfterMs = Math.max(this.#beganAtMs, atMs - backMs + minuteMs);
-    return this.#attribute(context, found).map(({ workloadId, instanceId, reporter, copy, series }) => {
-      const target = this.#targets.get(copy) ?? new TargetCounts();
-      this.#targets.set(copy, target);
-      const counted = target.advance(series, newAfterMs, this.#peak);
-      const periods = this.rule.needsTotal && !this.#hasTotal ? [] : counted;
-      this.#peak = Math.max(this.#peak, ...periods.map(totalWork));
-      return { workloadId, instanceId, reporter, series, periods };
+    const workloads = this.#attribute(context, found, context.counters.keepsLabels(this.#seriesCount));
+    return workloads.flatMap(({ evidence, groups }) => {
+      const reports = groups.map(({ workloadId, instanceId, reporter, copy, series }) => {
+        const target = this.#targets.get(copy) ?? new TargetCounts();
+        this.#targets.set(copy, target);
+        const periods = target.advance(series, newAfterMs, this.#peak);
+        this.#peak = Math.max(this.#peak, ...periods.map(totalWork));
+        return { workloadId, instanceId, reporter, series, periods };
+      });
+      evidence.noteCounts(reports, atMs);
+      // The names and labels of a counter that has never shown a success may have been misread.
+      if (this.#rule.origin === 'convention' && (!evidence.hasSucceeded || evidence.isClient)) return [];
+      const measure = evidence.measureOf(this.#rule, atMs);
+      return reports.map((report) => ({ ...report, measure }));
     });
   }
 
-  #reads({ replicaLabels }: SliPoll): CounterRead[] {
-    const { metrics, labels, ignore, where = {} } = this.rule;
-    const by = [...new Set([...targetLabels, ...replicaLabels, ...labels, ...Object.keys(where)])];
-    return metrics.map((metric) => ({ metric, by, ignore, where }));
+  #reads({ replicaLabels, scrapes }: SliPoll, more: readonly string[] = []): CounterRead[] {
+    const { metrics, labels, ignore, where = {} } = this.#rule;
+    const own = [...labels, ...subjectLabelsOf(this.#rule), ...Object.keys(where), ...more];
+    const by = [...new Set([...targetLabels, ...replicaLabels, ...own])];
+    return withoutTargetLabels(
+      metrics.map((metric) => ({ metric, by, ignore, where })),
+      scrapes,
+    );
   }
 
   #describeOnce(context: SliPoll, read: CounterRead, series: PrometheusSeries): Described | null {
@@ -118,58 +164,73 @@ export class RuleReader {
     return this.#described.get(series) ?? null;
   }
 
-  #describe({ replicaLabels }: SliPoll, read: CounterRead, labels: PrometheusLabels): Described | null {
-    if (matchesAnyLabel(read.ignore, labels) || !matchesWhere(labels, read.where) || 'quantile' in labels) return null;
-    const result = this.rule.resultOf(read.metric, labels);
-    if (result === null) return null;
-    const reporter = valuesOf(labels, [...targetLabels, ...replicaLabels, ...this.#subjectLabels()]);
-    return { key: JSON.stringify(labels), result, repeat: labels[this.rule.repeatedBy ?? ''], reporter, labels };
-  }
-
-  #subjectLabels(): string[] {
-    const { callee, workers } = this.rule;
-    return [callee?.name, callee?.namespace, workers?.workerLabel, workers?.queueLabel].flatMap((names) => names ?? []);
+  #describe(context: SliPoll, { metric, ignore, where }: CounterRead, labels: PrometheusLabels): Described | null {
+    if (matchesAnyLabel(ignore, labels) || !matchesWhere(labels, where) || 'quantile' in labels) return null;
+    const rule = this.#rule;
+    // The Prometheus Operator sets `endpoint` to the name of the scraped port.
+    const isOfScrape = (label: string) => label === 'endpoint' && endpointsOf(context.scrapes).has(labels[label]);
+    const routes = routeLabels.flatMap((label) => (isOfScrape(label) ? [] : (labels[label] ?? [])));
+    if (rule.origin !== 'owner' && routes.some(isHealthPath)) return null;
+    return {
+      key: `${metric} ${JSON.stringify(labels)}`,
+      metric,
+      result: rule.resultOf(metric, labels),
+      repeat: labels[rule.repeatedBy ?? ''],
+      reporter: valuesOf(labels, [...targetLabels, ...context.replicaLabels, ...subjectLabelsOf(rule)]),
+      labels,
+      hasRoute: routes.length > 0,
+      isClientCall: rule.origin === 'convention' && countsClientCalls(metric, labels),
+      value: rule.declared && labels[rule.labels[0] ?? ''],
+    };
   }
 
   /** Groups series by who reports them, finds whose work they count, and notes those workloads. */
-  #attribute<Series extends Described>(context: SliPoll, all: readonly Series[]) {
-    const groups = [...Map.groupBy(all, ({ reporter }) => reporter)].flatMap(([copy, series]) => {
-      const labels = series[0]?.labels ?? {};
-      const owner = context.poll.ownerOf(labels);
-      const subject = owner && this.#subjectOf(context, owner, labels);
+  #attribute<Series extends Described>(context: SliPoll, all: readonly Series[], hasAllLabels: boolean) {
+    const { atMs } = context.poll;
+    const rule = this.#rule;
+    const byReporter = [...Map.groupBy(all, ({ reporter }) => reporter)];
+    if (rule.services)
+      this.#noteSharedTargets(
+        byReporter.map(([, [first]]) => first?.labels ?? {}),
+        atMs,
+      );
+    const groups = byReporter.flatMap(([copy, own]) => {
+      const labels = own[0]?.labels ?? {};
+      const subject = subjectOf(rule, context, labels, this.#sharedAtMs.has(scrapeTargetKey(labels)));
       // Two jobs, or two servers, may scrape one process. Their periods overlap, and the agent counts that time once.
-      const reporter = valuesOf(labels, ['instance', 'pod', 'exported_job', ...this.#subjectLabels()]);
-      return subject ? { ...subject, reporter, copy, series } : [];
+      const reporter = valuesOf(labels, ['instance', 'pod', 'exported_job', ...subjectLabelsOf(rule)]);
+      const read = rule.origin === 'convention' ? conventionalSeriesOf(rule, own, context.types) : own;
+      const series = (rule.declared ? read : withUnlabelledSuccesses(rule, read)).filter(
+        (one): one is Series & { result: SeriesResult } => one.result !== null,
+      );
+      return subject && series.length > 0 ? { ...subject, reporter, copy, series } : [];
     });
-    this.workloadIds = [...Map.groupBy(groups, ({ workloadId }) => workloadId)].flatMap(([id, own]) =>
-      tellsResults(this.rule, new Set(own.flatMap(({ series }) => series.map(({ result }) => result)))) ? id : [],
-    );
-    return groups;
+    for (const [id, { seenAtMs }] of this.#evidence) if (atMs - seenAtMs > hourMs) this.#evidence.delete(id);
+    const workloads = [...Map.groupBy(groups, ({ workloadId }) => workloadId)].map(([id, own]) => {
+      const series = own.flatMap((group) => group.series);
+      const evidence = this.#evidence.get(id) ?? new WorkloadEvidence();
+      this.#evidence.set(id, evidence);
+      evidence.noteLabels(series, hasAllLabels, atMs);
+      const isFit = rule.origin !== 'convention' || (!evidence.isClient && tellsResults(rule, series, context.types));
+      return { id, evidence, groups: own, isFit };
+    });
+    this.workloadIds = workloads.flatMap(({ id, isFit }) => (isFit ? id : []));
+    return workloads;
   }
 
-  #subjectOf({ poll, queues }: SliPoll, owner: SeriesOwner, labels: PrometheusLabels): Subject | null {
-    const { callee, workers, declaredFor } = this.rule;
-    if (callee !== undefined) {
-      const workloadId = serviceNamed(poll, callee, labels);
-      return workloadId === undefined ? null : { workloadId, instanceId: null };
+  /** @param reporters the labels of one series for each target and service */
+  #noteSharedTargets(reporters: readonly PrometheusLabels[], atMs: number): void {
+    for (const [key, seenAtMs] of this.#sharedAtMs) if (atMs - seenAtMs > hourMs) this.#sharedAtMs.delete(key);
+    for (const [key, own] of Map.groupBy(reporters, scrapeTargetKey)) {
+      const services = new Set(own.map((labels) => valuesOf(labels, this.#rule.services?.name ?? [])));
+      if (services.size > 1) this.#sharedAtMs.set(key, atMs);
     }
-    const worker = labels[workers?.workerLabel ?? ''];
-    if (worker !== undefined) return workerNamed(poll, queues, owner, worker, labels[workers?.queueLabel ?? '']);
-    if (declaredFor === undefined || isSameServiceName(declaredFor, owner.workloadId)) return owner;
-    if (passesOnMetrics.test(`${owner.workloadId} ${labels.instance}`))
-      return { workloadId: declaredFor, instanceId: null };
-    // A job need not have the name of its workload, which the agent finds by the target's address.
-    return poll.workloadNamed(declaredFor.replace(/^.*\//, '')) === undefined ? owner : null;
   }
 }
+
+const endpointsOf = memoizeWeak(
+  (scrapes: readonly LabeledPoint[]) => new Set(scrapes.map(({ labels }) => labels.endpoint)),
+);
 
 const valuesOf = (labels: PrometheusLabels, names: readonly string[]): string =>
   names.flatMap((name) => labels[name] ?? []).join('|');
-
-/** A missing counter of failures is not zero failures, but a label that has not yet had a bad value is. */
-function tellsResults({ origin, name }: SliRule, results: ReadonlySet<WorkResult>): boolean {
-  if (origin === 'pair') return results.size > 1;
-  if (origin !== 'label' || results.has('good')) return true;
-  // Beside a result that is not understood, failures would seem to be all the work.
-  return results.has('bad') && !results.has('unknown') && namesWork(name);
-}

@@ -1,4 +1,5 @@
 import {
+  isNotWork,
   type LabelMatch,
   matchesAnyLabel,
   type Profile,
@@ -6,31 +7,34 @@ import {
   type ProfileMetric,
   type ProfileRequests,
 } from '../../../config/profile.ts';
+import { builtInProfiles } from '../../../config/profile-files.ts';
+import { type ProfileSli, readsMetric } from '../../../config/profile-slis.ts';
 import type { MetricSli } from '../../../model/telemetry/metric-sli.ts';
 import { metricsMatching } from '../profiles/request-samples.ts';
-import { matchesWhere, type SeriesRead } from '../profiles/series-reads.ts';
+import { isSliMetric, matchesWhere, type SeriesRead } from '../profiles/series-reads.ts';
 import type { PrometheusLabels } from '../series.ts';
 import {
   type CounterPair,
-  includesFailures,
   isPlatformMetric,
+  livenessCalls,
   mayHaveResults,
   namesWork,
   pairsAmong,
-  resultLabels,
-  resultOfLabels,
+  siblingFailuresAmong,
   stemOf,
   unitOf,
-  type WorkResult,
 } from './conventions.ts';
+import { type DeclaredResults, declaredResultsOf } from './declared-results.ts';
+import { protocolLabels, resultLabelsOf, resultOfLabels } from './result-labels.ts';
+import type { SeriesResult } from './target-counts.ts';
 
 /** One way to count work, for whichever workloads have its series. */
 export interface SliRule {
-  /** Unique among the rules. */
+  /** Unique among the rules. A rule keeps its key when it gains a metric, such as its first counter of failures. */
   readonly key: string;
   readonly name: string;
   readonly unit: 'requests' | 'jobs';
-  readonly origin: 'owner' | 'profile' | 'label' | 'pair';
+  readonly origin: 'owner' | 'profile' | 'convention';
   /** Rules with the same slot count the same work, so a workload takes only the first. */
   readonly slot: string;
   readonly metrics: readonly string[];
@@ -39,33 +43,52 @@ export interface SliRule {
   readonly ignore: readonly LabelMatch[];
   readonly where?: SeriesRead['where'];
   /** Null for a series that says nothing of results. */
-  resultOf(metric: string, labels: PrometheusLabels): WorkResult | null;
-  /** Failures beside a total that has never counted anything are not its failures. */
-  readonly needsTotal?: boolean;
-  /** These three name the workload that did the work, where that is not the exporter's own. */
-  readonly callee?: ProfileCalls['callee'];
+  resultOf(metric: string, labels: PrometheusLabels): SeriesResult | null;
+  readonly pair?: CounterPair | undefined;
+  /** The owner's patterns, for the first of `labels`. */
+  readonly declared?: DeclaredResults | undefined;
+  /** Only a label with the route can tell its health checks from its work. */
+  readonly needsRoute?: boolean;
+  readonly cannotConfirm?: boolean;
+  /** These name the workload that did the work, where that is not the exporter's own. */
+  readonly callee?: ProfileCalls['callee'] | undefined;
+  readonly services?: ProfileCalls['callee'] | undefined;
+  readonly containerLabel?: string | undefined;
   readonly workers?: Pick<Profile, 'workerLabel' | 'queueLabel'>;
   readonly declaredFor?: string;
   readonly repeatedBy?: string | undefined;
 }
 
-/** Every rule that a source's metrics allow, best first. */
+/** Each costs a query per poll. */
+const siblingsMax = 2;
+
+/**
+ * Every rule that a source's metrics allow, best first.
+ * @param unused the counters that targets declare, and that have no series yet
+ */
 export function sliRulesFor(
-  names: readonly string[],
+  { names, unused }: { readonly names: readonly string[]; readonly unused: readonly string[] },
   { profiles, reads }: { readonly profiles: readonly Profile[]; readonly reads: readonly SeriesRead[] },
   declared: readonly MetricSli[],
 ): SliRule[] {
   const ofProfiles = profiles.flatMap((profile) => {
     const own = reads.filter((read) => read.profile === profile && !isPlatformMetric(read.metric));
-    return [...requestRules(profile, own), ...taskRules(profile, own)];
+    const listed = profile.slis.flatMap((sli) => listedRule(profile, sli, names));
+    return [...listed, ...requestRules(profile, own), ...taskRules(profile, own)];
   });
   const ignore = profiles.flatMap((profile) => (profile.generic && profile.requests ? profile.ignore : []));
   // A draft takes no SLI away by reading its counter for something else.
   const profiled = new Set(reads.flatMap(({ metric, profile }) => (profile.draft ? [] : metric)));
-  const conventional = [
-    ...names.filter((name) => !profiled.has(name) && mayHaveResults(name)).map((name) => labelRule(name, ignore)),
-    ...pairsAmong(names).flatMap((pair) => (profiled.has(pair.failures) ? [] : pairRule(pair, ignore))),
-  ];
+  const isFree = (name: string) => !isNotWork(profiles, name) && !isSliMetric(profiles, name);
+  const pairs = pairsAmong([...names, ...unused]).filter(
+    ({ failures }) => !failures.some((name) => profiled.has(name)),
+  );
+  const pairOf = new Map(pairs.map((pair) => [pair.metric, pair]));
+  const siblingsOf = siblingFailuresAmong(names);
+  const counters = new Set([...pairOf.keys(), ...names.filter((name) => !profiled.has(name) && mayHaveResults(name))]);
+  const conventional = [...counters.intersection(new Set(names))]
+    .filter(isFree)
+    .map((name) => conventionalRule(name, pairOf.get(name), siblingsOf(name), [...ignore, livenessCalls]));
   const isDeclared = (name: string) => declared.some(({ metric }) => metric === name);
   const rankOf = ({ name }: SliRule) => 4 * +isDeclared(name) + 2 * +namesWork(name) + +name.endsWith('_total');
   const found = [...ofProfiles, ...conventional.sort((a, b) => rankOf(b) - rankOf(a))];
@@ -75,64 +98,99 @@ export function sliRulesFor(
   return [...declared.flatMap((sli) => (isKnown(sli) ? [] : ownerRule(sli, ignore))), ...found];
 }
 
-function labelRule(name: string, ignore: SliRule['ignore']): SliRule {
-  const measure = { key: `label ${name}`, name, unit: unitOf(name), slot: stemOf(name) };
-  return { ...measure, origin: 'label', metrics: [name], labels: resultLabels, ignore, resultOf: resultOfLabels };
-}
+const measureNamed = (name: string) => ({ name, unit: unitOf(name), slot: stemOf(name) });
 
-function pairRule(pair: CounterPair, ignore: SliRule['ignore']): SliRule {
-  const { metric: name, counts, failures, refusals } = pair;
-  const resultOf = (metric: string) => (metric === name ? counts : 'bad');
-  const metrics = [name, failures, ...refusals];
-  const own = { key: `pair ${metrics}`, metrics, labels: [], resultOf, needsTotal: includesFailures(pair) };
-  return { ...labelRule(name, ignore), ...own, origin: 'pair' };
+/** A counter whose labels tell its results, or whose failures have a counter of their own, or both. */
+function conventionalRule(
+  name: string,
+  pair: CounterPair | undefined,
+  siblings: readonly string[],
+  ignore: SliRule['ignore'],
+): SliRule {
+  const labels = mayHaveResults(name) ? resultLabelsOf(name) : [];
+  const failures = pair ? [...pair.failures, ...pair.refusals] : siblings.slice(0, siblingsMax);
+  const resultOf: SliRule['resultOf'] = (metric, values) => {
+    if (metric !== name) return pair ? 'failures' : 'otherFailures';
+    const result = resultOfLabels(metric, values, labels);
+    // Without a result that is understood, the name has to say what the series counts.
+    return pair && (result ?? 'unknown') === 'unknown' ? pair.counts : result;
+  };
+  const metrics = [name, ...failures];
+  return {
+    ...measureNamed(name),
+    key: `counter ${name}`,
+    origin: 'convention',
+    metrics,
+    labels,
+    ignore,
+    resultOf,
+    pair,
+  };
 }
 
 function ownerRule(sli: MetricSli, ignore: SliRule['ignore']): SliRule {
   const { workload, metric: name, label, failures, unit = unitOf(name) } = sli;
-  const [good, bad] = [sli.good, sli.bad].map((pattern) => (pattern === undefined ? null : RegExp(`^(?:${pattern})$`)));
-  const read = label === undefined ? resultLabels : [label];
-  const resultOf: SliRule['resultOf'] = (metric, labels) => {
+  const labels = label === undefined ? resultLabelsOf(name) : [label];
+  const declared = label !== undefined && (sli.good ?? sli.bad) ? declaredResultsOf(sli, label) : undefined;
+  const resultOf: SliRule['resultOf'] = (metric, values) => {
     if (metric === failures) return 'bad';
-    if (label === undefined || !(good || bad))
-      return resultOfLabels(metric, labels, read) ?? (failures ? 'good' : null);
-    const value = labels[label] ?? '';
-    if (bad?.test(value)) return 'bad';
-    if (good?.test(value)) return 'good';
-    // A misspelt label must not make all work good, nor all of it bad.
-    if (value === '') return null;
-    if (good && bad) return 'neither';
-    return good ? 'bad' : 'good';
+    if (declared) return declared.resultOf(values[label ?? ''] ?? '');
+    return resultOfLabels(metric, values, labels) ?? (failures ? 'good' : null);
   };
-  const own = { key: `owner ${workload} ${name}`, unit, metrics: [name, failures ?? []].flat(), labels: read };
-  return { ...labelRule(name, ignore), ...own, origin: 'owner', declaredFor: workload, resultOf };
+  const read = { key: `owner ${workload} ${name}`, metrics: [name, failures ?? []].flat(), labels, ignore };
+  return { ...measureNamed(name), ...read, unit, origin: 'owner', declaredFor: workload, resultOf, declared };
 }
 
-function requestRules({ requests, calls }: Profile, reads: readonly SeriesRead[]): SliRule[] {
+/** An entry of a profile's `slis`. */
+function listedRule({ ignore }: Profile, sli: ProfileSli, names: readonly string[]): SliRule | [] {
+  const { name, unit, good, all, failed, byStatus } = sli;
+  const metrics = names.filter((metric) => readsMetric(sli, metric));
+  if (metrics.length === 0) return [];
+  const statuses = byStatus.length > 0 ? resultLabelsOf(name) : [];
+  const resultOf: SliRule['resultOf'] = (metric, labels) => {
+    const isIn = (parts: ProfileSli['good']) =>
+      parts.some(({ from, where }) => from.test(metric) && matchesWhere(labels, where));
+    if (isIn(failed)) return 'bad';
+    if (isIn(good)) return 'good';
+    if (isIn(all)) return 'ended';
+    return isIn(byStatus) ? resultOfLabels(metric, labels, statuses) : null;
+  };
+  const selecting = [good, all, failed, byStatus].flat().flatMap(({ where }) => Object.keys(where));
+  const read = { key: `listed ${name}`, metrics, labels: [...statuses, ...selecting], ignore, resultOf };
+  const subject = { callee: sli.service, containerLabel: sli.container };
+  return { ...read, ...subject, name, unit, slot: name, origin: 'profile', cannotConfirm: sli.includesHealthChecks };
+}
+
+function requestRules(profile: Profile, reads: readonly SeriesRead[]): SliRule[] {
+  const { requests, calls } = profile;
+  // The owner's profile defines its program's words: those that it does not call failed are good.
+  const definesWords = !builtInProfiles().includes(profile);
   const rulesOf = (counted: ProfileRequests | ProfileCalls, slot: string, more: readonly string[]) =>
     (counted.failed.length === 0 ? [] : metricsMatching(reads, counted, 'counters')).map((name): SliRule => {
       const { failed, where } = counted;
-      const statuses = failed.flatMap(({ labels }) => labels);
+      const own = failed.flatMap(({ labels }) => labels);
+      const statuses = [...new Set([...own, ...protocolLabels])];
       const resultOf: SliRule['resultOf'] = (metric, labels) => {
         if (matchesAnyLabel(failed, labels)) return 'bad';
         const result = resultOfLabels(metric, labels, statuses);
-        return result === 'unknown' ? 'good' : result;
+        return result === 'unknown' && definesWords && own.some((label) => labels[label]) ? 'good' : result;
       };
       const read = { metrics: [name], labels: [...statuses, ...more], ignore: reads[0]?.ignore ?? [], where };
       return { key: `${slot} ${name}`, name, unit: 'requests', origin: 'profile', slot, ...read, resultOf };
     });
-  const ofCallees = calls.flatMap((counted) => {
-    const { callee } = counted;
-    return rulesOf(counted, 'calls', [...callee.name, ...callee.namespace]).map((rule) => ({ ...rule, callee }));
-  });
+  const ofCallees = calls.flatMap((counted) =>
+    rulesOf(counted, 'calls', []).map((rule) => ({ ...rule, callee: counted.callee })),
+  );
   if (requests === undefined) return ofCallees;
-  const { protocol, repeatedBy, where } = requests;
+  const { protocol, repeatedBy, where, service: services } = requests;
   // An ingress controller's requests are those of its backends.
   const isPassedOn = ({ name }: SliRule) =>
     Object.keys(where).length === 0 && ofCallees.some((rule) => rule.name === name);
   const served = rulesOf(requests, protocol, [repeatedBy ?? []].flat()).filter((rule) => !isPassedOn(rule));
+  // Health checks go straight to a service, so a proxy sees none of them.
+  const needsRoute = profile.generic && protocol === 'http';
   return [
-    ...served.map((rule) => ({ ...rule, repeatedBy })),
+    ...served.map((rule) => ({ ...rule, repeatedBy, services, needsRoute })),
     // A mesh counts a request at both ends, under one name.
     ...ofCallees.map((rule) =>
       served.some(({ name }) => name === rule.name) ? { ...rule, name: `${rule.name}:callers` } : rule,

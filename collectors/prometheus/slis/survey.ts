@@ -3,14 +3,15 @@ import type { SurveyedSli } from '../../../model/telemetry/metric-survey.ts';
 import { sumWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { createDirectScrapeReader, type DirectScrapeSource } from '../scrape-reader.ts';
-import type { SliReport } from './metric-slis.ts';
+import type { SliReport } from './rule-reader.ts';
 import { countsOf } from './target-counts.ts';
 
 const presentMs = 2 * minuteMs;
 
-/** The present value of each SLI. After a single scrape, that is all work since the process began. */
+/** The present value of each SLI that has ever counted anything. After a single scrape, that is all work since the process began. */
 export function surveyedSlisOf(reports: readonly SliReport[], atMs: number): SurveyedSli[] {
-  const distinct = new Map(reports.map((own) => [`${own.workloadId} ${own.measure.name} ${own.reporter}`, own]));
+  const counting = reports.filter(({ series }) => series.some(({ points }) => points.some(({ value }) => value > 0)));
+  const distinct = new Map(counting.map((own) => [`${own.workloadId} ${own.measure.name} ${own.reporter}`, own]));
   return [...distinct.values()].map(({ workloadId: workload, instanceId: instance, measure, periods, series }) => {
     const recent = periods.filter(({ toMs }) => toMs > atMs - presentMs);
     const counted =

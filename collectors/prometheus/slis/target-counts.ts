@@ -1,12 +1,18 @@
+import type { WorkResult } from '../../../model/telemetry/results.ts';
 import { totalWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { defaultPollIntervalMs } from '../poll-interval.ts';
 import type { SeriesPoint } from '../series.ts';
-import type { WorkResult } from './conventions.ts';
+
+/**
+ * What a series counts. `ended` work includes its `failures`, which are counted in a metric of their own. `otherFailures`
+ * are errors in a counter with a similar name; they are not counted, and only cast doubt.
+ */
+export type SeriesResult = WorkResult | 'ended' | 'failures' | 'otherFailures';
 
 export interface ResultSeries {
   readonly key: string;
-  readonly result: WorkResult;
+  readonly result: SeriesResult;
   /** Series that differ in this count the same work again. */
   readonly repeat: string | undefined;
   readonly points: readonly SeriesPoint[];
@@ -22,12 +28,25 @@ type Increase = Pick<ResultSeries, 'result' | 'repeat'> & { readonly count: numb
 
 export function countsOf(increases: readonly Increase[]): Omit<CountedPeriod, 'fromMs' | 'toMs'> {
   const repeats = [...Map.groupBy(increases, ({ repeat }) => repeat).values()].map((own) => {
-    const tally = { good: 0, bad: 0, denied: 0, ended: 0, missing: 0, neither: 0, unknown: 0 };
+    const tally = {
+      good: 0,
+      bad: 0,
+      denied: 0,
+      missing: 0,
+      neither: 0,
+      unknown: 0,
+      ended: 0,
+      failures: 0,
+      otherFailures: 0,
+    };
     for (const { result, count } of own) tally[result] += count;
-    const good = tally.good + Math.max(0, tally.ended - tally.bad);
+    // A failure may be counted both under a label and in a metric of its own.
+    const bad = own.some(({ result }) => result === 'bad') ? tally.bad : tally.failures;
+    const good = tally.good + Math.max(0, tally.ended - bad);
     return {
       good,
-      bad: tally.bad + (tally.denied > good ? tally.denied : 0),
+      // Refused credentials are one client's mistake, unless they are most of the work.
+      bad: bad + (tally.denied > good ? tally.denied : 0),
       ...(tally.missing > 0 && { rejected: tally.missing }),
     };
   });

@@ -1,8 +1,10 @@
 import { isUsage } from '../../../collectors/prometheus/limits/limit-rows.ts';
 import { limitsByName } from '../../../collectors/prometheus/limits/limits-by-name.ts';
-import { seriesReadsOf } from '../../../collectors/prometheus/profiles/series-reads.ts';
+import { isSliMetric, seriesReadsOf } from '../../../collectors/prometheus/profiles/series-reads.ts';
 import { resourceMetricsOf } from '../../../collectors/prometheus/resources/usage-rows.ts';
-import { pairsAmong, resultOfLabels } from '../../../collectors/prometheus/slis/conventions.ts';
+import { countsClientCalls, pairsAmong } from '../../../collectors/prometheus/slis/conventions.ts';
+import { resultOfLabels } from '../../../collectors/prometheus/slis/result-labels.ts';
+import { isNotWork } from '../../../config/profile.ts';
 import { t } from '../../../model/messages/language.ts';
 import { isSecretSetting } from '../../../model/secrets/names.ts';
 import { sum } from '../../../model/statistics.ts';
@@ -25,7 +27,7 @@ const agreement = { rateRatio: 0.1, badRatio: 0.01 };
 
 /** Checks a claim against the samples, which are taken to show a healthy program. */
 export function checkClaim(claim: ProfileClaim, program: SampledProgram): ClaimCheck {
-  const reason = whyUnreadable(claim, program);
+  const reason = whyUnreadable(claim, program) ?? whyNoOwnWork(claim, program);
   if (reason !== undefined) return dropped(reason);
   const whole = (metric: string) => seriesIn(program, wholeMetric(metric));
   switch (claim.kind) {
@@ -95,6 +97,17 @@ function whyUnreadable(claim: ProfileClaim, { metrics, executable, knownProfiles
       return t`another profile reads ${metric}`;
   }
   return undefined;
+}
+
+/** A worker's calls to its dependencies go on while none of its work finishes. */
+function whyNoOwnWork(claim: ProfileClaim, { metrics, knownProfiles }: SampledProgram): string | undefined {
+  if (claim.kind !== 'requests' && claim.kind !== 'jobs') return undefined;
+  const metric = claim.kind === 'jobs' ? claim.done.metric : claim.metric;
+  if (isSliMetric(knownProfiles, metric)) return t`another profile reads ${metric}`;
+  const isClient = metrics.get(metric)?.series.some(({ labels }) => countsClientCalls(metric, labels));
+  return isClient || isNotWork(knownProfiles, metric)
+    ? t`it counts the calls of a client, such as polls, and not finished work`
+    : undefined;
 }
 
 function checkJobs({ done, failed }: ClaimOf<'jobs'>, program: SampledProgram): ClaimCheck {

@@ -3,11 +3,10 @@ import {
   mayHaveResults,
   namesWork,
   pairsAmong,
-  resultLabels,
-  resultOfLabels,
   stemOf,
   unitOf,
 } from '../../../collectors/prometheus/slis/conventions.ts';
+import { resultLabelsOf, resultOfLabels } from '../../../collectors/prometheus/slis/result-labels.ts';
 import type { SampledMetric } from '../../../model/telemetry/workload-sample.ts';
 import { type ProfileClaim, wholeMetric } from './claim.ts';
 import { labelNamesOf, labelValuesOf, ratePerSOf } from './readings.ts';
@@ -27,7 +26,7 @@ export function conventionalClaims({ metrics }: SampledProgram): ProfileClaim[] 
   return [
     ...counters.flatMap((counter) => counterClaims(counter, names)),
     ...pairsAmong(names).map(
-      ({ metric, failures }): ProfileClaim => ({
+      ({ metric, failures: [failures = ''] }): ProfileClaim => ({
         kind: 'jobs',
         done: wholeMetric(metric),
         failed: wholeMetric(failures),
@@ -43,7 +42,7 @@ export function conventionalClaims({ metrics }: SampledProgram): ProfileClaim[] 
 function counterClaims({ name: metric, series }: SampledMetric, counters: readonly string[]): ProfileClaim[] {
   const valuesThatAre = (result: string, label: string) =>
     labelValuesOf(series, label).filter((value) => resultOfLabels(metric, { [label]: value }) === result);
-  const label = resultLabels.find((name) => valuesThatAre('good', name).length > 0);
+  const label = resultLabelsOf(metric).find((name) => valuesThatAre('good', name).length > 0);
   if (label === undefined) return [];
   const good = valuesThatAre('good', label);
   // A healthy program has not shown its bad values yet.
@@ -66,8 +65,8 @@ function gaugeClaims({ name: metric, series }: SampledMetric): ProfileClaim[] {
   if (/^[a-z\d]+_up$/i.test(metric)) return [{ kind: 'up', metric }];
   if (namesWork(metric) && /_(in_?flight|in_?progress|executing|active|running)(_|$)/.test(metric))
     return [{ kind: 'active', gauge: wholeMetric(metric) }];
-  const label = labelNamesOf(series).find((name) => /^queue(_name)?$/.test(name));
-  const isDepth = label && /_(depth|length|backlog|pending|waiting|ready)$/.test(metric);
+  const label = labelNamesOf(series).find((name) => /^(task_?)?queue(_name)?$/.test(name));
+  const isDepth = label && /_(depth|length|backlog|pending|waiting|ready)(_count)?$/.test(metric);
   return isDepth ? [{ kind: 'queue', metric, label, absentWhenZero: false, enqueued: null, dequeued: null }] : [];
 }
 

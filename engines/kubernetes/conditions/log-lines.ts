@@ -1,5 +1,7 @@
+import { requestBeforeCut } from '../../../collectors/log-text.ts';
 import type { LogCause } from '../../../model/conditions/user-cause.ts';
 import { errorLinesOf, logTemplateOf } from '../../../model/logs/error-lines.ts';
+import type { LogLine } from '../../../model/observation.ts';
 import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { truncateMiddle } from './field-paths.ts';
 import type { ContainerLogRequest, LogExcerpt, LogExcerptLine, LogOpening } from './snapshot.ts';
@@ -10,12 +12,14 @@ const holdsAll = (text: string, parts: readonly string[]): boolean =>
 const openingMs = 60_000;
 const limits = { errors: 30, last: 4, lineLength: 320, scannedLength: 2_000 } as const;
 
-export function timedLinesOf(text: string): LogExcerptLine[] {
+export function timedLinesOf(text: string): (LogExcerptLine & Pick<LogLine, 'request'>)[] {
   return text.split('\n').flatMap((line) => {
     const [, time = '', rest = ''] = /^(\d{4}-\S+) (.*)/.exec(line.slice(0, limits.scannedLength)) ?? [];
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
     const plain = rest.replace(/\u001b\[[\d;]*m/g, '').trim();
-    return plain === '' ? [] : { atMs: Date.parse(time), text: plain };
+    if (plain === '') return [];
+    const request = requestBeforeCut(line.slice(time.length + 1), limits.scannedLength - time.length - 1);
+    return { atMs: Date.parse(time), text: plain, ...request };
   });
 }
 

@@ -17,7 +17,7 @@ export class ContainerLogReader {
   readonly #byOwner = new Map<string, readonly LogExcerpt[]>();
   /** The time of the last line of each log that was handed over, and when the log was read. */
   readonly #cursors = new Map<string, { readonly lineAtMs: number; readonly readAtMs: number }>();
-  #fresh: (TimedLine & { readonly pod: string })[] = [];
+  #fresh: (TimedLine & Pick<LogLine, 'request'> & { readonly pod: string })[] = [];
   /** Whether the API server has refused a read for lack of permission. */
   isForbidden = false;
 
@@ -36,9 +36,9 @@ export class ContainerLogReader {
     const shared = { kind: 'log', source: 'kubernetes', severity: 'unknown', isSampled: true } as const;
     return this.#fresh
       .sort((a, b) => a.atMs - b.atMs)
-      .flatMap(({ pod, atMs, text }): LogLine[] => {
+      .flatMap(({ pod, atMs, ...line }): LogLine[] => {
         const id = ids.get(pod);
-        return id === undefined ? [] : [{ ...shared, entity: { kind: 'instance', id }, observedAtMs: atMs, text }];
+        return id === undefined ? [] : [{ ...shared, entity: { kind: 'instance', id }, observedAtMs: atMs, ...line }];
       });
   }
 

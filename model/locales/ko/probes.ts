@@ -6,6 +6,15 @@ export const probeTexts = {
   '{0} has counted nothing lately': '{0}에서 최근에 집계된 작업이 없습니다',
   'if the service has had work, correct its entry under `slis`':
     '서비스에 작업이 있었다면 `slis`의 해당 항목을 고치세요',
+  'Warning about {0}: {1}': '{0}에 대한 경고: {1}',
+  '{0}={1} is counted as good work, but usually means a failure. Add it to `bad` under `slis`.':
+    '{0}={1}은(는) 정상 작업으로 집계되지만 보통 실패를 뜻합니다. `slis`의 `bad`에 추가하세요.',
+  '`{0}` matches no value of the label {1}, which has {2}. Check the pattern under `slis`.':
+    '`{0}`이(가) 레이블 {1}의 어떤 값과도 일치하지 않습니다. 현재 값은 {2}입니다. `slis`의 패턴을 확인하세요.',
+  'needs `byStatus`, or `failed` with `good` or `all`':
+    '`byStatus`가 있거나, `failed`와 함께 `good` 또는 `all`이 있어야 합니다',
+  'it counts the calls of a client, such as polls, and not finished work':
+    '완료된 작업이 아니라 폴링 같은 클라이언트의 호출을 집계합니다',
   'none for {0}': '{0}에는 없음',
   'probe the published HTTP ports; the default with --policy autonomous':
     '게시된 HTTP 포트에 프로브 전송, --policy autonomous의 기본값',

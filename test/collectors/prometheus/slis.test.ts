@@ -54,7 +54,6 @@ test.each([
     'gw_requests_total 9; gw_request_errors_total 0; gw_requests_limit_reached_total 2',
     'api 7/2',
   ],
-  ['failures before any job was processed', 'jobs_processed_total 0; jobs_failed_total 2', 'api 0/2'],
   ['429, but no mistake of a client', http({ 200: 7, 429: 2, 404: 5, 401: 1 }), 'api 7/2'],
   ['mostly refused credentials', http({ 200: 1, 403: 8 }), 'api 1/8'],
   ['no health check', `${http({ 500: 2 })}; http_requests_total{code="200",path="/healthz"} 9`, 'api 0/2'],
@@ -67,6 +66,7 @@ test.each([
 test.each([
   'jobs_succeeded_total 7',
   'http_requests_total 7',
+  'jobs_processed_total 0; jobs_failed_total 2',
   'gw_requests_total 0; gw_request_errors_total 2',
   'messages_acked_total{status="ok"} 7',
   'promhttp_metric_handler_requests_total{code="200"} 7',
@@ -118,7 +118,7 @@ test.each([
 });
 
 test('a workload gets six SLIs, and those that its owner lists come first', async () => {
-  const pages = growing(Array.from({ length: 9 }, (_, n) => `step${n}_total{result="ok"} ${n}`).join('; '));
+  const pages = growing(Array.from({ length: 9 }, (_, n) => `step${n}_total{result="ok"} ${n + 1}`).join('; '));
   expect(await counted(pages)).toHaveLength(6);
-  expect(await counted(pages, [{ workload: 'api', metric: 'step8_total' }])).toContain('api 8/0');
+  expect(await counted(pages, [{ workload: 'api', metric: 'step8_total' }])).toContain('api 9/0');
 });

@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor, type MonitorOptions } from '../../../../agent/monitor/monitor.ts';
 import { ingestAccessLogs } from '../../../../agent/monitor/slis/ingest-access-logs.ts';
+import { containerLog } from '../../../../engines/docker/log-lines.ts';
 import type { LogLine, TrustLevel } from '../../../../model/observation.ts';
 import { testCluster } from '../../guard/fixture.ts';
 
@@ -103,4 +105,57 @@ it('leaves out as many lines as the agent sent probes, in a format without user 
 it('counts nothing once the owner has switched it off', () => {
   const sliSettings = { disabled: [{ workload: 'worker', name: 'access-log' }], probed: [] };
   expect(countOf([answer(500)], { sliSettings })).toEqual({ good: 0, bad: 0 });
+});
+
+const samples: Record<string, Record<'good' | 'check' | 'bad', string[]>> = JSON.parse(
+  readFileSync(new URL('../../../fixtures/sli-samples/logs.json', import.meta.url), 'utf8'),
+);
+
+/** Counts lines as Docker hands them over, with its limits on their length and rate. */
+function countFromDocker(texts: readonly string[]) {
+  const reader = containerLog('worker-1', '');
+  for (const text of texts) reader.append(`1970-01-01T00:00:01.000000000Z ${text}`, 1_000);
+  const { monitor, log, count } = watch();
+  ingestObservations(monitor, 1_000, reader.take());
+  log(7_000, []);
+  return count();
+}
+
+const times = (count: number, lines: readonly string[]): string[] => Array(count).fill(lines).flat();
+
+it.each(Object.entries(samples))('counts the requests in the log of %s', (_, { good, check, bad }) => {
+  expect(countFromDocker([...times(6, good), ...times(10, check), ...times(4, bad)])).toEqual({ good: 6, bad: 4 });
+});
+
+it.each([2_100, 1_000_000])('reads a status after a URL of %i characters', (length) => {
+  const url = `/cart?q=${'a'.repeat(length)}`;
+  expect(countFromDocker([answer(200), answer(500, url)])).toEqual({ good: 1, bad: 1 });
+  const json = (status: number) => JSON.stringify({ req: { method: 'GET', url }, res: { statusCode: status } });
+  expect(countFromDocker([json(200), json(500)])).toEqual({ good: 1, bad: 1 });
+});
+
+it('counts the requests of a burst whose lines are left out', () => {
+  expect(countFromDocker([...times(900, [answer(200)]), ...times(600, [answer(500)])])).toEqual({
+    good: 900,
+    bad: 600,
+  });
+});
+
+it('takes no failure rate from fields that have only ever shown failures', () => {
+  const { log, count } = watch();
+  const failure = 'method=GET path=/cart status=500';
+  log(1_000, [failure, failure]);
+  log(7_000, []);
+  expect(count()).toEqual({ good: 0, bad: 0 });
+  log(8_000, ['method=GET path=/cart status=200', failure]);
+  // A new replica that only fails adds to an SLI that has shown a success.
+  log(12_000, [failure], { entity: { kind: 'instance', id: 'worker-2' } });
+  log(17_000, []);
+  expect(count()).toEqual({ good: 1, bad: 2 });
+});
+
+it("counts the outbound requests of a gateway, which has added its peer's address", () => {
+  const line = (forwardedFor: string) =>
+    `[2027-01-03T07:00:00.120Z] "GET /cart HTTP/1.1" 503 UH no_healthy_upstream - "-" 0 19 0 - "${forwardedFor}" "Firefox" "id" "shop" "-" outbound|80||web - 10.1.0.7:8080 10.1.0.9:52000 - -`;
+  expect(countOf([line('10.1.0.9'), line('-'), line('192.0.2.1')])).toEqual({ good: 0, bad: 1 });
 });
