@@ -90,6 +90,7 @@ test('init scrapes and probes, and doctor tries the probe', async () => {
   const corrected = config((text) => text.replace('_total }', '_total, label: status, good: ".*" }'));
   expect(await checkMeasuredWork(io, corrected)).toMatchObject([
     { says: expect.stringContaining('8 of 8') },
+    { result: 'WARN', says: expect.stringContaining('status=500') },
     { result: 'ok' },
   ]);
   delete pages['/orders'];
@@ -142,4 +143,22 @@ test.each([
   [{ policy: 'ask' }, null],
 ])('with %j and no terminal, the consent to probe is %s', async (options, consent) => {
   expect(await consentOf({ ...createTestIo('.', [], false), ask: null }, options, 'probe', '')).toBe(consent);
+});
+
+test('init writes no counter that has never counted', async () => {
+  const idle = 'jobs_completed_total 0\njobs_failed_total 0\n';
+  const { init, config } = await shopWith({ '/metrics': metrics + idle }, { logged: 0 });
+  await init('--scrape');
+  expect(config().slis).toMatchObject([{ metric: 'http_requests_total' }]);
+});
+
+test('without an engine, doctor lists the scraped SLIs, and warns of a pattern that hides failures', async () => {
+  const { init, config, io } = await shopWith({ '/metrics': metrics }, { logged: 0 });
+  await init('--scrape');
+  const misspelt = config((text) => text.replace('_total }', '_total, label: status, bad: [505] }'));
+  const integrations = misspelt.integrations.filter(({ kind }) => kind === 'prometheus');
+  expect(await checkMeasuredWork(io, { ...misspelt, integrations })).toMatchObject([
+    { result: 'ok', says: expect.stringContaining('web:http_requests_total: 8 of 8') },
+    { result: 'WARN', says: expect.stringContaining('status=500') },
+  ]);
 });

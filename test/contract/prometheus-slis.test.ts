@@ -1,49 +1,68 @@
-import { mkdtempDisposableSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { serveTrace, startS } from '../../bench/prediction/serve-trace.ts';
-import { encodeSeries, type Labels } from '../../bench/prediction/trace.ts';
-import { createPrometheusServerReader } from '../../collectors/prometheus/server-reader.ts';
-import { sumWork } from '../../model/telemetry/sli.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { ClusterScanContext } from '../../agent/integration.ts';
+import { scanPrometheus } from '../../collectors/prometheus/scan/scan.ts';
 import { canRun } from '../servers/availability.ts';
+import { startPrometheus } from '../servers/prometheus.ts';
+import { systemClock, systemTimer } from './docker-cluster.ts';
 
 const access = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
-const { signal } = new AbortController();
-const series = (name: string, job: string, labels: Labels, values: number[]) =>
-  [encodeSeries(name, { job, instance: `${job}:80`, ...labels }, 1, values)].flat();
-const all = [
-  ...['worker', 'wide'].map((job) => series('up', job, {}, [1, 1, 1, 1, 1, 1])),
-  series('jobs_total', 'worker', { status: 'ok' }, [900, 910, 920, 4, 14, 14]),
-  series('jobs_total', 'worker', { status: 'failed' }, [NaN, NaN, NaN, NaN, NaN, 10]),
-  ...Array.from({ length: 600 }, (_, n) =>
-    series('http_requests_total', 'wide', { code: '200', path: `/${n}` }, [0, 1, 2, 3, 4, 5]),
-  ),
-  ...Array.from({ length: 16 }, (_, n) => series(`shop_errors${n}_total`, 'wide', {}, [0, 0, 0, 0, 0, 0])),
-  series('shop_errors_of_the_worker_total', 'worker', {}, [0, 0, 0, 0, 0, 0]),
-].flat();
 
-test.runIf(canRun('prometheus'))("a server's work is counted once, and each workload has its own budget", async () => {
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-slis-'));
-  await using server = await serveTrace({ step: 15, series: all, cases: [] }, folder.path);
-  let step = 3;
-  const past = { clock: { nowMs: () => 1_000 * (startS + 15 * step + 14) }, track() {} };
-  const reader = createPrometheusServerReader({
-    server: { url: server.url, ...access },
-    only: {},
-    past,
-    watchCounters: true,
-  });
-  const reports = [];
-  for (; step <= 5; step++) {
-    const inventory = await reader.readInventory(signal);
-    if (!inventory.ok || inventory.found === null) throw new Error('no inventory');
-    await reader.services.current(inventory.found, signal);
-    reports.push(...(await reader.services.work(inventory.found, signal, [])));
-  }
-  const { worker = [], wide = [] } = Object.groupBy(reports, ({ workloadId }) => workloadId);
-  expect(sumWork(worker.flatMap(({ periods }) => periods))).toEqual({ good: 34, bad: 10 });
-  expect(sumWork(wide.flatMap(({ periods }) => periods))).toEqual({ good: 3_000, bad: 0 });
-  expect(wide[0]?.series).toHaveLength(1);
-  expect(reader.services.notes?.()).toEqual([expect.stringMatching(/wide.*: shop_errors15_total$/)]);
-});
+/** The API exports the whole queue, with a counter that stays at 0. The mailer does the work. */
+const programs: Record<string, (scrapes: number) => string> = {
+  api: (n) => `bullmq_job_count{queue="mail",state="waiting"} 40
+bullmq_job_count{queue="mail",state="prioritized"} 2
+bullmq_job_count{queue="mail",state="completed"} 900
+bullmq_job_completed_total{queue="mail"} 0
+bullmq_job_failed_total{queue="mail"} 0
+http_requests_total{code="200"} ${n}`,
+  mailer: (n) => `jobs_processed_total{status="success"} ${n}
+# TYPE tasks_completed_total gauge
+tasks_completed_total ${n}
+tasks_failed_total ${n}
+mailer_api_requests_total{code="200",operation="PollQueue"} ${n}`,
+};
+
+test.runIf(canRun('prometheus'))(
+  'a scan of a real server finds a queue by its state label, and only the counters of work',
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'homeostat-slis-'));
+    const jobs: Record<string, string> = {};
+    for (const [job, responseOf] of Object.entries(programs)) {
+      let scrapes = 0;
+      const target = createServer((_, reply) =>
+        reply.setHeader('content-type', 'text/plain').end(`${responseOf(++scrapes)}\n`),
+      );
+      await once(target.listen(0, '127.0.0.1'), 'listening');
+      onTestFinished(() => target.close().closeAllConnections());
+      jobs[job] = `127.0.0.1:${(target.address() as AddressInfo).port}`;
+    }
+    const server = await startPrometheus(folder, jobs);
+    onTestFinished(async () => {
+      await server.kill();
+      rmSync(folder, { recursive: true });
+    });
+    const scan = async () => {
+      const context = { signal: AbortSignal.timeout(30_000), clock: systemClock, timer: systemTimer };
+      const source = { server: { url: `http://${server.address}`, ...access }, only: {} };
+      return (await scanPrometheus(source, context as ClusterScanContext)).metrics;
+    };
+    await vi.waitFor(
+      async () => {
+        const { queues, slis = [] } = (await scan()) ?? {};
+        expect(queues).toMatchObject([{ id: 'mail', finishers: ['mailer'], depths: expect.arrayContaining([42]) }]);
+        expect(slis.map(({ workload, measure }) => [workload, measure.name, measure.cannotConfirm])).toEqual([
+          ['api', 'http_requests_total', true],
+          ['mailer', 'jobs_processed_total', undefined],
+        ]);
+      },
+      { timeout: 60_000, interval: 2_000 },
+    );
+  },
+  90_000,
+);

@@ -23,3 +23,9 @@ test.each([
 test('no other value is kept', () => {
   expect(queuesIn(['run --password hunter2'], ['QUEUE=amqp://app:hunter2@broker', 'TOKEN_QUEUE=hunter2'])).toEqual({});
 });
+
+test('without a broker, the consumer is the one that counts finished jobs and does not export the queue', () => {
+  const services = ['shop/api', 'shop/mailer', 'other/batch'].map((name) => client(name));
+  const hints = { exporter: 'shop/api', finishers: services.map(({ id }) => id) };
+  expect(inferQueueRoles('outbox', undefined, services, hints).consumers).toEqual(['shop/mailer']);
+});

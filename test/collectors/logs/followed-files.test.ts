@@ -184,3 +184,9 @@ test('limits each read, skips ahead if far behind, and reports the skip', async 
   expect(texts.at(-1)).toBe('INFO last');
   expect(problems).toEqual([expect.stringContaining('grows faster than it can be read')]);
 });
+
+test.each([20_000, 1_000_000])('keeps both ends of a line of %i bytes, and reads it once', async (length) => {
+  const files = await follow();
+  write([`GET /${'a'.repeat(length)} 500`, 'INFO next']);
+  expect(await readLinesFrom(files, 12)).toEqual([expect.stringMatching(/^GET \/a{1,17000} 500$/), 'INFO next']);
+});
