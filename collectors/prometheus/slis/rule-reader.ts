@@ -53,6 +53,8 @@ const routeLabels = [
   ...['exported_endpoint', 'http_route', 'http_target', 'controller'],
 ];
 
+const methodLabels = ['method', 'http_method', 'http_request_method'];
+
 /** Reads the series of one rule. */
 export class RuleReader {
   /** The workloads for which the last survey or read could tell good work from bad. */
@@ -95,7 +97,10 @@ export class RuleReader {
   /** Finds the workloads without reading any counts. */
   async survey(context: SliPoll): Promise<void> {
     const { needsRoute, origin } = this.#rule;
-    const traitLabels = [needsRoute ? routeLabels : [], origin === 'convention' ? clientCallLabels : []].flat();
+    const traitLabels = [
+      needsRoute ? [...routeLabels, ...methodLabels] : [],
+      origin === 'convention' ? clientCallLabels : [],
+    ].flat();
     const described: Described[] = [];
     let seriesCount = 0;
     for (const read of this.#reads(context, traitLabels)) {
@@ -179,6 +184,7 @@ export class RuleReader {
       reporter: valuesOf(labels, [...targetLabels, ...context.replicaLabels, ...subjectLabelsOf(rule)]),
       labels,
       hasRoute: routes.length > 0,
+      mayBeCheck: !methodLabels.some((label) => /^(post|put|patch|delete)$/i.test(labels[label] ?? '')),
       isClientCall: rule.origin === 'convention' && countsClientCalls(metric, labels),
       value: rule.declared && labels[rule.labels[0] ?? ''],
     };

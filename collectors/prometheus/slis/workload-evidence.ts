@@ -7,6 +7,8 @@ import type { ResultSeries } from './target-counts.ts';
 /** What the labels of one series say beside its result. */
 export interface SeriesTraits {
   readonly hasRoute: boolean;
+  /** False if its method is not that of a health check. */
+  readonly mayBeCheck: boolean;
   readonly isClientCall: boolean;
   /** The value of the label that the owner's patterns read. */
   readonly value: string | undefined;
@@ -21,8 +23,8 @@ export class WorkloadEvidence {
   seenAtMs = 0;
   hasSucceeded = false;
   isClient = false;
-  /** Undefined while only sums without their labels were read. */
-  #hasRoute: boolean | undefined;
+  #hasRoute = false;
+  #mayHaveChecks = false;
   readonly #values = new Set<string>();
   #unexplained: number | undefined;
   #doubtedUntilMs = -Infinity;
@@ -30,7 +32,8 @@ export class WorkloadEvidence {
   /** @param hasAllLabels false if a server has summed the series over their routes */
   noteLabels(all: readonly SeriesTraits[], hasAllLabels: boolean, atMs: number): void {
     this.seenAtMs = atMs;
-    if (hasAllLabels) this.#hasRoute ||= all.some(({ hasRoute }) => hasRoute);
+    this.#hasRoute ||= all.some(({ hasRoute }) => hasRoute);
+    this.#mayHaveChecks ||= hasAllLabels && all.some(({ mayBeCheck }) => mayBeCheck);
     this.isClient ||= all.some(({ isClientCall }) => isClientCall);
     for (const { value } of all) if (value && this.#values.size < valuesMax) this.#values.add(value);
   }
@@ -54,7 +57,7 @@ export class WorkloadEvidence {
 
   measureOf({ name, unit, needsRoute, cannotConfirm, declared }: SliRule, atMs: number): WorkMeasure {
     const fault = declared?.faultAmong(this.#values);
-    const isBlind = cannotConfirm || (needsRoute && this.#hasRoute === false) || fault?.hidesFailures;
+    const isBlind = cannotConfirm || (needsRoute && this.#mayHaveChecks && !this.#hasRoute) || fault?.hidesFailures;
     return {
       name,
       source: 'metric',

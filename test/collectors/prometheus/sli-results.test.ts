@@ -134,3 +134,9 @@ test("a program's own service name does not move its work", async () => {
   );
   expect((await slisIn({ api: page, beyla: page })).map(({ id }) => id)).toEqual(['api', 'cart']);
 });
+
+test('requests without a route confirm a repair if none of them has the method of a health check', async () => {
+  const page = (method: string) => growing(`http_requests_total{code="200",method="${method}"} 6`);
+  const slis = await slisIn({ orders: page('post'), shop: page('get') });
+  expect(slis.map(({ cannotConfirm }) => cannotConfirm)).toEqual([undefined, true]);
+});
