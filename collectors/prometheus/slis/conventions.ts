@@ -18,7 +18,7 @@ export const isPlatformMetric = (metric: string): boolean => platform.test(metri
 const middleware = /^(pg|cnpg|pgbouncer|mysql|mongodb|redis|memcached|rabbitmq|kafka|envoy|haproxy|traefik|caddy)_/i;
 /** A program's calls to its platform, brokers and stores, and the calls that keep it a member or fetch its work. */
 const clientCall = anyWord(
-  'clients?|sdk|outgoing|outbound|egress|k8s|kubernetes|apiserver|polls?|polling|leases?|watch(es)?',
+  'clients?|sdk|outgoing|outbound|egress|k8s|kube\\w*|apiserver|polls?|polling|leases?|watch(es)?',
   'publish|producer|template|driver',
 );
 const notWork = anyWord(

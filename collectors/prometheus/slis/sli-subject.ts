@@ -46,11 +46,11 @@ export function subjectOf(
 /** What a Deployment, a DaemonSet, a StatefulSet or Compose appends to the name of a workload. */
 const replicaSuffix = /(-[bcdfghj-np-tv-xz2-9]{6,10})?-[bcdfghj-np-tv-xz2-9]{5}$|[-_]\d+$/;
 
-/** @param id `/k8s/NAMESPACE/POD/CONTAINER` or `/docker/NAME` */
+/** @param id `/k8s/NAMESPACE/POD/CONTAINER`, or `/RUNTIME/NAME` for a container outside a cluster */
 function containerNamed(poll: ProfilePoll, id: string): Subject | null {
-  const [, engine, first = '', pod] = id.split('/');
-  if (engine === 'docker') return { workloadId: first.replace(/[-_]\d+$/, ''), instanceId: first };
-  if (engine !== 'k8s' || pod === undefined) return null;
+  const [, runtime, first = '', pod] = id.split('/');
+  if (pod === undefined) return first === '' ? null : { workloadId: first.replace(/[-_]\d+$/, ''), instanceId: first };
+  if (runtime !== 'k8s') return null;
   const listed = poll.podNamed(pod);
   if (listed?.workloadId.startsWith(`${first}/`)) return listed;
   return { workloadId: `${first}/${pod.replace(replicaSuffix, '')}`, instanceId: `${first}/${pod}` };
