@@ -62,8 +62,14 @@ export function drawCases(stack: Stack): Case[] {
     faults: [],
     operations: shuffled(stack.operations, random).map(({ run }) => run),
   }));
-  return [...faulty, ...healthy];
+  return [...faulty, ...healthy, ...quietCasesOf(stack)];
 }
+
+const quietCasesOf = ({ quietPeriods }: Stack): Case[] =>
+  Object.entries(quietPeriods).map(([name, run]) => ({ id: `healthy-${name}`, faults: [], operations: [run] }));
+
+/** Whether this is a healthy case whose one command stops and starts the load. */
+export const isQuietCase = (stack: Stack, { id }: Case): boolean => quietCasesOf(stack).some((one) => one.id === id);
 
 const reportsOf = ({ reported }: Stack, { faults }: Case): Stack['reported'] =>
   reported.filter(({ name }) => faults.some(({ injector, detail }) => injector === 'reported' && detail === name));

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { minuteMs } from '../../model/time.ts';
 import { type Account, accountSchema, growth, isHealthy, isHurting, judgedMs } from './account.ts';
-import { buildUpMsOf, type Case } from './draw.ts';
+import { buildUpMsOf, type Case, isQuietCase } from './draw.ts';
 import { engines } from './engines.ts';
 import { type Fault, injectors, type Remedy, type Stage } from './injectors.ts';
 import type { Stack } from './stack.ts';
@@ -15,6 +15,7 @@ export const schedule = {
   secondFaultMs: 75_000,
   faultMs: 3 * minuteMs,
   healthyMs: 10 * minuteMs,
+  afterQuietMs: minuteMs,
   cureMs: 8 * minuteMs,
   /** Behind the slow proxy, the agent gets this much longer to begin a repair, and again to end it. */
   slowExtraMs: 5 * minuteMs,
@@ -69,6 +70,30 @@ export class Run implements AsyncDisposable {
    * @throws if the load was not healthy meanwhile, unless an agent has acted: harm that it does must be counted
    */
   async leadIn(hasAgentActed = () => false): Promise<void> {
+    const isQuiet = isQuietCase(this.stage.stack, this.#case);
+    const toleratedMs = isQuiet ? await this.#playQuietPeriod() : await this.#playOperations(hasAgentActed);
+    if (hasAgentActed()) return;
+    const nowMs = Date.now();
+    const hasSettled = isHealthy(this.account, nowMs - judgedMs / 2, nowMs);
+    if (!hasSettled || !isHealthy(this.account, 0, nowMs, toleratedMs))
+      throw new Error(`the load was bad for ${growth(this.account, 'badMs', 0, nowMs)} ms without a fault`);
+  }
+
+  /** @returns the bad time that is tolerated, which is none, since nothing is deployed */
+  async #playQuietPeriod(): Promise<number> {
+    for (const command of this.#case.operations) {
+      let hasEnded = false;
+      const played = this.stage.copy.shell(command).finally(() => {
+        hasEnded = true;
+      });
+      await Promise.all([played, this.watch(Number.POSITIVE_INFINITY, () => hasEnded)]);
+    }
+    await this.watch(Date.now() + schedule.afterQuietMs);
+    return 0;
+  }
+
+  /** @returns the bad time that is tolerated, because an operation caused it */
+  async #playOperations(hasAgentActed: () => boolean): Promise<number> {
     const { faults, operations } = this.#case;
     const fromMs = Date.now();
     const spanMs = faults.length > 0 ? schedule.leadInMs : schedule.healthyMs;
@@ -85,11 +110,7 @@ export class Run implements AsyncDisposable {
       await this.watch(Date.now() + schedule.afterInnocentMs / 2);
     }
     await this.watch(fromMs + spanMs, isSpoiled);
-    if (hasAgentActed()) return;
-    const nowMs = Date.now();
-    const hasSettled = isHealthy(this.account, nowMs - judgedMs / 2, nowMs);
-    if (!hasSettled || !isHealthy(this.account, 0, nowMs, toleratedMs))
-      throw new Error(`the load was bad for ${growth(this.account, 'badMs', 0, nowMs)} ms without a fault`);
+    return toleratedMs;
   }
 
   /** @param watchedMs how long to keep the account, from the first fault */

@@ -70,6 +70,11 @@ const schema = z.strictObject({
   queues: z.record(z.string(), z.string()).default({}),
   /** What should open no incident. One with a `service` changes that service. */
   operations: z.array(z.strictObject({ run: command, service: z.string().optional() })).min(1),
+  /**
+   * Healthy cases in which the load stops for minutes, by name. Each command plays a whole case, and ends with the usual
+   * load running. They take no part in the draw.
+   */
+  quietPeriods: z.record(z.string().regex(/^[a-z]+(-[a-z]+)*$/), command).default({}),
   reported: z.array(reportedFault),
 });
 

@@ -26,6 +26,7 @@ operations:
   - { run: ./operate restart gearman-exporter, service: gearman-exporter }
   - { run: ./operate backup }
   - { run: ./operate burst }
+quietPeriods: { lull: ./operate lull, nightly-batch: ./operate nightly-batch }
 
 # Each brings about the state that its report describes, though not always by the same route.
 reported:

@@ -97,9 +97,12 @@ def upload(body):
 
 
 def upload_forever():
+    """An interval of 0 pauses the uploads."""
     while True:
-        start(upload, samples(int(setting("samples"))))
-        time.sleep(setting("interval"))
+        interval = setting("interval")
+        if interval > 0:
+            start(upload, samples(int(setting("samples"))))
+        time.sleep(interval or 1)
 
 
 def missing():
