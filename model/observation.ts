@@ -191,6 +191,13 @@ export interface ActivityReading extends ObservationBase {
   readonly cpuCores?: number;
   /** Disk and network traffic since its start. */
   readonly ioBytes?: number;
+  /** Network traffic since its start. */
+  readonly network?: { readonly receivedBytes: number; readonly sentBytes: number };
+  /**
+   * Every line that it logged from `fromMs` until `observedAtMs` is reported, so a lack of lines means that it wrote
+   * none. `share` is the part of its containers for which that holds; all if it is absent.
+   */
+  readonly logRead?: { readonly fromMs: number; readonly share?: number };
 }
 
 /** The work that ended between `fromMs` and `observedAtMs`. Zeros say that the source was read and saw none. */

@@ -156,6 +156,12 @@ const table = {
     debounceMs: [0, 15_000],
     means: 'lines of a log template have stopped',
   },
+  // It mostly rests on log lines, so it never triggers an action by itself.
+  'activity-stopped': {
+    from: 'text',
+    debounceMs: [0, 5_000],
+    means: 'the steady output of a workload whose work is not counted has stopped',
+  },
   'data-stale': { from: 'view', debounceMs: [0, 3_000], means: 'a source or an instance no longer reports' },
   'data-frozen': { from: 'view', means: 'samples are frozen at the same values' },
   'data-unit': { from: 'view', debounceMs: [0, 15_000], means: 'the unit of a metric has changed' },

@@ -5,6 +5,7 @@ import { isRequestIncident, openIncidents } from '../knowledge/incident-queries.
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { isRolloutApprovalIncident } from '../knowledge/rollout-actions.ts';
 import { ChangeChecks } from './changes/change-checks.ts';
+import { type ActivityState, createActivityState } from './detectors/activity.ts';
 import type { QueueBaselineDepths } from './detectors/backlog.ts';
 import { type BadWorkState, createBadWorkState } from './detectors/bad-work.ts';
 import type { LeaderHistory } from './detectors/cluster-state.ts';
@@ -59,6 +60,7 @@ export interface AnalysisState {
   readonly services: ServiceFindings;
   readonly counters: CounterFindings;
   readonly badWork: BadWorkState;
+  readonly activity: ActivityState;
   changeChecks: ChangeChecks;
   readonly baselineDepths: QueueBaselineDepths;
   readonly joint: JointAnomalyState;
@@ -99,6 +101,7 @@ export function createAnalysis(own = new CustomModels()): AnalysisState {
     services: new Map(),
     counters: new Map(),
     badWork: createBadWorkState(),
+    activity: createActivityState(),
     changeChecks: new ChangeChecks(),
     baselineDepths: new Map(),
     joint: createJointAnomalyState(),

@@ -13,6 +13,7 @@ import { isSourceSilent, type Monitor } from '../monitor/monitor.ts';
 import { type SeriesId, takeEvictedSeries, takeUpdatedSeries } from '../monitor/series-store.ts';
 import { topologyOf } from '../monitor/topology.ts';
 import type { AnalysisState } from './analysis-state.ts';
+import { findStoppedActivity } from './detectors/activity.ts';
 import { findBacklogs } from './detectors/backlog.ts';
 import { findBadWork } from './detectors/bad-work.ts';
 import { findChanges, findLeaderFlapping, findNodesDown, findQuorumAtRisk } from './detectors/cluster-state.ts';
@@ -276,6 +277,7 @@ export function analyze(
     ]),
     ...findInTelemetry(analysis, tick),
     ...findBadWork(context, analysis.badWork),
+    ...findStoppedActivity(context, analysis.activity),
     ...findSlosAtRisk(context, analysis.longTerm, anomalies, analysis.tracks),
     ...ofEngines((engine, managed) => [
       ...findBadTelemetry(analysis, engine, managed),

@@ -1,10 +1,13 @@
-import { type EntityKey, entityKey } from '../../model/entity.ts';
-import type { Inventory } from '../../model/inventory.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { type EntityKey, type EntityRef, entityKey } from '../../model/entity.ts';
+import type { Instance, Inventory } from '../../model/inventory.ts';
 import { parseAccessLine } from '../../model/logs/access-line.ts';
-import type { ActivityReading, LogLine } from '../../model/observation.ts';
+import type { ActivityReading, LogLine, MetricSample } from '../../model/observation.ts';
 import { isHealthPath } from '../../model/telemetry/http-work.ts';
 import type { TrustLevel } from '../../model/telemetry/trust.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
+import { type Meter, Tally } from './activity/meter.ts';
+import { WorkloadActivity } from './activity/workload-activity.ts';
 import { indexInventory } from './inventory-index.ts';
 
 const lineCharsMax = 500;
@@ -20,7 +23,21 @@ function isHealthCheck(text: string): boolean {
   return isHealthPath(path) || userAgent.startsWith('kube-probe');
 }
 
-/** What processes have been seen to do lately. The log text here can only keep a plan from running unattended. */
+const workloadsMax = 2_000;
+
+const runningIdsOf = memoizeWeak((members: readonly Instance[]): string[] =>
+  members.filter(({ state }) => state === 'running').map(({ id }) => id),
+);
+
+/** An instance that an engine lists, with all replicas of its workload that run. */
+function replicaOf(entity: EntityRef, inventory: Inventory | null) {
+  const index = inventory && entity.kind === 'instance' ? indexInventory(inventory) : undefined;
+  const instance = index?.instances.get(entity.id);
+  const members = instance && index?.instancesOfWorkload.get(instance.workloadId);
+  return instance && members && { instance, replicaIds: runningIdsOf(members) };
+}
+
+/** What processes have been seen to do. The log text here never lets a plan run unattended. */
 export class Activity {
   /** Those of the last minute, oldest first. */
   readonly readings = new Map<EntityKey, ActivityReading[]>();
@@ -31,11 +48,67 @@ export class Activity {
   /** The same for all that an engine does not list as an instance, such as a container that runs once. */
   unlistedMigration: { readonly id: string; readonly atMs: number } | undefined;
 
-  addReading(reading: ActivityReading): void {
+  /** The workloads whose logs an engine reads. */
+  readonly workloads = new Map<EntityKey, WorkloadActivity>();
+  /** The requests or jobs that a workload's trusted SLIs have counted. It reaches back further than their own history. */
+  readonly counted = new Map<EntityKey, Meter>();
+
+  of(workloadId: string): WorkloadActivity | undefined {
+    return this.workloads.get(`workload/${workloadId}`);
+  }
+
+  addReading(reading: ActivityReading, inventory: Inventory | null, nowMs: number): void {
     const key = entityKey(reading.entity);
+    const earlier = this.readings.get(key) ?? [];
+    this.#meter(reading, earlier.at(-1), inventory, nowMs);
+    if (reading.cpuCores === undefined && reading.ioBytes === undefined) return;
     const isRecent = ({ observedAtMs }: ActivityReading) =>
       observedAtMs < reading.observedAtMs && reading.observedAtMs - observedAtMs <= minuteMs;
-    this.readings.set(key, [...(this.readings.get(key)?.filter(isRecent) ?? []), reading]);
+    this.readings.set(key, [...earlier.filter(isRecent), reading]);
+  }
+
+  #meter(
+    reading: ActivityReading,
+    last: ActivityReading | undefined,
+    inventory: Inventory | null,
+    nowMs: number,
+  ): void {
+    const { entity, observedAtMs, logRead, network, cpuCores } = reading;
+    const replica = replicaOf(entity, inventory);
+    if (replica === undefined) return;
+    const { instance, replicaIds } = replica;
+    const key: EntityKey = `workload/${instance.workloadId}`;
+    if (logRead && !this.workloads.has(key) && this.workloads.size < workloadsMax)
+      this.workloads.set(key, new WorkloadActivity());
+    const activity = this.workloads.get(key);
+    if (activity === undefined) return;
+    const toMs = Math.min(nowMs, observedAtMs);
+    if (logRead) activity.addLogRead(instance.id, replicaIds, logRead.fromMs, toMs, logRead.share ?? 1);
+    if (cpuCores !== undefined) addCpu(activity, toMs, cpuCores * replicaIds.length);
+    // The totals begin again when a container restarts.
+    if (!network || !last?.network || network.receivedBytes < last.network.receivedBytes) return;
+    activity.received.amount.add(toMs, network.receivedBytes - last.network.receivedBytes);
+    activity.sent.amount.add(toMs, Math.max(0, network.sentBytes - last.network.sentBytes));
+    activity.received.watchedMs.add(toMs, (observedAtMs - last.observedAtMs) / Math.max(1, replicaIds.length));
+  }
+
+  /** Takes an engine's sample of `cpu.utilization`. */
+  addCpuSample({ entity, value, observedAtMs }: MetricSample, inventory: Inventory | null, nowMs: number): void {
+    const replica = this.workloads.size > 0 ? replicaOf(entity, inventory) : undefined;
+    const activity = replica && this.of(replica.instance.workloadId);
+    if (!replica || !activity || !Number.isFinite(value)) return;
+    const cores = value * (replica.instance.cpuLimitCores ?? 1);
+    addCpu(activity, Math.min(nowMs, observedAtMs), cores * replica.replicaIds.length);
+  }
+
+  addCountedWork(workloadId: string, atMs: number, count: number): void {
+    const key: EntityKey = `workload/${workloadId}`;
+    if (!this.counted.has(key) && this.counted.size < workloadsMax)
+      this.counted.set(key, { amount: new Tally(), watchedMs: new Tally() });
+    const meter = this.counted.get(key);
+    meter?.amount.add(atMs, count);
+    // Only the ratio of one time to another is read, so each report may stand for the same time.
+    meter?.watchedMs.add(atMs, secondMs);
   }
 
   addLine(line: LogLine, trust: TrustLevel, inventory: Inventory | null, nowMs: number): void {
@@ -49,6 +122,7 @@ export class Activity {
         this.unlistedMigration = { id: entity.id, atMs };
       return;
     }
+    if (trust === 'engine' && entity.kind === 'instance') this.of(workloadId)?.addLine(entity.id, text, atMs);
     // One line a second is enough, which spares a busy log the parsing.
     const isNews = atMs - (this.loggedAtMs.get(entityKey(entity)) ?? 0) >= secondMs;
     // A backdated line must not erase a later one.
@@ -60,6 +134,12 @@ export class Activity {
 
   /** What is remembered of each entity, so that it can expire with the entity. */
   get byEntity(): readonly Map<EntityKey, unknown>[] {
-    return [this.readings, this.loggedAtMs, this.migratedAtMs];
+    return [this.readings, this.loggedAtMs, this.migratedAtMs, this.workloads, this.counted];
   }
+}
+
+/** Each sample stands for a second, so that the meter's rate is the mean of the samples. */
+function addCpu({ cpu }: WorkloadActivity, atMs: number, cores: number): void {
+  cpu.amount.add(atMs, cores * secondMs);
+  cpu.watchedMs.add(atMs, secondMs);
 }

@@ -74,6 +74,8 @@ function storeObservation(
       if (result !== 'stored' && result !== 'reordered' && result !== 'duplicate') {
         countRejectedObservations(monitor, observation.source, result);
       }
+      if (result === 'stored' && trust === 'engine' && sample.name === 'cpu.utilization')
+        monitor.activity.addCpuSample(sample, monitor.inventory, nowMs);
       break;
     }
     case 'event':
@@ -103,7 +105,7 @@ function storeObservation(
         countRejectedObservations(monitor, observation.source, 'too-many-series');
       break;
     case 'activity':
-      monitor.activity.addReading(observation);
+      monitor.activity.addReading(observation, monitor.inventory, nowMs);
       break;
     case 'security':
       if (!queueSecurityEvent(monitor.security, observation, trust))

@@ -71,15 +71,22 @@ function networkErrors({ networks }: ContainerStats): number {
   );
 }
 
-export function containerStatsToActivity(id: string, { read, networks, blkio_stats }: ContainerStats): ActivityReading {
+/** The log of a container is followed for as long as its statistics are, so each frame also vouches for the log. */
+export function containerStatsToActivity(id: string, stats: ContainerStats): ActivityReading {
+  const { read, preread, networks, blkio_stats } = stats;
+  const total = (amounts: readonly number[]) => amounts.reduce((all, bytes) => all + (bytes || 0), 0);
   const ofDisks = (blkio_stats?.io_service_bytes_recursive ?? []).filter(({ op }) => /^(read|write)$/i.test(op));
-  const ofLinks = Object.values(networks ?? {}).map((link) => link.rx_bytes + link.tx_bytes);
-  const ioBytes = [...ofDisks.map(({ value }) => value), ...ofLinks].reduce((total, bytes) => total + (bytes || 0), 0);
+  const links = Object.values(networks ?? {});
+  const receivedBytes = total(links.map((link) => link.rx_bytes));
+  const sentBytes = total(links.map((link) => link.tx_bytes));
+  const [fromMs, observedAtMs] = [Date.parse(preread), Date.parse(read)];
   return {
     kind: 'activity',
     source: 'docker',
-    observedAtMs: Date.parse(read),
+    observedAtMs,
     entity: { kind: 'instance', id },
-    ioBytes,
+    ioBytes: total(ofDisks.map(({ value }) => value)) + receivedBytes + sentBytes,
+    ...(links.length > 0 && { network: { receivedBytes, sentBytes } }),
+    ...(fromMs > 0 && { logRead: { fromMs } }),
   };
 }

@@ -241,8 +241,9 @@ export class KubeClusterWatch {
       logBudget,
       AbortSignal.any([this.#ending.signal, kubeDeadline(this.#options.api, logsWithinMs)]),
     );
-    const lines = this.#diagnostician.logs.freshLines(this.#members);
-    if (lines.length > 0) this.#options.emit(lines);
+    const { logs } = this.#diagnostician;
+    const read = [...logs.freshSpans(this.#members), ...logs.freshLines(this.#members)];
+    if (read.length > 0) this.#options.emit(read);
     // Skip the diagnosis if an object has changed, because the upcoming inventory rebuild runs it anyway.
     if (!this.#hasChanged && this.#rediagnose()) {
       this.#lastInventory = { ...this.#lastInventory, part: { ...this.#lastInventory.part, ...this.#diagnosed() } };

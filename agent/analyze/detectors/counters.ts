@@ -1,4 +1,5 @@
 import { flatMap } from '../../../model/collections/flat-map.ts';
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { mean, quantile } from '../../../model/statistics.ts';
@@ -6,6 +7,7 @@ import { type WatchedCounter, watchedCounterOf } from '../../../model/telemetry/
 import { minuteMs } from '../../../model/time.ts';
 import { isCountedByDraft } from '../../monitor/drafted-profiles.ts';
 import { type SeriesId, seriesLabelsOf } from '../../monitor/series-store.ts';
+import { isInOutage, missedEventsMin } from '../activity/stops.ts';
 import { suspectChangesOf } from '../diagnose/suspect-changes.ts';
 import {
   historyMs,
@@ -30,8 +32,6 @@ export type CounterFindings = Map<SeriesId, Finding>;
 
 /** A rate covers at least this long, so it has been zero for as long when it first shows. */
 const windowMs = minuteMs;
-/** A pause in which this many events were due has a chance of 3 in 10 million, if they come at random. */
-const missedEventsMin = 15;
 const failuresMin = 5;
 /** A single burst of failures stays in the rate for one window. */
 const lastsMs = { steady: 28_000, failures: windowMs, started: 28_000 };
@@ -71,7 +71,9 @@ function judge(context: AnalysisContext, id: SeriesId, counter: WatchedCounter, 
   const isSteady = counter.role === 'steady';
   const kind = isSteady ? 'counter-stopped' : 'counter-started';
   const known = (last ?? findOpenIncidentSignal(context.exclusions, kind, entity, metric))?.numbers?.usual;
-  const usual = known?.[isSteady ? 'high' : 'low'] ?? (isSteady ? steadyRateOf : failureRateOf)(context, levels);
+  const usual =
+    known?.[isSteady ? 'high' : 'low'] ??
+    (isSteady ? steadyRateOf(context, entity, levels) : failureRateOf(context, levels));
   const run = trailingRun(levels, (value) => (isSteady ? value === 0 && usual > 0 : value > 3 * usual));
   const [first, newest] = [run[0], run.at(-1)];
   if (first === undefined || newest === undefined) return undefined;
@@ -98,12 +100,16 @@ function isWorkGood(context: AnalysisContext, workloadId: string): boolean {
   return applicationStateOf(slis.map((sli) => readSli(context, sli))) === 'good';
 }
 
-/** NaN unless it has grown without a pause, for long enough. */
-function steadyRateOf({ monitor }: AnalysisContext, levels: readonly Level[]): number {
+/** NaN unless it has grown without a pause, for long enough. An earlier outage is no pause. */
+function steadyRateOf({ monitor, exclusions }: AnalysisContext, entity: EntityRef, levels: readonly Level[]): number {
   const before = levels.slice(0, levels.findLastIndex(({ value }) => value > 0) + 1);
   const [fromMs, toMs] = [before[0]?.atMs ?? 0, before.at(-1)?.atMs ?? 0];
   const isProven = toMs - fromMs >= provenMs || fromMs - (monitor.beganAtMs ?? 0) <= 2 * windowMs;
-  const values = valuesOf(before);
+  const outages = [
+    ...(exclusions?.spans.get(entityKey(entity)) ?? []),
+    ...(monitor.activity.of(entity.id)?.outages ?? []),
+  ];
+  const values = valuesOf(before.filter(({ atMs, value }) => value > 0 || !isInOutage(outages, atMs - windowMs, atMs)));
   return isProven && values.length >= baselineSamplesMin && quantile(values, 0.1) > 0
     ? quantile(values, 0.5)
     : Number.NaN;

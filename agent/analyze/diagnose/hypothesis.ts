@@ -17,6 +17,8 @@ export interface DiagnosisContext extends ServiceScope {
   readonly all: readonly Signal[];
   /** The raised conditions that quote a log's new errors. Absent where text must not count. */
   readonly loggedErrors?: readonly ConditionSignal[];
+  /** The raised signals of workloads whose activity has stalled. Absent where text must not count. */
+  readonly stalls?: readonly Signal[];
 }
 
 interface WeightedEvidence {

@@ -11,7 +11,7 @@ import { poolsBehind } from '../services/pools.ts';
 import { isService, steadyCountersOf } from '../services/readings.ts';
 import { causesByElimination, settlesMs } from '../services/repair-aftermath.ts';
 import { calleesOf, callersOf, servicesBehind, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
-import { isTaskQueueBehind, rolloutsOf } from '../services/symptoms.ts';
+import { isActivityStall, isTaskQueueBehind, rolloutsOf } from '../services/symptoms.ts';
 import { isUnreachedByExporter } from '../services/unanswered.ts';
 import {
   type DiagnosisContext,
@@ -67,10 +67,11 @@ export function serviceHypotheses(
     causesByElimination.includes(kind) ||
     (kind === 'unresponsive-service' && logsErrors(entity.id)) ||
     (kind === 'idle-consumers' && poolsBehind(context, entity.id).some(logsErrors));
-  if (loggedErrors.length === 0 || !known.every(isInDoubt)) return measured;
-  for (const signal of loggedErrors.filter(({ id }) => withConditions.own.some((own) => own.id === id)))
+  const stalls = withConditions.all.filter(isActivityStall);
+  if (loggedErrors.length + stalls.length === 0 || !known.every(isInDoubt)) return measured;
+  for (const signal of [...stalls, ...loggedErrors].filter(({ id }) => withConditions.own.some((own) => own.id === id)))
     for (const id of servicesBehind(context.topology, signal.entity)) if (!symptoms.has(id)) symptoms.set(id, signal);
-  const hinted = hypothesesFor({ ...context, loggedErrors }, symptoms).map((hint): Hypothesis => {
+  const hinted = hypothesesFor({ ...context, loggedErrors, stalls }, symptoms).map((hint): Hypothesis => {
     const same = measured.find(({ kind, entity }) => kind === hint.kind && entity.id === hint.entity.id);
     return same ?? { ...hint, suspected: true };
   });

@@ -201,7 +201,11 @@ export function serviceStateOf(
     usualUntilMs,
     isBehind,
     hasLostTraffic: findRaisedSignal(context, workloadRef(id), 'traffic-lost') !== undefined,
-    silence: findRaisedSignal(context, workloadRef(id), 'counter-stopped')?.explanation ?? countedStall(context, id),
+    silence:
+      findRaisedSignal(context, workloadRef(id), 'counter-stopped')?.explanation ??
+      countedStall(context, id) ??
+      context.stalls?.find(({ entity }) => entity.id === id)?.explanation ??
+      null,
     errors: errorsOf(context, id),
     wasChanged: rolloutsOf(context, id).some(
       ({ observedAtMs }) => Math.abs(onsetMs - observedAtMs) <= 2 * measuredAfterMs,

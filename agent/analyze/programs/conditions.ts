@@ -12,7 +12,7 @@ import type { CurrentCondition } from '../detectors/conditions.ts';
 import { suppliersOf } from '../services/pools.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { calleesOf, sendersOf, servicesBehind } from '../services/service-graph.ts';
-import { isServiceSymptom } from '../services/symptoms.ts';
+import { isActivityStall, isServiceSymptom } from '../services/symptoms.ts';
 import {
   describeErrors,
   describeFailedAnswers,
@@ -94,7 +94,7 @@ export function findProgramConditions(
   if (monitor.programs.profiles.length === 0) return { logged: [], measured: [] };
   monitor.programs.expire(nowMs, (entity) => isInInventory(entity, topology.inventory));
   if (raised === null) countDenseRunsAsLasting(scope);
-  const symptoms = raised?.().filter((signal) => isServiceSymptom(scope, signal)) ?? [];
+  const symptoms = raised?.().filter((signal) => isServiceSymptom(scope, signal) || isActivityStall(signal)) ?? [];
   const isFelt = (ids: ReadonlySet<string>, onsetMs: number) =>
     symptoms.some(
       ({ kind, entity, sinceMs }) =>

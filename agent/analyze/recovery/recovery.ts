@@ -27,6 +27,7 @@ const historyBasedKinds: ReadonlySet<Signal['kind']> = new Set([
   'data-frozen',
   'trend-to-limit',
   'log-new',
+  'activity-stopped',
   'alert',
   'condition',
 ]);

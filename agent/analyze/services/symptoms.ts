@@ -23,6 +23,9 @@ export function isServiceSymptom(scope: Pick<ServiceScope, 'monitor' | 'topology
   return isAboutWork && servicesBehind(scope.topology, entity).some((id) => isService(scope, id));
 }
 
+/** Whether a signal says that a workload's output has stopped while its demand goes on. It may rest on log text. */
+export const isActivityStall = ({ kind, harm }: Signal): boolean => kind === 'activity-stopped' && harm === true;
+
 export const isOutage = ({ kind, severity }: Signal): boolean =>
   severity === 'critical' && signalTraits[kind].instance !== undefined;
 

@@ -12,9 +12,10 @@ import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import { consumersOf } from '../../monitor/topology.ts';
 import { newestVitals, type ServiceScope } from '../services/readings.ts';
 import { failingAbove } from '../services/symptoms.ts';
+import { isWorkDue } from './demand.ts';
 import { isAveraged, rateSliOf, rateStepsOf } from './rate-slis.ts';
 import { type UsualWork, usualWorkOf } from './usual-work.ts';
-import { isDown, isWorkDue, latenessOf, queueLatenessOf, uncountedQueuesOf } from './waiting-work.ts';
+import { isDown, latenessOf, queueLatenessOf, uncountedQueuesOf } from './waiting-work.ts';
 
 interface Verdict {
   /** Good means enough good work to tell, in line with demand. */

@@ -1,34 +1,10 @@
-import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import { steadyMsMin } from '../../../model/outcome.ts';
-import { type Sli, sumWork } from '../../../model/telemetry/sli.ts';
-import { minuteMs } from '../../../model/time.ts';
+import type { Sli } from '../../../model/telemetry/sli.ts';
 import { consumersOf, hasNoReadyReplica, queuesWrittenBy } from '../../monitor/topology.ts';
-import { haveCallsMoved } from '../services/calls.ts';
-import {
-  historyMs,
-  levelsOf,
-  newestVitals,
-  recentLevels,
-  type ServiceScope,
-  seriesFor,
-  steadyCountersOf,
-  usualBefore,
-  vitalsBefore,
-} from '../services/readings.ts';
-import {
-  calleesOf,
-  callersOf,
-  isTaskQueue,
-  sendersOf,
-  taskQueuesOf,
-  withAllCallees,
-  withAllCallers,
-  workloadRef,
-} from '../services/service-graph.ts';
+import { historyMs, levelsOf, recentLevels, type ServiceScope, seriesFor, usualBefore } from '../services/readings.ts';
+import { isTaskQueue, sendersOf, taskQueuesOf, workloadRef } from '../services/service-graph.ts';
 import { trailingRun } from '../services/symptoms.ts';
-import { usualWorkOf } from './usual-work.ts';
 
 const countedWorkloads = memoizeWeak(
   (slis: readonly Sli[]) =>
@@ -88,85 +64,3 @@ export function latenessOf(scope: ServiceScope, workloadId: string, onsetMs: num
 /** Whether the engine shows that a workload cannot work. A relay that is down only loses telemetry. */
 export const isDown = ({ topology }: ServiceScope, workloadId: string): boolean =>
   hasNoReadyReplica(topology, workloadId) && sendersOf(topology, workloadId).length === 0;
-
-/** A migration that has ended, or a service that was not missed, explains no later lull. */
-function hadEndedBy({ topology }: ServiceScope, workloadId: string, atMs: number): boolean {
-  const members = topology.instancesOfWorkload.get(workloadId) ?? [];
-  return (
-    members.length > 0 &&
-    members.every(({ state, exits }) => state === 'stopped' && (exits.at(-1)?.atMs ?? Infinity) < atMs)
-  );
-}
-
-/** Whether all replicas of a workload were interrupted at about this time. Its clients may not have connected again. */
-function wasInterruptedAt({ topology }: ServiceScope, workloadId: string, atMs: number): boolean {
-  const members = topology.instancesOfWorkload.get(workloadId) ?? [];
-  const isThen = (eventMs: number | null = null) => eventMs !== null && Math.abs(eventMs - atMs) <= steadyMsMin;
-  return (
-    members.length > 0 && members.every(({ startedAtMs, exits }) => isThen(startedAtMs) || isThen(exits.at(-1)?.atMs))
-  );
-}
-
-const arrivalWords = /_(requests?|connects|connections|received|accepted)(_|$)/i;
-
-/**
- * How much work a workload takes on per second, now and usually, by its requests or else by a counter of arrivals.
- * A request that fails may end before it calls anything, and is left out.
- */
-function arrivalsOf(scope: ServiceScope, workloadId: string, beforeMs: number) {
-  const { monitor, nowMs } = scope;
-  const ofSlis = monitor.work
-    .list()
-    .filter((sli) => sli.workloadId === workloadId && sli.isTrusted && sli.source === 'metric')
-    .map(({ id }) => {
-      const recent = monitor.work.periods(id, { fromMs: Math.max(beforeMs, nowMs - minuteMs), toMs: nowMs });
-      const overMs = (recent.at(-1)?.toMs ?? 0) - (recent[0]?.fromMs ?? 0);
-      return {
-        now: (1_000 * sumWork(recent).good) / overMs,
-        usual: 1_000 * usualWorkOf(monitor.work.steps(id, beforeMs)).perMs,
-      };
-    });
-  const { donePerS, failedRatio } = newestVitals(scope, workloadId);
-  const counters = steadyCountersOf(scope, workloadId).filter((id) =>
-    arrivalWords.test(monitor.series.names.metricOf(id)),
-  );
-  return [
-    { now: donePerS * (1 - (failedRatio || 0)), usual: vitalsBefore(scope, workloadId, beforeMs).donePerS },
-    ...ofSlis,
-    ...counters.map((id) => ({
-      now: recentLevels(scope, id).at(-1)?.value ?? Number.NaN,
-      usual: usualBefore(scope, beforeMs)(id, true),
-    })),
-  ].find(({ now, usual }) => Number.isFinite(now / usual));
-}
-
-/** Callers that are far busier than a service would hardly change if its demand had ended, and so show nothing. */
-const callerDemand = { keptRatio: 0.75, shareMin: 0.5 };
-
-/** Whether anything shows that work is still due, although a workload has ended hardly any since `sinceMs`. */
-export function isWorkDue(scope: ServiceScope, workloadId: string, sinceMs: number, usualPerS: number): boolean {
-  const { topology } = scope;
-  const doers = [workloadId, ...sendersOf(topology, workloadId)];
-  // What nobody calls may be a client, whose end is the end of demand.
-  const upstream = [...withAllCallers(topology, doers)].filter((id) => callersOf(topology, id).length > 0);
-  if (
-    [...withAllCallees(topology, doers), ...upstream].some(
-      (id) => isDown(scope, id) && !hadEndedBy(scope, id, sinceMs - minuteMs),
-    )
-  )
-    return true;
-  const depths = taskQueuesOf(topology, workloadId).flatMap((queue) => seriesFor(scope, queue, 'queue.depth'));
-  const waits = depths.map((id) => trailingRun(recentLevels(scope, id), (depth) => depth > 0).length);
-  if (waits.some((samples) => samples > 1)) return true;
-  const callers = callersOf(topology, workloadId);
-  if (callers.some((id) => haveCallsMoved(scope, id, workloadId, sinceMs - minuteMs))) return false;
-  const arrivals = callers.flatMap((id) => arrivalsOf(scope, id, sinceMs) ?? []);
-  if (depths.length + arrivals.length === 0)
-    return calleesOf(topology, workloadId).some(
-      (id) => isDataStore(topology.workloads.get(id)) && wasInterruptedAt(scope, id, sinceMs),
-    );
-  return (
-    arrivals.some(({ usual }) => usualPerS >= callerDemand.shareMin * usual) &&
-    arrivals.every(({ now, usual }) => now >= callerDemand.keptRatio * usual)
-  );
-}

@@ -43,6 +43,7 @@ export function ingestWork(
   };
   if (!showsSuccess && !monitor.work.list().some(({ id }) => id === sli.id)) return true;
   const period = usersWorkOf(monitor, sli, { fromMs, toMs, good, bad, ...instance }, observation.rejected);
+  if (sli.isTrusted && sli.source === 'metric') monitor.activity.addCountedWork(workloadId, toMs, good + bad);
   return monitor.work.add(sli, period, { reporter, isPushed });
 }
 

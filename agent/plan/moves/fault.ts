@@ -7,7 +7,7 @@ import { aftermathMs } from '../../analyze/diagnose/rank-changes.ts';
 import { healthOf } from '../../analyze/health/health.ts';
 import { leadingTrack, tracksOf } from '../../analyze/predict/resources/tracks.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
-import { isServiceSymptom } from '../../analyze/services/symptoms.ts';
+import { isActivityStall, isServiceSymptom } from '../../analyze/services/symptoms.ts';
 import { isAlertSymptom, isPushed } from '../../analyze/signals/trust.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import { type ProposalContext, proposalContext } from '../proposals/context.ts';
@@ -31,7 +31,12 @@ export function callsForRepair(services: ServiceScope, signal: Signal): boolean 
   const { kind, condition, severity } = signal;
   if (severity === 'info' || isPushed(signal) || forecasts.includes(kind)) return false;
   if (condition !== undefined) return !condition.advisory && condition.dueAtMs === undefined;
-  return signalTraits[kind].instance !== undefined || isAlertSymptom(signal) || isServiceSymptom(services, signal);
+  return (
+    signalTraits[kind].instance !== undefined ||
+    isAlertSymptom(signal) ||
+    isActivityStall(signal) ||
+    isServiceSymptom(services, signal)
+  );
 }
 
 /** The workload that holds what a signal says will run out; null if none is measured to. */

@@ -1,11 +1,12 @@
 import type { LogCause } from '../../../model/conditions/user-cause.ts';
 import { hasOngoingErrors, hasPersistentErrors, type TimedLine } from '../../../model/logs/error-lines.ts';
-import type { LogLine } from '../../../model/observation.ts';
+import type { ActivityReading, LogLine } from '../../../model/observation.ts';
 import { KubeApiError, type KubernetesApi } from '../../shared/kube-api.ts';
 import { kubeDeadline } from '../../shared/kube-latency.ts';
 import { kubeCollectionPath } from '../collections.ts';
 import type { PodWithReplicaSlot } from '../pod-members.ts';
 import { logExcerptOf, logOpeningOf, timedLinesOf } from './log-lines.ts';
+import { containersMax } from './log-requests.ts';
 import type { ContainerLogRequest, LogExcerpt } from './snapshot.ts';
 
 const limits = { lines: 100, bytes: 131_072, excerptsPerWorkload: 8, keptMs: 3_600_000, answerMs: 5_000 } as const;
@@ -18,6 +19,8 @@ export class ContainerLogReader {
   /** The time of the last line of each log that was handed over, and when the log was read. */
   readonly #cursors = new Map<string, { readonly lineAtMs: number; readonly readAtMs: number }>();
   #fresh: (TimedLine & Pick<LogLine, 'request'> & { readonly pod: string })[] = [];
+  /** The spans of time for which the last `read` saw every line of a ready pod's container. */
+  #spans: { readonly pod: string; readonly fromMs: number; readonly toMs: number }[] = [];
   /** Whether the API server has refused a read for lack of permission. */
   isForbidden = false;
 
@@ -42,10 +45,33 @@ export class ContainerLogReader {
       });
   }
 
-  #keepFresh({ namespace, pod, container, previous }: ContainerLogRequest, text: string, readAtMs: number): void {
+  /** Which times `freshLines` are complete for. Without this, a log that was not read would look like a silent one. */
+  freshSpans(members: readonly PodWithReplicaSlot[]): ActivityReading[] {
+    const byPod = Map.groupBy(this.#spans, ({ pod }) => pod);
+    return members.flatMap(({ id, pod: { metadata, spec } }) => {
+      const spans = byPod.get(`${metadata.namespace}/${metadata.name}`) ?? [];
+      const share = 1 / Math.max(spans.length, Math.min(spec.containers.length, containersMax));
+      return spans.map(({ fromMs, toMs }): ActivityReading => {
+        const entity = { kind: 'instance', id } as const;
+        return { kind: 'activity', source: 'kubernetes', entity, observedAtMs: toMs, logRead: { fromMs, share } };
+      });
+    });
+  }
+
+  #keepFresh(request: ContainerLogRequest, text: string, readAtMs: number): void {
+    const { namespace, pod, container, previous, isFailing } = request;
     const key = `${namespace}/${pod}/${container}/${previous}`;
-    const afterMs = this.#cursors.get(key)?.lineAtMs ?? 0;
-    const lines = timedLinesOf(text).filter(({ atMs }) => atMs > afterMs);
+    const cursor = this.#cursors.get(key);
+    const afterMs = cursor?.lineAtMs ?? 0;
+    const tail = timedLinesOf(text);
+    const lines = tail.filter(({ atMs }) => atMs > afterMs);
+    // A full tail may have lost lines before its first, and one that is cut at the limit of bytes has lost its last.
+    const mayHaveGap = lines.length === tail.length && text.split('\n').length > limits.lines;
+    const isCut = Buffer.byteLength(text) >= limits.bytes;
+    const fromMs = cursor === undefined || mayHaveGap || isCut ? tail[0]?.atMs : cursor.readAtMs;
+    const toMs = isCut ? tail.at(-1)?.atMs : readAtMs;
+    if (!isFailing && !previous && fromMs !== undefined && toMs !== undefined)
+      this.#spans.push({ pod: `${namespace}/${pod}`, fromMs: Math.max(fromMs, cursor?.readAtMs ?? 0), toMs });
     this.#cursors.set(key, { lineAtMs: lines.at(-1)?.atMs ?? afterMs, readAtMs });
     this.#fresh.push(...lines.map((line) => ({ ...line, pod: `${namespace}/${pod}` })));
   }
@@ -61,13 +87,14 @@ export class ContainerLogReader {
     signal: AbortSignal,
   ): Promise<number> {
     this.#fresh = [];
+    this.#spans = [];
     for (const [key, { readAtMs }] of this.#cursors) if (nowMs() - readAtMs > limits.keptMs) this.#cursors.delete(key);
     let sent = 0;
     const work = async () => {
       while (sent < requests.length && !signal.aborted) {
         const request = requests[sent++]!;
         const text = await this.#text(request, signal);
-        this.#keepFresh(request, text ?? '', nowMs());
+        if (text !== null) this.#keepFresh(request, text, nowMs());
         const excerpt = this.#excerptOf(request, text, nowMs());
         this.#store({ ...excerpt, opening: await this.#openingOf(excerpt, signal) });
       }

@@ -17,7 +17,8 @@ import {
  * otherwise (`quiet`).
  */
 const freshMs = { failing: 30_000, suspect: 25_000, quiet: 25_000 } as const;
-const containersMax = 3;
+/** The most containers of a ready pod whose logs are read. */
+export const containersMax = 3;
 const urgentReadsPerQuiet = 3;
 
 /**

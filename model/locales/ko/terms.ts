@@ -103,6 +103,7 @@ const signals: Readonly<Record<string, string>> = {
   'leader-flapping': '잦은 리더 교체',
   'log-new': '새로운 유형의 로그',
   'log-burst': '로그 급증',
+  'activity-stopped': '활동 멈춤',
   'log-vanished': '로그 끊김',
   'data-stale': '데이터 수신 중단',
   'data-frozen': '같은 값 반복',

@@ -1,0 +1,131 @@
+import { isInstanceReady } from '../../../model/inventory.ts';
+import { secondMs } from '../../../model/time.ts';
+import { type Meter, measure, periodAt, resolutions } from '../../monitor/activity/meter.ts';
+import type { OutputMeter, WorkloadActivity } from '../../monitor/activity/workload-activity.ts';
+import type { ServiceScope } from '../services/readings.ts';
+import { startUpMs } from '../services/symptoms.ts';
+import { baselineOf, type StoppedOutput, stopOf, stoppedRatio, trendOf } from './stops.ts';
+import { clientsOf, demandRatio, steadyLinesOf } from './witnesses.ts';
+
+/** What a workload did steadily and no longer does. `usage` is the CPU and network use of one that logs no work. */
+export interface StoppedActivity extends StoppedOutput {
+  readonly kind: OutputMeter['kind'] | 'usage';
+  /** The usual rate of the first meter. It differs from `usualPerS` for `usage`, which counts no events. */
+  readonly meterPerS: number;
+  /** The usual rate of all lines that show work. */
+  readonly allLinesPerS: number;
+  readonly errorsPerS: number;
+}
+
+/** Lines reach the agent this long after they were written. */
+const deliveryMs = 2 * secondMs;
+/** Where the logs of replicas are read in turns, so many must have been, and within so many periods. */
+const inTurns = { replicas: 3, periods: 18, share: 0.8 };
+/** A rarer template says too little about a workload, such as one route of a busy API. */
+const shareOfLinesMin = 0.1;
+/** Without network use to confirm it, CPU use must have fallen to this share. Timers use the rest. */
+const cpuAloneRatio = 0.1;
+
+/** The period up to which a log has been read well enough to show silence; null if it has not been read lately. */
+export function readUntil(watchedMs: Meter['watchedMs'], nowMs: number, share: number): number | null {
+  const newest = periodAt(nowMs - deliveryMs);
+  for (let end = newest; end > newest - inTurns.periods; end -= 1)
+    if (watchedMs.fine.at(end - 1) >= inTurns.share * share * resolutions.fine.widthMs) return end;
+  return null;
+}
+
+function logReadUntil({ topology, nowMs }: ServiceScope, id: string, { loggedMs }: WorkloadActivity): number | null {
+  const running = (topology.instancesOfWorkload.get(id) ?? []).filter(({ state }) => state === 'running');
+  const ready = running.filter(isInstanceReady).length;
+  return ready === 0 ? null : readUntil(loggedMs, nowMs, Math.min(ready, inTurns.replicas) / running.length);
+}
+
+/** The steady lines of a workload that have stopped, or its use of CPU and network if it has no such lines. */
+export function stoppedActivityOf(scope: ServiceScope, id: string, activity: WorkloadActivity): StoppedActivity | null {
+  const end = logReadUntil(scope, id, activity);
+  if (end === null) return null;
+  const stopped = stoppedLinesOf(activity, end) ?? stoppedUsageOf(scope, id, activity, end);
+  return stopped && !hasResumed(scope, id, activity, stopped) ? stopped : null;
+}
+
+function stoppedLinesOf(activity: WorkloadActivity, end: number): StoppedActivity | null {
+  const { templates, output, errors, outages } = activity;
+  const stopsOf = (meters: Iterable<OutputMeter>) =>
+    [...meters].flatMap((meter) => {
+      const stop = stopOf(meter, end, outages);
+      const allLinesPerS = (stop && baselineOf(output, periodAt(stop.sinceMs), outages)?.perS) ?? 0;
+      return stop && stop.usualPerS >= shareOfLinesMin * allLinesPerS ? { ...stop, meter, allLinesPerS } : [];
+    });
+  const ofTemplates = stopsOf(templates.values()).sort((a, b) => b.usualPerS - a.usualPerS);
+  const [busiest] = ofTemplates.length > 0 ? ofTemplates : stopsOf([output]);
+  if (busiest === undefined) return null;
+  const { meter, sinceMs, usualPerS, allLinesPerS } = busiest;
+  const onset = periodAt(sinceMs);
+  // The lines of an earlier release, which ended long ago, also show when this workload used to work.
+  const ended = [...templates.values()].filter((other) => other !== meter && other.amount.lastAtMs <= sinceMs);
+  const errorsPerS = baselineOf(errors, onset)?.perS ?? 0;
+  const meters = [meter, ...ended];
+  return { kind: meter.kind, sinceMs, usualPerS, meterPerS: usualPerS, meters, outages, allLinesPerS, errorsPerS };
+}
+
+/** What has clients may rest whenever they do, so only a workload that fetches its work is judged by its usage. */
+function stoppedUsageOf(
+  scope: ServiceScope,
+  id: string,
+  activity: WorkloadActivity,
+  end: number,
+): StoppedActivity | null {
+  const { cpu, sent, outages } = activity;
+  const hasNetwork = sent.watchedMs.lastAtMs > 0;
+  const stop = stopOf(cpu, end, outages, hasNetwork ? stoppedRatio : cpuAloneRatio);
+  if (stop === null || clientsOf(scope.topology, id).length > 0) return null;
+  const { sinceMs, usualPerS: meterPerS } = stop;
+  if ((hasNetwork && stopOf(sent, end, outages) === null) || steadyLinesOf(scope, id, sinceMs).length > 0) return null;
+  return {
+    kind: 'usage',
+    sinceMs,
+    usualPerS: Number.NaN,
+    meterPerS,
+    meters: [cpu],
+    outages,
+    allLinesPerS: 0,
+    errorsPerS: 0,
+  };
+}
+
+/** The newest 30 s in which a meter was watched. */
+function lately(meter: Meter, sinceMs: number, nowMs: number) {
+  const end = periodAt(Math.min(nowMs, meter.watchedMs.lastAtMs)) + 1;
+  return measure(meter, Math.max(periodAt(sinceMs) + 2, end - 4), end);
+}
+
+/** Whether work is seen again: the output is back, or it only looks different now. */
+export function hasResumed(
+  scope: ServiceScope,
+  id: string,
+  activity: WorkloadActivity,
+  stopped: StoppedActivity,
+): boolean {
+  const { nowMs } = scope;
+  const { kind, meters, sinceMs, meterPerS, allLinesPerS, errorsPerS } = stopped;
+  const isBack = (meter: Meter | undefined, perS: number) => {
+    const now = meter && lately(meter, sinceMs, nowMs);
+    return now !== undefined && now.amount >= 2 && now.perS >= perS;
+  };
+  if (isBack(meters[0], demandRatio.fallen * meterPerS)) return true;
+  if (kind === 'usage' || isBack(activity.errors, 2 * errorsPerS + stoppedRatio * meterPerS)) return false;
+  return isBack(activity.output, allLinesPerS - meterPerS / 2) || worksWithoutLogging(scope, id, activity, sinceMs);
+}
+
+/** A release may log less than the last did. Its use of CPU and network then stays as it was. */
+function worksWithoutLogging(scope: ServiceScope, id: string, activity: WorkloadActivity, sinceMs: number): boolean {
+  const { topology, nowMs } = scope;
+  const starts = (topology.instancesOfWorkload.get(id) ?? []).flatMap(({ startedAtMs }) => startedAtMs ?? []);
+  // A restart during a stall changes nothing that is logged.
+  if (!starts.some((atMs) => Math.abs(atMs - sinceMs) <= startUpMs)) return false;
+  const trend = [activity.sent, activity.cpu].flatMap((meter) => {
+    const usualPerS = trendOf(meter, sinceMs - startUpMs, nowMs)?.usualPerS;
+    return usualPerS === undefined ? [] : lately(meter, sinceMs, nowMs).perS / usualPerS;
+  });
+  return trend.length > 0 && trend.every((ratio) => ratio >= demandRatio.kept);
+}

@@ -1,0 +1,225 @@
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import { isInstanceReady } from '../../../model/inventory.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
+import { periodAt } from '../../monitor/activity/meter.ts';
+import type { WorkloadActivity } from '../../monitor/activity/workload-activity.ts';
+import { hasResumed, readUntil, type StoppedActivity, stoppedActivityOf } from '../activity/stopped-output.ts';
+import { accompaniedShareOf, stopOf, stoppedRatio, trendOf } from '../activity/stops.ts';
+import {
+  clientsOf,
+  type Demand,
+  demandRatio,
+  fellowClientsOf,
+  isMonitoring,
+  isRequestKind,
+  steadyLinesOf,
+  unknownDemand,
+} from '../activity/witnesses.ts';
+import { withAllCallees, workloadRef } from '../services/service-graph.ts';
+import { failingLastsMs, hasLasted } from '../services/symptoms.ts';
+import type { AnalysisContext, Finding } from '../signals/finding.ts';
+import { trustedSlisOf } from '../slis/bad-work.ts';
+import { demandFor } from '../slis/demand.ts';
+import { readSli } from '../slis/read-sli.ts';
+import { isDown } from '../slis/waiting-work.ts';
+
+/** A stop that is being followed. */
+interface Silence {
+  readonly stopped: StoppedActivity;
+  /** Whose work it is. A store's log may show the work of a client that logs nothing itself. */
+  readonly subjectId: string;
+  /** Once demand was seen to continue, that stays so: the work that came meanwhile is still waiting. */
+  demand: Demand;
+}
+
+export interface ActivityState {
+  /** By the workload in which it was seen. */
+  readonly silences: Map<string, Silence>;
+  findings: Finding[];
+  checkedPeriod: number;
+}
+
+export const createActivityState = (): ActivityState => ({ silences: new Map(), findings: [], checkedPeriod: 0 });
+
+const activityDetectorName = 'activity';
+/** Without demand, a stop is followed for as long as the time before it is kept. */
+const followedMs = { withDemand: 24 * hourMs, without: 14 * minuteMs };
+/** A stop whose demand is unknown is news only if the output has run for this share of the time. */
+const alwaysOnShare = 0.9;
+/** A stage that only gets nothing stops within this time of the stage before it. */
+const starvesWithinMs = minuteMs;
+/** Replicas take their work unevenly, so one of them must be silent for longer, and miss more, than a workload. */
+const silentReplica = { forMs: 2 * minuteMs, missedMin: 30 };
+
+const texts = {
+  lines: phrase('a line that it logged {0} times a minute has stopped'),
+  requests: phrase('requests that it answered {0} times a minute have stopped'),
+  calls: phrase('its {0} requests a minute to {1} have stopped'),
+  usage: phrase('it has stopped using CPU and network'),
+  witnessed: phrase('{0}, while {1} still gets work'),
+  due: phrase('{0}, while work is due'),
+  unknown: phrase('{0}; whether it still gets work is not known'),
+  replica: phrase('it has stopped logging {0} lines a minute, while the other replicas go on'),
+};
+
+/**
+ * Finds workloads whose work nothing counts, and whose steady output has stopped. With demand that continues they have
+ * stalled, which is harm. If demand has ended too they are idle or starved, and nothing is reported.
+ */
+export function findStoppedActivity(context: AnalysisContext, state: ActivityState): Finding[] {
+  const { monitor, topology, nowMs } = context;
+  // The meters gain a period every 10 s, and its last lines take a moment to arrive.
+  const period = periodAt(nowMs - 2 * secondMs);
+  if (period === state.checkedPeriod) return state.findings;
+  state.checkedPeriod = period;
+  for (const id of state.silences.keys()) if (!topology.workloads.get(id)?.desired) state.silences.delete(id);
+  const ofReplicas: Finding[] = [];
+  for (const { id, desired } of monitor.activity.workloads.size > 0 ? topology.workloads.values() : []) {
+    const activity = monitor.activity.of(id);
+    if (activity === undefined || !desired || topology.jobs.has(id) || isMonitoring(topology, id)) continue;
+    noteOutages(context, id, activity);
+    follow(context, state, id, activity);
+    if (!state.silences.has(id)) ofReplicas.push(...findSilentReplicas(context, id, activity));
+  }
+  const silences = [...state.silences.values()];
+  const reported = silences.filter((silence) => isReported(context, silence) && !isStarved(context, silence, silences));
+  const bySubject = new Map(reported.map((silence) => [silence.subjectId, silence]));
+  const seenIn = new Map([...state.silences].map(([id, silence]) => [silence, id]));
+  state.findings = [...bySubject.values().map((silence) => findingOf(silence, seenIn.get(silence))), ...ofReplicas];
+  return state.findings;
+}
+
+const lacksReplicas = (context: AnalysisContext, id: string): boolean =>
+  withAllCallees(context.topology, [id])
+    .values()
+    .some((needed) => !context.topology.jobs.has(needed) && isDown(context, needed));
+
+/** The outages that other detectors have found must not become part of the baseline either. */
+function noteOutages(context: AnalysisContext, id: string, activity: WorkloadActivity): void {
+  const { exclusions, nowMs } = context;
+  if (!exclusions?.symptoms.size) return;
+  const key = entityKey(workloadRef(id));
+  const harm = exclusions.spans.has(key)
+    ? exclusions.symptoms.values().find(({ kind, entity }) => kind === 'bad-work' && entity.id === id)
+    : undefined;
+  if (harm || lacksReplicas(context, id)) activity.noteOutage(harm?.sinceMs ?? nowMs - minuteMs, nowMs);
+}
+
+function follow(context: AnalysisContext, { silences }: ActivityState, id: string, activity: WorkloadActivity): void {
+  const { nowMs } = context;
+  const known = silences.get(id);
+  const silence = known ?? newSilence(context, id, activity);
+  if (silence === null) return;
+  const { stopped, subjectId } = silence;
+  const hasExpired =
+    nowMs - stopped.sinceMs > followedMs[silence.demand.state === 'continues' ? 'withDemand' : 'without'];
+  if (known && (hasExpired || hasResumed(context, id, activity, stopped))) {
+    silences.delete(id);
+    return;
+  }
+  silences.set(id, silence);
+  // That a dependency is down shows as demand too, but other detectors say more of that.
+  if (silence.demand.state !== 'continues' && !lacksReplicas(context, subjectId))
+    silence.demand = demandFor(
+      context,
+      subjectId,
+      stopped,
+      subjectId === id && stopped.kind !== 'usage' ? stopped.kind : 'progress',
+    );
+  if (silence.demand.state === 'continues') activity.noteOutage(stopped.sinceMs, nowMs);
+}
+
+function newSilence(context: AnalysisContext, id: string, activity: WorkloadActivity): Silence | null {
+  const stopped = stoppedActivityOf(context, id, activity);
+  if (stopped === null) return null;
+  const subjectId = silentClientOf(context, id, activity, stopped) ?? id;
+  const run = [stopped.sinceMs, context.nowMs].map((atMs) => ({ atMs, value: 0 }));
+  return hasLasted(context, [subjectId], run, failingLastsMs) ? { stopped, subjectId, demand: unknownDemand } : null;
+}
+
+/** The only client of a server that is alive and no longer gets its requests, if that client logs no work of its own. */
+function silentClientOf(context: AnalysisContext, id: string, { cpu }: WorkloadActivity, stopped: StoppedActivity) {
+  const { topology, nowMs } = context;
+  const [client, other] = stopped.kind !== 'usage' && isRequestKind(stopped.kind) ? clientsOf(topology, id) : [];
+  if (client === undefined || other !== undefined || clientsOf(topology, client).length > 0) return undefined;
+  const usage = trendOf(cpu, stopped.sinceMs, nowMs);
+  const isAlive = usage !== null && usage.perS >= stoppedRatio * usage.usualPerS;
+  return isAlive && steadyLinesOf(context, client, stopped.sinceMs).length === 0 ? client : undefined;
+}
+
+/** Where a workload's work is counted, and the counts say that it is good or bad, they decide. */
+const isCounted = (context: AnalysisContext, id: string): boolean =>
+  trustedSlisOf(context, id).some((sli) => sli.source !== 'probe' && readSli(context, sli).state !== 'unknown');
+
+function isReported(context: AnalysisContext, { stopped, subjectId, demand }: Silence): boolean {
+  if (demand.state === 'ended' || !context.topology.workloads.get(subjectId)?.desired) return false;
+  // The next restart of a stalled workload must not end its signal.
+  if (demand.state === 'continues') return !isCounted(context, subjectId);
+  // People read when they like, and usage varies for many reasons.
+  if (stopped.kind === 'read' || stopped.kind === 'usage' || lacksReplicas(context, subjectId)) return false;
+  return !isCounted(context, subjectId) && accompaniedShareOf(stopped, context.nowMs) >= alwaysOnShare;
+}
+
+/** Of the stages behind one broker, the first to stop has stalled. The later ones finish its last work and then get none. */
+function isStarved({ topology }: AnalysisContext, { stopped, subjectId }: Silence, all: readonly Silence[]): boolean {
+  const fellows = fellowClientsOf(topology, subjectId);
+  return all.some((other) => {
+    const afterMs = stopped.sinceMs - other.stopped.sinceMs;
+    return (
+      other.demand.state === 'continues' &&
+      fellows.includes(other.subjectId) &&
+      afterMs > 0 &&
+      afterMs <= starvesWithinMs
+    );
+  });
+}
+
+const perMinute = (perS: number): number => Number((60 * perS).toPrecision(2));
+
+function describeStop({ stopped: { kind, usualPerS }, subjectId }: Silence, seenInId = subjectId): Statement {
+  if (kind === 'usage') return templated(texts.usage);
+  if (seenInId !== subjectId) return templated(texts.calls, perMinute(usualPerS), seenInId);
+  return templated(isRequestKind(kind) ? texts.requests : texts.lines, perMinute(usualPerS));
+}
+
+function findingOf(silence: Silence, seenInId: string | undefined): Finding {
+  const { stopped, subjectId, demand } = silence;
+  const [what, entity] = [describeStop(silence, seenInId), workloadRef(subjectId)];
+  if (demand.state !== 'continues') return stopFinding(entity, stopped.sinceMs, templated(texts.unknown, what));
+  const { witnessId = subjectId } = demand;
+  const why = witnessId === subjectId ? templated(texts.due, what) : templated(texts.witnessed, what, witnessId);
+  return { ...stopFinding(entity, stopped.sinceMs, why), harm: true };
+}
+
+const stopFinding = (entity: EntityRef, sinceMs: number, explanation: Statement): Finding => ({
+  kind: 'activity-stopped',
+  entity,
+  metric: null,
+  sinceMs,
+  score: 10,
+  severity: 'warning',
+  model: activityDetectorName,
+  explanation,
+});
+
+/** The others do a silent replica's work, so this is no harm. A balancer may send a server's replica nothing for a while. */
+function findSilentReplicas(context: AnalysisContext, id: string, activity: WorkloadActivity): Finding[] {
+  const { topology, nowMs } = context;
+  const members = topology.instancesOfWorkload.get(id) ?? [];
+  return members.filter(isInstanceReady).flatMap(({ id: instanceId }) => {
+    const meter = activity.replicas.get(instanceId);
+    if (meter === undefined || nowMs - meter.amount.lastAtMs < silentReplica.forMs) return [];
+    const end = readUntil(meter.watchedMs, nowMs, 1);
+    const stop = end === null ? null : stopOf(meter, end, activity.outages);
+    if (stop === null || (stop.usualPerS * (nowMs - stop.sinceMs)) / secondMs < silentReplica.missedMin) return [];
+    const all = trendOf(activity.output, stop.sinceMs, nowMs);
+    // Work moves when a replica joins or restarts, as with a new leader.
+    const isSettled = members.every(({ startedAtMs }) => (startedAtMs ?? 0) < stop.sinceMs - minuteMs);
+    if (!all || all.perS < demandRatio.fallen * all.usualPerS || !isSettled || clientsOf(topology, id).length > 0)
+      return [];
+    const explanation = templated(texts.replica, perMinute(stop.usualPerS));
+    return stopFinding({ kind: 'instance', id: instanceId }, stop.sinceMs, explanation);
+  });
+}
