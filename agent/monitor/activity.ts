@@ -24,6 +24,7 @@ function isHealthCheck(text: string): boolean {
 }
 
 const workloadsMax = 2_000;
+const microsecondsPerS = 1e6;
 
 const runningIdsOf = memoizeWeak((members: readonly Instance[]): string[] =>
   members.filter(({ state }) => state === 'running').map(({ id }) => id),
@@ -140,6 +141,6 @@ export class Activity {
 
 /** Each sample stands for a second, so that the meter's rate is the mean of the samples. */
 function addCpu({ cpu }: WorkloadActivity, atMs: number, cores: number): void {
-  cpu.amount.add(atMs, cores * secondMs);
+  cpu.amount.add(atMs, cores * microsecondsPerS);
   cpu.watchedMs.add(atMs, secondMs);
 }

@@ -1,5 +1,5 @@
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
-import { isDataStore } from '../../../model/cluster/stored-data.ts';
+import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { Meter } from '../../monitor/activity/meter.ts';
 import type { OutputMeter } from '../../monitor/activity/workload-activity.ts';
@@ -40,20 +40,27 @@ export const isMonitoring = (topology: Topology, id: string): boolean =>
 export const clientsOf = (topology: Topology, id: string): string[] =>
   callersOf(topology, id).filter((caller) => !isMonitoring(topology, caller));
 
-/** The brokers and stores from which a workload may take its work. */
-export const storesOf = (topology: Topology, id: string): string[] =>
-  calleesOf(topology, id).filter(
-    (callee) => isDataStore(topology.workloads.get(callee)) && !isMonitoring(topology, callee),
-  );
+/** A broker or store of an unknown program has no role, but neither does it log the requests of a web service. */
+function mayBeStore({ monitor, topology }: ServiceScope, id: string): boolean {
+  const workload = topology.workloads.get(id);
+  if (isMonitoring(topology, id) || workload?.role === 'gateway') return false;
+  const templates = [...(monitor.activity.of(id)?.templates.values() ?? [])];
+  return workloadHoldsData(workload) || !templates.some(({ kind }) => isRequestKind(kind));
+}
 
-export const fellowClientsOf = (topology: Topology, id: string): string[] =>
-  [...new Set(storesOf(topology, id).flatMap((store) => clientsOf(topology, store)))]
+/** The brokers and stores from which a workload may take its work. */
+export const storesOf = (scope: ServiceScope, id: string): string[] =>
+  calleesOf(scope.topology, id).filter((callee) => mayBeStore(scope, callee));
+
+export const fellowClientsOf = (scope: ServiceScope, id: string): string[] =>
+  [...new Set(storesOf(scope, id).flatMap((store) => clientsOf(scope.topology, store)))]
     .filter((other) => other !== id)
     .slice(0, witnessesMax);
 
 /** An address in a secret leaves no edge. The rest of a small application then stands in for the other clients. */
-export function neighboursOf({ monitor, topology }: ServiceScope, id: string): string[] {
-  if (calleesOf(topology, id).length > 0) return fellowClientsOf(topology, id);
+export function neighboursOf(scope: ServiceScope, id: string): string[] {
+  const { monitor, topology } = scope;
+  if (calleesOf(topology, id).length > 0) return fellowClientsOf(scope, id);
   const application = applicationOf(monitor, id);
   const others = topology.workloads
     .keys()

@@ -1,3 +1,4 @@
+import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
@@ -28,6 +29,7 @@ import { isDown } from '../slis/waiting-work.ts';
 /** A stop that is being followed. */
 interface Silence {
   readonly stopped: StoppedActivity;
+  readonly seenInId: string;
   /** Whose work it is. A store's log may show the work of a client that logs nothing itself. */
   readonly subjectId: string;
   /** Once demand was seen to continue, that stays so: the work that came meanwhile is still waiting. */
@@ -86,8 +88,7 @@ export function findStoppedActivity(context: AnalysisContext, state: ActivitySta
   const silences = [...state.silences.values()];
   const reported = silences.filter((silence) => isReported(context, silence) && !isStarved(context, silence, silences));
   const bySubject = new Map(reported.map((silence) => [silence.subjectId, silence]));
-  const seenIn = new Map([...state.silences].map(([id, silence]) => [silence, id]));
-  state.findings = [...bySubject.values().map((silence) => findingOf(silence, seenIn.get(silence))), ...ofReplicas];
+  state.findings = [...bySubject.values().map(findingOf), ...ofReplicas];
   return state.findings;
 }
 
@@ -136,7 +137,9 @@ function newSilence(context: AnalysisContext, id: string, activity: WorkloadActi
   if (stopped === null) return null;
   const subjectId = silentClientOf(context, id, activity, stopped) ?? id;
   const run = [stopped.sinceMs, context.nowMs].map((atMs) => ({ atMs, value: 0 }));
-  return hasLasted(context, [subjectId], run, failingLastsMs) ? { stopped, subjectId, demand: unknownDemand } : null;
+  return hasLasted(context, [subjectId], run, failingLastsMs)
+    ? { stopped, seenInId: id, subjectId, demand: unknownDemand }
+    : null;
 }
 
 /** The only client of a server that is alive and no longer gets its requests, if that client logs no work of its own. */
@@ -153,18 +156,22 @@ function silentClientOf(context: AnalysisContext, id: string, { cpu }: WorkloadA
 const isCounted = (context: AnalysisContext, id: string): boolean =>
   trustedSlisOf(context, id).some((sli) => sli.source !== 'probe' && readSli(context, sli).state !== 'unknown');
 
-function isReported(context: AnalysisContext, { stopped, subjectId, demand }: Silence): boolean {
+function isReported(context: AnalysisContext, { stopped, seenInId, subjectId, demand }: Silence): boolean {
   if (demand.state === 'ended' || !context.topology.workloads.get(subjectId)?.desired) return false;
   // The next restart of a stalled workload must not end its signal.
   if (demand.state === 'continues') return !isCounted(context, subjectId);
-  // People read when they like, and usage varies for many reasons.
-  if (stopped.kind === 'read' || stopped.kind === 'usage' || lacksReplicas(context, subjectId)) return false;
+  // People send requests when they like, and usage varies for many reasons. Writes to a store come from programs.
+  const mayBeChance =
+    stopped.kind === 'write'
+      ? !workloadHoldsData(context.topology.workloads.get(seenInId))
+      : stopped.kind === 'read' || stopped.kind === 'usage';
+  if (mayBeChance || lacksReplicas(context, subjectId)) return false;
   return !isCounted(context, subjectId) && accompaniedShareOf(stopped, context.nowMs) >= alwaysOnShare;
 }
 
 /** Of the stages behind one broker, the first to stop has stalled. The later ones finish its last work and then get none. */
-function isStarved({ topology }: AnalysisContext, { stopped, subjectId }: Silence, all: readonly Silence[]): boolean {
-  const fellows = fellowClientsOf(topology, subjectId);
+function isStarved(context: AnalysisContext, { stopped, subjectId }: Silence, all: readonly Silence[]): boolean {
+  const fellows = fellowClientsOf(context, subjectId);
   return all.some((other) => {
     const afterMs = stopped.sinceMs - other.stopped.sinceMs;
     return (
@@ -178,15 +185,15 @@ function isStarved({ topology }: AnalysisContext, { stopped, subjectId }: Silenc
 
 const perMinute = (perS: number): number => Number((60 * perS).toPrecision(2));
 
-function describeStop({ stopped: { kind, usualPerS }, subjectId }: Silence, seenInId = subjectId): Statement {
+function describeStop({ stopped: { kind, usualPerS }, seenInId, subjectId }: Silence): Statement {
   if (kind === 'usage') return templated(texts.usage);
   if (seenInId !== subjectId) return templated(texts.calls, perMinute(usualPerS), seenInId);
   return templated(isRequestKind(kind) ? texts.requests : texts.lines, perMinute(usualPerS));
 }
 
-function findingOf(silence: Silence, seenInId: string | undefined): Finding {
+function findingOf(silence: Silence): Finding {
   const { stopped, subjectId, demand } = silence;
-  const [what, entity] = [describeStop(silence, seenInId), workloadRef(subjectId)];
+  const [what, entity] = [describeStop(silence), workloadRef(subjectId)];
   if (demand.state !== 'continues') return stopFinding(entity, stopped.sinceMs, templated(texts.unknown, what));
   const { witnessId = subjectId } = demand;
   const why = witnessId === subjectId ? templated(texts.due, what) : templated(texts.witnessed, what, witnessId);

@@ -67,7 +67,7 @@ export function serviceHypotheses(
     causesByElimination.includes(kind) ||
     (kind === 'unresponsive-service' && logsErrors(entity.id)) ||
     (kind === 'idle-consumers' && poolsBehind(context, entity.id).some(logsErrors));
-  const stalls = withConditions.all.filter(isActivityStall);
+  const stalls = withConditions.all.filter((signal) => isActivityStall(signal) && !mayBeExplainedSoon(context, signal));
   if (loggedErrors.length + stalls.length === 0 || !known.every(isInDoubt)) return measured;
   for (const signal of [...stalls, ...loggedErrors].filter(({ id }) => withConditions.own.some((own) => own.id === id)))
     for (const id of servicesBehind(context.topology, signal.entity)) if (!symptoms.has(id)) symptoms.set(id, signal);
@@ -77,6 +77,12 @@ export function serviceHypotheses(
   });
   return hinted.some(({ suspected }) => suspected) ? hinted : measured;
 }
+
+/** Rates from a metrics server show a fault later than a log does, but say more of its cause. */
+const ratesShowWithinMs = 80_000;
+
+const mayBeExplainedSoon = ({ monitor, nowMs }: DiagnosisContext, { sinceMs }: Signal): boolean =>
+  monitor.series.queriedCount > 0 && nowMs - sinceMs < ratesShowWithinMs;
 
 /** A draft gives a logged error a title, but does not know which dependency is behind it. */
 const isDraftedSymptom = ({ monitor }: DiagnosisContext, { program, suspected }: Condition): boolean =>

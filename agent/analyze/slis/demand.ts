@@ -163,7 +163,7 @@ function demandOfClients(scope: ServiceScope, id: string, output: StoppedOutput,
     weigh(ids.flatMap((other) => (['request', 'other'] as const).map((of) => demandInLines(scope, other, output, of))));
   return firstKnown(
     () => inLines(clientsOf(scope.topology, id)),
-    () => (isRequestKind(kind) && !answersRequests(scope, id) ? demandInOwnTraffic(scope, id, output) : unknownDemand),
+    () => (isRequestKind(kind) ? demandInOwnTraffic(scope, id, output) : unknownDemand),
     // Its neighbours give it no work, but if they rest too, the application has a lull.
     () => (inLines(neighboursOf(scope, id)).state === 'ended' ? { state: 'ended' } : unknownDemand),
   );
@@ -190,7 +190,7 @@ function demandAtEntry(scope: ServiceScope, witnessId: string, output: StoppedOu
 
 /** The demand for a workload that fetches its work, such as a worker behind an API that keeps accepting jobs. */
 function demandBesideStore(scope: ServiceScope, id: string, output: StoppedOutput, kind: OutputMeter['kind']): Demand {
-  const [neighbours, stores] = [neighboursOf(scope, id), storesOf(scope.topology, id)];
+  const [neighbours, stores] = [neighboursOf(scope, id), storesOf(scope, id)];
   const atEntries = weigh(neighbours.map((other) => demandAtEntry(scope, other, output)));
   // The workers behind a producer go on for a while after it has handed over its last job.
   if (atEntries.state !== 'unknown' || kind === 'handover' || stores.length === 0) return atEntries;

@@ -27,7 +27,7 @@ export class WorkloadActivity {
   /** All lines that may show work. It also counts those whose words vary too much to form a template. */
   readonly output: OutputMeter = { ...newMeter(this.loggedMs), kind: 'progress' };
   readonly errors = newMeter(this.loggedMs);
-  /** Milliseconds of CPU time. */
+  /** Microseconds of CPU time. */
   readonly cpu = newMeter();
   /** Network traffic, in bytes. */
   readonly received = newMeter();
