@@ -93,10 +93,10 @@ function stoppedUsageOf(
   };
 }
 
-/** The newest 30 s in which a meter was watched. */
-function lately(meter: Meter, sinceMs: number, nowMs: number) {
+/** The newest periods in which a meter was watched. The last of them may have only just begun. */
+function lately(meter: Meter, sinceMs: number, nowMs: number, periods = 4) {
   const end = periodAt(Math.min(nowMs, meter.watchedMs.lastAtMs)) + 1;
-  return measure(meter, Math.max(periodAt(sinceMs) + 2, end - 4), end);
+  return measure(meter, Math.max(periodAt(sinceMs) + 2, end - periods), end);
 }
 
 /** Whether work is seen again: the output is back, or it only looks different now. */
@@ -125,7 +125,7 @@ function worksWithoutLogging(scope: ServiceScope, id: string, activity: Workload
   if (!starts.some((atMs) => Math.abs(atMs - sinceMs) <= startUpMs)) return false;
   const trend = [activity.sent, activity.cpu].flatMap((meter) => {
     const usualPerS = trendOf(meter, sinceMs - startUpMs, nowMs)?.usualPerS;
-    return usualPerS === undefined ? [] : lately(meter, sinceMs, nowMs).perS / usualPerS;
+    return usualPerS === undefined ? [] : lately(meter, sinceMs, nowMs, 7).perS / usualPerS;
   });
-  return trend.length > 0 && trend.every((ratio) => ratio >= demandRatio.kept);
+  return trend.length > 0 && trend.every((ratio) => ratio >= demandRatio.fallen);
 }

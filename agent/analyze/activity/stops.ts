@@ -71,15 +71,17 @@ export function stopOf(meter: Meter, end: number, outages: readonly Outage[], ra
   const recent = measure(meter, end - periods.stopMin, end);
   // Nearly every meter goes on, and is ruled out here at little cost.
   if (!(recent.perS < 0.8 * measure(meter, end - periods.stopMax - periods.reference, end).perS)) return null;
-  const onset = onsetOf(meter, end);
-  const usual = onset === null ? null : baselineOf(meter, onset, outages);
-  if (onset === null || usual === null) return null;
-  if (end - onset < Math.max(periods.stopMin, 2 * usual.longestPause + 1) || recent.perS > ratio * usual.perS)
-    return null;
-  const since = measure(meter, onset, end);
-  if (since.amount > ratio * ((usual.perS * since.watchedMs) / secondMs - missedEventsMin)) return null;
   const { lastAtMs } = meter.amount;
-  return { sinceMs: periodAt(lastAtMs) <= onset ? lastAtMs : onset * widthMs, usualPerS: usual.perS };
+  const stopAt = (onset: number | null): Stop | null => {
+    const usual = onset === null || end - onset > periods.stopMax ? null : baselineOf(meter, onset, outages);
+    if (onset === null || usual === null || recent.perS > ratio * usual.perS) return null;
+    if (end - onset < Math.max(periods.stopMin, 2 * usual.longestPause + 1)) return null;
+    const since = measure(meter, onset, end);
+    if (since.amount > ratio * ((usual.perS * since.watchedMs) / secondMs - missedEventsMin)) return null;
+    return { sinceMs: periodAt(lastAtMs) <= onset ? lastAtMs : onset * widthMs, usualPerS: usual.perS };
+  };
+  // Silence comes first. The end of a burst, such as a backlog after an earlier outage, may be the larger fall.
+  return stopAt(periodAt(lastAtMs) + 1) ?? stopAt(onsetOf(meter, end));
 }
 
 /** A meter since some time, beside what was usual before it. */

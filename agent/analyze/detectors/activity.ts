@@ -109,28 +109,30 @@ function noteOutages(context: AnalysisContext, id: string, activity: WorkloadAct
 }
 
 function follow(context: AnalysisContext, { silences }: ActivityState, id: string, activity: WorkloadActivity): void {
-  const { nowMs } = context;
   const known = silences.get(id);
-  const silence = known ?? newSilence(context, id, activity);
-  if (silence === null) return;
-  const { stopped, subjectId } = silence;
-  const hasExpired =
-    nowMs - stopped.sinceMs > followedMs[silence.demand.state === 'continues' ? 'withDemand' : 'without'];
-  if (known && (hasExpired || hasResumed(context, id, activity, stopped))) {
-    silences.delete(id);
-    return;
-  }
+  if (known && hasEnded(context, known, activity)) return void silences.delete(id);
+  const found = known?.demand.state === 'continues' ? null : newSilence(context, id, activity);
+  // Output that had only fallen may stop altogether later.
+  const silence = found && found.stopped.sinceMs > (known?.stopped.sinceMs ?? 0) + starvesWithinMs ? found : known;
+  if (silence === undefined) return;
   silences.set(id, silence);
+  const { stopped, subjectId } = silence;
   // That a dependency is down shows as demand too, but other detectors say more of that.
-  if (silence.demand.state !== 'continues' && !lacksReplicas(context, subjectId))
-    silence.demand = demandFor(
-      context,
-      subjectId,
-      stopped,
-      subjectId === id && stopped.kind !== 'usage' ? stopped.kind : 'progress',
-    );
-  if (silence.demand.state === 'continues') activity.noteOutage(stopped.sinceMs, nowMs);
+  if (silence.demand.state !== 'continues' && !lacksReplicas(context, subjectId)) {
+    const kind = subjectId === id && stopped.kind !== 'usage' ? stopped.kind : 'progress';
+    const demand = demandFor(context, subjectId, stopped, kind);
+    if (demand.state !== 'unknown') silence.demand = demand;
+  }
+  if (silence.demand.state === 'continues') activity.noteOutage(stopped.sinceMs, context.nowMs);
 }
+
+const hasEnded = (
+  context: AnalysisContext,
+  { stopped, seenInId, demand }: Silence,
+  activity: WorkloadActivity,
+): boolean =>
+  context.nowMs - stopped.sinceMs > followedMs[demand.state === 'continues' ? 'withDemand' : 'without'] ||
+  hasResumed(context, seenInId, activity, stopped);
 
 function newSilence(context: AnalysisContext, id: string, activity: WorkloadActivity): Silence | null {
   const stopped = stoppedActivityOf(context, id, activity);

@@ -25,6 +25,7 @@ import { findOpenIncidentSignal } from '../signals/exclusions.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import { applicationStateOf, slisServedBy } from '../slis/application-state.ts';
 import { slisBeside } from '../slis/bad-work.ts';
+import { isInLull } from '../slis/demand.ts';
 import { readSli } from '../slis/read-sli.ts';
 
 /** The findings as of each counter's newest sample. */
@@ -148,7 +149,11 @@ function isSignificant(
   const isIdle =
     !isCountedByDraft(context.monitor, metric) &&
     vitalsAt(context, workloadId).donePerS < vitalsBefore(context, workloadId, sinceMs).donePerS / 2;
-  return !isIdle && usual * (spanS + windowMs / 1_000) >= missedEventsMin;
+  return (
+    !isIdle &&
+    usual * (spanS + windowMs / 1_000) >= missedEventsMin &&
+    !isInLull(context, workloadId, sinceMs - windowMs)
+  );
 }
 
 /** A release may count other things than the last did. While its work is counted as good, only its check lists that. */

@@ -3,7 +3,7 @@ import { steadyMsMin } from '../../../model/outcome.ts';
 import { sumWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { OutputMeter } from '../../monitor/activity/workload-activity.ts';
-import type { StoppedOutput } from '../activity/stops.ts';
+import { type StoppedOutput, stoppedRatio, trendOf } from '../activity/stops.ts';
 import {
   clientsOf,
   type Demand,
@@ -13,8 +13,10 @@ import {
   demandInTraffic,
   demandRatio,
   isAccompaniedBy,
+  isMonitoring,
   isRequestKind,
   neighboursOf,
+  steadyLinesOf,
   storesOf,
   unknownDemand,
   weigh,
@@ -37,6 +39,7 @@ import {
   taskQueuesOf,
   withAllCallees,
   withAllCallers,
+  withAllConnected,
 } from '../services/service-graph.ts';
 import { trailingRun } from '../services/symptoms.ts';
 import { usualWorkOf } from './usual-work.ts';
@@ -150,6 +153,32 @@ export function demandFor(
   return isServer
     ? demandOfClients(scope, workloadId, output, kind)
     : demandBesideStore(scope, workloadId, output, kind);
+}
+
+/**
+ * Whether the requests to every front end of a workload's application have ended, with nothing wrong at any of them.
+ * All that stops behind them is then idle.
+ */
+export function isInLull(scope: ServiceScope, workloadId: string, sinceMs: number): boolean {
+  const { monitor, topology, nowMs } = scope;
+  const entries = [...withAllConnected(topology, [workloadId])]
+    .filter((id) => clientsOf(topology, id).length === 0 && !isMonitoring(topology, id))
+    .map((id) => ({ id, lines: steadyLinesOf(scope, id, sinceMs).filter(({ meter }) => isRequestKind(meter.kind)) }))
+    .filter(({ lines }) => lines.length > 0);
+  const rests = ({ id, lines }: (typeof entries)[number]): boolean => {
+    const activity = monitor.activity.of(id);
+    if (activity === undefined || isDown(scope, id)) return false;
+    // A front end that hangs still receives requests, and one whose backend hangs logs errors.
+    const received = trendOf(activity.received, sinceMs, nowMs);
+    return (
+      lines.every(({ perS, usualPerS }) => perS < stoppedRatio * usualPerS) &&
+      activity.errors.amount.lastAtMs < sinceMs &&
+      received !== null &&
+      received.perS < demandRatio.fallen * received.usualPerS &&
+      nowMs - activity.cpu.amount.lastAtMs < minuteMs
+    );
+  };
+  return entries.length > 0 && entries.every(rests);
 }
 
 const firstKnown = (...sources: (() => Demand)[]): Demand =>
