@@ -26,6 +26,8 @@ export interface ApplicationWork {
   readonly state: SliState;
   /** The most telling first. */
   readonly slis: readonly SliStatus[];
+  /** The workloads that run, and of which only activity is known. That can show a stall, but never good work. */
+  readonly unmeasuredIds?: readonly string[];
   /** One for each kind of work. Only the first few applications have any. */
   readonly charts?: readonly WorkChart[];
 }

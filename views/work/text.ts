@@ -25,8 +25,26 @@ const stateLabels = { good: phrase('good'), bad: phrase('BAD'), unknown: phrase(
 
 export const sliStateText = (state: SliState): string => translated(stateLabels[state]);
 
-/** Names the applications without an SLI, and the smallest way to get one. Null if there is none. */
+export const unmeasuredIdsOf = (applications: readonly ApplicationWork[] = []): string[] =>
+  applications.flatMap(({ unmeasuredIds = [] }) => unmeasuredIds);
+
+function unmeasuredText(ids: readonly string[]): string {
+  const names = someNames(ids.map((id) => escapeForDisplay(id)));
+  return ids.length === 1
+    ? t`${names}: running; its work is not measured.`
+    : t`${names}: running; their work is not measured.`;
+}
+
+/**
+ * Names the workloads whose work is not measured, the applications without an SLI, and the smallest way to get one.
+ * Null if there is none.
+ */
 export function missingSliText(applications: readonly ApplicationWork[] = []): string | null {
   const names = applications.flatMap(({ name, slis }) => (slis.length === 0 ? escapeForDisplay(name) : []));
-  return names.length === 0 ? null : `${t`No SLI: ${someNames(names)}.`} ${translated(noSliAdvice)}`;
+  const unmeasured = unmeasuredIdsOf(applications);
+  const sentences = [
+    ...(unmeasured.length > 0 ? [unmeasuredText(unmeasured)] : []),
+    ...(names.length > 0 ? [t`No SLI: ${someNames(names)}.`, translated(noSliAdvice)] : []),
+  ];
+  return sentences.length === 0 ? null : sentences.join(' ');
 }

@@ -12,7 +12,7 @@ import { currentRolloutView } from '../../views/rollout.ts';
 import { completedActionText } from '../../views/short-descriptions.ts';
 import type { AgentProblem } from '../../views/situation/types.ts';
 import { workPanels } from '../../views/work/panels.ts';
-import { missingSliText } from '../../views/work/text.ts';
+import { missingSliText, unmeasuredIdsOf } from '../../views/work/text.ts';
 import { upcomingForecastRows } from './forecast.ts';
 import { holdsSection } from './holds.ts';
 import { outstandingSection } from './outstanding.ts';
@@ -69,7 +69,8 @@ function summaryHeadline({ agent, situation, status }: WebScreenProps, isWarned:
     return html`<h1 class="tight">${situation.headline}</h1>`;
   if (hasNoRecentData(status)) return headlineHtml(t`The cluster is not reporting.`);
   if (situation.level === 'unknown') return headlineHtml(situation.headline);
-  const isHealthy = !isWarned && !situation.steps.some(({ needsYou }) => needsYou);
+  const isHealthy =
+    !isWarned && unmeasuredIdsOf(status.applications).length === 0 && !situation.steps.some(({ needsYou }) => needsYou);
   const ages = Object.values(status.dataAgeMs).filter((age) => age !== null);
   const lastUpdate =
     ages.length === 0

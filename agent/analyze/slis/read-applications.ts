@@ -2,6 +2,7 @@ import type { ApplicationWork, SliStatus } from '../../../model/telemetry/applic
 import type { Monitor } from '../../monitor/monitor.ts';
 import { type Application, listApplications } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
+import { unmeasuredAmong } from '../activity/unmeasured.ts';
 import { callersOf } from '../services/service-graph.ts';
 import { applicationStateOf } from './application-state.ts';
 import { readSli, type SliReading } from './read-sli.ts';
@@ -26,7 +27,15 @@ export function readApplications(
           Number(b.sli.isTrusted) - Number(a.sli.isTrusted) ||
           isInner(a) - isInner(b),
       );
-    return { name, workloadIds, state: applicationStateOf(readings), slis: readings.map(statusOf) };
+    const unmeasuredIds = unmeasuredAmong({ monitor, topology, nowMs }, workloadIds, slis);
+    const state = applicationStateOf(readings);
+    return {
+      name,
+      workloadIds,
+      state,
+      slis: readings.map(statusOf),
+      ...(unmeasuredIds.length > 0 && { unmeasuredIds }),
+    };
   });
   return read.sort((a, b) => worstFirst[a.state] - worstFirst[b.state]);
 }

@@ -31,6 +31,8 @@ export function summaryText(
       : [],
     findings.length === 0 ? nothing : `${t`Findings: ${findings.length}`} (${severities.join(', ')}).`,
     stack.services.length > 0 ? stackCounts(stack) : [],
+    // A worker that has stopped taking jobs looks the same as an idle one until it is watched for a while.
+    findings.length === 0 && stack.services.length > 0 ? t`They are running; a scan does not measure their work.` : [],
   ];
   const headlines = (findings.length > 1 ? findings.slice(0, headlinesMax) : []).map(({ object, cause }) =>
     escapeForDisplay(`- ${object}: ${cause}`, Math.min(width, 160) - 3),

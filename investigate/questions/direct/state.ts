@@ -14,6 +14,7 @@ import { incidentCauseText, relatedIncidents } from '../../../views/query/relate
 import { proximityToQueriedEntity } from '../../../views/query/tool-scope.ts';
 import { roughDuration } from '../../../views/situation/chart.ts';
 import type { NextStep, SituationCause, SituationImpact } from '../../../views/situation/types.ts';
+import { unmeasuredIdsOf } from '../../../views/work/text.ts';
 import { engineProblemsWithoutSignal } from '../../tools/record-tools.ts';
 import { findIncidentByReference } from '../../tools/run-tool.ts';
 import { healthyWords, unhealthyWords } from '../vocabulary.ts';
@@ -288,5 +289,12 @@ export function answerHealth(query: LiveQuery): DirectAnswer {
   if (gone !== undefined) return { answer: t`${entityKey(gone)} no longer exists.` };
   if (level === 'unknown') return unknownAnswer(t`I cannot tell: ${headline}.`);
   const elsewhere = level === 'ok' ? '' : t`; elsewhere, ${headline}`;
+  const unmeasured = unmeasuredIdsOf(query.status().applications);
+  const isUnmeasured = ({ kind, id }: EntityRef) =>
+    unmeasured.includes(
+      kind === 'instance' ? (askedInstances(query).find((one) => one.id === id)?.workloadId ?? '') : id,
+    );
+  if (entities.some(isUnmeasured))
+    return { answer: t`${subject} is running; its work is not measured${elsewhere}.`, details };
   return { answer: t`${asksIfWell ? t`Yes: ` : ''}${subject} shows no fault${elsewhere}.`, details };
 }

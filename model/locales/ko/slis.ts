@@ -43,4 +43,18 @@ export const sliTexts = {
   'Any work in progress there was interrupted': '진행 중이던 작업이 있었다면 중단됨',
   'not measured (no scrape, or several processes answer in turn)':
     '측정되지 않음 (스크레이프가 없거나 여러 프로세스가 번갈아 응답함)',
+  'a line that it logged {0} times a minute has stopped': '분당 {0}번 기록하던 로그 줄이 멈춤',
+  'requests that it answered {0} times a minute have stopped': '분당 {0}번 응답하던 요청이 멈춤',
+  'its {0} requests a minute to {1} have stopped': '{1}에 보내던 분당 {0}건의 요청이 멈춤',
+  'it has stopped using CPU and network': 'CPU와 네트워크 사용이 멈춤',
+  '{0}, while {1} still gets work': '{0}. {1}에는 작업이 계속 들어옴',
+  '{0}, while work is due': '{0}. 처리할 작업은 남아 있음',
+  '{0}; whether it still gets work is not known': '{0}. 작업이 계속 들어오는지는 알 수 없음',
+  'it has stopped logging {0} lines a minute, while the other replicas go on':
+    '분당 {0}줄씩 기록하던 로그가 멈췄지만 다른 레플리카는 계속 기록함',
+  'They are running; a scan does not measure their work.': '모두 실행 중이지만 스캔은 작업을 측정하지 않습니다.',
+  '{0} is running; its work is not measured{1}.': '{0}은(는) 실행 중이지만 작업은 측정되지 않습니다{1}.',
+  'its output has stopped': '출력이 멈춤',
+  '{0}: running; its work is not measured.': '{0}: 실행 중이지만 작업은 측정되지 않습니다.',
+  '{0}: running; their work is not measured.': '{0}: 실행 중이지만 작업은 측정되지 않습니다.',
 };
