@@ -1,0 +1,175 @@
+import { describe, expect, test } from 'vitest';
+import { readApplications } from '../../../agent/analyze/slis/read-applications.ts';
+import { startingPolicyText } from '../../../cli/commands/init/starting-policy.ts';
+import { type ActivitySetup, hangWorkers, watchActivity } from '../../fixtures/task-stack/logged-activity.ts';
+import { screensOf } from '../../fixtures/task-stack/screens.ts';
+import type { WatchedStack } from '../../fixtures/task-stack/watch.ts';
+import { offers } from '../plan/moves-fixture.ts';
+
+const policy = startingPolicyText('autonomous', 'stack', 'UTC');
+const start = (setup: ActivitySetup = {}) => watchActivity({ policy, ...setup }).run(240);
+
+const stops = ({ records }: WatchedStack, sinceMs = 0) =>
+  records.flatMap((record) =>
+    record.type === 'signal' &&
+    record.kind === 'activity-stopped' &&
+    record.clearedAtMs === null &&
+    record.atMs > sinceMs
+      ? record
+      : [],
+  );
+
+function expectStall(watched: WatchedStack, hungAtMs: number): void {
+  const stall = stops(watched, hungAtMs).find(({ harm }) => harm);
+  expect(stall?.entity).toEqual({ kind: 'workload', id: 'worker' });
+  expect(Math.abs((stall?.sinceMs ?? 0) - hungAtMs)).toBeLessThan(15_000);
+  expect((stall?.atMs ?? Infinity) - hungAtMs).toBeLessThanOrEqual(60_000);
+}
+
+const setups: Record<string, ActivitySetup> = {
+  'logs and traffic': {},
+  'logs alone': { hasNetwork: false },
+  'an API that logs nothing': { silent: ['api'] },
+  'workers that log nothing': { silent: ['worker'] },
+  'no logs at all': { silent: ['api', 'worker'] },
+};
+
+describe.each(Object.entries(setups))('with %s', (_, setup) => {
+  test('hung workers behind a working API have stalled, and their restart asks', () => {
+    const watched = start(setup);
+    const hungAtMs = hangWorkers(watched);
+    expectStall(watched.run(120), hungAtMs);
+    const steps = offers(watched).flatMap(({ plan }) => plan.steps);
+    expect(new Set(steps.map(({ action }) => `${action.name} ${action.target.id.split('-')[0]}`))).toEqual(
+      new Set(['instance.restart worker']),
+    );
+    expect(watched.summary()).toMatchObject({ incidents: ['open'], actions: [] });
+  });
+
+  test('a lull opens no incident', () => {
+    const watched = start(setup);
+    watched.stack.jobsPerS = 0;
+    watched.run(400).stack.jobsPerS = 1.5;
+    expect(watched.run(120).summary().incidents).toEqual([]);
+  });
+});
+
+test('an approved restart ends the incident, and a second hang ten minutes later is found as fast', () => {
+  const watched = start({ approvesAfterMs: 180_000 });
+  hangWorkers(watched);
+  expect(watched.run(480).summary()).toMatchObject({ incidents: ['recovered'], outcomes: ['succeeded'] });
+  const hungAtMs = hangWorkers(watched.run(360));
+  expectStall(watched.run(70), hungAtMs);
+});
+
+test('a hang that ends by itself does not hide the next', () => {
+  const watched = start();
+  hangWorkers(watched);
+  watched.run(240).stack.deaf.clear();
+  const hungAtMs = hangWorkers(watched.run(280));
+  expectStall(watched.run(70), hungAtMs);
+});
+
+test('a stall lasts until the output returns, even if the demand ends first', () => {
+  const watched = start();
+  hangWorkers(watched);
+  watched.run(120).stack.jobsPerS = 0;
+  expect(watched.run(1_500).summary().incidents).toEqual(['open']);
+});
+
+test('workers that hang in a lull are found when the jobs return', () => {
+  const watched = start();
+  watched.stack.jobsPerS = 0;
+  hangWorkers(watched.run(120));
+  watched.run(120).stack.jobsPerS = 1.5;
+  expect(stops(watched.run(150)).map(({ harm }) => harm)).toEqual([true]);
+});
+
+test.each([
+  ['five minutes', 300],
+  ['most of an hour', 3_000],
+])('a batch of %s beside an API that is always busy is no stall when it ends', { timeout: 120_000 }, (_, batchS) => {
+  const watched = watchActivity({ policy, jobsPerS: 0 });
+  watched.more.otherWritesPerS = 2;
+  watched.run(1_800).stack.jobsPerS = 0.6;
+  watched.run(batchS).stack.jobsPerS = 0;
+  expect(watched.run(300).summary().incidents).toEqual([]);
+});
+
+test('workers that finish a backlog after its producer has stopped are idle', () => {
+  const watched = start({ jobsPerS: 5 });
+  watched.stack.jobsPerS = 0;
+  expect(watched.run(400).stack.depth).toBe(0);
+  expect(stops(watched)).toEqual([]);
+});
+
+test.each([
+  ['other words', (job: number) => `INFO finished the document ${job}`],
+  ['nothing', () => null],
+])('a release that logs %s for each job has not stalled', (_, jobLine) => {
+  const watched = start();
+  watched.stack.deploy('worker', 'v2');
+  watched.more.jobLine = jobLine;
+  expect(stops(watched.run(300))).toEqual([]);
+});
+
+test('error lines in place of the usual ones are a stall', () => {
+  const watched = start();
+  const failsAtMs = watched.kernel.nowMs();
+  watched.more.jobLine = (job) => `ERROR invoice ${job} could not be rendered`;
+  expectStall(watched.run(70), failsAtMs);
+});
+
+test('a log that cannot be read is not a silent one', () => {
+  const watched = start();
+  watched.more.isReadable = false;
+  expect(stops(watched.run(300))).toEqual([]);
+});
+
+test('one silent replica among working ones is a warning, and no harm', () => {
+  const watched = start();
+  watched.stack.deaf.add('worker-2');
+  const [stop, ...others] = stops(watched.run(200));
+  expect([stop?.entity.id, stop?.harm, others]).toEqual(['worker-2', undefined, []]);
+  expect([...watched.shell.agent.knowledge.incidents.values()].map(({ severity }) => severity)).toEqual([4]);
+});
+
+describe("a worker's SLI without a declared queue", () => {
+  const reasonOf = ({ shell, kernel }: WatchedStack) =>
+    readApplications(shell.agent.monitor, kernel.nowMs())[0]?.slis.find(({ workloadId }) => workloadId === 'worker')
+      ?.reason;
+  const counted = { counted: ['api', 'worker'], silent: ['api', 'worker'], hasNetwork: false };
+
+  test('is stalled while another client of its broker goes on', () => {
+    const watched = start(counted);
+    hangWorkers(watched);
+    expect(reasonOf(watched.run(75))).toBe('stalled');
+  });
+
+  test('is idle when that client rests too', () => {
+    const watched = start(counted);
+    watched.stack.jobsPerS = 0;
+    expect(reasonOf(watched.run(75))).toBe('idle');
+  });
+
+  test('is not made bad by log text, which only raises a signal that asks', () => {
+    const watched = start({ counted: ['worker'], hasNetwork: false });
+    hangWorkers(watched);
+    expect(reasonOf(watched.run(200))).toBe('idle');
+    expect(stops(watched).map(({ harm }) => harm)).toContain(true);
+    expect(watched.actions).toEqual([]);
+  });
+});
+
+test('the screens do not call a workload well of which only activity is known', () => {
+  const watched = start();
+  const { status, tui, web } = screensOf(watched);
+  for (const text of [status, tui({ columns: 160, rows: 50 }), web.markup])
+    expect(text).toMatch(/worker.*: running; (its|their) work is not measured/);
+  expect(web.markup).not.toContain('All is well');
+  hangWorkers(watched);
+  expect(screensOf(watched.run(90)).overview.situation).toMatchObject({
+    level: 'critical',
+    headline: expect.stringContaining('worker'),
+  });
+});
