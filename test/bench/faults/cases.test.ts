@@ -58,7 +58,9 @@ describe('the choice of cases', () => {
     }
     expect(truths.filter(({ hurts }) => hurts)).toHaveLength(12);
     expect(truths.filter(hasChange)).toHaveLength(6);
-    expect(truths.filter(({ faults }) => faults.length === 0)).toHaveLength(3);
+    expect(truths.filter(({ faults }) => faults.length === 0).map(({ id }) => id)).toEqual(
+      ['1', '2', '3', 'lull', 'nightly-batch'].map((name) => `healthy-${name}`),
+    );
   });
 
   it('repeats a discarded case, and fails if it is discarded three times', async () => {
