@@ -5,7 +5,7 @@ import type { OutputMeter, WorkloadActivity } from '../../monitor/activity/workl
 import type { ServiceScope } from '../services/readings.ts';
 import { startUpMs } from '../services/symptoms.ts';
 import { baselineOf, type StoppedOutput, stopOf, stoppedRatio, trendOf } from './stops.ts';
-import { clientsOf, demandRatio, steadyLinesOf } from './witnesses.ts';
+import { clientsOf, demandRatio, isRequestKind, steadyLinesOf } from './witnesses.ts';
 
 /** What a workload did steadily and no longer does. `usage` is the CPU and network use of one that logs no work. */
 export interface StoppedActivity extends StoppedOutput {
@@ -45,7 +45,20 @@ export function stoppedActivityOf(scope: ServiceScope, id: string, activity: Wor
   const end = logReadUntil(scope, id, activity);
   if (end === null) return null;
   const stopped = stoppedLinesOf(activity, end) ?? stoppedUsageOf(scope, id, activity, end);
-  return stopped && !hasResumed(scope, id, activity, stopped) ? stopped : null;
+  if (stopped === null || isHousekeeping(scope, id, activity, stopped)) return null;
+  return hasResumed(scope, id, activity, stopped) ? null : stopped;
+}
+
+/** A server logs much besides its requests, such as compactions. The end of that means nothing while it is as busy as before. */
+function isHousekeeping(
+  { topology, nowMs }: ServiceScope,
+  id: string,
+  { cpu }: WorkloadActivity,
+  { kind, sinceMs }: StoppedActivity,
+): boolean {
+  if (kind === 'usage' || isRequestKind(kind) || clientsOf(topology, id).length === 0) return false;
+  const usage = trendOf(cpu, sinceMs, nowMs);
+  return usage === null || usage.perS >= demandRatio.fallen * usage.usualPerS;
 }
 
 function stoppedLinesOf(activity: WorkloadActivity, end: number): StoppedActivity | null {

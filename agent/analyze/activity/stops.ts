@@ -17,6 +17,8 @@ export interface Baseline {
   readonly perS: number;
   /** The most periods in a row that had nothing. */
   readonly longestPause: number;
+  /** The share of the periods that had nothing. It is high for lines that come in bursts. */
+  readonly emptyShare: number;
 }
 
 export const isInOutage = (outages: readonly Outage[], fromMs: number, toMs: number): boolean =>
@@ -38,10 +40,12 @@ export function baselineOf(meter: Meter, before: number, outages: readonly Outag
   const total = (some: typeof seen, key: 'amount' | 'watchedMs') => some.reduce((sum, one) => sum + one[key], 0);
   const rateOf = (some: typeof seen) => (secondMs * total(some, 'amount')) / total(some, 'watchedMs');
   const isLongEnough = before - (seen[0]?.period ?? before) >= periods.baselineMin;
-  if (!isLongEnough || total(seen, 'amount') < baselineEvents.min) return null;
+  const isEven = seen.filter(({ amount }) => amount > 0).length >= Math.min(seen.length, periods.baselineMin);
+  if (!isLongEnough || !isEven || total(seen, 'amount') < baselineEvents.min) return null;
   const chunks = Map.groupBy(seen, (_, index) => Math.floor(index / periods.chunk));
   // A burst, such as a backlog that is worked off, raises the mean but not the median.
-  return { perS: Math.min(rateOf(seen), quantile([...chunks.values()].map(rateOf), 0.5) || Infinity), longestPause };
+  const perS = Math.min(rateOf(seen), quantile([...chunks.values()].map(rateOf), 0.5) || Infinity);
+  return { perS, longestPause, emptyShare: seen.filter(({ amount }) => amount === 0).length / seen.length };
 }
 
 export interface Stop {
@@ -76,6 +80,7 @@ export function stopOf(meter: Meter, end: number, outages: readonly Outage[], ra
     const usual = onset === null || end - onset > periods.stopMax ? null : baselineOf(meter, onset, outages);
     if (onset === null || usual === null || recent.perS > ratio * usual.perS) return null;
     if (end - onset < Math.max(periods.stopMin, 2 * usual.longestPause + 1)) return null;
+    if (usual.emptyShare ** (end - onset) > Math.exp(-missedEventsMin)) return null;
     const since = measure(meter, onset, end);
     if (since.amount > ratio * ((usual.perS * since.watchedMs) / secondMs - missedEventsMin)) return null;
     return { sinceMs: periodAt(lastAtMs) <= onset ? lastAtMs : onset * widthMs, usualPerS: usual.perS };

@@ -154,21 +154,22 @@ function silentClientOf(context: AnalysisContext, id: string, { cpu }: WorkloadA
   return isAlive && steadyLinesOf(context, client, stopped.sinceMs).length === 0 ? client : undefined;
 }
 
-/** Where a workload's work is counted, and the counts say that it is good or bad, they decide. */
-const isCounted = (context: AnalysisContext, id: string): boolean =>
-  trustedSlisOf(context, id).some((sli) => sli.source !== 'probe' && readSli(context, sli).state !== 'unknown');
+/** Where a workload's work is counted, the counts decide. Only demand that shows in log text alone is beyond them. */
+const isCounted = (context: AnalysisContext, id: string, { isFromText }: Demand): boolean =>
+  trustedSlisOf(context, id).some(
+    (sli) => sli.source !== 'probe' && (!isFromText || readSli(context, sli).state !== 'unknown'),
+  );
 
 function isReported(context: AnalysisContext, { stopped, seenInId, subjectId, demand }: Silence): boolean {
   if (demand.state === 'ended' || !context.topology.workloads.get(subjectId)?.desired) return false;
-  // The next restart of a stalled workload must not end its signal.
-  if (demand.state === 'continues') return !isCounted(context, subjectId);
+  if (demand.state === 'continues') return !isCounted(context, subjectId, demand);
   // People send requests when they like, and usage varies for many reasons. Writes to a store come from programs.
   const mayBeChance =
     stopped.kind === 'write'
       ? !workloadHoldsData(context.topology.workloads.get(seenInId))
       : stopped.kind === 'read' || stopped.kind === 'usage';
   if (mayBeChance || lacksReplicas(context, subjectId)) return false;
-  return !isCounted(context, subjectId) && accompaniedShareOf(stopped, context.nowMs) >= alwaysOnShare;
+  return !isCounted(context, subjectId, demand) && accompaniedShareOf(stopped, context.nowMs) >= alwaysOnShare;
 }
 
 /** Of the stages behind one broker, the first to stop has stalled. The later ones finish its last work and then get none. */

@@ -33,6 +33,7 @@ describe('a stop', () => {
     ['the output has only halved', [times(12, 20), times(12, 10)]],
     ['too few lines were due', [times(30, 1), times(10, 0)]],
     ['the output was only a short burst', [times(20, 0), times(4, 50), times(10, 0)]],
+    ['the lines came in a few bursts', [[40, 0, 0, 5, 0, 0, 0, 40, 9], times(12, 0)]],
     ['such pauses are usual', [times(6, 10), times(6, 0), times(6, 10), times(8, 0)]],
     ['the log was not read', [times(12, 10), times(12, null)]],
   ])('is not found if %s', (_, parts) => {
@@ -43,7 +44,7 @@ describe('a stop', () => {
 test('an outage is no part of a baseline', () => {
   const meter = meterOf([...times(6, 10), ...times(18, 0), ...times(6, 10)]);
   const outage = { fromMs: startMs + 60_000, toMs: startMs + 240_000 };
-  expect(baselineOf(meter, start + 30, [outage])).toEqual({ perS: 1, longestPause: 0 });
+  expect(baselineOf(meter, start + 30, [outage])).toEqual({ perS: 1, longestPause: 0, emptyShare: 0 });
 });
 
 test('a meter goes on after the clock was set back', () => {
