@@ -12,6 +12,9 @@ import { sameOnsetMs } from './timing.ts';
 /** Work must have been good for two scrapes. A signal that outlasts the usual window of a rate shows another fault. */
 const goodForMs = { min: 30 * secondMs, max: 5 * minuteMs };
 
+/** A restart fails work for up to two scrapes. The end of that says nothing about the version that it started. */
+const faultMsMin = 45 * secondMs;
+
 const errorMetrics: readonly (string | null)[] = ['call.failures', 'work.errors'];
 const durationMetrics: readonly (string | null)[] = ['call.duration', 'work.duration', 'work.latency'];
 
@@ -24,14 +27,15 @@ function trailsItsFault(signal: Signal): boolean {
 }
 
 /** When the counted work of a workload was bad, if it has been good since. Only an SLI that saw a fault can see its end. */
-function pastFaultsOf(scope: ServiceScope, workloadId: string): { fromMs: number; toMs: number }[] {
+function pastFaultsOf(scope: ServiceScope, workloadId: string): { fromMs: number; toMs: number; wasLate: boolean }[] {
   const readings = slisCovering(scope, workloadId).map((sli) => readSli(scope, sli));
   if (applicationStateOf(readings) !== 'good') return [];
   return readings.flatMap(({ sli, state, sinceMs }) => {
     const goodMs = scope.nowMs - sinceMs;
     if (state !== 'good' || goodMs < goodForMs.min || goodMs > goodForMs.max) return [];
     const before = readSli({ ...scope, nowMs: sinceMs }, sli);
-    return before.state === 'bad' ? { fromMs: before.sinceMs, toMs: sinceMs } : [];
+    if (before.state !== 'bad' || sinceMs - before.sinceMs < faultMsMin) return [];
+    return { fromMs: before.sinceMs, toMs: sinceMs, wasLate: before.reason === 'late' };
   });
 }
 
@@ -48,6 +52,8 @@ export function outdatedSignalFilter(scope: ServiceScope): (signal: Signal) => b
       faultsByEntity.get(entityKey(entity)) ??
       servicesBehind(scope.topology, entity).flatMap((id) => pastFaultsOf(scope, id));
     faultsByEntity.set(entityKey(entity), faults);
-    return faults.some(({ fromMs, toMs }) => sinceMs >= fromMs - sameOnsetMs && sinceMs <= toMs);
+    // Work that no longer fails may still be slow.
+    const alike = faults.filter(({ wasLate }) => wasLate || !durationMetrics.includes(signal.metric));
+    return alike.some(({ fromMs, toMs }) => sinceMs >= fromMs - sameOnsetMs && sinceMs <= toMs);
   };
 }

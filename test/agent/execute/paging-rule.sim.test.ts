@@ -123,6 +123,12 @@ describe('nobody is woken', () => {
   });
 });
 
+test('the end of the failures of a restart does not hide that the new version is slow', () => {
+  const night = new Night({ policy: presetPolicy('observe@2') });
+  night.stack.deploy('api', 'slow');
+  expect([...night.run(150).watched.shell.agent.knowledge.incidents.values()]).toMatchObject([{ resolvedAtMs: null }]);
+});
+
 describe('an average of errors that stays high', () => {
   /** The API fails for a minute. Its rate of errors, an average over five minutes, stays high afterwards. */
   function afterFailures(setup: { countsWork: boolean }): Night {
