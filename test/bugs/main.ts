@@ -7,14 +7,16 @@ import { tableText } from '../../cli/table.ts';
 
 /*
  * Mutation test of the campaign: `npm run -s bugs -- [--seeds N] [NAME...]` applies each known bug to a copy of the
- * sources and checks that the campaign finds it within N seeds. Exits with 1 if a bug is missed or a patch no longer
+ * sources and checks that the campaign finds it within N seeds. A bug whose name begins with `judge-` is looked for by the
+ * generated test of the judge, and any other by the whole-system simulation. Exits with 1 if a bug is missed or a patch no longer
  * applies.
  */
 
 const root = resolve(import.meta.dirname, '..', '..');
 const folders = ['model', 'config', 'agent', 'engines', 'collectors', 'net', 'stores', 'views', 'daemon'];
 const simulation = ['sim', 'chaos'];
-const copied = [...folders, ...simulation, 'investigate', 'playbooks', 'profiles', 'package.json', 'test/bugs'];
+const tests = ['test/bugs', 'test/campaign', 'test/fixtures/task-stack'];
+const copied = [...folders, ...simulation, ...tests, 'investigate', 'playbooks', 'profiles', 'package.json'];
 
 interface BugResult {
   readonly bug: string;
@@ -63,7 +65,7 @@ function find(bug: string): Omit<BugResult, 'seconds'> {
     const applied = spawnSync('git', ['apply', '--unsafe-paths', patch], { cwd: copy, encoding: 'utf8' });
     if (applied.status !== 0) return { bug, result: 'does not apply', seeds: 0, how: applied.stderr.trim() };
     const script = join(copy, 'test', 'bugs', 'find-one.ts');
-    const child = spawnSync(process.execPath, [script, String(seedsAtMost)], { cwd: copy, encoding: 'utf8' });
+    const child = spawnSync(process.execPath, [script, String(seedsAtMost), bug], { cwd: copy, encoding: 'utf8' });
     // A patched copy that fails to start does not count as finding the bug.
     if (child.stdout.trim() === '') return { bug, result: 'does not run', seeds: 0, how: child.stderr.trim() };
     const { seed, broken } = JSON.parse(child.stdout) as { readonly seed: number; readonly broken: string | null };

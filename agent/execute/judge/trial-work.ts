@@ -1,9 +1,10 @@
-import { badRatioOf } from '../../../model/telemetry/sli.ts';
+import { badRatioOf, type Sli } from '../../../model/telemetry/sli.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
 import { isStillFailing, slisBeside } from '../../analyze/slis/bad-work.ts';
+import { isAveraged, rateSliOf } from '../../analyze/slis/rate-slis.ts';
 import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import type { SliChange } from '../../analyze/slis/sli-change.ts';
 import type { TrialGoal } from './trial-goal.ts';
@@ -40,11 +41,28 @@ function readSinceFailuresEnded(scope: ServiceScope, reading: SliReading): SliRe
   return readSli(scope, sli, { sinceMs: lastFailure?.toMs ?? scope.nowMs, usual });
 }
 
+/**
+ * The averaged rates of requests that fail since a change, where nothing counts those requests. An average keeps rising
+ * after a fault has begun, so it can show new harm only after a change to a workload that was well.
+ */
+function failingAveragesOf(
+  scope: ServiceScope,
+  ids: readonly string[],
+  counted: readonly Sli[],
+  sinceMs: number,
+): Sli[] {
+  return ids
+    .filter((id) => !counted.some(({ workloadId, isTrusted }) => isTrusted && workloadId === id))
+    .flatMap((id) => rateSliOf(scope, id) ?? [])
+    .filter((sli) => isAveraged(sli) && readSli(scope, sli, { sinceMs }).reason === 'failing');
+}
+
 export function readTrialWork(goal: TrialGoal, { telemetry }: HealthScope, sinceMs: number): TrialWork {
   const scope = telemetry?.analysis.context;
   if (!scope || !goal.workingIds?.length) return { slis: [], sinceMs };
   const { changedIds, workingIds, fixedAtMs, onsetMs = fixedAtMs } = goal;
-  const served = slisJudging(scope, [...changedIds, ...workingIds]);
+  const counted = slisJudging(scope, [...changedIds, ...workingIds]);
+  const served = [...counted, ...(goal.isRepair ? [] : failingAveragesOf(scope, changedIds, counted, sinceMs))];
   const calleeIds = [...withAllCallees(scope.topology, changedIds)].filter((id) => !changedIds.includes(id));
   const then = { ...scope, nowMs: fixedAtMs };
   const slis = [...new Set([...served, ...slisBeside(scope, changedIds)])].map((sli) => {
