@@ -266,3 +266,20 @@ test('a stopped counter beside a measured symptom does not tie it to an outage e
     .incidents.filter((state) => state === 'open');
   expect(open).toHaveLength(2);
 });
+
+test('a counter that stopped for four minutes is found again ten minutes later', () => {
+  let hasStopped = false;
+  const watched = watch(() => ({ 'tax loops': unless(hasStopped) }), { approvesAfterMs: 1e9 });
+  for (const [stops, seconds] of [
+    [true, 240],
+    [false, 600],
+    [true, 90],
+  ] as const) {
+    hasStopped = stops;
+    watched.run(seconds);
+  }
+  expect(watched.summary().incidents.at(-1)).toBe('open');
+  expect([...watched.shell.agent.knowledge.signals.values()]).toMatchObject([
+    { kind: 'counter-stopped', clearedAtMs: null },
+  ]);
+});

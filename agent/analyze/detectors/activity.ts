@@ -145,12 +145,18 @@ function newSilence(context: AnalysisContext, id: string, activity: WorkloadActi
 }
 
 /** The only client of a server that is alive and no longer gets its requests, if that client logs no work of its own. */
-function silentClientOf(context: AnalysisContext, id: string, { cpu }: WorkloadActivity, stopped: StoppedActivity) {
+function silentClientOf(
+  context: AnalysisContext,
+  id: string,
+  { cpu, output }: WorkloadActivity,
+  stopped: StoppedActivity,
+) {
   const { topology, nowMs } = context;
   const [client, other] = stopped.kind !== 'usage' && isRequestKind(stopped.kind) ? clientsOf(topology, id) : [];
   if (client === undefined || other !== undefined || clientsOf(topology, client).length > 0) return undefined;
   const usage = trendOf(cpu, stopped.sinceMs, nowMs);
-  const isAlive = usage !== null && usage.perS >= stoppedRatio * usage.usualPerS;
+  const logsOtherWork = output.amount.lastAtMs > stopped.sinceMs + failingLastsMs / 2;
+  const isAlive = logsOtherWork || (usage !== null && usage.perS >= stoppedRatio * usage.usualPerS);
   return isAlive && steadyLinesOf(context, client, stopped.sinceMs).length === 0 ? client : undefined;
 }
 

@@ -67,7 +67,9 @@ export function serviceHypotheses(
     causesByElimination.includes(kind) ||
     (kind === 'unresponsive-service' && logsErrors(entity.id)) ||
     (kind === 'idle-consumers' && poolsBehind(context, entity.id).some(logsErrors));
-  const stalls = withConditions.all.filter((signal) => isActivityStall(signal) && !mayBeExplainedSoon(context, signal));
+  const stalls = withConditions.all.filter(
+    (signal) => isActivityStall(signal) && !hasBetterExplanation(withConditions, signal),
+  );
   if (loggedErrors.length + stalls.length === 0 || !known.every(isInDoubt)) return measured;
   for (const signal of [...stalls, ...loggedErrors].filter(({ id }) => withConditions.own.some((own) => own.id === id)))
     for (const id of servicesBehind(context.topology, signal.entity)) if (!symptoms.has(id)) symptoms.set(id, signal);
@@ -81,8 +83,17 @@ export function serviceHypotheses(
 /** Rates from a metrics server show a fault later than a log does, but say more of its cause. */
 const ratesShowWithinMs = 80_000;
 
-const mayBeExplainedSoon = ({ monitor, nowMs }: DiagnosisContext, { sinceMs }: Signal): boolean =>
-  monitor.series.queriedCount > 0 && nowMs - sinceMs < ratesShowWithinMs;
+/** A stalled worker is no suspect while rates may yet say more, or while a dependency of it logs errors. */
+function hasBetterExplanation(
+  { monitor, topology, all, nowMs }: DiagnosisContext,
+  { entity, sinceMs }: Signal,
+): boolean {
+  const callees = calleesOf(topology, entity.id);
+  return (
+    (monitor.series.queriedCount > 0 && nowMs - sinceMs < ratesShowWithinMs) ||
+    all.some((other) => other.condition?.type === 'errors-logged' && callees.includes(other.entity.id))
+  );
+}
 
 /** A draft gives a logged error a title, but does not know which dependency is behind it. */
 const isDraftedSymptom = ({ monitor }: DiagnosisContext, { program, suspected }: Condition): boolean =>

@@ -201,11 +201,7 @@ export function serviceStateOf(
     usualUntilMs,
     isBehind,
     hasLostTraffic: findRaisedSignal(context, workloadRef(id), 'traffic-lost') !== undefined,
-    silence:
-      findRaisedSignal(context, workloadRef(id), 'counter-stopped')?.explanation ??
-      countedStall(context, id) ??
-      context.stalls?.find(({ entity }) => entity.id === id)?.explanation ??
-      null,
+    silence: silenceOf(context, id),
     errors: errorsOf(context, id),
     wasChanged: rolloutsOf(context, id).some(
       ({ observedAtMs }) => Math.abs(onsetMs - observedAtMs) <= 2 * measuredAfterMs,
@@ -240,6 +236,12 @@ function countedImpairment(context: DiagnosisContext, id: string): Impairment | 
   const reading = signal && !isMetricsRelay(id) ? readSliOfSignal(context, signal) : undefined;
   return reading?.reason === 'failing' ? { kind: 'failing', text: describeBadWork(reading) } : null;
 }
+
+const silenceOf = (context: DiagnosisContext, id: string): Statement | null =>
+  findRaisedSignal(context, workloadRef(id), 'counter-stopped')?.explanation ??
+  countedStall(context, id) ??
+  context.stalls?.find(({ entity }) => entity.id === id)?.explanation ??
+  null;
 
 /** A service whose work has stalled may only be waiting for it, as a silent one may. */
 function countedStall(context: DiagnosisContext, id: string): Statement | null {

@@ -94,7 +94,7 @@ export class ContainerLogReader {
       while (sent < requests.length && !signal.aborted) {
         const request = requests[sent++]!;
         const text = await this.#text(request, signal);
-        if (text !== null) this.#keepFresh(request, text, nowMs());
+        if (typeof text === 'string') this.#keepFresh(request, text, nowMs());
         const excerpt = this.#excerptOf(request, text, nowMs());
         this.#store({ ...excerpt, opening: await this.#openingOf(excerpt, signal) });
       }
