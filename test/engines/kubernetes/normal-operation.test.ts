@@ -245,7 +245,10 @@ describe('the log of a ready pod', () => {
     const pods = [...failing.map((name) => podOf(name, status)), podOf('web', runningPodStatus(true))];
     const statefulsets = [...failing, 'web'].map((name) => controller(name, 1));
     const read: string[] = [];
-    const text = async ({ path }: { path: string }) => void read.push(path.replace(/.*pods\/|\/log.*/g, ''));
+    const text = async ({ path }: { path: string }) => {
+      read.push(path.replace(/.*pods\/|\/log.*/g, ''));
+      return '';
+    };
     await diagnosticianOf({ pods, statefulsets }, { text }).readLogs(
       { reads: 4, atOnce: 1 },
       new AbortController().signal,
