@@ -7,7 +7,7 @@ import { failureText, ProcessPool } from '../process-pool.ts';
 import { decisionCases } from './cases.ts';
 import { changedRows, parseTable, tableText } from './table.ts';
 
-const usage = 'usage: npm run -s decisions -- [PART_OF_A_NAME...] [--accept] [--jobs N]';
+const usage = 'usage: npm run -s decisions -- [PART_OF_A_NAME...] [--accept] [--jobs N] [--share K/N]';
 const tableFile = join(import.meta.dirname, 'decisions.txt');
 
 interface Options {
@@ -20,6 +20,7 @@ function parseOptions(names: readonly string[]): Options {
   const { values, positionals: parts } = parseArgs({
     options: {
       accept: { type: 'boolean', default: false },
+      share: { type: 'string', default: '1/1' },
       jobs: { type: 'string', default: String(availableParallelism()) },
     },
     allowPositionals: true,
@@ -27,7 +28,12 @@ function parseOptions(names: readonly string[]): Options {
   if (!/^[1-9]\d*$/.test(values.jobs)) throw new Error(`--jobs takes a whole number above 0, not ${values.jobs}`);
   const unknown = parts.find((part) => !names.some((name) => name.includes(part)));
   if (unknown !== undefined) throw new Error(`no case has "${unknown}" in its name; ${tableFile} lists them`);
-  const isChosen = (name: string) => parts.length === 0 || parts.some((part) => name.includes(part));
+  const [, share = 0, shares = 0] = /^(\d+)\/(\d+)$/.exec(values.share)?.map(Number) ?? [];
+  if (share < 1 || share > shares) throw new Error(`--share takes K/N with K from 1 to N, not ${values.share}`);
+  // A row whose case no longer exists is in every share.
+  const isInShare = (name: string) => !names.includes(name) || names.indexOf(name) % shares === share - 1;
+  const isChosen = (name: string) =>
+    isInShare(name) && (parts.length === 0 || parts.some((part) => name.includes(part)));
   return { accept: values.accept, jobs: Number(values.jobs), isChosen };
 }
 
