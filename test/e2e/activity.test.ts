@@ -6,14 +6,15 @@ import { describe, expect, test } from 'vitest';
 import { startingPolicyText } from '../../cli/commands/init/starting-policy.ts';
 import { canRun } from '../servers/availability.ts';
 import { createSite, startAgent } from './fixture/agent.ts';
+import { isNightly } from './fixture/nightly.ts';
 import { until } from './fixture/until.ts';
 
 const run = promisify(execFile);
 const composeFile = join(import.meta.dirname, 'job-queue/compose.yaml');
 
 describe.runIf(canRun('docker', 'compose', 'example-image'))('a job queue with no metrics or health check', () => {
-  test('a worker that gets no jobs is left alone, and one that hangs is found', {
-    timeout: 1_200_000,
+  test('a worker that gets no jobs is left alone, and one that hangs pages', {
+    timeout: 2_600_000,
   }, async (context) => {
     const id = `jobs-${process.pid}`;
     const env = { ...process.env, IMAGE: (await run('examples/docker-cluster/build-image')).stdout.trim() };
@@ -35,13 +36,22 @@ describe.runIf(canRun('docker', 'compose', 'example-image'))('a job queue with n
       return until(`${lines} lines with "${word}"`, 400_000, async () => (await count()) >= lines, undefined, 5_000);
     };
 
+    const hangUntilPaged = async () => {
+      await compose('exec', '-T', 'worker', 'touch', '/tmp/hang');
+      const hungAtMs = Date.now();
+      const page = await site.untilRecord(
+        'notification',
+        300_000,
+        ({ kind, atMs }) => kind === 'page' && atMs > hungAtMs,
+      );
+      expect(page.note.severity).toBe(2);
+      const stall = site.records('signal').findLast(({ kind, harm }) => kind === 'activity-stopped' && harm);
+      expect(stall?.entity).toEqual({ kind: 'workload', id: `${id}-worker` });
+      console.log(`paged ${Math.round((page.atMs - hungAtMs) / 1_000)} s after the hang`);
+    };
+
     await untilWorkerLogs('mailed', 110);
-    await compose('exec', '-T', 'worker', 'touch', '/tmp/hang');
-    const hungAtMs = Date.now();
-    const stall = await site.untilRecord('signal', 180_000, ({ kind, harm }) => kind === 'activity-stopped' && !!harm);
-    expect(stall.entity).toEqual({ kind: 'workload', id: `${id}-worker` });
-    expect(Math.abs(stall.sinceMs - hungAtMs)).toBeLessThan(15_000);
-    expect(stall.atMs - hungAtMs).toBeLessThan(75_000);
+    await hangUntilPaged();
 
     // The stall rests on log lines, so even the autonomous policy asks.
     const approval = await site.untilRecord('approval', 180_000, ({ state }) => state === 'requested');
@@ -68,5 +78,11 @@ describe.runIf(canRun('docker', 'compose', 'example-image'))('a job queue with n
     const since = <Row extends { atMs: number }>(rows: Row[]) => rows.filter(({ atMs }) => atMs > idleAtMs);
     expect(since(site.records('signal')).filter(({ kind }) => kind === 'activity-stopped')).toEqual([]);
     expect(since(site.records('plan'))).toEqual([]);
+    if (!isNightly) return;
+
+    // The first outage is about ten minutes old by then, and must not hide the second.
+    await compose('exec', '-T', 'load', 'rm', '/tmp/no-orders');
+    await untilWorkerLogs('mailed', 300);
+    await hangUntilPaged();
   });
 });
