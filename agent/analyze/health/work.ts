@@ -2,7 +2,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
-import { badRatioOf } from '../../../model/telemetry/sli.ts';
+import { badRatioOf, type Sli } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import { isService, type ServiceScope, type Vitals, vitalsAt, vitalsBefore } from '../services/readings.ts';
 import { taskQueuesOf } from '../services/service-graph.ts';
@@ -58,7 +58,7 @@ function rateHealthOf(scope: ServiceScope, service: string, sinceMs: number, ons
   const { reason, counts, usual, hasSlowed } = reading;
   const fails = statement('service-fails', { service, now: badRatioOf(counts), usual: usual.badRatio || 0 });
   if (reason === 'failing') return bad(fails);
-  if (reading.work === null && !hasSlowed && reason !== 'idle')
+  if (reading.work === null && !hasSlowed && reason !== 'idle' && !isStreamWell(scope, sli, sinceMs, onsetMs))
     return unknown(statement('awaits-samples', { entity: service, metric: null }));
   if (!isService(scope, service)) return noFaultIn(service, scope, sinceMs, reading);
   if (hasSlowed) {
@@ -69,6 +69,12 @@ function rateHealthOf(scope: ServiceScope, service: string, sinceMs: number, ons
     return hasBacklog && reason === 'stalled' && counts.good === 0 ? bad(doesLess) : unknown(doesLess);
   }
   return reason === 'too-little' && counts.bad >= 1 ? unknown(fails) : noFaultIn(service, scope, sinceMs, reading);
+}
+
+/** A workload that reads a stream, and was doing well before a change, need not wait for a whole step of counts after it. */
+function isStreamWell(scope: ServiceScope, sli: Sli, sinceMs: number, onsetMs: number): boolean {
+  const hasSample = Number.isFinite(vitalsAt(scope, sli.workloadId, scope.nowMs, sinceMs).donePerS);
+  return hasSample && !isService(scope, sli.workloadId) && readSli(scope, sli, { onsetMs }).reason !== 'failing';
 }
 
 function noFaultIn(service: string, { nowMs }: ServiceScope, sinceMs: number, rates?: SliReading): HealthReading {

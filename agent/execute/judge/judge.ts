@@ -99,9 +99,10 @@ function hasWorsened({ before, after, isServed }: SliTrial, { goal, work, nowMs 
 }
 
 /** Whether the work that is due has had time to succeed since the plan's replicas became ready, and has not. */
-function hasFailedForGood({ after }: SliTrial, { work, nowMs }: TrialReadings): boolean {
-  const hasNoSuccess = after.work?.good === 0 && !isAveraged(after.sli);
-  return nowMs - work.sinceMs >= (hasNoSuccess ? firstSuccessWithinMs : cureShowsWithinMs);
+function hasFailedForGood({ after }: SliTrial, { work, started, nowMs }: TrialReadings): boolean {
+  const hasNoSuccess = after.work?.good === 0 && !isAveraged(after.sli) && started.every(isInstanceReady);
+  const readySinceMs = Math.max(work.sinceMs, ...started.map(({ startedAtMs }) => startedAtMs ?? 0));
+  return (hasNoSuccess && nowMs - readySinceMs >= firstSuccessWithinMs) || nowMs - work.sinceMs >= cureShowsWithinMs;
 }
 
 /** Null if an SLI says nothing of the trial. */
