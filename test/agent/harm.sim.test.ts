@@ -48,10 +48,15 @@ describe.each([
   });
 });
 
-it.each(['failing', 'deaf'])('pages for %s workers while their rollback waits for its approval', (version) => {
+it.each([
+  ['failing', 'GUARD_RULE_ASK'],
+  // Their stall pages before its cause is known.
+  ['deaf', 'HARM_LASTS'],
+])('pages for %s workers, whose rollback waits for its approval', (version, code) => {
   const watched = new WatchedStack({ approvesAfterMs: 600_000 }).run(140);
   watched.stack.deploy('worker', version);
-  expect(pagesOf(watched.run(180))).toMatchObject([{ severity: 2, code: 'GUARD_RULE_ASK' }]);
+  expect(pagesOf(watched.run(180))).toMatchObject([{ severity: 2, code }]);
+  expect(watched.approvals).toBe(1);
 });
 
 it.each([

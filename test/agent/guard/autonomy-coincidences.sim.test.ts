@@ -35,11 +35,13 @@ test('a restart by hand that ended an earlier fault does not hold back the undo 
 });
 
 test.each([
-  ['pages if its broker restarted then', true, 1],
-  ['may be the end of demand otherwise', false, 0],
-])('work that stops behind an unmeasured queue %s', (_, restarts, pages) => {
+  ['pages if its broker restarted then', true, 1.5, 1],
+  ['pages if the API goes on accepting jobs', false, 1.5, 1],
+  ['is the end of demand otherwise', false, 0, 0],
+])('work that stops behind an unmeasured queue %s', (_, restarts, jobsPerS, pages) => {
   const night = new Night({ without: /./ });
   if (restarts) night.stack.restart('redis-1', 1_000);
+  night.stack.jobsPerS = jobsPerS;
   for (const id of ['worker-1', 'worker-2', 'worker-3']) night.stack.deaf.add(id);
   expect(pagesIn(night.run(240))).toHaveLength(pages);
 });

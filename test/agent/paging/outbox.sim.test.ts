@@ -6,9 +6,11 @@ import { incidentView } from '../../../views/incident.ts';
 import { type AgentSetup, type RunningAgent, startAgent } from '../fixture.ts';
 
 const minuteMs = 60_000;
-/** A SEV1 after 30 s; it is paged 50 s later unless the agent may restart the brokers. */
+/** A SEV1 after 30 s; it is paged at once. */
 const faults =
   '[{ at: 30s, kind: instance-crash, target: broker-1 }, { at: 30s, kind: instance-crash, target: broker-2 }]';
+/** A new leader holds back a SEV1 for 20 s, so this one is open and not yet paged after 15 s. */
+const earlyFaults = faults.replaceAll('30s', '5s');
 
 /** A fake receiver that accepts every notification while its `state` is null. */
 function receiver(name: string, state: DeliveryFailure | 'hangs' | null = null) {
@@ -85,7 +87,7 @@ test('a resolve is sent after its page and with the same key; the page honours R
 
 test('an incident that an earlier release paged is resolved under its old key', () => {
   const pager = receiver('a');
-  const { agent, id, about } = started({ restart: 'ask', notifiers: [pager] }, minuteMs);
+  const { agent, id, about } = started({ restart: 'ask', notifiers: [pager], faults: earlyFaults }, 15_000);
   const old = { decisionId: null, severity: 1, to: [], rule: 'workers', code: 'GUARD_RULE_ASK' } as const;
   applyRecordToKnowledge(agent.shell.agent.knowledge, {
     type: 'call',
@@ -139,7 +141,7 @@ describe('a mute', () => {
 
   test('is ended by unmute, and refused to a viewer and for an unknown incident', () => {
     const pager = receiver('a');
-    const { agent, id, about } = started({ notifiers: [pager] }, 45_000);
+    const { agent, id, about } = started({ notifiers: [pager], faults: earlyFaults }, 15_000);
     expect(agent.submit('unix:nobody', { ...mute, incidentId: id })).toMatchObject({ code: 'COMMAND_NOT_ALLOWED' });
     expect(agent.submit('unix:maria', { ...mute, incidentId: 'INC-0099' })).toMatchObject({
       code: 'INCIDENT_NOT_OPEN',
