@@ -62,6 +62,8 @@ class RecordedDocker {
     const { objects } = this.#evidence;
     const path = call.path.replace(/\?$/, '');
     if (path === '/info') return { ...objects[path], SystemTime: new Date(this.#time.clock.nowMs()).toISOString() };
+    // A recording holds the answers of one API version, so the client need not choose one.
+    if (path === '/version') return {};
     if (path === '/events') return this.#events(call);
     if (path === '/containers/json') return this.#list(call);
     const [, kind, name = '', part] = /^\/(containers|images)\/(.+)\/(\w+)$/.exec(path) ?? [];

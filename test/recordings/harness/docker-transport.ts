@@ -19,6 +19,8 @@ export const dockerTransport: Transport = () => {
     const channel = activeChannel.getStore();
     if (channel === undefined) return dial.call(this, call, done);
     if (call.path.endsWith('/archive?')) return done(Object.assign(new Error('no such file'), { statusCode: 404 }));
+    // A recording holds the answers of one API version, so the client need not choose one.
+    if (call.path === '/version') return done(null, {});
     if (call.isStream) return done(null, call.options?.until ? new PassThrough().end() : new PassThrough());
     const send = () =>
       new Promise<string>((resolve) =>
