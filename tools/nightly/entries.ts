@@ -63,7 +63,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
 
   e2e('tue', 60, 'data engines', 'data-engines'),
   e2e('tue', 25, 'Spark on YARN and Kubernetes', 'spark-deployments'),
-  budgeted('sat', 10, 'the judge of repairs', 'judge', 5_000),
+  budgeted('sat', 6, 'the judge of repairs', 'judge', 5_000),
   budgeted('tue', 5, 'lying sensors', 'sensors', 5_000),
   budgeted('tue', 5, 'a stolen ingest token', 'attacker', 20_000),
 
