@@ -1,4 +1,11 @@
-import { isNotWork, type LabelMatch, type Profile, type ProfileCalls, type ProfileMetric, type ProfileRequests } from '../../../config/profile.ts';
+import {
+  isNotWork,
+  type LabelMatch,
+  type Profile,
+  type ProfileCalls,
+  type ProfileMetric,
+  type ProfileRequests,
+} from '../../../config/profile.ts';
 import { readsMetric } from '../../../config/profile-slis.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { wellKnownMetrics } from '../../../model/telemetry/metrics.ts';
@@ -73,7 +80,10 @@ export const seriesReadsOf = memoizeWeak((profiles: readonly Profile[]) => {
  * Keeps `ignore` from leaving out a whole target. The Prometheus Operator labels each with its port's name as
  * `endpoint`, which may well be `health`.
  */
-export function withoutTargetLabels<Read extends Pick<SeriesRead, 'ignore'>>(reads: readonly Read[], scrapes: readonly LabeledPoint[]): Read[] {
+export function withoutTargetLabels<Read extends Pick<SeriesRead, 'ignore'>>(
+  reads: readonly Read[],
+  scrapes: readonly LabeledPoint[],
+): Read[] {
   const narrowed = memoizeWeak((ignore: SeriesRead['ignore']) =>
     ignore.map(({ labels, matches }) => {
       const isOfTarget = (label: string) =>
