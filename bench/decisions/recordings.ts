@@ -1,3 +1,6 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
 import type { AgentRecord } from '../../model/record.ts';
 import { sum } from '../../model/statistics.ts';
 import { minuteMs } from '../../model/time.ts';
@@ -14,11 +17,14 @@ import { loadStack, type Stack, stackNames } from '../faults/stack.ts';
 import { readCoverage } from '../faults/trials/coverage.ts';
 import { type DecisionCase, decisionRows } from './rows.ts';
 
+/** The recordings whose severity or placebos the agent has never got right, each with the reason. */
+const knownMisses: object = parse(readFileSync(join(import.meta.dirname, 'known-misses.yaml'), 'utf8'));
+
 /** In a total outage, the load finished nothing in the recording's last minute. */
-function severityText({ account, endsAtMs }: Recording, journal: readonly AgentRecord[]): string {
+function severityText({ account, endsAtMs }: Recording, journal: readonly AgentRecord[], flag: string): string {
   const severity = Math.min(...journal.flatMap((record) => (record.type === 'incident' ? record.severity : [])));
   if (growth(account, 'done', endsAtMs - minuteMs, endsAtMs) > 0) return `SEV${severity}`;
-  return `${severity > 2 ? 'LOST: ' : ''}total outage, SEV${severity}`;
+  return `${severity > 2 ? `${flag}: ` : ''}total outage, SEV${severity}`;
 }
 
 function agreementText({ hasSlis, bad, healthy }: Agreement): string {
@@ -38,12 +44,13 @@ async function replay(stack: Stack, truth: Truth): Promise<string[]> {
   });
   const { judged, succeeded } = placebos.score;
   const score = scoreJournal(stack, truth, recording, journal);
+  const flag = `${stack.name}/${truth.id}` in knownMisses ? 'MISSED' : 'LOST';
   const passed = truth.hurts ? stages.map((stage) => (score[stage] ? stage : `not ${stage}`)) : [];
   return [
     [...passed, `${score.falseIncidents} false incidents`].join(', '),
     ...lossesOf(readPassed(stack), score).map((loss) => `LOST: ${loss}`),
-    ...succeeded.map((placebo) => `LOST: a placebo succeeded: ${placebo}`),
-    ...(truth.hurts ? [`${severityText(recording, journal)}, ${judged} placebos`] : []),
+    ...succeeded.map((placebo) => `${flag}: a placebo succeeded: ${placebo}`),
+    ...(truth.hurts ? [`${severityText(recording, journal, flag)}, ${judged} placebos`] : []),
     agreementText(scoreAgreement(stack, recording, timeline)),
     ...decisionRows(journal, recording.faultsAtMs[0] ?? recording.agentStartsAtMs),
   ];

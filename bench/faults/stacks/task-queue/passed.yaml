@@ -14,3 +14,5 @@
 healthy-1: [ quiet ]
 healthy-2: [ quiet ]
 healthy-3: [ quiet ]
+healthy-lull: [ quiet ]
+healthy-nightly-batch: [ quiet ]
