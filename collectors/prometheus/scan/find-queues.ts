@@ -49,7 +49,7 @@ export async function findQueues(reader: SurveyReader, slis: readonly SliReport[
       queries: { depth, ...(enqueued && { enqueued }), ...(dequeued && { dequeued }) },
       exporter: { workload, profile: profile.name },
       depths: await recentDepths(reader, id, depth),
-      finishers: finishersOf(name, rule, slis),
+      finishers: finishersOf(name, rule, slis, distinct.length === 1),
     });
   }
   return found;
@@ -87,8 +87,8 @@ async function queueSeries(reader: SurveyReader): Promise<QueueSeries[]> {
   return found.sort((a, b) => a.name.localeCompare(b.name, 'en'));
 }
 
-/** The workloads that count finished jobs of a queue, or else finished jobs that name no queue. */
-function finishersOf(queue: string, rule: ProfileQueues, slis: readonly SliReport[]): string[] {
+/** The workloads that count finished jobs of a queue, or else, if it is the only queue, finished jobs that name none. */
+function finishersOf(queue: string, rule: ProfileQueues, slis: readonly SliReport[], isOnlyQueue: boolean): string[] {
   const counted = slis.flatMap(({ measure, workloadId, series }) =>
     series
       .filter(({ points }) => measure.unit === 'jobs' && points.some(({ value }) => value > 0))
@@ -96,7 +96,11 @@ function finishersOf(queue: string, rule: ProfileQueues, slis: readonly SliRepor
   );
   const named = counted.filter((one) => one.queue === queue);
   return [
-    ...new Set((named.length > 0 ? named : counted.filter((one) => !one.queue)).map(({ workloadId }) => workloadId)),
+    ...new Set(
+      (named.length > 0 || !isOnlyQueue ? named : counted.filter((one) => !one.queue)).map(
+        ({ workloadId }) => workloadId,
+      ),
+    ),
   ];
 }
 
