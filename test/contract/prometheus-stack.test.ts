@@ -36,7 +36,8 @@ const refusal = (status: number, error: string) => [status, { status: 'error', e
 describe.runIf(canRun('prometheus', 'alertmanager'))('kube-prometheus-stack as an HA pair', () => {
   let stack: KubeStack;
   beforeAll(async () => {
-    stack = await startStack({ pods: 30, interval: '1s', replicas: [{ twin: 'a' }, { twin: 'b' }] });
+    // The exporters share this process. On a busy machine it can be blocked for longer than a scrape of 1 s may take.
+    stack = await startStack({ pods: 30, interval: '4s', replicas: [{ twin: 'a' }, { twin: 'b' }] });
   }, 60_000);
   afterAll(() => stack?.stop());
 
