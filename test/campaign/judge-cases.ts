@@ -17,6 +17,8 @@ export interface Fault {
   readonly set: (stack: TaskStack, isOn: boolean, nowMs: number) => void;
   /** The fault ends by itself after this long. */
   readonly lastsS?: number;
+  /** The stack has one worker instead of three, and a third of the load. */
+  readonly hasOneWorker?: true;
 }
 
 const workersOf = (stack: TaskStack) => [...stack.instances.values()].filter(({ id }) => id.startsWith('worker'));
@@ -46,6 +48,12 @@ const restartOf = (service: Service) => ({ service, cure: new RegExp(`^instance.
 export const faults = {
   'the workers hang': { ...restartOf('worker'), effect: 'waits', set: hang },
   'the workers have stopped': { ...restartOf('worker'), effect: 'is down', set: exit('stopped') },
+  'the only worker has stopped': {
+    ...restartOf('worker'),
+    effect: 'is down',
+    set: exit('stopped'),
+    hasOneWorker: true,
+  },
   'the API fails every request': { ...restartOf('api'), effect: 'fails', set: fail('api', 1) },
   'a release takes no jobs': { ...undoOf('worker'), effect: 'waits', set: hang },
   'a release crashes': { ...undoOf('worker'), effect: 'is down', set: exit('crash-looping') },
@@ -74,6 +82,10 @@ const apiAndQueueAge: StackSetup['tamper'] = (_, sent) =>
     return [seen, { ...seen, name: 'queue.oldest_age', unit: 'ms', value: 1_000 * seen.value }];
   });
 
+/** Also leaves out the counts of the tax service, which would show that the workers have stopped calling it. */
+const onlyApi: StackSetup['tamper'] = (_, sent) =>
+  sent.filter((seen) => seen.kind !== 'work' || ['api', 'nginx'].includes(seen.entity.id));
+
 export const telemetries = {
   'counts and rates': { measures: ['api', 'worker'], setup: { countsWork: true } },
   counts: { measures: ['api', 'worker'], setup: { countsWork: true, without: / (call|work)\./ } },
@@ -84,7 +96,7 @@ export const telemetries = {
   },
   "the API's counts": {
     measures: ['api'],
-    setup: { countsWork: true, without: / (call\.|work\.|queue\.|subscribers)/, tamper: apiAndQueueAge },
+    setup: { countsWork: true, without: / (call\.|work\.|queue\.|subscribers)/, tamper: onlyApi },
   },
 } as const satisfies Record<string, Telemetry>;
 

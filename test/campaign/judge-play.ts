@@ -52,7 +52,12 @@ export function playJudgeCase(drawn: JudgeCase, seed: number): Played {
   const fault: Fault = faults[drawn.fault];
   const night = new Night(setupOf(drawn, seed), 0);
   const { stack, watched } = night;
-  stack.jobsPerS = drawn.jobsPerS;
+  stack.jobsPerS = drawn.jobsPerS / (fault.hasOneWorker ? 3 : 1);
+  if (fault.hasOneWorker) {
+    stack.scale('worker', 1);
+    // It has always been so, and the agent must see no change.
+    stack.events.length = 0;
+  }
   night.run(drawn.healthyS);
   if (fault.release) stack.deploy(fault.service, fault.release);
   if (fault.lastsS) night.run(servedS);
