@@ -1,0 +1,52 @@
+import type { EntityRef } from '../entity.ts';
+import type { VerdictEffect } from '../plan.ts';
+import type { Statement } from '../statement.ts';
+
+/** The kinds of entry on a menu. `playbook` is any other plan that the rules have drafted. */
+export const menuActions = [
+  'undo',
+  'restart',
+  'start',
+  'scale',
+  'cpu',
+  'memory',
+  'custom',
+  'playbook',
+  'wait',
+  'hand-over',
+] as const;
+export type MenuAction = (typeof menuActions)[number];
+
+/** Identifies an entry by what it does, so it stays valid when the menu is built and numbered again. */
+export interface MenuChoice {
+  readonly action: MenuAction;
+  /** Null for `wait` and `hand-over`. */
+  readonly target: EntityRef | null;
+  /** The new size, the id of the change to undo, or the name of the owner's action or of the playbook. */
+  readonly value: string | null;
+}
+
+/** One thing that could be done about an incident. Its target and value come only from what the engines report. */
+export interface MenuEntry extends MenuChoice {
+  /** `M1`, `M2` and so on. */
+  readonly id: string;
+  /** What it does, in a few words, such as "scale worker from 2 to 4 replicas". */
+  readonly does: Statement;
+  /** What would happen if it were chosen: it runs unattended, needs an approval, or is refused. */
+  readonly verdict: VerdictEffect;
+  readonly why: Statement;
+}
+
+/** The summary of one application that people and the language model read. */
+export interface Brief {
+  readonly text: string;
+  /** The entries that the text shows. `target` is an entity key, such as `workload/api`. */
+  readonly menu: readonly {
+    readonly id: string;
+    readonly action: MenuAction;
+    readonly target: string | null;
+    readonly value: string | null;
+    readonly verdict: VerdictEffect;
+    readonly why: string;
+  }[];
+}
