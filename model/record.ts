@@ -15,6 +15,7 @@ import type { ExposureRecord } from './patching/exposure.ts';
 import type { Rollout } from './patching/rollout.ts';
 import type { Plan } from './plan.ts';
 import type { Approval, Operator } from './plans/approval.ts';
+import type { ModelAdvice } from './plans/brief.ts';
 import type { IncidentOptions, ManualRepair } from './plans/moves.ts';
 import type { FailurePrediction, Forecast } from './prediction/forecast.ts';
 import type { ModelCard, ModelChange } from './prediction/model-card.ts';
@@ -149,6 +150,8 @@ export interface LlmRanking {
     /** What the model blames, unverified. */
     readonly culprit?: EntityRef;
     readonly changeId?: string;
+    /** Present if the model has answered a brief. */
+    readonly advice?: ModelAdvice;
     /** When a failed investigation, or a draft that has to wait, is tried again. */
     readonly retryAtMs?: number;
   };

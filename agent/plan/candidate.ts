@@ -14,6 +14,8 @@ export interface Offer {
   readonly draft: PlanDraft;
   /** It is not aimed at the culprit, so it waits until the moves that are have been tried. */
   readonly isNeighbour?: true | undefined;
+  /** It is on offer because the language model chose it, whatever else speaks for it. */
+  readonly isModelsChoice?: true;
 }
 
 /** An offer as vetoes and the ranking see it: by its evidence and its effect, and not by its source. */
@@ -47,7 +49,7 @@ export function candidateOf(offer: Offer, { agent, topology, last, nowMs }: Situ
   return {
     ...offer,
     plan,
-    evidence: evidenceKindOf(draft),
+    evidence: offer.isModelsChoice ? 'model' : evidenceKindOf(draft),
     effect: moveEffectOf(draft, topology),
     get obstacles() {
       return obstacles();

@@ -7,7 +7,8 @@ import { type PlanTrial, planTrialsOf } from '../knowledge/plan-trials.ts';
 import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { hasInventory } from '../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../monitor/topology.ts';
-import { type Fault, faultOf } from './moves/fault.ts';
+import { adviceOf, type StandingAdvice } from './model/advice.ts';
+import { type Fault, faultOf, moveScopeOf } from './moves/fault.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, incidentPlanningOf } from './planner-state.ts';
 
@@ -24,6 +25,10 @@ export interface Situation {
   readonly blamedChanges: readonly RecordedChange[];
   /** Null unless the incident does harm now. */
   readonly fault: Fault | null;
+  /** The fault, or else the incident's signals, from which a general move on the menu is drafted. */
+  readonly moveScope: Fault | null;
+  /** The language model's last valid reply about this incident. */
+  readonly advice: StandingAdvice | null;
   /** Of all incidents, oldest first. */
   readonly trials: readonly PlanTrial[];
   readonly nowMs: number;
@@ -36,6 +41,7 @@ export function situationOf(agent: AgentStateForPlanner, incident: Incident, now
   const diagnosis = knowledge.diagnoses.get(incident.id);
   if (diagnosis === undefined || inventory === null || !hasInventory(monitor)) return null;
   const fault = lazily(() => faultOf(agent, incident, nowMs));
+  const moveScope = lazily(() => fault() ?? moveScopeOf(agent, incident, nowMs));
   const trials = lazily(() => planTrialsOf(knowledge));
   return {
     agent,
@@ -49,6 +55,10 @@ export function situationOf(agent: AgentStateForPlanner, incident: Incident, now
     get fault() {
       return fault();
     },
+    get moveScope() {
+      return moveScope();
+    },
+    advice: agent.options.advice === null ? null : adviceOf(knowledge, incident.id),
     get trials() {
       return trials();
     },

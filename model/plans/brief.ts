@@ -1,6 +1,6 @@
 import type { EntityRef } from '../entity.ts';
-import type { VerdictEffect } from '../plan.ts';
 import type { Statement } from '../statement.ts';
+import type { VerdictEffect } from '../verdict.ts';
 
 /** The kinds of entry on a menu. `playbook` is any other plan that the rules have drafted. */
 export const menuActions = [
@@ -49,4 +49,14 @@ export interface Brief {
     readonly verdict: VerdictEffect;
     readonly why: string;
   }[];
+}
+
+/** What the planner keeps of the model's reply. The model's own words are stored apart, since they may quote logs. */
+export interface ModelAdvice {
+  /** Whether the model reads the brief as harm to the application's work. */
+  readonly isHarmed: boolean;
+  /** Up to three entries, the best first. */
+  readonly choices: readonly MenuChoice[];
+  /** The entries that would do harm. */
+  readonly ruledOut: readonly MenuChoice[];
 }

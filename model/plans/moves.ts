@@ -18,7 +18,7 @@ export interface UndoMove {
 
 /** Why a plan that no playbook made is offered. It needs an approval, unless the guard proves its fact. */
 export interface MoveBasis {
-  readonly source: 'fact' | 'guess' | 'operator';
+  readonly source: 'fact' | 'guess' | 'operator' | 'model';
   readonly why: Statement;
   /** The incident that an operator last ended this way. */
   readonly learntFrom?: IncidentId;

@@ -29,6 +29,10 @@ export interface LlmOptions {
   readonly investigate?: boolean | 'always';
   /** Whether weak offers wait for its investigation. */
   readonly leads?: boolean | undefined;
+  /** Whether the model plans from a brief of each incident. */
+  readonly plans?: boolean | undefined;
+  /** How long the rules wait for that reply. */
+  readonly planTimeoutMs?: number;
   readonly ask?: Readonly<Record<'perQuestion' | 'perInvestigation', { readonly timeMs: number }>>;
 }
 

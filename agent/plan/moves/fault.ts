@@ -47,11 +47,9 @@ export function predictedHolderOf({ analysis }: AgentStateForPlanner, signal: Si
 
 /** Null if the incident only predicts harm or is recovering. */
 export function faultOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number): Fault | null {
-  const services = agent.analysis.context;
-  if (services === null || isPushed(incident)) return null;
-  const context = proposalContext(agent, incident.id, nowMs);
-  // A restart would destroy the evidence of an intrusion.
-  if (isProposalRefusal(context) || context.signals.some(({ condition }) => condition?.security)) return null;
+  const context = moveScopeOf(agent, incident, nowMs);
+  if (context === null) return null;
+  const { services } = context;
   const repairedAtMs = Math.max(
     ...incident.decisionIds
       .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
@@ -71,5 +69,20 @@ export function faultOf(agent: AgentStateForPlanner, incident: Incident, nowMs: 
     .filter((signal) => healthOf(scope, { signals: [signal], mayDrain: true }).state !== 'good');
   if (symptoms.length === 0) return null;
   const onsetMs = Math.min(...symptoms.map(({ sinceMs }) => sinceMs));
-  return { ...context, agent, services, cause: context.diagnosis?.causes[0], symptoms, onsetMs };
+  return { ...context, symptoms, onsetMs };
+}
+
+/**
+ * What a general move is drafted from if the incident need not do harm yet, as with a prediction. Each of its signals
+ * counts as a symptom. Null if no general move may be made.
+ */
+export function moveScopeOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number): Fault | null {
+  const services = agent.analysis.context;
+  if (services === null || isPushed(incident)) return null;
+  const context = proposalContext(agent, incident.id, nowMs);
+  if (isProposalRefusal(context) || context.signals.length === 0) return null;
+  // A restart would destroy the evidence of an intrusion.
+  if (context.signals.some(({ condition }) => condition?.security)) return null;
+  const cause = context.diagnosis?.causes[0];
+  return { ...context, agent, services, cause, symptoms: context.signals, onsetMs: incident.openedAtMs };
 }

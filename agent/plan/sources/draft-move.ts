@@ -7,6 +7,7 @@ import { minuteMs, secondMs } from '../../../model/time.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
 import { inverseActionOf } from '../../guard/inverse-action.ts';
+import { lastExitsOfStoppedInstances } from '../../knowledge/exits.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
 import { unboundDraftParts } from '../candidates/unbound-draft.ts';
 import type { Fault } from '../moves/fault.ts';
@@ -20,14 +21,27 @@ import { inRestartOrder } from '../proposals/requested.ts';
 
 /** Null if the move would change nothing, or no engine can make it. */
 export function draftMove(fault: Fault, move: Move, given: MoveBasis): PlanDraft | null {
+  return draftOfSteps(fault, move.kind, stepsOf(fault, move), given);
+}
+
+/** Starts the replicas of a workload that are stopped; null if there are none. */
+export function draftStart(fault: Fault, workloadId: string, basis: MoveBasis): PlanDraft | null {
+  const actions = membersOf(fault, workloadId)
+    .filter(({ state }) => state === 'stopped')
+    .map(restartOfInstance);
+  const draft = draftOfSteps(fault, 'restart', stepsOfActions(fault, 'start', actions), basis);
+  const targets = actions.map(({ target }) => target);
+  return draft && { ...draft, ...lastExitsOfStoppedInstances(targets, fault.topology.instances) };
+}
+
+function draftOfSteps(fault: Fault, kind: Move['kind'], steps: PlanStep[], given: MoveBasis): PlanDraft | null {
   const basis = given.source === 'guess' ? { ...given, why: templated(phrase('a guess: {0}'), given.why) } : given;
-  const steps = stepsOf(fault, move);
   const [first] = steps;
   if (first === undefined || !steps.every(({ action }) => executingIntegrationOf(fault.agent.monitor, action)))
     return null;
   return {
     ...partsOfMove(fault, steps, basis),
-    playbook: `move-${move.kind}`,
+    playbook: `move-${kind}`,
     summary: statement('each', {
       all: [...steps.map(({ action }) => statement('action', { spec: action })), basis.why],
     }),
@@ -62,7 +76,7 @@ export function partsOfMove(fault: Fault, steps: readonly PlanStep[], move: Move
 }
 
 function stepsOf(fault: Fault, move: Move): PlanStep[] {
-  const { agent, topology, facts } = fault;
+  const { agent, topology } = fault;
   if (!topology.workloads.has(move.workloadId)) return [];
   if (move.kind === 'custom') {
     const definition = agent.guard.policy.customActions?.find(({ name }) => name === move.name);
@@ -70,10 +84,14 @@ function stepsOf(fault: Fault, move: Move): PlanStep[] {
       definition && resolveCustomStep(fault, definition, { action: move.name, target: move.workloadId, value: null });
     return found === undefined || isProposalRefusal(found) ? [] : [found.step];
   }
-  return (move.kind === 'restart' ? restartsOf(fault, move) : increasesOf(fault, move)).map((action) => {
+  return stepsOfActions(fault, move.kind, move.kind === 'restart' ? restartsOf(fault, move) : increasesOf(fault, move));
+}
+
+function stepsOfActions({ topology, facts }: Fault, name: string, actions: readonly ActionSpec[]): PlanStep[] {
+  return actions.map((action) => {
     const { undo, reason: undoReason } = inverseActionOf(action, topology);
     const step = {
-      id: `${move.kind}-${action.target.id}`,
+      id: `${name}-${action.target.id}`,
       action,
       timeoutMs: 3 * minuteMs,
       predict: null,
@@ -92,12 +110,14 @@ function restartsOf(fault: Fault, { workloadId, instanceId }: Extract<Move, { ki
   const rollout: ActionSpec = { name: 'workload.restart', target: workloadRef(workloadId), params: {} };
   if (running.length > 0 && instanceId === undefined && executingIntegrationOf(fault.agent.monitor, rollout))
     return [rollout];
-  return inRestartOrder(running.sort((a, b) => a.id.localeCompare(b.id))).map(({ id }) => ({
-    name: 'instance.restart',
-    target: { kind: 'instance', id },
-    params: { graceMs: 10 * secondMs },
-  }));
+  return inRestartOrder(running.sort((a, b) => a.id.localeCompare(b.id))).map(restartOfInstance);
 }
+
+const restartOfInstance = ({ id }: { readonly id: string }): ActionSpec => ({
+  name: 'instance.restart',
+  target: { kind: 'instance', id },
+  params: { graceMs: 10 * secondMs },
+});
 
 function increasesOf(
   { topology, facts }: Fault,

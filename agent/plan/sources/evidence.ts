@@ -18,6 +18,8 @@ export type EvidenceKind =
   | 'sighting'
   /** A measurement of its target calls for it, such as a kill at the memory limit. */
   | 'fact'
+  /** The language model has chosen it from the menu. */
+  | 'model'
   | 'guess';
 
 /** These say why the fault is there. */

@@ -7,10 +7,9 @@ import type { Offer } from '../candidate.ts';
 import type { Fault } from '../moves/fault.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import type { Situation } from '../situation.ts';
-import { undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
-import { draftMove, partsOfMove } from './draft-move.ts';
+import { draftUndo } from './draft-choice.ts';
+import { draftMove } from './draft-move.ts';
 import { editOf, isByHand, type Precedent, precedentsOf } from './precedents.ts';
-import { mayUndo } from './undo.ts';
 
 const successesToAdopt = 3;
 
@@ -23,7 +22,8 @@ export function movesFromPrecedents(situation: Situation): Offer[] {
     if (!isByHand(original)) return [];
     const { move } = original;
     const basis = basisOf(original, precedent);
-    const draft = move.kind === 'undo' ? draftUndo(fault, move, original, basis) : draftMove(fault, move, basis);
+    const draft =
+      move.kind === 'undo' ? draftRepeatedUndo(fault, move, original, basis) : draftMove(fault, move, basis);
     return draft === null ? [] : [{ draft }];
   });
 }
@@ -44,13 +44,16 @@ function basisOf({ incidentId, move, changedAtMs }: ManualRepair, { successes, r
 }
 
 /** Null unless the change that the operator took back has been made again. */
-function draftUndo(fault: Fault, { entity, edit }: UndoMove, repair: ManualRepair, basis: MoveBasis): PlanDraft | null {
+function draftRepeatedUndo(
+  fault: Fault,
+  { entity, edit }: UndoMove,
+  repair: ManualRepair,
+  basis: MoveBasis,
+): PlanDraft | null {
   const change = fault.topology.inventory.recordedChanges?.find(
     (found) => isSameEntity(found.entity, entity) && editOf(found) === edit,
   );
   // The operator's own repair has the same fields.
   if (!change || change.atMs <= repair.atMs || change.atMs > fault.incident.openedAtMs) return null;
-  if (!mayUndo(fault.agent, change)) return null;
-  const parts = undoPlanParts([change]);
-  return { ...parts, ...partsOfMove(fault, parts.steps, basis), playbook: undoPlaybook };
+  return draftUndo(fault, [change], basis);
 }

@@ -6,6 +6,7 @@ import { findingPatches } from './finding-patches.ts';
 import { genericMitigations } from './generic.ts';
 import { movesOnHolders } from './holders.ts';
 import { movesFromLooks } from './looks.ts';
+import { modelChoices } from './model-choices.ts';
 import { playbookPlans } from './playbooks.ts';
 import { movesFromPrecedents } from './repeat-by-hand.ts';
 import { undoOfBlamedChanges } from './undo.ts';
@@ -28,13 +29,19 @@ const sources: readonly Source[] = [
   { propose: movesFromFacts, optIn: 'generalMoves' },
 ];
 
+/** The candidates of the rules, followed by those that the language model has chosen. */
 export function proposeCandidates(situation: Situation): Candidate[] {
+  const ofRules = offersOfRules(situation);
+  const ofModel = situation.incident.pendingRecovery ? [] : modelChoices(situation, ofRules);
+  return [...ofRules, ...ofModel].map((offer) => candidateOf(offer, situation));
+}
+
+export function offersOfRules(situation: Situation): Offer[] {
   // The diagnosis is stale while the incident has no active signal.
   if (situation.incident.pendingRecovery) return [];
   const { policy } = situation.agent.guard;
   return sources
     .filter(({ optIn }) => optIn === undefined || policy[optIn])
     .flatMap(({ propose }) => propose(situation))
-    .filter(({ draft }) => areOptInActionsGranted(draft, policy))
-    .map((offer) => candidateOf(offer, situation));
+    .filter(({ draft }) => areOptInActionsGranted(draft, policy));
 }

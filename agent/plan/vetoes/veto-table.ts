@@ -1,6 +1,7 @@
 import type { Statement } from '../../../model/statement.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import { lastingDenialOf } from '../ranking/readiness.ts';
 import { awaitsLastEffect } from '../settling.ts';
 import type { Situation } from '../situation.ts';
 import { causalEvidence, type EvidenceKind, testableEvidence } from '../sources/evidence.ts';
@@ -18,6 +19,7 @@ import { needlessNodeScaleOut } from './node-fault-scale-outs.ts';
 import { interruptsProgress } from './progress.ts';
 import { spendsRollbackReserve } from './rollback-reserve.ts';
 import { deployIsRunning, returnsToBadVersion, rollbackIsRunning } from './rollbacks.ts';
+import { ruledOutByModel } from './ruled-out.ts';
 import { tooEarly } from './too-early.ts';
 import { awaitsDiagnosedPlan, awaitsLikelierSuspect, deniedByGuard, duplicatesRival } from './weaker-evidence.ts';
 
@@ -27,41 +29,58 @@ interface Row {
   readonly unless?: readonly EvidenceKind[];
 }
 
-/** Every candidate passes these in turn, whatever its source. The first that objects gives the reason. */
-const vetoes: readonly Row[] = [
-  // It would do harm.
+/** These refuse a candidate that would do harm. The language model's choice outweighs none of them. */
+const refusals: readonly Row[] = [
   { veto: copiesSingleton, unless: testableEvidence },
   { veto: interruptsServingStore },
   { veto: interruptsProgress },
   { veto: losesData, unless: testableEvidence },
   { veto: returnsToBadVersion },
+];
+
+/**
+ * Every candidate passes these in turn, whatever its source. The first that objects gives the reason. The language
+ * model's choice outweighs those that rest on the rules' own diagnosis.
+ */
+const vetoes: readonly Row[] = [
+  ...refusals,
   // It cannot help.
-  { veto: needlessNodeScaleOut },
+  { veto: needlessNodeScaleOut, unless: ['model'] },
   { veto: alreadyTried },
   { veto: operatorTakesOver, unless: testableEvidence },
-  { veto: noHarm, unless: [...testableEvidence, 'precedent', 'sighting'] },
-  { veto: futileForProgram, unless: ['precedent'] },
-  { veto: missesCause, unless: [...causalEvidence, 'precedent', 'sighting', 'fact'] },
-  { veto: restartedSinceOnset, unless: [...testableEvidence, 'precedent'] },
-  { veto: dependencyAtFault, unless: ['precedent'] },
+  { veto: noHarm, unless: [...testableEvidence, 'precedent', 'sighting', 'model'] },
+  { veto: futileForProgram, unless: ['precedent', 'model'] },
+  { veto: missesCause, unless: [...causalEvidence, 'precedent', 'sighting', 'fact', 'model'] },
+  { veto: restartedSinceOnset, unless: [...testableEvidence, 'precedent', 'model'] },
+  { veto: dependencyAtFault, unless: ['precedent', 'model'] },
+  { veto: ruledOutByModel, unless: ['model'] },
   // It is not its turn.
   { veto: awaitsLikelierSuspect },
-  { veto: duplicatesRival, unless: [...testableEvidence, 'precedent', 'sighting'] },
-  { veto: tooEarly, unless: testableEvidence },
+  { veto: duplicatesRival, unless: [...testableEvidence, 'precedent', 'sighting', 'model'] },
+  { veto: tooEarly, unless: [...testableEvidence, 'model'] },
   { veto: awaitsLooks },
   { veto: awaitsModel },
   { veto: rollbackIsRunning },
   { veto: deployIsRunning },
   { veto: occupiedByStopgap },
-  { veto: spendsRollbackReserve },
+  { veto: spendsRollbackReserve, unless: ['model'] },
   { veto: awaitsLastEffect },
   { veto: deniedByGuard, unless: testableEvidence },
   { veto: awaitsDependencies },
   { veto: awaitsLeaderTransfer },
   { veto: awaitsReplacement },
   { veto: awaitsDiagnosedPlan },
-  { veto: missesBlamedChange },
+  { veto: missesBlamedChange, unless: ['model'] },
 ];
+
+/** Why a candidate would not be offered even in its turn: it would do harm, has been tried, or the guard denies it. */
+export function whyRefused(candidate: Candidate, situation: Situation): Statement | null {
+  for (const { veto, unless } of [...refusals, { veto: alreadyTried }] as Row[]) {
+    const why = unless?.includes(candidate.evidence) ? null : veto(candidate, situation, [candidate]);
+    if (why !== null && why !== true) return why;
+  }
+  return lastingDenialOf(candidate);
+}
 
 export interface Dropped {
   readonly draft: PlanDraft;

@@ -1,0 +1,59 @@
+import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
+import { isPreparationStep, type Plan } from '../../../model/plan.ts';
+import type { MenuChoice } from '../../../model/plans/brief.ts';
+import { servicesBehind, workloadRef } from '../../analyze/services/service-graph.ts';
+import type { Topology } from '../../monitor/topology.ts';
+import { moveEffectOf, startsStopped } from '../plan-effects.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+
+/** Names a plan as the menu does, so that the same action is one entry whichever source drafted it. */
+export function choiceOf(draft: PlanDraft, topology: Topology): MenuChoice {
+  const steps = draft.steps.filter((step) => !isPreparationStep(step));
+  const action = steps[0]?.action;
+  if (action === undefined) return { action: 'playbook', target: draft.cause.entity, value: draft.playbook };
+  const { target } = action;
+  if (draft.undoes !== undefined) return { action: 'undo', target, value: undoValueOf(draft.undoes) };
+  if (action.name === 'workload.rollback') return { action: 'undo', target, value: null };
+  const [workloadId] = servicesBehind(topology, target);
+  if (workloadId !== undefined && startsStopped(draft))
+    return { action: 'start', target: workloadRef(workloadId), value: null };
+  const effect = moveEffectOf(draft, topology);
+  if (effect?.kind === 'restart') {
+    const replicaCount = topology.instancesOfWorkload.get(effect.workloadId)?.length ?? 0;
+    const isOneOfSeveral = steps.length === 1 && target.kind === 'instance' && replicaCount > 1;
+    return { action: 'restart', target: isOneOfSeveral ? target : workloadRef(effect.workloadId), value: null };
+  }
+  if (effect?.kind === 'custom')
+    return { action: 'custom', target: workloadRef(effect.workloadId), value: action.name };
+  if (effect !== null && action.name === 'workload.scale')
+    return { action: 'scale', target, value: `${action.params.to}` };
+  if (effect !== null && action.name === 'workload.set-resources')
+    return { action: effect.kind, target, value: `${action.params.memoryBytes ?? action.params.cpuCores}` };
+  return { action: 'playbook', target, value: draft.playbook };
+}
+
+/** The value of an entry that undoes these changes. */
+export const undoValueOf = (changes: NonNullable<Plan['undoes']>): string =>
+  changes
+    .map(({ id }) => id)
+    .sort()
+    .join(' ');
+
+export function isSameChoice(a: MenuChoice, b: MenuChoice): boolean {
+  const hasSameTarget =
+    a.target === null || b.target === null ? a.target === b.target : isSameEntity(a.target, b.target);
+  return a.action === b.action && a.value === b.value && hasSameTarget;
+}
+
+/** Whether two entries apply one kind of action to one workload, though perhaps to another replica or in another size. */
+export function isAlike(a: MenuChoice, b: MenuChoice, topology: Topology): boolean {
+  if (a.action === 'playbook' || a.action === 'custom') return isSameChoice(a, b);
+  return a.action === b.action && a.target !== null && b.target !== null && isSamePlace(a.target, b.target, topology);
+}
+
+/** Whether two entities are the same, or belong to one workload. */
+export function isSamePlace(a: EntityRef, b: EntityRef, topology: Topology): boolean {
+  const workloadOf = ({ kind, id }: EntityRef) =>
+    kind === 'workload' ? id : kind === 'instance' ? topology.instances.get(id)?.workloadId : undefined;
+  return isSameEntity(a, b) || (workloadOf(a) !== undefined && workloadOf(a) === workloadOf(b));
+}

@@ -1,0 +1,53 @@
+import { changeHeading } from '../../../model/changes/change-lines.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import type { MenuChoice } from '../../../model/plans/brief.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import type { Situation } from '../situation.ts';
+import { changesUndoneBy } from '../sources/draft-choice.ts';
+
+const stepsNamedMax = 3;
+
+/**
+ * What an entry of the menu does, in a few words.
+ * @param draft the plan of the rules that it stands for, if there is one
+ */
+export function describeChoice(
+  { action, target, value }: MenuChoice,
+  situation: Situation,
+  draft?: PlanDraft,
+): Statement {
+  const id = target?.id ?? '';
+  const steps = statement('each', {
+    all: draft?.steps.slice(0, stepsNamedMax).map((step) => statement('action', { spec: step.action })) ?? [],
+  });
+  switch (action) {
+    case 'undo': {
+      const all = changesUndoneBy(situation, value).map(changeHeading);
+      return all.length === 0 ? steps : templated(phrase('undo: {0}'), statement('each', { all }));
+    }
+    case 'start':
+      return templated(phrase('start the stopped replicas of {0}'), id);
+    case 'restart':
+      return templated(
+        target?.kind === 'instance' ? phrase('restart only the replica {0}') : phrase('restart {0}'),
+        id,
+      );
+    case 'scale':
+      return templated(phrase('scale {0} to {1} replicas'), id, `${value}`);
+    case 'memory':
+      return templated(phrase('raise the memory limit of {0} to {1} MiB'), id, Math.round(Number(value) / 2 ** 20));
+    case 'cpu':
+      return templated(phrase('raise the CPU limit of {0} to {1} cores'), id, `${value}`);
+    case 'custom':
+      return templated(phrase('run the owner’s action {0} on {1}'), `${value}`, id);
+    case 'playbook':
+      return templated(phrase('follow the playbook {0}: {1}'), `${value}`, steps);
+    case 'wait':
+      return templated(phrase('wait, and look again in a minute'));
+    case 'hand-over':
+      return templated(phrase('hand over to a person'));
+    default:
+      return action satisfies never;
+  }
+}

@@ -1,0 +1,84 @@
+import { whyNotPermitted } from '../../../model/changes/undo-bounds.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { isPageOnlyPlan } from '../../../model/plan.ts';
+import type { MenuChoice, MenuEntry } from '../../../model/plans/brief.ts';
+import { templated } from '../../../model/statement.ts';
+import { type Candidate, candidateOf } from '../candidate.ts';
+import { runsUnattended } from '../ranking/readiness.ts';
+import type { Situation } from '../situation.ts';
+import { changesUndoneBy } from '../sources/draft-choice.ts';
+import { offersForChoice } from '../sources/model-choices.ts';
+import { offersOfRules } from '../sources/source-table.ts';
+import { applyVetoes, whyRefused } from '../vetoes/veto-table.ts';
+import { choiceOf, isSameChoice } from './choices.ts';
+import { describeChoice } from './describe-choice.ts';
+import { choicesForWorkload, undoChoices } from './general-choices.ts';
+
+/** Bounds the size of the brief, and the number of plans that the guard evaluates for it. */
+const entriesMax = 70;
+
+type Ruling = Pick<MenuEntry, 'verdict' | 'why'>;
+
+const alwaysPossible: Ruling = { verdict: 'auto', why: templated(phrase('it changes nothing')) };
+
+/**
+ * Everything that could be done about an incident, each entry with what would happen if it were chosen. It holds the
+ * plans of the rules, and the general actions for every listed workload.
+ * @param workloadIds the most relevant first, since the entries of the last ones are left out if there are too many
+ */
+export function menuOf(situation: Situation, workloadIds: readonly string[]): readonly MenuEntry[] {
+  const { moveScope, topology } = situation;
+  const ofRules = offersOfRules(situation)
+    .filter(({ draft }) => !isPageOnlyPlan(draft))
+    .map((offer) => candidateOf(offer, situation));
+  const general = moveScope
+    ? [...undoChoices(moveScope, workloadIds), ...workloadIds.flatMap((id) => choicesForWorkload(moveScope, id))]
+    : [];
+  const planned = ofRules.map(({ draft }) => choiceOf(draft, topology));
+  // The plans of the rules keep the place of their general twin, so that the order does not suggest a culprit.
+  const ownPlans = planned.filter((choice) => !general.some((other) => isSameChoice(choice, other)));
+  const unattended = applyVetoes(ofRules, situation).kept.filter(runsUnattended);
+  const entries = [...ownPlans, ...general]
+    .filter((choice, index, all) => all.findIndex((other) => isSameChoice(choice, other)) === index)
+    .values()
+    .flatMap((choice) => {
+      const ruling = rulingOn(choice, situation, ofRules, unattended);
+      const known = ofRules.find(({ draft }) => isSameChoice(choiceOf(draft, topology), choice));
+      return ruling === null ? [] : [{ ...choice, ...ruling, does: describeChoice(choice, situation, known?.draft) }];
+    })
+    .take(entriesMax);
+  const passive = (['wait', 'hand-over'] as const).map((action) => {
+    const choice = { action, target: null, value: null };
+    return { ...choice, ...alwaysPossible, does: describeChoice(choice, situation) };
+  });
+  return [...entries, ...passive].map((entry, index) => ({ id: `M${index + 1}`, ...entry }));
+}
+
+/** Null if the entry would change nothing, or no engine can carry it out. */
+function rulingOn(
+  choice: MenuChoice,
+  situation: Situation,
+  ofRules: readonly Candidate[],
+  unattended: readonly Candidate[],
+): Ruling | null {
+  const isThisChoice = ({ draft }: Candidate) => isSameChoice(choiceOf(draft, situation.topology), choice);
+  if (unattended.some(isThisChoice))
+    return { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')) };
+  const candidates = [
+    ...offersForChoice(situation, choice, ofRules).map((offer) => candidateOf(offer, situation)),
+    ...ofRules.filter(isThisChoice),
+  ];
+  const refusals = candidates.map((candidate) => whyRefused(candidate, situation));
+  if (refusals.includes(null)) return { verdict: 'ask', why: templated(phrase('it needs an approval')) };
+  const why = refusals[0] ?? whyNotUndone(choice, situation);
+  return why && { verdict: 'deny', why };
+}
+
+/** A change that only a person can undo stays on the menu with the reason, since it may still be the cure. */
+function whyNotUndone({ action, value }: MenuChoice, situation: Situation) {
+  if (action !== 'undo') return null;
+  const { workloads } = situation.topology.inventory;
+  const { widerRepairs } = situation.agent.guard.policy.limits;
+  const reasons = changesUndoneBy(situation, value).map((change) => whyNotPermitted(change, workloads, widerRepairs));
+  return reasons.find((why) => why !== null) ?? null;
+}
