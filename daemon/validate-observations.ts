@@ -284,6 +284,8 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
     entity: isEntity,
     look: oneOf(lookNames),
     askedBy: isText,
+    lines: listOf(isText),
+    problem: optional(isText),
     findings: listOf(has({ cause: oneOf(lookCauses), summary: isStatement })),
   }),
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
