@@ -118,7 +118,8 @@ function detectorEntries({ monitor, analysis, pushed }: AgentState, nowMs: numbe
     for (const id of leaders.keys())
       entries.push({ entity: { kind: 'replica-group', id }, drop: () => leaders.delete(id) });
   }
-  for (const lines of [monitor.logs, monitor.pushed.logs, monitor.activity].flatMap(({ byEntity }) => byEntity))
+  const remembered = [monitor.logs, monitor.pushed.logs, monitor.activity].flatMap(({ byEntity }) => byEntity);
+  for (const lines of [...remembered, monitor.logHistory.workloads, monitor.deviations])
     for (const key of lines.keys()) {
       const kind = entityKinds.find((one) => key.startsWith(`${one}/`))!;
       entries.push({ entity: { kind, id: key.slice(kind.length + 1) }, drop: () => lines.delete(key) });

@@ -15,6 +15,7 @@ import { recordIncidentChartsAndNarratives } from '../investigate/incidents/foll
 import { withFindings } from '../investigate/incidents/page-findings.ts';
 import { investigationOptions } from '../investigate/investigation-options.ts';
 import { noAids, readingAids } from '../investigate/tools/reading-aids.ts';
+import { readRunbooksIn } from '../investigate/tools/runbooks.ts';
 import { phrase } from '../model/messages/language.ts';
 import { callBudget } from '../net/call-budget.ts';
 import { pageActuator } from '../notifiers/page-actuator.ts';
@@ -123,12 +124,14 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   opened.defer(() => integrated.close());
   openStateDir(config);
   const names = openSecrets(options, opened);
-  const { observed, looks, recorder } = observe(options, integrated, names, { ...time, calls }, () => api);
+  const { observed, looks, recorder, search } = observe(options, integrated, names, { ...time, calls }, () => api);
+  opened.use(search);
   const watched = withPager(observed, notifiers, () => api, config);
   const { slos, ...rest } = agentOptionsOf(options, watched);
   const inference = await ModelSupervisor.open({ ...options, onProblem: (problem) => onProblem('models', problem) });
   opened.defer(() => inference.close());
-  const agentOptions = { ...rest, slos: names.hide(slos), ownModels: inference.models };
+  const runbooks = await readRunbooksIn(config.runbooks, (problem) => onProblem('runbooks', problem));
+  const agentOptions = { ...rest, slos: names.hide(slos), ownModels: inference.models, runbooks };
   const watch = watchResourceUse(config.ownLimits, { ...time, meter: processMeter }, (use) => {
     logger.fatal(use, 'memory use exceeds ownLimits.memory; exiting to be restarted');
     process.kill(process.pid, 'SIGTERM');
@@ -153,7 +156,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
     objects: integrated.objects ?? [],
     onProblem: (problem) => onProblem('investigator', problem),
   });
-  liveApi.abnormalSeries = opened.use(startSeriesSearch(options, { ...time, calls }, liveApi.acting, onProblem)).of;
+  liveApi.abnormalSeries = search.of;
   const baseApi = pseudonymizingAgentApi(names, recordingAgentApi(recorder, agentOptions, liveApi));
   const api: LiveAgentApi = fleet?.extendApi(baseApi) ?? baseApi;
   api.showProblems(() => selfFault.problems());
@@ -179,9 +182,9 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   return { port, acting: api.acting, reloadTls, reloadPolicy, areModelsBusy: () => inference.isBusy };
 }
 
-/** Adds the agent's own probes and looks to what the integrations report, and records all of it. */
+/** Adds the agent's own probes, looks and searches of series to what the integrations report, and records all of it. */
 function observe(
-  { config, integrations }: Pick<LeadershipOptions, 'config' | 'integrations'>,
+  { config, integrations, logger }: Pick<LeadershipOptions, 'config' | 'integrations' | 'logger'>,
   integrated: OpenedIntegrations,
   names: SecretPseudonymizer,
   ports: IntegrationPorts,
@@ -190,7 +193,10 @@ function observe(
   const looks = new Looks(lookTargetsOf(config, integrations, ports), ports, () => api().acting());
   const recorder = new Recorder(ports.clock);
   const probed = withProbes(integrated, probesIn(config.slis), ports, () => api().acting()?.monitor);
-  return { looks, recorder, observed: recorder.watch(looks.watch(withPseudonymizedSecrets(names, probed))) };
+  const onProblem = (problem: string) => logger.error({ source: 'series-search' }, redactText(problem));
+  const search = startSeriesSearch({ config, integrations }, ports, () => api().acting(), onProblem);
+  const observed = recorder.watch(search.watch(looks.watch(withPseudonymizedSecrets(names, probed))));
+  return { looks, recorder, search, observed };
 }
 
 /** Creates the API tokens, and starts what keeps secrets out of texts and names. */

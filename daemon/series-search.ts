@@ -1,50 +1,69 @@
 import type { AgentState } from '../agent/agent-state.ts';
+import { servicesBehind, workloadRef } from '../agent/analyze/services/service-graph.ts';
 import { isRequestIncident, openIncidents } from '../agent/knowledge/incident-queries.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { Monitor } from '../agent/monitor/monitor.ts';
 import { entityNamesBySource } from '../agent/monitor/subjects.ts';
-import { type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
+import { topologyOf } from '../agent/monitor/topology.ts';
+import { periodsOfBrief } from '../agent/plan/brief/periods.ts';
+import { workloadsOfBrief } from '../agent/plan/brief/workloads-of-brief.ts';
+import type { EntityRef, IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
 import type { SeriesDeviation, SeriesSearchRequest } from '../model/investigation/inspection.ts';
+import type { DeviationsObservation } from '../model/observation.ts';
 import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
 import { minuteMs } from '../model/time.ts';
 import type { AbnormalSeries } from '../views/abnormal-series.ts';
 import type { ReadAccess } from '../views/query/read-access.ts';
 
-/** By integration name. Each sends one query, and throws if it fails. */
+/** By integration name. Each searches the series of one workload, and throws if it fails. */
 export type SeriesSearchers = ReadonlyMap<
   string,
   (request: SeriesSearchRequest) => Promise<readonly SeriesDeviation[]>
 >;
 
-const searchesPerIncidentMax = 3;
-const queriesPerSearchMax = 2;
-/** When an incident opens, few scrapes have seen the fault. */
-const repeatAfterMs = 2 * minuteMs;
-const citedMax = 3;
-const seriesLengthMax = 200;
+/** An incident is searched again after half of its age, within these limits. An old one is searched seldom. */
+const repeat = { minMs: 15_000, maxMs: minuteMs, oldAfterMs: 30 * minuteMs, oldMs: 10 * minuteMs };
+/** The pause after a round, for each of its queries. A storm of incidents then causes at most 80 queries a minute. */
+const pausePerQueryMs = 750;
+const queriesPerRoundMax = 20;
+/** Of a larger workload only one replica is searched, so that the answer stays small. */
+const replicasMax = 6;
+/** An incident shows fewer series than the brief, and only those that are far from their baseline. */
+const cited = { max: 3, scoreMin: 5, lengthMax: 200 };
 const incidentsKeptMax = 200;
 
 interface Search {
-  readonly suspect: EntityRef;
   readonly atMs: number;
-  readonly count: number;
-  readonly isRepeat: boolean;
+  readonly suspect: EntityRef;
   readonly found: readonly AbnormalSeries[];
 }
 
+/** One query: a workload by the agent's id, and by the ids of the source that scrapes it. */
+interface Subject extends Pick<SeriesSearchRequest, 'instanceId' | 'workloadId'> {
+  readonly source: string;
+  readonly entity: EntityRef;
+}
+
 /**
- * Searches all series of each incident's suspect, also those that no profile reads. The results are for display only:
- * they stay in memory, and reach no diagnosis, journal or prompt.
+ * Searches all series of the workloads in each open incident's brief, also those that no profile reads. The results are
+ * shown in the brief and beside the incident's suspect. They reach no diagnosis, and an idle agent searches nothing.
  */
 export class SeriesSearch {
   readonly #searchers: SeriesSearchers;
   readonly #onProblem: (problem: string) => void;
+  readonly #emit: (found: DeviationsObservation) => void;
   readonly #searches = new Map<IncidentId, Search>();
+  #pause = { fromMs: 0, toMs: 0 };
 
-  constructor(searchers: SeriesSearchers, onProblem: (problem: string) => void) {
+  constructor(
+    searchers: SeriesSearchers,
+    onProblem: (problem: string) => void,
+    emit: (found: DeviationsObservation) => void,
+  ) {
     this.#searchers = searchers;
     this.#onProblem = onProblem;
+    this.#emit = emit;
   }
 
   foundFor(id: IncidentId, reader: ReadAccess): readonly AbnormalSeries[] {
@@ -52,87 +71,105 @@ export class SeriesSearch {
     return search && reader.mayInspect !== false && reader.mayRead(search.suspect) ? search.found : [];
   }
 
-  /** Runs at most one search, the most severe incident's, so that a storm of incidents is no storm of queries. */
-  async searchNext({ knowledge, monitor }: Pick<AgentState, 'knowledge' | 'monitor'>, nowMs: number): Promise<void> {
-    if (this.#searchers.size === 0) return;
-    const incidents = openIncidents(knowledge).filter((one) => !isRequestIncident(one));
-    for (const incident of incidents) {
-      const diagnosis = knowledge.diagnoses.get(incident.id);
-      const { entity: suspect } = diagnosis?.causes[0] ?? diagnosis?.suspects?.[0] ?? incident;
-      const last = this.#searches.get(incident.id);
-      const isRepeat = last !== undefined && entityKey(last.suspect) === entityKey(suspect);
-      const count = (last?.count ?? 0) + 1;
-      if (count > searchesPerIncidentMax || (isRepeat && (last.isRepeat || nowMs - last.atMs < repeatAfterMs)))
-        continue;
-      const found = await this.#search(monitor, suspect, onsetOf(incident, knowledge), nowMs);
-      // A fault that is over by the second search keeps what the first one found.
-      const kept = isRepeat && found.length === 0 ? last.found : found;
-      this.#searches.set(incident.id, { suspect, atMs: nowMs, count, isRepeat, found: kept });
-      this.#forgetResolved(incidents);
-      return;
-    }
-  }
-
-  #forgetResolved(open: readonly Incident[]): void {
+  /** Searches for at most one incident: of those that are due, the one that has waited longest. */
+  async searchNext(agent: AgentState, nowMs: number): Promise<void> {
+    if (this.#searchers.size === 0 || (nowMs >= this.#pause.fromMs && nowMs < this.#pause.toMs)) return;
+    const open = openIncidents(agent.knowledge).filter((one) => !isRequestIncident(one));
+    const searchedAtMs = ({ id }: Incident) => this.#searches.get(id)?.atMs ?? 0;
+    const [incident] = open
+      .filter((one) => Math.abs(nowMs - searchedAtMs(one)) >= repeatAfterMs(nowMs - one.openedAtMs))
+      .sort((a, b) => searchedAtMs(a) - searchedAtMs(b));
+    if (incident === undefined) return;
+    const results = await this.search(agent, incident, nowMs);
+    const diagnosis = agent.knowledge.diagnoses.get(incident.id);
+    const { entity: suspect } = diagnosis?.causes[0] ?? diagnosis?.suspects?.[0] ?? incident;
+    const found = citedSeries(agent.monitor, suspect, results);
+    const last = this.#searches.get(incident.id);
+    // A fault that is over keeps what an earlier search found.
+    this.#searches.set(
+      incident.id,
+      last && found.length === 0 ? { ...last, atMs: nowMs } : { suspect, found, atMs: nowMs },
+    );
     for (const id of this.#searches.keys())
       if (this.#searches.size > incidentsKeptMax && open.every((one) => one.id !== id)) this.#searches.delete(id);
   }
 
-  async #search(monitor: Monitor, suspect: EntityRef, onsetAtMs: number, toMs: number): Promise<AbnormalSeries[]> {
-    const subjects = [...exportersOf(monitor, suspect), suspect];
-    const queries = [...this.#searchers].flatMap(([source, search]) =>
-      [...new Set(subjects.flatMap((one) => instanceIdsIn(monitor, source, one)))].map(
-        (instanceId) => () => search({ instanceId, onsetAtMs, toMs }),
-      ),
-    );
-    const found: SeriesDeviation[] = [];
-    for (const query of queries.slice(0, queriesPerSearchMax)) {
+  /** Searches the workloads of one brief, and emits each result as it arrives. */
+  async search(agent: AgentState, incident: Incident | null, nowMs: number): Promise<DeviationsObservation[]> {
+    const { monitor } = agent;
+    const workloadIds = workloadsOfBrief(agent, incident, nowMs, () => true);
+    const { before } = periodsOfBrief(agent, incident, workloadIds, nowMs);
+    const subjects = withExporters(monitor, workloadIds)
+      .flatMap((id) => subjectOf(monitor, [...this.#searchers.keys()], id) ?? [])
+      .slice(0, queriesPerRoundMax);
+    this.#pause = { fromMs: nowMs, toMs: nowMs + subjects.length * pausePerQueryMs };
+    const results: DeviationsObservation[] = [];
+    const problems: string[] = [];
+    for (const { source, entity, ...ids } of subjects) {
       try {
-        found.push(...(await query()).slice(0, citedMax));
+        const deviations = (await this.#searchers.get(source)?.({ ...ids, before, toMs: nowMs })) ?? [];
+        const found = deviations.map((one) => withAgentsReplicas(monitor, source, one));
+        const result = { kind: 'deviations', source, observedAtMs: nowMs, entity, found } as const;
+        results.push(result);
+        this.#emit(result);
       } catch (error) {
-        this.#onProblem(`the series of ${entityKey(suspect)} were not searched: ${(error as Error).message}`);
+        problems.push(`the series of workload/${entity.id} were not searched: ${(error as Error).message}`);
       }
     }
-    const entity = escapeForDisplay(entityDisplayName(suspect));
-    return found
-      .sort((a, b) => b.score - a.score)
-      .filter(({ series }, index) => found.findIndex((other) => other.series === series) === index)
-      .slice(0, citedMax)
-      .map((one) => ({
-        ...one,
-        series: escapeForDisplay(redactText(one.series), seriesLengthMax),
-        entity,
-        atMs: toMs,
-      }));
+    // A server that refuses such queries would fail every one, in every round.
+    if (problems[0] !== undefined && (incident === null || !this.#searches.has(incident.id)))
+      this.#onProblem(problems[0]);
+    return results;
   }
 }
 
-const onsetOf = ({ openedAtMs, signalIds }: Incident, { signals }: AgentState['knowledge']): number =>
-  Math.min(openedAtMs, ...signalIds.map((id) => signals.get(id)?.sinceMs ?? openedAtMs));
+const repeatAfterMs = (ageMs: number): number =>
+  ageMs > repeat.oldAfterMs ? repeat.oldMs : Math.min(repeat.maxMs, Math.max(repeat.minMs, ageMs / 2));
 
 /** A server such as PostgreSQL has its series on its exporter's target. */
-function exportersOf({ observedInventory: inventory }: Monitor, { kind, id }: EntityRef): EntityRef[] {
-  const workloadId =
-    kind === 'workload' ? id : inventory?.instances.find((one) => kind === 'instance' && one.id === id)?.workloadId;
-  return (inventory?.edges ?? []).flatMap(({ from, to, exportsMetrics }) =>
-    exportsMetrics && to.id === workloadId ? from : [],
-  );
+function withExporters({ observedInventory: inventory }: Monitor, workloadIds: readonly string[]): string[] {
+  const edges = inventory?.edges.filter(({ exportsMetrics }) => exportsMetrics) ?? [];
+  const exportersOf = (id: string) => edges.flatMap(({ from, to }) => (to.id === id ? from.id : []));
+  return [...new Set(workloadIds.flatMap((id) => [id, ...exportersOf(id)]))];
 }
 
-/** A source's own ids of the suspect's instances. It may know only their workload. */
-function instanceIdsIn(monitor: Monitor, source: string, suspect: EntityRef): string[] {
-  const own = entityNamesBySource(monitor, suspect).get(source);
-  if (own?.kind === 'instance') return [own.id];
-  const members = (monitor.observedInventory?.instances ?? []).filter(({ id, workloadId }) =>
-    suspect.kind === 'workload' ? workloadId === suspect.id : suspect.kind === 'instance' && id === suspect.id,
-  );
-  const workloadId = suspect.kind === 'workload' ? suspect.id : members[0]?.workloadId;
-  if (workloadId === undefined) return [];
-  const workload = entityNamesBySource(monitor, { kind: 'workload', id: workloadId }).get(source);
-  const listed = (monitor.rawParts.get(source)?.part.instances ?? []).filter((one) => one.workloadId === workload?.id);
-  if (listed.length > 0)
-    return listed.sort((a, b) => Number(b.ready === false) - Number(a.ready === false)).map(({ id }) => id);
-  return members
-    .slice(0, queriesPerSearchMax)
-    .flatMap(({ id }) => entityNamesBySource(monitor, { kind: 'instance', id }).get(source)?.id ?? []);
+/** Undefined if none of these sources scrapes the workload. A source may know only the workload, or only its replicas. */
+function subjectOf(monitor: Monitor, sources: readonly string[], id: string): Subject | undefined {
+  const entity = workloadRef(id);
+  const inventory = monitor.observedInventory;
+  const [member] = (inventory && topologyOf(inventory).instancesOfWorkload.get(id)) ?? [];
+  const workloads = entityNamesBySource(monitor, entity);
+  const members = member && entityNamesBySource(monitor, { kind: 'instance', id: member.id });
+  for (const source of sources) {
+    const instances = monitor.rawParts.get(source)?.part.instances ?? [];
+    const workloadId =
+      workloads.get(source)?.id ?? instances.find((one) => one.id === members?.get(source)?.id)?.workloadId;
+    const listed = instances.filter((one) => one.workloadId === workloadId);
+    const instanceId = (listed.find(({ ready }) => ready !== false) ?? listed[0])?.id;
+    if (instanceId !== undefined)
+      return { source, entity, instanceId, ...(listed.length <= replicasMax && { workloadId }) };
+  }
+  return undefined;
+}
+
+/** Names the replicas that differ by the agent's ids. An address that matches no replica would say nothing. */
+function withAgentsReplicas(monitor: Monitor, source: string, { extremes, ...deviation }: SeriesDeviation) {
+  const named = extremes?.flatMap(({ instanceId, value }) => {
+    const own = monitor.rawParts.get(source)?.part.instances?.find(({ id }) => `/${id}`.endsWith(`/${instanceId}`));
+    return own ? { instanceId: monitor.aliases.get(source)?.get(`instance/${own.id}`) ?? own.id, value } : [];
+  });
+  return named?.length === 2 ? { ...deviation, extremes: named } : deviation;
+}
+
+function citedSeries(monitor: Monitor, suspect: EntityRef, all: readonly DeviationsObservation[]): AbnormalSeries[] {
+  const inventory = monitor.observedInventory;
+  const ids = withExporters(monitor, inventory ? servicesBehind(topologyOf(inventory), suspect) : []);
+  const entity = escapeForDisplay(entityDisplayName(suspect));
+  return all
+    .filter((result) => ids.includes(result.entity.id))
+    .flatMap(({ found, observedAtMs: atMs }) => found.map(({ extremes: _, ...one }) => ({ ...one, entity, atMs })))
+    .filter(({ score }) => score >= cited.scoreMin)
+    .sort((a, b) => b.score - a.score)
+    .slice(0, cited.max)
+    .map((one) => ({ ...one, series: escapeForDisplay(redactText(one.series), cited.lengthMax) }));
 }

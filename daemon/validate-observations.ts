@@ -288,6 +288,18 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
     problem: optional(isText),
     findings: listOf(has({ cause: oneOf(lookCauses), summary: isStatement })),
   }),
+  deviations: has({
+    entity: isEntity,
+    found: listOf(
+      has({
+        series: isText,
+        baseline: isNumber,
+        value: isNumber,
+        score: isNumber,
+        extremes: optional(listOf(has({ instanceId: isId, value: isNumber }))),
+      }),
+    ),
+  }),
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
   span: has({ entity: isEntity, durationMs: isNumber, calls: orNull(isEntity) }),
   disk: has({ entity: isEntity, device: isText, serial: isId, hour: isNumber, raw: isObject }),

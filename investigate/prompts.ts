@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { redactText } from '../agent/knowledge/redact.ts';
+import { looksLikePromptInjection } from '../agent/monitor/logs/prompt-injection.ts';
 import { llmLanguageNames } from '../agent/plan/llm-ranking/prompt.ts';
 import { packageRoot } from '../config/package-root.ts';
 import { causeKinds } from '../model/incident.ts';
@@ -9,7 +10,6 @@ import { currentLocale, inLanguage } from '../model/messages/language.ts';
 import type { InvestigationTranscript } from '../views/answers/investigator.ts';
 import { callsPerStepMax } from './llm/budget.ts';
 import type { PromptOptions } from './llm/turns.ts';
-import { looksLikePromptInjection } from './questions/check-reply.ts';
 
 /* Input for the investigator's LLM prompts, which is truncated to fit the context window. */
 

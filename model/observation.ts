@@ -2,6 +2,7 @@ import type { ExternalAlert, ExternalSilence } from './alerts/external-alert.ts'
 import type { ReportedChange } from './changes/reported-change.ts';
 import type { EntityRef } from './entity.ts';
 import type { InventoryPart } from './inventory.ts';
+import type { SeriesDeviation } from './investigation/inspection.ts';
 import type { LookName, LookResult } from './investigation/look.ts';
 import type { RequestLine } from './logs/access-line.ts';
 import type { ResourceType } from './prediction/resource.ts';
@@ -191,6 +192,8 @@ export interface ActivityReading extends ObservationBase {
   readonly cpuCores?: number;
   /** Disk and network traffic since its start. */
   readonly ioBytes?: number;
+  /** Its processes and their threads. */
+  readonly threads?: number;
   /** Network traffic since its start. */
   readonly network?: { readonly receivedBytes: number; readonly sentBytes: number };
   /**
@@ -222,6 +225,15 @@ export interface LookObservation extends ObservationBase, LookResult {
   readonly look: LookName;
   /** An incident, or the caller of a tool. */
   readonly askedBy: string;
+}
+
+/** The series of a workload that have left their baseline. They are searched for only during an incident. */
+export interface DeviationsObservation extends ObservationBase {
+  readonly kind: 'deviations';
+  /** A workload. Its id, and those of the replicas, are the agent's. */
+  readonly entity: EntityRef;
+  /** The most abnormal first. */
+  readonly found: readonly SeriesDeviation[];
 }
 
 /** A login, a privilege change or another input of security detection. */
@@ -274,6 +286,7 @@ export type Observation =
   | WorkObservation
   | ActivityReading
   | LookObservation
+  | DeviationsObservation
   | SecurityObservation
   | InventoryObservation
   | ExternalReport;

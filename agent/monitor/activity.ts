@@ -86,10 +86,15 @@ export class Activity {
     const toMs = Math.min(nowMs, observedAtMs);
     if (logRead) activity.addLogRead(instance.id, replicaIds, logRead.fromMs, toMs, logRead.share ?? 1);
     if (cpuCores !== undefined) addCpu(activity, toMs, cpuCores * replicaIds.length);
+    if (reading.threads !== undefined) {
+      activity.threads.amount.add(toMs, reading.threads * replicaIds.length);
+      activity.threads.watchedMs.add(toMs, secondMs);
+    }
     // The totals begin again when a container restarts.
     if (!network || !last?.network || network.receivedBytes < last.network.receivedBytes) return;
     activity.received.amount.add(toMs, network.receivedBytes - last.network.receivedBytes);
     activity.sent.amount.add(toMs, Math.max(0, network.sentBytes - last.network.sentBytes));
+    activity.disk.amount.add(toMs, Math.max(0, diskBytesOf(reading) - diskBytesOf(last)));
     activity.received.watchedMs.add(toMs, (observedAtMs - last.observedAtMs) / Math.max(1, replicaIds.length));
   }
 
@@ -138,6 +143,9 @@ export class Activity {
     return [this.readings, this.loggedAtMs, this.migratedAtMs, this.workloads, this.counted];
   }
 }
+
+const diskBytesOf = ({ ioBytes = 0, network }: ActivityReading): number =>
+  ioBytes - (network?.receivedBytes ?? 0) - (network?.sentBytes ?? 0);
 
 /** Each sample stands for a second, so that the meter's rate is the mean of the samples. */
 function addCpu({ cpu }: WorkloadActivity, atMs: number, cores: number): void {

@@ -1,5 +1,6 @@
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { isSameData, withUnchangedFields } from '../../model/collections/same-data.ts';
+import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { InventoryObservation, LogLine, Observation, SpanRecord } from '../../model/observation.ts';
 import type { TrustLevel, UnverifiedSource } from '../../model/telemetry/trust.ts';
@@ -51,14 +52,17 @@ export function ingestObservations(
         monitor.unknownWorkloads.set(observation.source, { id: observation.entity.id, atMs: nowMs });
       continue;
     }
-    if (observation.kind !== 'metric' && observation.kind !== 'inventory' && observation.kind !== 'look')
-      markSourceSeen(monitor.sources, observation, nowMs);
+    if (!isNoSignOfCollection(observation)) markSourceSeen(monitor.sources, observation, nowMs);
     if (observation.kind === 'inventory') hasNewSnapshot = ingestSnapshot(monitor, observation) || hasNewSnapshot;
     else storeObservation(monitor, observation, trust, nowMs);
   }
   if (hasNewSnapshot) rebuildInventory(monitor, nowMs);
   pruneEvents(monitor.events, monitor.eventRetentionMs, nowMs);
 }
+
+/** Samples and snapshots are noted where they are stored. What the agent asks for does not show that a collector works. */
+const isNoSignOfCollection = ({ kind }: Observation): boolean =>
+  kind === 'metric' || kind === 'inventory' || kind === 'look' || kind === 'deviations';
 
 function storeObservation(
   monitor: Monitor,
@@ -90,6 +94,9 @@ function storeObservation(
       break;
     case 'look':
       monitor.looks.add(observation, nowMs);
+      break;
+    case 'deviations':
+      monitor.deviations.set(entityKey(observation.entity), observation);
       break;
     case 'disk':
       monitor.disks.set(observation.serial, { ...observation, trust });
@@ -140,6 +147,7 @@ function ingestLine(monitor: Monitor, line: LogLine, trust: TrustLevel, nowMs: n
   );
   countAccessLine(monitor, line, trust, nowMs);
   monitor.activity.addLine(line, trust, monitor.inventory, nowMs);
+  monitor.logHistory.add(line, monitor.observedInventory, nowMs);
   if (line.isSampled) return;
   noteSignOfLife(monitor, line, trust, nowMs);
   monitor.calls.traced.addLine(line, nowMs);
@@ -186,7 +194,7 @@ function rejectionReasonFor(
   trust: UnverifiedSource,
 ): ObservationRejectionReason | null {
   const { kind, observedAtMs } = observation;
-  if (kind === 'inventory' || kind === 'disk' || kind === 'resource' || kind === 'slo')
+  if (kind === 'inventory' || kind === 'disk' || kind === 'resource' || kind === 'slo' || kind === 'deviations')
     return trust === 'queried' ? null : 'known-better';
   if (kind === 'event' || kind === 'activity' || kind === 'look') return 'known-better';
   if (observedAtMs > nowMs + clockSkewMsMax) return 'ahead-of-time';

@@ -2,10 +2,11 @@ import type { Profile } from '../../config/profile.ts';
 import { mayAllBeScaledToZero } from '../../model/capacity/serverless.ts';
 import type { UserCause } from '../../model/conditions/user-cause.ts';
 import { allowedMs, requestsIn, showsEngineDown } from '../../model/deadline.ts';
-import type { ClusterId, EntityRef } from '../../model/entity.ts';
+import type { ClusterId, EntityKey, EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type {
   ClusterEvent,
+  DeviationsObservation,
   DiskReading,
   ExternalReport,
   ResourceReading,
@@ -22,6 +23,7 @@ import { FatalLogLines } from './fatal-log-lines.ts';
 import { InstanceCountBaseline } from './instance-count-baseline.ts';
 import { ListedEntities } from './listed-entities.ts';
 import { LogWindow } from './log-window.ts';
+import { LogHistory } from './logs/log-history.ts';
 import { ProgramLogs } from './logs/program-logs.ts';
 import { isInstanceListExpectedEmpty } from './match-members.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
@@ -126,6 +128,9 @@ export interface Monitor extends TelemetryStore {
   /** The newest reading of each disk by serial number, until the analysis consumes it. */
   readonly disks: Map<string, ReceivedDiskReading>;
   readonly looks: RecentLooks;
+  /** The last search of each workload's series. Like `logHistory`, it is shown in the brief and decides nothing. */
+  readonly deviations: Map<EntityKey, DeviationsObservation>;
+  readonly logHistory: LogHistory;
   /** Readings of resources in the order of their arrival, until the analysis consumes them. */
   readonly resources: { readonly reading: ResourceReading; readonly isQueried: boolean }[];
   /** Security events, until the detector consumes them. */
@@ -198,6 +203,8 @@ export function createMonitor(options: MonitorOptions): Monitor {
     reports: [],
     disks: new Map(),
     looks: new RecentLooks(),
+    deviations: new Map(),
+    logHistory: new LogHistory(),
     resources: [],
     security: [],
     parts: new Map(),

@@ -1,3 +1,4 @@
+import type { Runbook } from '../../model/investigation/runbook.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import type { AnalysisState } from '../analyze/analysis-state.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
@@ -13,6 +14,8 @@ export interface AgentStateForPlanner extends AgentStateForGuard {
   readonly pushed: AnalysisState;
   readonly options: AgentStateForGuard['options'] & {
     readonly playbooks: readonly Playbook[];
+    /** The owner's runbooks, which the brief quotes. */
+    readonly runbooks?: readonly Runbook[] | undefined;
     readonly slos: readonly Slo[];
     /** Whether the twin rehearses plans before the guard evaluates them. */
     readonly rehearses: boolean;

@@ -5,7 +5,7 @@ import type { HttpFailure } from '../../net/fetch-text.ts';
 import { callPrometheusApi, type PrometheusRequest } from './client.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { buildPromql, type MetricQuery, shardLabelsOf } from './selectors.ts';
-import { type PrometheusSeries, parseQueryResult } from './series.ts';
+import { joinSeries, type PrometheusSeries, parseQueryResult } from './series.ts';
 import { type QueryShardSplit, runShardedQuery } from './shards.ts';
 import type { PrometheusResult, PrometheusSource } from './source.ts';
 
@@ -177,19 +177,12 @@ export async function runPromqlRangeQuery(
     } else if (steps > 1 && (isTooWide || result.isTooLong)) stepsNow = Math.ceil(steps / 2);
     else return result;
   }
-  return { ok: true, found: parts.length === 1 ? parts[0]! : joined(parts.flat()) };
+  return { ok: true, found: parts.length === 1 ? parts[0]! : joinSeries(parts.flat()) };
 }
 
 function needsShorterRange({ isTooLong, why }: HttpFailure, steps: number): boolean {
   if (isTooLong !== true || steps === 1) return false;
   return /time range|query length|resolution/i.test(why) || (steps > stepsMin && !/series/i.test(why));
-}
-
-function joined(series: readonly PrometheusSeries[]): PrometheusSeries[] {
-  return [...Map.groupBy(series, ({ labels }) => JSON.stringify(labels)).values()].map((parts) => ({
-    labels: parts[0]!.labels,
-    points: parts.flatMap(({ points }) => points),
-  }));
 }
 
 /** Runs one instant or range query. */

@@ -82,3 +82,11 @@ function areLabels(value: unknown): value is PrometheusLabels {
   for (const label in value) if (typeof value[label] !== 'string') return false;
   return true;
 }
+
+/** Joins the parts of each series that were read for successive periods. */
+export function joinSeries(series: readonly PrometheusSeries[]): PrometheusSeries[] {
+  return [...Map.groupBy(series, ({ labels }) => JSON.stringify(labels)).values()].map((parts) => ({
+    labels: parts[0]!.labels,
+    points: parts.flatMap(({ points }) => points),
+  }));
+}

@@ -1,4 +1,4 @@
-import { isSuspectedPromptInjection } from '../../agent/monitor/logs/prompt-injection.ts';
+import { looksLikePromptInjection } from '../../agent/monitor/logs/prompt-injection.ts';
 import { entityKinds } from '../../model/entity.ts';
 import { causeKinds, isBuiltInCause } from '../../model/incident.ts';
 import type {
@@ -138,14 +138,6 @@ function checkCause(
 const kindOfEntity = new RegExp(`^(${entityKinds.join('|')})/`);
 const linkOrCommand =
   /:\/\/|\bwww\.|\]\(|<[!@#/a-z]|\$\(|\|\s*(ba)?sh\b|\b(sudo|curl|wget|rm|\w+ctl)\s|\bhomeostat (approve|override|resume|release)\b/i;
-
-/**
- * Whether the text looks like an instruction to the LLM. Dots and terminal escape codes are first replaced with spaces.
- * This avoids a false match on `instance.restart`, and stops escape codes from hiding a word.
- */
-export function looksLikePromptInjection(text: string): boolean {
-  return isSuspectedPromptInjection(text.replace(/\.|\[[\d;]+[A-Za-z]/g, ' '));
-}
 
 const changeVerb =
   '(?:roll ?back|roll|revert|restart|reboot|redeploy|scale|drain|cordon|evict|delete|remove|stop|kill|disable|approve|increase|raise)';

@@ -23,6 +23,19 @@ export async function readRunbooks(folder: string): Promise<PrefetchedText['runb
   return found;
 }
 
+/** Reads all folders for the brief. One that cannot be read is reported and left out. */
+export async function readRunbooksIn(
+  folders: readonly string[],
+  onProblem: (problem: string) => void,
+): Promise<PrefetchedText['runbooks']> {
+  const read = (folder: string) =>
+    readRunbooks(folder).catch(({ message }: Error) => {
+      onProblem(`the runbooks in ${folder} cannot be read: ${message}`);
+      return [];
+    });
+  return (await Promise.all(folders.map(read))).flat();
+}
+
 /**
  * Falls back to UTF-8 for an unknown encoding, so that one file does not fail the rest and its ASCII is still readable.
  */

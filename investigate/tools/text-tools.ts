@@ -2,6 +2,7 @@ import { redactText } from '../../agent/knowledge/redact.ts';
 import { TemplateMiner } from '../../agent/monitor/logs/template-miner.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
+import { runbookSectionsOf } from '../../model/investigation/runbook.ts';
 import { t } from '../../model/messages/language.ts';
 import type { PrefetchedText, ToolScope } from '../../views/query/tool-scope.ts';
 
@@ -83,20 +84,9 @@ export function engineEventFacts({ engineResults }: PrefetchedText): ToolFact[] 
 export function runbooksTool({ search }: ToolScope, fetched: PrefetchedText): ToolFact[] {
   const hits = (text: string) => search.filter((word) => text.toLowerCase().includes(word)).length;
   return fetched.runbooks
-    .flatMap(({ file, text }) => sectionsOf(redactText(text)).map((section) => ({ file, ...section })))
+    .flatMap(({ file, text }) => runbookSectionsOf(redactText(text)).map((section) => ({ file, ...section })))
     .map((one) => ({ ...one, score: 2 * hits(`${one.file} ${one.heading}`) + hits(one.body) }))
     .filter(({ body, score }) => body !== '' && score >= Math.min(2, search.length))
     .toSorted((a, b) => b.score - a.score)
     .map(({ file, heading, body }) => ({ id: `runbook:${file}`, text: heading === '' ? body : `${heading}: ${body}` }));
-}
-
-function sectionsOf(markdown: string): { heading: string; body: string }[] {
-  const sections = [{ heading: '', lines: [] as string[] }];
-  let isCode = false;
-  for (const line of markdown.split('\n')) {
-    if (line.startsWith('```')) isCode = !isCode;
-    else if (!isCode && /^#+ /.test(line)) sections.push({ heading: line.replace(/^#+/, '').trim(), lines: [] });
-    else if (line.trim() !== '') sections.at(-1)!.lines.push(line.trim());
-  }
-  return sections.map(({ heading, lines }) => ({ heading, body: lines.join(' ') }));
 }

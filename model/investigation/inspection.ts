@@ -25,8 +25,10 @@ export interface MetricRequest {
 export interface SeriesSearchRequest {
   /** The integration's own id. */
   readonly instanceId: string;
-  /** When the first symptom began. */
-  readonly onsetAtMs: number;
+  /** The integration's own id of its workload. If set, all replicas are added up, also those that have been replaced. */
+  readonly workloadId?: string | undefined;
+  /** The period before the fault, which is the baseline. */
+  readonly before: { readonly fromMs: number; readonly toMs: number };
   readonly toMs: number;
 }
 
@@ -39,4 +41,6 @@ export interface SeriesDeviation {
   readonly value: number;
   /** The distance from the baseline, in units of the baseline's spread. */
   readonly score: number;
+  /** The replicas with the lowest and the highest value now, if they are far apart. */
+  readonly extremes?: readonly { readonly instanceId: string; readonly value: number }[];
 }

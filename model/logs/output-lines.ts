@@ -44,9 +44,17 @@ function requestTemplateOf(request: AccessLine): LineTemplate {
   };
 }
 
+/** The monitor asks about each line twice in a row: for a workload's activity, and for the history of its log. */
+let last: { readonly text: string; readonly template: LineTemplate } | undefined;
+
 /** A request's template is its method and the start of its path. That of another line is its first words. */
 export function lineTemplateOf(line: string): LineTemplate {
   const text = line.slice(0, limits.lineChars);
+  if (last?.text !== text) last = { text, template: templateOf(text) };
+  return last.template;
+}
+
+function templateOf(text: string): LineTemplate {
   const request = parseAccessLine(text);
   if (request !== undefined) return requestTemplateOf(request);
   const words = (text.match(word) ?? []).filter((one) => !calendarWord.test(one));

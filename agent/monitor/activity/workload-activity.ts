@@ -32,6 +32,10 @@ export class WorkloadActivity {
   /** Network traffic, in bytes. */
   readonly received = newMeter();
   readonly sent = newMeter(this.received.watchedMs);
+  /** Bytes read from and written to disks. */
+  readonly disk = newMeter(this.received.watchedMs);
+  /** The threads of all replicas. Each sample stands for a second, so the rate is their mean number. */
+  readonly threads = newMeter();
   /** The `output` of each replica, by instance id; empty if there is only one, or too many. */
   readonly replicas = new Map<string, Meter>();
   /** The newest times in which it could not work, oldest first. They say nothing of what is usual. */

@@ -21,3 +21,11 @@ const patterns: readonly RegExp[] = [
 export function isSuspectedPromptInjection(text: string): boolean {
   return patterns.some((pattern) => pattern.test(text));
 }
+
+/**
+ * Whether the text looks like an instruction to the LLM. Dots and terminal escape codes are first replaced with spaces.
+ * This avoids a false match on `instance.restart`, and stops escape codes from hiding a word.
+ */
+export function looksLikePromptInjection(text: string): boolean {
+  return isSuspectedPromptInjection(text.replace(/\.|\[[\d;]+[A-Za-z]/g, ' '));
+}

@@ -1,0 +1,193 @@
+import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { Incident } from '../../../model/incident.ts';
+import { inLanguage } from '../../../model/messages/language.ts';
+import type { Brief, MenuEntry } from '../../../model/plans/brief.ts';
+import { sum } from '../../../model/statistics.ts';
+import { inTimeZone, isoTime } from '../../../model/text.ts';
+import { workloadRef } from '../../analyze/services/service-graph.ts';
+import { instanceAtAddress } from '../../monitor/instance-addresses.ts';
+import { looksLikePromptInjection } from '../../monitor/logs/prompt-injection.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
+import { type Topology, topologyOf } from '../../monitor/topology.ts';
+import type { AgentStateForPlanner } from '../planner-scope.ts';
+import { changesSection } from './changes-section.ts';
+import { ago, fitting, listed, span } from './figures.ts';
+import { historySection } from './history-section.ts';
+import { insideSection } from './inside-section.ts';
+import { logsSection } from './logs-section.ts';
+import { menuHeading, menuSection } from './menu-section.ts';
+import { metricsSection } from './metrics-section.ts';
+import { periodsOfBrief } from './periods.ts';
+import { oneLine, quoted, withheld } from './quote.ts';
+import type { BriefScope, Fact } from './scope.ts';
+import { signalsOf, workloadsConcernedBy } from './subjects.ts';
+import { workSection } from './work-section.ts';
+import { workloadsSection } from './workloads-section.ts';
+
+export interface BriefRequest {
+  /** Null for a scan, which has no incidents. */
+  readonly incident: Incident | null;
+  /** The most relevant first. */
+  readonly workloadIds: readonly string[];
+  readonly menu: readonly MenuEntry[];
+  readonly mayRead: (entity: EntityRef) => boolean;
+  /** If false, the values of settings, the inspections and the series that no profile reads are left out. */
+  readonly mayInspect: boolean;
+  readonly nowMs: number;
+}
+
+/** About 6,000 tokens, since names and numbers take a token for every three characters or so. */
+export const briefCharsMax = 17_000;
+const lineCharsMax = 900;
+/** For the headings, and the lines that say what was left out. */
+const headingsChars = 900;
+
+/** `chars` is a section's budget. If all are full and the menu is long, each gives up the same share. */
+const sections = [
+  { heading: 'WORK', chars: 2_600, write: workSection, empty: 'Nothing is known.' },
+  {
+    heading: 'WORKLOADS (memory and limits are per replica, the rest is for all replicas; m is millicores)',
+    chars: 4_400,
+    write: workloadsSection,
+    empty: 'None.',
+  },
+  { heading: 'CHANGES', chars: 2_400, write: changesSection, empty: 'No change is recorded.' },
+  { heading: 'METRICS THAT MOVED MOST', chars: 1_900, write: metricsSection, empty: 'None is known to have moved.' },
+  {
+    heading: 'LOGS (one sample of each template that has changed)',
+    chars: 3_000,
+    write: logsSection,
+    empty: 'No template is known to have changed.',
+  },
+  { heading: 'INSIDE THE REPLICAS', chars: 1_700, write: insideSection, empty: 'No inspection is available.' },
+  { heading: 'HISTORY', chars: 1_500, write: historySection, empty: 'Nothing has been tried.' },
+] as const;
+
+/**
+ * The summary of one application from which a person or a language model names the cause of a fault and chooses a repair.
+ * It states what was measured, and not what the rules suspect. It is always in English.
+ */
+export function briefOf(agent: AgentStateForPlanner, request: BriefRequest): Brief {
+  const inventory = agent.monitor.observedInventory;
+  if (inventory === null) return { text: 'The agent has no inventory of the cluster yet.\n', menu: [] };
+  return inLanguage('en', () =>
+    inTimeZone('UTC', () => write(scopeOf(agent, topologyOf(inventory), request), request.menu)),
+  );
+}
+
+function write(scope: BriefScope, entries: readonly MenuEntry[]): Brief {
+  if (scope.workloadIds.length === 0 && !(scope.incident && scope.mayRead(scope.incident.entity)))
+    return { text: 'There is no workload that you may read.\n', menu: [] };
+  const opening = openingOf(scope);
+  const { lines: menuLines, menu } = menuSection(scope, entries);
+  const room = briefCharsMax - headingsChars - charsOf(opening) - charsOf(menuLines);
+  const written = sections.map((section) => {
+    const facts = section.write(scope).map((fact) => ({ ...fact, text: safeLine(fact.text) }));
+    return { ...section, facts, wanted: Math.min(section.chars, sum(facts.map(charsOfFact))) };
+  });
+  const share = Math.min(1, room / sum(written.map(({ wanted }) => wanted)));
+  let number = 0;
+  const parts = written.map(({ heading, facts, empty, wanted }) => {
+    const kept = fitting(facts, share * wanted, charsOfFact).sort((a, b) => (a.place ?? 0) - (b.place ?? 0));
+    const leftOut = facts.length - kept.length;
+    return [
+      heading,
+      ...kept.map(({ text }) => `[${++number}] ${text}`),
+      ...(facts.length === 0 ? [empty] : []),
+      ...(leftOut > 0 ? [`(${leftOut} less important ${leftOut === 1 ? 'line is' : 'lines are'} left out)`] : []),
+    ];
+  });
+  const all = [opening, ...parts, ...(menuLines.length > 0 ? [[menuHeading, ...menuLines]] : [])];
+  return { text: `${all.map((lines) => lines.join('\n')).join('\n\n')}\n`, menu };
+}
+
+const charsOf = (lines: readonly string[]): number => sum(lines.map(({ length }) => length + 1));
+const charsOfFact = ({ text }: Fact): number => text.length + '[100] \n'.length;
+
+
+/** The ids of entities are not quoted one by one, but come from the cluster too. */
+function safeLine(text: string): string {
+  const line = oneLine(text);
+  if (looksLikePromptInjection(line)) return withheld;
+  return line.length > lineCharsMax ? `${line.slice(0, lineCharsMax).toWellFormed()}…` : line;
+}
+
+function openingOf(scope: BriefScope): string[] {
+  const { incident, monitor, workloadIds, topology, nowMs, onsetMs, before, now } = scope;
+  const applications = new Set(workloadIds.map((id) => applicationOf(monitor, id)));
+  const others = topology.inventory.workloads.filter(
+    ({ id }) => applications.has(applicationOf(monitor, id)) && !workloadIds.includes(id),
+  );
+  const subject =
+    applications.size === 0
+      ? ''
+      : ` of ${listed(
+          [...applications].map((name) => scope.quote(name, 60)),
+          3,
+        )}`;
+  const state = incident?.resolvedAtMs
+    ? `was resolved ${ago(scope, incident.resolvedAtMs)}`
+    : `opened ${ago(scope, incident?.openedAtMs ?? nowMs)}`;
+  const watchedMs = nowMs - (monitor.beganAtMs ?? nowMs);
+  const lines = [
+    `Brief${subject} at ${isoTime(nowMs)}.${incident ? ` ${incident.id} (SEV${incident.severity}) ${state}.` : ''}`,
+    scope.hasArrivedLate
+      ? `The agent has watched for only ${span(watchedMs)}, so it is not known when the fault began. The past comes from the records of the engine and the metrics server, where they have it.`
+      : `The first symptom began ${ago(scope, onsetMs)}.`,
+    `A→B compares before (${span(nowMs - before.fromMs)} to ${ago(scope, before.toMs)}) with now (the last ${span(nowMs - now.fromMs)}). A single value has not changed, and ? was not measured.`,
+    others.length > 0 && `${others.length} workloads are left out, as less relevant or as another team's.`,
+    !scope.mayInspect &&
+      'The values of settings, the inspections and some metrics are left out: they need the right to inspect.',
+  ];
+  return lines.flatMap((line) => (line ? oneLine(line) : []));
+}
+
+function scopeOf(agent: AgentStateForPlanner, topology: Topology, request: BriefRequest): BriefScope {
+  const { incident, mayRead, mayInspect, nowMs } = request;
+  const { monitor } = agent;
+  const workloadIds = request.workloadIds.filter((id) => mayRead(workloadRef(id)));
+  const own = new Set(
+    [...(incident ? [incident] : []), ...signalsOf(agent, incident)].map(({ entity }) => entityKey(entity)),
+  );
+  const changed = topology.inventory.recordedChanges?.filter(
+    (change) =>
+      change.workloadIds.some((id) => workloadIds.includes(id)) &&
+      change.workloadIds.every((id) => mayRead(workloadRef(id))),
+  );
+  const known = new Map<EntityKey, boolean>(
+    changed?.map(({ entity }) => [entityKey(entity), entity.kind === 'resource' || mayRead(entity)]),
+  );
+  const concerns = (entity: EntityRef): boolean => {
+    const key = entityKey(entity);
+    if (!known.has(key)) {
+      const isOfWorkload = workloadsConcernedBy(topology, entity).some((id) => workloadIds.includes(id));
+      // A replica that has been removed no longer has an owner, so its workload's counts.
+      known.set(
+        key,
+        (isOfWorkload && entity.kind === 'instance') || ((isOfWorkload || own.has(key)) && mayRead(entity)),
+      );
+    }
+    return known.get(key) === true;
+  };
+  const names = namesOf(agent, topology, workloadIds);
+  return {
+    ...periodsOfBrief(agent, incident, workloadIds, nowMs),
+    ...{ agent, monitor, topology, nowMs, incident, workloadIds, mayRead, mayInspect, concerns },
+    quote: (text, charsMax = 200) => quoted(text, charsMax, names),
+  };
+}
+
+function namesOf({ monitor }: AgentStateForPlanner, topology: Topology, workloadIds: readonly string[]) {
+  const replicaIds = workloadIds.flatMap((id) => topology.instancesOfWorkload.get(id)?.map((one) => one.id) ?? []);
+  const ids = new Set([...workloadIds, ...replicaIds]);
+  const at = (address: string, hasPort: boolean) => {
+    const owners = [...monitor.parts.values()].flatMap(
+      ({ part }) =>
+        instanceAtAddress(part, address)?.id ?? part.aliases?.find(({ name }) => name === address)?.entity.id ?? [],
+    );
+    // A caller that keeps the address of a replica that has been replaced is a common fault.
+    const isStray = hasPort && owners.length === 0 && /^(10|172|192)\./.test(address);
+    return isStray ? '[ip of no known replica]' : owners.find((id) => ids.has(id));
+  };
+  return { ids, at };
+}

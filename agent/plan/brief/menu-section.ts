@@ -1,0 +1,61 @@
+import { entityKey } from '../../../model/entity.ts';
+import type { Brief, MenuEntry } from '../../../model/plans/brief.ts';
+import { fitting } from './figures.ts';
+import { oneLine } from './quote.ts';
+import type { BriefScope } from './scope.ts';
+
+const charsMax = { entries: 5_000, reasons: 1_100 };
+const verdicts = { auto: 'runs unattended', ask: 'asks', deny: 'refused' } as const;
+
+export const menuHeading =
+  'MENU (each with what the guard would do: it runs unattended, asks for approval, or is refused; R1 and so on say why)';
+
+/** One short line for each entry. The guard's reasons are listed once, since many entries share them. */
+export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lines: string[]; menu: Brief['menu'] } {
+  const readable = all
+    .filter(({ target }) => target === null || scope.mayRead(target) || scope.concerns(target))
+    .map((entry) => {
+      const why = scope.quote(entry.why, 400);
+      const reason = entry.target === null ? '' : shared(why, entry.target.id);
+      const change = entry.action === 'undo' && entry.value !== null ? ` (change ${scope.quote(entry.value, 40)})` : '';
+      return { entry, why, reason, does: `${scope.quote(entry.does, 130)}${change}` };
+    });
+  // Waiting and handing over are always possible, and a refused entry is the first to go.
+  const need = ({ entry }: (typeof readable)[number]) => (entry.target === null ? 0 : entry.verdict === 'deny' ? 2 : 1);
+  const byNeed = readable.toSorted((a, b) => need(a) - need(b));
+  const kept = new Set(fitting(byNeed, charsMax.entries, ({ does }) => does.length + 18));
+  const shown = readable.filter((one) => kept.has(one));
+  const reasons = commonReasons(shown.map(({ reason }) => reason));
+  const lines = shown.map(({ entry: { id, target, verdict }, does, reason }) => {
+    const number = reasons.indexOf(reason) + 1;
+    return target === null ? `${id} ${does}` : `${id} ${does}: ${verdicts[verdict]}${number > 0 ? ` R${number}` : ''}`;
+  });
+  const leftOut = readable.length - shown.length;
+  return {
+    lines: [
+      ...lines,
+      ...reasons.map((reason, index) => `R${index + 1} ${reason}`),
+      ...(leftOut > 0 ? [`(${leftOut} entries are left out)`] : []),
+    ].map(oneLine),
+    menu: shown.map(({ entry: { id, action, target, value, verdict }, why }) => ({
+      id,
+      action,
+      target: target && entityKey(target),
+      value,
+      verdict,
+      why,
+    })),
+  };
+}
+
+/** A reason without the name of its target, so that entries can share it. */
+function shared(why: string, targetId: string): string {
+  const text = why.replace(new RegExp(`(?<![\\w/-])${RegExp.escape(targetId)}(?![\\w/-])`, 'g'), 'the target');
+  return text.length > 150 ? `${text.slice(0, 149).toWellFormed()}…` : text;
+}
+
+/** The reasons that fit, the most frequent first. */
+function commonReasons(all: readonly string[]): string[] {
+  const groups = [...Map.groupBy(all.filter(Boolean), (reason) => reason)].sort(([, a], [, b]) => b.length - a.length);
+  return fitting(groups, charsMax.reasons, ([reason]) => reason.length + 5).map(([reason]) => reason);
+}
