@@ -10,6 +10,7 @@ import type { ToolFact } from '../model/investigation/investigation.ts';
 import type { Observation } from '../model/observation.ts';
 import type { PatchPreview, PatchRequest } from '../model/patches/resource-patch.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
+import type { BriefQuestion } from '../model/plans/brief.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
 import type { ClusterSnapshot } from '../model/simulation/cluster-snapshot.ts';
 import type { Statement } from '../model/statement.ts';
@@ -272,6 +273,10 @@ export interface LanguageModelRequest {
   readonly maxCompletionTokens: number;
   /** Set if the model is to read with the investigator's tools before it replies. */
   readonly investigation?: DraftBrief;
+  /** Set if `user` is a brief. The budgets of `llm.ask` apply, and the reply's texts are stored outside the journal. */
+  readonly question?: BriefQuestion;
+  /** The most tokens that it may use, if not `llm.tokensPerIncident`. */
+  readonly tokensMax?: number;
 }
 
 export type LanguageModelResponse =

@@ -32,6 +32,8 @@ export interface LlmConfig extends LlmServerConfig {
   readonly tokensPerDay: number;
   readonly draft: 'auto' | 'manual' | 'off';
   readonly leads?: boolean | undefined;
+  readonly plans?: boolean | undefined;
+  readonly planTimeoutMs?: number;
   readonly ask: {
     readonly perQuestion: LlmUsage;
     /** Replaces `perQuestion` for an incident under `investigate: always`, and for `scan --explain`. */
@@ -257,13 +259,14 @@ function compileOidc({ session: sessionMs, clientSecretFile, ...rest }: RawOidc,
 }
 
 function compileLlm(raw: NonNullable<RawConfig['llm']>, resolvePath: ResolvePath): LlmConfig {
-  const { timeout: timeoutMs, apiKeyFile, ...rest } = raw;
+  const { timeout: timeoutMs, planTimeout, apiKeyFile, ...rest } = raw;
   const ask = { ...raw.ask, ...compileBudgets(raw.ask, raw.investigate === 'always') };
   return {
     ...withResolvedPaths(rest, resolvePath),
     apiKeyFile: apiKeyFile === undefined ? null : resolvePath(apiKeyFile),
     ask,
     timeoutMs,
+    ...(planTimeout !== undefined && { planTimeoutMs: planTimeout }),
   };
 }
 

@@ -133,6 +133,17 @@ const llm = z
       .describe(
         '`true`: the model investigates before it drafts, within the budgets of `ask`, and may draft a patch; it is then sent redacted logs, specs, ConfigMaps and field diffs, also when nobody asks. `always`: it investigates at once, in every mode, whenever the rules have only a symptom or no remedy, and may also search logs, query metrics and read redacted settings',
       ),
+    plans: z
+      .boolean()
+      .optional()
+      .describe(
+        'the model plans each incident from a brief, and chooses among the actions of a menu; it is then sent names, measurements, redacted logs, settings, diffs and runbooks, also when nobody asks. It works within the budgets of `ask`, and replaces `leads` and the automatic drafts',
+      ),
+    planTimeout: durationMsSchema
+      .optional()
+      .describe(
+        'with `plans`: how long the rules wait for the model’s reply before their own order stands; default: 45s',
+      ),
     leads: z
       .boolean()
       .optional()

@@ -176,5 +176,5 @@ export function loadDiskModel(): FailureModel | undefined {
 /** Loads the LLM prompts that ship with the product. */
 export function loadPrompts(): LlmSystemPrompts {
   const read = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
-  return { system: read('system.md'), draft: read('draft.md') };
+  return { system: read('system.md'), draft: read('draft.md'), plan: read('plan.md') };
 }

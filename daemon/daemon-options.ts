@@ -14,6 +14,8 @@ export interface DaemonOptions extends AgentFiles {
   readonly integrations: readonly Integration[];
   /** Defaults to the system clock and timer. */
   readonly time?: TimeSource;
+  /** Takes the place of the client for the configured `llm` in requests without tools. */
+  readonly model?: LanguageModel | null;
   /** Shadow mode: runs alongside the active agent for comparison, without actions or notifications. */
   readonly shadows?: boolean;
   /** Lifetime of the lease in a shared database, in ms. The agent starts no action whose timeout is longer. */

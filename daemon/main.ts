@@ -82,7 +82,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     language: config.language,
     databaseGraceSeconds: options.databaseGraceSeconds,
   });
-  const model = await createLlmClientFromConfig(config);
+  const model = options.model ?? (await createLlmClientFromConfig(config));
   const keepBot =
     !(config.slack ?? config.discord) || shadows ? null : (await import('../chatops/supervise-bots.ts')).superviseBots;
   const opened = new AsyncDisposableStack();
@@ -147,7 +147,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
       onProblem: (problem) => onProblem('fleet', problem),
     });
   opened.defer(() => fleet?.close());
-  const aids = config.llm?.leads ? readingAids(() => api.acting()?.monitor) : noAids;
+  const aids = config.llm?.leads || config.llm?.plans ? readingAids(() => api.acting()?.monitor) : noAids;
   const ask = createIntegrationQueryRunner(options, { ...time, calls }, names, aids);
   const liveApi = createLiveAgentApi(createAgentState(agentOptions, options.policy), time.clock, own, ask, {
     ...investigationOptions(config, options.integrations, time),
@@ -166,7 +166,9 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   opened.defer(() => leadership.end());
   opened.defer(logUnhandledRejections(logger));
   const narrativeLanguage =
-    options.shadows || config.llm?.investigate === 'always' ? null : (config.llm?.language ?? null);
+    options.shadows || config.llm?.plans || config.llm?.investigate === 'always'
+      ? null
+      : (config.llm?.language ?? null);
   opened.defer(recordIncidentChartsAndNarratives(api, api.investigator, time, narrativeLanguage));
   opened.defer(() => api.investigator.close());
   // Load the fleet-wide policy limits before becoming active, or a plan taken over from the previous leader would be

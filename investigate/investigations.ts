@@ -103,19 +103,25 @@ export class Investigations implements Investigator {
     );
   }
 
-  /** The planner's model, extended to the requests that ask for an investigation. */
+  /** The planner's model, extended to briefs and to the requests that ask for an investigation. */
   withTools(model: LanguageModel): LanguageModel {
     return {
-      ask: (request, done, checker) =>
-        request.investigation
-          ? void this.draftPlan(request.investigation, checker).then(done)
-          : model.ask(request, done),
+      ask: (request, done, checker) => {
+        const { question, investigation } = request;
+        if (question) void this.#track(this.#drafter.answerBrief(model, request, question)).then(done);
+        else if (investigation) void this.draftPlan(investigation, checker).then(done);
+        else model.ask(request, done);
+      },
     };
   }
 
   /** Lets the LLM investigate an incident and draft its repair. The reply is only text: the planner checks and proposes it. */
   draftPlan(brief: DraftBrief, checker?: DraftChecker): Promise<LanguageModelResponse> {
-    const running = this.#drafter.draft(brief, checker).catch(
+    return this.#track(this.#drafter.draft(brief, checker));
+  }
+
+  #track(answer: Promise<LanguageModelResponse>): Promise<LanguageModelResponse> {
+    const running = answer.catch(
       ({ message }: Error): LanguageModelResponse => ({
         ok: false,
         code: 'NO_ANSWER',

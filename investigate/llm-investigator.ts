@@ -1,5 +1,6 @@
 import { redactText } from '../agent/knowledge/redact.ts';
 import { llmReplyLengthMax } from '../agent/plan/llm-ranking/reply.ts';
+import type { LanguageModelRequest } from '../agent/ports.ts';
 import type { LlmConfig } from '../config/config.ts';
 import type { LlmServerConfig } from '../config/model-server.ts';
 import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
@@ -7,7 +8,7 @@ import { type ToolName, toolsForModel } from '../model/investigation/investigati
 import { isWaiting } from '../model/time.ts';
 import type { ToolCall } from '../views/answers/tool-call.ts';
 import { sanitizeText } from '../views/query/sanitize.ts';
-import { totalLlmUsage } from './llm/budget.ts';
+import { estimatePromptTokens, exceededBudgetCode, totalLlmUsage } from './llm/budget.ts';
 import type { ClockAndTimer, LlmClient } from './llm/llm-client.ts';
 import type { ToolLoopResult } from './llm/tool-loop.ts';
 import type { LlmConversation } from './llm/turns.ts';
@@ -74,6 +75,12 @@ export class LlmInvestigator {
     const left = (what: keyof LlmUsage) => Math.max(0, Math.min(wanted[what], perDay[what] - spentToday(what)));
     const allowed = { steps: left('steps'), tokens: left('tokens'), cost: left('cost'), timeMs: left('timeMs') };
     return allowed.steps === 0 || allowed.tokens === 0 || allowed.timeMs === 0 ? 'BUDGET_DAY' : allowed;
+  }
+
+  /** The code of the budget that one request without tools could exceed; null if it fits. */
+  whyUnaffordable({ system, user, maxCompletionTokens }: LanguageModelRequest, allowed: LlmUsage): string | null {
+    const inputTokens = estimatePromptTokens(Buffer.byteLength(system + user));
+    return exceededBudgetCode([{ inputTokens, outputTokens: maxCompletionTokens }], allowed, this.access.ask.price);
   }
 
   async consult(

@@ -257,7 +257,12 @@ function reportAuditFields(
     case 'repair': {
       const { move } = record;
       const target = move.kind === 'undo' ? move.entity.id : move.workloadId;
-      return { id: record.incidentId, what: t`repair by an operator`, target, result: move.kind };
+      return {
+        id: record.incidentId,
+        what: record.isModelsChoice ? t`repair that the model chose` : t`repair by an operator`,
+        target,
+        result: move.kind,
+      };
     }
     case 'context':
       return {

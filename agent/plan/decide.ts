@@ -18,6 +18,7 @@ import { isAsReady } from './ranking/readiness.ts';
 import { discardUnreliableRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { askTwin, isAbandoned, twinAnswerTo } from './rehearsal/twin-requests.ts';
 import { isTestable } from './sources/evidence.ts';
+import { isChosenByModel } from './sources/model-choices.ts';
 import { canPlanPage } from './vetoes/should-page.ts';
 
 /** Maximum number of candidate plans that the twin rehearses for one decision. One paging plan may be added. */
@@ -41,7 +42,9 @@ function candidatesOf(
     (plan) => ![plan, ...smallerSizesOf(agent, plan)].some(({ planHash }) => refused.has(planHash)),
   );
   const [changes, pages] = [left.filter((plan) => !isPageOnlyPlan(plan)), canPage ? left.filter(isPageOnlyPlan) : []];
-  return [...changes.slice(0, candidatesMax), ...pages.slice(0, 1)];
+  // The twin rehearses the model's choice, but does not replace it with another plan.
+  const count = changes.slice(0, 1).some(isChosenByModel) ? 1 : candidatesMax;
+  return [...changes.slice(0, count), ...pages.slice(0, 1)];
 }
 
 /**
@@ -84,7 +87,7 @@ export function adopt(
   }
   const considered = plans.map((plan) => plan.planHash).join(' ');
   const isCurrent = (plan: Plan) => isPending(current) && plan.planHash === current.plan.planHash;
-  const isUnchanged = planning.considered === considered || isModelsChoice(current);
+  const isUnchanged = planning.considered === considered || (isModelsChoice(current) && !agent.options.advice?.plans);
   const keepsCurrent = shouldKeepApprovalRequest(current, plans[0], nowMs) || (isUnchanged && plans.some(isCurrent));
   if (keepsCurrent && planning.preferred === null) return;
   // An open request must not give way to a plan that turns out to be impossible.
@@ -131,7 +134,7 @@ export function unapprovedPlans(agent: AgentStateForPlanner, planning: IncidentP
     const { plan, approval } = decision;
     if (plan.incidentId !== incidentId || approval === null || plan.kind === 'proposal') continue;
     if (approval.state === 'rejected') refused.set(plan.planHash, 'rejected');
-    if (isModelsChoice(decision)) continue;
+    if (isModelsChoice(decision) && !agent.options.advice?.plans) continue;
     if (approval.state !== 'expired' || approval.atMs <= planning.rerequestedAtMs) continue;
     lastExpiredAtMs = approval.atMs;
     if (!refused.has(plan.planHash)) refused.set(plan.planHash, 'expired');

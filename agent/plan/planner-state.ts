@@ -8,6 +8,7 @@ import type { Statement } from '../../model/statement.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
 import type { PendingRankingQuery } from './llm-ranking/ranking-query.ts';
+import { createModelTurns, type ModelTurns } from './model/turns.ts';
 import type { TwinRequest } from './rehearsal/twin-requests.ts';
 import { ReviewPace } from './review-pace.ts';
 
@@ -103,6 +104,7 @@ export interface IncidentPlanning {
   /** When expired approval requests were last repeated. */
   rerequestedAtMs: number;
   readonly pace: ReviewPace;
+  readonly turns: ModelTurns;
   watch: RepairWatch | null;
   optionsReviewed: { readonly current: DecisionId | null; readonly atMs: number };
 }
@@ -155,6 +157,7 @@ export function incidentPlanningOf({ byIncident: deliberations }: Planner, incid
     preferred: null,
     rerequestedAtMs: Number.NEGATIVE_INFINITY,
     pace: new ReviewPace(),
+    turns: createModelTurns(),
     watch: null,
     optionsReviewed: { current: null, atMs: Number.NEGATIVE_INFINITY },
   };

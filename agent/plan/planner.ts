@@ -8,9 +8,11 @@ import { readsEvidence } from '../guard/rules.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import type { StepLog } from '../step-log.ts';
+import { candidateOf } from './candidate.ts';
 import { adopt, dropCurrent, isPermanentlyDenied, unapprovedPlans } from './decide.ts';
 import { applyLlmRankings, requestLlmRankings } from './llm-ranking/llm-ranking.ts';
 import { isInLlmPreferenceWindow, isModelsChoice } from './llm-ranking/preference.ts';
+import { askModelToPlan } from './model/trigger.ts';
 import { recordOptions } from './options.ts';
 import { isApprovalAwaitingEngine, isApprovedAndWaiting, isRequestAwaitingWarmUp } from './pending-approval.ts';
 import { causeKeyOf } from './plan-effects.ts';
@@ -19,12 +21,15 @@ import { currentDecision, type IncidentPlanning, incidentPlanningOf, isPending }
 import { finalizePlan, type PlanDraft } from './playbooks/bind-playbook.ts';
 import { planWithPrior } from './ranking/priors.ts';
 import { rankCandidates } from './ranking/rank.ts';
+import { runsUnattended } from './ranking/readiness.ts';
 import { repeatRehearsals } from './rehearsal/repeat-rehearsals.ts';
 import { hasStaleRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { recordsOfIncident, surroundingsOf } from './review-pace.ts';
 import { isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
-import { situationOf } from './situation.ts';
+import { type Situation, situationOf } from './situation.ts';
+import { countedRepairOf } from './sources/counted-repairs.ts';
 import { awaitPatchPreview, storePatchPreviews } from './sources/finding-patches.ts';
+import { isChosenByModel } from './sources/model-choices.ts';
 import { repairToLearn, watchForRepair } from './sources/repair-watch.ts';
 import { proposeCandidates } from './sources/source-table.ts';
 import { isStopgapInsufficient } from './stopgap.ts';
@@ -49,6 +54,7 @@ export function makePlans(
   );
   applyLlmRankings(agent, log, nowMs, inputs);
   storePatchPreviews(agent.planner, inputs);
+  askModelToPlan(agent, log, nowMs);
   planOpenIncidents(agent, log, nowMs);
   requestLlmRankings(agent, log, nowMs);
   repeatRehearsals(agent, log, nowMs);
@@ -69,20 +75,35 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     if (agent.options.rehearses && hasStaleRehearsal(agent, log, planning, nowMs))
       dropCurrent(agent, log, planning, nowMs, statement('rehearsal-outdated'));
     const awaitsPreview = awaitPatchPreview(agent, log, planning, nowMs);
-    const { pace, pending, preferred, patch } = planning;
+    const { pace, pending, preferred, patch, turns } = planning;
     const records = recordsOfIncident(agent, incident.id, currentDecision(agent.knowledge, planning));
-    pace.update([...records, pending, preferred, patch?.preview], surroundingsOf(agent, nowMs), nowMs);
+    const ofModel = [preferred, turns.current, turns.ledBy, agent.knowledge.drafts.get(incident.id)];
+    pace.update([...records, ...ofModel, pending, patch?.preview], surroundingsOf(agent, nowMs), nowMs);
     if (!awaitsPreview && !pace.isResting) review(agent, log, incident, nowMs);
   }
   for (const planning of agent.planner.byIncident.values()) {
     const incident = agent.knowledge.incidents.get(planning.incidentId);
     if (incident?.resolvedAtMs == null) continue;
-    const repair = planning.watch && repairToLearn(agent, incident, planning.watch, nowMs);
-    if (repair) log.note(repair);
-    planning.watch = null;
+    learnRepair(agent, log, incident, planning, nowMs);
     if (isIncidentPlanUnderWay(agent, planning, nowMs)) continue;
     dropCurrent(agent, log, planning, nowMs, statement('incident-over', { incident: incident.id }));
   }
+}
+
+/** Journals what ended a resolved incident. The model's choice is judged first, which may outlast the incident. */
+function learnRepair(
+  agent: AgentStateForPlanner,
+  log: StepLog,
+  incident: Incident,
+  planning: IncidentPlanning,
+  nowMs: number,
+): void {
+  const { watch } = planning;
+  const current = currentDecision(agent.knowledge, planning);
+  if (watch === null || (current !== null && isChosenByModel(current.plan) && agent.executions.has(current.id))) return;
+  const repair = countedRepairOf(agent, incident, watch, nowMs) ?? repairToLearn(agent, incident, watch, nowMs);
+  if (repair) log.note(repair);
+  planning.watch = null;
 }
 
 /** Falls back to the rule-based plan if the LLM-preferred one is denied or has not started in time. */
@@ -93,7 +114,7 @@ function dropStalledPreference(
   nowMs: number,
 ): void {
   const current = currentDecision(agent.knowledge, planning);
-  if (current === null || !isModelsChoice(current) || current.outcome !== null) return;
+  if (current === null || !isModelsChoice(current) || current.outcome !== null || agent.options.advice?.plans) return;
   if (isInLlmPreferenceWindow(agent.knowledge, current, nowMs) && !isPermanentlyDenied(agent, current.plan, nowMs))
     return;
   dropCurrent(agent, log, planning, nowMs, statement('preferred-plan-stalled'));
@@ -119,6 +140,8 @@ function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, n
     dropCurrent(agent, log, planning, nowMs, statement('trust-changed'));
     // In this pass, or weaker evidence would delay the plan.
     review(agent, log, incident, nowMs);
+  } else if (isPending(last) && isProvenWithoutModel(last, situation, drafts)) {
+    dropCurrent(agent, log, planning, nowMs, statement('trust-changed'));
   } else if (isPending(last) && hasTimingChanged(last, drafts)) {
     dropCurrent(agent, log, planning, nowMs, statement('rehearsal-outdated'));
   } else {
@@ -157,6 +180,16 @@ function hasBecomeFact(current: Decision | null, drafts: readonly PlanDraft[]): 
   const { plan } = current;
   const same = !isModelsChoice(current) && !isDraftedFromFacts({ plan }).holds ? redraftOf(plan, drafts) : undefined;
   return same !== undefined && isDraftedFromFacts({ plan: same }).holds;
+}
+
+/** Whether the rules could now run unattended what the model chose, and what would otherwise go on asking. */
+function isProvenWithoutModel({ plan }: Decision, situation: Situation, drafts: readonly PlanDraft[]): boolean {
+  if (!isChosenByModel(plan) || !situation.agent.options.advice?.plans) return false;
+  const same = redraftOf(
+    plan,
+    drafts.filter((draft) => !isChosenByModel(draft)),
+  );
+  return same !== undefined && runsUnattended(candidateOf({ draft: same }, { ...situation, last: null }));
 }
 
 const redraftOf = ({ decisionId, revision, planHash }: Plan, drafts: readonly PlanDraft[]): Plan | undefined =>

@@ -1,13 +1,13 @@
+import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
 import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
 import { recall } from '../../agent/knowledge/recall.ts';
-import { owningTeamOf } from '../../agent/monitor/domains.ts';
-import { isInInventory } from '../../agent/monitor/inventory-index.ts';
-import { workloadOrSelf } from '../../agent/plan/proposals/hard-incidents.ts';
-import type { DraftChecker, LanguageModelResponse } from '../../agent/ports.ts';
+import { readerOfTeams, teamsOfIncident } from '../../agent/plan/model/team-reader.ts';
+import type { DraftChecker, LanguageModel, LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { DraftBrief } from '../../model/investigation/investigated-draft.ts';
-import type { InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
+import type { InvestigationToolCall, LlmUsage, ToolFact } from '../../model/investigation/investigation.ts';
+import type { BriefQuestion } from '../../model/plans/brief.ts';
 import { sum } from '../../model/statistics.ts';
 import { dayMs } from '../../model/time.ts';
 import type { InvestigationStore } from '../../stores/investigations-sqlite.ts';
@@ -16,10 +16,11 @@ import type { ToolCall } from '../../views/answers/tool-call.ts';
 import { type InvestigationView, investigatedIncidentOf, investigationView } from '../../views/investigation.ts';
 import type { QueryContext } from '../../views/query/query-context.ts';
 import type { ReadAccess } from '../../views/query/read-access.ts';
-import { incidentEntities } from '../../views/query/related-incidents.ts';
+import { totalLlmUsage } from '../llm/budget.ts';
 import type { LlmInvestigator } from '../llm-investigator.ts';
 import { parseQuestion } from '../questions/parse-question.ts';
 import { ruleBasedAnswer } from '../questions/rule-based-answer.ts';
+import { briefAsToolResult, reportOfBriefReply } from './answer-brief.ts';
 import { DraftSession } from './draft-session.ts';
 import { earlierFindings } from './earlier-findings.ts';
 import { failingInstances } from './opening.ts';
@@ -64,6 +65,51 @@ export class Drafter {
     }
   }
 
+  /** Sends a brief in one request without tools, within the budgets of `llm.ask`, and keeps what the model found. */
+  async answerBrief(
+    model: LanguageModel,
+    request: LanguageModelRequest,
+    question: BriefQuestion,
+  ): Promise<LanguageModelResponse> {
+    const { consultant, store, signal, onProblem } = this.#parts;
+    const context = this.#parts.context();
+    const incident = context.knowledge.incidents.get(question.incidentId);
+    if (consultant === null || incident === undefined)
+      return { ok: false, code: consultant ? 'INCIDENT_NOT_OPEN' : 'NO_MODEL', message: '', model: 'none' };
+    const failure = (code: string) => ({ ok: false, code, message: '', model: consultant.access.model }) as const;
+    const startMs = context.nowMs;
+    const allowed = consultant.allowance((what) => store.spentSince(startMs - dayMs, what));
+    if (typeof allowed === 'string') return failure(allowed);
+    const tooDear = consultant.whyUnaffordable(request, allowed);
+    if (tooDear !== null) return failure(tooDear);
+    const number = store.begin(`draft ${incident.id}`, startMs, allowed);
+    if (number === null) return failure('BUDGET_NOT_KEPT');
+    const replied = Promise.withResolvers<LanguageModelResponse>();
+    const cancel = () => replied.resolve(failure('CANCELLED'));
+    signal.addEventListener('abort', cancel, { once: true });
+    this.#running.add(incident.id);
+    model.ask({ ...request, tokensMax: allowed.tokens }, replied.resolve);
+    const answer = await replied.promise;
+    this.#running.delete(incident.id);
+    signal.removeEventListener('abort', cancel);
+    const report = reportOfBriefReply(answer, question, request.user);
+    if (report)
+      store.saveReport(incident, startMs, {
+        ...report,
+        readFrom: [...teamsOfIncident(context.knowledge, context.inventory, incident).values()],
+      });
+    const endMs = consultant.nowMs();
+    const tokens = { inputTokens: answer.promptTokens ?? 0, outputTokens: answer.completionTokens ?? 0 };
+    const steps = [{ startMs, endMs, ...tokens, problem: answer.ok ? null : answer.code }];
+    const spent = { ...totalLlmUsage(steps, consultant.access.ask.price), timeMs: endMs - startMs };
+    const looks = [{ ...briefAsToolResult(request.user), startMs, endMs: startMs }];
+    const transcriptId = this.#keepTranscript(context, incident, number, { looks, steps, spent });
+    if (answer.ok) return { ...answer, transcriptId };
+    // The server's message may repeat the brief, so it stays out of the journal.
+    if (answer.message) onProblem(`the model failed with ${answer.code}: ${answer.message}`);
+    return { ...answer, message: transcriptId, transcriptId };
+  }
+
   view(id: IncidentId, reader: ReadAccess): InvestigationView | null {
     const { context, store, consultant } = this.#parts;
     const recent = context().knowledge;
@@ -84,7 +130,7 @@ export class Drafter {
     brief: DraftBrief,
     checker: DraftChecker | undefined,
   ): Promise<LanguageModelResponse> {
-    const { store, signal, onProblem, onTranscript } = this.#parts;
+    const { store, signal, onProblem } = this.#parts;
     const context = this.#parts.context();
     const { nowMs: atMs } = context;
     const { model } = consultant.access;
@@ -105,28 +151,42 @@ export class Drafter {
     if (number === null) return { ok: false, code: 'BUDGET_NOT_KEPT', message: '', model };
     const { reply, steps, spent, shown, subjects } = await session.run(brief, allowed, signal, checker);
     save();
-    const focus = parseQuestion(question, context, null);
-    const ruled = ruleBasedAnswer(context, focus, []);
-    const answer = { ...ruled, id: `Q-${number}`, tokens: spent.tokens, cost: spent.cost };
-    const transcript = { atMs, question, focus, looks: [...session.looks], ruled, exchange: null, steps, answer };
-    store.end(number, spent, transcript);
-    onTranscript(transcript);
+    const transcriptId = this.#keepTranscript(context, incident, number, { looks: [...session.looks], steps, spent });
     const promptTokens = sum(steps.map(({ inputTokens }) => inputTokens));
-    const usage = { model, promptTokens, completionTokens: spent.tokens - promptTokens, transcriptId: answer.id };
+    const usage = { model, promptTokens, completionTokens: spent.tokens - promptTokens, transcriptId };
     if ('text' in reply) return { ok: true, reply: reply.text, shown, ...(subjects && { subjects }), ...usage };
     // The server's message may repeat the prompt, so it stays out of the journal.
     if (reply.reason) onProblem(`the model failed with ${reply.problem}: ${reply.reason}`);
     const { tokens, cost } = consultant.investigationBudget;
     const isDaySpent = /^BUDGET_(TOKENS|COST)$/.test(reply.problem) && (allowed.tokens < tokens || allowed.cost < cost);
-    return { ok: false, code: isDaySpent ? 'BUDGET_DAY' : reply.problem, message: answer.id, ...usage };
+    return { ok: false, code: isDaySpent ? 'BUDGET_DAY' : reply.problem, message: transcriptId, ...usage };
+  }
+
+  /** Settles the reserved budget and stores the transcript, whose id it returns. */
+  #keepTranscript(
+    context: QueryContext,
+    { id: question }: Incident,
+    number: number,
+    { looks, steps, spent }: Pick<InvestigationTranscript, 'looks' | 'steps'> & { readonly spent: LlmUsage },
+  ): string {
+    const focus = parseQuestion(question, context, null);
+    const ruled = ruleBasedAnswer(context, focus, []);
+    const answer = { ...ruled, id: `Q-${number}`, tokens: spent.tokens, cost: spent.cost };
+    const transcript = { atMs: context.nowMs, question, focus, looks, ruled, exchange: null, steps, answer };
+    this.#parts.store.end(number, spent, transcript);
+    this.#parts.onTranscript(transcript);
+    return answer.id;
   }
 
   async #begin(consultant: LlmInvestigator, incident: Incident, { actions }: DraftBrief): Promise<OpenInvestigation> {
     const { context, callTool, store } = this.#parts;
     const { knowledge, inventory } = context();
     for (const id of this.#open.keys()) if (knowledge.incidents.get(id)?.resolvedAtMs !== null) this.#open.delete(id);
-    const teams = teamsOf(context(), incident);
-    const reader = (): ReadAccess => ({ ...teamReadAccess(context(), teams), mayInspect: consultant.isAlways });
+    const teams = teamsOfIncident(knowledge, inventory, incident);
+    const reader = (): ReadAccess => ({
+      ...readerOfTeams(context().inventory, teams),
+      mayInspect: consultant.isAlways,
+    });
     const naming = actions && {
       earlier: earlierFindings(context(), incident, (other) => store.report(other), reader()),
       subjectsOf: (shown: readonly ToolFact[]) => subjectsOf(shown, context().inventory, reader()),
@@ -151,26 +211,4 @@ export class Drafter {
     await session.open({ entity, incident: incident.id, namespace, alertRules, failing }, inventory);
     return { session, teams };
   }
-}
-
-function teamsOf({ knowledge, inventory }: QueryContext, incident: Incident): Map<string, EntityRef> {
-  const teams = new Map<string, EntityRef>();
-  for (const entity of incidentEntities(knowledge, incident)) {
-    const team = owningTeamOf(entity, inventory)?.team;
-    // A workload outlives its instances, and only the owner of an entity that exists is known.
-    if (team !== undefined && teams.get(team)?.kind !== 'workload') teams.set(team, workloadOrSelf(entity, inventory));
-  }
-  return teams;
-}
-
-/** The model reads what an operator of the incident's teams may read, so no log line can send it into another team's data. */
-function teamReadAccess({ inventory }: QueryContext, teams: OpenInvestigation['teams']): ReadAccess {
-  return {
-    id: 'agent',
-    mayRead(entity) {
-      if (entity === null || inventory === null || !inventory.domains?.length) return inventory !== null;
-      const owner = owningTeamOf(entity, inventory);
-      return owner === null ? entity.kind !== 'resource' && isInInventory(entity, inventory) : teams.has(owner.team);
-    },
-  };
 }

@@ -1,3 +1,4 @@
+import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
 import { workloadOrSelf } from '../../agent/plan/proposals/hard-incidents.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -6,7 +7,6 @@ import { dayMs } from '../../model/time.ts';
 import { investigationView } from '../../views/investigation.ts';
 import type { QueryContext } from '../../views/query/query-context.ts';
 import type { ReadAccess } from '../../views/query/read-access.ts';
-import { incidentEntities } from '../../views/query/related-incidents.ts';
 
 const findingsMax = 2;
 /** Each costs a read of the store. */

@@ -20,7 +20,8 @@ const command =
 const schemeOfService =
   /\b([a-z][a-z0-9+]*):\/\/(?=[\w-]+(?:(?:\.[\w-]+)*\.(?:svc|local))?(?::\d+)?\.?(?:[/\s;,'"`)]|$))/gi;
 
-function displayable(text: string): string {
+/** The model's text without secrets, links and commands. */
+export function displayable(text: string): string {
   const plain = sanitizeLlmText(redactText(text.slice(0, 4 * draftCauseCharsMax)).replace(schemeOfService, '$1[:]//'));
   return plain.replace(command, '[command]').slice(0, draftCauseCharsMax);
 }

@@ -15,9 +15,17 @@ const replyCharsMax = 64 * 1024;
  * codes, never thrown.
  */
 export function createChatLanguageModel(options: ChatModelOptions, time: ClockAndTimer): LanguageModel {
-  const { model, tokensPerIncident: tokensMax } = options;
+  const { model } = options;
   let client: LlmClient | undefined;
-  async function answer({ system, user, replySchema, timeoutMs, maxCompletionTokens }: LanguageModelRequest) {
+  async function answer(request: LanguageModelRequest) {
+    const {
+      system,
+      user,
+      replySchema,
+      timeoutMs,
+      maxCompletionTokens,
+      tokensMax = options.tokensPerIncident,
+    } = request;
     // Imported lazily: LangChain takes about 0.3 s and 80 MB to load, which is wasted if no LLM is used.
     const [{ HumanMessage, SystemMessage }, { requestCompletion }, { LlmClient }] = await Promise.all([
       import('@langchain/core/messages'),

@@ -1,3 +1,4 @@
+import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 import type { ToolName } from '../../model/investigation/investigation-tools.ts';
@@ -5,7 +6,7 @@ import { answerLanguage } from '../../views/answers/answer-parts.ts';
 import type { QuestionFocus } from '../../views/answers/investigator.ts';
 import { isCommonWord, isInNamespace, isNamespace } from '../../views/query/names.ts';
 import type { QueryContext } from '../../views/query/query-context.ts';
-import { incidentEntities, relatedIncidents } from '../../views/query/related-incidents.ts';
+import { relatedIncidents } from '../../views/query/related-incidents.ts';
 import { findIncidentByReference } from '../tools/run-tool.ts';
 import { intents } from './intents.ts';
 import { questionSubject } from './question-subject.ts';

@@ -1,3 +1,4 @@
+import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { defaultSkipLlmConfidence } from '../../agent/plan/llm-ranking/llm-ranking.ts';
 import { type Condition, formatEngineObjectRef } from '../../model/conditions/condition.ts';
@@ -18,12 +19,7 @@ import type { QuestionFocus } from '../../views/answers/investigator.ts';
 import type { ToolCall } from '../../views/answers/tool-call.ts';
 import { conditionFixSteps, nextStepsForOpenIncident } from '../../views/query/next-steps.ts';
 import type { QueryContext } from '../../views/query/query-context.ts';
-import {
-  incidentCauseText,
-  incidentEntities,
-  incidentStartMs,
-  relatedIncidents,
-} from '../../views/query/related-incidents.ts';
+import { incidentCauseText, incidentStartMs, relatedIncidents } from '../../views/query/related-incidents.ts';
 import { sanitizeText } from '../../views/query/sanitize.ts';
 import { incidentCause, incidentLocationKey } from '../../views/query/similar-incidents.ts';
 import { proximityToQueriedEntity } from '../../views/query/tool-scope.ts';

@@ -1,4 +1,4 @@
-import type { EntityRef } from '../entity.ts';
+import type { EntityRef, IncidentId } from '../entity.ts';
 import type { Statement } from '../statement.ts';
 import type { VerdictEffect } from '../verdict.ts';
 
@@ -59,4 +59,17 @@ export interface ModelAdvice {
   readonly choices: readonly MenuChoice[];
   /** The entries that would do harm. */
   readonly ruledOut: readonly MenuChoice[];
+}
+
+/** What a reply to a brief is checked against. */
+export interface BriefQuestion {
+  readonly incidentId: IncidentId;
+  /** The entries that the brief shows, each with what it does in plain English. */
+  readonly menu: readonly (MenuChoice & { readonly id: string; readonly does: string })[];
+  /** The workloads of the brief and their replicas, which the model may blame. */
+  readonly subjects: readonly EntityRef[];
+  /** A failure is forecast, so the model may choose an action although no work is harmed yet. */
+  readonly isPredicted: boolean;
+  /** The brief quotes settings and inspections, which not every reader may see. */
+  readonly inspects: boolean;
 }

@@ -51,13 +51,14 @@ export const optionKeyOf = ({ steps }: Pick<PlanOption, 'steps'>): string =>
     .sort()
     .join();
 
-/** An operator's change after which an incident recovered. */
+/** An operator's change after which an incident recovered, or a move of the model that counted work has confirmed. */
 export interface ManualRepair {
   readonly type: 'repair';
   readonly incidentId: IncidentId;
   readonly atMs: number;
   readonly changedAtMs: number;
   readonly move: Move | UndoMove;
+  readonly isModelsChoice?: true;
   /** What was seen before the change, as keys that name no instance. */
   readonly symptoms: readonly string[];
   readonly causes: readonly string[];

@@ -1,3 +1,4 @@
+import { conditionEntitiesOf } from '../../agent/knowledge/incident-entities.ts';
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
@@ -53,17 +54,6 @@ function isRehearsedAsCostless(knowledge: Knowledge, incident: Incident): boolea
   const rehearsal = incidentDecisions(knowledge, incident).findLast(({ plan }) => !isPageOnlyPlan(plan))?.plan
     .rehearsal;
   return rehearsal?.status === 'rehearsed' && rehearsal.doNothing[1] === 0;
-}
-
-/** The entities involved in the problems that engines reported for this incident: those at fault and those affected. */
-function conditionEntitiesOf({ signals }: Knowledge, { signalIds }: Incident): EntityRef[] {
-  return signalIds.flatMap((id) => signals.get(id)?.condition ?? []).flatMap((one) => [one.entity, ...one.explains]);
-}
-
-/** All entities involved in an incident. */
-export function incidentEntities(knowledge: Knowledge, incident: Incident): EntityRef[] {
-  const signalled = incident.signalIds.flatMap((id) => knowledge.signals.get(id)?.entity ?? []);
-  return [incident.entity, ...signalled, ...conditionEntitiesOf(knowledge, incident)];
 }
 
 /** Whether two instances are in different namespaces. Such instances count as unrelated even if they share a node. */

@@ -14,8 +14,10 @@ import { isReversible } from './trust.ts';
  */
 
 export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
-  const { proposal, steps, rehearsal, graphRehearsal } = context.plan;
-  if (proposal === undefined || proposal.source === 'person') return [];
+  const { proposal, move, steps, rehearsal, graphRehearsal } = context.plan;
+  // A general move that the model chose from the menu has the bounds of a move that it proposes.
+  const source = move?.source === 'model' ? move.source : proposal?.source;
+  if (source === undefined || source === 'person') return [];
   const riskOf = ({ action }: (typeof steps)[number]) => actionEntryOf(action).risk;
   const severe = steps.find((step) => riskOf(step) === 'severe');
   if (severe !== undefined)
@@ -27,7 +29,7 @@ export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
         statement('machine-severe', { action: severe.action.name }),
       ),
     ];
-  const namesMoves = proposal.source === 'model' && context.policy.modelMoves;
+  const namesMoves = source === 'model' && context.policy.modelMoves;
   const harms = namesMoves ? checkModelMoves(context) : [];
   if (harms.length > 0) return harms;
   if (isWorseThanDoingNothing(rehearsal))

@@ -57,7 +57,7 @@ interface LlmRankingScope {
  */
 export function requestLlmRankings(agent: LlmRankingScope, log: StepLog, nowMs: number): void {
   const { advice: llmOptions } = agent.options;
-  if (llmOptions === null) return;
+  if (llmOptions === null || llmOptions.plans) return;
   const wasAsked = (id: DecisionId) =>
     agent.planner.pendingRankings.has(id) || agent.knowledge.decisions.get(id)?.advice != null;
   for (const incident of openIncidents(agent.knowledge)) {

@@ -5,6 +5,8 @@ export interface LlmSystemPrompts {
   readonly system: string;
   /** The system prompt for drafting plans. */
   readonly draft?: string;
+  /** The system prompt for planning from a brief. */
+  readonly plan?: string;
 }
 
 export type LlmLanguage = 'en' | 'ko';

@@ -1,4 +1,3 @@
-import { changeHeading } from '../../../model/changes/change-lines.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
@@ -6,7 +5,7 @@ import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import type { Situation } from '../situation.ts';
 import { changesUndoneBy } from '../sources/draft-choice.ts';
 
-const stepsNamedMax = 3;
+const namedMax = 3;
 
 /**
  * What an entry of the menu does, in a few words.
@@ -19,12 +18,15 @@ export function describeChoice(
 ): Statement {
   const id = target?.id ?? '';
   const steps = statement('each', {
-    all: draft?.steps.slice(0, stepsNamedMax).map((step) => statement('action', { spec: step.action })) ?? [],
+    all: draft?.steps.slice(0, namedMax).map((step) => statement('action', { spec: step.action })) ?? [],
   });
   switch (action) {
     case 'undo': {
-      const all = changesUndoneBy(situation, value).map(changeHeading);
-      return all.length === 0 ? steps : templated(phrase('undo: {0}'), statement('each', { all }));
+      const changes = changesUndoneBy(situation, value);
+      const ids = changes.map((change) => change.id).join(', ');
+      const paths = [...new Set(changes.flatMap(({ fields }) => fields.map(({ path }) => path)))];
+      const what = paths.slice(0, namedMax).join(', ') || changes[0]?.verb;
+      return what === undefined ? steps : templated(phrase('undo {0} on {1} ({2})'), ids, id, what);
     }
     case 'start':
       return templated(phrase('start the stopped replicas of {0}'), id);

@@ -1,5 +1,6 @@
 import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
+import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { dayMs } from '../../../model/time.ts';
@@ -15,9 +16,13 @@ const sizeFactors = [2, 4];
 const replicasListedMax = 3;
 const undosMax = 8;
 
-export function choicesForWorkload(scope: Fault, workloadId: string): MenuChoice[] {
+/** `isLargerSize` marks the second step of a size, which is the first to be left off a long menu. */
+export function choicesForWorkload(scope: Fault, workloadId: string): (MenuChoice & { isLargerSize?: boolean })[] {
   const { agent, topology, facts } = scope;
   const target = workloadRef(workloadId);
+  const basics = (['start', 'restart'] as const).map((action) => ({ action, target, value: null }));
+  // The monitoring does none of the application's work, so more of it cures nothing.
+  if (infrastructureName.test(workloadId)) return basics;
   const sizes = {
     scale: topology.workloads.get(workloadId)?.desired ?? 0,
     memory: limitOf(facts, workloadId, 'memory'),
@@ -27,13 +32,19 @@ export function choicesForWorkload(scope: Fault, workloadId: string): MenuChoice
     (action) => action.for.length === 0 && declaredWorkloadId(action, topology.inventory) === workloadId,
   );
   return [
-    { action: 'start', target, value: null },
-    { action: 'restart', target, value: null },
+    ...basics,
     ...replicasToList(scope, workloadId).map(
       ({ id }): MenuChoice => ({ action: 'restart', target: { kind: 'instance', id }, value: null }),
     ),
     ...(['scale', 'memory', 'cpu'] as const).flatMap((action) =>
-      sizes[action] > 0 ? sizeFactors.map((factor) => ({ action, target, value: `${factor * sizes[action]}` })) : [],
+      sizes[action] > 0
+        ? sizeFactors.map((factor, step) => ({
+            action,
+            target,
+            value: `${factor * sizes[action]}`,
+            isLargerSize: step > 0,
+          }))
+        : [],
     ),
     ...ownersActions.map(({ name }): MenuChoice => ({ action: 'custom', target, value: name })),
   ];

@@ -15,7 +15,7 @@ import { describeChoice } from './describe-choice.ts';
 import { choicesForWorkload, undoChoices } from './general-choices.ts';
 
 /** Bounds the size of the brief, and the number of plans that the guard evaluates for it. */
-const entriesMax = 70;
+const entriesMax = 64;
 
 type Ruling = Pick<MenuEntry, 'verdict' | 'why'>;
 
@@ -38,15 +38,23 @@ export function menuOf(situation: Situation, workloadIds: readonly string[]): re
   // The plans of the rules keep the place of their general twin, so that the order does not suggest a culprit.
   const ownPlans = planned.filter((choice) => !general.some((other) => isSameChoice(choice, other)));
   const unattended = applyVetoes(ofRules, situation).kept.filter(runsUnattended);
-  const entries = [...ownPlans, ...general]
-    .filter((choice, index, all) => all.findIndex((other) => isSameChoice(choice, other)) === index)
+  const all: readonly (MenuChoice & { isLargerSize?: boolean })[] = [...ownPlans, ...general].filter(
+    (choice, index, list) => list.findIndex((other) => isSameChoice(choice, other)) === index,
+  );
+  const entries = all
+    .toSorted((a, b) => Number(a.isLargerSize ?? false) - Number(b.isLargerSize ?? false))
     .values()
     .flatMap((choice) => {
       const ruling = rulingOn(choice, situation, ofRules, unattended);
-      const known = ofRules.find(({ draft }) => isSameChoice(choiceOf(draft, topology), choice));
-      return ruling === null ? [] : [{ ...choice, ...ruling, does: describeChoice(choice, situation, known?.draft) }];
+      return ruling === null || (choice.isLargerSize && ruling.verdict === 'deny') ? [] : [{ choice, ruling }];
     })
-    .take(entriesMax);
+    .take(entriesMax)
+    .toArray()
+    .sort((a, b) => all.indexOf(a.choice) - all.indexOf(b.choice))
+    .map(({ choice: { isLargerSize: _, ...choice }, ruling }) => {
+      const known = ofRules.find(({ draft }) => isSameChoice(choiceOf(draft, topology), choice));
+      return { ...choice, ...ruling, does: describeChoice(choice, situation, known?.draft) };
+    });
   const passive = (['wait', 'hand-over'] as const).map((action) => {
     const choice = { action, target: null, value: null };
     return { ...choice, ...alwaysPossible, does: describeChoice(choice, situation) };

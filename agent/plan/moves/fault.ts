@@ -24,12 +24,12 @@ export interface Fault extends ProposalContext {
   readonly onsetMs: number;
 }
 
-const forecasts: readonly Signal['kind'][] = ['trend-to-limit', 'slo-at-risk'];
+export const isForecast = ({ kind }: Signal): boolean => kind === 'trend-to-limit' || kind === 'slo-at-risk';
 
 /** Whether a signal is of a kind that a general move may cure. One failed replica is, though its peers keep work from harm. */
 export function callsForRepair(services: ServiceScope, signal: Signal): boolean {
   const { kind, condition, severity } = signal;
-  if (severity === 'info' || isPushed(signal) || forecasts.includes(kind)) return false;
+  if (severity === 'info' || isPushed(signal) || isForecast(signal)) return false;
   if (condition !== undefined) return !condition.advisory && condition.dueAtMs === undefined;
   return (
     signalTraits[kind].instance !== undefined ||

@@ -24,14 +24,15 @@ export const isStuck = (fault: Fault, id: string): boolean =>
 /** An exporter also gets no answer if its login is refused, so a client that still works proves more. */
 export function stillServes(fault: Fault, id: string): boolean {
   const members = membersOf(fault, id);
-  const { services, onsetMs } = fault;
-  const works = (client: string) =>
-    workHealthOf(services, client, 0, onsetMs)?.state === 'good' && vitalsAt(services, client).donePerS > 0;
+  const works = (client: string) => getsWorkDone(fault, client);
   return (
     members.some(isInstanceReady) &&
-    (members.length > 1 || !isStuck(fault, id) || callersOf(services.topology, id).some(works))
+    (members.length > 1 || !isStuck(fault, id) || callersOf(fault.services.topology, id).some(works))
   );
 }
+
+export const getsWorkDone = ({ services, onsetMs }: Fault, id: string): boolean =>
+  workHealthOf(services, id, 0, onsetMs)?.state === 'good' && vitalsAt(services, id).donePerS > 0;
 
 /** Where demand is not measured, a surge shows in most of the steady counters, and stops none of them. */
 export function countsMoreWork({ services, symptoms, onsetMs }: Fault, id: string): boolean {

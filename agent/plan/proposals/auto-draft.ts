@@ -35,7 +35,7 @@ const atOnceMs = 3_000;
  */
 export function draftForStalledIncidents(agent: AgentStateForProposals, log: StepLog, nowMs: number): void {
   const isAlways = agent.options.advice?.investigate === 'always';
-  if (agent.options.advice?.draft !== 'auto' && !isAlways) return;
+  if (agent.options.advice?.plans || (agent.options.advice?.draft !== 'auto' && !isAlways)) return;
   const { idleSinceMs } = agent.proposals;
   const idle = openIncidents(agent.knowledge)
     .filter((incident) => wantsDraft(agent, incident, nowMs))

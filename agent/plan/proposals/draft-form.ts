@@ -1,5 +1,7 @@
+import type { EntityRef } from '../../../model/entity.ts';
 import type { DraftDiff } from '../../../model/investigation/investigated-draft.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
+import type { ModelAdvice } from '../../../model/plans/brief.ts';
 import type { Proposal } from '../../../model/plans/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
@@ -16,7 +18,15 @@ export interface DraftRefusal extends ProposalRefusal {
   readonly steps?: readonly string[];
 }
 
-/** How a draft is asked for and read: anonymised, or after an investigation. `draft.ts` does the rest for both. */
+/** A valid reply to a brief. The planner reads it from the journal, so nothing is submitted. */
+export interface AdviceReading {
+  readonly advice: ModelAdvice;
+  readonly culprit: EntityRef | undefined;
+  /** The request with tools that follows, if the model has asked to read more. */
+  readonly next: DraftForm | null;
+}
+
+/** How the model is asked, and how its reply is read. `draft.ts` does the rest for every form. */
 export interface DraftForm {
   readonly request: LanguageModelRequest;
   /** Gives a plan that is ready to submit, or a proposal that first needs a dry run. */
@@ -24,7 +34,7 @@ export interface DraftForm {
     answer: LanguageModelResponse & { readonly ok: true },
     context: ProposalContext,
     proposer: Omit<Proposer, 'reason'>,
-  ): { readonly plan: Plan; readonly why: Statement } | Proposal | DraftRefusal;
+  ): { readonly plan: Plan; readonly why: Statement } | AdviceReading | Proposal | DraftRefusal;
   /** The form of the request that asks for a correction. */
   corrected(refusal: DraftRefusal): DraftForm;
 }

@@ -31,7 +31,7 @@ export function draftInTheWayOf(
     .filter(({ checking }) => checking?.waitsSinceMs === undefined)
     .map(({ incidentId }) => incidentId);
   if (working.includes(id)) return id;
-  if (!options.advice?.investigate) return null;
+  if (!options.advice?.investigate && !options.advice?.plans) return null;
   return (
     working.filter((other) => (knowledge.incidents.get(other)?.severity ?? severity) <= severity)[atOnceMax - 1] ?? null
   );
@@ -44,7 +44,8 @@ export function retryOfFailedDraft(
   code: string,
   nowMs: number,
 ): { readonly retryAtMs: number } | null {
-  const isAutomatic = advice?.investigate === 'always' || (advice?.investigate && advice.draft === 'auto');
+  const isAutomatic =
+    advice?.plans || advice?.investigate === 'always' || (advice?.investigate && advice.draft === 'auto');
   const rule = retries.find(({ codes }) => codes.test(code));
   const earlier = knowledge.drafts.get(incidentId)?.filter(({ draft }) => draft?.retryAtMs !== undefined).length ?? 0;
   if (!isAutomatic || rule === undefined || earlier >= rule.max) return null;

@@ -1,20 +1,22 @@
 import type { CommandResult } from '../../../model/command.ts';
+import type { IncidentId } from '../../../model/entity.ts';
 import { objectPathOf } from '../../../model/investigation/object-reader.ts';
 import { stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Operator } from '../../../model/plans/approval.ts';
 import type { LlmRanking } from '../../../model/record.ts';
-import { type Statement, statement, templated } from '../../../model/statement.ts';
+import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import type { CoreInput } from '../../core.ts';
 import type { LanguageModelResponse } from '../../ports.ts';
 import type { StepLog } from '../../step-log.ts';
 import { llmRankingRecord, whyOverTokenBudget } from '../llm-ranking/llm-ranking.ts';
+import { actionsChosenIn } from '../model/advice.ts';
 import { queueProposalAnswer, submitProposal, whyClosedToProposals } from './admit.ts';
 import { anonymisedDraftForm } from './anonymised-draft.ts';
 import { compileProposal } from './compile.ts';
 import { investigationContext, type ProposalContext } from './context.ts';
-import type { DraftRefusal } from './draft-form.ts';
+import type { AdviceReading, DraftForm, DraftRefusal } from './draft-form.ts';
 import { draftInTheWayOf, nextDraftNumber, retryOfFailedDraft } from './draft-schedule.ts';
 import { investigatedDraftForm } from './investigated-draft.ts';
 import { blameIn, undoAction } from './named-moves.ts';
@@ -53,7 +55,7 @@ export function requestLlmDraft(
   agent: AgentStateForProposals,
   log: StepLog,
   context: ProposalContext,
-  requester: { readonly caller: ProposalCaller; readonly person: Operator } | null,
+  requester: DraftStart['requester'],
 ): ProposalRefusal | null {
   const { incident, signals, nowMs } = context;
   const { advice: llmOptions } = agent.options;
@@ -76,9 +78,25 @@ export function requestLlmDraft(
     signals.length === 0 ? null : formOf(context, llmOptions, requester !== null || llmOptions.draft === 'auto');
   if (form === null)
     return proposalRefusal('DRAFT_NO_MOVES', statement('draft-no-moves', { incident: incident.id }), manualHint);
+  return startDraft(agent, log, { incidentId: incident.id, form, requester }, nowMs);
+}
+
+interface DraftStart {
+  readonly incidentId: IncidentId;
+  readonly form: DraftForm;
+  readonly requester: { readonly caller: ProposalCaller; readonly person: Operator } | null;
+}
+
+/** Sends the first request of a draft. Returns a refusal if the token budget does not allow it. */
+export function startDraft(
+  agent: AgentStateForProposals,
+  log: StepLog,
+  { incidentId, form, requester }: DraftStart,
+  nowMs: number,
+): ProposalRefusal | null {
   const { caller = null, person = null } = requester ?? {};
-  const number = nextDraftNumber(agent.knowledge, incident.id);
-  return ask({ agent, log, nowMs }, { incidentId: incident.id, caller, person, form, number, attempt: 1 });
+  const number = nextDraftNumber(agent.knowledge, incidentId);
+  return ask({ agent, log, nowMs }, { incidentId, caller, person, form, number, attempt: 1 });
 }
 
 function ask(
@@ -92,7 +110,8 @@ function ask(
   const requestId = `${incidentId}/${number}/${attempt}/${nowMs}`;
   const draft = { ...asked, request, requestId, dueAtMs: nowMs + request.timeoutMs + overdueMs, checking: null };
   agent.proposals.drafting.delete(incidentId);
-  const over = advice && !request.investigation ? whyOverTokenBudget(agent, incidentId, request, advice, nowMs) : null;
+  const hasOwnBudget = request.investigation !== undefined || request.question !== undefined;
+  const over = advice && !hasOwnBudget ? whyOverTokenBudget(agent, incidentId, request, advice, nowMs) : null;
   if (over !== null) {
     note(step, draft, null, { result: 'over-budget', why: over });
     return proposalRefusal('DRAFT_OVER_BUDGET', over, statement('draft-raise-budget'));
@@ -138,7 +157,7 @@ function startCheck(
   if (draft === undefined || !answer.ok) return ended;
   const read = readReply(step, draft, answer);
   if (isProposalRefusal(read)) return read;
-  return 'plan' in read ? ended : submit(step, draft, { proposal: read, answer }, caller);
+  return 'plan' in read || 'advice' in read ? ended : submit(step, draft, { proposal: read, answer }, caller);
 }
 
 function readReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: true }) {
@@ -183,10 +202,21 @@ function applyFailure(step: Step, draft: PendingLlmDraft, answer: LanguageModelR
 function applyReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: true }): void {
   const read = readReply(step, draft, answer);
   if (isProposalRefusal(read)) refuse(step, draft, answer, read);
+  else if ('advice' in read) applyAdvice(step, draft, answer, read);
   else if ('plan' in read) {
     note(step, draft, answer, { result: 'used', why: read.why });
     end(step, draft, submitProposal(step.agent, { plan: read.plan, dryRun: false, caller: draft.caller }, step.nowMs));
   } else startDryRun(step, draft, { proposal: read, answer });
+}
+
+function applyAdvice(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, read: AdviceReading): void {
+  const { advice, culprit, next } = read;
+  const all = advice.choices.map(({ action, target }) => verbatimStatement([action, target?.id].join(' ').trim()));
+  const why = templated(phrase('the model chose: {0}'), statement('each', { all }));
+  const result = actionsChosenIn(advice).length > 0 ? 'used' : 'ignored';
+  note(step, draft, answer, { result, why, advice, ...(culprit && { culprit }) });
+  end(step, draft, null);
+  if (next !== null) startDraft(step.agent, step.log, { ...draft, form: next, requester: null }, step.nowMs);
 }
 
 function startDryRun(step: Step, draft: PendingLlmDraft, checking: Checking): void {
@@ -289,14 +319,15 @@ function note(
   { agent, log, nowMs }: Step,
   { incidentId, request, number, attempt, person }: PendingLlmDraft,
   answer: LanguageModelResponse | null,
-  { result, why, ...details }: Pick<LlmRanking, 'result' | 'why'> & { refusedBy?: string; retryAtMs?: number },
+  { result, why, ...details }: Pick<LlmRanking, 'result' | 'why'> & Partial<NonNullable<LlmRanking['draft']>>,
 ): void {
   const record = llmRankingRecord(incidentId, request, nowMs, result, why, answer);
-  const investigation = request.investigation && { investigation: answer?.transcriptId ?? null };
+  const investigation = (request.investigation ?? request.question) && { investigation: answer?.transcriptId ?? null };
   log.note({
     ...record,
-    // The reply may quote what not every reader of the journal may see.
+    // A brief and a reply may quote what not every reader of the journal may see.
     ...(agent.options.advice?.investigate === 'always' && { transcript: { ...record.transcript, reply: null } }),
+    ...(request.question && { transcript: { request: '{}', reply: null } }),
     draft: {
       number,
       attempt,

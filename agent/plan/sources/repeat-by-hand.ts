@@ -28,8 +28,11 @@ export function movesFromPrecedents(situation: Situation): Offer[] {
   });
 }
 
-function basisOf({ incidentId, move, changedAtMs }: ManualRepair, { successes, repeatedAs }: Precedent): MoveBasis {
-  const record = phrase('an operator did this in {0} on {1}, and the same symptoms ended; successes so far: {2}');
+function basisOf(repair: ManualRepair, { successes, repeatedAs }: Precedent): MoveBasis {
+  const { incidentId, move, changedAtMs, isModelsChoice } = repair;
+  const record = isModelsChoice
+    ? phrase('this repaired the same symptoms in {0} on {1}; successes so far: {2}')
+    : phrase('an operator did this in {0} on {1}, and the same symptoms ended; successes so far: {2}');
   const adopt = phrase('to adopt it as a playbook with its policy rule: homeostat playbook new --from {0}');
   const all = [
     templated(record, incidentId, dateText(changedAtMs), successes),
@@ -39,7 +42,7 @@ function basisOf({ incidentId, move, changedAtMs }: ManualRepair, { successes, r
     source: 'operator',
     why: statement('each', { all }),
     learntFrom: incidentId,
-    ...(successes > 1 && { isConfirmed: true }),
+    ...((successes > 1 || isModelsChoice) && { isConfirmed: true }),
   };
 }
 

@@ -20,6 +20,7 @@ import { interruptsProgress } from './progress.ts';
 import { spendsRollbackReserve } from './rollback-reserve.ts';
 import { deployIsRunning, returnsToBadVersion, rollbackIsRunning } from './rollbacks.ts';
 import { ruledOutByModel } from './ruled-out.ts';
+import { guessesAtSharedServer } from './shared-server.ts';
 import { tooEarly } from './too-early.ts';
 import { awaitsDiagnosedPlan, awaitsLikelierSuspect, deniedByGuard, duplicatesRival } from './weaker-evidence.ts';
 
@@ -53,6 +54,7 @@ const vetoes: readonly Row[] = [
   { veto: missesCause, unless: [...causalEvidence, 'precedent', 'sighting', 'fact', 'model'] },
   { veto: restartedSinceOnset, unless: [...testableEvidence, 'precedent', 'model'] },
   { veto: dependencyAtFault, unless: ['precedent', 'model'] },
+  { veto: guessesAtSharedServer },
   { veto: ruledOutByModel, unless: ['model'] },
   // It is not its turn.
   { veto: awaitsLikelierSuspect },

@@ -217,7 +217,7 @@ function llmText(llm: LlmChoice | null): string {
       ...llmNotes(llm).map((note) => `# ${escapeForDisplay(note)}`),
       // The other providers cache without being asked.
       yamlText({
-        llm: { ...llm, investigate: 'always', leads: true, ...(llm.api === 'anthropic' && { promptCache: true }) },
+        llm: { ...llm, plans: true, investigate: 'always', ...(llm.api === 'anthropic' && { promptCache: true }) },
       }),
     ].join('\n');
   return `# llm:                          # ${t`optional; see docs/guides/language-model.md`}

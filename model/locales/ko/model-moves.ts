@@ -15,7 +15,7 @@ export const modelMoveTexts = {
   'it changes nothing': '아무것도 바꾸지 않습니다',
   'the policy lets it run unattended': '정책상 무인으로 실행할 수 있습니다',
   'it needs an approval': '승인이 필요합니다',
-  'undo: {0}': '되돌리기: {0}',
+  'undo {0} on {1} ({2})': '{1}의 {0} 되돌리기({2})',
   'start the stopped replicas of {0}': '{0}의 중지된 레플리카 시작',
   'restart only the replica {0}': '레플리카 {0}만 재시작',
   'restart {0}': '{0} 재시작',
@@ -28,4 +28,25 @@ export const modelMoveTexts = {
   'hand over to a person': '담당자에게 넘기기',
   'the language model expects it to do harm': '언어 모델은 이 조치가 해를 끼칠 것으로 봅니다',
   'the language model advises against any other action': '언어 모델이 다른 조치를 권하지 않습니다',
+  'the model chose: {0}': '모델의 선택: {0}',
+  'work is still harmed, and a newer cause points to {0}':
+    '작업이 여전히 피해를 입고 있으며, 새로 밝혀진 원인은 {0}을(를) 가리킵니다',
+  'most of the application needs {0}, and it still serves':
+    '애플리케이션 대부분이 {0}을(를) 필요로 하며, 이 서버는 아직 요청을 처리하고 있습니다',
+  'this repaired the same symptoms in {0} on {1}; successes so far: {2}':
+    '{1}에 {0}에서 같은 증상을 이 조치로 복구했습니다. 지금까지 성공: {2}',
+  'repair that the model chose': '모델이 선택한 복구',
+  'a wrong setting': '잘못된 설정',
+  'a client that holds a lock': '잠금을 쥐고 있는 클라이언트',
+  'a release that must not be undone': '되돌리면 안 되는 릴리스',
+  'a healthy application': '정상 애플리케이션',
+  'the model got {0} of {1} built-in briefs right (slowest reply: {2} s, tokens in all: {3})':
+    '모델이 내장 브리프 {1}개 중 {0}개를 맞혔습니다(가장 느린 응답: {2}초, 전체 토큰: {3})',
+  'it chose a wrong action': '잘못된 조치를 선택했습니다',
+  'it missed the culprit or the cure': '원인 대상이나 해결책을 놓쳤습니다',
+  'raise llm.planTimeout, or lower llm.reasoningEffort': 'llm.planTimeout을 늘리거나 llm.reasoningEffort를 낮추세요',
+  'choose a more capable model, or remove llm.plans so that the rules plan':
+    '더 유능한 모델을 선택하거나, 규칙이 계획하도록 llm.plans를 제거하세요',
+  'llm.plans: true would let it plan the repair of every incident':
+    'llm.plans: true로 설정하면 모든 인시던트의 복구를 모델이 계획합니다',
 };

@@ -1,0 +1,83 @@
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { Incident } from '../../../model/incident.ts';
+import { inLanguage } from '../../../model/messages/language.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
+import type { BriefQuestion } from '../../../model/plans/brief.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
+import type { Signal } from '../../../model/signal.ts';
+import { statement } from '../../../model/statement.ts';
+import { workloadRef } from '../../analyze/services/service-graph.ts';
+import { briefOf } from '../brief/brief.ts';
+import { workloadsOfBrief } from '../brief/workloads-of-brief.ts';
+import { rankingSystemPrompt } from '../llm-ranking/prompt.ts';
+import { menuOf } from '../menu/menu.ts';
+import { isForecast } from '../moves/fault.ts';
+import type { AgentStateForPlanner } from '../planner-scope.ts';
+import type { DraftForm } from '../proposals/draft-form.ts';
+import { investigatedDraftForm } from '../proposals/investigated-draft.ts';
+import { proposalRefusal } from '../proposals/refusal.ts';
+import { situationOf } from '../situation.ts';
+import { briefReplySchema, briefReplyTokensMax, defaultPlanTimeoutMs, readBriefReply } from './reply.ts';
+import { readerOfTeams, teamsOfIncident } from './team-reader.ts';
+
+export const isPredicted = (signals: readonly Signal[]): boolean =>
+  signals.some(
+    (signal) =>
+      exhaustionOfSignal(signal) !== undefined || signal.condition?.dueAtMs !== undefined || isForecast(signal),
+  );
+
+/** The request that gives the model an incident's brief, and how its reply is read. Null until there is a diagnosis. */
+export function briefForm(agent: AgentStateForPlanner, incident: Incident, nowMs: number): DraftForm | null {
+  const { advice: options } = agent.options;
+  const situation = situationOf(agent, incident, nowMs);
+  if (options === null || situation === null) return null;
+  const { inventory, instancesOfWorkload } = situation.topology;
+  const { mayRead } = readerOfTeams(inventory, teamsOfIncident(agent.knowledge, inventory, incident));
+  const workloadIds = workloadsOfBrief(agent, incident, nowMs, mayRead);
+  const menu = menuOf(situation, workloadIds);
+  const brief = briefOf(agent, { incident, workloadIds, menu, mayRead, mayInspect: true, nowMs });
+  const replicasOf = (id: string): EntityRef[] =>
+    instancesOfWorkload.get(id)?.map((instance) => ({ kind: 'instance', id: instance.id })) ?? [];
+  const subjects = [
+    ...workloadIds.flatMap((id) => [workloadRef(id), ...replicasOf(id)]),
+    ...menu.flatMap(({ target }) => target ?? []),
+  ];
+  const question: BriefQuestion = {
+    incidentId: incident.id,
+    menu: menu
+      .filter(({ id }) => brief.menu.some((shown) => shown.id === id))
+      .map(({ id, action, target, value, does }) => ({
+        ...{ id, action, target, value },
+        does: inLanguage(options.language, () => renderStatement(does)),
+      })),
+    subjects: [...new Map(subjects.map((entity) => [entityKey(entity), entity])).values()],
+    isPredicted: isPredicted(situation.moveScope?.signals ?? []),
+    inspects: true,
+  };
+  const form: DraftForm = {
+    request: {
+      decisionId: 'D-0',
+      system: rankingSystemPrompt({ system: options.prompts.plan ?? '' }, options.language),
+      user: brief.text,
+      replySchema: briefReplySchema(question),
+      timeoutMs: options.planTimeoutMs ?? defaultPlanTimeoutMs,
+      maxCompletionTokens: briefReplyTokensMax,
+      question,
+    },
+    read(answer, context) {
+      const reply = readBriefReply(answer.reply, question);
+      // A correction would keep the rules waiting past the deadline, so an invalid reply leaves them in charge.
+      if ('error' in reply)
+        return {
+          ...proposalRefusal(reply.error, statement('draft-reply-invalid', reply)),
+          isOfReply: true,
+          isFinal: true,
+        };
+      const mayUseTools = reply.wantsTools && Boolean(options.investigate);
+      const next = mayUseTools ? investigatedDraftForm(context, options, options.draft !== 'off') : null;
+      return { advice: reply.advice, culprit: reply.culprit, next };
+    },
+    corrected: () => form,
+  };
+  return form;
+}

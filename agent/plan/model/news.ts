@@ -1,0 +1,46 @@
+import type { Incident } from '../../../model/incident.ts';
+import { lookSource } from '../../../model/investigation/look.ts';
+import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { servicesBehind } from '../../analyze/services/service-graph.ts';
+import { showsFault, showsHarm } from '../../analyze/signals/meaning.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
+import { topologyOf } from '../../monitor/topology.ts';
+import type { AgentStateForPlanner } from '../planner-scope.ts';
+
+/** A fact that is worth a new request to the model. `key` stays the same while only its numbers change. */
+export interface BriefedFact {
+  readonly kind: 'result' | 'change' | 'finding' | 'symptom';
+  readonly key: string;
+}
+
+/** The application to which an incident belongs; its own id if it concerns no workload. */
+export function applicationOfIncident({ monitor }: AgentStateForPlanner, { id, entity }: Incident): string {
+  const [workloadId] = monitor.inventory ? servicesBehind(topologyOf(monitor.inventory), entity) : [];
+  return workloadId === undefined ? id : applicationOf(monitor, workloadId);
+}
+
+/** The facts that matter in the brief of these incidents, which all belong to one application. */
+export function briefedFactsOf(agent: AgentStateForPlanner, incidents: readonly Incident[]): BriefedFact[] {
+  const { knowledge, monitor } = agent;
+  if (monitor.inventory === null) return [];
+  const topology = topologyOf(monitor.inventory);
+  const applications = incidents.map((incident) => applicationOfIncident(agent, incident));
+  const results = incidents
+    .flatMap(({ decisionIds }) => decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []))
+    .filter(({ plan, actions, outcome }) => outcome !== null && actions.size > 0 && !isPageOnlyPlan(plan))
+    .map(({ id }): BriefedFact => ({ kind: 'result', key: id }));
+  const changes = (monitor.inventory.recordedChanges ?? [])
+    .filter(({ isOwn, traits }) => !isOwn && !traits.includes('cosmetic'))
+    .filter(({ workloadIds }) => workloadIds.some((id) => applications.includes(applicationOf(monitor, id))))
+    .map(({ id }): BriefedFact => ({ kind: 'change', key: id }));
+  const symptoms = incidents
+    .flatMap(({ signalIds }) => signalIds.flatMap((id) => knowledge.signals.get(id) ?? []))
+    .filter((signal) => showsFault(signal, 'any'))
+    .map((signal): BriefedFact => {
+      const place = servicesBehind(topology, signal.entity).join() || signal.entity.id;
+      return signal.condition?.source === lookSource
+        ? { kind: 'finding', key: `${signal.condition.type} ${place}` }
+        : { kind: 'symptom', key: `${showsHarm(signal) ? 'harm' : 'symptom'} ${place}` };
+    });
+  return [...results, ...changes, ...symptoms];
+}

@@ -1,0 +1,107 @@
+import { z } from 'zod';
+import type { EntityRef } from '../../../model/entity.ts';
+import { extractJsonFromLlmReply } from '../../../model/investigation/reply-json.ts';
+import type { BriefQuestion, MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
+
+/** How long the rules wait for a reply, unless `llm.planTimeout` is set. */
+export const defaultPlanTimeoutMs = 45_000;
+export const briefReplyTokensMax = 800;
+
+const choicesMax = 3;
+const listMax = 5;
+const sentenceCharsMax = 400;
+/** Longer replies are rejected unparsed. A valid one has about 1,000 characters. */
+const replyCharsMax = 32_000;
+
+const record = (properties: object) => ({
+  type: 'object',
+  additionalProperties: false,
+  required: Object.keys(properties),
+  properties,
+});
+
+/** The JSON Schema of a reply. It uses only what both OpenAI's strict mode and llama.cpp support. */
+export function briefReplySchema({ menu }: Pick<BriefQuestion, 'menu'>): Readonly<Record<string, unknown>> {
+  const sentence = { type: 'string', maxLength: sentenceCharsMax };
+  return record({
+    harmed: { type: 'boolean' },
+    lines: { type: 'array', items: { type: 'integer' }, maxItems: listMax },
+    cause: sentence,
+    culprit: { anyOf: [sentence, { type: 'null' }] },
+    choices: { type: 'array', items: { type: 'string', enum: menu.map(({ id }) => id) }, maxItems: choicesMax },
+    harmful: { type: 'array', items: record({ entry: { type: 'string' }, why: sentence }), maxItems: listMax },
+    fix: sentence,
+    readMore: { type: 'boolean' },
+  });
+}
+
+/** Not every server enforces the schema. The fields that decide must be right, and the others may be missing. */
+const replyShape = z.object({
+  harmed: z.boolean(),
+  cause: z.string(),
+  choices: z.array(z.string()),
+  culprit: z.string().nullable().catch(null),
+  lines: z.array(z.coerce.number()).catch([]),
+  harmful: z
+    .array(
+      z.union([
+        z.object({ entry: z.string(), why: z.string().catch('') }),
+        z.string().transform((entry) => ({ entry, why: '' })),
+      ]),
+    )
+    .default([]),
+  fix: z.string().catch(''),
+  readMore: z.boolean().catch(false),
+});
+
+/** A valid reply. Its texts are the model's own, and are neither redacted nor escaped yet. */
+export interface BriefReply {
+  readonly advice: ModelAdvice;
+  /** Absent if the model blames nothing that the agent watches, such as an outside service. */
+  readonly culprit: EntityRef | undefined;
+  readonly cause: string;
+  /** The numbers of the lines that it cites. */
+  readonly lines: readonly number[];
+  readonly harmful: readonly { readonly id: string; readonly why: string }[];
+  readonly fix: string;
+  readonly wantsTools: boolean;
+}
+
+/** Reads the model's reply to a brief. Its words only select among the entries and names that it was given. */
+export function readBriefReply(text: string, question: BriefQuestion): BriefReply | { readonly error: string } {
+  const value = text.length > replyCharsMax ? undefined : extractJsonFromLlmReply(text);
+  if (value === undefined) return { error: 'REPLY_NOT_JSON' };
+  const parsed = replyShape.safeParse(value);
+  if (!parsed.success) return { error: 'REPLY_SHAPE' };
+  const { harmed, cause, fix, readMore, lines } = parsed.data;
+  const entriesOf = (ids: readonly string[]): MenuChoice[] =>
+    ids
+      .flatMap((id) => question.menu.find((entry) => entry.id === id) ?? [])
+      .map(({ action, target, value }) => ({ action, target, value }));
+  const chosenIds = [...new Set(parsed.data.choices)].slice(0, choicesMax);
+  if (entriesOf(chosenIds).length < chosenIds.length) return { error: 'STEP_NOT_OFFERED' };
+  const harmful = parsed.data.harmful
+    .filter(({ entry }) => entriesOf([entry])[0]?.target)
+    .slice(0, listMax)
+    .map(({ entry, why }) => ({ id: entry, why }));
+  const harmfulIds = harmful.map(({ id }) => id);
+  const chosen = harmed || question.isPredicted ? entriesOf(chosenIds.filter((id) => !harmfulIds.includes(id))) : [];
+  const choices: readonly MenuChoice[] =
+    chosen.length > 0 ? chosen : [{ action: harmed ? 'hand-over' : 'wait', target: null, value: null }];
+  return {
+    advice: { isHarmed: harmed, choices, ruledOut: entriesOf(harmfulIds) },
+    culprit: entityNamed(parsed.data.culprit ?? '', question.subjects),
+    cause,
+    lines: lines.slice(0, listMax),
+    harmful,
+    fix,
+    wantsTools: readMore && choices[0]?.target === null,
+  };
+}
+
+/** Finds an entity by its id, or by the end of its id if only one has that, such as `api` for `shop/api`. */
+function entityNamed(given: string, subjects: readonly EntityRef[]): EntityRef | undefined {
+  const name = given.trim().replace(/^(workload|instance)\//, '');
+  const shortened = subjects.filter(({ id }) => id.endsWith(`/${name}`) || id.endsWith(`-${name}`));
+  return subjects.find(({ id }) => id === name) ?? (shortened.length === 1 ? shortened[0] : undefined);
+}

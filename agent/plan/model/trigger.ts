@@ -1,0 +1,144 @@
+import type { Incident } from '../../../model/incident.ts';
+import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
+import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
+import { openIncidents } from '../../knowledge/incident-queries.ts';
+import type { StepLog } from '../../step-log.ts';
+import { faultOf, moveScopeOf } from '../moves/fault.ts';
+import type { AgentStateForPlanner } from '../planner-scope.ts';
+import { currentDecision, incidentPlanningOf, isPending } from '../planner-state.ts';
+import { whyClosedToProposals } from '../proposals/admit.ts';
+import { startDraft } from '../proposals/draft.ts';
+import { draftInTheWayOf } from '../proposals/draft-schedule.ts';
+import { situationOf } from '../situation.ts';
+import { evidenceKindOf } from '../sources/evidence.ts';
+import { offersOfRules } from '../sources/source-table.ts';
+import { adviceOf } from './advice.ts';
+import { briefForm, isPredicted } from './brief-form.ts';
+import { applicationOfIncident, type BriefedFact, briefedFactsOf } from './news.ts';
+import { defaultPlanTimeoutMs } from './reply.ts';
+
+/** A fault shows its symptoms one after another, and the first inspections take this long. */
+const settleMs = 20 * secondMs;
+/** After a trial, its result is all that the model lacks. */
+const settleAfterResultMs = 2 * secondMs;
+/** New symptoms alone do not repeat a request sooner than this. */
+const symptomPauseMs = { withoutOffer: 30 * secondMs, withOffer: 3 * minuteMs };
+/** How long the model's first `wait` lasts. Each further one lasts twice as long. */
+const waitMs = minuteMs;
+const requestsPerHourMax = 8;
+
+/**
+ * The one trigger of `llm.plans`: the model is asked when an application has an incident, and its brief holds a new
+ * change, symptom or result. Of several incidents of one application, one is asked about for all.
+ */
+export function askModelToPlan(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
+  if (!agent.options.advice?.plans) return;
+  const groups = Map.groupBy(openIncidents(agent.knowledge), (incident) => groupOf(agent, incident, nowMs));
+  for (const [group, incidents] of groups) {
+    const leader = group === null ? undefined : leaderOf(agent, incidents);
+    for (const incident of incidents.filter((one) => one !== leader))
+      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, { current: null, ledBy: leader?.id ?? null });
+    if (leader !== undefined) advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
+  }
+}
+
+/** Faults are grouped by application, and any other incident stands alone. Null if the model is not needed for it. */
+function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number): string | null {
+  if (incident.pendingRecovery || whyClosedToProposals(agent, incident.id, nowMs) !== null) return null;
+  if (faultOf(agent, incident, nowMs) !== null) return `application ${applicationOfIncident(agent, incident)}`;
+  const scope = moveScopeOf(agent, incident, nowMs);
+  const wasRepaired = incident.decisionIds
+    .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
+    .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan));
+  return scope !== null && !wasRepaired && (incident.severity < 4 || isPredicted(scope.signals)) ? incident.id : null;
+}
+
+/** The incident that has the offer keeps the lead, so that the application never has two. */
+function leaderOf(agent: AgentStateForPlanner, incidents: readonly Incident[]): Incident | undefined {
+  const keyOf = (incident: Incident) => {
+    const { turns } = incidentPlanningOf(agent.planner, incident.id);
+    const isUnasked = turns.current === null && turns.sentAtMs.length === 0;
+    return [Number(!hasOffer(agent, incident)), Number(isUnasked), incident.severity, incident.openedAtMs];
+  };
+  const compare = (a: number[], b: number[]) => a.reduce((order, part, index) => order || part - (b[index] ?? 0), 0);
+  return incidents.toSorted((a, b) => compare(keyOf(a), keyOf(b)))[0];
+}
+
+function hasOffer({ knowledge, planner }: AgentStateForPlanner, { id }: Incident): boolean {
+  const decision = currentDecision(knowledge, incidentPlanningOf(planner, id));
+  const state = decision?.approval?.state;
+  return isPending(decision) && (state === 'requested' || state === 'approved' || decision.actions.size > 0);
+}
+
+function advanceTurn(
+  agent: AgentStateForPlanner,
+  log: StepLog,
+  incident: Incident,
+  facts: readonly BriefedFact[],
+  nowMs: number,
+): void {
+  const { turns } = incidentPlanningOf(agent.planner, incident.id);
+  const pending = agent.proposals.drafting.get(incident.id);
+  turns.ledBy = null;
+  turns.sentAtMs = turns.sentAtMs.filter((atMs) => Math.abs(nowMs - atMs) < hourMs);
+  const hasReplied = turns.current?.isSent && pending?.request.question === undefined;
+  if (turns.current !== null && (hasReplied || nowMs >= turns.current.endsAtMs)) turns.current = null;
+  if (turns.current?.isSent || pending !== undefined) return;
+  const news = newsAmong(agent, incident, facts, nowMs);
+  if (news === null) {
+    turns.current = null;
+    return;
+  }
+  const last = agent.knowledge.drafts.get(incident.id)?.at(-1);
+  const sendAtMs = nowMs + (news === 'result' || news === 'due' ? settleAfterResultMs : settleMs);
+  const endsAtMs = sendAtMs + (agent.options.advice?.planTimeoutMs ?? defaultPlanTimeoutMs);
+  const hasFailed = last !== undefined && last.result !== 'used' && last.result !== 'ignored';
+  turns.current ??= { sendAtMs, endsAtMs, holdsRules: !hasFailed, isSent: false };
+  if (nowMs < turns.current.sendAtMs || draftInTheWayOf(agent, incident) !== null) return;
+  const form = briefForm(agent, incident, nowMs);
+  if (form === null) return;
+  turns.current.isSent = true;
+  turns.sentAtMs = [...turns.sentAtMs, nowMs];
+  for (const { key } of facts) turns.briefed.add(key);
+  startDraft(agent, log, { incidentId: incident.id, form, requester: null }, nowMs);
+}
+
+/** Why the model should read a new brief now; null if it should not. `due` means that only time has passed. */
+function newsAmong(
+  agent: AgentStateForPlanner,
+  incident: Incident,
+  facts: readonly BriefedFact[],
+  nowMs: number,
+): BriefedFact['kind'] | 'due' | null {
+  const { knowledge, executions, planner } = agent;
+  const { turns, current } = incidentPlanningOf(planner, incident.id);
+  if (turns.sentAtMs.length >= requestsPerHourMax) return null;
+  const isNew = (wanted: BriefedFact['kind']) =>
+    facts.some(({ kind, key }) => kind === wanted && !turns.briefed.has(key));
+  const cause = (['change', 'finding'] as const).find(isNew) ?? null;
+  // A running action causes symptoms of its own, so only a new cause interrupts it, and only once it is being judged.
+  if (current !== null && executions.has(current))
+    return executions.isVerifying(current) && turns.briefed.size > 0 ? cause : null;
+  const offered = hasOffer(agent, incident) ? knowledge.decisions.get(current ?? 'D-0') : undefined;
+  if (offered ? evidenceKindOf(offered.plan) === 'precedent' : isPrecedentDue(agent, incident, nowMs)) return null;
+  if (isNew('result')) return 'result';
+  if (turns.briefed.size === 0 && turns.sentAtMs.length === 0) return 'symptom';
+  if (cause !== null) return cause;
+  const sinceRequestMs = nowMs - (turns.sentAtMs.at(-1) ?? 0);
+  const pauseMs = offered === undefined ? symptomPauseMs.withoutOffer : symptomPauseMs.withOffer;
+  if (isNew('symptom') && sinceRequestMs >= pauseMs) return 'symptom';
+  const records = knowledge.drafts.get(incident.id) ?? [];
+  const last = records.at(-1);
+  if (last?.draft?.retryAtMs !== undefined) return nowMs >= last.draft.retryAtMs ? 'due' : null;
+  if (last?.draft?.advice === undefined || adviceOf(knowledge, incident.id)?.choices[0]?.action !== 'wait') return null;
+  const waits = records.filter(({ draft }) => draft?.advice?.choices[0]?.action === 'wait').length;
+  return nowMs - last.atMs >= waitMs * 2 ** (waits - 1) ? 'due' : null;
+}
+
+/** Whether a repair that has worked before is about to be offered. It waits for a fault to settle, as any move does. */
+function isPrecedentDue(agent: AgentStateForPlanner, incident: Incident, nowMs: number): boolean {
+  const isNew = incident.decisionIds.length === 0 && nowMs - incident.openedAtMs < settlesMs + settleMs;
+  const situation = isNew && agent.knowledge.repairs.length > 0 ? situationOf(agent, incident, nowMs) : null;
+  return situation !== null && offersOfRules(situation).some(({ draft }) => evidenceKindOf(draft) === 'precedent');
+}

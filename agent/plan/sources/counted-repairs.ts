@@ -1,0 +1,52 @@
+import type { Incident } from '../../../model/incident.ts';
+import type { Plan } from '../../../model/plan.ts';
+import type { ManualRepair } from '../../../model/plans/moves.ts';
+import { servicesBehind } from '../../analyze/services/service-graph.ts';
+import { lastDecision } from '../../knowledge/blocks.ts';
+import { type Topology, topologyOf } from '../../monitor/topology.ts';
+import { choiceOf } from '../menu/choices.ts';
+import type { AgentStateForPlanner } from '../planner-scope.ts';
+import type { RepairWatch } from '../planner-state.ts';
+import { changesUndoneBy } from './draft-choice.ts';
+import { editOf } from './precedents.ts';
+
+/** The general move with which the model ended an incident, if counted work has confirmed that. It then needs no model again. */
+export function countedRepairOf(
+  { knowledge, monitor }: AgentStateForPlanner,
+  incident: Incident,
+  watch: RepairWatch,
+  nowMs: number,
+): ManualRepair | null {
+  const decision = lastDecision(knowledge, incident);
+  if (decision?.plan.move?.source !== 'model' || monitor.inventory === null) return null;
+  const { plan, outcome, intendedAtMs } = decision;
+  const move = moveOf(plan, topologyOf(monitor.inventory));
+  if (outcome?.result !== 'succeeded' || outcome.verifiedBy !== 'work' || move === null) return null;
+  const [changedAtMs = plan.atMs] = intendedAtMs.values();
+  const seenBefore = (keys: ReadonlyMap<string, number>) =>
+    [...keys].flatMap(([key, atMs]) => (atMs <= changedAtMs ? key : []));
+  return {
+    type: 'repair',
+    incidentId: incident.id,
+    atMs: nowMs,
+    changedAtMs,
+    move,
+    isModelsChoice: true,
+    symptoms: seenBefore(watch.symptoms),
+    causes: seenBefore(watch.causes),
+  };
+}
+
+/** Another replica may fail the next time, so a restart is remembered for the whole workload. */
+function moveOf(plan: Plan, topology: Topology): ManualRepair['move'] | null {
+  const { action: kind, target, value } = choiceOf(plan, topology);
+  if (kind === 'undo') {
+    const [change, ...others] = changesUndoneBy({ topology }, value);
+    return change && others.length === 0 ? { kind, entity: change.entity, edit: editOf(change) } : null;
+  }
+  const [workloadId] = target === null ? [] : servicesBehind(topology, target);
+  if (workloadId === undefined) return null;
+  if (kind === 'restart') return { kind, workloadId };
+  if (kind === 'custom') return { kind, workloadId, name: value ?? '' };
+  return kind === 'scale' || kind === 'cpu' || kind === 'memory' ? { kind, workloadId, to: Number(value) } : null;
+}

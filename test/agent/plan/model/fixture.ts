@@ -1,0 +1,40 @@
+import type { LanguageModel, LanguageModelRequest } from '../../../../agent/ports.ts';
+import { loadPrompts } from '../../../../daemon/agent-files.ts';
+import type { StackSetup } from '../../../fixtures/task-stack/watch.ts';
+import { start } from '../moves-fixture.ts';
+
+/** A reply that names entries as `ACTION TARGET [VALUE]`. Text is sent as it is, and null is never answered. */
+export type Reply =
+  | string
+  | null
+  | { choices: string[]; harmful?: string[]; culprit?: string; harmed?: boolean; readMore?: boolean };
+
+export const entriesOf = ({ question }: LanguageModelRequest) =>
+  question!.menu.map(({ action, target, value }) => [action, target?.id, value].filter(Boolean).join(' '));
+
+/** The stack with `llm.plans`. The model takes 5 s, and repeats its last reply. */
+export function startWithModel(replies: Reply[], setup: StackSetup = {}, options: object = {}) {
+  const requests: (LanguageModelRequest & { atMs: number })[] = [];
+  const textOf = (reply: Exclude<Reply, string | null>, request: LanguageModelRequest) => {
+    const idOf = (entry: string) => request.question!.menu[entriesOf(request).indexOf(entry)]?.id ?? entry;
+    const { choices, harmful = [], ...rest } = reply;
+    const named = { choices: choices.map(idOf), harmful: harmful.map(idOf) };
+    return JSON.stringify({ harmed: true, cause: 'The model’s own words.', ...named, ...rest });
+  };
+  const model: LanguageModel = {
+    ask(request, done) {
+      const reply = request.question ? (replies[Math.min(requests.length, replies.length - 1)] ?? null) : null;
+      requests.push({ ...request, atMs: watched.kernel.nowMs() });
+      if (reply === null) return;
+      const text = typeof reply === 'string' ? reply : textOf(reply, request);
+      watched.kernel.after(5_000, () =>
+        done({ ok: true, reply: text, model: 'm', promptTokens: 1, completionTokens: 1 }),
+      );
+    },
+  };
+  const limits = { timeoutMs: 9_000, sureConfidence: 1, tokensPerIncident: 8_000, tokensPerDay: 1e6 };
+  const advice = { ...limits, plans: true, draft: 'auto', language: 'en', prompts: loadPrompts(), ...options } as const;
+  const watched = start({ countsWork: true, llm: { advice, model }, ...setup });
+  const openedAtMs = () => watched.records.find(({ type }) => type === 'incident')!.atMs;
+  return { watched, requests, secondsAfterOpening: (atMs: number) => (atMs - openedAtMs()) / 1_000 };
+}

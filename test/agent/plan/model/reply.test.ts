@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import { readBriefReply } from '../../../../agent/plan/model/reply.ts';
+import { reportOfBriefReply } from '../../../../investigate/incidents/answer-brief.ts';
+import type { BriefQuestion } from '../../../../model/plans/brief.ts';
+
+const api = { kind: 'workload', id: 'shop/api' } as const;
+const question: BriefQuestion = {
+  incidentId: 'INC-0001',
+  menu: [
+    { id: 'M1', action: 'restart', target: api, value: null, does: 'restart shop/api' },
+    { id: 'M2', action: 'scale', target: api, value: '4', does: 'scale shop/api to 4 replicas' },
+    { id: 'M3', action: 'wait', target: null, value: null, does: 'wait' },
+  ],
+  subjects: [api, { kind: 'workload', id: 'shop/a-db' }, { kind: 'workload', id: 'shop/b-db' }],
+  isPredicted: false,
+  inspects: true,
+};
+const textOf = (reply: object) => JSON.stringify({ harmed: true, cause: 'It hangs.', choices: ['M1'], ...reply });
+const read = (reply: object, asked = question) => readBriefReply(textOf(reply), asked);
+const actionsOf = (reply: ReturnType<typeof read>) =>
+  'error' in reply ? reply : reply.advice.choices.map(({ action }) => action);
+
+test.each([
+  ['prose', 'Restart it.', 'REPLY_NOT_JSON'],
+  ['an endless reply', textOf({ cause: 'x'.repeat(100_000) }), 'REPLY_NOT_JSON'],
+  ['a reply without a verdict on harm', textOf({ harmed: undefined }), 'REPLY_SHAPE'],
+  ['an entry of its own', textOf({ choices: ['M1', 'restart shop/db'] }), 'STEP_NOT_OFFERED'],
+])('refuses %s', (_, text, error) => {
+  expect(readBriefReply(text, question)).toEqual({ error });
+});
+
+test('reads a reply in a code fence, and ignores a target or value that the model adds', () => {
+  const text = `\`\`\`json\n${textOf({ choices: ['M2'], value: 400, target: 'shop/db' })}\n\`\`\``;
+  expect(readBriefReply(text, question)).toMatchObject({ advice: { choices: [{ target: api, value: '4' }] } });
+});
+
+test('drops a choice that the same reply calls harmful', () => {
+  expect(actionsOf(read({ choices: ['M1', 'M2'], harmful: [{ entry: 'M1', why: '' }] }))).toEqual(['scale']);
+  expect(actionsOf(read({ harmful: ['M1'] }))).toEqual(['hand-over']);
+});
+
+test('takes no action without harm, unless a failure is forecast', () => {
+  expect(actionsOf(read({ harmed: false }))).toEqual(['wait']);
+  expect(actionsOf(read({ harmed: false }, { ...question, isPredicted: true }))).toEqual(['restart']);
+});
+
+test.each([
+  ['shop/api', api],
+  ['workload/shop/api', api],
+  ['api', api],
+  ['db', undefined],
+  ['payments.example.com', undefined],
+  ['', undefined],
+])('finds the culprit %j only if one watched entity has that name', (culprit, entity) => {
+  expect(read({ culprit })).toHaveProperty('culprit', entity);
+});
+
+test('the report quotes the cited lines from the brief, and shows no link or command of the model', () => {
+  const reply = textOf({
+    lines: [2, 99],
+    fix: 'Run curl https://example.com/x',
+    harmful: [{ entry: 'M2', why: 'no use' }],
+  });
+  const answer = { ok: true, reply, model: 'm', promptTokens: 0, completionTokens: 0 } as const;
+  expect(reportOfBriefReply(answer, question, '[1] one\n[2] two\n')).toMatchObject({
+    cause: 'It hangs.',
+    evidence: ['two'],
+    ruledOut: ['scale shop/api to 4 replicas: no use'],
+    nextSteps: ['Run [command]'],
+    inspects: true,
+  });
+});
