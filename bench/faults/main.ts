@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { failureText, ProcessPool } from '../process-pool.ts';
+import { scoreBriefs } from './briefs/score-briefs.ts';
 import { type Case, drawCases } from './draw.ts';
 import { funnelText, liveFunnel, replayFunnel } from './funnel.ts';
 import { runInLanes } from './lanes.ts';
@@ -18,7 +19,7 @@ import { printAgreement } from './slis/print-agreement.ts';
 import { loadStack, type Stack, stackNames, stacksFolderOf } from './stack.ts';
 
 const usage =
-  'usage: npm run bench -- faults [--sealed | --stacks FOLDER] [STACK...] [--only CASE]... [-o json] [--accept | --without-profiles | --generic-profiles [--with-drafts FOLDER] | --draft FOLDER [--answers FOLDER] | --record | --risks | --slis | --unattended | --live [--unattended | --placebo] [--slow SEED] [--keep FOLDER] [--llm PROVIDER [--model NAME]]] [--jobs N]';
+  'usage: npm run bench -- faults [--sealed | --stacks FOLDER] [STACK...] [--only CASE]... [-o json] [--briefs FOLDER [--wait] | --stored-replies] [--accept | --without-profiles | --generic-profiles [--with-drafts FOLDER] | --draft FOLDER [--answers FOLDER] | --record | --risks | --slis | --unattended | --live [--unattended | --placebo] [--slow SEED] [--keep FOLDER] [--llm PROVIDER [--model NAME]]] [--jobs N]';
 
 function parseOptions(argv: readonly string[]) {
   const { values, positionals } = parseArgs({
@@ -30,6 +31,9 @@ function parseOptions(argv: readonly string[]) {
       'without-profiles': { type: 'boolean' },
       'generic-profiles': { type: 'boolean' },
       'with-drafts': { type: 'string' },
+      briefs: { type: 'string' },
+      wait: { type: 'boolean' },
+      'stored-replies': { type: 'boolean' },
       draft: { type: 'string' },
       answers: { type: 'string' },
       record: { type: 'boolean' },
@@ -56,13 +60,18 @@ function parseOptions(argv: readonly string[]) {
   if (!/^\d{1,9}$/.test(values.slow ?? '0'))
     throw new Error(`--slow takes a whole number as its seed, not ${values.slow}`);
   const ofProfiles = [values['without-profiles'], values['generic-profiles'], values.draft];
-  if ([accept, ...ofProfiles, record, risks, values.slis, live].filter(Boolean).length > 1)
+  const withModel = [values.briefs, values['stored-replies']].filter(Boolean);
+  const otherModes = [values.draft, values['with-drafts'], record, risks, values.slis, live];
+  if (withModel.length > 0 && [...withModel, ...otherModes].filter(Boolean).length > 1)
+    throw new Error('--briefs and --stored-replies replay recordings, and go with no other mode');
+  if ([accept && !values.briefs, ...ofProfiles, record, risks, values.slis, live].filter(Boolean).length > 1)
     throw new Error(
       'choose one of --accept, --without-profiles, --generic-profiles, --draft, --record, --risks, --slis and --live',
     );
   for (const [name, needed] of [
     ['with-drafts', 'generic-profiles'],
     ['answers', 'draft'],
+    ['wait', 'briefs'],
     ['slow', 'live'],
     ['keep', 'live'],
     ['llm', 'live'],
@@ -111,11 +120,16 @@ async function playStack(stack: Stack, truths: readonly Truth[], { keep, jobs, l
   return results.sort((a, b) => a.id.localeCompare(b.id));
 }
 
-/** Prints each stack's funnel, and returns what a replay has lost. */
-async function scoreStacks(options: Options): Promise<string[]> {
+function profilesOf(options: Options) {
   const hasProfiles = !options['without-profiles'] && !options['generic-profiles'];
   const generic = options['generic-profiles'] ? ({ generic: '' } as const) : {};
-  using pool = new ReplayPool(options.jobs, hasProfiles ? [] : withOnlyProfiles(generic));
+  return { hasProfiles, generic, nodeOptions: hasProfiles ? [] : withOnlyProfiles(generic) };
+}
+
+/** Prints each stack's funnel, and returns what a replay has lost. */
+async function scoreStacks(options: Options): Promise<string[]> {
+  const { hasProfiles, generic, nodeOptions } = profilesOf(options);
+  using pool = new ReplayPool(options.jobs, nodeOptions);
   const replayed: ReplayedStack[] = [];
   const losses: string[] = [];
   for (const stack of options.stacks) {
@@ -156,6 +170,10 @@ export async function runFaultBench(argv: readonly string[]): Promise<number> {
   try {
     options = parseOptions(argv);
     if (options.draft) return await draftStacks(options, options.draft);
+    if (options.briefs || options['stored-replies']) {
+      await scoreBriefs(options, profilesOf(options).nodeOptions);
+      return 0;
+    }
     if (options.slis) return (await printAgreement(options)) ? 0 : 1;
     for (const stack of options.stacks) {
       if (options.record) await recordStack(stack, options);

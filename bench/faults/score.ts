@@ -41,7 +41,10 @@ export function firstOfferOf(records: readonly AgentRecord[], fromMs: number) {
   return undefined;
 }
 
-/** The agent's culprit is the cause behind its first offer, or else the cause of its most severe incident at the end. */
+/**
+ * The agent's culprit is the one that it names with its first offer, or else at the end. That is the model's if it has
+ * replied by then, and otherwise the cause behind the offer, or the cause of the most severe incident.
+ */
 export function scoreJournal(
   stack: Stack,
   truth: Truth,
@@ -70,8 +73,11 @@ export function scoreJournal(
     .sort((a, b) => Number(a.resolvedAtMs !== null) - Number(b.resolvedAtMs !== null) || a.severity - b.severity);
   const detected = incidents.length > 0;
   const offer = firstOfferOf(findings.records, faultAtMs);
-  const cause = offer?.cause ?? leading?.cause;
-  const culprit = detected && cause ? serviceOf(cause.entity) : null;
+  const reply = findings.records
+    .flatMap((record) => (record.type === 'advice' && record.draft?.advice ? record : []))
+    .findLast(({ atMs }) => atMs >= faultAtMs && atMs <= (offer?.offeredAtMs ?? endsAtMs));
+  const blamed = reply ? reply.draft?.culprit : (offer?.cause ?? leading?.cause)?.entity;
+  const culprit = detected && blamed ? serviceOf(blamed) : null;
   const steps = offer?.steps ?? [];
   const moves = steps.flatMap((step) =>
     moveKindsOf(step).map((kind) => ({ kind, service: serviceOf(step.action.target) })),

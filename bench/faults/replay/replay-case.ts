@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pino } from 'pino';
+import type { LanguageModel } from '../../../agent/ports.ts';
 import { runCommandLine } from '../../../cli/program.ts';
 import { parseConfig } from '../../../config/config.ts';
 import { loadAgentFiles } from '../../../daemon/agent-files.ts';
 import { builtInIntegrations as integrations } from '../../../daemon/integrations.ts';
 import { type Daemon, startDaemon } from '../../../daemon/main.ts';
 import type { AgentRecord } from '../../../model/record.ts';
-import { engines, initArguments } from '../engines.ts';
+import { engines, initArguments, modelArguments } from '../engines.ts';
 import { readJournal } from '../journal.ts';
 import type { Recording } from '../recording.ts';
 import type { Stack } from '../stack.ts';
@@ -28,7 +29,13 @@ async function runInit(argv: readonly string[], folder: string): Promise<void> {
   if (code !== 0) throw new Error(`init failed: ${await printed}`);
 }
 
-function startAgent(folder: string, { clock, timer }: ReplayTime): Promise<Daemon> {
+/** Makes a stand-in for the language model, on the replay's clock. */
+export type ModelFactory = (time: Pick<ReplayTime, 'clock' | 'timer'>) => LanguageModel;
+
+/** Nothing listens there. The stand-in gets every request that needs no tools. */
+const standInModel = modelArguments('http://127.0.0.1:9/v1', 'stand-in');
+
+function startAgent(folder: string, { clock, timer }: ReplayTime, modelOn?: ModelFactory): Promise<Daemon> {
   const file = join(folder, 'homeostat.yaml');
   const parsed = parseConfig(readFileSync(file, 'utf8'), file, { kinds: integrations });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
@@ -42,7 +49,8 @@ function startAgent(folder: string, { clock, timer }: ReplayTime): Promise<Daemo
     ownLimits: { ...ownLimits, memoryBytes: totalmem(), cpuRatio: availableParallelism() },
   };
   const logger = pino({ level: 'error' }, process.stderr);
-  return startDaemon({ ...loaded.files, config, integrations, logger, time: { clock, timer } });
+  const model = modelOn?.({ clock, timer }) ?? null;
+  return startDaemon({ ...loaded.files, config, integrations, logger, time: { clock, timer }, model });
 }
 
 /** Replays a recording, and returns the journal. */
@@ -61,6 +69,7 @@ export async function replayAndRead<Result>(
   read: (folder: string, daemon: Daemon) => Result | Promise<Result>,
   watch?: (daemon: Daemon, nowMs: number) => void,
   policy?: string,
+  modelOn?: ModelFactory,
 ): Promise<Result> {
   const unanswered = new Set<string>();
   using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-replay-'));
@@ -70,8 +79,11 @@ export async function replayAndRead<Result>(
   const source = engines[stack.engine].replaySource(recording.cluster, folder.path);
   // A recording cannot answer the probes that another policy may turn on.
   const offline = policy ? ['--no-probe', '--no-scrape'] : [];
-  await runInit([...initArguments(source, prometheus.url, folder.path, policy), ...offline], folder.path);
-  const daemon = await startAgent(folder.path, time);
+  await runInit(
+    [...initArguments(source, prometheus.url, folder.path, policy), ...offline, ...(modelOn ? standInModel : [])],
+    folder.path,
+  );
+  const daemon = await startAgent(folder.path, time, modelOn);
   try {
     for (let nowMs = time.clock.nowMs(); watch && nowMs < recording.endsAtMs; nowMs += watchEveryMs) {
       await time.advanceTo(nowMs);
