@@ -31,7 +31,9 @@ export async function checkLlm(llm: LlmConfig | null): Promise<IntegrationCheckF
     probed.followsSchema ? t`replies in JSON` : t`did not reply in JSON`,
     probed.calledTool ? t`calls tools` : t`did not call a tool, so it can answer only from the findings of the rules`,
     t`prompts fit ${dialect.contextTokens} tokens (llm.contextTokens)`,
-    ...(llm.investigate === 'always' ? [] : [t`llm.investigate: always would let it explain every hard incident`]),
+    ...(llm.plans || llm.investigate === 'always'
+      ? []
+      : [t`llm.plans: true would let it plan the repair of every incident`]),
   ];
   const truncated = finding(
     'WARN',
@@ -42,8 +44,15 @@ export async function checkLlm(llm: LlmConfig | null): Promise<IntegrationCheckF
     finding('ok', `${where}: ${abilities.join('; ')}`),
     ...[...dialect.adaptations].flatMap(([name, reason]) => adapted(name, redactText(reason), probed) ?? []),
     ...(truncatedTo === null ? [] : [truncated]),
+    ...(llm.plans ? [await checkBriefs(llm)] : []),
     ...(llm.investigate ? await checkInvestigation(llm) : []),
   ];
+}
+
+async function checkBriefs(llm: LlmConfig): Promise<IntegrationCheckFinding> {
+  const { checkPlanning } = await import('./check-planning.ts');
+  const { createChatLanguageModel } = await import('../investigate/llm/chat-model.ts');
+  return checkPlanning(llm, createChatLanguageModel(llm, systemTime), systemTime.clock);
 }
 
 async function checkInvestigation(llm: LlmConfig): Promise<IntegrationCheckFinding[]> {

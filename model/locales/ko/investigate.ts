@@ -11,8 +11,6 @@ export const investigateTexts: Readonly<Record<string, string>> = {
   'no rule of the policy grants resource.patch': '정책에 resource.patch를 허용하는 규칙이 없습니다',
   'the model drafted no change; homeostat incident show {0} has its findings':
     '모델이 변경을 제안하지 않았습니다. 조사 결과: homeostat incident show {0}',
-  'llm.investigate: always would let it explain every hard incident':
-    'llm.investigate: always로 설정하면 어려운 인시던트를 모두 조사합니다',
   'raise llm.ask.perQuestion or llm.contextTokens, or choose a more capable model':
     'llm.ask.perQuestion 또는 llm.contextTokens를 늘리거나 더 뛰어난 모델을 선택하세요',
   'the built-in investigation failed: {0}': '내장 사례 조사에 실패했습니다: {0}',
