@@ -48,7 +48,8 @@ const noOtherProtocol = {
 
 export const probePathSchema = z
   .string()
-  .refine((path) => /^\/[!-~]{0,500}$/.test(path), {
+  // Other scripts are percent-encoded when the request is sent.
+  .refine((path) => /^\/[^\s\p{C}]{0,500}$/u.test(path), {
     message: phrase('is not the path of a URL'),
     params: { hint: 'path: /orders' },
   })

@@ -21,6 +21,8 @@ export interface OutboundRequest {
   readonly retries?: number;
   /** Never sent again after a broken connection, even if its method only reads. */
   readonly once?: boolean;
+  /** The limit on the size of the response's headers. Default: that of Node.js, 16 KiB. */
+  readonly headerBytesMax?: number;
 }
 
 interface Attempt {
@@ -138,11 +140,11 @@ export class OutboundHttp {
     const { oauth2 } = this.#settings;
     const prepared = () => rejectOnAbort(this.#prepare(url, request), request.signal);
     const attempt = await prepared();
-    const incoming = await this.#send(url, attempt, request.once);
+    const incoming = await this.#send(url, attempt, request);
     const token = attempt.headers.authorization?.replace('Bearer ', '') ?? '';
     if (incoming.statusCode !== 401 || !oauth2 || !OAuthTokenCache.of(oauth2).reject(token)) return incoming;
     incoming.destroy();
-    return this.#send(url, await prepared(), request.once);
+    return this.#send(url, await prepared(), request);
   }
 
   async #prepare(
@@ -165,12 +167,16 @@ export class OutboundHttp {
     return { ...attempt, headers: await sigV4SignedHeaders(url, attempt, sigv4, this.#settings) };
   }
 
-  async #send(url: URL, { method, headers, body, signal }: Attempt, once = false): Promise<IncomingMessage> {
+  async #send(
+    url: URL,
+    { method, headers, body, signal }: Attempt,
+    { once, headerBytesMax }: OutboundRequest,
+  ): Promise<IncomingMessage> {
     const proxy = proxyFor(url, this.#settings);
     const agent = await connectionPoolFor(url, this.#settings, proxy);
     // SigV4 signs spaces in the query as %20, and not all servers treat `+` as a space.
     const path = url.pathname + (this.#settings.sigv4 ? url.search.replaceAll('+', '%20') : url.search);
-    const options = { agent, method, path, headers, signal, dialSignal: signal };
+    const options = { agent, method, path, headers, signal, dialSignal: signal, maxHeaderSize: headerBytesMax };
     const request = url.protocol === 'https:' ? secureRequest : plainRequest;
     let incoming: IncomingMessage | null = null;
     while (incoming === null) {

@@ -19,6 +19,8 @@ export interface ProbeTime {
 }
 
 const bodyBytesMax = 64 * 1_024;
+/** As much as browsers accept. Cookies and content security policies can exceed the default of Node.js. */
+const headerBytesMax = 256 * 1_024;
 /** A deadline that fires this late shows that the agent itself stood still, perhaps with the answer waiting. */
 const stalledMs = 1_000;
 const localErrorCodes = /^(EMFILE|ENFILE|ENOBUFS|ENOMEM|EADDR\w+|ENETUNREACH|ENETDOWN|EPERM|EACCES|ERR_INVALID\w+)$/;
@@ -55,12 +57,15 @@ export async function sendProbe(
   const cancel = timer.setAt(deadlineAtMs, () => abort.abort());
   try {
     // A kept connection would hide a server that accepts no new one, and would hold one of its workers.
-    const request = { signal, headers: { connection: 'close', accept: '*/*' } };
+    const request = { signal, headerBytesMax, headers: { connection: 'close', accept: '*/*' } };
     const response = await new OutboundHttp({ proxy: 'none', headers, caFile }).stream(url, request);
+    const { 'content-length': length, 'content-type': type } = response.headers;
+    // A stream may never end. It works if it still sends in the second half of the time limit; a stalled body does not.
+    const isStillSending = () => length === undefined && clock.nowMs() >= deadlineAtMs - timeout / 2;
     let head = '';
     for await (const chunk of response.setEncoding('latin1')) {
       head += chunk;
-      if (head.length >= bodyBytesMax) break;
+      if (head.length >= bodyBytesMax || type?.startsWith('text/event-stream') || isStillSending()) break;
     }
     signal.throwIfAborted();
     const { statusCode = 0 } = response;

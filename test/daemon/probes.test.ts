@@ -31,14 +31,14 @@ async function serve(answer: (response: ServerResponse) => void) {
 
 const answering = (status: number) => serve((response) => response.writeHead(status, { location: '/other' }).end());
 
-function probing(port = 80) {
+function probing(port = 80, path = '/orders') {
   const time = new SimulationKernel(60_000);
   const { trust, owns } = dockerIntegration;
   const monitor = createMonitor({ clusterId: 'shop', integrations: [{ name: 'docker', trust, owns, actions: [] }] });
   const problems: string[] = [];
   const counted: string[] = [];
   const prober = new Prober(
-    { ...probeSchema.parse({ port, path: '/orders' }), workload: 'web', name: 'orders' },
+    { ...probeSchema.parse({ port, path }), workload: 'web', name: 'orders' },
     {
       clock: time,
       timer: time,
@@ -111,6 +111,30 @@ it.each([
   const time = new SimulationKernel(0);
   const { url } = await serve(() => time.runUntilMs(afterMs));
   expect(await sendProbe(url, { timeout: 5_000 }, { clock: time, timer: time })).toMatchObject({ result });
+});
+
+it('counts a response with large headers, and a stream that still sends, but not a body that has stalled', async () => {
+  const resultOf = async (answer: (response: ServerResponse, time: SimulationKernel) => void) => {
+    const time = new SimulationKernel(0);
+    const { url } = await serve((response) => answer(response, time));
+    return (await sendProbe(url, { timeout: 5_000 }, { clock: time, timer: time })).result;
+  };
+  expect(await resultOf((response) => response.setHeader('set-cookie', 'a'.repeat(40_000)).end())).toBe('good');
+  expect(await resultOf((response) => response.setHeader('content-type', 'text/event-stream').write(':\n'))).toBe(
+    'good',
+  );
+  const streaming = await resultOf((response, time) => {
+    time.runUntilMs(3_000);
+    response.write('a');
+  });
+  expect(streaming).toBe('good');
+  expect(await resultOf((response, time) => response.write('a', () => time.runUntilMs(5_000)))).toBe('missing');
+});
+
+it('encodes a path in another script', async () => {
+  const [{ container, paths }, { round }] = [await answering(200), probing(80, '/주문')];
+  expect(await round(container())).toEqual(['shop-web-1 good']);
+  expect(paths).toEqual([encodeURI('/주문')]);
 });
 
 it('reads only the beginning of a body, and does not blame the service for a missing secret', async () => {
