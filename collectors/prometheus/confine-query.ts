@@ -15,7 +15,7 @@ export function confinePromql(query: string, matchers: readonly string[]): { que
   const unclear = nodes.find((node) => !isUnambiguous(query, node));
   if (unclear !== undefined)
     return {
-      refused: `the query cannot be confined at "${query.slice(unclear.from, unclear.from + 30)}"; write standard PromQL, each selector as NAME{label="value"}, without comments or @`,
+      refused: `the query cannot be confined at "${query.slice(unclear.from, unclear.from + 30)}"; write standard PromQL, each selector as NAME{label="value"} or {__name__=~"PREFIX.*"}, without comments or @`,
     };
   const all = (kind: string) => nodes.filter(({ name }) => name === kind);
   const text = (node: PromqlNode) => textOf(query, node);
@@ -45,10 +45,20 @@ export function confinePromql(query: string, matchers: readonly string[]): { que
 const metricNameOf = (selector: PromqlNode): PromqlNode | null =>
   selector.getChild('Identifier') ?? selector.firstChild?.getChild('QuotedLabelName') ?? null;
 
+/** Each alternative of the pattern must spell a part of a name, since a selector for every series is too costly. */
+function selectsByNameLabel(query: string, selector: PromqlNode): boolean {
+  const matchers = selector.getChild('LabelMatchers')?.getChildren('UnquotedLabelMatcher') ?? [];
+  return matchers.some((matcher) => {
+    const pattern = /^__name__\s*=~?\s*["'`](.+)["'`]$/.exec(textOf(query, matcher))?.[1];
+    return pattern?.split('|').every((alternative) => /\w\w/.test(alternative.replace(/\[.*?]|\\./g, ' ')));
+  });
+}
+
 /** The grammar is made for an editor: it also accepts a string that is not closed, or a number that runs into a word. */
 function isUnambiguous(query: string, node: PromqlNode): boolean {
   const text = textOf(query, node);
-  if (node.name === 'VectorSelector') return /^["'`]?[a-z_]/i.test(textOf(query, metricNameOf(node)));
+  if (node.name === 'VectorSelector')
+    return /^["'`]?[a-z_]/i.test(textOf(query, metricNameOf(node))) || selectsByNameLabel(query, node);
   if (node.name === 'StringLiteral') return /^(.)(?:[^\\]|\\.)*\1$/.test(text);
   if (node.name === 'DurationExpr') return /^(\d+(ms|[smhdw]))+$/.test(text);
   if (node.name === 'OffsetDurationExpr') return /^-?[\d.smhdw]+$/.test(text);

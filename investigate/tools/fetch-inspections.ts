@@ -129,7 +129,11 @@ export async function fetchMetrics(
   const readings = [...inspectors].flatMap(
     ([name, { metrics }]) =>
       metrics?.(request, AbortSignal.timeout(scope.aids.timeoutMs(timeoutMs))).then(
-        (read) => asFacts(`${call.tool}:${name}`, query === null ? listedNames(read, scope.search) : read),
+        (read) =>
+          asFacts(
+            `${call.tool}:${name}`,
+            query === null ? listedNames(read, scope.search) : withDistinctAddresses(read, scope),
+          ),
         ({ message }: Error) => `${name}: ${message}`,
       ) ?? [],
   );
@@ -138,6 +142,16 @@ export async function fetchMetrics(
   const parts = await Promise.all(readings);
   if (parts.every((part) => typeof part === 'string')) return parts.join('; ');
   return merged(parts.map((part) => (typeof part === 'string' ? unread(part) : part)));
+}
+
+const addressLabel = /(?<==")(?!127\.|0\.0\.0\.0)(?:\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f:]+])(?=(?::\d+)?")/gi;
+
+/** Redaction gives every IP address the same mask. Numbering them first keeps the series of two replicas apart. */
+function withDistinctAddresses({ found, gaps }: Inspection, { aids }: ToolScope): Inspection {
+  const named = found.map(aids.nameAddresses);
+  const addresses = [...new Set(named.flatMap((line) => line.match(addressLabel) ?? []))].sort();
+  const numbers = new Map(addresses.map((address, index) => [address, index + 1]));
+  return { found: named.map((line) => line.replace(addressLabel, (one) => `[ip ${numbers.get(one)}]`)), gaps };
 }
 
 /** Without a search, a long list is shown as its prefixes, which tell what to search for. */

@@ -3,7 +3,7 @@ import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { type ObjectQuery, objectPathOf } from '../../model/investigation/object-reader.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import { isInNamespace } from '../../views/query/names.ts';
-import type { PrefetchedText, ToolScope } from '../../views/query/tool-scope.ts';
+import { filterNearQueriedEntity, type PrefetchedText, type ToolScope } from '../../views/query/tool-scope.ts';
 
 /** The query for a call's `object` (`KIND/NAMESPACE/NAME`, `KIND/NAME` or `NAME`), its entity, or its filters. */
 export function objectQueryOf(
@@ -42,6 +42,27 @@ export function objectsTool(_scope: ToolScope, { objects = [] }: PrefetchedText)
       lines.map((text) => ({ id: `object:${prefix}${objectPathOf(object)}`, text })),
     ),
   );
+}
+
+/**
+ * The engine's recorded changes near the entity, newest first. One that was undone stays listed, since it may
+ * have caused the incident. The diff is left out where `fieldChangeFacts` has it.
+ */
+export function recordedChangeFacts(scope: ToolScope, { objectChanges = [] }: PrefetchedText): ToolFact[] {
+  const { incident, inventory, reader, fromMs, nowMs } = scope;
+  if (!scope.isDetailed) return [];
+  const sinceMs = fromMs - (nowMs - (incident?.openedAtMs ?? nowMs));
+  const readable = (inventory?.recordedChanges ?? [])
+    .filter((change) => (change.ended?.atMs ?? change.atMs) >= sinceMs && reader.mayRead(change.entity))
+    .sort((a, b) => b.atMs - a.atMs);
+  return filterNearQueriedEntity(scope, readable).flatMap(({ object, atMs, by, verb, fields, ended }) => {
+    const hasDiff = objectChanges.some((one) => one.atMs === atMs && one.object.name === object.name);
+    if (hasDiff && !ended) return [];
+    const diff = hasDiff ? [] : fields.map(({ path, before, after }) => `${path}: ${before} -> ${after}`);
+    const end = ended && `${ended.how === 'taken-back' ? 'undone' : 'overwritten'} at ${formatTimeOfDay(ended.atMs)}`;
+    const what = `${formatTimeOfDay(atMs)} ${object.kind} ${object.name} ${verb}${by ? ` (${by})` : ''}`;
+    return { id: `diff:${objectPathOf(object)}`, text: [what, end ?? [], ...diff].flat().join('; ') };
+  });
 }
 
 /** The changed fields in the namespace of the entity or incident, since its ConfigMaps and Services matter too. */

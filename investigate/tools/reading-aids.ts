@@ -14,9 +14,7 @@ export function readingAids(monitor: () => Pick<Monitor, 'parts' | 'latencyMs'> 
     const [id, ...others] = new Set(
       [...(monitor()?.parts.values() ?? [])].flatMap(
         ({ part }) =>
-          instanceAtAddress(part, address)?.workloadId ??
-          part.aliases?.find(({ name }) => name === address)?.entity.id ??
-          [],
+          instanceAtAddress(part, address)?.id ?? part.aliases?.find(({ name }) => name === address)?.entity.id ?? [],
       ),
     );
     return id === undefined || others.length > 0 ? address : `[${id}]`;

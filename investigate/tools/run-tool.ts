@@ -19,7 +19,7 @@ import { factCharsMax, sanitizeText } from '../../views/query/sanitize.ts';
 import type { InvestigatorTool, PrefetchedText, ToolScope } from '../../views/query/tool-scope.ts';
 import { dependencyMapTool, eventsTool, inventoryTool, metricSeriesTool, tracesTool } from './cluster-tools.ts';
 import { dependenciesTool } from './dependencies-tool.ts';
-import { fieldChangeFacts, objectsTool } from './object-tools.ts';
+import { fieldChangeFacts, objectsTool, recordedChangeFacts } from './object-tools.ts';
 import { noAids } from './reading-aids.ts';
 import {
   anomaliesTool,
@@ -46,7 +46,11 @@ const tools: Readonly<Record<ToolName, InvestigatorTool>> = {
   traces: tracesTool,
   journal: journalTool,
   forecasts: forecastsTool,
-  changes: (scope, fetched) => [...changesTool(scope), ...fieldChangeFacts(scope, fetched)],
+  changes: (scope, fetched) => [
+    ...changesTool(scope),
+    ...recordedChangeFacts(scope, fetched),
+    ...fieldChangeFacts(scope, fetched),
+  ],
   similar: similarIncidentsTool,
   playbooks: playbooksTool,
   runbooks: runbooksTool,

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { readAccessOfScopes } from '../../api/tokens.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import type { LlmInvestigator } from '../../investigate/llm-investigator.ts';
-import { readingAids } from '../../investigate/tools/reading-aids.ts';
+import { noAids, readingAids } from '../../investigate/tools/reading-aids.ts';
 import { resolveToolScope, runInvestigatorTool } from '../../investigate/tools/run-tool.ts';
 import { searchLog } from '../../investigate/tools/search-logs.ts';
 import { searchWords } from '../../investigate/tools/search-words.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { resolveEntityName } from '../../views/query/names.ts';
-import { readableNamespaces } from '../../views/query/read-access.ts';
+import { publicReadAccess, type ReadAccess, readableNamespaces } from '../../views/query/read-access.ts';
 import { recordedCaseAgent } from './fixture.ts';
 
 const agent = recordedCaseAgent('sim-memory-leak');
@@ -129,4 +129,42 @@ test('a leading model sees the name of a watched address, and waits for a slow e
   );
   expect(facts[0]?.text).toBe('[shop/db]:5432 refused [ip]');
   expect(aids.timeoutMs(3_000)).toBeGreaterThan(20_000);
+});
+
+const inspector = readAccessOfScopes('token:a', ['inspect']);
+
+test('two replicas keep different `instance` labels after redaction', async () => {
+  const found = ['1: up{instance="10.0.0.8:9000"}', '0: up{instance="10.0.0.7:9000"}'];
+  const inspectors = new Map([['prometheus', { prefix: '', metrics: async () => ({ found, gaps: [] }) }]]);
+  const { facts } = await new Investigations(agent, { inspectors }).callTool(
+    { tool: 'promql', query: 'up' },
+    inspector,
+  );
+  expect(facts.map(({ text }) => text)).toEqual(['1: up{instance="[ip 2]:9000"}', '0: up{instance="[ip 1]:9000"}']);
+});
+
+test('a change stays listed after it was undone, for those who may read it', () => {
+  const context = agent.queryContext();
+  const change = {
+    entity: { kind: 'workload', id: 'worker' },
+    object: { kind: 'Service', namespace: null, name: 'worker' },
+    atMs: context.nowMs - 120_000,
+    by: 'compose',
+    verb: 'updated',
+    fields: [{ path: 'image', before: 'worker:1', after: 'worker:2' }],
+    ended: { how: 'taken-back', atMs: context.nowMs - 60_000 },
+  };
+  const inventory = { ...context.inventory, recordedChanges: [change] } as unknown as Inventory;
+  const textFor = (reader: ReadAccess, isDetailed = true) => {
+    const scope = { ...context, inventory, reader, isDetailed, entity: null, incident: null, namespace: null };
+    const { facts } = runInvestigatorTool(
+      'model',
+      { tool: 'changes' },
+      { ...scope, search: [], fromMs: 0, aids: noAids },
+      { engineResults: [], runbooks: [] },
+    );
+    return facts.map(({ text }) => text).join();
+  };
+  expect(textFor(inspector)).toMatch(/undone at [\d:]+; image: worker:1 -> worker:2/);
+  expect(textFor(publicReadAccess('viewer')) + textFor(inspector, false)).not.toContain('worker:2');
 });

@@ -13,7 +13,7 @@ import type { ReadAccess } from './read-access.ts';
 
 /** What the tools gain with `llm.leads`. */
 export interface ReadingAids {
-  /** Puts the id of a watched workload in place of its address, which redaction would mask. */
+  /** Puts the id of a watched instance or workload in place of its address, which redaction would mask. */
   nameAddresses(text: string): string;
   /** Allows for the slowest engine. */
   timeoutMs(baseMs: number): number;

@@ -10,12 +10,21 @@ test.each([
   ['x{"service.name"="a"}', 'x{n="a","service.name"="a"}'],
   ['{"app.kubernetes.io/name"="b", "x-y"}', '{"app.kubernetes.io/name"="b", "x-y",n="a"}'],
   ['sum + time atan2 info', 'sum{n="a"} + time{n="a"} atan2 info{n="a"}'],
+  ['{__name__="up"}', '{n="a",__name__="up"}'],
+  [
+    'count by (__name__) ({job="x", __name__=~"task_.*|.*slots"})',
+    'count by (__name__) ({n="a",job="x", __name__=~"task_.*|.*slots"})',
+  ],
   ['{"http.requests"}', '{"http.requests",n="a"}'],
   ['sum by ("a.b") (rate({"x.y", "a.b"="}"}[5m]))', 'sum by ("a.b") (rate({"x.y",n="a", "a.b"="}"}[5m]))'],
 ])('every selector of %s is confined', (given, query) => expect(confinePromql(given, ['n="a"'])).toEqual({ query }));
 
 test.each([
   '{__name__=~".+"}',
+  '{__name__=~"up|.*"}',
+  '{__name__=~"[a-z_]+"}',
+  '{__name__!="up"}',
+  '{__name__="up" or c="d"}',
   'a or{job="x"}',
   '{"a.b" or c="d"}',
   '{"a.b"="c"}',
