@@ -237,6 +237,11 @@ export interface EngineQuerySubject extends EntityRef {
 export interface ContainerSubject extends EngineQuerySubject {
   /** The main container of a pod. */
   readonly container: string | undefined;
+  /**
+   * Asks for the container's own arguments in the variable `HOMEOSTAT_ARGUMENTS`, one on each line, since a program may
+   * overwrite them in /proc. An engine that cannot set a variable for one command ignores this.
+   */
+  readonly passesArguments?: true;
 }
 
 /** The services that the daemon provides to an integration. */

@@ -1,13 +1,16 @@
 import { z } from 'zod';
-import { type LookName, lookNames } from '../model/investigation/look.ts';
+import { type LookPermission, lookNames, lookPermissions } from '../model/investigation/look.ts';
 import type { IntegrationConfig } from './integrations.ts';
 
 export const looksSetting = z
-  .union([z.boolean(), z.array(z.enum(lookNames))])
+  .union([z.boolean(), z.array(z.enum(lookPermissions))])
   .optional()
-  .describe('the fixed, read-only commands that may run inside containers: `true` for all, or a list; default none');
+  .describe(
+    'the fixed, read-only commands that may run inside containers: a list, or `true` for all except `statements` and `outside`; default none',
+  );
 
-export function allowedLooks({ settings }: Pick<IntegrationConfig, 'settings'>): readonly LookName[] {
+/** `true` keeps to the inspections that it has always allowed. A wider permission must be listed by name. */
+export function allowedLooks({ settings }: Pick<IntegrationConfig, 'settings'>): readonly LookPermission[] {
   const given = looksSetting.parse(settings.looks);
   return given === true ? lookNames : given || [];
 }

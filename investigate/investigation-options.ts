@@ -4,6 +4,7 @@ import type { Config } from '../config/config.ts';
 import { allowedLooks } from '../config/looks.ts';
 import { pathResolverFor } from '../config/resolve-path.ts';
 import { stateFiles } from '../config/state-files.ts';
+import { isLookName } from '../model/investigation/look.ts';
 import type { InvestigationOptions } from './investigations.ts';
 import type { ClockAndTimer } from './llm/llm-client.ts';
 import { LlmInvestigator } from './llm-investigator.ts';
@@ -19,7 +20,10 @@ export function investigationOptions(
     .filter(({ kind }) => integrations.some((entry) => entry.kind === kind))
     .flatMap(({ questions = {} }) => Object.entries(questions).filter(([name]) => name !== 'logs'))
     .map(([, { about, means }]) => `of ${about.join(' or ')}: ${means}`);
-  const optedIn = [...integrations.flatMap(allowedLooks), ...(logStore ? (['log_store'] as const) : [])];
+  const optedIn = [
+    ...integrations.flatMap(allowedLooks).filter(isLookName),
+    ...(logStore ? (['log_store'] as const) : []),
+  ];
   const consultant = llm && new LlmInvestigator({ ...llm, engineQuestions, optedIn }, time);
   const pathOf = pathResolverFor(dirname(config.file));
   const inspectors = integrations.map(({ name, kind, settings, isNamed, scope }) => {

@@ -1,6 +1,6 @@
 import type { Integration, IntegrationCheckFinding } from '../../agent/integration.ts';
 import type { Config } from '../../config/config.ts';
-import { lookApplies, takeLook } from '../../investigate/looks/take-look.ts';
+import { looksFor, takeLook } from '../../investigate/looks/take-look.ts';
 import { idsNamed } from '../../model/cluster/entity-alias.ts';
 import { t } from '../../model/messages/language.ts';
 import { callBudget } from '../../net/call-budget.ts';
@@ -22,7 +22,7 @@ export async function checkLooks(config: Config, kinds: readonly Integration[]):
   const running = inventory.instances.filter(({ state }) => state === 'running');
   const targets = [...new Map(running.map(({ workloadId, id }) => [workloadId, id]))]
     .flatMap(([workloadId, id]) => [targetOf(monitor, id) ?? []].flat().map((target) => ({ ...target, workloadId })))
-    .sort((a, b) => Number(lookApplies('sessions', b)) - Number(lookApplies('sessions', a)));
+    .sort((a, b) => Number(looksFor(b).includes('sessions')) - Number(looksFor(a).includes('sessions')));
   const findings: IntegrationCheckFinding[] = [];
   for (const target of targets.slice(0, workloadsMax)) {
     const remedies = (config.actions ?? []).filter(
@@ -30,11 +30,10 @@ export async function checkLooks(config: Config, kinds: readonly Integration[]):
         databaseClient.test(exec.join(' ')) && idsNamed([inventory], 'workload', workload).includes(target.workloadId),
     );
     const [what, working]: [string, string[]] = [`looks ${target.workloadId}`, []];
-    for (const look of target.allowed.filter((name) => lookApplies(name, target))) {
+    for (const look of looksFor(target)) {
       const { problem } = await takeLook(look, target);
       const fix = t`docs/reference/rules/looks.md lists what it needs`;
-      // Only root may search every folder.
-      if (problem === undefined || (look === 'growth' && problem.endsWith('(exit code 1)'))) working.push(look);
+      if (problem === undefined) working.push(look);
       else findings.push({ result: 'WARN', what, says: `${look}: ${problem}`, fix });
       for (const { name } of look === 'sessions' && problem ? remedies : [])
         findings.push({

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { calleesOf } from '../../agent/analyze/services/service-graph.ts';
+import { calleesOf, namespaceOf } from '../../agent/analyze/services/service-graph.ts';
 import type { Integration } from '../../agent/integration.ts';
 import { instanceAtAddress } from '../../agent/monitor/instance-addresses.ts';
 import { profiledIn } from '../../agent/monitor/match-members.ts';
@@ -11,9 +11,9 @@ import { allowedLooks } from '../../config/looks.ts';
 import { usableProfiles } from '../../config/profile-files.ts';
 import { recognize } from '../../config/profile-recognition.ts';
 import type { LookTarget } from '../../investigate/looks/look-target.ts';
+import { idsNamed } from '../../model/cluster/entity-alias.ts';
 import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
-import type { LookName } from '../../model/investigation/look.ts';
 import { t } from '../../model/messages/language.ts';
 import { callBudgetUsedUpMessage } from '../../net/rest-client.ts';
 import { configuredIntegrations, type IntegrationPorts, integrationEnvironmentOf } from '../open-integrations.ts';
@@ -22,7 +22,6 @@ import { runWithTimeout } from '../with-timeout.ts';
 
 export interface AllowedTarget extends LookTarget {
   readonly source: string;
-  readonly allowed: readonly LookName[];
 }
 
 /** Undefined unless the instance runs, in an integration that has `looks`. */
@@ -54,25 +53,43 @@ export function lookTargetsOf(
     if (mayExec?.(subject) === false) return undefined;
     const topology = topologyOf(monitor.inventory);
     const container = topology.workloads.get(own.instance.workloadId)?.containers?.[0]?.name;
+    const calleeIds = calleesOf(topology, own.instance.workloadId);
     return {
       id,
       source: entry.name,
       allowed: allowedLooks(entry),
       programs: recognize(profiles, own.profile).map(({ name }) => name),
       usesHostNetwork: own.profile.usesHostNetwork,
-      dependencies: calleesOf(topology, own.instance.workloadId)
-        .slice(0, dependenciesMax)
-        .map((callee) => endpointOf(part, callee)),
+      dependencies: calleeIds.slice(0, dependenciesMax).map((callee) => endpointOf(part, callee)),
       // MySQL names a client as reverse DNS does: `CONTAINER.NETWORK`.
       instanceAt: (address) => instanceAtAddress(part, isIP(address) ? address : address.replace(/\.[^.]*$/, '')),
-      async run(command) {
+      workloadAt: (address) => workloadAt(part, own.instance.workloadId, calleeIds, address),
+      async run(command, options) {
         if (entry.scope?.entities) throw new Error(t`a look cannot be confined to the scope of this integration`);
         if (!ports.calls.take(requestsIn.read)) throw new Error(callBudgetUsedUpMessage());
         const withinMs = allowedMs(timeoutMs, monitor.latencyMs.get(entry.name) ?? 0, requestsIn.read);
-        return runWithTimeout(ports, withinMs, (signal) => exec({ ...subject, container }, command, signal));
+        return runWithTimeout(ports, withinMs, (signal) =>
+          exec({ ...subject, container, ...options }, command, signal),
+        );
       },
     };
   };
+}
+
+/** Of the workloads that a name may mean, it prefers a known callee, and then the one in the caller's namespace. */
+function workloadAt(
+  part: InventoryPart,
+  callerId: string,
+  calleeIds: readonly string[],
+  address: string,
+): string | undefined {
+  const instance = instanceAtAddress(part, address);
+  if (instance !== undefined) return instance.workloadId;
+  const named = (name: string) => idsNamed([part], 'workload', name);
+  // `db-0.db.shop.svc` is a pod behind the Service `db.shop`.
+  const service = /([\w-]+\.[\w-]+\.svc)(\.|$)/.exec(address)?.[1] ?? address;
+  const found = [`${namespaceOf(callerId)}${address}`, service].flatMap(named);
+  return found.find((id) => calleeIds.includes(id)) ?? found[0];
 }
 
 function endpointOf(part: InventoryPart, id: string): LookTarget['dependencies'][number] {

@@ -1,19 +1,18 @@
 import type { AgentState } from '../../agent/agent-state.ts';
-import { instancesToLookAt } from '../../agent/analyze/diagnose/look-causes.ts';
 import { isRequestIncident, openIncidents } from '../../agent/knowledge/incident-queries.ts';
-import { lookKey } from '../../agent/monitor/recent-looks.ts';
 import type { Collector } from '../../agent/ports.ts';
-import { cannotLook, lookApplies, takeLook } from '../../investigate/looks/take-look.ts';
-import { type LookName, type LookResult, lookSource } from '../../model/investigation/look.ts';
+import { cannotLook, looksFor, takeLook } from '../../investigate/looks/take-look.ts';
+import type { LookName, LookResult } from '../../model/investigation/look.ts';
 import { t } from '../../model/messages/language.ts';
 import type { Observation } from '../../model/observation.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import type { IntegrationPorts } from '../open-integrations.ts';
+import { instancesToInspect, isDue } from './look-schedule.ts';
 import type { LookTargets } from './look-targets.ts';
 
-const repeatMs = 30_000;
+const parallelInstancesMax = 3;
 
-/** Takes the looks of the rules, people and the model. Each becomes an observation, which is journaled and recorded. */
+/** Runs inspections, for incidents and on request. Each becomes an observation, which is journaled and recorded. */
 export class Looks {
   readonly #targets: LookTargets | null;
   readonly #time: Omit<IntegrationPorts, 'calls'>;
@@ -27,7 +26,7 @@ export class Looks {
     this.#acting = acting;
   }
 
-  /** The looks at suspects run for as long as their engine's collector does. */
+  /** The automatic inspections run for as long as their engine's collector does. */
   watch<Parts extends { readonly collectors: readonly Collector[] }>(parts: Parts): Parts {
     return this.#targets ? { ...parts, collectors: parts.collectors.map((inner) => this.#looking(inner)) } : parts;
   }
@@ -52,7 +51,7 @@ export class Looks {
       start: (emit, report) => {
         inner.start(emit, report);
         this.#emitters.set(inner.name, emit);
-        task = startRepeatingTask({ ...this.#time, intervalMs: 2_000 }, () => this.#lookAtSuspects(inner.name));
+        task = startRepeatingTask({ ...this.#time, intervalMs: 2_000 }, () => this.#lookAtIncidents(inner.name));
       },
       stop: () => {
         task?.end();
@@ -62,8 +61,8 @@ export class Looks {
     };
   }
 
-  /** One command at a time, so that a storm of incidents is no storm of processes. */
-  async #lookAtSuspects(source: string): Promise<void> {
+  /** Inspects only a few instances at a time, so that a storm of incidents starts no storm of processes. */
+  async #lookAtIncidents(source: string): Promise<void> {
     const agent = this.#acting();
     const topology = agent?.analysis.context?.topology;
     if (!agent || !topology) return;
@@ -72,21 +71,19 @@ export class Looks {
       const diagnosis = knowledge.diagnoses.get(incident.id);
       if (!diagnosis || incident.trust === 'pushed' || incident.pendingRecovery || isRequestIncident(incident))
         continue;
-      const nowMs = this.#time.clock.nowMs();
-      const leading = diagnosis.causes
-        .filter(({ condition }) => condition?.source === lookSource)
-        .map(({ kind }): string => kind);
-      for (const id of instancesToLookAt({ monitor, topology }, incident, diagnosis)) {
-        const target = this.#targets?.(monitor, id);
-        if (target?.source !== source) continue;
-        // The search for files is costly, and names no cause.
-        for (const look of target.allowed.filter((name) => name !== 'growth' && lookApplies(name, target))) {
-          const { observedAtMs = 0, findings = [] } = monitor.looks.latest.get(lookKey(look, id)) ?? {};
-          const backOffMs = findings.some(({ cause }) => leading.includes(cause)) ? 0 : (nowMs - diagnosis.atMs) / 2;
-          if (observedAtMs < incident.openedAtMs || nowMs - observedAtMs >= Math.max(repeatMs, backOffMs))
-            await this.take(look, id, incident.id);
+      const signals = incident.signalIds.flatMap((id) => knowledge.signals.get(id) ?? []);
+      const review = { monitor, incident, diagnosis, signals };
+      // The workers share one iterator, so each instance goes to one of them.
+      const ids = instancesToInspect({ ...review, topology }).values();
+      const work = async () => {
+        for (const id of ids) {
+          const target = this.#targets?.(monitor, id);
+          if (target?.source !== source) continue;
+          for (const look of looksFor(target))
+            if (isDue(look, id, review, this.#time.clock.nowMs())) await this.take(look, id, incident.id);
         }
-      }
+      };
+      await Promise.all(Array.from({ length: parallelInstancesMax }, work));
     }
   }
 }

@@ -82,7 +82,7 @@ export const dockerIntegration: Integration<typeof settings> = {
   },
   inspector: ({ socketPath }) => ({
     logs: async ({ name }, ...rest) => (await import('./queries.ts')).containerLogSince(socketPath, name, ...rest),
-    exec: async ({ name }, ...rest) => (await import('./queries.ts')).execInContainer(socketPath, name, ...rest),
+    exec: async (...request) => (await import('./queries.ts')).execInContainer(socketPath, ...request),
     settings: async ({ name }, signal) => (await import('./queries.ts')).containerSettings(socketPath, name, signal),
   }),
   async check(given, { clusterId, signal }) {

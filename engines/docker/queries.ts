@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import type { ContainerSubject } from '../../agent/integration.ts';
 import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
 import { type CommandOutput, lookBytesMax } from '../../model/investigation/look.ts';
 import type { Translate } from '../../model/messages/language.ts';
@@ -73,15 +74,17 @@ async function readLog(
 
 export async function execInContainer(
   socketPath: string,
-  name: string,
+  { name, passesArguments }: Pick<ContainerSubject, 'name' | 'passesArguments'>,
   command: readonly string[],
   abortSignal: AbortSignal,
 ): Promise<CommandOutput> {
   const docker = await createLazyDockerClient({ socketPath })();
-  const { Id } = await inspect(docker, name, abortSignal);
+  const { Id, Args } = await inspect(docker, name, abortSignal);
+  // Unlike the command, its variables do not appear in the engine's events.
+  const Env = passesArguments ? [`HOMEOSTAT_ARGUMENTS=${Args.join('\n')}`] : [];
   const exec = await docker
     .getContainer(Id)
-    .exec({ Cmd: [...command], AttachStdout: true, AttachStderr: true, abortSignal });
+    .exec({ Cmd: [...command], Env, AttachStdout: true, AttachStderr: true, abortSignal });
   const output = new BoundedOutput(lookBytesMax);
   const code = await readExec(exec, await exec.start({ abortSignal }), output, abortSignal);
   return { code, lines: output.lines(), isCut: output.isFull };

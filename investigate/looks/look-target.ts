@@ -1,9 +1,11 @@
 import type { Instance } from '../../model/inventory.ts';
-import type { CommandOutput, LookResult } from '../../model/investigation/look.ts';
+import type { CommandOutput, LookPermission, LookResult } from '../../model/investigation/look.ts';
 import { t } from '../../model/messages/language.ts';
 
+/** A running instance, and what the agent knows of its surroundings. */
 export interface LookTarget {
   readonly id: string;
+  readonly allowed: readonly LookPermission[];
   /** The names of the profiles that recognize it. */
   readonly programs: readonly string[];
   readonly usesHostNetwork: boolean;
@@ -14,22 +16,49 @@ export interface LookTarget {
     readonly port: number | undefined;
   }[];
   instanceAt(address: string): Pick<Instance, 'id' | 'workloadId'> | undefined;
-  run(command: readonly string[]): Promise<CommandOutput>;
+  /** The watched workload that a host name or IP address means to this instance, also while the workload is down. */
+  workloadAt(address: string): string | undefined;
+  /** @param options see `ContainerSubject` for `passesArguments` */
+  run(command: readonly string[], options?: { readonly passesArguments: true }): Promise<CommandOutput>;
 }
-
-/** @throws if it cannot look */
-export type Look = (target: LookTarget) => Promise<LookResult>;
 
 /**
- * The exit code does not tell: `cat` fails if one process has just ended, and `redis-cli` succeeds after an error.
- * @param proof matches a line that only a working command prints
+ * Returns its most important lines first, because a summary keeps only the first few.
+ * @throws if it cannot inspect anything
  */
-export async function linesOf(target: LookTarget, command: readonly string[], proof: RegExp) {
-  const { code, lines, isCut } = await target.run(command);
+export type Look = (target: LookTarget) => Promise<LookResult>;
+
+/** Runs a constant script. Values are passed as arguments, so that the shell never reads them as code. */
+export const shell = (script: string, ...args: readonly string[]): string[] => ['sh', '-c', script, 'sh', ...args];
+
+/** Docker and the container runtimes of Kubernetes report a missing program in these words. */
+const missingProgram = /exec: \\?"([\w/.-]+)\\?": (?:executable file not found|stat )/;
+
+/**
+ * Runs a command and returns its output. The exit code does not show whether it worked: `cat` fails if one process has
+ * just exited, and `redis-cli` succeeds after an error.
+ * @param proof matches a line that only a working command prints
+ * @throws if no line matches
+ */
+export async function linesOf(
+  target: LookTarget,
+  command: readonly string[],
+  proof: RegExp,
+  options?: Parameters<LookTarget['run']>[1],
+): Promise<readonly string[]> {
+  const { code, lines, isCut } = await target.run(command, options);
   if (isCut) throw new Error(t`the output is too long`);
-  if (!lines.some((line) => proof.test(line))) throw new Error(lines.join('\n') || `exit code ${code}`);
-  return lines;
+  if (lines.some((line) => proof.test(line))) return lines;
+  const missing = missingProgram.exec(lines.join(' '))?.[1];
+  throw new Error(missing ? t`the image has no ${missing}` : lines.join('\n') || `exit code ${code}`);
 }
+
+/** The result of a step that only adds detail. If the step fails, the inspection keeps the rest and reports why. */
+export const optionalStep = <Value>(step: Promise<Value>): Promise<{ value?: Value; problem?: string }> =>
+  step.then(
+    (value) => ({ value }),
+    ({ message }: Error) => ({ problem: message }),
+  );
 
 export const rowsOf = (lines: readonly string[], row: RegExp): string[][] =>
   lines.map((line) => row.exec(line)?.slice(1)).filter((fields) => fields !== undefined);
@@ -40,7 +69,11 @@ export const largestFirst = <Item, Key>(items: readonly Item[], keyOf: (item: It
 export const counted = (texts: readonly string[]): string[] =>
   largestFirst(texts, (text) => text).map(([text, { length }]) => `${length} × ${text}`);
 
+/** Databases write a client on their Unix socket as `[local]`, as a path, or as nothing. */
+export const isLocal = (address: string): boolean => /^(127\.[\d.]+$|::1$|localhost$|\[local]$|\/|$)/.test(address);
+
+export const watchedPeerName = (target: LookTarget, address: string): string | undefined =>
+  isLocal(address) ? target.id : (target.instanceAt(address)?.id ?? target.workloadAt(address));
+
 export const peerName = (target: LookTarget, address: string): string =>
-  /^(127\.|::1$|localhost$|\[local]$|\/|$)/.test(address)
-    ? target.id
-    : (target.instanceAt(address)?.id ?? '(unwatched)');
+  watchedPeerName(target, address) ?? 'an unwatched client';

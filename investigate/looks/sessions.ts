@@ -1,50 +1,94 @@
-import type { LookFinding } from '../../model/investigation/look.ts';
+import type { LookFinding, LookResult } from '../../model/investigation/look.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';
-import { counted, type Look, type LookTarget, linesOf, peerName, rowsOf } from './look-target.ts';
+import { counted, type Look, type LookTarget, linesOf, optionalStep, peerName, rowsOf, shell } from './look-target.ts';
+import { mysqlScripts, postgresqlScripts, redisScript } from './session-scripts.ts';
+import { type SqlDialect, withoutLiterals } from './sql-literals.ts';
 
-/*
- * A constant script logs in with the container's own variables, so that no password passes through the agent or an
- * audit log. No query's text is read: its values may be anything. A row is ID|CLIENT|STATE|SECONDS|SESSIONS BLOCKED.
- */
-
-const postgresql = `export PGCONNECT_TIMEOUT=3 PGOPTIONS='-c statement_timeout=5s -c default_transaction_read_only=on'
-export PGPASSWORD="\${PGPASSWORD:-$POSTGRES_PASSWORD}"
-exec psql -XwAt -U "\${POSTGRES_USER:-postgres}" -d postgres -c "
-with s as (select *, case when wait_event_type = 'Lock' then pg_blocking_pids(pid) end as blockers
-  from pg_stat_activity where datname is not null and pg_has_role('pg_read_all_stats', 'usage'))
-select pid, host(client_addr), case when blockers is null then state else 'waiting for a lock' end,
-  coalesce(extract(epoch from clock_timestamp() - coalesce(xact_start, state_change))::int, 0),
-  (select count(*) from s w where s.blockers is null and s.pid = any(w.blockers)) from s"`;
-
-const mysqlRows = (
-  blocked: string,
-) => `select concat_ws('|', p.id, p.host, concat_ws(' ', p.command, nullif(p.state, '')),
-  coalesce(timestampdiff(second, x.trx_started, now()), p.time), if(x.trx_state = 'LOCK WAIT', 0, ${blocked}))
-  from information_schema.processlist p left join information_schema.innodb_trx x on x.trx_mysql_thread_id = p.id;`;
-
-/** MariaDB and MySQL 8 list the waits in different tables, so one of the two statements fails. */
-const mysql = `export MYSQL_PWD="\${MARIADB_ROOT_PASSWORD:-\${MYSQL_ROOT_PASSWORD:-$(cat "\${MARIADB_ROOT_PASSWORD_FILE:-\${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}")}}"
-exec timeout 8 "$(command -v mariadb || echo mysql)" -uroot -N --force <<'SQL'
-${mysqlRows('(select count(*) from information_schema.innodb_lock_waits where blocking_trx_id = x.trx_id)')}
-${mysqlRows('(select count(*) from performance_schema.data_lock_waits where blocking_engine_transaction_id = x.trx_id)')}
-SQL`;
-
-const redis = `test -z "$REDIS_PASSWORD" || export REDISCLI_AUTH="$REDIS_PASSWORD"
-exec timeout 8 "$(command -v valkey-cli || echo redis-cli)" client list`;
-
+const sqlScripts = { postgresql: postgresqlScripts, mysql: mysqlScripts };
 const sqlRow = /^(\d{1,20})\|([^|]*)\|([^|]*)\|(-?\d+)\|(\d+)$/;
-const clients = [
-  { program: 'postgresql', script: postgresql, row: sqlRow },
-  { program: 'mysql', script: mysql, row: sqlRow },
-  { program: 'redis', script: redis, row: /^id=(\d+) addr=\[?(\S+?)]?:\d+ (?=.* cmd=(\S+)).* idle=(\d+) / },
-];
-
-export const sessionClientOf = ({ programs }: Pick<LookTarget, 'programs'>) =>
-  clients.find(({ program }) => programs.includes(program));
-
+const holderRow = /^([a-z]+)=([\da-f]+)$/i;
+const redisRow = /^ *(\d+) client \[?(\S+?)]? (\S+) (\S+)$/;
 /** A busy database always has short waits. */
 const heldSecondsMin = 10;
+
+export const sessionProgramOf = ({ programs }: Pick<LookTarget, 'programs'>) =>
+  (['postgresql', 'mysql', 'redis'] as const).find((program) => programs.includes(program));
+
+export const lookAtSessions: Look = async (target) => {
+  const program = sessionProgramOf(target);
+  if (program === undefined) throw new Error(t`it is not PostgreSQL, MySQL or Redis`);
+  return program === 'redis' ? redisClients(target) : sqlSessions(target, program);
+};
+
+async function redisClients(target: LookTarget): Promise<LookResult> {
+  const rows = rowsOf(await linesOf(target, shell(redisScript), redisRow, { passesArguments: true }), redisRow);
+  const groups = Map.groupBy(rows, ([, address = '', flags = '', command]) => {
+    return `from ${peerName(target, address)}, ${flags.includes('b') ? 'waiting in ' : ''}${command}`;
+  });
+  const total = (some: readonly string[][]) => some.reduce((sum, [count]) => sum + Number(count), 0);
+  const sorted = [...groups].sort(([, a], [, b]) => total(b) - total(a));
+  return {
+    lines: [`clients: ${total(rows)}`, ...sorted.map(([text, group]) => `${total(group)} × ${text}`)],
+    findings: [],
+  };
+}
+
+async function sqlSessions(target: LookTarget, dialect: SqlDialect): Promise<LookResult> {
+  // The inspection's own session is always listed, so there is at least one row.
+  const sessions = rowsOf(await linesOf(target, shell(sqlScripts[dialect].sessions), sqlRow), sqlRow).map(
+    ([id = '', from = '', state = '', seconds, blocked = 0]) => {
+      const address = dialect === 'mysql' ? from.replace(/:\d+$/, '') : from;
+      return { id, address, state, seconds: Number(seconds), blocked: Number(blocked) };
+    },
+  );
+  const isLasting = ({ seconds }: { readonly seconds: number }) => seconds >= heldSecondsMin;
+  const holders = sessions
+    .filter(({ blocked }) => blocked > 0)
+    .sort((a, b) => Number(isLasting(b)) - Number(isLasting(a)) || b.blocked - a.blocked);
+  const [first, ...others] = holders.map(({ id, address, state, seconds, blocked }) => {
+    const workloadId = target.instanceAt(address)?.workloadId;
+    const client = `${peerName(target, address)}${workloadId ? ` (workload ${workloadId})` : ''}`;
+    return `session ${id} from ${client} holds a lock and blocks ${blocked}; ${state}, transaction open for ${seconds} s`;
+  });
+  const [holder] = holders;
+  // A prepared transaction has no session to describe.
+  const details = holder && holder.id !== '0' ? await optionalStep(describeHolder(target, dialect, holder.id)) : {};
+  const waiting = sessions.filter(({ state }) => /waiting for .*lock/i.test(state));
+  const hasUntracedWait = dialect === 'mysql' && waiting.some(isLasting);
+  return {
+    lines: [
+      first ??
+        (waiting.length > 0 ? 'sessions wait for a lock whose holder is not shown' : 'no session waits for a lock'),
+      ...(details.value ?? []),
+      ...others,
+      ...counted(sessions.map(({ address, state }) => `from ${peerName(target, address)}, ${state}`)),
+    ],
+    findings:
+      holder && isLasting(holder)
+        ? [lockFinding(target, holder.address, holder.blocked)]
+        : hasUntracedWait
+          ? [untracedLock(target)]
+          : [],
+    ...(details.problem && { problem: details.problem }),
+  };
+}
+
+/** What a session has locked, its settings, and with the permission `statements` what it and its first victim run. */
+async function describeHolder(target: LookTarget, dialect: SqlDialect, id: string): Promise<string[]> {
+  const command = shell(sqlScripts[dialect].holder, id, `${target.allowed.includes('statements')}`);
+  const rows = rowsOf(await linesOf(target, command, /^[a-z]+=|^NULL$/), holderRow);
+  const facts = new Map(rows.map(([key, hex = '']) => [key, Buffer.from(hex, 'hex').toString()]));
+  const shown = (key: string, text: (value: string) => string) => (facts.has(key) ? [text(facts.get(key)!)] : []);
+  const wait = shown('waited', (seconds) => `, for up to ${seconds} s so far`);
+  const settings = shown('settings', (list) => `; configured for it: ${list}`);
+  return [
+    ...shown('locked', (what) => `the blocked sessions wait for ${what}${wait}`),
+    ...shown('statement', (text) => `the holder's last statement: ${withoutLiterals(text, dialect)}`),
+    ...shown('waiting', (text) => `a blocked statement: ${withoutLiterals(text, dialect)}`),
+    ...shown('session', (text) => `the holder's session: ${text}${settings}`),
+  ];
+}
 
 export function lockFinding(target: LookTarget, address: string, waiting: number): LookFinding {
   const text = phrase('a session from {0} holds a lock in {1}; sessions that wait: {2}');
@@ -55,35 +99,6 @@ export function lockFinding(target: LookTarget, address: string, waiting: number
     summary: templated(text, peerName(target, address), target.id, waiting),
   };
 }
-
-export const lookAtSessions: Look = async (target) => {
-  const client = sessionClientOf(target);
-  if (client === undefined) throw new Error(t`it is not PostgreSQL, MySQL or Redis`);
-  // The look's own session is always listed.
-  const sessions = rowsOf(await linesOf(target, ['sh', '-c', client.script], client.row), client.row).map(
-    ([id, from = '', state = '', seconds, blocked = 0]) => {
-      const address = client.program === 'mysql' ? from.replace(/:\d+$/, '') : from;
-      const text = `from ${peerName(target, address)}, ${state}`;
-      return { id, address, text, seconds: Number(seconds), blocked: Number(blocked) };
-    },
-  );
-  const holders = sessions.filter(({ blocked }) => blocked > 0).sort((a, b) => b.blocked - a.blocked);
-  const lasting = holders.find(({ seconds }) => seconds >= heldSecondsMin);
-  const hasUntracedWait = sessions.some(
-    ({ text, seconds }) => /Waiting for .*lock/.test(text) && seconds >= heldSecondsMin,
-  );
-  return {
-    lines: [
-      ...holders.map(({ id, text, seconds, blocked }) => `session ${id} ${text} for ${seconds} s, blocks ${blocked}`),
-      ...counted(sessions.map(({ text }) => text)),
-    ],
-    findings: lasting
-      ? [lockFinding(target, lasting.address, lasting.blocked)]
-      : hasUntracedWait
-        ? [untracedLock(target)]
-        : [],
-  };
-};
 
 export const untracedLock = ({ id }: LookTarget): LookFinding => ({
   cause: 'lock-held',

@@ -1,12 +1,14 @@
 import { redactText } from '../../agent/knowledge/redact.ts';
-import type { LookName, LookResult } from '../../model/investigation/look.ts';
+import { isLookName, type LookName, type LookResult } from '../../model/investigation/look.ts';
 import { t } from '../../model/messages/language.ts';
 import { sanitizeText } from '../../views/query/sanitize.ts';
+import { lookAtConnections } from './connections.ts';
+import { lookAtGrowth } from './growth.ts';
 import type { Look, LookTarget } from './look-target.ts';
-import { lookAtConnections, lookAtReach } from './network.ts';
 import { lookAtProcesses } from './processes.ts';
-import { lookAtSessions, sessionClientOf } from './sessions.ts';
-import { lookAtGrowth, lookAtSpace } from './space.ts';
+import { lookAtReach } from './reach.ts';
+import { lookAtSessions, sessionProgramOf } from './sessions.ts';
+import { lookAtSpace } from './space.ts';
 
 const looks: Readonly<Record<LookName, Look>> = {
   sessions: lookAtSessions,
@@ -18,8 +20,9 @@ const looks: Readonly<Record<LookName, Look>> = {
 };
 const linesMax = 40;
 
-export const lookApplies = (name: LookName, target: LookTarget): boolean =>
-  name === 'sessions' ? sessionClientOf(target) !== undefined : name !== 'reach' || target.dependencies.length > 0;
+/** The inspections that the owner allows and that suit the instance's program. */
+export const looksFor = (target: LookTarget): LookName[] =>
+  target.allowed.filter(isLookName).filter((name) => name !== 'sessions' || sessionProgramOf(target) !== undefined);
 
 export const cannotLook = (why: string): LookResult => ({
   lines: [],
@@ -27,7 +30,7 @@ export const cannotLook = (why: string): LookResult => ({
   problem: sanitizeText(t`cannot look: ${redactText(why).replace(/\s+/g, ' ')}`),
 });
 
-/** Redacted and bounded. It never throws. */
+/** Runs one inspection, and returns its result redacted and bounded. It never throws. */
 export const takeLook = (name: LookName, target: LookTarget): Promise<LookResult> =>
   looks[name](target).then(
     ({ lines, findings, problem }) => ({

@@ -65,7 +65,7 @@ function whyEmpty(tool: ToolName, { nowMs, fromMs, reader, entity }: ToolScope, 
     case 'dependencies':
       return t`No dependency is declared, traced or named in its settings; it may still have some.`;
     case 'growth':
-      return t`No file above 1 MiB was written in the last 5 min.`;
+      return t`Its volumes and data folders hold no files.`;
     case 'log_store':
       return t`The log store returned no text.`;
     case 'traces':

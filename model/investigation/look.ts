@@ -5,6 +5,13 @@ export const lookNames = ['sessions', 'processes', 'connections', 'space', 'grow
 export type LookName = (typeof lookNames)[number];
 export const isLookName = (name: string): name is LookName => lookNames.some((known) => known === name);
 
+/**
+ * What an owner can list under `looks`: the inspections, and two permissions that widen them. `statements` lets
+ * `sessions` read SQL text. `outside` lets `reach` resolve and connect to hosts that the agent does not watch.
+ */
+export const lookPermissions = [...lookNames, 'statements', 'outside'] as const;
+export type LookPermission = (typeof lookPermissions)[number];
+
 /** A cause comes before those that it can bring about: sessions that wait for a lock use up the connections. */
 export const lookCauses = ['process-stopped', 'lock-held', 'connections-held', 'no-space', 'no-route'] as const;
 export type LookCause = (typeof lookCauses)[number];
@@ -23,6 +30,7 @@ export interface LookFinding {
 }
 
 export interface LookResult {
+  /** The most important first. */
   readonly lines: readonly string[];
   readonly findings: readonly LookFinding[];
   /** Why it could not look, or not at everything. */

@@ -6,6 +6,7 @@ import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import { parseConfig } from '../../config/config.ts';
 import { readProfiles } from '../../config/profile-files.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
+import { lookPermissions } from '../../model/investigation/look.ts';
 import { application, clusterWith, prometheus } from '../cli/init-cluster.ts';
 import { canRun } from '../servers/availability.ts';
 import { adminShell, exampleDir, repositoryRoot } from './kubernetes/cluster.ts';
@@ -73,7 +74,7 @@ describe.runIf(canRun('kubernetes'))('the chart, rendered by Helm without a clus
       cpSync(join(repositoryRoot, 'profiles/redis'), join(folder, 'out/profiles', name), { recursive: true });
     const { config, named } = await renderInit(cluster, '--prometheus localhost:9090 --learn --looks');
     expect(config.integrations.map(({ settings }) => settings)).toMatchObject([
-      { kubelets: 'direct', namespaces: [], grantedNamespaces: ['shop'], looks: true },
+      { kubelets: 'direct', namespaces: [], grantedNamespaces: ['shop'], looks: lookPermissions },
       { url: 'http://metrics.monitoring.svc:80', alertsAreSymptoms: true, watchCounters: true, findLimits: true },
     ]);
     const { slis, slos } = configOf(read('homeostat.yaml'));

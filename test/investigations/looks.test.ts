@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../config/config.ts';
+import { allowedLooks } from '../../config/looks.ts';
 import { lookTargetsOf } from '../../daemon/looks/look-targets.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { dockerIntegration } from '../../engines/docker/integration.ts';
@@ -14,14 +15,18 @@ import { execInPod } from '../../engines/kubernetes/queries.ts';
 import { investigationOptions } from '../../investigate/investigation-options.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import type { LookTarget } from '../../investigate/looks/look-target.ts';
+import { settingAddressesOf } from '../../investigate/looks/setting-addresses.ts';
+import { withoutLiterals } from '../../investigate/looks/sql-literals.ts';
 import { takeLook } from '../../investigate/looks/take-look.ts';
-import { lookNames } from '../../model/investigation/look.ts';
+import { lookNames, lookPermissions } from '../../model/investigation/look.ts';
 import { callBudget } from '../../net/call-budget.ts';
 import { canRun } from '../servers/availability.ts';
 import { recordedCaseAgent } from './fixture.ts';
 
 const printing = (text: string, code = 0): LookTarget => ({
   id: 'db-1',
+  allowed: lookNames,
+  workloadAt: () => undefined,
   programs: ['postgresql'],
   usesHostNetwork: false,
   dependencies: [{ id: 'api', hostName: 'api', address: '10.0.0.2', port: 80 }],
@@ -43,6 +48,89 @@ test.each([
   expect(lookTargetsOf(parsed.config, kinds, ports) !== null).toBe(allowed.length > 0);
   const offered = JSON.stringify(investigationOptions(parsed.config, kinds, systemTime).consultant?.readTool(vi.fn()));
   expect(lookNames.filter((name) => offered.includes(`"${name}"`))).toEqual(allowed);
+});
+
+test('`looks: true` allows neither statements nor outside connections', () => {
+  expect(allowedLooks({ settings: { looks: true } })).toEqual([
+    'sessions',
+    'processes',
+    'connections',
+    'space',
+    'growth',
+    'reach',
+  ]);
+  expect(allowedLooks({ settings: { looks: lookPermissions } })).toEqual(lookPermissions);
+});
+
+test.each(lookNames)('a runtime that cannot start the program of %s gives a short reason', async (name) => {
+  const error =
+    'OCI runtime exec failed: unable to start container process: exec: "sh": executable file not found in $PATH';
+  expect((await takeLook(name, printing(error, 126))).problem).toBe('cannot look: the image has no sh');
+});
+
+test.each([
+  [
+    'postgresql',
+    `select "Name", $1 from t2 where a = 'it''s' and b in (1, 2.5, 3, 4) -- Ada`,
+    'select "Name", $1 from t2 where a = ? and b in (?, …)',
+  ],
+  ['postgresql', "do $x$ 'a' $$ b $x$; /* c */ select $$d$$, 'cut off", 'do ?; select ?, ?'],
+  ['postgresql', "select E'a\\' secret', b", 'select E? …'],
+  ['postgresql', 'select /* a /* b */ secret */ 1', 'select ? …'],
+  ['mysql', 'update `t 1` set a = "secret", b = 0xAB # secret', 'update `t 1` set a = ?, b = ?'],
+] as const)('the literals of %s are removed from %s', (dialect, statement, expected) =>
+  expect(withoutLiterals(statement, dialect)).toBe(expected),
+);
+
+/** Runs the real script that reads the variables. Name resolution and connections are only noted. */
+function withVariables(env: Record<string, string>, resolvesTo = '') {
+  const connections: string[] = [];
+  const target: LookTarget = {
+    ...printing(''),
+    dependencies: [],
+    workloadAt: (address) => (['api', '10.0.0.2'].includes(address) ? 'api' : undefined),
+    async run([, , script = '', , ...args]) {
+      if (script.includes('connected')) connections.push(args.join(' '));
+      const lines = script.startsWith('exec awk')
+        ? execFileSync('awk', args, { env: { ...env, PATH: process.env.PATH }, encoding: 'utf8' }).split('\n')
+        : [script.includes('connected') ? `connected ${args.join(' ')} 0` : `resolved ${args[0]} ${resolvesTo}`];
+      return { code: 0, lines, isCut: false };
+    },
+  };
+  return { target, connections };
+}
+
+test.each([
+  [{ NATS_URL: 'nats://u:p@a:4223,nats://u:p@b' }, ['a:4223', 'b:4222']],
+  [{ MONGO_URI: 'mongodb://u:p@a:1,b:2/shop' }, ['a:1', 'b:2']],
+  [{ DB: 'jdbc:postgresql://db/shop?password=x' }, ['db:5432']],
+  [{ PGHOST: 'db', PGPORT: '6432', SMTP_HOST: 'mail' }, ['db:6432', 'mail']],
+  [{ DSN: 'user=a password=b host=db port=5433' }, ['db:5433']],
+  [{ ConnectionStrings__Shop: 'Server=tcp:db,1433;Password=b' }, ['db:1433']],
+  [{ MYSQL: 'u:p@tcp(db:3307)/shop', TEMPORAL_ADDRESS: 'temporal:7233' }, ['db:3307', 'temporal:7233']],
+  [{ TOKEN_URL: 'https://[fd00::1]:8443/token?next=http://other' }, ['fd00::1:8443']],
+  [{ A_URL: 'redis://user:12/34@cache', B_URL: 'http://a/?password=x@secret', C_URL: 'redis://u:1://x@cache' }, []],
+  [
+    { DB_PASSWORD: 'http://secret', AUTH: 'admin:1234', BUCKET: 's3://files', LISTEN_ADDR: 'api:80', HOSTNAME: 'a' },
+    [],
+  ],
+  [{ DB_PORT: 'tcp://10.0.0.9:5432', DB_SERVICE_HOST: '10.0.0.9', DB_PORT_5432_TCP_ADDR: '10.0.0.9' }, []],
+])('the variables %j name the addresses %j', async (env, expected) => {
+  const { addresses } = await settingAddressesOf(withVariables(env).target);
+  expect(addresses.map(({ host, port }) => (port ? `${host}:${port}` : host))).toEqual(expected);
+});
+
+test.each([
+  ['api', '10.0.0.2', lookNames, ['10.0.0.2 80']],
+  ['api', '192.0.2.1', lookNames, []],
+  ['partner', '192.0.2.1', lookNames, []],
+  ['partner', '192.0.2.1', lookPermissions, ['192.0.2.1 80']],
+  ['partner', '169.254.0.1', lookPermissions, []],
+  ['partner', '::ffff:169.254.0.1', lookPermissions, []],
+])('reach to %s at %s with %j connects to %j', async (host, address, allowed, expected) => {
+  const { target, connections } = withVariables({ PEER_URL: `http://${host}` }, address);
+  expect((await takeLook('reach', { ...target, allowed })).lines).toEqual([expect.stringContaining(host)]);
+  expect(connections).toEqual(expected);
 });
 
 test.each(lookNames)('without its program, %s cannot look, and the error is redacted', async (name) => {
@@ -87,7 +175,7 @@ test.each([
     { tool: 'processes', entity: 'worker-3' },
     { id: 'a', mayRead: () => mayRead, mayInspect },
   );
-  expect([look.mock.calls.length, facts.length]).toEqual([count, count]);
+  expect([look.mock.calls.length, facts.filter(({ text }) => text.includes('worker (pid 1)')).length]).toEqual([count, count]);
 });
 
 test.runIf(canRun('openssl'))(

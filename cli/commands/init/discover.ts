@@ -3,6 +3,7 @@ import { discoverStack } from '../../../daemon/discovery/discover-stack.ts';
 import { type JoinedScans, joinScans } from '../../../daemon/discovery/join-scans.ts';
 import { type PublishedPort, publishedPortsOf } from '../../../daemon/discovery/published-ports.ts';
 import type { Stack } from '../../../daemon/discovery/stack.ts';
+import { lookPermissions } from '../../../model/investigation/look.ts';
 import { t } from '../../../model/messages/language.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, usageError } from '../../io.ts';
 import { canBeNamed, chooseStack, findLocalStacks, initLineOf, scanArgumentsOf } from '../../local-stacks.ts';
@@ -98,7 +99,7 @@ export async function discover(
         given: {
           ...scan.given,
           ...outcomes[index]?.source?.result.pinned,
-          ...(options.looks === true && 'looks' in scan.integration.settings.shape && { looks: true }),
+          ...(options.looks === true && 'looks' in scan.integration.settings.shape && { looks: [...lookPermissions] }),
         },
       }))
       .filter(({ isImplied }, index) => !isImplied || outcomes[index]?.source),

@@ -2,6 +2,7 @@ import { Document, isScalar, visit } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
 import { blindSpotsOf } from '../../../daemon/discovery/blind-spots.ts';
 import { type Stack, type StackQueue, serviceNameIn } from '../../../daemon/discovery/stack.ts';
+import { lookPermissions } from '../../../model/investigation/look.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { SurveyedGoal } from '../../../model/telemetry/metric-survey.ts';
 import { minuteMs } from '../../../model/time.ts';
@@ -31,7 +32,7 @@ export function discoveredSections(
     const optIn = optInsOf(integration);
     const entry = yamlText([{ kind, ...given, ...optIn, ...(evaluatesSlosWith && queues.length > 0 && { queues }) }]);
     if ('looks' in integration.settings.shape && !(given && 'looks' in given))
-      return `${entry}\n  # looks: true   # ${t`allow the fixed, read-only commands inside containers`}`;
+      return `${entry}\n  # looks: [${lookPermissions.join(', ')}]   # ${t`allow the fixed, read-only commands inside containers`}`;
     if (!evaluatesSlosWith || unassigned.length === 0) return entry;
     const rest = queues.length > 0 ? prefixed('  ', yamlText(unassigned)) : yamlText({ queues: unassigned });
     return `${entry}\n${prefixed('  # ', rest)}`;
