@@ -21,6 +21,7 @@ interface IncidentReview {
 
 const instancesMax = 16;
 const replicasMax = 3;
+const spaceResources = ['disk', 'inodes'];
 const repeatMs = 30_000;
 /** The search for files reads the disk, so it is repeated less often. */
 const growthRepeatMs = 5 * minuteMs;
@@ -68,4 +69,4 @@ export function isDue(look: LookName, instanceId: string, review: IncidentReview
 
 const lacksSpace = (instanceId: string, { monitor, signals }: IncidentReview): boolean =>
   showsLittleSpace(monitor.looks.latest.get(lookKey('space', instanceId))?.lines ?? []) ||
-  signals.some((signal) => ['disk', 'inodes'].includes(exhaustionOfSignal(signal)?.resource ?? ''));
+  signals.some((signal) => spaceResources.some((name) => exhaustionOfSignal(signal)?.resource === name));

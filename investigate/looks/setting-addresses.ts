@@ -77,7 +77,6 @@ const defaultPorts = new Map(
     1433: ['sqlserver', 'mssql'],
     1883: ['mqtt'],
     3306: ['mysql', 'mysql2', 'mariadb'],
-    4222: ['nats'],
     5432: ['postgres', 'postgresql'],
     5671: ['amqps'],
     5672: ['amqp', 'pyamqp'],

@@ -15,7 +15,7 @@ export interface TcpSocket {
 
 const socketRow = /^ *\d+: \w+:(\w{4}) ([\dA-F]{8}|[\dA-F]{32}):(\w{4}) (\w\w) (?:(?:\S+ +){5}(\d+))?/;
 /** Docker's DNS server listens on 127.0.0.11 in every container. */
-const dockerResolverRow = /^ *\d+: 0B00007F:/;
+const embeddedResolverRow = /^ *\d+: 0B00007F:/;
 /** From the kernel's tcp_states.h. The other states end by themselves. */
 const states: Readonly<Record<string, string>> = {
   '01': 'established',
@@ -36,7 +36,7 @@ function addressOf(hex: string): string {
 export async function socketsOf(target: LookTarget) {
   if (target.usesHostNetwork) throw new Error(t`it shares the network of its host`);
   const table = await linesOf(target, ['cat', '/proc/net/tcp', '/proc/net/tcp6'], /local_address/);
-  const own = table.filter((line) => !dockerResolverRow.test(line));
+  const own = table.filter((line) => !embeddedResolverRow.test(line));
   const sockets = rowsOf(own, socketRow).flatMap(([port, peer = '', peerPort, code = '', inode]): TcpSocket[] => {
     const state = states[code];
     if (state === undefined) return [];

@@ -10,7 +10,11 @@ const recorded = recordedCaseAgent('sim-memory-leak').queryContext().inventory a
 
 /** An incident of `shop/api`, in a cluster whose workloads have two replicas each and no known edges. */
 function reviewOf(workloadIds: readonly string[]) {
-  const workloads = workloadIds.map((id) => ({ ...recorded.workloads[0]!, id, isDataStore: id.endsWith('db') }));
+  const workloads = workloadIds.map((id) => ({
+    ...recorded.workloads[0]!,
+    id,
+    ...(id.endsWith('db') && { isDataStore: true as const }),
+  }));
   const instances = workloadIds.flatMap((workloadId) =>
     [1, 2].map((n) => ({ ...recorded.instances[0]!, id: `${workloadId}-${n}`, workloadId, state: 'running' as const })),
   );

@@ -101,7 +101,7 @@ function withVariables(env: Record<string, string>, resolvesTo = '') {
 }
 
 test.each([
-  [{ NATS_URL: 'nats://u:p@a:4223,nats://u:p@b' }, ['a:4223', 'b:4222']],
+  [{ QUEUE_URL: 'amqp://u:p@a:5673,amqp://u:p@b' }, ['a:5673', 'b:5672']],
   [{ MONGO_URI: 'mongodb://u:p@a:1,b:2/shop' }, ['a:1', 'b:2']],
   [{ DB: 'jdbc:postgresql://db/shop?password=x' }, ['db:5432']],
   [{ PGHOST: 'db', PGPORT: '6432', SMTP_HOST: 'mail' }, ['db:6432', 'mail']],
@@ -175,7 +175,10 @@ test.each([
     { tool: 'processes', entity: 'worker-3' },
     { id: 'a', mayRead: () => mayRead, mayInspect },
   );
-  expect([look.mock.calls.length, facts.filter(({ text }) => text.includes('worker (pid 1)')).length]).toEqual([count, count]);
+  expect([look.mock.calls.length, facts.filter(({ text }) => text.includes('worker (pid 1)')).length]).toEqual([
+    count,
+    count,
+  ]);
 });
 
 test.runIf(canRun('openssl'))(
