@@ -14,3 +14,14 @@ export function allowedLooks({ settings }: Pick<IntegrationConfig, 'settings'>):
   const given = looksSetting.parse(settings.looks);
   return given === true ? lookNames : given || [];
 }
+
+/**
+ * With `llm.investigate: always`, a model can read every inspection. It is sent the names of locked tables and the
+ * settings of sessions only if the owner has agreed to more than that, with `llm.plans` or with `statements`.
+ */
+export function hidesLockDetails(
+  llm: { readonly investigate?: boolean | 'always'; readonly plans?: boolean | undefined } | null,
+  integration: Pick<IntegrationConfig, 'settings'>,
+): boolean {
+  return llm?.investigate === 'always' && !llm.plans && !allowedLooks(integration).includes('statements');
+}

@@ -7,7 +7,7 @@ import type { Monitor } from '../../agent/monitor/monitor.ts';
 import { entityNamesBySource } from '../../agent/monitor/subjects.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import type { Config } from '../../config/config.ts';
-import { allowedLooks } from '../../config/looks.ts';
+import { allowedLooks, hidesLockDetails } from '../../config/looks.ts';
 import { usableProfiles } from '../../config/profile-files.ts';
 import { recognize } from '../../config/profile-recognition.ts';
 import type { LookTarget } from '../../investigate/looks/look-target.ts';
@@ -58,6 +58,7 @@ export function lookTargetsOf(
       id,
       source: entry.name,
       allowed: allowedLooks(entry),
+      hidesLockDetails: hidesLockDetails(config.llm, entry),
       programs: recognize(profiles, own.profile).map(({ name }) => name),
       usesHostNetwork: own.profile.usesHostNetwork,
       dependencies: calleeIds.slice(0, dependenciesMax).map((callee) => endpointOf(part, callee)),

@@ -6,6 +6,8 @@ import { t } from '../../model/messages/language.ts';
 export interface LookTarget {
   readonly id: string;
   readonly allowed: readonly LookPermission[];
+  /** Leaves out what a lock is held on, and the holder's settings. */
+  readonly hidesLockDetails?: boolean;
   /** The names of the profiles that recognize it. */
   readonly programs: readonly string[];
   readonly usesHostNetwork: boolean;

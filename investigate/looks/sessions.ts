@@ -53,7 +53,8 @@ async function sqlSessions(target: LookTarget, dialect: SqlDialect): Promise<Loo
   });
   const [holder] = holders;
   // A prepared transaction has no session to describe.
-  const details = holder && holder.id !== '0' ? await optionalStep(describeHolder(target, dialect, holder.id)) : {};
+  const isDescribed = holder !== undefined && holder.id !== '0' && !target.hidesLockDetails;
+  const details = isDescribed ? await optionalStep(describeHolder(target, dialect, holder.id)) : {};
   const waiting = sessions.filter(({ state }) => /waiting for .*lock/i.test(state));
   const hasUntracedWait = dialect === 'mysql' && waiting.some(isLasting);
   return {

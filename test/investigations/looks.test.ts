@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../config/config.ts';
-import { allowedLooks } from '../../config/looks.ts';
+import { allowedLooks, hidesLockDetails } from '../../config/looks.ts';
 import { lookTargetsOf } from '../../daemon/looks/look-targets.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { dockerIntegration } from '../../engines/docker/integration.ts';
@@ -60,6 +60,14 @@ test('`looks: true` allows neither statements nor outside connections', () => {
     'reach',
   ]);
   expect(allowedLooks({ settings: { looks: lookPermissions } })).toEqual(lookPermissions);
+});
+
+test('a model that could already read inspections learns table names only if the owner opts in', () => {
+  const [all, withStatements] = [{ settings: { looks: true } }, { settings: { looks: ['sessions', 'statements'] } }];
+  expect(hidesLockDetails({ investigate: 'always' }, all)).toBe(true);
+  expect(hidesLockDetails({ investigate: 'always' }, withStatements)).toBe(false);
+  expect(hidesLockDetails({ investigate: 'always', plans: true }, all)).toBe(false);
+  expect(hidesLockDetails(null, all)).toBe(false);
 });
 
 test.each(lookNames)('a runtime that cannot start the program of %s gives a short reason', async (name) => {
