@@ -1,6 +1,16 @@
 import { z } from 'zod';
 import { phrase, t } from '../model/messages/language.ts';
 import {
+  type EmailConfig,
+  emailSchema,
+  type NtfyConfig,
+  ntfySchema,
+  type TeamsConfig,
+  type TelegramConfig,
+  teamsSchema,
+  telegramSchema,
+} from './message-receivers.ts';
+import {
   type CredentialSettings,
   certAndKeyRefinement,
   credentialSettings,
@@ -79,6 +89,10 @@ const receivers = z.strictObject({
   jsm: jsm
     .optional()
     .describe('page through Jira Service Management (formerly Opsgenie), which handles escalation itself'),
+  ntfy: ntfySchema.optional().describe('send push notifications to phones through an ntfy topic'),
+  email: emailSchema.optional().describe('send e-mail through an SMTP server'),
+  telegram: telegramSchema.optional().describe('send messages to a Telegram chat through a bot'),
+  teams: teamsSchema.optional().describe('post cards to Microsoft Teams through a workflow'),
   webhook: webhook.optional().describe('send every page to a webhook'),
   webhookUrl: configHttpUrlSchema.optional().describe('shorthand for `webhook.url`'),
   alertmanager: alertmanager
@@ -134,6 +148,10 @@ export interface HttpNotificationReceiver extends OutboundSettings, CredentialSe
 export interface NotifyReceivers {
   readonly pagerduty: PagerDutyConfig | null;
   readonly jsm: JsmConfig | null;
+  readonly ntfy: NtfyConfig | null;
+  readonly email: EmailConfig | null;
+  readonly telegram: TelegramConfig | null;
+  readonly teams: TeamsConfig | null;
   readonly webhook: HttpNotificationReceiver | null;
   readonly alertmanager: HttpNotificationReceiver | null;
 }
@@ -159,9 +177,15 @@ export function compileNotify(raw: z.output<typeof notifySchema>, resolvePath: R
 }
 
 function compileReceivers(raw: z.output<typeof receivers>, resolvePath: ResolvePath): NotifyReceivers {
+  const resolved = <Block extends object>(block: Block | undefined) =>
+    block === undefined ? null : withResolvedPaths(block, resolvePath);
   return {
     pagerduty: raw.pagerduty === undefined ? null : compilePagerduty(raw.pagerduty, resolvePath),
     jsm: raw.jsm === undefined ? null : compileJsm(raw.jsm, resolvePath),
+    ntfy: resolved(raw.ntfy),
+    email: resolved(raw.email),
+    telegram: resolved(raw.telegram),
+    teams: resolved(raw.teams),
     webhook: compileHttp(raw.webhook, raw.webhookUrl, resolvePath),
     alertmanager: compileHttp(raw.alertmanager, raw.alertmanagerUrl, resolvePath),
   };

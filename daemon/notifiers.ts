@@ -5,11 +5,15 @@ import type { Config } from '../config/config.ts';
 import type { NotifyReceivers } from '../config/notify.ts';
 import type { TeamDomain } from '../model/cluster/domain.ts';
 import type { IncidentId } from '../model/entity.ts';
+import { emailNotifier } from '../notifiers/email-notifier.ts';
 import { alertmanagerNotifier, webhookNotifier } from '../notifiers/http-notifiers.ts';
 import { jsmNotifier } from '../notifiers/jsm-notifier.ts';
+import { ntfyNotifier } from '../notifiers/ntfy-notifier.ts';
 import { pagerdutyNotifier } from '../notifiers/pagerduty-notifier.ts';
 import { slackNotifier } from '../notifiers/slack-notifier.ts';
 import { routeNotifiersByTeam } from '../notifiers/team-routing.ts';
+import { teamsNotifier } from '../notifiers/teams-notifier.ts';
+import { telegramNotifier } from '../notifiers/telegram-notifier.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 
 /** Creates the configured external notifiers. If there are none, the agent cannot page and reports that. */
@@ -47,13 +51,17 @@ export function createIncidentTeamLookup(api: () => Pick<AgentApi, 'knowledge' |
 }
 
 export function createReceiverNotifiers(
-  { pagerduty, jsm, webhook, alertmanager }: NotifyReceivers,
+  { pagerduty, jsm, ntfy, email, telegram, teams, webhook, alertmanager }: NotifyReceivers,
   clusterId: string,
   clock: Clock,
 ): Notifier[] {
   return [
     ...(pagerduty === null ? [] : [pagerdutyNotifier(pagerduty, clusterId)]),
     ...(jsm === null ? [] : [jsmNotifier(jsm, clusterId)]),
+    ...(ntfy === null ? [] : [ntfyNotifier(ntfy)]),
+    ...(email === null ? [] : [emailNotifier(email, clusterId)]),
+    ...(telegram === null ? [] : [telegramNotifier(telegram)]),
+    ...(teams === null ? [] : [teamsNotifier(teams)]),
     ...(webhook === null ? [] : [webhookNotifier(webhook.urls[0]!, webhook)]),
     ...(alertmanager === null ? [] : [alertmanagerNotifier(alertmanager.urls, clock, alertmanager, clusterId)]),
   ];

@@ -121,6 +121,8 @@ async function tunnel(
   const reason = await once(connectRequest, 'connect', { signal }).then(
     (response) => {
       const { statusCode } = response[0] as IncomingMessage;
+      // A server that speaks first, as an SMTP server does, may have its greeting arrive with the proxy's answer.
+      socket.unshift(response[2]);
       return statusCode === 200 ? null : t`CONNECT to ${target} was answered with ${statusCode}`;
     },
     (error) => toOutboundError(error, proxy.url, signal).message,

@@ -18,10 +18,14 @@ const transientStatuses: ReadonlySet<number> = new Set([408, 409, 425, 429]);
 /**
  * Converts a receiver's HTTP error response into a `ReceiverError`.
  * @param receiver the name to show in the message. Do not pass the URL path, which may hold a secret.
+ * @param reason the receiver's own explanation, without secrets
  */
-export function receiverErrorOf({ status, headers }: Response, receiver: string): ReceiverError {
+export function receiverErrorOf({ status, headers }: Response, receiver: string, reason?: string): ReceiverError {
   const permanent = status < 500 && !transientStatuses.has(status);
-  return new ReceiverError(`${receiver} answered ${status}`, { permanent, retryAfterMs: retryAfterMsOf(headers) });
+  return new ReceiverError(`${receiver} answered ${status}${reason ? `: ${reason}` : ''}`, {
+    permanent,
+    retryAfterMs: retryAfterMsOf(headers),
+  });
 }
 
 /**

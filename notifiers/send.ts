@@ -1,3 +1,4 @@
+import { isPlainMap } from '../model/collections/plain-map.ts';
 import { OutboundHttp } from '../net/http-client.ts';
 import type { HttpClientSettings } from '../net/settings.ts';
 
@@ -22,4 +23,10 @@ export function sendToReceiver(
 /** Appends a path to a base URL, keeping the base's own path. */
 export function joinUrlPath(baseUrl: string, path: string): URL {
   return new URL(`${baseUrl.replace(/\/$/, '')}${path}`);
+}
+
+/** The fields of a JSON reply. There are none if the reply is something else, such as a proxy's error page. */
+export async function jsonReplyOf(response: Response): Promise<Readonly<Record<string, unknown>>> {
+  const reply: unknown = await response.json().catch(() => null);
+  return isPlainMap(reply) ? reply : {};
 }

@@ -33,7 +33,8 @@ policy:
 # Leaves out the limits that the comment above lists.
 omitDefaultLimits: false
 
-# As in homeostat.yaml: notify, chatops, slos, more integrations.
+# As in homeostat.yaml: notify, chatops, slos, more integrations. Nobody is paged until `notify` has a receiver
+# (docs/integrations/receivers.md).
 config: {}
 # Your own profiles: the text of each profile.yaml by name, as with --set-file profiles.NAME=FILE.
 profiles: {}

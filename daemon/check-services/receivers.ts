@@ -8,29 +8,30 @@ import type {
   NotifyReceivers,
   PagerDutyConfig,
 } from '../../config/notify.ts';
-import { pickOutboundSettings } from '../../config/outbound.ts';
 import { t } from '../../model/messages/language.ts';
-import { findOutboundError } from '../../net/error.ts';
-import { OutboundHttp } from '../../net/http-client.ts';
 import { DoctorFindingBuilder, fixHintForConfigKeys } from '../../net/service-check.ts';
 import type { HttpClientSettings } from '../../net/settings.ts';
 import { alertmanagerAlertsUrl } from '../../notifiers/http-notifiers.ts';
 import { closeJsmAlert, readJsmAlerts } from '../../notifiers/jsm-notifier.ts';
 import { listPagerDutyIncidents, sendPagerDutyEvent } from '../../notifiers/pagerduty-notifier.ts';
 import { sendToReceiver } from '../../notifiers/send.ts';
+import { checkMessageReceivers } from './message-receivers.ts';
+import { checkReachable } from './reachable.ts';
 
 /** An alert key that no real alert has. The checks close this alert, which tests the API without paging anyone. */
 const unusedKey = 'homeostat-doctor';
 
 /**
- * Checks the configured PagerDuty, JSM, webhook and Alertmanager receivers.
+ * Checks the configured receivers without paging anyone.
  * @param block configuration path of the receivers: `notify`, or that of a team's pager
  */
 export function checkNotificationReceivers(
-  { pagerduty, jsm, webhook, alertmanager }: NotifyReceivers,
+  receivers: NotifyReceivers,
   block: string,
 ): Promise<IntegrationCheckFinding[]>[] {
+  const { pagerduty, jsm, webhook, alertmanager } = receivers;
   return [
+    ...checkMessageReceivers(receivers, block),
     ...(pagerduty ? checkPagerduty(pagerduty, new DoctorFindingBuilder(`${block}.pagerduty`)) : []),
     ...(jsm ? checkJsm(jsm, new DoctorFindingBuilder(`${block}.jsm`)) : []),
     ...(webhook ? [checkWebhook(webhook, `${block}.webhook`)] : []),
@@ -166,15 +167,8 @@ export function checkHeartbeat(config: NonNullable<NotifyConfig['heartbeat']>, c
         url: [url],
       });
     }
-    await new OutboundHttp(config).headers(address);
-    // Test the connection on a different URL path, because some services count any request to the heartbeat URL as a
-    // heartbeat.
-    await sendToReceiver(pickOutboundSettings(config), `${address.origin}/${unusedKey}`, {
-      method: 'OPTIONS',
-      bytesMax: 0,
-    }).catch((error) => {
-      if (findOutboundError(error)?.kind !== 'redirect') throw error;
-    });
+    // Some services count any request to the heartbeat URL as a heartbeat.
+    await checkReachable(config, address);
     return service.ok(t`${address.host} is reachable; heartbeats are sent only while the daemon runs`);
   });
 }

@@ -38,7 +38,7 @@ describe.runIf(canRun('openssl'))('doctor, behind a proxy and with a private CA'
     expect(stderr).toBe('');
     expect(stdout).not.toMatch(/wrong-secret|secret-path|ss-of-proxy|agent:right|xoxb-test/);
     return (JSON.parse(stdout).findings as IntegrationCheckFinding[]).filter(
-      ({ result, what }) => result !== 'ok' && !/daemon|kubeconfig/.test(what),
+      ({ result, what }) => result !== 'ok' && !/daemon|kubeconfig|paging/.test(what),
     );
   }
   const paged = () =>
@@ -49,18 +49,18 @@ describe.runIf(canRun('openssl'))('doctor, behind a proxy and with a private CA'
 
   test('reaches every service without sending a page', async () => {
     expect(await problems(services.settings)).toEqual([]);
-    const hosts = 'am1 am2 beat discord git hook id jsm llm login otel pagerduty slack wss';
+    const hosts = 'am1 am2 beat discord git hook id jsm llm login ntfy otel pagerduty slack teams telegram wss';
     expect([...services.company.proxied].toSorted()).toEqual(hosts.split(' ').map((name) => `${name}.corp.test`));
     const posted = services.got.filter(({ host }) => !['llm', 'login'].includes(host));
     for (const { path, body } of posted)
-      expect(`${path} ${body}`).toMatch(/"resolve"|\/close | \[\]$|"resourceSpans":\[\]/);
+      expect(`${path} ${body}`).toMatch(/"resolve"|getChat|\/close | \[\]$|"resourceSpans":\[\]/);
     expect([services.slack.messages, services.slack.connections]).toEqual([[], 0]);
   });
 
   test('sends a test page to the platform’s receivers, or to one team’s', async () => {
     const { notify, chatops } = services.settings;
     expect(await problems({ notify, chatops }, ' --test-page')).toEqual([]);
-    expect(paged()).toEqual(['am1', 'am2', 'hook', 'jsm', 'pagerduty']);
+    expect(paged()).toEqual(['am1', 'am2', 'hook', 'jsm', 'ntfy', 'pagerduty', 'teams', 'telegram']);
     expect(services.slack.messages).toMatchObject([
       { text: expect.stringContaining('Test page from Homeostat on lab') },
     ]);
@@ -87,6 +87,9 @@ describe.runIf(canRun('openssl'))('doctor, behind a proxy and with a private CA'
     ['notify.pagerduty.proxy', 'http://agent:wrong-secret@127.0.0.1:PROXY', 'answered with 407'],
     ['notify.pagerduty.proxy', 'http://127.0.0.1:CLOSED', 'refused the connection'],
     ['notify.pagers.db.pagerduty.routingKeyFile', '@wrong', 'answered 400'],
+    ['notify.ntfy.caFile', undefined, 'certificate is not trusted'],
+    ['notify.telegram.caFile', undefined, 'certificate is not trusted'],
+    ['notify.teams.caFile', undefined, 'certificate is not trusted'],
     ['notify.jsm.apiKeyFile', '@wrong', 'answered 401'],
     ['notify.jsm.account.apiTokenFile', '@wrong', 'answered 401'],
     ['notify.jsm.account.cloudId', 'other', 'answered 404'],

@@ -6,7 +6,22 @@ import { startFakeGitHost } from '../servers/fake-git-host.ts';
 import { CorporateNetwork } from './corporate-network.ts';
 import { fakeIdentityProvider } from './identity-provider.ts';
 
-const hostsOfApi = ['pagerduty', 'jsm', 'hook', 'am1', 'am2', 'beat', 'otel', 'login', 'prometheus', 'kube', 'llm'];
+const hostsOfApi = [
+  'pagerduty',
+  'jsm',
+  'hook',
+  'am1',
+  'am2',
+  'beat',
+  'otel',
+  'login',
+  'prometheus',
+  'kube',
+  'llm',
+  'ntfy',
+  'telegram',
+  'teams',
+];
 const reply = { choices: [{ finish_reason: 'stop', message: { role: 'assistant', content: '{}' } }] };
 
 /** Fakes the endpoints that the agent uses on the plain HTTP services. Every valid credential is `right`. */
@@ -31,6 +46,11 @@ function api(got: { host: string; path: string; body: string }[]) {
     .post('/api/v2/alerts', as('Bearer right'))
     .get('/api/v2/status', as('Bearer right', { versionInfo: { version: '0.25.0' } }))
     .get('/api/v2/*', as('Bearer right', []))
+    .post('/', async (c) =>
+      (await c.req.text()).includes('"priority":99') ? c.json({ code: 40007 }, 400) : c.json({}),
+    )
+    .post('/bot1:right/*', (c) => c.json({ ok: true }))
+    .post('/workflows/secret-path', (c) => c.body(null, 202))
     .post('/ping', (c) => c.text('ok'))
     .post('/v1/traces', as('Bearer right'))
     .post('/v1/chat/completions', as('Bearer right', reply))
@@ -120,6 +140,9 @@ function settingsIn(company: CorporateNetwork) {
         baseUrl: at('jsm'),
         ...slow,
       },
+      ntfy: { url: at('ntfy', '/secret-path'), ...slow },
+      telegram: { apiUrl: at('telegram'), botTokenFile: company.write('telegram', '1:right'), chatId: 1, ...slow },
+      teams: { url: at('teams', '/workflows/secret-path'), ...slow },
       webhook: { url: 'https://agent:right@hook.corp.test/hooks/secret-path', ...slow, ...certificate },
       alertmanager: { url: [at('am1'), at('am2')], tokenFile: right, ...slow },
       heartbeat: { url: at('beat', '/ping'), ...slow },

@@ -6,8 +6,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { Notifier } from '../../agent/ports.ts';
 import { alertmanagerNotifier, webhookNotifier } from '../../notifiers/http-notifiers.ts';
 import { jsmNotifier } from '../../notifiers/jsm-notifier.ts';
+import { ntfyNotifier } from '../../notifiers/ntfy-notifier.ts';
 import { pagerdutyNotifier } from '../../notifiers/pagerduty-notifier.ts';
 import { slackNotifier } from '../../notifiers/slack-notifier.ts';
+import { teamsNotifier } from '../../notifiers/teams-notifier.ts';
+import { telegramNotifier } from '../../notifiers/telegram-notifier.ts';
 import { note, secretFile, sendNote } from '../fixtures/notifiers/notify.ts';
 import { outboxOver } from '../fixtures/notifiers/outbox.ts';
 
@@ -36,6 +39,9 @@ const notifiers: Record<string, (url: string) => Notifier> = {
   pagerduty: (url) =>
     pagerdutyNotifier({ routingKeyFile: secretFile('key'), apiTokenFile: null, eventsUrl: url, apiUrl: url }, 'lab'),
   jsm: (baseUrl) => jsmNotifier({ apiKeyFile: secretFile('key'), account: null, baseUrl }, 'lab'),
+  ntfy: (url) => ntfyNotifier({ url: `${url}topic` }),
+  telegram: (apiUrl) => telegramNotifier({ botTokenFile: secretFile('1:token'), chatId: 1, apiUrl }),
+  teams: (url) => teamsNotifier({ url }),
 };
 const inAMinute = { date: 'Tue, 03 Mar 2026 10:00:00 GMT', 'retry-after': 'Tue, 03 Mar 2026 10:01:00 GMT' };
 const cases = Object.keys(notifiers).flatMap((name): [string, Reply, number][] => [

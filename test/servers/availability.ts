@@ -28,6 +28,8 @@ const probes = {
     install: 'Debian: redis-server prometheus-redis-exporter',
   },
   alertmanager: { command: ['prometheus-alertmanager', '--version'], install: 'Debian: prometheus-alertmanager' },
+  smtp: { command: ['/usr/bin/python3', '-c', 'import aiosmtpd'], install: 'Debian: python3-aiosmtpd' },
+  ntfy: { command: ['ntfy', 'serve', '--help'], install: 'conda-forge: ntfy' },
   journald: {
     command: ['sh', '-c', 'test "$(id -u)" = 0 && test -x /usr/lib/systemd/systemd-journald && journalctl --version'],
     install: 'Debian: systemd, and the rights of root',

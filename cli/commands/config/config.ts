@@ -13,7 +13,10 @@ export function showConfig(io: CliIo, _args: readonly string[], options: CliOpti
   if (!known.ok) throw new CliError(exitCodes.usage, known.problems);
   printWarnings(io, known.warnings);
   const origin = options.origin === true;
-  const rows = known.values.map((row) => ({ ...row, value: withoutPasswords(row.value) }));
+  const rows = known.values.map((row) => ({
+    ...row,
+    value: secretUrlKey.test(row.key) ? `${new URL(String(row.value)).origin}/[secret]` : withoutPasswords(row.value),
+  }));
   const values = rows.map(({ key, value, origin: from }) => (origin ? { key, value, origin: from } : { key, value }));
   printResult(io, { file: path, values }, () =>
     tableTextWithSelectedColumns(
@@ -24,6 +27,9 @@ export function showConfig(io: CliIo, _args: readonly string[], options: CliOpti
   );
   return exitCodes.done;
 }
+
+/** The path of these URLs lets anyone send messages, and read those of an ntfy topic. */
+const secretUrlKey = /^notify\b.*\.(ntfy|teams)\.url$/;
 
 /** Masks passwords in URLs, such as that of a proxy or a receiver. */
 function withoutPasswords(value: unknown): unknown {

@@ -1,0 +1,80 @@
+import type { NotificationMessage, Notifier } from '../agent/ports.ts';
+import { escapeForDisplay } from '../model/text.ts';
+import { deliveryFailureOf } from './failure.ts';
+
+/** A notification as a person reads it. The title and the text may quote telemetry, so they must never become markup. */
+export interface PlainMessage {
+  readonly kind: NonNullable<NotificationMessage['kind']>;
+  readonly severity: NotificationMessage['severity'];
+  /** One line. A page's title begins with its severity and the groups that it is for. */
+  readonly title: string;
+  readonly text: string;
+  /** The incident in the web UI. It comes from the configuration, so it may be shown as a link. */
+  readonly link: string | null;
+}
+
+const titleLengthMax = 250;
+const gap = '\n[…]\n';
+
+/**
+ * A notifier for a service that only delivers messages, and has no alerts to open or close.
+ * @param send makes one attempt, and returns the service's answer for the journal
+ */
+export function messageNotifier(
+  name: string,
+  send: (message: PlainMessage, note: NotificationMessage) => Promise<string>,
+): Notifier {
+  return {
+    name,
+    notify: (note, done) =>
+      void send(plainMessageOf(note), note).then(
+        (detail) => done(true, escapeForDisplay(detail, 300)),
+        (error: Error) => done(false, escapeForDisplay(error.message, 300), deliveryFailureOf(error)),
+      ),
+  };
+}
+
+function plainMessageOf(note: NotificationMessage): PlainMessage {
+  const { kind = 'page', severity, to = [], link = null } = note as NotificationMessage & { link?: string };
+  const groups = to.length === 0 ? '' : ` [${to.map(({ group }) => group).join(', ')}]`;
+  const title = `${kind === 'page' ? `SEV${severity}${groups} ` : ''}${note.title}`
+    .replace(/\s+/g, ' ')
+    // Mail clients and ntfy would decode `=?UTF-8?B?...?=` (RFC 2047) into text that nothing here has checked.
+    .replaceAll('=?', '= ?');
+  const lines = note.text.replaceAll('\t', '  ').split(/\r?\n/);
+  const text = lines.map((line) => escapeForDisplay(line, Infinity)).join('\n');
+  return {
+    kind,
+    severity,
+    title: escapeForDisplay(escapeForDisplay(title, Infinity), titleLengthMax).toWellFormed(),
+    // Some services reject a message without text, or replace it with a word of their own.
+    text: text.trim().toWellFormed() || '-',
+    link,
+  };
+}
+
+/**
+ * Renders a message with as much of its text as a service accepts. The middle is left out, because a page begins with
+ * what fails and ends with what to do.
+ */
+export function renderToFit<Payload>(
+  message: PlainMessage,
+  render: (message: PlainMessage) => Payload,
+  fits: (payload: Payload) => boolean,
+): Payload {
+  const whole = render(message);
+  if (fits(whole)) return whole;
+  const characters = [...message.text];
+  const keeping = (count: number) => {
+    const tail = Math.floor(count / 3);
+    const parts = [characters.slice(0, count - tail), characters.slice(characters.length - tail)];
+    return render({ ...message, text: parts.map((part) => part.join('')).join(gap) });
+  };
+  let [fitting, tooMany] = [0, characters.length];
+  while (tooMany - fitting > 1) {
+    const count = Math.floor((fitting + tooMany) / 2);
+    if (fits(keeping(count))) fitting = count;
+    else tooMany = count;
+  }
+  return keeping(fitting);
+}
