@@ -24,10 +24,16 @@ const linesMax = 40;
 export const looksFor = (target: LookTarget): LookName[] =>
   target.allowed.filter(isLookName).filter((name) => name !== 'sessions' || sessionProgramOf(target) !== undefined);
 
+/** What runc and crun report for a missing program, with the text that the engine wraps around it. */
+const missingProgram =
+  /(?:Internal error occurred|error executing command|rpc error|OCI runtime|crun:)[^;]*?(?:exec: \\?"([^"\\]+)\\?": executable file|executable file `([^`]+)`) not found[^;]*/g;
+const inPlainWords = (why: string): string =>
+  why.replace(missingProgram, (_, runc, crun) => t`${runc ?? crun} is not installed in the container`);
+
 export const cannotLook = (why: string): LookResult => ({
   lines: [],
   findings: [],
-  problem: sanitizeText(t`cannot look: ${redactText(why).replace(/\s+/g, ' ')}`),
+  problem: sanitizeText(t`cannot look: ${inPlainWords(redactText(why).replace(/\s+/g, ' '))}`),
 });
 
 /** Runs one inspection, and returns its result redacted and bounded. It never throws. */

@@ -17,7 +17,7 @@ import { Investigations } from '../../investigate/investigations.ts';
 import type { LookTarget } from '../../investigate/looks/look-target.ts';
 import { settingAddressesOf } from '../../investigate/looks/setting-addresses.ts';
 import { withoutLiterals } from '../../investigate/looks/sql-literals.ts';
-import { takeLook } from '../../investigate/looks/take-look.ts';
+import { cannotLook, takeLook } from '../../investigate/looks/take-look.ts';
 import { lookNames, lookPermissions } from '../../model/investigation/look.ts';
 import { callBudget } from '../../net/call-budget.ts';
 import { canRun } from '../servers/availability.ts';
@@ -231,3 +231,13 @@ users: [{ name: a, user: { token: made-up } }]`,
     expect((await lookAt('bank/db-0')).problem).toMatch(/cannot look.*forbidden/);
   },
 );
+
+test.each([
+  'OCI runtime exec failed: exec failed: unable to start container process: exec: "getent": executable file not found in $PATH: unknown',
+  'Internal error occurred: error executing command in container: failed to start exec "4f": OCI runtime exec failed: exec: "getent": executable file not found in $PATH',
+  'crun: executable file `getent` not found in $PATH: No such file or directory',
+])('a missing program is named without the runtime’s error: %#', (error) => {
+  expect(cannotLook(`DNS, db: ${error}; TCP, db: refused`).problem).toBe(
+    'cannot look: DNS, db: getent is not installed in the container; TCP, db: refused',
+  );
+});
