@@ -23,7 +23,15 @@ const jobs: Record<string, (n: number) => string[]> = {
     ),
     `http_request_duration_seconds_count ${1_000 * n}`,
   ],
-  web: (n) => [`http_requests_total{code="200"} ${50 * n}`, `http_requests_total{code="404"} ${20 * n}`],
+  web: (n) => [
+    `http_requests_total{code="200"} ${50 * n}`,
+    `http_requests_total{code="404"} ${20 * n}`,
+    // One request in ten times out, so this service gets no SLO on latency.
+    ...Object.entries({ '0.1': 63, '2.5': 63, '5': 70, '10': 70, '+Inf': 70 }).map(
+      ([le, count]) => `http_request_duration_seconds_bucket{le="${le}"} ${count * n}`,
+    ),
+    `http_request_duration_seconds_count ${70 * n}`,
+  ],
   broker: (n) => [
     'rabbitmq_identity_info 1',
     ...['mail', 'mail.dlq', oddName].map(

@@ -9,6 +9,11 @@ import { equalsMatcher, type SurveyReader, writtenSelector } from './survey-read
 
 /** One look sees no busy hour, so the bound leaves room above the present p99. */
 const slowBound = { timesP99: 2, leastMs: 500 };
+/**
+ * A p99 above both of these comes from timeouts, as it does just after a start. It says nothing about normal latency,
+ * so no bound is suggested.
+ */
+const timeoutTail = { timesMedian: 20, leastMs: 2_000 };
 
 /** The queries of SLOs on latency and on finished work. They count events, so that a short burst burns little. */
 export async function findGoals(reader: SurveyReader): Promise<SurveyedGoal[]> {
@@ -22,8 +27,9 @@ async function latencyGoals(reader: SurveyReader): Promise<SurveyedGoal[]> {
     const histogram = busiest.metric.replace(/_count$/, '');
     const buckets = rowsByOwner(poll, await poll.rows(`${histogram}_bucket`, true)).get(busiest.owner.key)?.rows ?? [];
     const unitMs = unitMsOf(histogram, busiest.requests);
-    const p99 = latencyQuantiles([durationsOf({ counts: [], sums: [], buckets }, unitMs)]).at(-1);
-    if (p99 === undefined) continue;
+    const [median, , p99] = latencyQuantiles([durationsOf({ counts: [], sums: [], buckets }, unitMs)]);
+    if (median === undefined || p99 === undefined) continue;
+    if (p99.ms > Math.max(timeoutTail.leastMs, timeoutTail.timesMedian * median.ms)) continue;
     const [bound] = buckets
       .flatMap(({ labels }) => labels.le ?? [])
       .filter((le) => unitMs * Number(le) >= Math.max(slowBound.leastMs, slowBound.timesP99 * p99.ms))
