@@ -16,7 +16,7 @@ import { CliError, type CliIo, exitCodes } from '../../io.ts';
 import { yamlText } from '../init/discovered-config.ts';
 
 /** `file` is null if no claim held, and so nothing was written. */
-export type WrittenDraft = Omit<ProfileDraft, 'document'> & { readonly file: string | null };
+export type WrittenDraft = Omit<ProfileDraft, 'document' | 'isModelUnavailable'> & { readonly file: string | null };
 
 /** Call it before sampling, so that the configuration's own secrets are redacted too. */
 export function prepareDrafting(io: CliIo, config: Config): DraftingLlm | null {
@@ -43,21 +43,31 @@ export const profileExistsError = (file: string): CliError =>
     hint: t`choose another folder, or edit the existing files`,
   });
 
-/** Drafts each program into `FOLDER/NAME/profile.yaml`. */
+/**
+ * Drafts each program into `FOLDER/NAME/profile.yaml`. Once the model is unavailable, the remaining programs are drafted
+ * without it, because each request could wait for minutes.
+ */
 export async function writeDrafts(
   programs: readonly SampledProgram[],
   folder: string,
   llmFor: (program: SampledProgram) => DraftingLlm | null,
 ): Promise<WrittenDraft[]> {
   const drafts: WrittenDraft[] = [];
+  let unansweredFor: string | null = null;
   for (const program of programs) {
     const file = join(folder, program.name, 'profile.yaml');
     if (onFile(file, () => lstatSync(file, { throwIfNoEntry: false }))) throw profileExistsError(file);
     // Two programs may share a library, whose metrics only one profile can read.
     const earlier = readProfiles(drafts.flatMap((draft) => (draft.file ? dirname(draft.file) : [])));
     const knownProfiles = [...(earlier.ok ? earlier.profiles : []), ...program.knownProfiles];
-    const llm = program.metrics.size > 0 || program.executable ? llmFor(program) : null;
-    const { document, ...draft } = await draftProfile({ ...program, knownProfiles }, llm);
+    const needsModel = program.metrics.size > 0 || Boolean(program.executable);
+    const llm = needsModel && unansweredFor === null ? llmFor(program) : null;
+    const { document, isModelUnavailable, ...draft } = await draftProfile({ ...program, knownProfiles }, llm);
+    const modelFailure =
+      needsModel && unansweredFor !== null
+        ? t`the model was not asked, because it did not answer about ${unansweredFor}`
+        : draft.modelFailure;
+    if (isModelUnavailable) unansweredFor = program.name;
     const isUseful = draft.claims.some(({ kept }) => kept);
     if (isUseful)
       onFile(file, () => {
@@ -65,7 +75,7 @@ export async function writeDrafts(
         const head = t`Drafted from live samples. Reference: docs/reference/rules/profiles.md`;
         writeFileSync(file, `# ${head}\n${yamlText(document)}\n`, { flag: 'wx' });
       });
-    drafts.push({ ...draft, file: isUseful ? file : null });
+    drafts.push({ ...draft, modelFailure, file: isUseful ? file : null });
   }
   return drafts;
 }

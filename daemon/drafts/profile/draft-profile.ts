@@ -17,6 +17,8 @@ export interface ProfileDraft extends Pick<SampledProgram, 'name' | 'workloads'>
   readonly confirmed: boolean;
   readonly tokens: number;
   readonly modelFailure: string | null;
+  /** The model timed out, could not be reached or refused the key, so it is not worth asking again. */
+  readonly isModelUnavailable: boolean;
   readonly document: object;
 }
 
@@ -55,6 +57,7 @@ export async function draftProfile(program: SampledProgram, llm: DraftingLlm | n
     confirmed,
     tokens: answer?.tokens ?? 0,
     modelFailure: answer?.failure ?? null,
+    isModelUnavailable: answer?.isUnavailable ?? false,
     document,
   };
 }

@@ -50,6 +50,9 @@ Claims with the same name are signs of one fault. Its title is plain words that 
 Its role is fault if the cause is in this program, fatal if it exits from it, and symptom if the cause may be in a dependency.
 heldByClients says that clients hold what is lacking, such as connections or locks.`;
 
+/** After these, another prompt may succeed. Any other failure, such as a timeout, would repeat for every program. */
+const failuresOfOnePrompt = /^(NO_TEXT|REPLY_\w+|HTTP_(400|413|422))$/;
+
 /** Asks once. The claims are not validated yet, so that one mistake does not cost the others. */
 export async function askForClaims(program: SampledProgram, { model, timeoutMs, readsLogs }: DraftingLlm) {
   const { $schema: _, ...replySchema } = z.toJSONSchema(z.strictObject({ claims: z.array(claimSchema) }));
@@ -66,6 +69,7 @@ export async function askForClaims(program: SampledProgram, { model, timeoutMs, 
     model: answer.model,
     tokens: (answer.promptTokens ?? 0) + (answer.completionTokens ?? 0),
     failure: reply.success ? null : why,
+    isUnavailable: !answer.ok && !failuresOfOnePrompt.test(answer.code),
   };
 }
 
