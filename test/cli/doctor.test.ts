@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ensureApiTokenFile } from '../../api/tokens.ts';
+import { readPseudonymKey } from '../../daemon/safe-names.ts';
 import { recordsUntilApproval } from '../views/records.ts';
 import { type CliTestBench, createCliTestBench } from './fixture.ts';
 
@@ -98,4 +99,37 @@ test("accepts only a daemon with this configuration's cluster and state director
     stderr: expect.stringContaining('does not belong to'),
   });
   await other.remove();
+});
+
+function configure(more: string): void {
+  const own = 'version: 1\ncluster: { id: lab }\nstateDir: ./new\napi: { port: 0 }\nintegrations: [{ kind: sim }]';
+  bench.write('homeostat.yaml', `${own}\n${more}\n`);
+  bench.write('policy.yaml', 'version: 1\nname: t\nmode: observe\ntimezone: UTC\nrules: []\n');
+}
+
+test('exits with 0 before the first run, though it warns that nobody would be paged, and with 8 once stopped', async () => {
+  configure('');
+  expect(await bench.run('doctor')).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/^WARN +paging +nobody would be paged/m),
+  });
+  readPseudonymKey(join(bench.folder, 'new'));
+  expect(await finding('daemon')).toMatchObject({ result: 'WARN' });
+  expect(await bench.run('doctor')).toMatchObject({ exitCode: 8 });
+});
+
+test.each([
+  ['{ teams: { urlFile: missing } }', 'ok', 'teams'],
+  ['{ pagers: { db: { teams: { urlFile: missing } } } }', 'WARN', 'no team'],
+])('with the receivers %s, paging is %s', async (notify, result, says) => {
+  configure(`notify: ${notify}`);
+  expect(await finding('paging')).toMatchObject({ result, says: expect.stringContaining(says) });
+});
+
+test('config show hides the topic of ntfy and the signature of Teams', async () => {
+  const receivers = 'ntfy: { url: "https://ntfy.test/hidden" }, teams: { url: "https://teams.test/a?sig=hidden" }';
+  configure(`notify: { ${receivers}, pagers: { db: { ${receivers} } } }`);
+  const { stdout } = await bench.run('config show');
+  expect(stdout.match(/\.test\/\[secret]/g)).toHaveLength(4);
+  expect(stdout).not.toContain('hidden');
 });

@@ -9,11 +9,13 @@ import { apiAddress } from '../../../api/address.ts';
 import { apiTokenFilePath } from '../../../api/tokens.ts';
 import type { Config } from '../../../config/config.ts';
 import { customActionDefinitions } from '../../../config/custom-action-definitions.ts';
+import { stateFiles } from '../../../config/state-files.ts';
 import { checkIntegrations } from '../../../daemon/check-integrations.ts';
 import { checkLlm } from '../../../daemon/check-llm.ts';
 import { checkLogStore } from '../../../daemon/check-log-store.ts';
 import { checkClusterNames } from '../../../daemon/check-names.ts';
 import { checkExternalServices } from '../../../daemon/check-services/check-services.ts';
+import { checkPagingCoverage } from '../../../daemon/check-services/paging-coverage.ts';
 import { sendTestPage } from '../../../daemon/check-services/test-page.ts';
 import { checkCustomActions } from '../../../daemon/custom-actions/check.ts';
 import { checkLooks } from '../../../daemon/looks/check-looks.ts';
@@ -37,15 +39,16 @@ import { checkConfigInForce, checkStateDirectory } from './check-state.ts';
 import { checkMeasuredWork } from './check-work.ts';
 
 /**
- * `homeostat doctor`. Exit code 8 if any check is not ok. Creates the state directory, and sends a page only with
- * `--test-page`.
+ * `homeostat doctor`. It creates the state directory, and sends a page only with `--test-page`. It exits with 8 if any
+ * check is not ok. The warning that nobody would be paged is the exception, because running without a receiver is valid.
  */
 export async function doctorCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
   const config = loadConfig(io);
   const team = teamOf(config, options);
   const daemon = await askDaemon(config, '/v1/status');
   const policy = checkPolicy(io, config);
-  const isDaemonReady = checkDaemon(config, daemon).result === 'ok';
+  const isDaemonReady = daemon !== null && checkDaemon(config, daemon).result === 'ok';
+  const paging = checkPagingCoverage(config);
   const findings = [
     checkConfigInForce(config, isDaemonReady),
     policy.finding,
@@ -64,10 +67,13 @@ export async function doctorCommand(io: CliIo, _args: readonly string[], options
     ...checkSources(await askDaemon(config, '/v1/sources')),
     ...(await checkExternalServices(config, { userGroups: policy.userGroups, isDaemonReady })),
     ...(await checkLlm(config.llm)),
+    paging,
     ...(options.testPage === true ? await sendTestPage(config, team) : []),
   ];
   printResult(io, { findings }, () => findingsText(findings));
-  return findings.every(({ result }) => result === 'ok') ? exitCodes.done : exitCodes.findings;
+  return findings.every((finding) => finding.result === 'ok' || finding === paging)
+    ? exitCodes.done
+    : exitCodes.findings;
 }
 
 /** Names are checked only if every integration works, because a missing source would make them look wrong. */
@@ -198,6 +204,12 @@ async function askDaemon(config: Config, path: string): Promise<DaemonResponse |
   }
 }
 
+/** The first start writes the journal, or only the name key if the journal is in a database. */
+function hasEverRun({ stateDir }: Config): boolean {
+  const { journal, nameKey } = stateFiles(stateDir);
+  return existsSync(journal) || existsSync(nameKey);
+}
+
 /** Checks that the responding daemon belongs to this configuration. */
 function checkDaemon(config: Config, answer: DaemonResponse | CliError): IntegrationCheckFinding {
   const where = apiAddress(config);
@@ -209,6 +221,7 @@ function checkDaemon(config: Config, answer: DaemonResponse | CliError): Integra
   });
   if (answer instanceof CliError) return problem(answer.message, answer.problems[0]?.hint ?? null);
   const start = `homeostat run --config ${shellQuote(config.file)}`;
+  if (answer === null && !hasEverRun(config)) return ok(phrase('daemon'), t`not started yet; start it with: ${start}`);
   const absent = where.endsWith(':0') ? t`no daemon is running` : t`no daemon responds at ${where}`;
   if (answer === null) return { ...problem(absent, start), result: 'WARN' };
   if (answer.status !== 200) return { ...problem(t`answered ${answer.status}`, null), result: 'WARN' };
