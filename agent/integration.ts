@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import type { CommandTranslator } from '../model/actions/runbook-command.ts';
 import type { ActionName } from '../model/actions.ts';
-import type { Installer } from '../model/cluster/installer.ts';
+import type { AgentServiceRequest, Installation, Installer } from '../model/cluster/installer.ts';
 import type { ServerSignature } from '../model/cluster/membership.ts';
 import type { Condition, ConditionType, StatusCause } from '../model/conditions/condition.ts';
 import type { LogCause } from '../model/conditions/user-cause.ts';
@@ -168,6 +168,8 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   readonly scanTargets?: readonly ScanTarget[];
   /** Looks for what `scan` and `init` can read without an argument. It contacts no other machine, and never throws. */
   findLocal?(env: Readonly<Record<string, string | undefined>>, workDir: string): Promise<LocalSearch>;
+  /** Describes a service that keeps the agent running on this engine, for `init --service`. */
+  agentService?(settings: z.output<Settings>, request: AgentServiceRequest): Promise<Installation>;
   /**
    * Generates a shell script that grants the agent the host permissions that these settings need.
    * @throws if no script can be generated

@@ -89,6 +89,7 @@ function servicesOf(
       ready: topology.instancesOfWorkload.get(id)?.filter(isInstanceReady).length ?? 0,
       desired,
       programs,
+      executable: process?.programs.find((own) => profiles.some(({ name }) => name === own)) ?? process?.programs[0],
       measuredBy: exportedBy([id, ...(reports.get(id) ?? []).map(idOf)]),
       dependsOn: calleesOf(topology, id).sort(),
       requests: requests.get(id)?.[0],

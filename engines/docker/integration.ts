@@ -76,6 +76,8 @@ export const dockerIntegration: Integration<typeof settings> = {
   ],
   findLocal: async (env, workDir) =>
     (await import('./compose-projects.ts')).findComposeProjects(selectedDockerSocket(env) ?? defaultSocket, workDir),
+  agentService: async ({ socketPath }, request) =>
+    (await import('./agent-service.ts')).composeServiceFor(socketPath, request),
   async scan(given, context) {
     const { scanDocker } = await import('./scan.ts');
     return scanDocker(given.socketPath, labelOf(given, context.clusterId ?? ''), context);

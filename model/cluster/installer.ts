@@ -26,3 +26,17 @@ export interface Installation {
   readonly command: string;
   readonly notes: readonly string[];
 }
+
+/** What an engine needs to describe a service that keeps the agent running on the engine's own machine. */
+export interface AgentServiceRequest {
+  /** Where the result will be written. */
+  readonly file: string;
+  /** The folder that holds the configuration, the policy and the state. */
+  readonly folder: string;
+  readonly configFile: string;
+  readonly clusterId: string;
+  /** The agent's version, which is the tag of its image. */
+  readonly version: string;
+  /** The names of the environment variables to pass on to the agent. */
+  readonly variables: readonly string[];
+}

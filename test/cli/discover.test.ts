@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContainerInspectInfo } from 'dockerode';
 import { expect, onTestFinished, test } from 'vitest';
@@ -117,15 +117,56 @@ test.each(['ask', 'stateless'])('--remedies declares the suggested actions, and 
   expect(await bench.run('policy lint --strict --config out/homeostat.yaml')).toMatchObject({ exitCode: 0 });
 });
 
-test('suggested actions are inactive, and valid once uncommented', async () => {
+test('init prints one table, says that nobody is paged, and ends with the next step', async () => {
+  const bench = benchWith([...shop, service('edge', 'haproxy')]);
+  const lines = (await bench.run(`${init.replace('ask', 'autonomous')} --no-probe --no-scrape`)).stdout.split('\n');
+  expect(lines[0]).toMatch(/^SERVICE +READY +PROGRAM +WORK +REPAIRS$/);
+  expect(lines).toContainEqual(expect.stringMatching(/^edge +1\/1 +haproxy +not measured/));
+  expect(lines).toContainEqual(
+    expect.stringMatching(/^sender .* consumes mail +unattended: start, restart, undo, scale$/),
+  );
+  expect(lines).toContainEqual(expect.stringMatching(/^Nobody will be paged/));
+  expect(lines.findLast(Boolean)).toMatch(/^next: homeostat doctor/);
+  expect(lines.length).toBeLessThanOrEqual(15);
+});
+
+test('the receivers that init writes as comments are valid once uncommented', async () => {
+  const bench = benchWith(shop);
+  await bench.run(init);
+  const text = bench.read('homeostat.yaml').replace(/^# notify:\n(#.*\n)+/m, (block) => block.replace(/^# /gm, ''));
+  expect(parseConfig(text, 'homeostat.yaml', { kinds: bench.kinds })).toMatchObject({
+    config: { notify: { ntfy: {}, email: { user: 'agent' }, telegram: {}, teams: {} } },
+  });
+  expect(Object.keys(parse(text).notify)).toEqual(['ntfy', 'email', 'telegram', 'teams']);
+});
+
+test('--service writes a project of its own, which gets the name of the model’s key and not its value', async () => {
+  const bench = benchWith(shop);
+  await bench.run(`${init} --service --llm anthropic`, { ANTHROPIC_API_KEY: 'hunter2key' });
+  expect(parse(bench.read('compose.yaml'))).toMatchObject({
+    name: 'homeostat-shop',
+    services: { homeostat: { restart: 'unless-stopped', environment: expect.arrayContaining(['ANTHROPIC_API_KEY']) } },
+  });
+  expect(bench.read('compose.yaml')).not.toContain('hunter2');
+});
+
+test('--service writes nothing if compose.yaml exists, or if no Compose project is named', async () => {
+  const bench = benchWith(shop);
+  mkdirSync(join(bench.folder, 'out'));
+  for (const name of ['compose.yaml', 'suggested-remedies.yaml']) bench.write(`out/${name}`, 'mine');
+  expect(await bench.run(`${init} --service`)).toMatchObject({ exitCode: 1 });
+  expect(await bench.run('init out --service --prometheus server.invalid --no-input')).toMatchObject({ exitCode: 2 });
+  expect(existsSync(join(bench.folder, 'out/homeostat.yaml'))).toBe(false);
+  expect(await bench.run(init)).toMatchObject({ exitCode: 0 });
+  expect([bench.read('compose.yaml'), bench.read('suggested-remedies.yaml')]).toEqual(['mine', 'mine']);
+});
+
+test('suggested actions are in a file of their own, and valid once copied', async () => {
   const bench = benchWith([...shop, service('edge', 'nginx'), service('db', 'postgres')]);
   await bench.run(init);
   const text = bench.read('homeostat.yaml');
-  expect(parse(text).actions).toBeUndefined();
-  bench.write(
-    'out/homeostat.yaml',
-    text.replace(/^# actions:\n(#.*\n)+/m, (block) => block.replace(/^# /gm, '')),
-  );
+  expect(text).not.toContain('actions:');
+  bench.write('out/homeostat.yaml', text + bench.read('suggested-remedies.yaml'));
   expect(parse(bench.read('homeostat.yaml')).actions).toContainEqual(
     expect.objectContaining({ workload: 'edge', signal: 'SIGHUP' }),
   );

@@ -70,7 +70,7 @@ const probe = { workload: 'web', probe: { port: 80, path: '/orders' } };
 
 test('without consent, init sends nothing, prints the access log’s value, and writes comments that work', async () => {
   const { init, requested, config } = await shopWith({});
-  expect((await init()).stdout).toMatch(/access-log +3 of 3 requests good.*--probe.*--scrape/s);
+  expect((await init('--all')).stdout).toMatch(/access-log +3 of 3 requests good.*--probe.*--scrape/s);
   expect(requested).toEqual([]);
   expect(config()).toMatchObject({ slis: [accessLog], integrations: [{}] });
   expect(config((text) => text.replace(/^ {2}# /gm, '  '))).toMatchObject({

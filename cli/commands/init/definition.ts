@@ -22,6 +22,8 @@ export const initCommands: readonly CliCommandEntry[] = [
       ['--probe-path <service=path...>', phrase('probe this path in place of /')],
       ['--scrape', phrase('scrape the published metrics if no server does; the default with --policy autonomous')],
       ['--no-scrape', phrase('do not look for published metrics')],
+      ['--service', phrase('also write compose.yaml, a Compose service that keeps the agent running')],
+      ['--all', phrase('also print queues, SLIs, blind spots and the reasons of the policy')],
       ['--compose <project>', phrase('Compose project to discover')],
       ['--kubeconfig <file>', phrase('cluster to discover')],
       [

@@ -60,14 +60,16 @@ export function discoveredSections(
           `# ${t`Uncomment if some task must finish every five minutes, day and night.`}\n${yamlText(ifBusy)}`,
         )
       : [],
-    actions.length > 0 ? remediesText(actions, declaresRemedies) : [],
+    actions.length > 0 && declaresRemedies ? yamlText({ actions }) : [],
     spots.length > 0 ? prefixed('# ', [t`NOT VISIBLE`, ...spots].join('\n')) : [],
   ].flat();
 }
 
-function remediesText(actions: readonly object[], areDeclared: boolean): string {
-  const advice = t`Remedies for these programs. To use one, uncomment it and name custom.NAME in a rule of the policy.`;
-  return areDeclared ? yamlText({ actions }) : prefixed('# ', `${advice}\n${yamlText({ actions })}`);
+/** The remedies that the owner has not declared, as a file that the agent never reads. Null if there are none. */
+export function suggestedRemediesText(stack: Stack): string | null {
+  const actions = suggestedActions(stack);
+  const advice = t`Suggested remedies. To use one, copy it to \`actions\` in homeostat.yaml, and name custom.NAME in a rule of the policy.`;
+  return actions.length === 0 ? null : `# ${advice}\n${yamlText({ actions })}\n`;
 }
 
 const prefixed = (prefix: string, text: string): string => text.replace(/^/gm, prefix);

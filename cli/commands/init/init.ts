@@ -2,22 +2,10 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from '
 import { basename, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
-import { policyOutlookOf } from '../../../daemon/discovery/policy-outlook.ts';
 import { t, translated } from '../../../model/messages/language.ts';
-import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import type { ClusterSelector } from '../../../model/telemetry/cluster-selector.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
-import { policyOutlookLines } from '../../../views/service-outlook-text.ts';
-import {
-  CliError,
-  type CliIo,
-  type CliOptions,
-  exitCodes,
-  printResult,
-  textLayoutOf,
-  textOption,
-  usageError,
-} from '../../io.ts';
+import { CliError, type CliIo, type CliOptions, exitCodes, textOption, usageError } from '../../io.ts';
 import {
   chooseLlm,
   keyVariableOf,
@@ -27,11 +15,13 @@ import {
   llmProviderNames,
 } from '../../llm-providers.ts';
 import { selectorOption } from '../../select-cluster.ts';
-import { shortList, stackCounts, stackJson, stackSections } from '../../stack-text.ts';
+import { prepareAgentService } from './agent-service.ts';
 import { type Discovery, discover, offerLocalStacks, sourceFlags, withSources } from './discover.ts';
-import { discoveredSections, suggestedActions, suggestedSlos, yamlText } from './discovered-config.ts';
-import { installationLines, planInstallation, writeInstallation } from './installation.ts';
-import { type DiscoveryWithSlis, setUpSlis, sliParagraphs } from './set-up-slis.ts';
+import { discoveredSections, suggestedActions, suggestedRemediesText, yamlText } from './discovered-config.ts';
+import { planInstallation, writeInstallation } from './installation.ts';
+import { notifyExample } from './notify-example.ts';
+import { printOutcome } from './print-outcome.ts';
+import { setUpSlis } from './set-up-slis.ts';
 import { startingPolicyText, withRuleForActions } from './starting-policy.ts';
 
 const clusterIdPattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
@@ -44,6 +34,7 @@ const discoveryFlags = [
   'probePath',
   'scrape',
   'looks',
+  'service',
   'writeNamespaces',
   ...sourceFlags,
 ];
@@ -77,7 +68,13 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
   const discoverAgain = () => discover(io, options, cluster, ownProfiles);
   const first = discovers ? await setUpSlis(io, options, await discoverAgain()) : null;
   const plan = first && planInstallation(io, options, first, folder);
-  if (plan) refuseExisting(folder, [plan.file]);
+  const keyVariable = llm && keyVariableOf(llm);
+  const place = { folder, configFile, clusterId: cluster };
+  const service = first && options.service === true ? await prepareAgentService(first, place, keyVariable) : null;
+  refuseExisting(
+    folder,
+    [plan, service].flatMap((one) => one?.file ?? []),
+  );
   const file = first && options.learn && { path: configFile, text: textOf(discoveredSections(first)), overrides: [] };
   const learnt =
     first && file
@@ -87,38 +84,29 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
   const found = learnt?.found ?? first;
   const remedies = found ? await acceptedRemedies(io, found, options) : [];
   const sections = found ? discoveredSections(found, remedies.length > 0) : [templateText(io.integrations)];
+  const extraFiles = [found && remedies.length === 0 ? suggestedRemediesFile(folder, found) : [], service ?? []].flat();
   mkdirSync(folder, { recursive: true });
   const flag = mayReplace() ? 'w' : 'wx';
   const texts = { configText: textOf(sections), policyText: withRuleForActions(policy, remedies) };
   writeFileSync(configFile, texts.configText, { flag });
   writeFileSync(policyFile, texts.policyText, { flag });
-  const install = plan && writeInstallation(plan, { ...texts, keyVariable: llm && keyVariableOf(llm) }, ownProfiles);
+  const install = plan && writeInstallation(plan, { ...texts, keyVariable }, ownProfiles);
   if (install) written.push(install.file);
-  const notes = [...(found?.notes ?? []), ...(llm ? llmNotes(llm) : [])];
-  if (found) notes.push(...found.slis.probes.notes, ...found.slis.scraping.notes);
-  if (found && startingPoint === null)
-    notes.push(t`This policy only observes. To be offered repairs, set \`extends: ask@2\` in it.`);
-  if (found && remedies.length < suggestedActions(found.stack).length)
-    notes.push(t`Remedies for these programs are comments in homeostat.yaml; --remedies declares them.`);
-  const discovered = found && { ...stackJson(found.stack), ...found.slis.survey, slos: suggestedSlos(found.stack) };
-  const unattended = found ? policyOutlookOf(policy, found) : [];
-  const result = { written, ...discovered, ...(found && { unattended }), ...(learnt && { profiles: learnt.drafts }) };
-  printResult(io, { ...result, ...(install && { install }), ...(notes.length > 0 && { notes }) }, () =>
-    [
-      ...(found ? [discoveryText(io, found), ''] : []),
-      ...(learnt ? [learnt.text, ''] : []),
-      ...policyOutlookLines(unattended),
-      ...notes.map((note) => escapeForDisplay(note, 1_000)),
-      ...written.map((file) => t`wrote ${file}`),
-      t`next: homeostat doctor --config ${shellQuote(configFile)}`,
-      ...(install ? installationLines(install) : []),
-    ].join('\n'),
-  );
+  for (const { file: path, text } of extraFiles) writeFileSync(path, text, { flag: 'wx' });
+  written.push(...extraFiles.map(({ file: path }) => path));
+  const outcome = { configFile, written, found, policy, learnt, install, service };
+  printOutcome(io, { ...outcome, llmNotes: llm ? llmNotes(llm) : [], isPolicyChosen: startingPoint !== null }, options);
   return exitCodes.done;
 }
 
+/** The suggested remedies go into a file of their own, unless that would replace a file of the user's. */
+function suggestedRemediesFile(folder: string, { stack }: Discovery): { file: string; text: string }[] {
+  const [file, text] = [join(folder, 'suggested-remedies.yaml'), suggestedRemediesText(stack)];
+  return text === null || lstatSync(file, { throwIfNoEntry: false }) ? [] : [{ file, text }];
+}
+
 const configText = (head: string, sections: readonly string[], llm: LlmChoice | null): string =>
-  `${[head, ...sections, llmText(llm)].join('\n\n')}\n`;
+  `${[head, ...sections, notifyExample(), llmText(llm)].join('\n\n')}\n`;
 
 /** Whether the folder holds exactly what `init` writes by default, and no state, so that replacing it loses nothing. */
 function holdsUnusedTemplate({ integrations }: CliIo, folder: string): boolean {
@@ -166,13 +154,6 @@ const llmNotes = (llm: LlmChoice): string[] => [
   llmDisclosure(llm),
   t`If the server needs an API key, set ${keyVariableOf(llm)} or \`llm.apiKeyFile\`.`,
 ];
-
-function discoveryText(io: CliIo, { stack, slis }: DiscoveryWithSlis): string {
-  const slos = shortList(suggestedSlos(stack).map(({ id }) => id)) || t`none`;
-  const summary = `${stackCounts(stack)} ${t`Suggested SLOs: ${slos}.`}`;
-  const { width } = textLayoutOf(io);
-  return [summary, ...stackSections(stack, width), ...sliParagraphs(stack, slis.survey, width)].join('\n\n');
-}
 
 /** This machine's time zone, so that policy windows follow the operators' local time. */
 function timeZone(): string {

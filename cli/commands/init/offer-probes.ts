@@ -14,6 +14,8 @@ export interface Offer {
   readonly commented: readonly object[];
   readonly counted: readonly SurveyedSli[];
   readonly notes: readonly string[];
+  /** The notes that only explain a default or a comment in the file. They are printed with `--all`. */
+  readonly details?: readonly string[];
 }
 
 export const noOffer: Offer = { accepted: [], commented: [], counted: [], notes: [] };
@@ -71,7 +73,7 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
   const consent = await consentOf(io, named.size > 0 ? { probe: true, ...options } : options, 'probe', question);
   if (consent === null) {
     const note = t`Probes of the published ports are comments in homeostat.yaml; --probe turns them on.`;
-    return { ...noOffer, commented: suggested.map(entryOf), notes: [note] };
+    return { ...noOffer, commented: suggested.map(entryOf), details: [note] };
   }
   const offers = await Promise.all(
     ports.map(async (port): Promise<Offer> => {
@@ -85,7 +87,9 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
       const hasBetter = suggestion.path !== probe.path;
       const flag = `--probe-path ${probe.workload}=${hasBetter ? suggestion.path : 'PATH'}`;
       const notes = [
-        isKept ? [] : t`${addressesOf([probe])} is not probed: ${problem}.`,
+        isKept
+          ? t`The agent will probe ${addressesOf([probe])}.`
+          : t`${addressesOf([probe])} is not probed: ${problem}.`,
         isKept && !hasBetter
           ? []
           : t`To probe what users request of ${probe.workload}, edit the comment under \`slis\`, or use ${flag}.`,
@@ -102,6 +106,7 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
     accepted: offers.flatMap(({ accepted }) => accepted),
     commented: offers.flatMap(({ commented }) => commented),
     counted: offers.flatMap(({ counted }) => counted),
-    notes: [...(consent === 'policy' ? [defaultNote('probe')] : []), ...offers.flatMap(({ notes }) => notes)],
+    notes: offers.flatMap(({ notes }) => notes),
+    details: consent === 'policy' ? [defaultNote('probe')] : [],
   };
 }

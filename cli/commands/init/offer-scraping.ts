@@ -40,7 +40,7 @@ export async function offerScraping(
   const consent = await consentOf(io, options, 'scrape', question);
   if (consent === null) {
     const note = t`Scraping the published ports is a comment in homeostat.yaml; --scrape looks for their metrics.`;
-    return { ...noOffer, commented: [{ kind, ...settingsFor(guesses) }], notes: [note] };
+    return { ...noOffer, commented: [{ kind, ...settingsFor(guesses) }], details: [note] };
   }
   const tried = await Promise.all(
     guesses.map(async (guess) => {
@@ -51,17 +51,19 @@ export async function offerScraping(
   // A scraped address is fixed. Once the port had moved, it would look like an outage.
   const { fixed = [], moving = [] } = Object.groupBy(tried.flat(), ({ isDynamic }) => (isDynamic ? 'moving' : 'fixed'));
   const notes = [
-    consent === 'policy' ? defaultNote('scrape') : [],
     moving.length > 0 ? t`To have ${addressesOf(probesOf(moving))} scraped, publish a fixed host port.` : [],
     fixed.length > 0 ? t`The agent will scrape ${addressesOf(probesOf(fixed))}.` : [],
+  ].flat();
+  const details = [
+    consent === 'policy' ? defaultNote('scrape') : [],
     tried.flat().length === 0 ? t`No published port serves metrics.` : [],
   ].flat();
-  if (fixed.length === 0) return { ...noOffer, notes };
+  if (fixed.length === 0) return { ...noOffer, notes, details };
   const given = settingsFor(fixed);
   const counted = await scrapeIntegrationOnce(integration, integration.settings.parse(given), {
     pathOf: pathResolverFor(io.workDir),
   });
-  return { accepted: [{ kind, ...given }], commented: [], counted, notes };
+  return { accepted: [{ kind, ...given }], commented: [], counted, notes, details };
 }
 
 async function findMetrics({ monitor }: Discovery['joined'], port: PublishedPort): Promise<Probe | null> {

@@ -480,6 +480,7 @@ export const cliTexts = {
   'set api.tls, or api.host: 127.0.0.1 behind a proxy that has it':
     'api.tls를 설정하거나 TLS 프록시 뒤에서 api.host: 127.0.0.1을 쓰세요',
   daemon: '데몬',
+  'not started yet; start it with: {0}': '아직 시작한 적이 없습니다. 시작 명령: {0}',
   'no daemon is running': '실행 중인 데몬 없음',
   'no daemon responds at {0}': '{0}에서 응답 없음',
   'answered {0}': '응답 코드 {0}',

@@ -139,6 +139,15 @@ export const configTexts = {
   'needs an `mlflow` block': '`mlflow` 블록이 필요합니다',
   'is used by two models': '두 모델이 같은 이름을 씁니다',
   'needs an entry in `models` to retrain': '재학습할 `models` 항목이 필요합니다',
+  'is not the name of an environment variable': '환경 변수 이름이 아닙니다',
+  'needs one of these keys: {0}': '다음 키 중 하나가 필요합니다: {0}',
+  'takes only one of these keys: {0}': '다음 키 중 하나만 쓸 수 있습니다: {0}',
+  'must end in a topic, as https://ntfy.sh/TOPIC does': 'https://ntfy.sh/TOPIC 처럼 토픽으로 끝나야 합니다',
+  'is not one e-mail address, such as oncall@example.org; write several as a list':
+    'oncall@example.org 같은 이메일 주소 하나가 아닙니다. 여러 개는 목록으로 쓰세요',
+  'is not a host name or an IP address; write the port under `port`':
+    '호스트 이름이나 IP 주소가 아닙니다. 포트는 `port`에 쓰세요',
+  'is neither the number of a chat nor @CHANNEL': '채팅 번호도 @CHANNEL 형식도 아닙니다',
   'is not a cloud id': '클라우드 ID가 아닙니다',
   'is short for `{0}`; write only one of them': '`{0}`의 축약형입니다. 둘 중 하나만 쓰세요',
   'is not the name of an HTTP header': 'HTTP 헤더 이름이 아닙니다',

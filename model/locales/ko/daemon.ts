@@ -68,6 +68,36 @@ export const daemonTexts = {
   'put the integration key of an Events API v2 integration into {0}': 'Events API v2 연동의 연동 키를 {0}에 넣으세요',
   'accepts events; run --test-page to check that the key belongs to your service':
     '이벤트를 받습니다. 키가 원하는 서비스의 것인지는 --test-page로만 확인됩니다',
+  '{0} lets the agent publish to the topic': '{0}에서 에이전트가 토픽에 게시할 수 있습니다',
+  'set {0} for a user who may write to the topic': '토픽에 쓸 수 있는 사용자의 값으로 설정하세요: {0}',
+  'use a port that offers STARTTLS, or set {0} to none for a relay on a trusted network':
+    'STARTTLS를 제공하는 포트를 쓰거나, 신뢰하는 네트워크의 릴레이라면 {0} 값을 none으로 설정하세요',
+  'the login to {0} is not encrypted': '{0} 로그인이 암호화되지 않습니다',
+  '{0} accepts the connection; run --test-page to check the addresses':
+    '{0}에 연결됩니다. 주소는 --test-page로 확인하세요',
+  'the bot can see the chat': '봇이 채팅을 볼 수 있습니다',
+  'set {0} to {1}': '{0} 값을 다음으로 설정하세요: {1}',
+  'add the bot to the chat or send it /start, or correct {0}':
+    '봇을 채팅에 추가하거나 봇에게 /start를 보내거나, {0} 값을 고치세요',
+  'the URL belongs to an Office 365 connector, which Microsoft has retired':
+    'Microsoft가 종료한 Office 365 커넥터의 URL입니다',
+  'create a webhook in the Workflows app of Teams, and put its URL into {0}':
+    'Teams의 Workflows 앱에서 웹훅을 만들고 그 URL을 {0}에 넣으세요',
+  '{0} is reachable; run --test-page to check that the workflow posts the card':
+    '{0}에 연결됩니다. 워크플로가 카드를 게시하는지는 --test-page로 확인하세요',
+  paging: '호출',
+  'pages go to {0}': '호출 수신처: {0}',
+  'nobody would be paged for an incident that belongs to no team under notify.pagers':
+    'notify.pagers의 어느 팀에도 속하지 않는 인시던트에는 아무도 호출되지 않습니다',
+  'nobody would be paged, because no receiver is configured': '수신처가 설정되어 있지 않아 아무도 호출되지 않습니다',
+  'add a receiver under notify; docs/integrations/receivers.md has examples':
+    'notify 아래에 수신처를 추가하세요. 예시: docs/integrations/receivers.md',
+  'names an environment variable that is not set': '지정한 환경 변수가 설정되어 있지 않습니다',
+  'does not hold an http or https address': 'http 또는 https 주소가 들어 있지 않습니다',
+  '{0} did not answer in time': '{0}에서 제때 응답하지 않았습니다',
+  '{0} refused STARTTLS: {1}': '{0}에서 STARTTLS를 거부했습니다: {1}',
+  'does not hold a bot token, which looks like 123456:ABC-def': '123456:ABC-def 형식의 봇 토큰이 들어 있지 않습니다',
+  'not a reply of the Bot API': 'Bot API의 응답이 아닙니다',
   'acknowledgements can be read': '확인(ack) 상태를 읽을 수 있습니다',
   'accepts alerts': '알림을 받습니다',
   '{0} accepts alerts': '{0}에서 알림을 받습니다',

@@ -13,8 +13,6 @@ export const discoveryTexts: Readonly<Record<string, string>> = {
     '--compose PROJECT, --kubeconfig FILE 또는 --prometheus URL을 추가하세요',
   'Suggestions: set each objective, and each bound in ms, to what your users need.':
     '제안 값입니다. 목표와 한도(ms)를 사용자에게 필요한 수준으로 조정하세요.',
-  'Remedies for these programs. To use one, uncomment it and name custom.NAME in a rule of the policy.':
-    '이 프로그램들을 위한 조치입니다. 사용하려면 주석을 해제하고 정책의 규칙에 custom.NAME을 적으세요.',
   'NOT VISIBLE': '볼 수 없는 항목',
   'A language model can investigate incidents, and is then sent redacted logs and settings. Provider ({0} or a URL; Enter for none):':
     '언어 모델로 인시던트를 조사할 수 있으며, 이때 마스킹된 로그와 설정이 전송됩니다. 제공자({0} 또는 URL, 없으면 Enter):',

@@ -19,6 +19,8 @@ export const draftedProfileTexts = {
   dropped: '제외',
   'now: {0}': '현재: {0}',
   '{0} (by the model)': '{0} (모델 작성)',
+  'the model was not asked, because it did not answer about {0}':
+    '모델이 {0}에 대해 응답하지 않아 다시 묻지 않았습니다',
   'Drafted by convention alone: {0}': '관례만으로 작성했습니다: {0}',
   'The model used {0} tokens.': '모델이 토큰 {0}개를 사용했습니다.',
   'No claim holds, so no profile is written.': '검사를 통과한 항목이 없어 프로필을 쓰지 않습니다.',

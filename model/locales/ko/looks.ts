@@ -11,6 +11,7 @@ export const lookTexts = {
   'the image has no {0}': '이미지에 다음 프로그램이 없습니다: {0}',
   '{0} from {1} to {2} fails': '{1}에서 {2} 방향의 {0} 확인에 실패했습니다',
   'a file system of {0} is full': '{0}의 파일 시스템이 가득 찼습니다',
+  '{0} is not installed in the container': '컨테이너에 {0} 프로그램이 설치되어 있지 않습니다',
   'cannot look: {0}': '조회할 수 없습니다: {0}',
   'a look cannot be confined to the scope of this integration': '내부 조회를 이 연동의 범위로 제한할 수 없습니다',
   'it needs an active agent, a running instance, and `looks` in its integration':

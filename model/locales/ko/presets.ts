@@ -8,10 +8,35 @@ export const presetTexts = {
   'none; compared with ask@1, the policy lacks {0}': '없음. ask@1과 비교해 정책에 없는 항목: {0}',
   'declare the remedies for the programs found, each with an approval':
     '발견한 프로그램의 복구 조치를 선언(실행마다 승인 필요)',
+  'no Compose service is written for these sources': '이 소스에는 Compose 서비스를 작성하지 않습니다',
+  'use --compose without --kubeconfig': '--kubeconfig 없이 --compose를 사용하세요',
+  'also write compose.yaml, a Compose service that keeps the agent running':
+    '에이전트를 계속 실행하는 Compose 서비스인 compose.yaml도 작성합니다',
+  'also print queues, SLIs, blind spots and the reasons of the policy': '큐, SLI, 사각지대, 정책의 이유도 출력합니다',
+  'Suggested remedies. To use one, copy it to `actions` in homeostat.yaml, and name custom.NAME in a rule of the policy.':
+    '추천 조치입니다. 사용하려면 homeostat.yaml의 `actions`에 복사하고, 정책의 규칙에 custom.NAME을 적으세요.',
+  'Nobody is paged until you uncomment `notify` and one receiver. Reference: docs/integrations/receivers.md':
+    '`notify`와 수신처 하나의 주석을 풀기 전에는 아무도 호출되지 않습니다. 참고: docs/integrations/receivers.md',
+  'The agent will probe {0}.': '에이전트가 프로브할 주소: {0}.',
+  'Nobody will be paged until you add a receiver under `notify` in homeostat.yaml.':
+    'homeostat.yaml의 `notify` 아래에 수신처를 추가하기 전에는 아무도 호출되지 않습니다.',
+  '{0}: No work is counted, so no repair can be confirmed. Add a probe under `slis`.':
+    '{0}: 집계되는 작업이 없어 복구를 확인할 수 없습니다. `slis` 아래에 프로브를 추가하세요.',
+  'then: {0}': '그다음: {0}',
+  'No service of an application was found.': '애플리케이션의 서비스를 찾지 못했습니다.',
+  REPAIRS: '복구',
+  'consumes {0}': '{0} 소비',
+  start: '시작',
+  restart: '재시작',
+  scale: '확장',
+  'unattended: {0}': '무인 실행: {0}',
+  'after approval': '승인 후',
+  'Keeps the agent running. Reference: docs/guides/own-stack.md':
+    '에이전트를 계속 실행합니다. 참고: docs/guides/own-stack.md',
+  'It needs the image {0}: in a checkout, run `npm run image && docker load --input out/homeostat.tar`.':
+    '{0} 이미지가 필요합니다. 체크아웃에서 `npm run image && docker load --input out/homeostat.tar` 명령을 실행하세요.',
   'This policy only observes. To be offered repairs, set `extends: ask@2` in it.':
     '이 정책은 관찰만 합니다. 복구 제안을 받으려면 정책에 `extends: ask@2`을 설정하세요.',
-  'Remedies for these programs are comments in homeostat.yaml; --remedies declares them.':
-    '이 프로그램들의 복구 조치는 homeostat.yaml에 주석으로 있습니다. --remedies를 주면 선언됩니다.',
   'Declare these remedies? Each run needs an approval.': '이 복구 조치를 선언할까요? 실행할 때마다 승인이 필요합니다.',
   'What the agent may do. `homeostat policy expand` prints all of it.':
     '에이전트가 할 수 있는 일입니다. `homeostat policy expand`가 전체를 출력합니다.',

@@ -1,0 +1,11 @@
+import { t } from '../../../model/messages/language.ts';
+
+/** The commented `notify:` block of a new configuration. Each line works by itself once it is uncommented. */
+export function notifyExample(): string {
+  return `# ${t`Nobody is paged until you uncomment \`notify\` and one receiver. Reference: docs/integrations/receivers.md`}
+# notify:
+#   ntfy: { url: https://ntfy.sh/A-TOPIC-THAT-NOBODY-CAN-GUESS }
+#   email: { host: smtp.example.org, from: agent@example.org, to: oncall@example.org, user: agent, passwordFile: ./smtp.password }
+#   telegram: { botTokenFile: ./telegram.token, chatId: -1001234567890 }
+#   teams: { urlFile: ./teams.url }`;
+}

@@ -1,0 +1,88 @@
+import { policyOutlookOf } from '../../../daemon/discovery/policy-outlook.ts';
+import type { Installation } from '../../../model/cluster/installer.ts';
+import { t } from '../../../model/messages/language.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
+import { escapeForDisplay } from '../../../model/text.ts';
+import { policyOutlookLines } from '../../../views/service-outlook-text.ts';
+import { type CliIo, type CliOptions, printResult, textLayoutOf } from '../../io.ts';
+import { shortList, stackCounts, stackJson, stackSections } from '../../stack-text.ts';
+import { suggestedSlos } from './discovered-config.ts';
+import { installationLines } from './installation.ts';
+import { serviceTable } from './service-table.ts';
+import { type DiscoveryWithSlis, sliParagraphs } from './set-up-slis.ts';
+
+type WrittenInstallation = Omit<Installation, 'text'> & { readonly file: string };
+
+interface InitOutcome {
+  readonly configFile: string;
+  readonly written: readonly string[];
+  /** Null if only the template was written. */
+  readonly found: DiscoveryWithSlis | null;
+  readonly policy: string;
+  readonly isPolicyChosen: boolean;
+  readonly learnt: { readonly drafts: readonly object[]; readonly text: string } | null;
+  readonly llmNotes: readonly string[];
+  readonly install: WrittenInstallation | null;
+  readonly service: WrittenInstallation | null;
+}
+
+/** Prints one table, what the owner must know, and the next step. `--all` and the JSON have everything. */
+export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOptions): void {
+  const { written, found, learnt, install, service } = outcome;
+  const unattended = found ? policyOutlookOf(outcome.policy, found) : [];
+  const [shortNotes, allNotes] = [notesOf(outcome, false), notesOf(outcome, true)];
+  const result = {
+    written,
+    ...(found && { ...stackJson(found.stack), ...found.slis.survey, slos: suggestedSlos(found.stack), unattended }),
+    ...(learnt && { profiles: learnt.drafts }),
+    ...(install && { install }),
+    ...(service && { service: { file: service.file, command: service.command, notes: service.notes } }),
+    notes: allNotes,
+  };
+  const findings = (known: DiscoveryWithSlis) =>
+    options.all === true
+      ? [discoveryText(io, known), '', ...policyOutlookLines(unattended)]
+      : [serviceTable(known, unattended), ''];
+  printResult(io, result, () =>
+    [
+      ...(found ? findings(found) : []),
+      ...(learnt ? [learnt.text, ''] : []),
+      ...(options.all === true ? allNotes : shortNotes).map((note) => escapeForDisplay(note, 1_000)),
+      ...written.map((file) => t`wrote ${file}`),
+      ...nextSteps(outcome),
+    ].join('\n'),
+  );
+}
+
+function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: boolean): string[] {
+  const paging = t`Nobody will be paged until you add a receiver under \`notify\` in homeostat.yaml.`;
+  if (found === null) return [...llmNotes, paging];
+  const { probes, scraping, survey } = found.slis;
+  const lacking = shortList(survey.applicationsWithoutSli);
+  return [
+    found.notes,
+    llmNotes,
+    [probes, scraping].flatMap(({ notes, details = [] }) => (withDetails ? [...details, ...notes] : notes)),
+    lacking === '' || withDetails
+      ? []
+      : t`${lacking}: No work is counted, so no repair can be confirmed. Add a probe under \`slis\`.`,
+    isPolicyChosen ? [] : t`This policy only observes. To be offered repairs, set \`extends: ask@2\` in it.`,
+    paging,
+  ].flat();
+}
+
+function nextSteps({ configFile, install, service }: InitOutcome): string[] {
+  const start = service ? [t`then: ${service.command}`, ...service.notes] : [];
+  return [
+    t`next: homeostat doctor --config ${shellQuote(configFile)}`,
+    ...start.map((line) => escapeForDisplay(line, 4_000)),
+    ...(install ? installationLines(install) : []),
+  ];
+}
+
+function discoveryText(io: CliIo, { stack, slis }: DiscoveryWithSlis): string {
+  const slos = shortList(suggestedSlos(stack).map(({ id }) => id)) || t`none`;
+  const summary = `${stackCounts(stack)} ${t`Suggested SLOs: ${slos}.`}`;
+  const { width } = textLayoutOf(io);
+  return [summary, ...stackSections(stack, width), ...sliParagraphs(stack, slis.survey, width)].join('\n\n');
+}
