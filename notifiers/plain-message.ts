@@ -35,13 +35,15 @@ export function messageNotifier(
 }
 
 function plainMessageOf(note: NotificationMessage): PlainMessage {
-  const { kind = 'page', severity, to = [], link = null } = note as NotificationMessage & { link?: string };
+  const { kind = 'page', severity, to = [], link = null } = note;
   const groups = to.length === 0 ? '' : ` [${to.map(({ group }) => group).join(', ')}]`;
   const title = `${kind === 'page' ? `SEV${severity}${groups} ` : ''}${note.title}`
     .replace(/\s+/g, ' ')
     // Mail clients and ntfy would decode `=?UTF-8?B?...?=` (RFC 2047) into text that nothing here has checked.
     .replaceAll('=?', '= ?');
   const lines = note.text.replaceAll('\t', '  ').split(/\r?\n/);
+  // The text may end with the link, for receivers that show only text. Here the link has its own place.
+  if (link !== null && lines.at(-1)?.endsWith(link)) lines.pop();
   const text = lines.map((line) => escapeForDisplay(line, Infinity)).join('\n');
   return {
     kind,

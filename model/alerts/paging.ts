@@ -18,6 +18,8 @@ export interface NotificationMessage {
   readonly severity: 1 | 2 | 3 | 4;
   readonly title: string;
   readonly text: string;
+  /** The incident's address in the web UI, for receivers that can show it as a link or a button. */
+  readonly link?: string;
   readonly incidentId: IncidentId | null;
   readonly decisionId: DecisionId | null;
   /** The rule and reason code that required an operator, as journalled. Null if there is no incident. */

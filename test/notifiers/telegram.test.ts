@@ -47,7 +47,7 @@ function codeSpansOf(sent: unknown): string[] {
 test('all telemetry is sent as code, in which Telegram finds no mention, command or link', async () => {
   const { send, got } = await telegram({ threadId: 7 });
   const [title, text] = ['💥 @admin *fails*', '/stop <a href="https://example.org">주문</a>\n``` @all'];
-  expect(await send({ title, text, ...withLink })).toMatchObject({ delivered: true });
+  expect(await send({ title, text: `${text}\nWeb UI: ${link}`, link })).toMatchObject({ delivered: true });
   expect(codeSpansOf(got[0]!.given)).toEqual([`SEV1 ${title}`, text]);
   expect(got[0]!.given).toMatchObject({
     text: `🚨 SEV1 ${title}\n${text}\n${link}`,
