@@ -45,6 +45,12 @@ export const askEndpoints = {
     summary: 'Recent log lines of an entity or its instances, with secrets redacted',
     query: z.object({ entity: z.string().min(1).max(300) }),
   },
+  incidentBrief: {
+    method: 'get',
+    path: '/v1/incidents/:id/brief',
+    scope: 'logs',
+    summary: 'The summary of an incident that the language model gets; settings and inspections need the scope inspect',
+  },
   recording: {
     method: 'get',
     path: '/v1/recording',

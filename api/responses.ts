@@ -2,6 +2,7 @@ import type { CommandResult } from '../model/command.ts';
 import type { EntityRef } from '../model/entity.ts';
 import type { InvestigationToolCall } from '../model/investigation/investigation.ts';
 import type { Rendered } from '../model/messages/render.ts';
+import type { Brief } from '../model/plans/brief.ts';
 import type { CandidateAction, ProposalResult } from '../model/plans/proposal.ts';
 import type { MeasuredCluster } from '../model/simulation/measured-cluster.ts';
 import type { EngineQueryResult, LivePolicyExplanation } from '../views/agent-api.ts';
@@ -84,6 +85,7 @@ export interface ApiResponseBodies {
   };
   readonly look: InvestigationToolCall;
   readonly logs: LogsView;
+  readonly incidentBrief: Brief;
   readonly incidentRecording: IncidentRecording;
   readonly recording: RecordedQueryContext;
   readonly forecasts: ForecastsView;

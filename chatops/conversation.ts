@@ -17,6 +17,7 @@ import { type SituationApi, situationSourcesOf } from '../views/situation/source
 import { commandsUsableBy } from '../views/usable-commands.ts';
 import { readAddressedMessage, wrongThreadRefusal } from './addressed-message.ts';
 import { approvalParts } from './approval-message.ts';
+import { showBrief } from './brief-messages.ts';
 import type { CardOptions } from './card-parts.ts';
 import { runReadOnlyChatCommand } from './chat-commands.ts';
 import { Confirmations, confirmWithinMs } from './confirmations.ts';
@@ -119,6 +120,8 @@ export class Conversation {
           ? turn.toAll(textChatMessage(escapeForDisplay(command)))
           : this.#write(turn, parsed, command);
       }
+      case 'brief':
+        return showBrief(this.#api, turn, about);
       case 'handover':
         return this.#handOver(turn, parsed);
       case 'moves':

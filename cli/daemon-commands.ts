@@ -11,7 +11,7 @@ const verbsByNoun: Readonly<Record<string, readonly string[]>> = {
   entity: ['describe'],
   feedback: ['not-an-incident', 'wrong-cause', 'right', 'undo', 'ls', 'calibration'],
   hold: ['add', 'ls', 'rm'],
-  incident: ['ls', 'show', 'export', 'ack', 'accept', 'override', 'silence', 'unsilence', 'mute', 'unmute'],
+  incident: ['ls', 'show', 'brief', 'export', 'ack', 'accept', 'override', 'silence', 'unsilence', 'mute', 'unmute'],
   investigator: ['ask', 'look'],
   models: ['ls', 'pin', 'rollback'],
   outstanding: ['ls', 'adopt', 'give-back'],

@@ -24,6 +24,7 @@ import { statement } from '../model/statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { PageDetailsOf } from '../notifiers/page-actuator.ts';
 import type { AgentApi, AgentResourceUsage, AgentStatus } from '../views/agent-api.ts';
+import { briefForReader } from '../views/brief.ts';
 import { diskWarnings } from '../views/forecasts.ts';
 import { newLogLinesOf } from '../views/new-log-lines.ts';
 import { nodeGroupViews } from '../views/node-groups.ts';
@@ -123,6 +124,7 @@ export function createLiveAgentApi(
     },
     ...rowEvents(),
     ...stateQueries(agent),
+    brief: (id, reader) => briefForReader(agent(), id, reader, clock.nowMs(), investigating.consultant?.isAlways),
     ...entityQueries(agent, () => inventoryOf(agent(), replicas?.leaderStatus()), clock),
     ...policyQueries(agent, clock),
     whatIf: createWhatIf(agent, () => api.measuredCluster(), clock),
@@ -143,10 +145,7 @@ export function createLiveAgentApi(
     sources: () => replicas?.leaderStatus()?.sources ?? sourcesView(agent().monitor, problems, clock.nowMs()),
     ...investigatorApi,
     investigator: new Investigations({ ...investigatorApi, live: () => api }, investigating),
-    noteProblem(source, message) {
-      problems.set(source, { says: message, atMs: clock.nowMs() });
-      return message;
-    },
+    noteProblem: (source, message) => noteProblem(problems, source, message, clock.nowMs()),
     submit: (request) => replicas?.submit(agent(), request) ?? submit(shell, selfFault(), request),
     observe: (source: string, observations: readonly Observation[], from: string = source) =>
       shell?.push({ type: 'observed', source, from, trust: 'pushed', observations }),
@@ -154,6 +153,11 @@ export function createLiveAgentApi(
     rows: (fromSeq) => rows.read(fromSeq),
   };
   return api;
+}
+
+function noteProblem(problems: Map<string, SourceProblem>, source: string, says: string, atMs: number): string {
+  problems.set(source, { says, atMs });
+  return says;
 }
 
 function rowEvents(): Pick<LiveAgentApi, 'emitRow' | 'onRow'> {

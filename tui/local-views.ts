@@ -1,11 +1,14 @@
+import type { IncidentId } from '../model/entity.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { approvalCardOf } from '../views/approval-card/approval-card.ts';
 import { findEntities } from '../views/impact.ts';
+import { ownerReadAccess } from '../views/investigation.ts';
 import type { ViewReader } from './source.ts';
 
 /** The views of an agent in this process. */
 export const localViews = (api: AgentApi): ViewReader => ({
   entities: async (query) => api.entities(query),
+  brief: async (id) => api.brief(id as IncidentId, ownerReadAccess),
   card: async (id) => approvalCardOf(api, id),
   async entity(key) {
     const inventory = api.inventory();

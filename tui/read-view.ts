@@ -11,10 +11,16 @@ import type { LiveView } from './view-model/ui-state.ts';
 const pageRows = 500;
 /** Per page, so that a long list costs the agent no more requests than a short one. */
 const pollIntervalMs = 2_000;
+/** A brief has the guard evaluate its whole menu, and its lines should stay in place while they are read. */
+const briefIntervalMs = 15_000;
 
 export async function readView(reader: ViewReader, request: ViewRequest): Promise<LiveView> {
   try {
     if (request.kind === 'list') return { list: await readList(reader, request) };
+    if (request.kind === 'brief') {
+      const brief = await reader.brief?.(request.id);
+      return brief ? { brief: brief.text } : { problem: t`the agent does not know ${request.id}` };
+    }
     if (request.kind === 'investigation') {
       const {
         briefing,
@@ -56,7 +62,10 @@ export function followView(reader: ViewReader, request: ViewRequest, onRead: (vi
   const read = async () => {
     const view = await readView(reader, request);
     if (isOver) return;
-    timer = setTimeout(read, pollIntervalMs * Math.ceil((view.list?.rows.length || 1) / pageRows));
+    timer = setTimeout(
+      read,
+      request.kind === 'brief' ? briefIntervalMs : pollIntervalMs * Math.ceil((view.list?.rows.length || 1) / pageRows),
+    );
     onRead(view);
   };
   void read();

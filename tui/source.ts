@@ -1,6 +1,7 @@
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import type { DecisionId } from '../model/entity.ts';
 import type { InvestigationProgress } from '../model/investigation/investigation.ts';
+import type { Brief } from '../model/plans/brief.ts';
 import type { ApprovalCard } from '../views/approval-card/types.ts';
 import type { EntityListQuery, EntityListView, EntityView } from '../views/entities/types.ts';
 import type { IncidentView } from '../views/incident.ts';
@@ -13,6 +14,7 @@ export interface ViewReader {
   entities(query: EntityListQuery): Promise<EntityListView | null>;
   entity(key: string): Promise<EntityView | null>;
   card(id: DecisionId): Promise<ApprovalCard | null>;
+  brief?(id: string): Promise<Brief | null>;
   /** What the journal does not hold of an incident. Absent in the demo. */
   incident?(
     id: string,

@@ -14,6 +14,7 @@ import type { Incident } from '../model/incident.ts';
 import type { EntityIdentity, Inventory } from '../model/inventory.ts';
 import type { Observation } from '../model/observation.ts';
 import type { Operator } from '../model/plans/approval.ts';
+import type { Brief } from '../model/plans/brief.ts';
 import type { JournalRow } from '../model/record.ts';
 import type { MeasuredCluster } from '../model/simulation/measured-cluster.ts';
 import type { WhatIf } from '../model/simulation/risk.ts';
@@ -160,6 +161,8 @@ export interface AgentApi {
   newLogLines(id: IncidentId, reader: ReadAccess): readonly NewLogLine[];
   /** For display only, too. Only a daemon searches for them. */
   abnormalSeries?(id: IncidentId, reader: ReadAccess): readonly AbnormalSeries[];
+  /** The summary that the language model gets, with only what this reader may see. Null for an unknown incident. */
+  brief(id: IncidentId, reader: ReadAccess): Brief | null;
   /** Null if its observations are no longer kept. Only a daemon records them. */
   exportIncident?(incident: Incident): Promise<IncidentRecording | null>;
   readonly investigator: Investigator;

@@ -31,6 +31,7 @@ import {
 import { WebProposalHandlers } from './proposal-handlers.ts';
 import { createRenderCache } from './render-cache.ts';
 import { auditScreen } from './screens/audit.ts';
+import { briefScreen } from './screens/brief.ts';
 import { entityListScreen } from './screens/entities.ts';
 import { entityScreen } from './screens/entity.ts';
 import { fleetScreen } from './screens/fleet.ts';
@@ -109,6 +110,7 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
     apiAccessMiddleware(rules, apiEndpoints.checkProposal.scope),
   ];
   app.get('/stories/:id/propose', guarded, mayRead, (context) => proposeResponse(parts, sessions, proposals, context));
+  app.get('/stories/:id/brief', guarded, mayRead, (context) => briefResponse(parts, sessions, context));
   app.post('/stories/:id/rehearsal', guarded, mayRehearse, (context) =>
     proposals.rehearse(context, requestLanguage(context)),
   );
@@ -203,6 +205,19 @@ async function proposeResponse(
       context.get('caller'),
     ),
   );
+}
+
+/** It bypasses the render cache, because each viewer may read another part of the brief. */
+function briefResponse(parts: ApiDependencies, sessions: WebSessions, context: Context<ApiAccessEnv>): Response {
+  const [id, request] = [context.req.param('id') ?? '', requestInfoOf(parts, context)];
+  const brief = parts.agent.brief(id as IncidentId, readerOf(parts.agent, request.caller));
+  const page = () =>
+    webScreenHtmlDocument(
+      request,
+      renderScreen(parts, sessions, (props) => briefScreen(props, brief), id),
+    );
+  const markup = inLanguage(requestLanguage(context), () => inTimeZone(zoneOf(context), page));
+  return context.html(withUsableButtons(markup, parts.agent, request.caller), brief === null ? 404 : 200);
 }
 
 function renderScreen(

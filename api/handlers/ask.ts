@@ -4,7 +4,7 @@ import { phrase } from '../../model/messages/language.ts';
 import type { ReadAccess } from '../../views/query/read-access.ts';
 import { entitiesToRecord, recordQueryContext } from '../../views/query/recording.ts';
 import type { ApiCaller } from '../access.ts';
-import { commandFilterOf } from '../caller-access.ts';
+import { commandFilterOf, readerOf } from '../caller-access.ts';
 import { ConcurrencyLimiter } from '../concurrency-limiter.ts';
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { HttpProblem } from '../problems.ts';
@@ -22,7 +22,7 @@ export const heartbeatMs = 15_000;
 export function askHandlers({
   agent,
   config,
-}: ApiDependencies): ApiHandlers<'ask' | 'look' | 'logs' | 'recording' | 'incidentRecording'> {
+}: ApiDependencies): ApiHandlers<'ask' | 'look' | 'logs' | 'incidentBrief' | 'recording' | 'incidentRecording'> {
   const questions = new ConcurrencyLimiter(phrase('questions'), questionsMax);
   return {
     ask({ context, body: { text, conversation, follows, model } }) {
@@ -57,6 +57,8 @@ export function askHandlers({
     },
     look: ({ context, query }) => agent.investigator.callTool(query, readAccessOfCaller(context.get('caller'))),
     logs: ({ query }) => readEntityLogs(agent, query.entity),
+    incidentBrief: ({ id, context }) =>
+      agent.brief(id as IncidentId, readerOf(agent, context.get('caller'))) ?? throwNotFound('incident', id),
     async incidentRecording({ id }) {
       const incident = agent.knowledge().incidents.get(id as IncidentId) ?? throwNotFound('incident', id);
       const recording = await agent.exportIncident?.(incident);

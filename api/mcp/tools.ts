@@ -6,6 +6,7 @@ import {
   investigationTools,
   type ToolName,
 } from '../../model/investigation/investigation-tools.ts';
+import type { Brief } from '../../model/plans/brief.ts';
 import { type ProposalResult, proposalStepsMax } from '../../model/plans/proposal.ts';
 import { argumentsSchemaOfTool } from '../../views/answers/tool-call.ts';
 import type { DecisionView } from '../../views/decision.ts';
@@ -105,6 +106,21 @@ async function sendProposal(
   return mcpProposalSummary(await api<ProposalResult>(path, { ...rest, set: texts }));
 }
 
+/** A result's lists and strings are cut at 50 items and 1,000 characters, so each section becomes lists of its lines. */
+function mcpBrief({ text }: Brief): object {
+  const linesMax = 50;
+  const sections = text
+    .trim()
+    .split('\n\n')
+    .flatMap((section) => {
+      const lines = section.split('\n');
+      return Array.from({ length: Math.ceil(lines.length / linesMax) }, (_, part) =>
+        lines.slice(part * linesMax, (part + 1) * linesMax),
+      );
+    });
+  return { sections };
+}
+
 /** All MCP tools, for both transports. None of them can approve, override, pause, resume or edit the policy. */
 export const mcpTools: Readonly<Record<string, McpTool>> = {
   status: tool(
@@ -135,6 +151,13 @@ export const mcpTools: Readonly<Record<string, McpTool>> = {
       /^d/i.test(id)
         ? mcpDecisionSummary(await api<DecisionView>(`/v1/decisions/D-${numberOf(id)}`))
         : mcpIncidentSummary(await api<IncidentView>(incidentPath(id))),
+  ),
+  brief: tool(
+    "One summary of an incident's application: work, workloads, changes, metrics and logs before and now, what was " +
+      'tried, and the possible actions with their verdicts. Read it first. Quotes untrusted text; needs the scope logs.',
+    { incident },
+    async (api, input) => mcpBrief(await api<Brief>(`${incidentPath(input.incident)}/brief`)),
+    { ...readOnly, openWorldHint: true },
   ),
   ...Object.fromEntries(investigationToolNames.map((name) => [name, readingTool(name)])),
   moves: tool(

@@ -102,6 +102,7 @@ export function fakeAgent(records: readonly AgentRecord[] = recordsUntilApproval
     entity: () => null,
     measuredCluster: () => null,
     newLogLines: () => [],
+    brief: () => null,
     policyMatrix: (candidate) => inventory && policyMatrixView(scopeOf(inventory), candidate, startMs),
     explainPolicy: () => null,
     roleOf: () => 'admin',

@@ -3,6 +3,7 @@ import { askScreenLines } from './ask-screen.ts';
 import { auditPanels, auditScreenLines } from './audit-screen.ts';
 import { breadcrumbLines, completionsLine, headerSeparatorLine, keyHintsLine, tuiHeaderLine } from './bars.ts';
 import { visibleScrolledLines } from './blocks.ts';
+import { briefScreenLines } from './brief-screen.ts';
 import { candidateActionPanels, candidateScreenLines } from './candidates-screen.ts';
 import { commandCompletions } from './command-line.ts';
 import { dialogLines } from './dialog.ts';
@@ -63,6 +64,7 @@ function rawPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDisplayOptions): 
     case 'plan':
     case 'incident':
     case 'ask':
+    case 'brief':
     case 'policy':
     case 'help':
       return [];
@@ -174,6 +176,8 @@ function bodyLines(
       return candidateScreenLines(panels, ui, height, view);
     case 'ask':
       return askScreenLines(ui.inquiry!, ui.scroll, height, view);
+    case 'brief':
+      return visibleScrolledLines(briefScreenLines(ui, view), ui.scroll, height, view);
     case 'policy':
       return visibleScrolledLines(policyScreenLines(ui, view), ui.scroll, height, view);
     case 'help':

@@ -85,6 +85,7 @@ export const screenNames: Readonly<Record<ScreenName, string>> = {
   fleet: phrase('fleet'),
   policy: phrase('policy'),
   ask: 'ask',
+  brief: phrase('brief'),
   moves: phrase('moves'),
   plan: phrase('plan'),
   entity: phrase('entity'),
@@ -173,6 +174,7 @@ export const defaultKeymap: Keymap = [
       means: screenNames[screen],
     }),
   ),
+  { action: 'go-brief', keys: ['b'], group: 'look', means: phrase('brief of the incident') },
   { action: 'go-entity', keys: ['d'], group: 'look', means: phrase('describe the entity') },
   {
     action: 'evidence',

@@ -6,6 +6,7 @@ import { currentRoute, isListScreen, type LiveView, type UiState } from './ui-st
 export type ViewRequest =
   | { readonly kind: 'entity'; readonly id: string }
   | { readonly kind: 'investigation'; readonly id: string }
+  | { readonly kind: 'brief'; readonly id: string }
   | { readonly kind: 'card'; readonly id: DecisionId }
   | {
       readonly kind: 'list';
@@ -23,6 +24,7 @@ export function wantedView(ui: UiState): ViewRequest | null {
   const { screen, id } = currentRoute(ui);
   if (screen === 'entity') return { kind: 'entity', id: id! };
   if (screen === 'incident' && id !== null) return { kind: 'investigation', id };
+  if (screen === 'brief' && id !== null) return { kind: 'brief', id };
   if (screen === 'plan') return { kind: 'card', id: id as DecisionId };
   const list = screen === 'overview' ? 'workloads' : screen;
   if (!isListScreen(list)) return null;

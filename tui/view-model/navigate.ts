@@ -122,7 +122,8 @@ function go(ui: UiState, screen: ScreenName, snapshot: UiSnapshot, view: TuiDisp
     if (id === null) return { ...ui, typed: `${screen} ` };
     return screen === 'logs' ? openLogs(ui, id) : navigateToRoute(ui, { screen, id });
   }
-  if (screen !== 'incident') return { ...navigateToRoute(ui, { screen, id: null }), isUnfolded: false };
+  if (screen !== 'incident' && screen !== 'brief')
+    return { ...navigateToRoute(ui, { screen, id: null }), isUnfolded: false };
   const id = incidentId ?? [...snapshot.knowledge.incidents.keys()].at(-1);
   if (id === undefined) return { ...ui, notice: t`there is no incident` };
   return { ...navigateToRoute(ui, { screen, id }), selected: { ...ui.selected, decision: decisionId } };
@@ -186,10 +187,12 @@ export function runWithArgument(
     return id === null ? unknown : navigateToRoute(ui, { screen, id });
   }
   switch (action) {
+    case 'go-brief':
     case 'go-incident': {
       if (/^D-\d+$/i.test(given)) return navigateToRoute(ui, { screen: 'plan', id: given.toUpperCase() });
       const id = `INC-${given.replace(/^INC-/i, '').padStart(4, '0')}` as const;
-      return snapshot.knowledge.incidents.has(id) ? navigateToRoute(ui, { screen: 'incident', id }) : unknown;
+      const screen = action === 'go-brief' ? 'brief' : 'incident';
+      return snapshot.knowledge.incidents.has(id) ? navigateToRoute(ui, { screen, id }) : unknown;
     }
     case 'go-entity':
     case 'go-logs':

@@ -15,7 +15,7 @@ export function resolveEntityKey({ inventory }: UiSnapshot, name: string): strin
 
 export function incidentOfRoute({ screen, id }: UiRoute, { knowledge }: UiSnapshot): IncidentId | undefined {
   if (screen === 'plan') return knowledge.decisions.get(id as DecisionId)?.plan.incidentId;
-  return screen === 'incident' || screen === 'moves' ? (id as IncidentId) : undefined;
+  return screen === 'incident' || screen === 'moves' || screen === 'brief' ? (id as IncidentId) : undefined;
 }
 
 /** The entity that a row is about: its own, or that of the incident which it opens. */

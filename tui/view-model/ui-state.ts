@@ -34,6 +34,7 @@ export type ScreenName =
   | (typeof numberedScreens)[number]
   | EntityListKind
   | 'ask'
+  | 'brief'
   | 'moves'
   | 'plan'
   | 'entity'
@@ -85,6 +86,8 @@ export interface LiveView {
   readonly entity?: EntityView;
   readonly card?: ApprovalCard;
   readonly briefing?: Briefing;
+  /** The text of an incident's brief. */
+  readonly brief?: string;
   readonly investigation?: InvestigationView | null;
   readonly newLogLines?: readonly NewLogLine[];
   readonly abnormalSeries?: readonly AbnormalSeries[];

@@ -59,6 +59,9 @@ export const commandTable = [
   entry('status', [], phrase('The impact, its causes and the next step'), { cli: 'cluster status', aliases: ['상태'] }),
   entry('incidents', [], phrase('The open incidents'), { cli: 'incident ls' }),
   entry('incident', ['incident'], phrase('The timeline of an incident'), { cli: 'incident show', aliases: ['inc'] }),
+  entry('brief', ['incident'], phrase('The facts of an incident, as the language model gets them'), {
+    cli: 'incident brief',
+  }),
   entry('approvals', [], phrase('The plans that wait for approval'), { cli: 'decision pending' }),
   entry('why', ['plan'], phrase('A plan with its evidence and its verdict'), { cli: 'decision show' }),
   entry('holds', [], phrase('The holds in force'), { cli: 'hold ls' }),

@@ -21,6 +21,7 @@ import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { incidentTitle } from '../../views/situation/titles.ts';
 import type { NextStep } from '../../views/situation/types.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
+import { briefLinkHtml } from './brief.ts';
 import { ownButton, ownerHtml, stepCards } from './cards.ts';
 import { suspectChangesSection } from './changes.ts';
 import { muteButtons } from './paging.ts';
@@ -98,7 +99,7 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const quoted = (props.newLogLines ?? []).map((line) => html`<code>${newLogLineText(line)}</code>`);
   const others = optionsOf(knowledge, incident.id).filter(({ decisionId }) => decisionId === null);
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
-  return html`${lead}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a></p>
+  return html`${lead}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
 ${sectionHtml(t`New log lines`, listHtml(quoted))}${sectionHtml(t`Abnormal series`, listHtml((props.abnormalSeries ?? []).map(abnormalSeriesText)))}${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}
 ${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
 ${sectionHtml(t`Confidence`, listHtml(incidentProbabilityLines(incidentProbabilities(knowledge, incident.id))))}${feedbackButtons(props, incident)}</div>`;

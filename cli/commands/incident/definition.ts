@@ -26,6 +26,14 @@ export const incidentCommands: readonly CliCommandEntry[] = [
     load: async () => (await import('./incident.ts')).showIncident,
   },
   {
+    name: 'incident brief',
+    args: '<id>',
+    summary: phrase('Print the facts of an incident and the possible actions, as the language model gets them'),
+    options: [],
+    example: 'homeostat incident brief 42',
+    load: async () => (await import('./brief.ts')).incidentBriefCommand,
+  },
+  {
     name: 'incident export',
     args: '<id>',
     summary: phrase('Write what the agent observed around an incident, redacted, for `replay --file`'),

@@ -1290,6 +1290,8 @@ export const cliTexts = {
     '정책에 따른 차이: 복구 계획이 없어 정책이 판단할 대상이 없었습니다.',
   'What the agent had learned before the recording, and what another action would have changed.':
     '기록 이전에 에이전트가 학습한 내용, 그리고 다른 조치를 했다면 달라졌을 결과.',
+  'Print the facts of an incident and the possible actions, as the language model gets them':
+    '언어 모델에 전달되는 그대로 장애의 사실과 가능한 조치를 출력',
   'Write what the agent observed around an incident, redacted, for `replay --file`':
     '인시던트 전후의 관측 데이터를 민감 정보를 가린 채 `replay --file`용으로 저장',
   'the recording to write': '저장할 기록 파일',

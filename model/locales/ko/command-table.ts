@@ -37,6 +37,7 @@ export const commandTableTexts = {
   'All commands: homeostat help --all': '전체 명령: homeostat help --all',
   'The impact, its causes and the next step': '영향, 원인, 다음 조치',
   'The open incidents': '진행 중인 장애',
+  'The facts of an incident, as the language model gets them': '언어 모델에 전달되는 장애의 사실 요약',
   'The timeline of an incident': '장애의 타임라인',
   'The plans that wait for approval': '승인을 기다리는 계획',
   'A plan with its evidence and its verdict': '계획과 그 근거, 판정',

@@ -28,6 +28,8 @@ export const tuiScreenTexts = {
   'click to select and open, and scroll with the wheel': '클릭으로 선택하고 열기, 휠로 스크롤',
   'command, Tab completes: :pods, :ns, :ask, :hold': '명령, Tab으로 완성: :pods, :ns, :ask, :hold',
   'depends on': '의존하는 대상',
+  brief: '브리프',
+  'brief of the incident': '장애의 브리프',
   'describe the entity': '대상 상세 보기',
   entity: '대상',
   'evidence ': '근거 ',

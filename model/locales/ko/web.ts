@@ -10,6 +10,8 @@ export const webTexts = {
   'Ask about the cluster': '클러스터에 대해 질문하기',
   'Audit log': '감사 로그',
   Changes: '변경 이력',
+  'Read the brief': '브리프 읽기',
+  'Brief of {0}': '{0} 브리프',
   'Charts, logs and changes of {0}': '{0}의 차트, 로그, 변경 이력',
   'Decisions only': '결정만 보기',
   'Depends on': '의존하는 대상',

@@ -39,6 +39,7 @@ test.each(['2024-11-05', '2025-03-26', '2025-06-18', '2025-11-25', '2026-07-28']
       'status',
       'past_incidents',
       'why',
+      'brief',
       ...investigationToolNames,
       'moves',
       'check_plan',
