@@ -209,7 +209,7 @@ export interface Inspector {
   /** False where `exec` is known to be forbidden. */
   mayExec?(instance: EngineQuerySubject): boolean;
   metrics?(request: MetricRequest, signal: AbortSignal): Promise<Inspection>;
-  /** The most abnormal series of an instance first. It sends one query. */
+  /** The most abnormal series of an instance or its workload first. It sends one query, or two for an old fault. */
   deviations?(request: SeriesSearchRequest, signal: AbortSignal): Promise<readonly SeriesDeviation[]>;
 }
 

@@ -22,6 +22,7 @@ import { liveQueryContext } from '../views/query/query-context.ts';
 import { type OpenedIntegrations, openIntegrations } from './open-integrations.ts';
 import { createIntegrationQueryRunner } from './query-integrations.ts';
 import { createSecretPseudonymizer } from './safe-names.ts';
+import { scanBriefOf } from './scan-brief.ts';
 import { systemTime } from './system-clock.ts';
 
 interface ExplainOptions extends ExplainRequest {
@@ -71,6 +72,7 @@ export async function explainFindings(options: ExplainOptions): Promise<Explaine
   return await explainConditions(options, {
     consultant,
     inventory,
+    briefOf: (conditions) => scanBriefOf({ config, integrations }, ports, monitor, conditions),
     callTool: (call) => tools.callTool(call, ownerReadAccess, 'model', 'en'),
   });
 }

@@ -125,13 +125,11 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   openStateDir(config);
   const names = openSecrets(options, opened);
   const { observed, looks, recorder, search } = observe(options, integrated, names, { ...time, calls }, () => api);
-  opened.use(search);
   const watched = withPager(observed, notifiers, () => api, config);
-  const { slos, ...rest } = agentOptionsOf(options, watched);
+  const { slos, ...rest } = await withRunbooks(agentOptionsOf(options, watched), options);
   const inference = await ModelSupervisor.open({ ...options, onProblem: (problem) => onProblem('models', problem) });
   opened.defer(() => inference.close());
-  const runbooks = await readRunbooksIn(config.runbooks, (problem) => onProblem('runbooks', problem));
-  const agentOptions = { ...rest, slos: names.hide(slos), ownModels: inference.models, runbooks };
+  const agentOptions = { ...rest, slos: names.hide(slos), ownModels: inference.models };
   const watch = watchResourceUse(config.ownLimits, { ...time, meter: processMeter }, (use) => {
     logger.fatal(use, 'memory use exceeds ownLimits.memory; exiting to be restarted');
     process.kill(process.pid, 'SIGTERM');
@@ -156,7 +154,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
     objects: integrated.objects ?? [],
     onProblem: (problem) => onProblem('investigator', problem),
   });
-  liveApi.abnormalSeries = search.of;
+  liveApi.abnormalSeries = opened.use(search).of;
   const baseApi = pseudonymizingAgentApi(names, recordingAgentApi(recorder, agentOptions, liveApi));
   const api: LiveAgentApi = fleet?.extendApi(baseApi) ?? baseApi;
   api.showProblems(() => selfFault.problems());
@@ -182,6 +180,15 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const { port, reloadTls } = server;
   const reloadPolicy = () => leadership.reloadPolicy();
   return { port, acting: api.acting, reloadTls, reloadPolicy, areModelsBusy: () => inference.isBusy };
+}
+
+/** Adds the owner's runbooks, which the brief quotes. */
+async function withRunbooks(
+  agentOptions: AgentOptions,
+  { config, logger }: Pick<LeadershipOptions, 'config' | 'logger'>,
+): Promise<AgentOptions> {
+  const onProblem = (problem: string) => logger.error({ source: 'runbooks' }, redactText(problem));
+  return { ...agentOptions, runbooks: await readRunbooksIn(config.runbooks, onProblem) };
 }
 
 /** Adds the agent's own probes, looks and searches of series to what the integrations report, and records all of it. */

@@ -1,4 +1,3 @@
-import type { AgentState } from '../agent/agent-state.ts';
 import { servicesBehind, workloadRef } from '../agent/analyze/services/service-graph.ts';
 import { isRequestIncident, openIncidents } from '../agent/knowledge/incident-queries.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
@@ -6,6 +5,7 @@ import type { Monitor } from '../agent/monitor/monitor.ts';
 import { entityNamesBySource } from '../agent/monitor/subjects.ts';
 import { topologyOf } from '../agent/monitor/topology.ts';
 import { periodsOfBrief } from '../agent/plan/brief/periods.ts';
+import type { BriefSources } from '../agent/plan/brief/sources.ts';
 import { workloadsOfBrief } from '../agent/plan/brief/workloads-of-brief.ts';
 import type { EntityRef, IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
@@ -72,7 +72,7 @@ export class SeriesSearch {
   }
 
   /** Searches for at most one incident: of those that are due, the one that has waited longest. */
-  async searchNext(agent: AgentState, nowMs: number): Promise<void> {
+  async searchNext(agent: BriefSources, nowMs: number): Promise<void> {
     if (this.#searchers.size === 0 || (nowMs >= this.#pause.fromMs && nowMs < this.#pause.toMs)) return;
     const open = openIncidents(agent.knowledge).filter((one) => !isRequestIncident(one));
     const searchedAtMs = ({ id }: Incident) => this.#searches.get(id)?.atMs ?? 0;
@@ -80,7 +80,12 @@ export class SeriesSearch {
       .filter((one) => Math.abs(nowMs - searchedAtMs(one)) >= repeatAfterMs(nowMs - one.openedAtMs))
       .sort((a, b) => searchedAtMs(a) - searchedAtMs(b));
     if (incident === undefined) return;
-    const results = await this.search(agent, incident, nowMs);
+    const results = await this.search(
+      agent,
+      incident,
+      workloadsOfBrief(agent, incident, nowMs, () => true),
+      nowMs,
+    );
     const diagnosis = agent.knowledge.diagnoses.get(incident.id);
     const { entity: suspect } = diagnosis?.causes[0] ?? diagnosis?.suspects?.[0] ?? incident;
     const found = citedSeries(agent.monitor, suspect, results);
@@ -95,9 +100,13 @@ export class SeriesSearch {
   }
 
   /** Searches the workloads of one brief, and emits each result as it arrives. */
-  async search(agent: AgentState, incident: Incident | null, nowMs: number): Promise<DeviationsObservation[]> {
+  async search(
+    agent: BriefSources,
+    incident: Incident | null,
+    workloadIds: readonly string[],
+    nowMs: number,
+  ): Promise<DeviationsObservation[]> {
     const { monitor } = agent;
-    const workloadIds = workloadsOfBrief(agent, incident, nowMs, () => true);
     const { before } = periodsOfBrief(agent, incident, workloadIds, nowMs);
     const subjects = withExporters(monitor, workloadIds)
       .flatMap((id) => subjectOf(monitor, [...this.#searchers.keys()], id) ?? [])

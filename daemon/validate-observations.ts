@@ -278,7 +278,7 @@ const isSecurityEvent: Test = (value) =>
 
 const kinds: Readonly<Record<Observation['kind'], Test>> = {
   metric: isSample,
-  log: has({ entity: isEntity, text: isText }),
+  log: has({ entity: isEntity, text: isText, pastFromMs: optional(isNumber) }),
   activity: has({ entity: isEntity, cpuCores: optional(isNumber), ioBytes: optional(isNumber) }),
   look: has({
     entity: isEntity,

@@ -44,6 +44,11 @@ export interface LogLine extends ObservationBase {
   readonly text: string;
   /** From a tail that is read now and then. It comes late and with gaps, so it says nothing of a log's volume. */
   readonly isSampled?: true;
+  /**
+   * Set on a line from before the agent started, which was read for the brief and reaches no detector. Every line of its
+   * log since this time is reported.
+   */
+  readonly pastFromMs?: number;
   /** If `text` was cut: what the whole line says of a request. */
   readonly request?: RequestLine;
   /** The requests in the lines around this one that a rate limit left out. */

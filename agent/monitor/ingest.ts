@@ -139,6 +139,10 @@ function dropSupersededSeries(monitor: Monitor, observations: readonly Observati
 }
 
 function ingestLine(monitor: Monitor, line: LogLine, trust: TrustLevel, nowMs: number): void {
+  if (line.pastFromMs !== undefined) {
+    monitor.logHistory.add(line, monitor.observedInventory, nowMs);
+    return;
+  }
   telemetryStoreFor(monitor, trust).programs.observe(
     line,
     monitor.observedInventory,

@@ -6,6 +6,8 @@ import type { PrometheusLabels, PrometheusSeries, SeriesPoint } from './series.t
 
 const baselineLevelsMin = 3;
 const scoreMin = 3;
+/** A gauge that has only risen, and at least this often, is taken for a counter. */
+const counterRisesMin = 5;
 /** A counter's rate is taken over at least this time. */
 const rateWindowMs = 25_000;
 /** Added to the spread as a share of the level, so that a constant series does not score infinitely. */
@@ -126,7 +128,7 @@ function seriesText(labels: PrometheusLabels, passing: ReadonlySet<string>): str
 function hasOnlyGrown(before: readonly SeriesPoint[]): boolean {
   const steps = before.slice(1).map(({ value }, index) => value - (before[index]?.value ?? 0));
   const rises = steps.filter((step) => step > 0).length;
-  return steps.every((step) => step >= 0) && rises >= Math.max(baselineLevelsMin, steps.length / 3);
+  return steps.every((step) => step >= 0) && rises >= Math.max(counterRisesMin, steps.length / 3);
 }
 
 function compare(series: string, replicas: readonly PrometheusSeries[], timing: Timing): Comparison | null {

@@ -2,6 +2,7 @@ import type { ContainerInspectInfo } from 'dockerode';
 import type { InstanceProfile } from '../../model/cluster/membership.ts';
 import { isStatelessRole } from '../shared/data-paths.ts';
 import {
+  calledHostsIn,
   containerImageBaseName,
   countsIn,
   localAddresses,
@@ -59,6 +60,7 @@ export function toContainerProfile(
     programs: [containerImageBaseName(Image), ...programsInCommand(command)],
     ...countsIn(command, Env ?? []),
     ...queuesIn(command, Env ?? []),
+    ...calledHostsIn(Env ?? []),
     ...switchesIn(command),
     restartsOnFailure:
       (container.HostConfig.RestartPolicy?.Name || 'no') !== 'no' || 'com.docker.swarm.service.id' in Labels,

@@ -2,6 +2,7 @@ import type { InstanceProfile } from '../../model/cluster/membership.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { isStatelessRole } from '../shared/data-paths.ts';
 import {
+  calledHostsIn,
   containerImageBaseName,
   countsIn,
   localAddresses,
@@ -62,7 +63,11 @@ export function basePodProfile(pod: Pod): Omit<InstanceProfile, 'machine'> {
         ...programsInCommand([command[0] ?? '', ...command.slice(1), ...args]).filter(Boolean),
       ]),
     ),
-    ...internByValue({ ...countsIn(commandLine, variables), ...queuesIn(commandLine, variables) }),
+    ...internByValue({
+      ...countsIn(commandLine, variables),
+      ...queuesIn(commandLine, variables),
+      ...calledHostsIn(variables),
+    }),
     ...internByValue(switchesIn([main?.command?.[0] ?? '', ...(main?.command?.slice(1) ?? []), ...(main?.args ?? [])])),
     ...timingOf(pod),
     mayKeepData:

@@ -113,6 +113,27 @@ export function queuesIn(command: readonly string[], variables: readonly string[
   return queues.length === 0 ? {} : { queues: [...new Set(queues)] };
 }
 
+const addressSetting = /(URL|URI|DSN|HOST|ADDR|ADDRESS|ENDPOINT|SERVER)S?$/i;
+/** Lists of callers, the program's own address, and where a base image was downloaded from. */
+const notCalled =
+  /NO_PROXY|ALLOWED|ORIGIN|LISTEN|BIND|ADVERTI|PUBLIC|REDIRECT|VIRTUAL|DOWNLOAD|WEBHOOK|PASS|SECRET|TOKEN|^HOST$/i;
+/** An `@` after what looks like the host means that the host may be a part of a password. */
+const urlHost = /^[a-z][a-z\d+:]*:\/\/(?:[^@/]*@)?([a-z][\w.-]{0,100}(?::\d{2,5})?)(?:[/?][^@]*)?$/i;
+const bareHost = /^([a-z][\w.-]{0,100}(?::\d{2,5}|\.[a-z]{2,}))$/i;
+const archive = /\.(gz|xz|bz2|tgz|zip|asc|py|sh|jar|deb|rpm)$/;
+const calledHostsMax = 12;
+
+/** The host names, with their ports, in variables that are named as addresses. Nothing else of a value is kept. */
+export function calledHostsIn(variables: readonly string[]): Pick<InstanceProfile, 'calledHosts'> {
+  const hosts = variables.flatMap((text) => {
+    const [, name = '', value = ''] = /^(\w{1,60})=(.{1,500})$/.exec(text) ?? [];
+    if (!addressSetting.test(name) || notCalled.test(name) || archive.test(value)) return [];
+    const host = (urlHost.exec(value) ?? bareHost.exec(value))?.[1]?.toLowerCase();
+    return host === undefined || host.startsWith('localhost') ? [] : host;
+  });
+  return hosts.length === 0 ? {} : { calledHosts: [...new Set(hosts)].slice(0, calledHostsMax) };
+}
+
 /** A bind address; null for a wildcard address. */
 export const specificBindAddress = (address: string | undefined): string | null =>
   !address || address === '0.0.0.0' || address === '::' ? null : address;

@@ -5,6 +5,7 @@ import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { InvestigationToolCall, LlmUsage } from '../../model/investigation/investigation.ts';
 import { inLanguage, t } from '../../model/messages/language.ts';
+import type { Brief } from '../../model/plans/brief.ts';
 import { sum } from '../../model/statistics.ts';
 import type { ToolCall } from '../../views/answers/tool-call.ts';
 import { type InvestigationView, reportView } from '../../views/investigation.ts';
@@ -36,6 +37,8 @@ interface ExplainSources {
   readonly consultant: LlmInvestigator;
   readonly inventory: Inventory | null;
   callTool(call: ToolCall): Promise<InvestigationToolCall>;
+  /** The brief of the application that has these findings. */
+  briefOf(findings: readonly Condition[]): Promise<Brief>;
 }
 
 /** Whether the rules lack a certain fix. */
@@ -44,7 +47,7 @@ export const isHardFinding = ({ fix, advisory }: Condition): boolean => !advisor
 /** Investigates the hard findings, the worst first, and those of one workload together. All share `ask.perDay`. */
 export async function explainConditions(
   { findings, signal = new AbortController().signal, onProgress }: ExplainRequest,
-  { consultant, inventory, callTool }: ExplainSources,
+  { consultant, inventory, callTool, briefOf }: ExplainSources,
 ): Promise<ExplainedFindings> {
   const hard = findings.filter(isHardFinding).toSorted((a, b) => (a.severity ?? 3) - (b.severity ?? 3));
   const groups = [...Map.groupBy(hard, ({ entity }) => entityKey(workloadOrSelf(entity, inventory))).values()];
@@ -66,6 +69,7 @@ export async function explainConditions(
     if (typeof allowed !== 'string') {
       session.tell(inLanguage('en', () => group.flatMap((condition) => conditionLinesWithoutFix(condition))));
       await session.open({ entity: finding.entity, namespace: finding.object.namespace }, inventory);
+      session.tell(linesOf(await briefOf(group)));
       const { reply, spent: usage } = await session.run(explainOnly, allowed, signal);
       usages.push(usage);
       view = viewOf(
@@ -84,6 +88,9 @@ export async function explainConditions(
     cost: spent('cost'),
   };
 }
+
+/** Each fact gets an id from the session, by which the model cites it, so the brief's own numbers are left out. */
+const linesOf = ({ text }: Brief): string[] => text.split('\n').flatMap((line) => line.replace(/^\[\d+\] /, '') || []);
 
 /** @param problem why there is no report, if there is none */
 function viewOf(

@@ -31,6 +31,8 @@ export interface InstanceProfile {
   /** The instance's own IP addresses; empty with host networking. */
   readonly addresses: readonly string[];
   readonly hostNames: readonly string[];
+  /** The `HOST[:PORT]` of each address in its variables. Like other settings, they take the right to inspect. */
+  readonly calledHosts?: readonly string[];
   /** Addresses and names of the machine that the instance runs on. */
   readonly machine: readonly string[];
   readonly usesHostNetwork: boolean;

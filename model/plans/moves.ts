@@ -64,6 +64,11 @@ export interface ManualRepair {
   readonly causes: readonly string[];
 }
 
+/** What an operator did, and to what. */
+export function summaryOfRepair({ move }: ManualRepair): { readonly kind: string; readonly target: EntityRef } {
+  return { kind: move.kind, target: move.kind === 'undo' ? move.entity : { kind: 'workload', id: move.workloadId } };
+}
+
 export const isRestartStep = ({ action }: PlanOption['steps'][number]): boolean =>
   action.name === 'instance.restart' || action.name === 'workload.restart';
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { createAnalysis } from '../../agent/analyze/analysis-state.ts';
 import { createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { ingestCollectedObservations } from '../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../agent/monitor/monitor.ts';
@@ -50,12 +51,18 @@ function searching(answer: () => SeriesDeviation[] = () => [deviation]) {
     asked.push(instanceId);
     return answer();
   };
-  const search = new SeriesSearch(new Map([['metrics', searcher]]), (problem) => problems.push(problem));
+  const search = new SeriesSearch(
+    new Map([['metrics', searcher]]),
+    (problem) => problems.push(problem),
+    (found) => ingestCollectedObservations(monitor, startMs, [found]),
+  );
   return {
     asked,
     problems,
+    monitor,
     found: (reader = ownerReadAccess) => search.foundFor('INC-0001', reader),
-    at: (seconds: number) => search.searchNext({ knowledge, monitor }, startMs + 1_000 * seconds),
+    at: (seconds: number) =>
+      search.searchNext({ knowledge, monitor, analysis: createAnalysis(), options: {} }, startMs + 1_000 * seconds),
     open(entity: EntityRef, id: IncidentId = 'INC-0001') {
       const incident = {
         id,
@@ -71,34 +78,47 @@ function searching(answer: () => SeriesDeviation[] = () => [deviation]) {
   };
 }
 
-test('an incident is searched when it opens, once more later, and for a new suspect, but at most three times', async () => {
-  const { asked, at, open } = searching();
-  open(workload('api'));
-  for (const seconds of [0, 10, 119]) await at(seconds);
-  expect(asked).toEqual(['api:80']);
-  for (const seconds of [120, 300]) await at(seconds);
-  open({ kind: 'instance', id: 'shop-mailer-1' });
-  await at(310);
-  open(workload('api'));
-  await at(900);
-  expect(asked).toEqual(['api:80', 'api:80', 'mailer:80']);
+test('nothing is searched without an incident', async () => {
+  const { asked, at } = searching();
+  await at(0);
+  expect(asked).toEqual([]);
 });
 
-test("a server's series are searched on its exporter", async () => {
+test("every scraped workload of the application is searched, and the results reach the agent's monitor", async () => {
+  const { asked, at, open, monitor } = searching();
+  open(workload('api'));
+  await at(0);
+  expect(asked.toSorted()).toEqual(['api:80', 'mailer:80', 'pg-exporter:80']);
+  expect(monitor.deviations.get('workload/shop-mailer')?.found).toEqual([deviation]);
+});
+
+test('an incident is searched ever more seldom', async () => {
   const { asked, at, open } = searching();
+  open(workload('api'));
+  const searchedAt: number[] = [];
+  for (let seconds = 0; seconds <= 3_600; seconds += 5) {
+    await at(seconds);
+    if (asked.splice(0).length > 0) searchedAt.push(seconds);
+  }
+  expect(searchedAt.slice(0, 6)).toEqual([0, 15, 30, 60, 120, 180]);
+  expect(searchedAt.filter((seconds) => seconds > 1_800)).toEqual([2_400, 3_000, 3_600]);
+});
+
+test("a server's series are those of its exporter", async () => {
+  const { at, open, found } = searching();
   open(workload('db'));
   await at(0);
-  expect(asked).toEqual(['pg-exporter:80']);
+  expect(found()).toMatchObject([{ ...deviation, entity: 'workload/shop-db' }]);
 });
 
 test('incidents take turns', async () => {
   const { asked, at, open } = searching();
   open(workload('api'));
   open(workload('mailer'), 'INC-0002');
-  await at(0);
-  expect(asked).toHaveLength(1);
-  await at(10);
-  expect(asked).toEqual(['api:80', 'mailer:80']);
+  for (const seconds of [0, 1]) await at(seconds);
+  expect(asked).toHaveLength(3);
+  await at(5);
+  expect(asked).toHaveLength(6);
 });
 
 test('series are redacted and escaped, and only for a reader who may inspect the suspect', async () => {
@@ -111,11 +131,11 @@ test('series are redacted and escaped, and only for a reader who may inspect the
   expect(found({ ...ownerReadAccess, mayRead: () => false })).toEqual([]);
 });
 
-test('a failed query is reported, and counts against the budget', async () => {
+test('failed queries are reported once for an incident', async () => {
   const { asked, problems, at, open, found } = searching(() => {
     throw new Error('too large');
   });
   open(workload('api'));
-  for (const seconds of [0, 10]) await at(seconds);
-  expect([asked.length, problems.length, found()]).toEqual([1, 1, []]);
+  for (const seconds of [0, 10, 15]) await at(seconds);
+  expect([asked.length, problems.length, found()]).toEqual([6, 1, []]);
 });

@@ -114,5 +114,6 @@ test('a scan explains the hard findings of one workload once, without a daemon',
   expect(investigations).toMatchObject([{ cause, tokens }, { cause }, null]);
   expect(server.requests).toHaveLength(1);
   expect(JSON.stringify(server.requests)).toContain('worker-3');
+  expect(JSON.stringify(server.requests)).toMatch(/does not know when the fault began.*worker: \d of \d ready/);
   expect(onProgress).toHaveBeenLastCalledWith(expect.objectContaining({ done: 1, total: 1, tokens }));
 });

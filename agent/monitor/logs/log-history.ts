@@ -23,7 +23,7 @@ export interface WorkloadLog {
   readonly recurring: Map<string, LoggedTemplate>;
   /** The others, the oldest first. */
   readonly rare: Map<string, LoggedTemplate>;
-  /** The time of its earliest line. */
+  /** Since when its lines are known. */
   sinceMs: number;
   /** Its lines come from tails that are read now and then, and so arrive late. */
   isSampled: boolean;
@@ -51,8 +51,8 @@ export class LogHistory {
     const atMs = Math.min(nowMs, line.observedAtMs);
     const log = workloadId === undefined ? undefined : this.#logOf(`workload/${workloadId}`, atMs);
     if (log === undefined) return;
-    log.sinceMs = Math.min(log.sinceMs, atMs);
-    log.isSampled = line.isSampled === true;
+    log.sinceMs = Math.min(log.sinceMs, atMs, line.pastFromMs ?? atMs);
+    if (line.pastFromMs === undefined) log.isSampled = line.isSampled === true;
     const text = folded(line.text.includes('\u001b') ? line.text.replace(colours, '') : line.text);
     if (text === null) return;
     const template = this.#templateOf(log, keyOf(text), atMs);

@@ -9,7 +9,6 @@ import { instanceAtAddress } from '../../monitor/instance-addresses.ts';
 import { looksLikePromptInjection } from '../../monitor/logs/prompt-injection.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
-import type { AgentStateForPlanner } from '../planner-scope.ts';
 import { changesSection } from './changes-section.ts';
 import { ago, fitting, listed, span } from './figures.ts';
 import { historySection } from './history-section.ts';
@@ -20,6 +19,7 @@ import { metricsSection } from './metrics-section.ts';
 import { periodsOfBrief } from './periods.ts';
 import { oneLine, quoted, withheld } from './quote.ts';
 import type { BriefScope, Fact } from './scope.ts';
+import type { BriefSources } from './sources.ts';
 import { signalsOf, workloadsConcernedBy } from './subjects.ts';
 import { workSection } from './work-section.ts';
 import { workloadsSection } from './workloads-section.ts';
@@ -67,7 +67,7 @@ const sections = [
  * The summary of one application from which a person or a language model names the cause of a fault and chooses a repair.
  * It states what was measured, and not what the rules suspect. It is always in English.
  */
-export function briefOf(agent: AgentStateForPlanner, request: BriefRequest): Brief {
+export function briefOf(agent: BriefSources, request: BriefRequest): Brief {
   const inventory = agent.monitor.observedInventory;
   if (inventory === null) return { text: 'The agent has no inventory of the cluster yet.\n', menu: [] };
   return inLanguage('en', () =>
@@ -104,7 +104,6 @@ function write(scope: BriefScope, entries: readonly MenuEntry[]): Brief {
 const charsOf = (lines: readonly string[]): number => sum(lines.map(({ length }) => length + 1));
 const charsOfFact = ({ text }: Fact): number => text.length + '[100] \n'.length;
 
-
 /** The ids of entities are not quoted one by one, but come from the cluster too. */
 function safeLine(text: string): string {
   const line = oneLine(text);
@@ -132,7 +131,7 @@ function openingOf(scope: BriefScope): string[] {
   const lines = [
     `Brief${subject} at ${isoTime(nowMs)}.${incident ? ` ${incident.id} (SEV${incident.severity}) ${state}.` : ''}`,
     scope.hasArrivedLate
-      ? `The agent has watched for only ${span(watchedMs)}, so it is not known when the fault began. The past comes from the records of the engine and the metrics server, where they have it.`
+      ? `The agent has watched for only ${span(watchedMs)}, so it does not know when the fault began${onsetMs < nowMs - watchedMs ? `; it guesses ${ago(scope, onsetMs)}` : ''}. The past is what the engine and the metrics server have kept, so a change may be missing, and "before" may be unknown or a part of the fault.`
       : `The first symptom began ${ago(scope, onsetMs)}.`,
     `A→B compares before (${span(nowMs - before.fromMs)} to ${ago(scope, before.toMs)}) with now (the last ${span(nowMs - now.fromMs)}). A single value has not changed, and ? was not measured.`,
     others.length > 0 && `${others.length} workloads are left out, as less relevant or as another team's.`,
@@ -142,7 +141,7 @@ function openingOf(scope: BriefScope): string[] {
   return lines.flatMap((line) => (line ? oneLine(line) : []));
 }
 
-function scopeOf(agent: AgentStateForPlanner, topology: Topology, request: BriefRequest): BriefScope {
+function scopeOf(agent: BriefSources, topology: Topology, request: BriefRequest): BriefScope {
   const { incident, mayRead, mayInspect, nowMs } = request;
   const { monitor } = agent;
   const workloadIds = request.workloadIds.filter((id) => mayRead(workloadRef(id)));
@@ -177,7 +176,7 @@ function scopeOf(agent: AgentStateForPlanner, topology: Topology, request: Brief
   };
 }
 
-function namesOf({ monitor }: AgentStateForPlanner, topology: Topology, workloadIds: readonly string[]) {
+function namesOf({ monitor }: BriefSources, topology: Topology, workloadIds: readonly string[]) {
   const replicaIds = workloadIds.flatMap((id) => topology.instancesOfWorkload.get(id)?.map((one) => one.id) ?? []);
   const ids = new Set([...workloadIds, ...replicaIds]);
   const at = (address: string, hasPort: boolean) => {

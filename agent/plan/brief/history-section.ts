@@ -1,9 +1,8 @@
 import type { Incident } from '../../../model/incident.ts';
 import { describeWorkComparison } from '../../../model/messages/work-counts.ts';
 import { isPageOnlyPlan, type Plan } from '../../../model/plan.ts';
-import type { ManualRepair } from '../../../model/plans/moves.ts';
+import { summaryOfRepair } from '../../../model/plans/moves.ts';
 import { formatAction } from '../../../model/text.ts';
-import { workloadRef } from '../../analyze/services/service-graph.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { trialOf } from '../../knowledge/plan-trials.ts';
 import { ago, inTurns, listed, nameOf } from './figures.ts';
@@ -67,13 +66,12 @@ function precedents(scope: BriefScope, decisions: readonly Decision[]): string[]
   const ofAgent = decisions
     .filter(({ outcome, relapsed }) => outcome?.result === 'succeeded' && outcome.undone === 'not-needed' && !relapsed)
     .map(({ plan }) => ({ atMs: plan.atMs, incidentId: plan.incidentId, what: stepsOf(plan) }));
-  const byHand = repairs
-    .filter(({ move, atMs }) => atMs < scope.onsetMs && scope.concerns(targetOf(move)))
-    .map(({ atMs, incidentId, move }) => ({
-      atMs,
-      incidentId,
-      what: `${move.kind} ${nameOf(targetOf(move))}, by hand`,
-    }));
+  const byHand = repairs.flatMap((repair) => {
+    const { atMs, incidentId } = repair;
+    const { kind, target } = summaryOfRepair(repair);
+    const isEarlier = atMs < scope.onsetMs && scope.concerns(target);
+    return isEarlier ? { atMs, incidentId, what: `${kind} ${nameOf(target)}, by hand` } : [];
+  });
   const newestFirst = [...ofAgent, ...byHand]
     .filter(({ incidentId }) => incidents.has(incidentId))
     .sort((a, b) => b.atMs - a.atMs);
@@ -87,5 +85,3 @@ function precedents(scope: BriefScope, decisions: readonly Decision[]): string[]
       return `Worked ${ago(scope, last.atMs)} in ${last.incidentId}${faultOf(incidents.get(last.incidentId))}${times}: ${last.what}`;
     });
 }
-
-const targetOf = (move: ManualRepair['move']) => (move.kind === 'undo' ? move.entity : workloadRef(move.workloadId));

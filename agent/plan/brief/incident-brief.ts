@@ -13,7 +13,7 @@ export interface BriefReader {
   readonly mayInspect?: boolean | undefined;
 }
 
-/** The brief of an incident with its menu. The model's request and every front end get it from here. */
+/** The brief of an incident with its menu. Every front end gets it from here. */
 export function incidentBriefOf(
   agent: AgentStateForPlanner,
   incident: Incident,
@@ -24,6 +24,6 @@ export function incidentBriefOf(
   const workloadIds = workloadsOfBrief(agent, incident, nowMs, mayRead);
   // Nothing is left to choose for an incident that is over.
   const situation = incident.resolvedAtMs === null ? situationOf(agent, incident, nowMs) : null;
-  const menu = situation === null ? [] : menuOf(situation, workloadIds);
+  const menu = situation ? menuOf(situation, workloadIds) : [];
   return briefOf(agent, { incident, workloadIds, menu, mayRead, mayInspect: reader.mayInspect !== false, nowMs });
 }

@@ -59,7 +59,7 @@ function findingsOf(scope: BriefScope, workloadId: string, log: WorkloadLog): Fi
   const lastAtMs = Math.max(...templates.map(({ counts }) => counts.lastAtMs));
   const findings = templates.flatMap((template): Finding[] => {
     const isError = looksLikeError(template.sample);
-    const found = compare(scope, template, periods);
+    const found = compare(scope, template, periods) ?? (isError ? lastingError(scope, template) : null);
     if (found === null) return [];
     // The last words of a process that has stopped often say why.
     const isLast = isDown && template.counts.lastAtMs === lastAtMs;
@@ -119,7 +119,8 @@ function compare(scope: BriefScope, template: LoggedTemplate, { before, now }: L
   }
   const expected = (rates.before * (now.toMs - now.fromMs)) / minuteMs;
   const seen = counts.between(now.fromMs, now.toMs);
-  if (seen > 1.8 * expected + 3 * Math.sqrt(expected) + 2)
+  // Of a large workload, an agent that arrived late has read the past of only a few replicas.
+  if (seen > (scope.hasArrivedLate ? 10 : 1.8) * expected + 3 * Math.sqrt(expected) + 2)
     return { what: `MORE, ${shift(rates, '/min')}`, rank: 2, isRise: true };
   // A burst, such as the lines of a start, was never steady.
   const middleMs = (before.fromMs + before.toMs) / 2;
@@ -130,6 +131,16 @@ function compare(scope: BriefScope, template: LoggedTemplate, { before, now }: L
   return expected >= 10 && seen < 0.4 * expected
     ? { what: `FEWER, ${shift(rates, '/min')}`, rank: 2, isRise: false }
     : null;
+}
+
+/** An agent that arrived late may have taken a time of the fault as its baseline, so it shows every error that goes on. */
+function lastingError(scope: BriefScope, { counts }: LoggedTemplate) {
+  if (!scope.hasArrivedLate || counts.lastAtMs < scope.now.fromMs - minuteMs) return null;
+  return {
+    what: `${counts.total} lines since ${ago(scope, counts.firstAtMs)}, and still written`,
+    rank: 0,
+    isRise: true,
+  };
 }
 
 /** Leaves out a template that has nearly the same words as a better one. */

@@ -2,12 +2,12 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
-import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { BriefPeriods } from './periods.ts';
+import type { BriefSources } from './sources.ts';
 
 /** What every section of a brief is written from. */
 export interface BriefScope extends ServiceScope, BriefPeriods {
-  readonly agent: AgentStateForPlanner;
+  readonly agent: BriefSources;
   readonly incident: Incident | null;
   /** The most relevant first. The reader may read all of them. */
   readonly workloadIds: readonly string[];

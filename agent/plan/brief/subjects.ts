@@ -1,12 +1,14 @@
+import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
+import { isInstanceReady } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
-import type { AgentStateForPlanner } from '../planner-scope.ts';
+import type { BriefSources } from './sources.ts';
 
 /** The signals of an incident, also those that have cleared. */
-export const signalsOf = ({ knowledge }: AgentStateForPlanner, incident: Incident | null): Signal[] =>
+export const signalsOf = ({ knowledge }: BriefSources, incident: Incident | null): Signal[] =>
   incident?.signalIds.flatMap((id) => knowledge.signals.get(id) ?? knowledge.clearedSignals.get(id) ?? []) ?? [];
 
 /** For each queue and job, what an edge links it with in either direction. */
@@ -49,4 +51,10 @@ export function workloadsConcernedBy(topology: Topology, entity: EntityRef): str
     default:
       return [];
   }
+}
+
+/** Whether a workload belongs to the monitoring or to the cluster itself, is ready, and is not what the incident is about. */
+export function isBystander({ instancesOfWorkload }: Topology, incident: Incident | null, id: string): boolean {
+  const isOwn = incident?.entity.id === id || incident?.workloadIds?.includes(id);
+  return infrastructureName.test(id) && !isOwn && instancesOfWorkload.get(id)?.every(isInstanceReady) === true;
 }

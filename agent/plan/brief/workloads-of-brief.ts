@@ -12,7 +12,7 @@ import {
 } from '../../analyze/services/service-graph.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
-import type { AgentStateForPlanner } from '../planner-scope.ts';
+import type { BriefSources } from './sources.ts';
 import { signalsOf, workloadsConcernedBy } from './subjects.ts';
 
 const workloadsMax = 15;
@@ -29,7 +29,7 @@ const othersMin = 7;
  * rules suspect. Without an incident, the brief is about whatever is unhealthy.
  */
 export function workloadsOfBrief(
-  agent: AgentStateForPlanner,
+  agent: BriefSources,
   incident: Incident | null,
   nowMs: number,
   mayRead: (entity: EntityRef) => boolean,
@@ -47,7 +47,7 @@ export function workloadsOfBrief(
  * @param own the workloads that show the fault; if there are none, any workload may be relevant
  */
 export function relevantWorkloads(
-  agent: AgentStateForPlanner,
+  agent: BriefSources,
   own: readonly string[],
   sinceMs: number,
   mayRead: (entity: EntityRef) => boolean,
@@ -73,7 +73,7 @@ export function relevantWorkloads(
   return ranked.filter((id) => kept.has(id));
 }
 
-function workloadsOfIncident(agent: AgentStateForPlanner, topology: Topology, incident: Incident): string[] {
+function workloadsOfIncident(agent: BriefSources, topology: Topology, incident: Incident): string[] {
   const signals = signalsOf(agent, incident);
   const entities = [
     incident.entity,
@@ -84,7 +84,7 @@ function workloadsOfIncident(agent: AgentStateForPlanner, topology: Topology, in
   return [...new Set([...ids, ...(incident.workloadIds ?? [])])];
 }
 
-function unhealthyWorkloads({ knowledge }: AgentStateForPlanner, topology: Topology): Set<string> {
+function unhealthyWorkloads({ knowledge }: BriefSources, topology: Topology): Set<string> {
   const { instances, conditions = [] } = topology.inventory;
   const found = [...knowledge.signals.values().filter(({ severity }) => severity !== 'info'), ...conditions];
   return new Set([
@@ -94,7 +94,7 @@ function unhealthyWorkloads({ knowledge }: AgentStateForPlanner, topology: Topol
 }
 
 /** Each workload that is tied to these, with the strength of its closest tie. */
-function tiesTo({ monitor }: AgentStateForPlanner, topology: Topology, own: readonly string[]): Map<string, number> {
+function tiesTo({ monitor }: BriefSources, topology: Topology, own: readonly string[]): Map<string, number> {
   const scores = new Map<string, number>();
   const tie = (ids: Iterable<string>, score: number) => {
     for (const id of ids) scores.set(id, Math.max(score, scores.get(id) ?? 0));
@@ -120,7 +120,7 @@ function tiesTo({ monitor }: AgentStateForPlanner, topology: Topology, own: read
 }
 
 /** For each workload that was changed in the hour before a time or since, how close to that time. */
-function changedWorkloads(agent: AgentStateForPlanner, topology: Topology, sinceMs: number): Map<string, number> {
+function changedWorkloads(agent: BriefSources, topology: Topology, sinceMs: number): Map<string, number> {
   const distances = new Map<string, number>();
   const note = (atMs: number, idsOf: () => readonly string[]) => {
     for (const id of atMs < sinceMs - hourMs ? [] : idsOf())
@@ -134,7 +134,7 @@ function changedWorkloads(agent: AgentStateForPlanner, topology: Topology, since
 }
 
 /** The workloads that an inspection found holding the locks or the connections of one that is tied to the incident. */
-function holders({ monitor }: AgentStateForPlanner, { instances }: Topology, tied: ReadonlyMap<string, number>) {
+function holders({ monitor }: BriefSources, { instances }: Topology, tied: ReadonlyMap<string, number>) {
   const workloadOf = (instanceId = '') => instances.get(instanceId)?.workloadId;
   const looks = [...monitor.looks.latest.values()].filter(({ entity }) => tied.has(workloadOf(entity.id) ?? ''));
   return new Set(looks.flatMap(({ findings }) => findings.flatMap(({ holderId }) => workloadOf(holderId) ?? [])));
