@@ -41,6 +41,7 @@ const benches: readonly Bench[] = [
     alias: 'CHANGES',
     load: async () => (await import('./change-history.ts')).changeHistoryRows(),
   },
+  { name: 'brief', alias: 'BRIEF', load: async (count) => (await import('./brief.ts')).benchBrief(count) },
   { name: 'chunk-size', alias: 'P5', load: async () => (await import('./chunk-size.ts')).chunkSizeRows() },
   { name: 'series-memory', alias: 'P6', load: async (count) => (await import('./store.ts')).benchStore(count) },
   { name: 'log-templates', alias: 'P7', load: async () => (await import('./log-templates.ts')).logTemplateRows() },
