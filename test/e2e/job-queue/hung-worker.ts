@@ -53,7 +53,8 @@ async function approveRestart(queue: JobQueue, site: AgentSite): Promise<void> {
   const { id, planHash } = await site.untilRecord('approval', 180_000, ({ state }) => state === 'requested');
   const plan = site.records('plan').findLast(({ decisionId }) => decisionId === id);
   expect(plan?.steps.map(({ action }) => `${action.name} ${action.target.id}`)).toEqual([queue.restart]);
-  await promisify(execFile)(process.execPath, ['cli/main.ts', 'approve', id, '--plan', planHash, '--config', site.config]);
+  const approve = ['approve', id, '--confirm', id, '--plan', planHash, '--config', site.config];
+  await promisify(execFile)(process.execPath, ['cli/main.ts', ...approve]);
   await site.untilRecord('incident', 300_000, ({ resolvedAtMs }) => resolvedAtMs !== null);
 }
 
