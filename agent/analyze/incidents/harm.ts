@@ -15,10 +15,11 @@ import {
 import { showsFault, showsHarm } from '../signals/meaning.ts';
 import { isAlertSymptom, isPushed } from '../signals/trust.ts';
 import { applicationStateOf, slisJudging } from '../slis/application-state.ts';
-import { isStillFailing, slisBeside } from '../slis/bad-work.ts';
+import { isWorkHarmed, slisBeside } from '../slis/bad-work.ts';
 import { rateSliOf } from '../slis/rate-slis.ts';
 import { readSli } from '../slis/read-sli.ts';
 import type { TrackedIncident } from './incident-registry.ts';
+import { workloadsOf } from './lost-work.ts';
 import { onsetMsOf } from './timing.ts';
 
 /**
@@ -61,22 +62,13 @@ function isPresentFault(signal: Signal): boolean {
   );
 }
 
-const workloadsOf = ({ topology }: ServiceScope, faults: readonly Signal[]): string[] => [
-  ...new Set(
-    faults
-      .flatMap(({ entity, condition }) => [entity, ...(condition?.explains ?? [])])
-      .flatMap((entity) => servicesBehind(topology, entity)),
-  ),
-];
-
-/** Since when an SLI whose work passes through the faulty workloads has been bad. Work that is catching up needs nobody. */
+/** Since when an SLI whose work passes through the faulty workloads has shown harm. */
 function badWorkSinceMs(scope: ServiceScope, faults: readonly Signal[]): number {
   if (faults.length === 0) return Infinity;
   const bad = slisJudging(scope, workloadsOf(scope, faults))
     .filter((sli) => !isPushedSli(sli))
     .map((sli) => readSli(scope, sli, { onsetMs: onsetMsOf(faults) }))
-    .filter(({ state, reason }) => state === 'bad' && reason !== 'catching-up')
-    .filter((reading) => reading.reason !== 'failing' || isStillFailing(scope, reading));
+    .filter((reading) => isWorkHarmed(scope, reading));
   return onsetMsOf(bad);
 }
 

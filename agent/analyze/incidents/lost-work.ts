@@ -6,7 +6,16 @@ import { failingLastsMs } from '../services/symptoms.ts';
 import { slisServedBy } from '../slis/application-state.ts';
 import { hasLossLasted, isMostWorkLost, isWorkLost, slisBeside } from '../slis/bad-work.ts';
 import { readSli, type SliReading } from '../slis/read-sli.ts';
-import { sameFaultMs } from './timing.ts';
+import { onsetMsOf, sameFaultMs } from './timing.ts';
+
+/** The workloads that these signals are about, including those whose faults a condition explains. */
+export const workloadsOf = ({ topology }: ServiceScope, signals: readonly Signal[]): string[] => [
+  ...new Set(
+    signals
+      .flatMap(({ entity, condition }) => [entity, ...(condition?.explains ?? [])])
+      .flatMap((entity) => servicesBehind(topology, entity)),
+  ),
+];
 
 /**
  * The SLIs whose work is lost through an incident: in its applications, those that it serves, and those that went bad
@@ -22,9 +31,8 @@ export function workLostThrough(scope: ServiceScope, signals: readonly Signal[])
       !condition?.advisory,
   );
   if (faults.length === 0 || scope.monitor.work.list().length === 0) return [];
-  const entities = faults.flatMap(({ entity, condition }) => [entity, ...(condition?.explains ?? [])]);
-  const ids = entities.flatMap((entity) => servicesBehind(scope.topology, entity));
-  const onsetMs = Math.min(...faults.map(({ sinceMs }) => sinceMs));
+  const ids = workloadsOf(scope, faults);
+  const onsetMs = onsetMsOf(faults);
   const served = slisServedBy(scope, ids);
   // Work that stops by itself may be the end of demand. It is not if something fails at the same time.
   const failures = faults.filter(

@@ -2,11 +2,12 @@ import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
-import { badRatioOf, type Sli } from '../../../model/telemetry/sli.ts';
+import { badRatioOf, type Sli, sumWork } from '../../../model/telemetry/sli.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
+import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { hasLasted } from '../services/symptoms.ts';
-import { readSli, type SliReading } from './read-sli.ts';
+import { isWorkSucceeding, readSli, type SliReading, workStepsOf } from './read-sli.ts';
 
 /** The SLIs of the applications that these workloads belong to. Not every path of work is known. */
 export function slisBeside({ monitor }: Pick<ServiceScope, 'monitor'>, workloadIds: readonly string[]): Sli[] {
@@ -37,22 +38,27 @@ export function badWorkTitle({ sli, reason }: SliReading): Statement {
 export const describeBadWork = (reading: SliReading): Statement =>
   templated('{0} ({1})', badWorkTitle(reading), describeWork(reading.sli.unit, reading.counts));
 
-/** A reading covers a window, in which the failures may have ended already. */
-export function isStillFailing({ monitor, nowMs }: ServiceScope, { sli, sinceMs, counts }: SliReading): boolean {
-  const periods = monitor.work.periods(sli.id, { fromMs: sinceMs, toMs: nowMs });
-  const lastFailedAtMs = periods.findLast(({ bad }) => bad > 0)?.toMs ?? sinceMs;
-  const { good } = monitor.work.count(sli.id, { fromMs: lastFailedAtMs, toMs: nowMs });
-  // Three failures were due by now, which chance withholds once in twenty times.
-  return good * badRatioOf(counts) < 3;
+/** The steps since a reading began in which some work failed. */
+export const failedStepsOf = (scope: ServiceScope, { sli, sinceMs }: SliReading): WorkPeriod[] =>
+  workStepsOf(scope, sli).filter(({ fromMs, bad }) => fromMs >= sinceMs && bad > 0);
+
+/** Whether a reading shows failures that have not ended. It covers a window, which may hold only older ones. */
+export function isStillFailing(scope: ServiceScope, reading: SliReading): boolean {
+  if (reading.reason !== 'failing') return false;
+  const lastFailedAtMs = failedStepsOf(scope, reading).at(-1)?.toMs ?? reading.sinceMs;
+  const { good } = sumWork(workStepsOf(scope, reading.sli).filter(({ fromMs }) => fromMs >= lastFailedAtMs));
+  // At the earlier share, three more failures were due by now. Chance withholds that many once in twenty times.
+  return good * badRatioOf(reading.counts) < 3;
 }
+
+/** Whether work is harmed now. Failures that have ended, and a backlog that is being worked off, are past harm. */
+export const isWorkHarmed = (scope: ServiceScope, reading: SliReading): boolean =>
+  reading.reason === 'failing' ? isStillFailing(scope, reading) : reading.state === 'bad' && !isWorkSucceeding(reading);
 
 /** Whether work is lost now and has been for `forMs`, not counting a restart. */
 export function hasLossLasted(scope: ServiceScope, reading: SliReading, forMs: number): boolean {
   const { sli, sinceMs, reason } = reading;
-  const failed = scope.monitor.work
-    .periods(sli.id, { fromMs: sinceMs, toMs: scope.nowMs })
-    .filter(({ bad }) => bad > 0);
-  const timesMs = reason === 'stalled' ? [sinceMs, scope.nowMs] : failed.map(({ toMs }) => toMs);
+  const timesMs = reason === 'stalled' ? [sinceMs, scope.nowMs] : failedStepsOf(scope, reading).map(({ toMs }) => toMs);
   const run = timesMs.map((atMs) => ({ atMs, value: 1 }));
   return (reason === 'stalled' || isStillFailing(scope, reading)) && hasLasted(scope, [sli.workloadId], run, forMs);
 }

@@ -107,9 +107,13 @@ export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): Sl
 /** Whether work ends well again. A backlog outlasts its cause, so work that is catching up counts. */
 export const isWorkSucceeding = ({ state, reason }: Verdict): boolean => state === 'good' || reason === 'catching-up';
 
+/** The work of an SLI up to `scope.nowMs`, oldest first, whether it is counted or derived from rates. */
+export const workStepsOf = (scope: ServiceScope, sli: Sli): WorkPeriod[] =>
+  sli.source === 'rate' ? rateStepsOf(scope, sli) : scope.monitor.work.steps(sli.id, scope.nowMs);
+
 function evidenceOf(scope: ServiceScope, sli: Sli, query: SliQuery): Evidence {
-  const { monitor, nowMs } = scope;
-  const all = sli.source === 'rate' ? rateStepsOf(scope, sli) : monitor.work.steps(sli.id, nowMs);
+  const { nowMs } = scope;
+  const all = workStepsOf(scope, sli);
   const { sinceMs: afterMs = -Infinity, onsetMs = Math.min(query.sinceMs ?? nowMs, nowMs - minuteMs) } = query;
   const usual = query.usual ?? usualWorkOf(all.filter(({ toMs }) => toMs <= onsetMs));
   const endMs = all.at(-1)?.toMs ?? nowMs;
