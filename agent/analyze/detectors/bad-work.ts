@@ -1,4 +1,5 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
+import { steadyMsMin } from '../../../model/outcome.ts';
 import { sum } from '../../../model/statistics.ts';
 import type { Sli, WorkCounts } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
@@ -28,6 +29,8 @@ export interface BadWorkState {
   failingLogs: Map<string, WorkCounts>;
   /** When each workload last had a replica that was not ready. */
   unreadyAtMs: Map<string, number>;
+  /** When each SLI last read as stalled. */
+  stalledAtMs: Map<string, number>;
   checkedAtMs: number;
 }
 
@@ -36,6 +39,7 @@ export const createBadWorkState = (): BadWorkState => ({
   usuals: new Map(),
   failingLogs: new Map(),
   unreadyAtMs: new Map(),
+  stalledAtMs: new Map(),
   checkedAtMs: 0,
 });
 
@@ -57,6 +61,7 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
     ...state.unreadyAtMs.entries().filter(([, atMs]) => nowMs - atMs < changeShowsWithinMs),
     ...unready.map(({ workloadId }) => [workloadId, nowMs] as const),
   ]);
+  state.stalledAtMs = new Map(state.stalledAtMs.entries().filter(([, atMs]) => nowMs - atMs < changeShowsWithinMs));
   const usuals = new Map<string, UsualWork>();
   const found = slis
     .filter(({ isTrusted }) => isTrusted)
@@ -65,7 +70,12 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
       const usual = state.usuals.get(sli.id);
       const reading = readSli(context, sli, onsetMs === undefined ? {} : { onsetMs, ...(usual && { usual }) });
       if (!isWorkLost(reading)) return [];
-      const isSure = onsetMs !== undefined || isLasting(context, reading) || followsChange(context, state, reading);
+      if (reading.reason === 'stalled') state.stalledAtMs.set(sli.id, nowMs);
+      const isSure =
+        onsetMs !== undefined ||
+        isLasting(context, reading) ||
+        followsChange(context, state, reading) ||
+        followsStall(context, state, reading);
       if (onsetMs !== undefined) usuals.set(sli.id, reading.usual);
       return isSure ? [[sli.id, findingOf(context, reading, onsetMs ?? reading.sinceMs)] as const] : [];
     });
@@ -96,10 +106,8 @@ function findFailingLogs(context: AnalysisContext, state: BadWorkState): BadWork
 const isLasting = (context: AnalysisContext, reading: SliReading): boolean =>
   hasLossLasted(context, reading, reading.reason === 'stalled' ? harmPagesAfterMs : failingLastsMs);
 
-function followsChange(context: AnalysisContext, { unreadyAtMs }: BadWorkState, { sli, sinceMs }: SliReading): boolean {
-  const { topology, monitor, nowMs } = context;
-  const ids = [...withAllCallees(topology, [sli.workloadId])];
-  if (!ids.some((id) => suspectChangesOf(context, id, { sinceMs, of: 'unmeasured' }).length > 0)) return false;
+/** Since when a workload and all that it calls have served. Failures before then may be the downtime of a restart. */
+function servingSinceMs({ topology }: AnalysisContext, { unreadyAtMs }: BadWorkState, sli: Sli): number {
   const servesSinceMs = (id: string): number[] => {
     // What counts its own work is serving. Otherwise only a health check shows that it has started.
     const countsItself = id === sli.workloadId && sli.source === 'metric';
@@ -108,13 +116,26 @@ function followsChange(context: AnalysisContext, { unreadyAtMs }: BadWorkState, 
     );
     return [unreadyAtMs.get(id) ?? 0, ...starts];
   };
-  const fromMs = Math.max(...ids.flatMap(servesSinceMs));
+  return Math.max(...[...withAllCallees(topology, [sli.workloadId])].flatMap(servesSinceMs));
+}
+
+/** Work that was waiting and now fails has been harmed all along, so its failures need not last first. */
+function followsStall(context: AnalysisContext, state: BadWorkState, { sli, reason, sinceMs }: SliReading): boolean {
+  if (reason !== 'failing' || sinceMs - (state.stalledAtMs.get(sli.id) ?? -Infinity) > steadyMsMin) return false;
+  const since = readSli(context, sli, { sinceMs: servingSinceMs(context, state, sli), onsetMs: sinceMs });
+  return isStillFailing(context, since);
+}
+
+function followsChange(context: AnalysisContext, state: BadWorkState, { sli, sinceMs }: SliReading): boolean {
+  const { topology, monitor, nowMs } = context;
+  const ids = [...withAllCallees(topology, [sli.workloadId])];
+  if (!ids.some((id) => suspectChangesOf(context, id, { sinceMs, of: 'unmeasured' }).length > 0)) return false;
+  const fromMs = servingSinceMs(context, state, sli);
   const since = readSli(context, sli, { sinceMs: fromMs, onsetMs: sinceMs });
   if (since.reason === 'stalled') return nowMs - fromMs >= startUpMs;
   const periods = monitor.work.periods(sli.id, { fromMs: Math.max(fromMs, sinceMs), toMs: nowMs });
   const failed = periods.filter(({ bad }) => bad > 0);
   return (
-    since.reason === 'failing' &&
     sum(failed.map(({ bad }) => bad)) >= afterChange.failuresMin &&
     (failed.at(-1)?.toMs ?? 0) - (failed[0]?.fromMs ?? 0) >= afterChange.overMsMin &&
     isStillFailing(context, since)

@@ -18,7 +18,7 @@ export interface TrackedIncident {
    * kept for two minutes after that.
    */
   aftermathSinceMs: number | null;
-  /** Since when it has harmed work without a break; null if it does not now. */
+  /** Since when it has harmed work, not counting short breaks; null if it does not now. */
   harmSinceMs: number | null;
   harmCheckedAtMs: number;
   /** When it last held a broken stage together with symptoms at other stages. */
@@ -28,6 +28,13 @@ export interface TrackedIncident {
 /** Alerts and pushed signals that show the fault of a trusted incident, by signal id. */
 export type JoinedSignals = Map<string, { readonly signal: Signal; readonly incidentId: IncidentId; openAtMs: number }>;
 
+/** The latest time during which an incident harmed work. */
+export interface HarmSpan {
+  readonly workloadIds: readonly string[];
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
 export interface IncidentRegistry {
   readonly joined: JoinedSignals;
   readonly cases: Map<IncidentId, TrackedIncident>;
@@ -35,6 +42,8 @@ export interface IncidentRegistry {
   recovered: { readonly signal: Signal; readonly atMs: number }[];
   /** Times within the last hour at which incidents were opened from log text alone. */
   suspectedAtMs: number[];
+  /** The harm of the last few minutes, also of incidents that have been closed. */
+  readonly recentHarm: Map<IncidentId, HarmSpan>;
 }
 
 /** Registers a new incident, or one that was open before a restart, so that its signals continue it. */

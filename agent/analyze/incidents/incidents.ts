@@ -37,6 +37,7 @@ import {
 import { diagnoseIncident } from './diagnose-incident.ts';
 import { isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
 import { harmSinceMsOf } from './harm.ts';
+import { continueHarm } from './harm-clock.ts';
 import { type IncidentRegistry, type TrackedIncident, trackIncident } from './incident-registry.ts';
 import { expireJoinedSignals, joinTrustedIncident, signalsJoinedTo } from './join-pushed.ts';
 import { splitBySubject } from './keep-subjects.ts';
@@ -73,7 +74,7 @@ const diagnoseEveryMs = 5_000;
 const checkHarmEveryMs = 3_000;
 
 export function createIncidentRegistry(): IncidentRegistry {
-  return { cases: new Map(), joined: new Map(), recovered: [], suspectedAtMs: [] };
+  return { cases: new Map(), joined: new Map(), recovered: [], suspectedAtMs: [], recentHarm: new Map() };
 }
 
 /**
@@ -154,8 +155,7 @@ function updateHarm(registry: IncidentRegistry, scope: ServiceScope, signals: re
       tracked,
       own.flatMap((signal) => raised.get(signal.id) ?? []),
     );
-    // One symptom may give way to another, as when a stopped replica begins to crash-loop.
-    tracked.harmSinceMs = sinceMs === null ? null : Math.min(tracked.harmSinceMs ?? sinceMs, sinceMs, nowMs);
+    tracked.harmSinceMs = sinceMs === null ? null : continueHarm(registry, tracked, sinceMs, nowMs);
     tracked.harmCheckedAtMs = nowMs;
     if (hasLasted(tracked)) tracked.incident = withSeverityAtLeast(tracked.incident, 2, nowMs);
   }
