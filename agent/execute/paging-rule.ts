@@ -7,8 +7,9 @@ import { queueDrainsInMs } from '../analyze/health/symptoms.ts';
 import type { IncidentRegistry } from '../analyze/incidents/incident-registry.ts';
 import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
 import { showsHarm } from '../analyze/signals/meaning.ts';
+import type { AgentNotification } from '../core.ts';
 import type { Guard } from '../guard/guard.ts';
-import { awaitsTrial } from '../guard/unattended-trials.ts';
+import { awaitsTrial, unattendedTrialsOf } from '../guard/unattended-trials.ts';
 import {
   isBlockedBeforeSloLoss,
   isDecisionBlocked,
@@ -70,6 +71,24 @@ export function reasonToPage(
   const decision = lastDecision(scope.knowledge, incident);
   const mayStartTrial = harmSinceMs !== null && raised.some(showsHarm) && !(decision && isDecisionBlocked(decision));
   return repairsOnProof(scope) && (mayStartTrial || isTrialAwaited()) ? null : 'unattended';
+}
+
+/**
+ * Whether the page about a plan that did not succeed is left to `reasonToPage`. That is so for a SEV1 or SEV2, which the agent
+ * may still repair. It is not if only an operator can go on: an unattended trial has failed, or was taken back while the harm
+ * lasts, or a pull request must be merged.
+ */
+export function leavesPageToRule(
+  scope: PagingRuleScope,
+  incident: Incident,
+  { decisionId, reason }: Pick<AgentNotification, 'decisionId' | 'reason'>,
+): boolean {
+  if (reason?.code === 'PLAN_AWAITS_MERGE') return false;
+  // The rule pages for no closed incident, so harm that had raised its severity must not silence this page.
+  if (incident.resolvedAtMs !== null) return isHighSeverity({ severity: incident.signalSeverity ?? incident.severity });
+  const outcome = unattendedTrialsOf(scope, incident).find(({ id }) => id === decisionId)?.outcome;
+  const isHarmed = scope.analysis.incidents.cases.get(incident.id)?.harmSinceMs != null;
+  return isHighSeverity(incident) && outcome?.result !== 'failed' && !(outcome?.undone === 'undone' && isHarmed);
 }
 
 /** Whether an incident needs a person, whatever it does to work, while no plan is under way for it or for its cause. */

@@ -4,7 +4,6 @@ import { createControlRecord } from '../../model/record.ts';
 import { statement } from '../../model/statement.ts';
 import type { ActiveAlertNotification, AgentNotification, CoreInput } from '../core.ts';
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../guard/escalation.ts';
-import { unattendedTrialsOf } from '../guard/unattended-trials.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import {
   isDecisionBlocked,
@@ -24,7 +23,7 @@ import { type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { investigationNotice } from './investigation-news.ts';
 import { pageTitleOf } from './page-impact.ts';
-import { isUnattended, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
+import { isUnattended, leavesPageToRule, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
 
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
 const renewMs = 60_000;
@@ -120,14 +119,7 @@ export function pageAfterAction(
     notification.incidentId === null ? undefined : agent.knowledge.incidents.get(notification.incidentId);
   if (incident === undefined) return notification;
   if (activeMuteOf(agent.knowledge, incident.id, nowMs) !== null) return null;
-  // For SEV1 and SEV2, do not page while the agent may still fix the incident. The exceptions are a failed trial that
-  // nobody watched, and a plan that waits for a pull request, which only an operator can merge.
-  const failedAlone =
-    incident.resolvedAtMs === null &&
-    unattendedTrialsOf(agent, incident).some(
-      (repair) => repair.id === notification.decisionId && repair.outcome?.result === 'failed',
-    );
-  const mayBeRemediated = isHighSeverity(incident) && !failedAlone && notification.reason?.code !== 'PLAN_AWAITS_MERGE';
+  const mayBeRemediated = leavesPageToRule(agent, incident, notification);
   const shouldDefer = mayBeRemediated || externalSilenceOf(agent.knowledge, incident.id, nowMs) !== null;
   if (shouldDefer && notification.severity > 1) return null;
   const text = [notification.title, ...notification.text];
