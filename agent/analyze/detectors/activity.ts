@@ -6,17 +6,21 @@ import { type Statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { periodAt } from '../../monitor/activity/meter.ts';
 import type { WorkloadActivity } from '../../monitor/activity/workload-activity.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
 import { hasResumed, readUntil, type StoppedActivity, stoppedActivityOf } from '../activity/stopped-output.ts';
 import { accompaniedShareOf, stopOf, stoppedRatio, trendOf } from '../activity/stops.ts';
 import {
   clientsOf,
   type Demand,
+  demandInLines,
   demandRatio,
   fellowClientsOf,
   isMonitoring,
   isRequestKind,
+  neighboursOf,
   steadyLinesOf,
   unknownDemand,
+  weigh,
 } from '../activity/witnesses.ts';
 import { withAllCallees, workloadRef } from '../services/service-graph.ts';
 import { failingLastsMs, hasLasted } from '../services/symptoms.ts';
@@ -120,7 +124,9 @@ function follow(context: AnalysisContext, { silences }: ActivityState, id: strin
   // That a dependency is down shows as demand too, but other detectors say more of that.
   if (silence.demand.state !== 'continues' && !lacksReplicas(context, subjectId)) {
     const kind = subjectId === id && stopped.kind !== 'usage' ? stopped.kind : 'progress';
-    const demand = demandFor(context, subjectId, stopped, kind);
+    const demand = isDeleted(context, subjectId)
+      ? demandForDeleted(context, silence)
+      : demandFor(context, subjectId, stopped, kind);
     if (demand.state !== 'unknown') silence.demand = demand;
   }
   if (silence.demand.state === 'continues') activity.noteOutage(stopped.sinceMs, context.nowMs);
@@ -137,7 +143,7 @@ const hasEnded = (
 function newSilence(context: AnalysisContext, id: string, activity: WorkloadActivity): Silence | null {
   const stopped = stoppedActivityOf(context, id, activity);
   if (stopped === null) return null;
-  const subjectId = silentClientOf(context, id, activity, stopped) ?? id;
+  const subjectId = silentClientOf(context, id, activity, stopped) ?? deletedClientOf(context, id, stopped) ?? id;
   const run = [stopped.sinceMs, context.nowMs].map((atMs) => ({ atMs, value: 0 }));
   return hasLasted(context, [subjectId], run, failingLastsMs)
     ? { stopped, seenInId: id, subjectId, demand: unknownDemand }
@@ -160,6 +166,31 @@ function silentClientOf(
   return isAlive && steadyLinesOf(context, client, stopped.sinceMs).length === 0 ? client : undefined;
 }
 
+/** The deletions of workloads that have not been made again. */
+const deletionsOf = ({ topology }: AnalysisContext) =>
+  (topology.inventory.recordedChanges ?? [])
+    .filter(({ verb, ended }) => verb === 'deleted' && !ended)
+    .flatMap(({ workloadIds, atMs }) => workloadIds.flatMap((id) => (topology.workloads.has(id) ? [] : { id, atMs })));
+
+const isDeleted = (context: AnalysisContext, id: string): boolean => deletionsOf(context).some((gone) => gone.id === id);
+
+/** The workload of a server's application that was deleted just as the requests to that server stopped. Its edges went with it. */
+function deletedClientOf(context: AnalysisContext, id: string, { kind, sinceMs }: StoppedActivity): string | undefined {
+  if (kind === 'usage' || !isRequestKind(kind)) return undefined;
+  const application = applicationOf(context.monitor, id);
+  return deletionsOf(context).find(
+    (gone) => Math.abs(gone.atMs - sinceMs) <= starvesWithinMs && applicationOf(context.monitor, gone.id) === application,
+  )?.id;
+}
+
+/** Nothing is known any more of a deleted workload's queues or stores. Its demand goes on if the rest of its application does. */
+function demandForDeleted(context: AnalysisContext, { subjectId, seenInId, stopped }: Silence): Demand {
+  const others = neighboursOf(context, subjectId).filter((id) => id !== seenInId);
+  return weigh(
+    others.flatMap((id) => (['request', 'other'] as const).map((of) => demandInLines(context, id, stopped, of))),
+  );
+}
+
 /** Where a workload's work is counted, the counts decide. Only demand that shows in log text alone is beyond them. */
 const isCounted = (context: AnalysisContext, id: string, { isFromText }: Demand): boolean =>
   trustedSlisOf(context, id).some(
@@ -167,7 +198,9 @@ const isCounted = (context: AnalysisContext, id: string, { isFromText }: Demand)
   );
 
 function isReported(context: AnalysisContext, { stopped, seenInId, subjectId, demand }: Silence): boolean {
-  if (demand.state === 'ended' || !context.topology.workloads.get(subjectId)?.desired) return false;
+  // A deletion may be meant, so it is reported only for a while.
+  const isMissed = isDeleted(context, subjectId) && context.nowMs - stopped.sinceMs <= followedMs.without;
+  if (demand.state === 'ended' || !(isMissed || context.topology.workloads.get(subjectId)?.desired)) return false;
   if (demand.state === 'continues') return !isCounted(context, subjectId, demand);
   // People send requests when they like, and usage varies for many reasons. Writes to a store come from programs.
   const mayBeChance =
