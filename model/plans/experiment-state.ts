@@ -11,8 +11,6 @@ export interface ExperimentFinding {
   readonly result: ExperimentResult;
   readonly why: Statement;
   readonly work?: WorkComparison;
-  /** A dependency failed or recovered meanwhile, so neither harm nor recovery is known to be the undo's doing. */
-  readonly isVoid?: true;
 }
 
 /** One SLI during the fault, in the last minute before an experiment. */

@@ -2,14 +2,13 @@ import { memoizeWeakById } from '../../../model/collections/memoize.ts';
 import type { RankedCause } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { servicesBehind, withAllCallees } from '../services/service-graph.ts';
 import { isOutage } from '../services/symptoms.ts';
-import { isUnreachedByExporter } from '../services/unanswered.ts';
+import { unreachedUntilMs } from '../services/unanswered.ts';
 
 /** What the caller trusts to show a fault. Only what is given counts. */
 export interface FaultEvidence {
@@ -57,8 +56,11 @@ export function faultyDependencies(
     .sort((a, b) => placeOf(a) - placeOf(b));
 }
 
-/** An outage shows in counts for two scrapes after it has ended, and in averages for longer. */
-export const outageShowsForMs = { counts: 30 * secondMs, averages: minuteMs };
+export interface DependencyOutage {
+  readonly why: Statement;
+  /** When all dependencies were known to be back; infinity while one is still down. */
+  readonly untilMs: number;
+}
 
 /**
  * Describes an outage of a dependency at any time since `sinceMs`, even one that has ended; null if there was none. Only
@@ -69,15 +71,22 @@ export function dependencyOutageSince(
   knowledge: Pick<Knowledge, 'signals' | 'clearedSignals'> | undefined,
   workloadIds: readonly string[],
   sinceMs: number,
-): Statement | null {
+): DependencyOutage | null {
   // A replica that has been down for long, such as a job that has ended, was not needed for the work in between.
   const signals = [...(knowledge?.signals.values() ?? []), ...(knowledge?.clearedSignals.values() ?? [])].filter(
     (signal) => isOutage(signal) && signal.trust !== 'pushed' && (signal.clearedAtMs ?? signal.sinceMs) >= sinceMs,
   );
   const measure = (service: string) =>
-    isUnreachedByExporter(scope, service, sinceMs) ? statement('exporter-unanswered', { service }) : null;
-  const [faulty] = faultyDependencies(scope.topology, workloadIds, { signals, measure });
-  return faulty
-    ? statement('about', { what: faulty.id, why: faulty.measured ?? faulty.signal?.explanation ?? '' })
-    : null;
+    unreachedUntilMs(scope, service, sinceMs) === null ? null : statement('exporter-unanswered', { service });
+  const faulty = faultyDependencies(scope.topology, workloadIds, { signals, measure });
+  const [first] = faulty;
+  if (first === undefined) return null;
+  const ends = faulty.flatMap(({ id }) => [
+    unreachedUntilMs(scope, id, sinceMs) ?? sinceMs,
+    ...signals
+      .filter(({ entity }) => servicesBehind(scope.topology, entity).includes(id))
+      .map(({ clearedAtMs }) => clearedAtMs ?? Infinity),
+  ]);
+  const why = statement('about', { what: first.id, why: first.measured ?? first.signal?.explanation ?? '' });
+  return { why, untilMs: Math.max(...ends) };
 }

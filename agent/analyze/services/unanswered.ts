@@ -46,25 +46,25 @@ export function findUnansweringInstances(context: AnalysisContext): Finding[] {
   });
 }
 
-/** Whether a scrape failed at any time since then. */
-function hasScrapeFailedSince(scope: ServiceScope, entity: EntityRef, sinceMs: number): boolean {
-  const id = findSeries(scope.monitor.series, entity, metric);
-  return id !== null && levelsOf(scope, id, sinceMs, scope.nowMs).some(({ value }) => value === 0);
+/** Whether the exporters that watch a service are running, so that a missing answer is not simply their absence. */
+function exportersRun({ topology: { inventory, instancesOfWorkload } }: ServiceScope, workloadId: string): boolean {
+  return watchedByExporter(inventory.edges)
+    .entries()
+    .every(([exporter, watched]) => watched !== workloadId || instancesOfWorkload.get(exporter)?.some(isInstanceReady));
 }
 
+/** Whether a service's exporter runs, but gets no answer. The exporter may be at fault, so this only explains symptoms. */
+export const isUnreachedByExporter = (scope: ServiceScope, workloadId: string): boolean =>
+  failedScrapes(scope, workloadRef(workloadId)).length > 0 && exportersRun(scope, workloadId);
+
 /**
- * Whether a service's exporter runs, but gets no answer. The exporter may be at fault, so this only explains symptoms.
- * @param sinceMs if given, any missing answer since then counts
+ * Until when a service may have left its exporter without an answer. That is the first good scrape after the last failed one,
+ * or infinity if there has been none yet. Null if it has answered throughout since `sinceMs`.
  */
-export function isUnreachedByExporter(scope: ServiceScope, workloadId: string, sinceMs?: number): boolean {
-  const { inventory, instancesOfWorkload } = scope.topology;
-  const entity = workloadRef(workloadId);
-  return (
-    (sinceMs === undefined ? failedScrapes(scope, entity).length > 0 : hasScrapeFailedSince(scope, entity, sinceMs)) &&
-    watchedByExporter(inventory.edges)
-      .entries()
-      .every(
-        ([exporter, watched]) => watched !== workloadId || instancesOfWorkload.get(exporter)?.some(isInstanceReady),
-      )
-  );
+export function unreachedUntilMs(scope: ServiceScope, workloadId: string, sinceMs: number): number | null {
+  const id = findSeries(scope.monitor.series, workloadRef(workloadId), metric);
+  const scrapes = id === null ? [] : levelsOf(scope, id, sinceMs - minuteMs, scope.nowMs);
+  const lastFailed = scrapes.findLastIndex(({ value }) => value === 0);
+  const untilMs = scrapes[lastFailed + 1]?.atMs ?? Infinity;
+  return lastFailed >= 0 && untilMs >= sinceMs && exportersRun(scope, workloadId) ? untilMs : null;
 }

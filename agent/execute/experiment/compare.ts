@@ -25,6 +25,8 @@ export interface ExperimentReading {
   readonly watchedMs: number;
   /** The outage of a dependency during the experiment, if no unchanged replica went through it too. */
   readonly outage?: Statement | null;
+  /** If that outage had ended before the undo, the work with the undo beside the work between the two. */
+  readonly workAfterOutage?: readonly WorkSample[];
   /** An earlier login is back, and work still waits for the workload. */
   readonly isLoginInDoubt?: boolean;
 }
@@ -46,12 +48,15 @@ const texts: Readonly<Record<ExperimentResult, string>> = {
   unmeasured: phrase('no count of work shows the fault'),
 };
 
-/** Compares the earlier state with the suspected one. Null while more work may still tell. */
+/** Compares the earlier state with the suspected one. Null while more work may still decide it. */
 export function compareExperiment(reading: ExperimentReading): ExperimentFinding | null {
+  // An outage that has ended can explain a recovery, but no new failures.
+  const worse = reading.workAfterOutage?.find((sample) => differenceOf(sample) === 'worse');
+  if (worse) return findingOf('worse', worse);
   const finding = compareStates(reading);
   if (!reading.outage || !finding || finding.result === 'unmeasured') return finding;
   const why = phrase('a dependency failed meanwhile, so nothing shows whether the undo helps: {0}');
-  return { result: 'undecided', why: templated(why, reading.outage), isVoid: true };
+  return { result: 'undecided', why: templated(why, reading.outage) };
 }
 
 function compareStates(reading: ExperimentReading): ExperimentFinding | null {
@@ -92,7 +97,7 @@ function compareStates(reading: ExperimentReading): ExperimentFinding | null {
   return isOver ? findingOf('undecided', first) : null;
 }
 
-/** A balancer may send nothing to replicas that fail. Their last minute then stands for them. */
+/** A balancer may send nothing to replicas that fail. The comparison then uses their work in the minute before. */
 const referenceOf = ({ control, counts }: WorkSample): PeriodWork =>
   control && totalWork(control) > 0 ? control : counts;
 

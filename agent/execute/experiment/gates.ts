@@ -64,9 +64,9 @@ export function watchWholeExperiment(turn: ExecutionTransitionContext): void {
   const reading = scope && readExperiment(turn, experiment, scope);
   const finding = reading && compareExperiment(reading);
   if (!reading || !finding) return;
-  // What happens later is no longer the undo's doing.
-  if (execution.settled && (reading.watchedMs >= watchMsMax || isUnproven(finding.result)))
-    execution.settled.isJudged = true;
+  // What happens later is no longer the undo's doing. After a dependency's outage, its harm may still have to show.
+  const isFinal = isUnproven(finding.result) && !reading.outage;
+  if (execution.settled && (reading.watchedMs >= watchMsMax || isFinal)) execution.settled.isJudged = true;
   const earlier = experiment.finding?.result;
   if (finding.result !== 'worse' && (earlier === 'better' || earlier === 'recovered')) return;
   // Without unchanged replicas beside it, a slow cure looks like none, so this alone clears no change.
@@ -91,7 +91,7 @@ export function returnsAfterFailure(turn: ExecutionTransitionContext, why: State
   return isOpen && mustReturn(turn, finding) && returnsOn(turn, experiment, finding);
 }
 
-/** Notes a finding, and begins the return if it calls for one. */
+/** Notes a finding, and begins to restore the state before the undo if the finding calls for that. */
 function returnsOn(turn: ExecutionTransitionContext, experiment: ExperimentState, finding: ExperimentFinding): boolean {
   turn.execution.experiment = { ...experiment, finding };
   const returns = mustReturn(turn, finding);

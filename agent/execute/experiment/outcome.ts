@@ -34,7 +34,7 @@ export function withExperiment({ execution, context }: ExecutionTransitionContex
   const { experiment, call } = execution;
   if (experiment === null) return outcome;
   const { finding } = experiment;
-  if (finding && (clearsChange(finding.result) || finding.isVoid) && outcome.result === 'succeeded') {
+  if (finding && clearsChange(finding.result) && outcome.result === 'succeeded') {
     const { verifiedBy: _, ...unverified } = outcome;
     return { ...unverified, result: 'inconclusive', why: finding.why, experiment: finding.result };
   }

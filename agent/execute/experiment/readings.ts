@@ -1,18 +1,22 @@
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
+import { steadyMsMin } from '../../../model/outcome.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { canaryWorkloadOf, isExperiment, restoresLogin } from '../../../model/plans/experiment.ts';
 import type { ExperimentState, WorkBaseline } from '../../../model/plans/experiment-state.ts';
 import { sum } from '../../../model/statistics.ts';
 import { type Sli, totalWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
-import { dependencyOutageSince, outageShowsForMs } from '../../analyze/health/dependencies.ts';
+import type { DependencyOutage } from '../../analyze/health/dependencies.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { taskQueuesOf } from '../../analyze/services/service-graph.ts';
 import { isTaskQueueBehind } from '../../analyze/services/symptoms.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
+import { isMostWorkLost } from '../../analyze/slis/bad-work.ts';
 import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import type { ExecutionContext, ExecutionTransitionContext } from '../execution.ts';
+import { outageAround, workBetween } from '../judge/outage.ts';
+import { failingAveragesOf } from '../judge/trial-work.ts';
 import type { ExperimentReading, WorkSample } from './compare.ts';
 
 /** Without a health check, a replica counts as ready before it listens, and its callers fail meanwhile. */
@@ -82,12 +86,33 @@ function lastMinuteOf(scope: ServiceScope, sli: Sli, replicas: readonly Instance
   };
 }
 
+/** The work between a dependency's outage and the undo. There is none unless the outage had ended by then. */
+function baselinesAfterOutage(
+  scope: ServiceScope,
+  workloadIds: readonly string[],
+  { work, beganAtMs }: ExperimentState,
+  { untilMs }: DependencyOutage,
+  servesFromMs: number,
+): WorkBaseline[] {
+  if (untilMs > beganAtMs) return [];
+  const counted = work.map(({ sli }) => sli);
+  // An average still holds the downtime of the undo, so it counts only if most work fails well after that.
+  const averages = failingAveragesOf(scope, workloadIds, counted, servesFromMs).filter(
+    (sli) => scope.nowMs - servesFromMs >= steadyMsMin && isMostWorkLost(readSli(scope, sli)),
+  );
+  return [...counted, ...averages].flatMap((sli) => {
+    const counts = workBetween(scope, sli, untilMs, beganAtMs);
+    return counts ? { sli, counts, harm: null, isPerReplica: false } : [];
+  });
+}
+
 /** What the changed replicas have done since they became ready, or failed. Null while they start. */
 export function readExperiment(
   { execution, context }: Pick<ExecutionTransitionContext, 'execution' | 'context'>,
-  { stage, beganAtMs, generations, work, down }: ExperimentState,
+  experiment: ExperimentState,
   scope: ServiceScope,
 ): ExperimentReading | null {
+  const { stage, beganAtMs, generations, work, down } = experiment;
   const { topology, monitor, nowMs } = scope;
   const { workloads } = execution.plan.blastRadius;
   const isCanary = stage === 'canary';
@@ -127,15 +152,15 @@ export function readExperiment(
       isDrained: reading.reason === 'unmeasured' && reading.counts.good > 0,
     };
   };
+  const outage = isCanary ? null : outageAround(execution, context);
   const isBehind = (id: string) => taskQueuesOf(topology, id).some((queue) => isTaskQueueBehind(scope, queue));
   return {
     isCanary: control.length > 0,
     work: work.map(sampleOf),
     down: { before: down, tried: failed.length, control: control.filter((replica) => isDown(replica, nowMs)).length },
     watchedMs: nowMs - sinceMs,
-    outage: isCanary
-      ? null
-      : dependencyOutageSince(scope, context.knowledge, workloads, beganAtMs - outageShowsForMs.counts),
+    outage: outage?.why ?? null,
+    workAfterOutage: outage ? baselinesAfterOutage(scope, workloads, experiment, outage, servesFromMs).map(sampleOf) : [],
     isLoginInDoubt: !isCanary && restoresLogin(execution.plan) && workloads.some(isBehind),
   };
 }

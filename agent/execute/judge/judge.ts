@@ -62,13 +62,13 @@ export function judge(trial: TrialReadings, last: TrialWatch): Judged {
     return { judgement: { result: 'failed', why, isFinal: true, isWorse: true }, watch };
   }
 
-  // Repaired means counted. Replicas and symptoms must be well too, and all of it must last.
+  // A repair needs counted good work, healthy replicas and cleared symptoms, and all of these must last.
   const readings = [
     ...trial.work.slis.flatMap((sli) => judgeSli(sli, trial) ?? []),
     ...trial.health,
     ...doubtsOf(trial),
   ];
-  // Added replicas do not answer for an older one that flaps.
+  // A scale-out does not fail because an older replica keeps losing readiness.
   const keepsAdded =
     watch.goodSinceMs !== null &&
     actionsOf(plan).every(isScaling) &&
@@ -123,7 +123,7 @@ function judgeSli(sli: SliTrial, trial: TrialReadings): HealthReading | null {
   }
   // Where no work arrives, bringing back what was down succeeds by readiness.
   if (after.reason === 'idle' && !goal.needsMoreThanReadiness) return null;
-  // Weak evidence may doubt, but neither confirm nor fail.
+  // Counts from logs or pushed telemetry can make the result inconclusive, but can neither confirm nor fail the plan.
   if (after.state !== 'bad' || !isDecisive) return { state: 'unknown', of: 'count', why };
   if (!isWorkLost(after)) return { state: 'bad', of: 'backlog', why };
   return { state: 'bad', of: 'count', why, isFinal: hasFailedForGood(sli, trial) };
@@ -137,7 +137,7 @@ const isUnproven = (trial: TrialReadings): boolean => trial.goal.needsMoreThanRe
 /** A count of good work outweighs a fault that lasts beside it. */
 const unansweredFaultOf = (trial: TrialReadings): Statement | null => (isUnproven(trial) ? trial.lastingFault : null);
 
-/** A move on something healthy has shown nothing while the fault that it was made for lasts. */
+/** An action on a healthy workload has proven nothing while the fault for which it was taken goes on. */
 function doubtsOf(trial: TrialReadings): HealthReading[] {
   const fault = unansweredFaultOf(trial);
   if (fault === null || trial.goal.signals?.length || !trial.goal.workingIds?.length) return [];
@@ -174,13 +174,14 @@ function judgeRecovery(trial: TrialReadings, readings: readonly HealthReading[],
 }
 
 function judgeSteadyState(trial: TrialReadings, readings: readonly HealthReading[]): Judgement {
-  const { isRepair, steadyMs, signals } = trial.goal;
+  const { isRepair, steadyMs, signals, needsMoreThanReadiness } = trial.goal;
   const fault = unansweredFaultOf(trial);
   // It ends at once, so that the other fault's repair need not wait.
   if (fault !== null && signals?.length)
     return { result: 'inconclusive', why: hiddenBy(fault), excuses: true, isFinal: true };
-  if (trial.passedOutage !== null && isCounted(trial))
-    return { result: 'inconclusive', why: hiddenBy(trial.passedOutage), excuses: true, isFinal: true };
+  // The end of a dependency's outage explains a recovery too, unless the plan has brought back replicas that were down.
+  if (trial.outage !== null && (trial.isUndoUndecided || (needsMoreThanReadiness && isCounted(trial))))
+    return { result: 'inconclusive', why: hiddenBy(trial.outage), excuses: true, isFinal: true };
   const seconds = Math.round(steadyMs / secondMs);
   const shown = [
     ...readings
@@ -234,6 +235,9 @@ function judgeFault(trial: TrialReadings, readings: readonly HealthReading[], { 
     const why = templated(phrase('the work has not recovered: {0}'), all(open));
     return { result: 'inconclusive', why, isFinal: hasHadTime && trial.holds, ...waits };
   }
+  // A later fault may keep all work away from the target. Its own repair must not wait for counts that cannot come.
+  if (bad.length === 0 && trial.laterFault !== null && hasHadTime)
+    return { result: 'inconclusive', why: hiddenBy(trial.laterFault), excuses: true, isFinal: true };
   if (bad.length === 0) return { result: 'inconclusive', why: noData(open), ...waits };
   // Its callers may not reach it for a reason of their own, such as a stale address. Any other change may be that reason.
   const bringsNothingNew = plan.steps.every(({ action, undo }) => undo === null || isRollback(action));

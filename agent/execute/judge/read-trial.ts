@@ -1,7 +1,6 @@
 import type { Plan } from '../../../model/plan.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import { dependencyOutageSince, outageShowsForMs } from '../../analyze/health/dependencies.ts';
 import { healthOf } from '../../analyze/health/health.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
@@ -10,6 +9,7 @@ import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { callsForRepair } from '../../plan/moves/fault.ts';
 import type { Execution, ExecutionContext } from '../execution.ts';
+import { outageAround } from './outage.ts';
 import type { TrialReadings } from './trial.ts';
 import {
   hasFaultReturned,
@@ -48,7 +48,8 @@ export function readTrial(execution: Execution, context: ExecutionContext, holds
   if (scope === null || goal === null) return null;
   const { topology, nowMs } = scope;
   const { repairs } = plan.verification;
-  const work = readTrialWork(goal, scope, Math.max(lastEffectAtMs, watch.startingAtMs ?? 0));
+  const outage = outageAround(execution, context);
+  const work = readTrialWork(goal, scope, Math.max(lastEffectAtMs, watch.startingAtMs ?? 0), outage?.untilMs);
   const started = startedInstances(plan, goal, topology);
   const watched = goal.isRepair || goal.steadyMs > 0 ? started : [];
   const health = [
@@ -60,6 +61,7 @@ export function readTrial(execution: Execution, context: ExecutionContext, holds
   ];
   const workOf = (workingIds: readonly string[]) =>
     healthOf(scope, { workingIds, onsetMs: goal.onsetMs ?? nowMs }, lastEffectAtMs);
+  const beside = faultsBeside(goal, scope, context);
   const readyAtMs = Math.max(...health.map(({ of, sinceMs = 0 }) => (of === 'replicas' ? sinceMs : 0)));
   return {
     holds,
@@ -74,24 +76,14 @@ export function readTrial(execution: Execution, context: ExecutionContext, holds
     overwritten: context.knowledge || repairs ? whyNotInPlace(execution, topology) : null,
     isPartOfRecovery: isPartOfRecovery(plan, goal, topology, context.knowledge),
     secondFault: secondFaultOf(plan, goal, scope),
-    passedOutage: passedOutageOf(goal, work, context),
+    outage: outage?.why ?? null,
+    isUndoUndecided: execution.experiment?.finding?.result === 'undecided',
     hasFaultReturned: hasFaultReturned(goal, scope, Math.max(lastEffectAtMs, readyAtMs)),
     targetWork: workOf(goal.changedIds),
     hasRateRecovered: !work.hadRecovered && workOf(goal.hurtIds).readings.some(({ isCounted }) => isCounted),
-    lastingFault: lastingFaultOf(plan, goal, context),
+    lastingFault: describeFirst(lastingFaultsOf(plan, goal, beside)),
+    laterFault: describeFirst(beside.filter(({ sinceMs, clearedAtMs }) => sinceMs > lastEffectAtMs && !clearedAtMs)),
   };
-}
-
-/** A plan on ready replicas is known to have helped only if the harm had outlasted every outage of their dependencies. */
-function passedOutageOf(
-  { changedIds, fixedAtMs, needsMoreThanReadiness }: TrialGoal,
-  { slis }: TrialWork,
-  { knowledge, telemetry }: ExecutionContext,
-): Statement | null {
-  const scope = telemetry?.analysis.context;
-  if (!scope || !needsMoreThanReadiness) return null;
-  const sinceMs = fixedAtMs - outageShowsForMs[slis.some(confirmsRepair) ? 'counts' : 'averages'];
-  return dependencyOutageSince(scope, knowledge, changedIds, sinceMs);
 }
 
 /** A rate shows failures for a whole window after they have ended. Where counts show the work to be back, they decide. */
@@ -110,27 +102,32 @@ function withoutOutdatedRates(goal: TrialGoal, { slis }: TrialWork): TrialGoal {
   };
 }
 
-/**
- * A fault from before the plan that lasts in an application that it changed. If the plan has symptoms of its own, only another
- * backlog counts: a queue also drains when the stage before it has stalled.
- */
-function lastingFaultOf(
-  plan: Plan,
-  { changedIds, fixedAtMs, signals = [] }: TrialGoal,
-  { knowledge, telemetry }: ExecutionContext,
-): Statement | null {
-  const context = telemetry?.analysis.context;
-  // A playbook says itself what it must achieve.
-  if (!context || !knowledge || (plan.proposal ?? plan.move) === undefined) return null;
+/** The faults of open incidents in the applications that a plan changed. A signal may clear before its fault has ended. */
+function faultsBeside({ changedIds }: TrialGoal, scope: HealthScope, { knowledge }: ExecutionContext): Signal[] {
+  const context = scope.telemetry?.analysis.context;
+  if (!context || !knowledge) return [];
   const applications = changedIds.map((id) => applicationOf(context.monitor, id));
   const isBeside = ({ entity }: Signal) =>
     servicesBehind(context.topology, entity).some((id) => applications.includes(applicationOf(context.monitor, id)));
-  const ownQueueIds = signals.flatMap(({ entity }) => (entity.kind === 'queue' ? entity.id : []));
-  const isOtherBacklog = ({ entity }: Signal) =>
-    ownQueueIds.length > 0 && entity.kind === 'queue' && !ownQueueIds.includes(entity.id);
-  const lasting = openIncidents(knowledge)
-    .flatMap(({ signalIds }) => signalIds.flatMap((id) => knowledge.signals.get(id) ?? []))
-    .filter((signal) => signals.length === 0 || isOtherBacklog(signal))
-    .find((signal) => callsForRepair(context, signal) && signal.sinceMs <= fixedAtMs && isBeside(signal));
-  return lasting ? statement('about', { what: lasting.entity.id, why: lasting.explanation }) : null;
+  return openIncidents(knowledge)
+    .flatMap(({ signalIds }) => signalIds)
+    .flatMap((id) => knowledge.signals.get(id) ?? knowledge.clearedSignals.get(id) ?? [])
+    .filter((signal) => callsForRepair(context, signal) && isBeside(signal))
+    .filter((signal) => signal.clearedAtMs === null || healthOf(scope, { signals: [signal] }).state !== 'good');
 }
+
+/**
+ * The faults from before a move or an order that go on. If the plan has symptoms of its own, only another backlog counts,
+ * because a queue also drains when the stage before it has stalled.
+ */
+function lastingFaultsOf(plan: Plan, { fixedAtMs, signals = [] }: TrialGoal, beside: readonly Signal[]): Signal[] {
+  // A playbook says itself what it must achieve.
+  if ((plan.proposal ?? plan.move) === undefined) return [];
+  const ownQueueIds = signals.flatMap(({ entity }) => (entity.kind === 'queue' ? entity.id : []));
+  const isOtherBacklog = ({ entity, clearedAtMs }: Signal) =>
+    ownQueueIds.length > 0 && entity.kind === 'queue' && !ownQueueIds.includes(entity.id) && clearedAtMs === null;
+  return beside.filter((signal) => signal.sinceMs <= fixedAtMs && (signals.length === 0 || isOtherBacklog(signal)));
+}
+
+const describeFirst = ([signal]: readonly Signal[]): Statement | null =>
+  signal ? statement('about', { what: signal.entity.id, why: signal.explanation }) : null;

@@ -3,10 +3,11 @@ import type { HealthScope } from '../../analyze/health/scope.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
-import { isStillFailing, slisBeside } from '../../analyze/slis/bad-work.ts';
+import { failedStepsOf, isStillFailing, slisBeside } from '../../analyze/slis/bad-work.ts';
 import { isAveraged, rateSliOf } from '../../analyze/slis/rate-slis.ts';
 import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import type { SliChange } from '../../analyze/slis/sli-change.ts';
+import { workBetween } from './outage.ts';
 import type { TrialGoal } from './trial-goal.ts';
 
 /** One SLI of a plan's applications, before the plan and since its change took effect. */
@@ -37,15 +38,14 @@ export const confirmsRepair = ({ before, after, isDecisive, wasStarved }: SliTri
 function readSinceFailuresEnded(scope: ServiceScope, reading: SliReading): SliReading | null {
   if (reading.reason !== 'failing' || isStillFailing(scope, reading)) return null;
   const { sli, usual } = reading;
-  const lastFailure = scope.monitor.work.steps(sli.id, scope.nowMs).findLast(({ bad }) => bad > 0);
-  return readSli(scope, sli, { sinceMs: lastFailure?.toMs ?? scope.nowMs, usual });
+  return readSli(scope, sli, { sinceMs: failedStepsOf(scope, reading).at(-1)?.toMs ?? scope.nowMs, usual });
 }
 
 /**
  * The averaged rates of requests that fail since a change, where nothing counts those requests. An average keeps rising
- * after a fault has begun, so it can show new harm only after a change to a workload that was well.
+ * after a fault has begun, so it can show new harm only if the workload was well before the change, or was recovering.
  */
-function failingAveragesOf(
+export function failingAveragesOf(
   scope: ServiceScope,
   ids: readonly string[],
   counted: readonly Sli[],
@@ -57,12 +57,20 @@ function failingAveragesOf(
     .filter((sli) => isAveraged(sli) && readSli(scope, sli, { sinceMs }).reason === 'failing');
 }
 
-export function readTrialWork(goal: TrialGoal, { telemetry }: HealthScope, sinceMs: number): TrialWork {
+/** @param outageUntilMs when an outage of a dependency around the plan ended, if there was one */
+export function readTrialWork(
+  goal: TrialGoal,
+  { telemetry }: HealthScope,
+  sinceMs: number,
+  outageUntilMs = Infinity,
+): TrialWork {
   const scope = telemetry?.analysis.context;
   if (!scope || !goal.workingIds?.length) return { slis: [], sinceMs };
   const { changedIds, workingIds, fixedAtMs, onsetMs = fixedAtMs } = goal;
   const counted = slisJudging(scope, [...changedIds, ...workingIds]);
-  const served = [...counted, ...(goal.isRepair ? [] : failingAveragesOf(scope, changedIds, counted, sinceMs))];
+  const followsOutage = outageUntilMs <= fixedAtMs;
+  const averages = !goal.isRepair || followsOutage ? failingAveragesOf(scope, changedIds, counted, sinceMs) : [];
+  const served = [...counted, ...averages];
   const calleeIds = [...withAllCallees(scope.topology, changedIds)].filter((id) => !changedIds.includes(id));
   const then = { ...scope, nowMs: fixedAtMs };
   const slis = [...new Set([...served, ...slisBeside(scope, changedIds)])].map((sli) => {
@@ -72,7 +80,8 @@ export function readTrialWork(goal: TrialGoal, { telemetry }: HealthScope, since
     const after = readSli(scope, sli, { sinceMs, onsetMs });
     const wasStarved = before.reason === 'stalled' && calleeIds.includes(sli.workloadId);
     const hadRecovered = recovered !== null;
-    return { before: recovered ?? before, after, isServed: served.includes(sli), wasStarved, hadRecovered };
+    const work = followsOutage ? workBetween(scope, sli, outageUntilMs, fixedAtMs) : undefined;
+    return { before: { ...(recovered ?? before), ...(work && { work, counts: work }) }, after, isServed: served.includes(sli), wasStarved, hadRecovered };
   });
   const isWeakEnough = goal.restsOnText && !slis.some(({ before }) => before.state === 'bad' && before.sli.isTrusted);
   const hasBeenBad = ({ before, after }: SliChange) => before.state === 'bad' || after.state === 'bad';

@@ -26,13 +26,17 @@ export interface TrialReadings {
   readonly isPartOfRecovery: boolean;
   readonly secondFault: Statement | null;
   /** An outage of a dependency around the plan, whose end may be what brought the work back. */
-  readonly passedOutage: Statement | null;
+  readonly outage: Statement | null;
+  /** The plan is an undo, and its experiment could not tell whether it helps. */
+  readonly isUndoUndecided: boolean;
   readonly hasFaultReturned: boolean;
   /** The requests or tasks of the changed workloads themselves. */
   readonly targetWork: Health;
   /** The rates of a workload that was hurt show good work. */
   readonly hasRateRecovered: boolean;
+  /** A fault in the plan's application that began before the plan and goes on, and one that has begun since. */
   readonly lastingFault: Statement | null;
+  readonly laterFault: Statement | null;
 }
 
 /** How a plan would end now. */

@@ -283,7 +283,7 @@ const hadNoDependencyOutage = ofEachChange(({ targetId, atMs }, given) => {
   const outage = dependencyOutageSince(given, given.knowledge, given.workloadIds, atMs);
   return outage === null
     ? met(phrase('no dependency of {0} has failed since the change'), targetId)
-    : unmet(phrase('a dependency of {0} has failed since the change: {1}'), targetId, outage);
+    : unmet(phrase('a dependency of {0} has failed since the change: {1}'), targetId, outage.why);
 });
 
 /** A dependency's fault explains the harm as well as the change does, even if that fault has ended. */
