@@ -172,14 +172,16 @@ const deletionsOf = ({ topology }: AnalysisContext) =>
     .filter(({ verb, ended }) => verb === 'deleted' && !ended)
     .flatMap(({ workloadIds, atMs }) => workloadIds.flatMap((id) => (topology.workloads.has(id) ? [] : { id, atMs })));
 
-const isDeleted = (context: AnalysisContext, id: string): boolean => deletionsOf(context).some((gone) => gone.id === id);
+const isDeleted = (context: AnalysisContext, id: string): boolean =>
+  deletionsOf(context).some((gone) => gone.id === id);
 
 /** The workload of a server's application that was deleted just as the requests to that server stopped. Its edges went with it. */
 function deletedClientOf(context: AnalysisContext, id: string, { kind, sinceMs }: StoppedActivity): string | undefined {
   if (kind === 'usage' || !isRequestKind(kind)) return undefined;
   const application = applicationOf(context.monitor, id);
   return deletionsOf(context).find(
-    (gone) => Math.abs(gone.atMs - sinceMs) <= starvesWithinMs && applicationOf(context.monitor, gone.id) === application,
+    (gone) =>
+      Math.abs(gone.atMs - sinceMs) <= starvesWithinMs && applicationOf(context.monitor, gone.id) === application,
   )?.id;
 }
 

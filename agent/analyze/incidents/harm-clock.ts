@@ -1,6 +1,8 @@
 import type { IncidentId } from '../../../model/entity.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
+import type { ServiceScope } from '../services/readings.ts';
 import type { HarmSpan, IncidentRegistry, TrackedIncident } from './incident-registry.ts';
+import { workloadsOf } from './lost-work.ts';
 import { sameFaultMs } from './timing.ts';
 
 /**
@@ -11,11 +13,14 @@ import { sameFaultMs } from './timing.ts';
  */
 export function continueHarm(
   { cases, recentHarm }: IncidentRegistry,
-  { incident: { id, workloadIds = [] }, harmSinceMs }: TrackedIncident,
+  { incident: { id }, signals, harmSinceMs }: TrackedIncident,
   foundSinceMs: number,
-  nowMs: number,
+  scope: ServiceScope,
 ): number {
-  for (const [otherId, { untilMs }] of recentHarm) if (Math.abs(nowMs - untilMs) > sameFaultMs) recentHarm.delete(otherId);
+  const { nowMs } = scope;
+  const workloadIds = workloadsOf(scope, [...signals.values()]);
+  for (const [otherId, { untilMs }] of recentHarm)
+    if (Math.abs(nowMs - untilMs) > sameFaultMs) recentHarm.delete(otherId);
   const isContinued = ([otherId, span]: [IncidentId, HarmSpan]): boolean =>
     foundSinceMs - span.untilMs <= steadyMsMin &&
     cases.get(otherId)?.harmSinceMs == null &&

@@ -155,7 +155,7 @@ function updateHarm(registry: IncidentRegistry, scope: ServiceScope, signals: re
       tracked,
       own.flatMap((signal) => raised.get(signal.id) ?? []),
     );
-    tracked.harmSinceMs = sinceMs === null ? null : continueHarm(registry, tracked, sinceMs, nowMs);
+    tracked.harmSinceMs = sinceMs === null ? null : continueHarm(registry, tracked, sinceMs, scope);
     tracked.harmCheckedAtMs = nowMs;
     if (hasLasted(tracked)) tracked.incident = withSeverityAtLeast(tracked.incident, 2, nowMs);
   }

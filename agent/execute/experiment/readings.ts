@@ -15,8 +15,8 @@ import { isMostWorkLost } from '../../analyze/slis/bad-work.ts';
 import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import type { ExecutionContext, ExecutionTransitionContext } from '../execution.ts';
-import { outageAround, workBetween } from '../judge/outage.ts';
-import { failingAveragesOf } from '../judge/trial-work.ts';
+import { outageAround } from '../judge/outage.ts';
+import { failingAveragesOf, workBetween } from '../judge/trial-work.ts';
 import type { ExperimentReading, WorkSample } from './compare.ts';
 
 /** Without a health check, a replica counts as ready before it listens, and its callers fail meanwhile. */
@@ -160,7 +160,9 @@ export function readExperiment(
     down: { before: down, tried: failed.length, control: control.filter((replica) => isDown(replica, nowMs)).length },
     watchedMs: nowMs - sinceMs,
     outage: outage?.why ?? null,
-    workAfterOutage: outage ? baselinesAfterOutage(scope, workloads, experiment, outage, servesFromMs).map(sampleOf) : [],
+    workAfterOutage: outage
+      ? baselinesAfterOutage(scope, workloads, experiment, outage, servesFromMs).map(sampleOf)
+      : [],
     isLoginInDoubt: !isCanary && restoresLogin(execution.plan) && workloads.some(isBehind),
   };
 }

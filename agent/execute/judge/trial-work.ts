@@ -1,13 +1,12 @@
-import { badRatioOf, type Sli } from '../../../model/telemetry/sli.ts';
+import { badRatioOf, type Sli, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
 import { failedStepsOf, isStillFailing, slisBeside } from '../../analyze/slis/bad-work.ts';
 import { isAveraged, rateSliOf } from '../../analyze/slis/rate-slis.ts';
-import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
+import { isWorkSucceeding, readSli, type SliReading, workStepsOf } from '../../analyze/slis/read-sli.ts';
 import type { SliChange } from '../../analyze/slis/sli-change.ts';
-import { workBetween } from './outage.ts';
 import type { TrialGoal } from './trial-goal.ts';
 
 /** One SLI of a plan's applications, before the plan and since its change took effect. */
@@ -39,6 +38,23 @@ function readSinceFailuresEnded(scope: ServiceScope, reading: SliReading): SliRe
   if (reading.reason !== 'failing' || isStillFailing(scope, reading)) return null;
   const { sli, usual } = reading;
   return readSli(scope, sli, { sinceMs: failedStepsOf(scope, reading).at(-1)?.toMs ?? scope.nowMs, usual });
+}
+
+/**
+ * How the work went between the end of a dependency's outage and a plan. The failures of that outage would hide the harm
+ * that the plan does. The first of these steps may still hold some of them, and the last may hold the plan's downtime, so
+ * the best one stands for the time between.
+ */
+export function workBetween(
+  scope: ServiceScope,
+  sli: Sli,
+  outageUntilMs: number,
+  planAtMs: number,
+): WorkCounts | undefined {
+  const [best] = workStepsOf(scope, sli)
+    .filter((step) => step.toMs >= outageUntilMs && step.fromMs <= planAtMs && step.good > 0)
+    .sort((a, b) => badRatioOf(a) - badRatioOf(b));
+  return best && { good: best.good, bad: best.bad };
 }
 
 /**
@@ -81,7 +97,13 @@ export function readTrialWork(
     const wasStarved = before.reason === 'stalled' && calleeIds.includes(sli.workloadId);
     const hadRecovered = recovered !== null;
     const work = followsOutage ? workBetween(scope, sli, outageUntilMs, fixedAtMs) : undefined;
-    return { before: { ...(recovered ?? before), ...(work && { work, counts: work }) }, after, isServed: served.includes(sli), wasStarved, hadRecovered };
+    return {
+      before: { ...(recovered ?? before), ...(work && { work, counts: work }) },
+      after,
+      isServed: served.includes(sli),
+      wasStarved,
+      hadRecovered,
+    };
   });
   const isWeakEnough = goal.restsOnText && !slis.some(({ before }) => before.state === 'bad' && before.sli.isTrusted);
   const hasBeenBad = ({ before, after }: SliChange) => before.state === 'bad' || after.state === 'bad';

@@ -31,7 +31,12 @@ test("a rollback just after a broker's outage is not counted as the repair", () 
 });
 
 test.each([
-  ['an unattended undo that is taken back pages at once', 'autonomous/slow-api/before-frozen-redis', /(\d+)s paged/, 125],
+  [
+    'an unattended undo that is taken back pages at once',
+    'autonomous/slow-api/before-frozen-redis',
+    /(\d+)s paged/,
+    125,
+  ],
   ['a second fault pages after the first has ended', 'ask/failing-workers/before-slow-dependency', /(\d+)s paged/, 200],
   ['a later fault ends a verification', 'ask/failing-workers/before-frozen-database', /inconclusive (\d+)s/, 200],
 ])('%s', { timeout: 120_000 }, async (_, name, row, withinS) => {
