@@ -3,6 +3,7 @@ import { redactText } from '../agent/knowledge/redact.ts';
 import type { Config } from '../config/config.ts';
 import { noAids } from '../investigate/tools/reading-aids.ts';
 import { bindTranslatorToLanguage } from '../model/messages/language.ts';
+import { withoutColourCodes } from '../model/strings/colour-codes.ts';
 import type { EngineQueryResult } from '../views/agent-api.ts';
 import {
   type ConfiguredIntegration,
@@ -52,7 +53,8 @@ export function createIntegrationQueryRunner(
         question.ask(entry.settings, subject, { ...context, signal }, t),
       );
       // Redact the joined text, because a private key spans several lines.
-      const lines = output.length === 0 ? [] : redactText(aids.nameAddresses(output.join('\n'))).split('\n');
+      const lines =
+        output.length === 0 ? [] : redactText(aids.nameAddresses(withoutColourCodes(output.join('\n')))).split('\n');
       return { lines: lines.slice(-linesMax).map((line) => line.slice(0, lineCharsMax)), problem: null };
     } catch (error) {
       return { lines: [], problem: redactText((error as Error).message) };

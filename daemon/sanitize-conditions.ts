@@ -7,6 +7,7 @@ import { redactName } from '../model/secrets/in-names.ts';
 import { secrecyOf } from '../model/secrets/names.ts';
 import type { Statement } from '../model/statement.ts';
 import { isStatement } from '../model/statement.ts';
+import { withoutColourCodes } from '../model/strings/colour-codes.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { isValidCondition } from './validate-observations.ts';
 
@@ -78,8 +79,7 @@ const cleaned = memoizeWeak((condition: Condition): Condition | null => {
 });
 
 function oneLine(text: string, charsMax: number): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal colours are what is removed
-  const plain = text.replace(/\u001b\[[\d;]*m/g, '').replace(/\s+/g, ' ');
+  const plain = withoutColourCodes(text).replace(/\s+/g, ' ');
   return escapeForDisplay(plain, charsMax);
 }
 

@@ -3,6 +3,7 @@ import { isSameData, withUnchangedFields } from '../../model/collections/same-da
 import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { InventoryObservation, LogLine, Observation, SpanRecord } from '../../model/observation.ts';
+import { withoutColourCodes } from '../../model/strings/colour-codes.ts';
 import type { TrustLevel, UnverifiedSource } from '../../model/telemetry/trust.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { withAgentIds } from './agent-ids.ts';
@@ -138,7 +139,8 @@ function dropSupersededSeries(monitor: Monitor, observations: readonly Observati
   evictSeries(monitor.series, superseded);
 }
 
-function ingestLine(monitor: Monitor, line: LogLine, trust: TrustLevel, nowMs: number): void {
+function ingestLine(monitor: Monitor, written: LogLine, trust: TrustLevel, nowMs: number): void {
+  const line = written.text.includes('\u001b') ? { ...written, text: withoutColourCodes(written.text) } : written;
   if (line.pastFromMs !== undefined) {
     monitor.logHistory.add(line, monitor.observedInventory, nowMs);
     return;

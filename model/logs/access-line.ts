@@ -1,3 +1,4 @@
+import { withoutColourCodes } from '../strings/colour-codes.ts';
 import { noAnswerStatus } from '../telemetry/results.ts';
 
 /** What a server's log line says of a request: that it began, how it was answered, or both. */
@@ -114,8 +115,7 @@ export function parseAccessLine(event: string): AccessLine | undefined {
 function messageLineOf(event: string): string {
   const { head, tail } = charsMax;
   const ends = event.length > head + tail ? event.slice(0, head) + event.slice(-tail) : event;
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
-  const lines = ends.replace(/\u001b\[[\d;]*m/g, '').split('\n');
+  const lines = withoutColourCodes(ends).split('\n');
   const [first = ''] = lines;
   return first.endsWith('Microsoft.AspNetCore.Hosting.Diagnostics[2]') ? (lines.at(-1) ?? '') : first;
 }

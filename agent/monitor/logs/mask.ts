@@ -1,3 +1,4 @@
+import { withoutColourCodes } from '../../../model/strings/colour-codes.ts';
 import { type LogValuePatterns, logValuePatterns } from './value-patterns.ts';
 
 /** Placeholder for a variable part of a log template. */
@@ -11,15 +12,13 @@ export const maxLogLineLength = 4000;
  * and Chinese put no space after a value (`35건`), so their characters end a word too.
  */
 const tokenPattern = /[^\s,;=|"'[\]{}()<>«»“”„\u3000-\ud7af\uff00-\uffef]+/g;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: that is how a colour begins
-const colours = /\u001b\[[\d;]*m/g;
 
 /**
  * Masks values recognizable by their syntax: numbers, addresses, identifiers, paths, booleans, dates. Some rules are
  * those used to correct the published templates (Khan, Shin, Bianculli and Briand, ICSE 2022).
  */
 export function maskLogLine(text: string, forms = logValuePatterns): string {
-  const phrased = maskPhrases(headOf(text.slice(0, maxLogLineLength).replace(colours, '')), forms);
+  const phrased = maskPhrases(headOf(withoutColourCodes(text.slice(0, maxLogLineLength))), forms);
   return collapse(
     phrased.replace(tokenPattern, (word, at: number) => {
       const isCall = phrased[at + word.length] === '(' && /\b[A-Za-z_]\w*$/.test(word);

@@ -6,6 +6,7 @@ import type { Inventory } from '../../../model/inventory.ts';
 import { commonLogFormat } from '../../../model/logs/client-noise.ts';
 import { type TimedLine, withoutQuotedData } from '../../../model/logs/error-lines.ts';
 import type { LogLine } from '../../../model/observation.ts';
+import { withoutColourCodes } from '../../../model/strings/colour-codes.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import { indexInventory } from '../inventory-index.ts';
 import { ErrorLog } from './error-log.ts';
@@ -95,8 +96,7 @@ export class ProgramLogs {
     const owner: EntityRef = instance ? { kind: 'workload', id: instance.workloadId } : entity;
     const log = this.#logOf(owner, Math.max(beganAtMs, instance?.startedAtMs ?? 0));
     if (log === undefined) return;
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
-    const text = line.text.slice(0, lineCharsMax).replace(/\u001b\[[\d;]*m/g, '');
+    const text = withoutColourCodes(line.text.slice(0, lineCharsMax));
     const timed = { atMs: Math.min(line.observedAtMs, nowMs), text, writer: line.entity };
     log.seenAtMs = nowMs;
     // An engine that samples logs judges their errors itself, since it can also read how they began.

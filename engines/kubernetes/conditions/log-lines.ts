@@ -3,6 +3,7 @@ import type { LogCause } from '../../../model/conditions/user-cause.ts';
 import { errorLinesOf, logTemplateOf } from '../../../model/logs/error-lines.ts';
 import type { LogLine } from '../../../model/observation.ts';
 import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
+import { withoutColourCodes } from '../../../model/strings/colour-codes.ts';
 import { truncateMiddle } from './field-paths.ts';
 import type { ContainerLogRequest, LogExcerpt, LogExcerptLine, LogOpening } from './snapshot.ts';
 
@@ -15,8 +16,7 @@ const limits = { errors: 30, last: 4, lineLength: 320, scannedLength: 2_000 } as
 export function timedLinesOf(text: string): (LogExcerptLine & Pick<LogLine, 'request'>)[] {
   return text.split('\n').flatMap((line) => {
     const [, time = '', rest = ''] = /^(\d{4}-\S+) (.*)/.exec(line.slice(0, limits.scannedLength)) ?? [];
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
-    const plain = rest.replace(/\u001b\[[\d;]*m/g, '').trim();
+    const plain = withoutColourCodes(rest).trim();
     if (plain === '') return [];
     const request = requestBeforeCut(line.slice(time.length + 1), limits.scannedLength - time.length - 1);
     return { atMs: Date.parse(time), text: plain, ...request };
