@@ -1,5 +1,6 @@
 import { settingsOf, withReplicas } from '../../model/actions.ts';
 import { lastingChangeOf, type OutstandingChange } from '../../model/changes/outstanding-change.ts';
+import type { ChangeTrait } from '../../model/changes/recorded-change.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
 import type { ControlRecord } from '../../model/record.ts';
@@ -13,6 +14,8 @@ import { type ChangeWatch, changeControlRecord, type GiveBackContext } from './s
 /** An inventory shows an action if it was taken this long after the answer. */
 const settleMs = 10_000;
 const goneAfterMs = hourMs;
+/** These change only through a deploy, whereas limits and replicas can also be set in place. */
+const deployTraits: readonly ChangeTrait[] = ['version', 'program', 'setting'];
 
 /** The running plan that sets the value of a change, if any. */
 export const runningPlanOn = ({ agent }: GiveBackContext, { key }: OutstandingChange) =>
@@ -35,6 +38,8 @@ export function reconcileChange(
   if (drift === 'declared') return end(phrase('the source of {0} now has the change'));
   if (lastingChangeOf(spec) === undefined && drift !== undefined)
     return drift === 'pending' ? null : end(phrase('{0} no longer has the value that the agent set'));
+  if (drift === undefined && wasDeployedSince(context, change))
+    return end(phrase('{0} has been deployed again since the repair'));
   if (!isInInventory(spec.target, topology.inventory)) {
     // The owner may not have answered since the agent started.
     const listers = monitor.integrations.filter(
@@ -71,6 +76,21 @@ function driftOf({ agent, topology }: GiveBackContext, { source, spec, decisionI
         action.state !== 'refused' && action.spec.name === spec.name && isSameEntity(action.spec.target, spec.target),
     );
   return topology.inventory.drifts?.findLast(({ actionId }) => actionId === last?.id)?.state;
+}
+
+/** Where the integration cannot compare a repair with its source, the owner's next deploy has either kept or undone it. */
+function wasDeployedSince(
+  { topology }: GiveBackContext,
+  { class: kind, source, spec, changedAtMs }: OutstandingChange,
+) {
+  if (kind !== 'manual' || source?.reverts !== 'at-deploy') return false;
+  return (topology.inventory.recordedChanges ?? []).some(
+    ({ isOwn, atMs, entity, traits }) =>
+      !isOwn &&
+      atMs > changedAtMs &&
+      isSameEntity(entity, spec.target) &&
+      traits.some((trait) => deployTraits.includes(trait)),
+  );
 }
 
 function mayBeInForce({ topology }: GiveBackContext, { spec }: OutstandingChange): boolean {

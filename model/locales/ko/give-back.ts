@@ -3,6 +3,7 @@ export const giveBackTexts: Readonly<Record<string, string>> = {
   'the agent has no such outstanding change on {0}': '{0}에는 에이전트의 해당 미반환 변경이 없음',
   'it gives back what {0} changed': '{0}의 변경을 반환함',
   '{0} is contained, or suspected of an intrusion': '{0}: 봉쇄 중이거나 침입이 의심됨',
+  '{0} has been deployed again since the repair': '{0}이(가) 복구 이후 다시 배포됨',
   '{0} no longer has the value that the agent set': '{0}의 값이 에이전트가 설정한 값과 다름',
   'it does not lead back to what the owner of {0} declared': '{0}의 소유자가 선언한 값으로 돌아가는 변경이 아님',
   '{0} was changed before the upgrade, and its owner may rely on that':

@@ -42,3 +42,18 @@ test.each([
     event,
   );
 });
+
+test.each([
+  ['a later deploy', { traits: ['setting'] }, 'change-ended'],
+  ['the deploy that was undone', { traits: ['setting'], atMs: 0 }, undefined],
+  ['a later scale-out', { traits: ['replicas'] }, undefined],
+  ['a change by the agent', { traits: ['setting'], isOwn: true }, undefined],
+])('where no drift is reported, %s decides whether a repair is still outstanding', (_, change, event) => {
+  const knowledge = knowledgeOf(recordsOf(done.rollback));
+  const [repair] = outstandingChanges(knowledge);
+  const recorded = { entity: repair!.spec.target, atMs: repair!.changedAtMs + 1, ...change };
+  const inventory = clusterWith({ worker: { version: 'v0' } }, { recordedChanges: [recorded as never] });
+  const agent = { knowledge, executions: { plans: () => [] }, monitor: { events: [], dataAgeMs: () => 0 } };
+  const context = { agent, topology: topologyOf(inventory), nowMs: noonMs };
+  expect(reconcileChange(context as never, repair!, { inForceAtMs: 0 } as never)?.event).toBe(event);
+});
