@@ -16,6 +16,7 @@ import {
   investigationRows,
   withInvestigation,
 } from './investigation.ts';
+import { type FaultLine, faultLines, faultLineText } from './reporting/faults.ts';
 import { type ReportSheet, reportHeadlineMarkdown, reportSectionsMarkdown } from './reporting/sheet.ts';
 import { unattendedSections } from './reporting/unattended.ts';
 import { approveCommandLine } from './situation/offers.ts';
@@ -33,6 +34,8 @@ export interface IncidentReportScope {
 export interface IncidentReport {
   readonly data: {
     readonly madeAtMs: number;
+    /** One entry for each fault. Empty in a report about a single incident. */
+    readonly faults: readonly FaultLine[];
     /** The unattended changes, and what is left to fix at the source. Empty in a report about a single incident. */
     readonly unattended: readonly AnswerPart[];
     readonly todo: readonly string[];
@@ -46,7 +49,7 @@ export interface IncidentReport {
 }
 
 /**
- * Builds a report with the changes and to-dos first and the evidence after it. Returns null if the requested incident is
+ * Builds a report: a line for each fault, the changes and to-dos, and then the evidence. Returns null if the requested incident is
  * unknown.
  */
 export function buildIncidentReport(
@@ -64,9 +67,20 @@ export function buildIncidentReport(
   const logins = only === null ? loginsSince(knowledge, fromMs) : null;
   const sections = incidents.map((view) => incidentSection(view, decisionsOf(knowledge, view), nowMs));
   const unattended = only === null ? unattendedSections(knowledge, fromMs) : [];
+  const faults =
+    only === null
+      ? faultLines(
+          knowledge,
+          incidents.map(({ id }) => id),
+          nowMs,
+        )
+      : [];
   const markdown = [
     `# ${t`Homeostat report`}`,
     t`Generated ${dateTimeText(nowMs)}; ${incidents.length} incidents.`,
+    ...(faults.length === 0
+      ? []
+      : [`## ${t`Faults`}`, faults.map((one) => `- ${faultLineText(one, inCode)}`).join('\n')]),
     ...reportSectionsMarkdown(unattended),
     ...(sheet === undefined
       ? [todoSection(todo(inCode), unattended.length > 0)]
@@ -76,7 +90,7 @@ export function buildIncidentReport(
     ...sections,
   ];
   return {
-    data: { madeAtMs: nowMs, unattended, todo: todo(verbatim), incidents, alerts, ...(logins && { logins }) },
+    data: { madeAtMs: nowMs, faults, unattended, todo: todo(verbatim), incidents, alerts, ...(logins && { logins }) },
     markdown: markdown.join('\n\n'),
   };
 }

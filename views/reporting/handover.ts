@@ -16,7 +16,7 @@ import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
 import { breaksNextReportRows } from '../breaks-next/text.ts';
 import { outstandingChangeRows } from '../outstanding.ts';
 import { nextStepsForOpenIncident, safeShellArgument } from '../query/next-steps.ts';
-import { incidentCauseText } from '../query/related-incidents.ts';
+import { incidentTitle } from '../situation/titles.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet, regionalLocale } from './sheet.ts';
 import { unattendedSections, unattendedSince } from './unattended.ts';
 
@@ -76,7 +76,7 @@ export function onCallHandoverReport(
         [phrase('Outstanding changes')]: outstanding,
         [phrase('Due before Monday')]: due,
         [phrase('Recently resolved')]: ended.slice(-endedMax).map((one) => ({
-          text: t`${incidentCauseText({ knowledge }, one)}; resolved after ${durationText(one.resolvedAtMs! - one.openedAtMs)}.`,
+          text: t`${incidentTitle(knowledge, one)}; resolved after ${durationText(one.resolvedAtMs! - one.openedAtMs)}.`,
           evidence: [one.id],
         })),
       }),
@@ -91,7 +91,7 @@ function openRow(knowledge: Knowledge, incident: Incident, nowMs: number): Answe
       ? t`It is ${words.term(incident.state)}`
       : t`Blocked by rule ${block.rule}: ${renderStatement(block.why)}`;
   return {
-    lead: `${incidentCauseText({ knowledge }, incident)}.`,
+    lead: `${incidentTitle(knowledge, incident)}.`,
     text: t`Severity ${incident.severity}, for ${durationText(nowMs - incident.openedAtMs)}. ${statusText.replace(/\.$/, '')}.`,
     evidence: [incident.id],
     command: nextStepsForOpenIncident({ knowledge, nowMs }, incident)[0]!.command,

@@ -13,12 +13,13 @@ import { investigationSection } from '../../../views/html/investigation-section.
 import type { ChartTone } from '../../../views/html/line-chart.ts';
 import { timelineChart } from '../../../views/html/timeline-chart.ts';
 import { type IncidentReport, loginCountsText } from '../../../views/report.ts';
+import { faultLineText } from '../../../views/reporting/faults.ts';
 import { reportSectionHtml } from '../../../views/reporting/sheet.ts';
 
 /** Renders the HTML report on incidents: a summary, a to-do list, and each incident's timeline. */
 export function incidentsReportHtml(
   knowledge: Knowledge,
-  { madeAtMs, unattended, todo, incidents, alerts, logins }: IncidentReport['data'],
+  { madeAtMs, faults, unattended, todo, incidents, alerts, logins }: IncidentReport['data'],
 ): string {
   const ids = new Set<string>(incidents.map(({ incident }) => incident.id));
   const timelines = incidentTimelines(knowledge, madeAtMs).filter(({ id }) => ids.has(id));
@@ -27,8 +28,12 @@ export function incidentsReportHtml(
     answer: headlineOf(timelines),
     figures: timelines.length === 0 ? [] : figuresOf(timelines, madeAtMs),
     body: [
+      ...listSection(
+        t`Faults`,
+        faults.map((fault) => faultLineText(fault)),
+      ),
       ...unattended.map(reportSectionHtml),
-      ...todoSection(todo),
+      ...listSection(t`To do`, todo),
       ...overview(timelines, madeAtMs),
       ...timelines.map((incidentTimeline) => incidentTimelineSection(incidentTimeline, null)),
       ...incidents.flatMap(({ id, investigation }) => investigationSection(investigation, id)),
@@ -68,9 +73,9 @@ function overview(timelines: readonly IncidentTimeline[], nowMs: number): Html[]
   return [timelineChart(incidentTimelineRows(timelines, nowMs), timelines[0]!.fromMs, endMs)];
 }
 
-function todoSection(todo: readonly string[]): Html[] {
-  if (todo.length === 0) return [];
-  return [html`<h2>${t`To do`}</h2><ol class="next">${todo.map((text) => html`<li><p>${text}</p></li>`)}</ol>`];
+function listSection(heading: string, texts: readonly string[]): Html[] {
+  if (texts.length === 0) return [];
+  return [html`<h2>${heading}</h2><ol class="next">${texts.map((text) => html`<li><p>${text}</p></li>`)}</ol>`];
 }
 
 /** Lists noisy alert rules, each with the suggested change. */

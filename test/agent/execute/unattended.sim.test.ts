@@ -42,7 +42,10 @@ test('an unattended rollback pages nobody, sends one notice, and leads the repor
     reportSheetMarkdown(onCallHandoverReport(knowledge, 'stack', 0, nowMs)),
   ];
   for (const report of reports) {
-    expect(report?.match(/^## .*/gm)?.slice(0, 2)).toEqual(['## Changed unattended', '## Still to fix at the source']);
+    expect(report?.match(/^## (?!Faults).*/gm)?.slice(0, 2)).toEqual([
+      '## Changed unattended',
+      '## Still to fix at the source',
+    ]);
     expect(report).toContain('deploy api');
   }
 });
