@@ -126,7 +126,7 @@ export class WebSessions {
     if (caller !== null && hasScope(caller, 'read'))
       return { personId: caller.personId, holder, untilMs: this.#clock.nowMs() + forMs };
     throw new HttpProblem(401, 'TOKEN_UNKNOWN', phrase('this link or token is not valid'), {
-      hint: phrase('run homeostat page for a new link'),
+      hint: phrase('run homeostat web for a new link'),
     });
   }
 

@@ -1,6 +1,7 @@
 import { Command, type CommanderError, Help, Option } from 'commander';
 import { version } from '../api/version.ts';
 import { t, translated } from '../model/messages/language.ts';
+import { hanging, padToWidth } from '../views/plain-text.ts';
 import {
   type CliCommandEntry,
   type CliOptionEntry,
@@ -9,7 +10,13 @@ import {
   langOption,
 } from './commands/entry.ts';
 import { cliCommands } from './commands/index.ts';
-import { gettingStartedCommands, helpGroupHeadings, helpGroupOf } from './help-groups.ts';
+import {
+  gettingStartedCommands,
+  helpGroupHeadings,
+  helpGroupOf,
+  relatedCommands,
+  specialistCommands,
+} from './help-groups.ts';
 import { type CliError, type CliHost, type CliOptions, usageError } from './io.ts';
 
 type CommandRunner = (entry: CliCommandEntry, args: string[], options: CliOptions) => Promise<void>;
@@ -57,9 +64,26 @@ function formatShortHelp(program: Command, help: Help): string {
   return Help.prototype.formatHelp.call(help, program, help);
 }
 
-/** `homeostat help --all` */
+/** `homeostat help --all` describes the commands of daily use, and names the others below them. */
 export function printAllCommands(program: Command): void {
-  program.configureHelp({ ...program.configureHelp(), formatHelp: Help.prototype.formatHelp }).outputHelp();
+  // Each command of such a group has a short form, which is listed.
+  const longForms = Object.keys(commandGroupDescriptions).filter((noun) =>
+    cliCommands.every(({ name, alias }) => !name.startsWith(`${noun} `) || (alias !== undefined && alias !== noun)),
+  );
+  const groups: (readonly [string, readonly string[]])[] = [
+    ...Object.entries(relatedCommands).map(([name, others]) => [t`Beside ${name}`, others] as const),
+    [t`To test the agent`, specialistCommands],
+    [t`Long forms`, longForms],
+  ];
+  const named = groups.flatMap(([, names]) => names);
+  const formatHelp = (command: Command, help: Help) => {
+    const described = help.visibleCommands(command).filter((one) => !named.includes(one.name()));
+    help.visibleCommands = () => described;
+    help.subcommandTerm = (one) => one.name();
+    const rows = groups.flatMap(([label, names]) => hanging(`  ${padToWidth(label, 19)}`, names.join(', '), 80));
+    return `${Help.prototype.formatHelp.call(help, command, help)}\n${[t`Other commands, each with its own --help:`, ...rows].join('\n')}\n`;
+  };
+  program.configureHelp({ ...program.configureHelp(), formatHelp }).outputHelp();
 }
 
 function nounCommand(noun: string, description: string, host: CliHost, perform: CommandRunner): Command {
@@ -100,6 +124,7 @@ function newCommand(name: string, host: CliHost): Command {
 
 function leafCommand(entry: CliCommandEntry, name: string, host: CliHost, perform: CommandRunner): Command {
   const command = newCommand(name, host).description(translated(entry.summary));
+  if (entry.formerVerb !== undefined) command.alias(entry.formerVerb);
   if (entry.args !== '') command.arguments(entry.args);
   for (const option of [...entry.options, ...globalCliOptions]) command.addOption(optionOf(option));
   if (entry.extraHelp !== undefined) command.addHelpText('after', () => `\n${entry.extraHelp!()}`);

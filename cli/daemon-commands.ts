@@ -1,7 +1,7 @@
 import type { CliCommandEntry } from './commands/entry.ts';
 
 const verbsByNoun: Readonly<Record<string, readonly string[]>> = {
-  agent: ['chat', 'page', 'pause', 'resume'],
+  agent: ['chat', 'web', 'pause', 'resume'],
   alert: ['review'],
   breaker: ['reset'],
   case: ['record'],

@@ -17,6 +17,15 @@ export const gettingStartedCommands = [
   'demo',
 ];
 
+/** Commands that `homeostat help --all` only names, each beside the command that most people need instead. */
+export const relatedCommands: Readonly<Record<string, readonly string[]>> = {
+  ask: ['chat', 'look', 'describe'],
+  pause: ['resume', 'mute', 'unmute', 'silence', 'unsilence', 'hold', 'release'],
+};
+
+/** Commands for testing and evaluating the agent itself, which `homeostat help --all` only names. */
+export const specialistCommands = ['chaos', 'backtest', 'case', 'transcript', 'models', 'shadow'];
+
 /** The headings of `homeostat help --all`, in order. */
 export const helpGroupHeadings = {
   first: phrase('Getting started:'),
@@ -61,7 +70,7 @@ const groupOfNoun: Readonly<Partial<Record<Noun, Group>>> = {
 /** Command aliases that `--help` lists under a different heading than their parent command. */
 const groupOfAlias: Readonly<Record<string, Group>> = {
   chat: 'investigate',
-  page: 'investigate',
+  web: 'investigate',
   resume: 'respond',
   replay: 'evaluate',
 };

@@ -147,6 +147,6 @@ function signInOptions({ oidc, url }: WebRequestInfo): Html {
   const provider =
     oidc &&
     html`<p><a id="provider" class="go" href="${new URL(`/page/sign-in?${next}`, oidc.pageUrl).href}">${t`Continue with single sign-on`}</a></p>`;
-  return html`${provider}<p>${t`For a sign-in link, run this on the host of the agent:`} <code>homeostat page</code></p>
+  return html`${provider}<p>${t`For a sign-in link, run this on the host of the agent:`} <code>homeostat web</code></p>
 <label>${t`Or enter a token`}<input type="password" name="secret" required autocomplete="off"></label>`;
 }

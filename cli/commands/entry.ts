@@ -10,6 +10,8 @@ export interface CliCommandEntry {
   readonly name: `${keyof typeof commandGroupDescriptions} ${string}`;
   /** One-word short form of the command. */
   readonly alias?: string;
+  /** An earlier name of the subcommand and of its short form, which goes on working. */
+  readonly formerVerb?: string;
   /** In commander's form: `<id>` is required, `[id]` optional, `<path...>` takes several. */
   readonly args: string;
   readonly summary: string;

@@ -34,11 +34,20 @@ test('without arguments, prints an introduction and the first commands to run', 
 
 test('the help lists every command once, by task, with those for getting started on top', async () => {
   const { stdout } = await bench.run('help --all');
-  const listed = [...stdout.slice(0, stdout.indexOf('Example:')).matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
+  const [described = '', named = ''] = stdout.split(/^Other commands.*|^Example:/m);
+  const listed = [
+    ...[...described.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name),
+    ...(named.replace(/^.{21}/gm, '').match(/[a-z]+/g) ?? []),
+  ];
   const all = new Set(['help', ...cliCommands.flatMap(({ name, alias }) => [name.split(' ')[0], alias ?? []].flat())]);
   expect(listed.toSorted()).toEqual([...all].toSorted());
   expect(listed.slice(0, gettingStartedCommands.length)).toEqual(gettingStartedCommands);
-  expect(stdout.match(/^[A-Z].*:$/gm)).toEqual(['Options:', ...Object.values(helpGroupHeadings), 'Example:']);
+  expect(stdout.match(/^[A-Z].*:$/gm)).toEqual([
+    'Options:',
+    ...Object.values(helpGroupHeadings),
+    expect.stringMatching(/^Other commands/),
+    'Example:',
+  ]);
   expect(helpGroupOf('new-short-form', 'incident')).toBe(helpGroupHeadings.respond);
   expect(helpGroupOf('new-noun', 'new-noun')).toBe(helpGroupHeadings.investigate);
 });
@@ -49,6 +58,10 @@ test('the short help lists scan and nine other commands, and a typo of any other
   expect(stdout).toContain(`${helpGroupHeadings.first}\n  scan `);
   expect(stdout).toContain('help --all');
   expect((await bench.run('bactest')).stderr).toContain('backtest');
+});
+
+test.each(['page', 'agent page', 'web', 'agent web'])('%s is the command of the web UI', async (name) => {
+  expect((await bench.run(`${name} --help`)).stdout).toContain('sign-in link');
 });
 
 test('a command group without a subcommand lists its subcommands', async () => {

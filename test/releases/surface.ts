@@ -59,6 +59,8 @@ function commandLines(section: string): string[] {
   const short = /for short `homeostat ([\w-]+)/.exec(section)?.[1];
   const flags = [...section.matchAll(/^\| `(?:-\w, )?(--[\w-]+)/gm)].map(([, flag]) => ` ${flag}`);
   const names = [section.split('\n')[0], ...(short === undefined ? [] : [short])];
+  const former = /^`([\w-]+)` is an alias of/m.exec(section)?.[1];
+  if (former !== undefined) names.push(...names.map((name) => name!.replace(/\S+$/, former)));
   return names.flatMap((name) => ['', ...flags].map((flag) => `command ${name}${flag}`));
 }
 

@@ -212,7 +212,7 @@ export type CommandName = (typeof commandTable)[number]['name'];
 
 /** The first words of the commands that only the CLI has. The other front ends refuse them by name. */
 export const cliOnlyCommands: readonly string[] = `agent alert alerts audit backtest breaker case chaos chat cluster
-  completion config decision demo describe doctor entity hosts init investigator look map mcp models page patch plan
+  completion config decision demo describe doctor entity hosts init investigator look map mcp models page patch plan web
   playbook profile record replay scan shadow shell source sources store transcript tui workload`.split(/\s+/);
 
 /** Likewise, where the first word is a command of the table. */

@@ -157,7 +157,7 @@ function afterRefresh() {
   }
 }
 
-/** Signs in with the ticket from `homeostat page`. It is in the URL fragment, which never reaches a server log. */
+/** Signs in with the ticket from `homeostat web`. It is in the URL fragment, which never reaches a server log. */
 async function redeemTicket() {
   const secret = new URLSearchParams(location.hash.slice(1)).get('ticket');
   if (secret === null) return;

@@ -1,5 +1,14 @@
-import { phrase } from '../../../model/messages/language.ts';
+import { phrase, t } from '../../../model/messages/language.ts';
 import { type CliCommandEntry, columnsOption, reasonCliOption, watchOptions } from '../entry.ts';
+
+const waysToHoldBack = () =>
+  [
+    t`Four commands hold the agent back:`,
+    `  pause             ${t`no new repairs anywhere; pages go on (ends with resume)`}`,
+    `  hold ENTITY       ${t`no repairs of one entity; pages go on (ends with release)`}`,
+    `  mute INCIDENT     ${t`no pages for it; repairs go on (ends with unmute)`}`,
+    `  silence INCIDENT  ${t`neither pages nor repairs for it (ends with unsilence)`}`,
+  ].join('\n');
 
 export const controlCommands: readonly CliCommandEntry[] = [
   {
@@ -71,6 +80,7 @@ export const controlCommands: readonly CliCommandEntry[] = [
     args: '<incident>',
     summary: phrase('Stop pages and remediation for an incident for a while; mute stops pages only'),
     options: [['--for <duration>', phrase('how long, such as 2h')], reasonCliOption],
+    extraHelp: waysToHoldBack,
     example: 'homeostat silence INC-0042 --for 2h --why "known, fix is on its way"',
     load: async () => (await import('./control.ts')).silenceCommand,
   },
@@ -89,6 +99,7 @@ export const controlCommands: readonly CliCommandEntry[] = [
     args: '<incident>',
     summary: phrase('Mute the pages of an incident for a while; remediation continues'),
     options: [['--for <duration>', phrase('how long, such as 2h')], reasonCliOption],
+    extraHelp: waysToHoldBack,
     example: 'homeostat mute INC-0042 --for 2h --why "known, fix is on its way"',
     load: async () => (await import('./control.ts')).muteCommand,
   },
@@ -111,6 +122,7 @@ export const controlCommands: readonly CliCommandEntry[] = [
       ['--state-dir <dir>', phrase('with --now: the state directory of the agent; needs no configuration')],
       reasonCliOption,
     ],
+    extraHelp: waysToHoldBack,
     example: 'homeostat pause "database move"',
     load: async () => (await import('./control.ts')).pauseCommand,
   },
@@ -129,6 +141,7 @@ export const controlCommands: readonly CliCommandEntry[] = [
     args: '<entity>',
     summary: phrase('Block actions on an entity for a while; monitoring continues'),
     options: [['--for <duration>', phrase('how long, such as 2h')], reasonCliOption],
+    extraHelp: waysToHoldBack,
     example: 'homeostat hold add worker-3 --for 2h --why "debugging"',
     load: async () => (await import('./control.ts')).holdCommand,
   },

@@ -3,12 +3,13 @@ import type { CliCommandEntry } from '../entry.ts';
 
 export const webCommands: readonly CliCommandEntry[] = [
   {
-    name: 'agent page',
-    alias: 'page',
+    name: 'agent web',
+    alias: 'web',
+    formerVerb: 'page',
     args: '',
     summary: phrase('Print a sign-in link for the web UI'),
     options: [],
-    example: 'homeostat page',
-    load: async () => (await import('./page.ts')).webSignInCommand,
+    example: 'homeostat web',
+    load: async () => (await import('./web.ts')).webSignInCommand,
   },
 ];

@@ -5,7 +5,7 @@ import { noDaemonError, postToDaemon, responseBodyOrThrow } from '../../daemon-c
 import { type CliIo, exitCodes, printResult } from '../../io.ts';
 
 /**
- * `homeostat page`. Does not open a browser, because other users of the machine could read the link from the process's
+ * `homeostat web`. Does not open a browser, because other users of the machine could read the link from the process's
  * arguments.
  */
 export async function webSignInCommand(io: CliIo): Promise<number> {
