@@ -24,6 +24,7 @@ import { rolloutOfApproval } from '../approvals.ts';
 import { decisionState } from '../decision.ts';
 import { otherOptionsOf } from '../options.ts';
 import { rolloutApprovalSummary } from '../rollout-text.ts';
+import { awaitsProof } from './awaits-proof.ts';
 import { helpsText, restoredGroups, sparedMsOf, withoutOutdatedRehearsal } from './benefit.ts';
 import { faultKey } from './causes.ts';
 import { chartOf, roughDuration } from './chart.ts';
@@ -133,7 +134,7 @@ export function stepOfDecision(sources: SituationSources, decision: Decision): N
     severity: incident?.severity ?? 4,
     ...progress,
     needsYou:
-      progress.state === 'approval' ||
+      (progress.state === 'approval' && !awaitsProof(decision.verdict, sources.nowMs - plan.atMs)) ||
       (isStuck &&
         needsPerson(sources, incident, sparedMsOf(plan) > 0 || blocks.some(({ ruleToAdd }) => ruleToAdd !== null))),
     title: rollout ? rolloutApprovalSummary(rollout) : planTitle(plan),
@@ -163,6 +164,8 @@ function progressOf(decision: Decision, blocks: readonly StepBlock[], sources: S
         stateText: t`needs another approver, or approval.ownRequest: true in the policy`,
         untilMs: null,
       };
+    if (awaitsProof(verdict, nowMs - plan.atMs))
+      return { state: 'approval', stateText: t`runs alone once it is proven`, untilMs };
     const left = roughDuration(untilMs - nowMs);
     const stateText =
       sources.mayUse?.(approveCommandLine(plan)) === false

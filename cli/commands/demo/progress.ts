@@ -10,6 +10,7 @@ import { sloLossText } from '../../../views/html/loss-bars.ts';
 import { outcomeLabel } from '../../../views/outcome-reason.ts';
 import { journalRecordText, progressLine, rehearsalText } from '../../../views/record-line.ts';
 import { causeText, completedActionText } from '../../../views/short-descriptions.ts';
+import { awaitsProof } from '../../../views/situation/awaits-proof.ts';
 import { planTitle } from '../../../views/situation/titles.ts';
 
 type Listener = (record: AgentRecord) => void;
@@ -95,7 +96,8 @@ function decisionPrinter(print: Print): Listener {
       if (waits || (givesBack && record.effect === 'auto') || verdicts.get(id) === record.effect) return;
       if (!verdicts.has(id)) print({ type: 'plan', atMs }, `${id} ${planTitle(plan)}; ${planNote(plan)}`);
       verdicts.set(id, record.effect);
-      print(record, journalRecordText(record));
+      const isEarly = awaitsProof(record, atMs - plan.atMs);
+      print(record, isEarly ? `${id} ${t`runs alone once it is proven`}` : journalRecordText(record));
     }
   };
 }

@@ -23,7 +23,7 @@ import type { DemoComparison } from './comparison.ts';
 import { demoIncidentChart } from './incident-chart.ts';
 import { morningHeading, morningReport } from './morning.ts';
 import { programFor, stepsAfterDemo, type UserShell } from './next-command.ts';
-import { baselineNote, clockText, type DemoStory, demoCaption, demoStories } from './stories.ts';
+import { baselineNote, clockText, type DemoStory, demoCaption, demoStories, sloTimeNote } from './stories.ts';
 
 /**
  * The demo's HTML report: a one-sentence summary, the SLO violation time that the agent prevented, and how each
@@ -40,15 +40,16 @@ export function demoReportHtml(night: DemoComparison, userShell: UserShell): str
   const hours = [world.startMs, world.endMs].map(clockText).join(t` to `);
   return renderHtmlReport({
     crumbs: [t`${world.clusterId}, simulated`, date, `${hours} UTC`],
-    answer: t`SLO time lost on a scripted night: ${sloLossText(night.scored.sloMsLost)}.`,
-    beside: `${t`With ordinary automation`}: ${sloLossText(night.reactive.sloMsLost)}. ${t`Without the agent: ${sloLossText(night.scored.sloMsLostNoAgent)}.`}`,
+    answer: t`On a scripted night, orders failed or were late for ${lossText(night.scored.sloMsLost)}.`,
+    beside: `${t`With ordinary automation`}: ${lossText(night.reactive.sloMsLost)}. ${t`Without the agent: ${lossText(night.scored.sloMsLostNoAgent)}.`}`,
     figures: figuresOf(night, stories),
     body: [
       nightTimeline(night, timelines),
-      html`<p><small>${demoCaption(night.preset)} ${baselineNote(night)}</small></p>`,
+      html`<p><small>${demoCaption(night.preset)} ${sloTimeNote()} ${baselineNote(night)}</small></p>`,
       ...stories.map(storySection),
       html`<h2>${morningHeading()}</h2><p>${morning.answer}</p>`,
       ...morning.parts.map(reportSectionHtml),
+      html`<p><small>${t`The incidents below show what the agent measured itself. It counts an SLO on errors as missed only while its budget burns fast enough to page, so its lost time can be lower than the simulator's.`}</small></p>`,
       ...timelines.map((incidentTimeline) =>
         incidentTimelineSection(incidentTimeline, demoIncidentChart(incidentTimeline, night)),
       ),
@@ -57,6 +58,9 @@ export function demoReportHtml(night: DemoComparison, userShell: UserShell): str
     ],
   });
 }
+
+/** No-break spaces keep a duration in the headline on one line. */
+const lossText = (ms: number): string => durationText(ms).replaceAll(' ', '\u00a0');
 
 function storySection({ atMs, title, script, agent, automation, sloMsLost }: DemoStory): Html {
   const rows = [
@@ -67,10 +71,10 @@ function storySection({ atMs, title, script, agent, automation, sloMsLost }: Dem
   return html`<section class="story"><h2>${title}</h2><p>${clockText(atMs)}: ${script}</p>${htmlTable([t`Who`, t`What it did`, t`SLO time lost`], rows)}</section>`;
 }
 
-function figuresOf({ scored, reactive }: DemoComparison, stories: readonly DemoStory[]): KeyFigure[] {
+function figuresOf({ scored, reactive, knowledge }: DemoComparison, stories: readonly DemoStory[]): KeyFigure[] {
   const [warningMs = null] = stories.flatMap(({ preventedAheadMs }) => preventedAheadMs ?? []);
   const { actions, needlessActions, harmfulActions } = scored;
-  const helped = scored.actionLog.filter(({ outcome }) => outcome === 'succeeded').length;
+  const confirmed = [...knowledge.decisions.values()].filter(({ outcome }) => outcome?.verifiedBy === 'work').length;
   return [
     {
       of: t`Added replica time`,
@@ -84,8 +88,8 @@ function figuresOf({ scored, reactive }: DemoComparison, stories: readonly DemoS
     },
     {
       of: t`Actions`,
-      value: t`${helped} of ${actions} helped`,
-      beside: t`${needlessActions} needless, ${harmfulActions} harmful`,
+      value: String(actions),
+      beside: `${t`${confirmed} confirmed by work`}, ${t`${needlessActions} needless, ${harmfulActions} harmful`}`,
     },
   ];
 }

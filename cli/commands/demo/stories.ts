@@ -138,6 +138,9 @@ function changesText(actions: readonly ActionGroundTruth[]): string {
 export const demoCaption = (preset: string): string =>
   t`A scripted night: the real agent runs a simulated shop under the preset ${preset}. We chose the faults; every result is measured. Nothing of yours is touched.`;
 
+export const sloTimeNote = (): string =>
+  t`SLO time lost is the time in which the shop refused orders, failed them or processed them late, added up over these three objectives.`;
+
 /** What a reader must know to judge the comparison. */
 export function baselineNote({ run }: DemoComparison): string {
   const lastsMs = run.world.scenario.faults.find(({ kind }) => kind === 'bad-deploy')?.lastsMs ?? null;

@@ -5,7 +5,7 @@ import { hanging, padToWidth } from '../../../views/plain-text.ts';
 import { tableText } from '../../table.ts';
 import type { DemoComparison } from './comparison.ts';
 import { morningHeading, morningLines } from './morning.ts';
-import { baselineNote, clockText, demoStories } from './stories.ts';
+import { baselineNote, clockText, demoStories, sloTimeNote } from './stories.ts';
 
 export const summaryWidth = 80;
 
@@ -23,9 +23,15 @@ export function demoSummaryLines(night: DemoComparison): string[] {
     title: t`The whole night`,
     sloMsLost: [scored.sloMsLost, reactive.sloMsLost, scored.sloMsLostNoAgent],
   };
+  // Both tables give the simulator's count of the lost time, since the agent's own can be lower.
+  const lostText = (atMs: number) => sloLossText(stories.findLast((story) => story.atMs <= atMs)?.sloMsLost[0] ?? 0);
   const claims = run.rows.flatMap(({ record }) =>
     record.type === 'outcome'
-      ? record.saidWas.map(({ said, was }) => [record.decisionId, renderStatement(said), renderStatement(was)])
+      ? record.saidWas.map(({ said, was }) => [
+          record.decisionId,
+          renderStatement(said),
+          was.code === 'slo-loss' ? lostText(record.atMs) : renderStatement(was),
+        ])
       : [],
   );
   const problems = run.world.truth.faults
@@ -43,7 +49,7 @@ export function demoSummaryLines(night: DemoComparison): string[] {
       [41, 13, 13, 15],
     ),
     '',
-    ...hanging('', baselineNote(night), summaryWidth),
+    ...hanging('', `${sloTimeNote()} ${baselineNote(night)}`, summaryWidth),
     '',
     ...labelled(
       t`actions`,

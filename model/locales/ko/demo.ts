@@ -27,6 +27,13 @@ export const demoTexts: Readonly<Record<string, string>> = {
   'What it did': '한 일',
   '{0} ({1} needless, {2} harmful); automation {3}': '{0}건(불필요 {1}건, 유해 {2}건), 자동화는 {3}건',
   '{0} added; automation {1}': '{0}, 자동화는 {1}',
+  'On a scripted night, orders failed or were late for {0}.':
+    '시나리오로 만든 밤 동안 주문이 실패하거나 지연된 시간은 {0}입니다.',
+  "The incidents below show what the agent measured itself. It counts an SLO on errors as missed only while its budget burns fast enough to page, so its lost time can be lower than the simulator's.":
+    '아래 인시던트는 에이전트가 직접 측정한 값입니다. 에이전트는 오류 예산이 호출할 만큼 빠르게 소진되는 동안만 오류 SLO 위반으로 계산하므로, 손실 시간이 시뮬레이터보다 적을 수 있습니다.',
+  '{0} confirmed by work': '작업으로 확인 {0}건',
+  'SLO time lost is the time in which the shop refused orders, failed them or processed them late, added up over these three objectives.':
+    'SLO 손실 시간은 상점이 주문을 거부하거나, 처리에 실패하거나, 늦게 처리한 시간을 세 목표에 걸쳐 합한 값입니다.',
   'Added replica time': '추가 레플리카 시간',
   'Now a real incident.': '이제 실제 인시던트를 살펴보세요.',
   'We deployed a bad setting to a real Compose stack. Its recording plays with no server:':
@@ -62,7 +69,6 @@ export const demoTexts: Readonly<Record<string, string>> = {
     '{0} 비정상 종료. AI 어시스턴트가 다른 브로커의 재시작을 제안합니다.',
   "The morning's report": '아침 보고서',
   'The whole night': '밤 전체',
-  'SLO time lost on a scripted night: {0}.': '각본이 있는 밤의 SLO 손실 시간: {0}.',
   'before orders would have been late': '주문 처리가 늦어지기 전',
   'A scripted night: the real agent runs a simulated shop under the preset {0}. We chose the faults; every result is measured. Nothing of yours is touched.':
     '각본이 있는 밤입니다. 실제 에이전트가 {0} 프리셋으로 가상의 쇼핑몰을 운영합니다. 장애는 저희가 골랐고, 결과는 모두 측정값입니다. 사용자의 시스템은 건드리지 않습니다.',
