@@ -29,6 +29,7 @@ import { mergeValidatedLlmReply } from './questions/check-reply.ts';
 import { finalAnswer, interimAnswer, rulesLackAnswer } from './questions/combine-answers.ts';
 import type { LiveQueries } from './questions/direct/query.ts';
 import { parseQuestion } from './questions/parse-question.ts';
+import { presentStateOf, withPresentState } from './questions/present-state.ts';
 import { plannedToolCalls, ruleBasedAnswer } from './questions/rule-based-answer.ts';
 import { simulatedDirectReply } from './simulate.ts';
 import { callTool, type ToolSources } from './tools/call-tool.ts';
@@ -203,9 +204,11 @@ export class Investigations implements Investigator {
     for (const call of plannedToolCalls(context, focus)) await look(call, 'rules');
     const ruled = ruleBasedAnswer(context, focus, looks);
     const modelLeads = rulesLackAnswer(ruled, direct, focus);
+    const present = presentStateOf({ slots, focus, ruled, direct, looks }, context, this.#agentApi.live?.() ?? null);
 
     const { number, allowed } = this.#reserveBudget(consultant, conversation, context.nowMs);
-    if (typeof allowed !== 'string') onProgress({ type: 'rules', answer: interimAnswer(ruled, direct, modelLeads) });
+    if (typeof allowed !== 'string')
+      onProgress({ type: 'rules', answer: withPresentState(interimAnswer(ruled, direct, modelLeads), present) });
     const signal = AbortSignal.any([this.#closing.signal, ...(asked.signal ? [asked.signal] : [])]);
     const brief = { question, ruled, looks, earlier, look, isBlind: this.#options.isBlind === true };
     const { reply, steps, spent } =
@@ -217,24 +220,14 @@ export class Investigations implements Investigator {
     const exchange = consultant && { model: consultant.access.model, playbooks, reply };
     const checked = exchange === null ? ruled : mergeValidatedLlmReply({ ...exchange, ruled, looks });
     const answer = {
-      ...finalAnswer(checked, direct, modelLeads),
+      ...withPresentState(finalAnswer(checked, direct, modelLeads), present),
       id: number === null ? null : `Q-${number}`,
       tokens: spent.tokens,
       cost: spent.cost,
     };
 
-    const transcript = {
-      atMs: context.nowMs,
-      question,
-      focus,
-      looks,
-      ruled,
-      direct,
-      modelLeads,
-      exchange,
-      steps,
-      answer,
-    };
+    const findings = { looks, ruled, direct, present, modelLeads };
+    const transcript = { atMs: context.nowMs, question, focus, ...findings, exchange, steps, answer };
     if (number !== null) this.store.end(number, spent, transcript);
     for (const listener of this.#listeners) listener(transcript);
     onProgress({ type: 'answer', answer });

@@ -3,6 +3,7 @@ import * as cluster from './direct/cluster-facts.ts';
 import * as history from './direct/history.ts';
 import * as measurements from './direct/measurements.ts';
 import * as outlook from './direct/outlook.ts';
+import { answerWhyPaged } from './direct/paging.ts';
 import { unknownAnswer } from './direct/query.ts';
 import { answerLoadChange, answerSimulatedLoss, answerSlowdown } from './direct/simulated.ts';
 import * as state from './direct/state.ts';
@@ -49,6 +50,12 @@ export const intents: readonly Intent[] = [
     pattern:
       /\b(who|anyone|anybody|someone|somebody) (has )?(approved?|reject(ed)?|denied|declined|refused)\b|누가.*(승인|거절|거부)(했|한)/,
     recorded: history.answerWhoAnswered,
+  },
+  {
+    name: 'why-paged',
+    pattern:
+      /\b(why|how come)\b.*\b(paged|paging|notified|alerted|woken|(no|a|any|the) (notifications?|alerts?)|(no|get a|got a|send a|get any) pages?|(not|you) (page|notify|alert|wake))\b|왜.*(호출|알림)(이|을|은)? ?(안|않|없|못|하지|되지|오지)/,
+    recorded: answerWhyPaged,
   },
   {
     name: 'who-paged',

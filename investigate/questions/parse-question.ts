@@ -10,6 +10,7 @@ import { relatedIncidents } from '../../views/query/related-incidents.ts';
 import { findIncidentByReference } from '../tools/run-tool.ts';
 import { intents } from './intents.ts';
 import { questionSubject } from './question-subject.ts';
+import { isOutageWord } from './question-words.ts';
 import { type QuestionSlots, readSlots } from './slots.ts';
 
 /**
@@ -32,7 +33,7 @@ function focusOf(
   before: QuestionFocus | null,
 ): QuestionFocus {
   const language = answerLanguage(question);
-  const named = namedIn(question, slots, context);
+  let named = namedIn(question, slots, context);
   const rest = question.replace(named?.name ?? '', '').toLowerCase();
   const wants =
     intents.find(({ tool, pattern, keywords = pattern }) => tool !== undefined && keywords?.test(rest))?.tool ?? null;
@@ -45,10 +46,11 @@ function focusOf(
       : { ...nothing, incidentId: incident.id };
   }
   if (slots.unclear?.name === slots.namespace) return { ...nothing, unclear: slots.unclear };
+  const subjectName = named?.name;
   const strange =
     /\b(dns|tls|api|database|network|ingress)\b/.exec(rest)?.[0] ??
     slots.unknownWords
-      .filter((word) => word !== named?.name)
+      .filter((word) => !isOutageWord(word) && word !== subjectName)
       .slice(0, 3)
       .join(', ');
   const unmatched = strange !== '' && { unmatched: strange };
@@ -60,6 +62,8 @@ function focusOf(
       ...(!isGeneral && { isLoose: true }),
       ...aboutNamespace(context, named.name, wants),
     };
+  // "Why is the site down?" is about the application, unless something is really called `site`.
+  if (named !== null && named.found.length === 0 && isOutageWord(named.name)) named = null;
   if (named !== null && named.found.length !== 1)
     return { ...nothing, unclear: { name: named.name, candidates: named.found.map(entityKey) } };
   const isFollowUp = named === null && before !== null && !isGeneral;

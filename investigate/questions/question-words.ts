@@ -30,7 +30,7 @@ const stems = new Set(
   help best priority attention input urgent succeed successful outcome result outstanding left leave remain change touch modify push ship
   happen die lose lost loss disappear survive tolerate afford outage blast radius impact affect depend customer user client people notice
   slo sla objective target budget meet met miss breach violate burn track incident alert open active ongoing severity severe serious
-  leader lead primary quorum sync in-sync owner team responsible page acknowledge ack notify call on-call oncall
+  leader lead primary quorum sync in-sync owner team responsible page acknowledge ack notify notification wake woke woken send sent receive call on-call oncall
   memory mem ram rss oom cpu processor busy load utilization utilisation disk storage space volume free full fill exhaust limit hit reach
   backlog depth deep lag behind size length big large small high low top peak maximum max minimum average avg worst worse better heavy rank
   old new young age uptime freshness delay late stale latency response slow fast error rate redeliver redelivery traffic incoming arrive ingest
@@ -47,6 +47,12 @@ const correctable = 'backlog memory latency restart rollback version quorum thro
 export function correctedWord(word: string): string | undefined {
   return correctable.find((one) => editDistance(word, one) === 1);
 }
+
+/** How people describe an outage without naming a component. Such a word casts no doubt on the open incident. */
+export const isOutageWord = (word: string): boolean =>
+  /^(sites?|websites?|webapp|applications?|pages?|http|[45](\d\d|xx)s?|(return|throw|giv|show|load|tim|process)(e|ed|ing|s)?|timeouts?|gateway|internal|unreachable|unresponsive|tasks?|visitors?|complain(s|ing|ts)?)$/i.test(
+    word,
+  );
 
 const generalKoreanSubject =
   /^(지금|현재|이제|아직|오늘|전체|전부|모두|모든|우리|어느|어떤|무슨|다$|[이그저뭐왜너]|클러스터|시스템|서비스|서버|노드|파드|인스턴스|워크로드|큐|에이전트|상태|상황|배포|승인|쿼럼|인시던트)/;

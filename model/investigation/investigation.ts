@@ -76,6 +76,8 @@ export interface InvestigationAnswer {
   readonly understood: boolean;
   /** A one-sentence answer. It is the model's, and says so, only if the rules have none. */
   readonly answer: string;
+  /** The open incident that the question is, or may be, about. It is never sent to a model. */
+  readonly summary?: AnswerSummary;
   readonly claims: readonly CitedSentence[];
   /** Tools whose empty result is itself informative, such as no preceding change or no similar incident. */
   readonly foundNothing: readonly ToolName[];
@@ -105,4 +107,12 @@ export type InvestigationProgress =
   | { readonly type: 'rules' | 'answer'; readonly answer: InvestigationAnswer };
 
 /** Replaces the investigator's findings. It may name people and quote the policy, so it never goes to a model. */
+/** An incident's summary, as `status` shows it. */
+export interface AnswerSummary {
+  readonly incidentId: string;
+  readonly rows: readonly { readonly label: string; readonly text: string }[];
+  /** The question named nothing that the agent knows, so front ends show the summary without the rules' findings. */
+  readonly standsAlone?: true;
+}
+
 export type DirectReply = Pick<InvestigationAnswer, 'understood' | 'answer' | 'claims' | 'nextSteps' | 'sure'>;

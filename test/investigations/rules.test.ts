@@ -64,7 +64,7 @@ test('a stale snapshot is not reported as the current state', async () => {
 
 test.each<[ToolCall, RegExp]>([
   [{ tool: 'events', entity: 'worker' }, /08:06:00 worker workload.deployed/],
-  [{ tool: 'inventory' }, /broker: 3 of 3 are healthy/],
+  [{ tool: 'inventory' }, /broker: 3 of 3 are ready/],
   [{ tool: 'playbooks', incident: 'INC-1' }, /bad-deploy/],
   [{ tool: 'logs', entity: 'worker-1' }, /processed batch \d+.*newest of 5 /],
   [{ tool: 'logs', entity: 'worker-1', search: 'BATCH' }, /processed batch \d/],

@@ -1,8 +1,12 @@
 import { diagnosisConfidenceMin } from '../../model/incident.ts';
-import type { InvestigationAnswer, InvestigationProgress } from '../../model/investigation/investigation.ts';
+import type {
+  AnswerSummary,
+  InvestigationAnswer,
+  InvestigationProgress,
+} from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import type { DisplayLanguage } from '../../model/messages/language.ts';
-import { currentDisplayLanguage, inLanguage, translated } from '../../model/messages/language.ts';
+import { currentDisplayLanguage, inLanguage, t, translated } from '../../model/messages/language.ts';
 import { failureSparkline } from '../breaks-next/sparkline.ts';
 import type { UpcomingFailureChart } from '../breaks-next/types.ts';
 
@@ -52,9 +56,20 @@ export function answerClaimSections({
   );
 }
 
+const summarySection = ({ incidentId, rows }: AnswerSummary): AnswerPart => ({
+  heading: t`Summary of ${incidentId}`,
+  rows: rows.map(({ label, text }, index) => ({
+    ...(rows[index - 1]?.label !== label && { lead: `${label}:` }),
+    text,
+  })),
+});
+
 export function answerParts(answer: InvestigationAnswer): AnswerPart[] {
-  return inLanguage(answer.language, () => [
-    ...answerClaimSections(answer),
+  const { summary, claims, language } = answer;
+  const shown = summary?.standsAlone ? claims.filter(({ from }) => from === 'model') : claims;
+  return inLanguage(language, () => [
+    ...(summary ? [summarySection(summary)] : []),
+    ...answerClaimSections({ claims: shown, language }),
     { heading: translated(words.headings.sure), rows: confidenceLines(answer).map((text) => ({ text })) },
     { heading: translated(words.headings.next), rows: answer.nextSteps },
   ]).filter(({ rows }) => rows.length > 0);

@@ -40,7 +40,17 @@ export interface InvestigationTranscript extends Pick<LlmExchange, 'ruled'> {
   readonly steps: readonly LlmRequestStep[];
   /** The rules had no answer, so that of the model came first. */
   readonly modelLeads?: boolean;
+  readonly present?: PresentState;
   readonly answer: InvestigationAnswer;
+}
+
+/** What is added to an answer about the present state of the cluster. */
+export interface PresentState extends Partial<Pick<InvestigationAnswer, 'summary' | 'nextSteps'>> {
+  /** Sentences around the answer. */
+  readonly before?: string;
+  readonly after?: string;
+  /** The answer rests on an incident that is over, or on work that is not measured. */
+  readonly isUnsure?: true;
 }
 
 /** Answers questions for the front ends. Read-only: it cannot submit commands to the agent. */

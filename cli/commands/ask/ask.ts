@@ -28,6 +28,13 @@ import {
 } from '../../io.ts';
 
 export async function askCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
+  if (args.length === 0 && io.ask !== null) return (await import('../chat/chat.ts')).chatCommand(io);
+  if (args.length === 0)
+    throw usageError(
+      'command line',
+      t`missing required argument '${'question'}'`,
+      `homeostat ask '${t`what should I do?`}'`,
+    );
   const config = loadConfig(io);
   const [text, model, follows] = [args.join(' '), textOption(options, 'model') ?? undefined, options.follow === true];
   let shown: InvestigationAnswer | null = null;
@@ -123,13 +130,11 @@ export async function replayLlmTranscriptCommand(io: CliIo, [id = '']: readonly 
     );
   const { mergeValidatedLlmReply } = await import('../../../investigate/questions/check-reply.ts');
   const { finalAnswer } = await import('../../../investigate/questions/combine-answers.ts');
+  const { withPresentState } = await import('../../../investigate/questions/present-state.ts');
   const { question, looks, ruled, direct, exchange, answer } = transcript;
+  const checked = exchange === null ? ruled : mergeValidatedLlmReply({ ...exchange, ruled, looks });
   const today = {
-    ...finalAnswer(
-      exchange === null ? ruled : mergeValidatedLlmReply({ ...exchange, ruled, looks }),
-      direct,
-      transcript.modelLeads,
-    ),
+    ...withPresentState(finalAnswer(checked, direct, transcript.modelLeads), transcript.present),
     id: answer.id,
     tokens: answer.tokens,
     cost: answer.cost,

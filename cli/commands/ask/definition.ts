@@ -16,13 +16,13 @@ export const askCommands: readonly CliCommandEntry[] = [
   {
     name: 'investigator ask',
     alias: 'ask',
-    args: '<question...>',
+    args: '[question...]',
     summary: phrase('Investigate a question, in English or Korean, and show the evidence'),
     options: [
       ['--follow', phrase('follow up on your last question')],
       ['--model <name>', phrase('none uses the rules only; default: the configured model')],
     ],
-    extraHelp: tools,
+    extraHelp: () => [t`Without a question, it starts a conversation, as homeostat chat does.`, tools()].join('\n\n'),
     example: 'homeostat ask "why is orders late?"',
     load: async () => (await import('./ask.ts')).askCommand,
   },

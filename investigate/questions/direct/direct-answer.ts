@@ -7,6 +7,7 @@ import { buildSituation } from '../../../views/situation/situation.ts';
 import { findIncidentByReference, unknownNameText } from '../../tools/run-tool.ts';
 import type { Intent } from '../intent.ts';
 import { intents } from '../intents.ts';
+import { isOutageWord } from '../question-words.ts';
 import { hasFreshInventory } from '../rule-based-answer.ts';
 import type { QuestionSlots } from '../slots.ts';
 import { type DirectAnswer, type LiveQueries, listText, type RecordQuery, unknownAnswer } from './query.ts';
@@ -78,7 +79,10 @@ function liveAnswer(intent: Intent, query: RecordQuery, live: LiveQueries | null
 }
 
 function refusalOf(intent: Intent | null, query: RecordQuery): DirectAnswer | null {
-  const { unclear, unknownWords, reference, text, backMs } = query;
+  const { unclear, reference, text, backMs } = query;
+  // "Is the site down?" asks about the whole application.
+  const isAboutOutage = intent?.name === 'health' || intent?.name === 'impact';
+  const unknownWords = query.unknownWords.filter((word) => !(isAboutOutage && isOutageWord(word)));
   if (intent !== null && unclear !== null)
     return unknownAnswer(
       unclear.candidates.length > 0

@@ -14,7 +14,7 @@ import { incidentCauseText, relatedIncidents } from '../../../views/query/relate
 import { proximityToQueriedEntity } from '../../../views/query/tool-scope.ts';
 import { roughDuration } from '../../../views/situation/chart.ts';
 import type { NextStep, SituationCause, SituationImpact } from '../../../views/situation/types.ts';
-import { unmeasuredIdsOf } from '../../../views/work/text.ts';
+import { sliCountsText, unmeasuredIdsOf, unmeasuredText } from '../../../views/work/text.ts';
 import { engineProblemsWithoutSignal } from '../../tools/record-tools.ts';
 import { findIncidentByReference } from '../../tools/run-tool.ts';
 import { healthyWords, unhealthyWords } from '../vocabulary.ts';
@@ -296,5 +296,12 @@ export function answerHealth(query: LiveQuery): DirectAnswer {
     );
   if (entities.some(isUnmeasured))
     return { answer: t`${subject} is running; its work is not measured${elsewhere}.`, details };
-  return { answer: t`${asksIfWell ? t`Yes: ` : ''}${subject} shows no fault${elsewhere}.`, details };
+  const own = query
+    .status()
+    .applications?.flatMap(({ slis }) => slis.filter(({ workloadId }) => workloadId === subject));
+  if (own?.[0] !== undefined && own[0].state !== 'good')
+    return { answer: t`${subject} is running; ${sliCountsText(own[0])}${elsewhere}.`, details };
+  const unseen = entities.length === 0 && query.namespace === null ? unmeasuredText(query.status()) : null;
+  const answer = t`${asksIfWell && unseen === null ? t`Yes: ` : ''}${subject} shows no fault${elsewhere}.`;
+  return { answer: unseen === null ? answer : `${answer} ${unseen}`, details };
 }

@@ -52,7 +52,7 @@ export const investigatorTexts = {
   dependsOn: (name: string, others: string) => t`${name} depends on ${others}`,
   quorum: (name: string, group: string, keeps: boolean) =>
     keeps ? t`without ${name}, ${group} keeps its quorum` : t`without ${name}, ${group} loses its quorum`,
-  members: (name: string, healthy: number, all: number) => t`${name}: ${healthy} of ${all} are healthy`,
+  members: (name: string, healthy: number, all: number) => t`${name}: ${healthy} of ${all} are ready`,
   series: (name: string, it: { now: string; first: string; low: string; high: string }, overMs: number) =>
     t`${name}: last ${it.now}, ${it.first} ${durationText(overMs)} ago; between ${it.low} and ${it.high}`,
 
@@ -91,7 +91,7 @@ export const investigatorTexts = {
     anomalies: phrase('Anomalies'),
     series: phrase('Measured'),
     inventory: phrase('State'),
-    map: phrase('What depends on it'),
+    map: phrase('Dependencies in both directions'),
     events: phrase('Events'),
     logs: phrase('Recent logs'),
     traces: phrase('Calls'),
