@@ -49,4 +49,10 @@ export const entityEndpoints = {
     summary: 'One entity: state, charts, changes, events, dependencies, incidents, holds and permitted actions',
     query: z.object({ entity: name.min(1) }),
   },
+  traffic: {
+    method: 'get',
+    path: '/v1/traffic',
+    scope: 'read',
+    summary: 'The rates, errors and latencies on the map: of up to 50 components, those with a symptom first',
+  },
 } as const;

@@ -21,6 +21,7 @@ import type { IncidentPage } from '../views/incident-page.ts';
 import type { IncidentRecording } from '../views/incident-recording.ts';
 import type { ApiInventoryView } from '../views/inventory.ts';
 import type { LogsView } from '../views/logs.ts';
+import type { TrafficView } from '../views/map/traffic.ts';
 import type { ModelsView } from '../views/models.ts';
 import type { Overview } from '../views/overview.ts';
 import type { PipelineView, StageView } from '../views/pipeline.ts';
@@ -76,6 +77,7 @@ export interface ApiResponseBodies {
   readonly measuredCluster: MeasuredCluster;
   readonly entities: EntityListView;
   readonly entity: EntityView;
+  readonly traffic: TrafficView;
   readonly pipeline: PipelineView;
   readonly impact: ImpactView;
   readonly describe: {

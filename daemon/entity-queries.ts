@@ -1,7 +1,5 @@
 import type { AgentState } from '../agent/agent-state.ts';
-import { vitalsAt } from '../agent/analyze/services/readings.ts';
 import { isInInventory } from '../agent/monitor/inventory-index.ts';
-import { topologyOf } from '../agent/monitor/topology.ts';
 import type { Clock } from '../agent/ports.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
@@ -12,7 +10,9 @@ import { entityView, permittedActions } from '../views/entities/entity.ts';
 import { entityListView } from '../views/entities/list.ts';
 import { entitySourcesOf } from '../views/entities/sources.ts';
 import type { PermittedAction } from '../views/entities/types.ts';
+import { tellingKeysOf, trafficView } from '../views/map/traffic.ts';
 import { measureCluster } from './measure-cluster.ts';
+import { measuredStatusOf } from './measured-status.ts';
 
 /** Front ends poll an entity, and each of its actions costs a run of the guard. */
 const verdictsReuseMs = 5_000;
@@ -22,7 +22,7 @@ export function entityQueries(
   agent: () => AgentState,
   inventory: () => Inventory | null,
   clock: Clock,
-): Pick<AgentApi, 'entities' | 'entity' | 'measuredCluster' | 'vitals' | 'changeChecks'> {
+): Pick<AgentApi, 'entities' | 'entity' | 'measuredCluster' | 'traffic' | 'changeChecks'> {
   const verdicts = new Map<string, PermittedAction[]>();
   let verdictsOf = '';
   const permittedOn = (entity: EntityRef, nowMs: number) => {
@@ -34,23 +34,27 @@ export function entityQueries(
     if (!verdicts.has(key)) verdicts.set(key, permittedActions(agent(), entity, nowMs));
     return verdicts.get(key)!;
   };
+  const sourcesOf = (seen: Inventory, nowMs: number) =>
+    entitySourcesOf(agent(), seen, nowMs, measuredStatusOf(agent(), nowMs).applications);
   return {
     measuredCluster: () => measureCluster(agent(), clock.nowMs()),
     changeChecks: () => agent().analysis.changeChecks.byChangeId,
-    vitals(workloadId) {
-      const { monitor } = agent();
-      const seen = monitor.observedInventory;
-      return seen && vitalsAt({ monitor, topology: topologyOf(seen), nowMs: clock.nowMs() }, workloadId);
+    traffic(keys) {
+      const seen = inventory();
+      const { monitor, knowledge } = agent();
+      return (
+        seen && trafficView({ monitor, inventory: seen, nowMs: clock.nowMs() }, keys ?? tellingKeysOf(seen, knowledge))
+      );
     },
     entities(query) {
       const seen = inventory();
-      return seen && entityListView(entitySourcesOf(agent(), seen, clock.nowMs()), query);
+      return seen && entityListView(sourcesOf(seen, clock.nowMs()), query);
     },
     entity(entity) {
       const [seen, nowMs] = [inventory(), clock.nowMs()];
       if (seen === null || !isInInventory(entity, seen)) return null;
       return {
-        ...entityView(agent(), entitySourcesOf(agent(), seen, nowMs), entity),
+        ...entityView(agent(), sourcesOf(seen, nowMs), entity),
         permitted: permittedOn(entity, nowMs),
       };
     },

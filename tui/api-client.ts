@@ -136,6 +136,7 @@ export function daemonViews(connection: DaemonConnection): ViewReader {
     entities: (query) => get('/v1/entities', query),
     entity: (entity) => get('/v1/entity', { entity }),
     brief: (id) => get(`/v1/incidents/${id}/brief`),
+    traffic: () => get('/v1/traffic'),
     incident: (id) => get(`/v1/incidents/${id}`),
     card: async (id) => (await get<{ card?: ApprovalCard }>(`/v1/decisions/${id}`))?.card ?? null,
   };

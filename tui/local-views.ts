@@ -9,6 +9,7 @@ import type { ViewReader } from './source.ts';
 export const localViews = (api: AgentApi): ViewReader => ({
   entities: async (query) => api.entities(query),
   brief: async (id) => api.brief(id as IncidentId, ownerReadAccess),
+  traffic: async () => api.traffic?.() ?? null,
   card: async (id) => approvalCardOf(api, id),
   async entity(key) {
     const inventory = api.inventory();

@@ -21,6 +21,7 @@ export async function readView(reader: ViewReader, request: ViewRequest): Promis
       const brief = await reader.brief?.(request.id);
       return brief ? { brief: brief.text } : { problem: t`the agent does not know ${request.id}` };
     }
+    if (request.kind === 'traffic') return { traffic: (await reader.traffic?.()) ?? null };
     if (request.kind === 'investigation') {
       const {
         briefing,

@@ -6,6 +6,7 @@ import type { ApprovalCard } from '../views/approval-card/types.ts';
 import type { EntityListQuery, EntityListView, EntityView } from '../views/entities/types.ts';
 import type { IncidentView } from '../views/incident.ts';
 import type { LogsView } from '../views/logs.ts';
+import type { TrafficView } from '../views/map/traffic.ts';
 import type { PolicyMatrixView } from '../views/policy-matrix.ts';
 import type { UiSnapshot } from './view-model/ui-snapshot.ts';
 
@@ -13,6 +14,8 @@ import type { UiSnapshot } from './view-model/ui-snapshot.ts';
 export interface ViewReader {
   entities(query: EntityListQuery): Promise<EntityListView | null>;
   entity(key: string): Promise<EntityView | null>;
+  /** The rates on the map. */
+  traffic?(): Promise<TrafficView | null>;
   card(id: DecisionId): Promise<ApprovalCard | null>;
   brief?(id: string): Promise<Brief | null>;
   /** What the journal does not hold of an incident. Absent in the demo. */

@@ -1,4 +1,3 @@
-import type { Vitals } from '../agent/analyze/services/readings.ts';
 import type { LiveExplainResult, PolicyQuestion } from '../agent/guard/policy-analysis/explain-live.ts';
 import type { AgentGroup } from '../agent/integration.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
@@ -26,6 +25,7 @@ import type { Investigator } from './answers/investigator.ts';
 import type { EntityListQuery, EntityListView, EntityView } from './entities/types.ts';
 import type { FleetView } from './fleet/fleet.ts';
 import type { IncidentRecording } from './incident-recording.ts';
+import type { TrafficView } from './map/traffic.ts';
 import type { NewLogLine } from './new-log-lines.ts';
 import type { PolicyMatrixView } from './policy-matrix.ts';
 import type { EngineQueryResult, QueryContext } from './query/query-context.ts';
@@ -140,8 +140,8 @@ export interface AgentApi {
   entity(entity: EntityRef): EntityView | null;
   /** Null before the first inventory. */
   measuredCluster(): MeasuredCluster | null;
-  /** A workload's current rate, errors and latency. Null before the first inventory. */
-  vitals?(workloadId: string): Vitals | null;
+  /** The rates on a map of the components with these keys, by default the most telling. Null before the first inventory. */
+  traffic?(keys?: readonly string[]): TrafficView | null;
   /** By the id of the recorded change. */
   changeChecks?(): ReadonlyMap<string, ChangeCheck>;
   pipeline(): Pipeline;

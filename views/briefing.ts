@@ -113,6 +113,12 @@ export function leadingBriefing(
   };
 }
 
+/** On a small screen, what to do comes directly after what is broken, and the explanation follows. */
+export function withActionAfterImpact(briefing: Briefing): Briefing {
+  const rank = ({ key }: BriefingRow) => (key === 'impact' ? 0 : key === 'next' ? 1 : 2);
+  return { ...briefing, rows: briefing.rows.toSorted((a, b) => rank(a) - rank(b)) };
+}
+
 /** What a leading briefing leaves unsaid. */
 export function restOfSituation(situation: Situation, briefing: Briefing | null | undefined): Situation {
   if (!briefing) return situation;

@@ -5,11 +5,12 @@ import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { SliStatus } from '../model/telemetry/application-work.ts';
 import { formatAction } from '../model/text.ts';
-import type { AgentStatus } from './agent-api.ts';
+import type { AgentApi, AgentStatus } from './agent-api.ts';
 import type { ApprovalView } from './approvals.ts';
 import { isWithinNotice, whatBreaksNext } from './breaks-next/breaks-next.ts';
 import type { UpcomingFailure } from './breaks-next/types.ts';
 import { type Briefing, leadingBriefing } from './briefing.ts';
+import type { EntityRow } from './entities/types.ts';
 import { type IncidentSummary, incidentsView } from './incident.ts';
 import { type AttentionItem, itemsNeedingOperator } from './needs-you.ts';
 import type { NewLogLine } from './new-log-lines.ts';
@@ -18,6 +19,7 @@ import { currentRolloutView, type RolloutView } from './rollout.ts';
 import { buildSituation } from './situation/situation.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from './situation/sources.ts';
 import type { Situation } from './situation/types.ts';
+import { overviewWorkloads } from './work/workloads.ts';
 
 /** How far back "last actions" looks, in ms. */
 const lastActionsMs = 24 * 3_600_000;
@@ -38,6 +40,8 @@ export interface Overview {
   readonly status: Rendered<AgentStatus>;
   /** Of all applications. Those without any are in `status.applications`. */
   readonly slis: readonly SliStatus[];
+  /** The workloads of the small applications, each with its work. Absent if there is none. */
+  readonly workloads?: readonly EntityRow[];
   /** Impact, causes and next steps. */
   readonly situation: Situation;
   /** Of the incident whose step helps most. Absent if none is open. */
@@ -62,14 +66,15 @@ export interface Overview {
 }
 
 export function overviewOf(
-  api: SituationApi,
+  api: SituationApi & Partial<Pick<AgentApi, 'entities'>>,
   nowMs?: number,
   logLinesOf?: (id: IncidentId) => readonly NewLogLine[],
 ): Overview {
   const sources = situationSourcesOf(api, nowMs);
   const overview = buildOverview(sources.knowledge, sources.status, sources.nowMs, sources);
   const briefing = leadingBriefing(sources, overview.situation, logLinesOf);
-  return { ...overview, ...(briefing && { briefing }) };
+  const workloads = overviewWorkloads(api, sources.status.applications);
+  return { ...overview, ...(briefing && { briefing }), ...(workloads.length > 0 && { workloads }) };
 }
 
 export function buildOverview(

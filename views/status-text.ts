@@ -3,14 +3,17 @@ import type { SliStatus } from '../model/telemetry/application-work.ts';
 import { countedText, durationText, formatTimeOfDay } from '../model/text.ts';
 import type { AgentResourceUsage } from './agent-api.ts';
 import { upcomingFailureHeadline } from './breaks-next/text.ts';
-import { restOfSituation } from './briefing.ts';
+import { restOfSituation, withActionAfterImpact } from './briefing.ts';
 import { briefingLines } from './briefing-text.ts';
+import { stateAndWorkText } from './entities/columns.ts';
+import type { EntityRow } from './entities/types.ts';
 import { investigationCauseLines } from './investigation.ts';
 import { workText } from './outcome-reason.ts';
 import { changeEndingText } from './outstanding.ts';
 import type { LastAction, Overview } from './overview.ts';
 import { columnLines, hanging, padToWidth } from './plain-text.ts';
 import { proposalApprovalWarnings } from './proposal.ts';
+import { safeShellArgument } from './query/next-steps.ts';
 import type { RolloutView } from './rollout.ts';
 import {
   hostUpdatesText,
@@ -22,31 +25,37 @@ import {
   rolloutWaveText,
 } from './rollout-text.ts';
 import { roughDuration } from './situation/chart.ts';
+import { isMinorProblem } from './situation/situation.ts';
 import { causeLines, idCells, impactText, otherOptionsOfStep, stepLines, type TextLayout } from './situation/text.ts';
 import type { NextStep } from './situation/types.ts';
-import { missingSliText, sliStateText, sliText, sliWarningTexts } from './work/text.ts';
+import { stringWidth } from './text-width.ts';
+import { missingSliText, sliStateText, sliText, sliWarningTexts, unmeasuredText } from './work/text.ts';
+import { shortNamer } from './work/workloads.ts';
 
 const impactsMax = 3;
 const rowsMax = 8;
 /** With more causes, their evidence would push the first step off a small screen. */
 const detailedCausesMax = 3;
 
-/** The output of `homeostat status`: the leading incident's briefing, then the rest. */
+/** The output of `homeostat status`: the leading incident with its next action, then the workloads and the rest. */
 export function statusText(view: Overview, layout: TextLayout, showsAll = false): string {
   const { status, situation, briefing, rollout } = view;
   const { impacts, causes, steps, agentProblems } = restOfSituation(situation, briefing);
   const { width } = layout;
-  const wrap = (texts: readonly string[] = [], mark = '') => texts.flatMap((text) => hanging(mark, text, width));
-  const problems = agentProblems
-    .filter(({ kind }) => kind !== 'policy')
-    .map(({ text, commands }) => [text, ...commands.map(({ cli }) => cli)].join('; '));
+  const wrap = (texts: readonly string[] = []) => texts.flatMap((text) => hanging('', text, width));
+  const problemLines = (isMinor: boolean) =>
+    agentProblems
+      .filter((problem) => problem.kind !== 'policy' && isMinorProblem(problem) === isMinor)
+      .flatMap(({ text, commands }) => hanging('! ', [text, ...commands.map(({ cli }) => cli)].join('; '), width));
   const investigated = view.openIncidents.flatMap(({ id, investigation }) =>
     investigation?.sharedWith ? [] : investigationCauseLines(investigation).map((line) => ({ id, line })),
   );
   const needs = steps.filter(({ needsYou }) => needsYou);
   return [
-    [...wrap([headLine(view)]), ...refusalLines(view), ...wrap(problems, '! ')],
-    situation.impacts.length + situation.causes.length === 0 ? [situation.headline] : leadingLines(view, layout),
+    [...wrap([headLine(view, showsAll ? Infinity : width)]), ...refusalLines(view), ...problemLines(false)],
+    situation.impacts.length + situation.causes.length === 0
+      ? [situation.headline]
+      : leadingLines(view, layout, showsAll),
     firstRows(
       impacts,
       (impact) => hanging(impact.level === 'critical' ? '■ ' : '▲ ', impactText(impact), width),
@@ -73,6 +82,7 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
         width,
       ),
     ),
+    problemLines(true),
     section(t`WORK`, workLines(view, width, showsAll)),
     rollout ? rolloutLines(rollout, width) : [],
     section(t`ALERTS FROM BEFORE THE START`, wrap(view.backgroundAlerts && [view.backgroundAlerts.join(', ')])),
@@ -108,15 +118,23 @@ function upcomingLines({ breaksNext = [], situation, briefing }: Overview, width
   return firstRows(rest, (row) => hanging('', upcomingFailureHeadline(row), width), 'forecast');
 }
 
-function leadingLines(view: Overview, { nowMs, width }: TextLayout): string[] {
+function leadingLines(view: Overview, { nowMs, width }: TextLayout, showsAll: boolean): string[] {
   const { briefing, openIncidents } = view;
   const incident = openIncidents.find(({ id }) => id === briefing?.incidentId);
   if (!briefing || !incident) return [];
   const needs = briefing.steps.filter(({ needsYou }) => needsYou).length;
   const age = t`open ${roughDuration(nowMs - incident.openedAtMs)}`;
+  // Beside a plan that only needs an approval, the other options would be noise.
+  const hidesOptions = (step: NextStep) => !showsAll && step.state === 'approval' && step.otherCommands?.some(Boolean);
+  const steps = briefing.steps.map((step) =>
+    hidesOptions(step)
+      ? { ...step, otherOptions: [t`other options: homeostat ${'status --all'}`], otherCommands: [] }
+      : step,
+  );
+  const shown = withActionAfterImpact({ ...briefing, steps });
   return [
     [incident.id, `SEV${incident.severity}`, age, ...(needs > 0 ? [t`NEEDS YOU (${needs})`] : [])].join('  '),
-    ...briefingLines(briefing, { width, blocksMax: 1, notesOf: (step) => notesOf(view, step) }),
+    ...briefingLines(shown, { width, blocksMax: 1, notesOf: (step) => notesOf(view, step) }),
   ];
 }
 
@@ -146,12 +164,19 @@ function changeSections({ holds, outstanding, lastActions }: Overview, { nowMs, 
   );
   const changes = firstRows(
     outstanding,
-    (one) =>
-      hanging(
+    (one) => [
+      ...hanging(
         `${one.decisionId}  `,
         `${t`${one.does} (for ${durationText(nowMs - one.sinceMs)})`}: ${one.reason}; ${changeEndingText(one)}`,
         width,
       ),
+      // A deploy that finds everything as declared replaces nothing, so the agent cannot see it.
+      ...(one.endsBy === 'operator' && !one.canGiveBack
+        ? [
+            `${' '.repeat(one.decisionId.length + 2)}${t`once that is done: homeostat ${`outstanding adopt ${safeShellArgument(one.id)}`}`}`,
+          ]
+        : []),
+    ],
     'outstanding ls',
   );
   const actions = firstRows(
@@ -176,8 +201,11 @@ function resultText(outcome: Pick<LastAction, 'result' | 'verifiedBy' | 'work'>)
   return [result, workText(outcome)].filter(Boolean).join('; ');
 }
 
-function workLines({ slis = [], status }: Overview, width: number, showsAll: boolean): string[] {
-  const missing = missingSliText(status.applications);
+/** Each workload of the small applications, and the SLIs of the others. */
+function workLines({ slis = [], workloads = [], status }: Overview, width: number, showsAll: boolean): string[] {
+  const listed = new Set(workloads.map(({ application }) => application));
+  const otherSlis = slis.filter(({ application }) => showsAll || !listed.has(application));
+  const unlisted = { ...status, applications: status.applications?.filter(({ name }) => !listed.has(name)) ?? [] };
   const linesOf = (sli: SliStatus) =>
     hanging(
       padToWidth(sliStateText(sli.state), idCells),
@@ -185,10 +213,28 @@ function workLines({ slis = [], status }: Overview, width: number, showsAll: boo
       width,
     );
   return [
-    ...firstRows(slis, linesOf, 'status --all', showsAll ? slis.length : rowsMax),
-    ...sliWarningTexts(slis).flatMap((warning) => hanging('', warning, width)),
-    ...(missing === null ? [] : hanging('', missing, width)),
+    ...workloadLines(workloads, width),
+    ...firstRows(otherSlis, linesOf, 'status --all', showsAll ? slis.length : rowsMax),
+    ...[...sliWarningTexts(slis), unmeasuredText(unlisted), missingSliText(status)].flatMap((text) =>
+      text === null ? [] : hanging('', text, width),
+    ),
   ];
+}
+
+const healthMarks = { critical: '■', warning: '▲', unknown: '?', ok: ' ' } as const;
+
+function workloadLines(workloads: readonly EntityRow[], width: number): string[] {
+  const shortName = shortNamer(workloads.map(({ application }) => application));
+  const nameCells = Math.max(...workloads.map(({ name }) => stringWidth(shortName(name))));
+  const readyOf = ({ ready }: EntityRow) => (ready ? `${ready.count}/${ready.of}` : '-');
+  const readyCells = Math.max(...workloads.map((row) => readyOf(row).length));
+  return workloads.flatMap((row) =>
+    hanging(
+      `${healthMarks[row.health]} ${padToWidth(shortName(row.name), nameCells)}  ${readyOf(row).padStart(readyCells)}  `,
+      stateAndWorkText(row),
+      width,
+    ),
+  );
 }
 
 function rolloutLines(rollout: RolloutView, width: number): string[] {
@@ -212,19 +258,21 @@ function rolloutLines(rollout: RolloutView, width: number): string[] {
   ];
 }
 
-function headLine({ status: agent }: Overview): string {
+/** The agent's own use of resources is left out if it would take a second line. */
+function headLine({ status: agent }: Overview, width: number): string {
   const ages = Object.entries(agent.dataAgeMs).map(
     ([source, ms]) => `${source} ${ms === null ? t`no data` : t`${durationText(ms)} old`}`,
   );
-  return [
+  const state = [
     agent.clusterId,
     term(agent.mode).toUpperCase(),
     t`policy ${agent.policyHash.slice(0, 12)}`,
     ages.join(', ') || t`no data`,
     ...Object.entries(agent.refused).flatMap(([source, counts]) => droppedText(source, counts) ?? []),
     ...(agent.stop === null && agent.paused === null ? [agent.holdsLease ? t`acting` : t`standing by`] : []),
-    ...(agent.own === null ? [] : [resourceUseText(agent.own)]),
   ].join(' | ');
+  const whole = agent.own === null ? state : `${state} | ${resourceUseText(agent.own)}`;
+  return stringWidth(whole) <= width ? whole : state;
 }
 
 /** The telemetry lost from a source, by reason. A duplicate of a more trusted source's series is no loss. */

@@ -116,6 +116,16 @@ describe('a log', () => {
     expect(list(typing(':logs worker-1\n', held)).rows).toEqual([]);
   });
 
+  test.each([
+    ['1:M 03 Jan 2027 08:19:06.123 * Ready to accept connections tcp', '1:M * Ready to accept connections tcp'],
+    ['[2027-01-03 08:19:06 +0000] [7] [INFO] Booting worker with pid: 7', '[7] [INFO] Booting worker with pid: 7'],
+    ['10.0.0.1 - - [03/Jan/2027:08:19:06 +0000] "GET /links" 500', '10.0.0.1 - - "GET /links" 500'],
+  ])('shows the whole message of %j in a row of 80 columns', async (line, message) => {
+    const ui = await receiveLogs(typing('jl'), [`2027-01-03T08:19:06.123456789Z ${line}`]);
+    const screen = screenText(uiSnapshot, ui, createTestView({ columns: 80, rows: 24 }));
+    expect(screen).toContain(`08:19:06  ${message}`);
+  });
+
   test('redacts secrets and escapes clipboard control sequences', async () => {
     const screen = screenText(
       uiSnapshot,

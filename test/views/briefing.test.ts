@@ -94,15 +94,15 @@ async function firstScreens(records: readonly AgentRecord[]): Promise<string[]> 
       .map(renderStatement)
       .join('\n')
       .replace(/\n(Diagnosis|Rule):.*/s, ''),
-    ...web.map((markup) => /<div class="situation">.*?<\/article>/s.exec(markup)?.[0] ?? ''),
+    ...web.map((markup) => /<div class="situation">.*?data-row=.*?<\/dl>/s.exec(markup)?.[0] ?? ''),
   ];
 }
 
-test('every front end gives the five answers in the same order, and names no rule', async () => {
+test('every front end gives the five answers, and names no rule', async () => {
   for (const screen of await firstScreens([...deniedRecords, blaming()])) {
-    expect(screen).toMatch(
-      /Impact.*Where.*worker-3 crashed.*Changed.*by ann.*8025.*8026.*Evidence.*(To do|needs you).*restart worker-3/is,
-    );
+    // `status` and the web UI put the action before the explanation.
+    expect(screen).toMatch(/Impact.*Where.*worker-3 crashed.*Changed.*by ann.*8025.*8026.*Evidence/is);
+    expect(screen).toMatch(/(To do|needs you).*restart worker-3/is);
     // The rule's id is also a word of its reason: "the cooldown is 10 min".
     expect(screen).not.toMatch(/(?<!the )cooldown/);
   }
@@ -217,7 +217,7 @@ test('a rollback beside a restart has its command and its risk, and is not said 
   const action = { name: 'workload.rollback', target: worker, params: { toVersion: 'v1' } } as const;
   const option = { steps: [{ action, undo: null }], risk: 'high', why: suspect.why, droppedBecause: null } as const;
   const agent = fakeAgent([...records, { type: 'options', incidentId: incident.id, atMs: startMs, options: [option] }]);
-  expect(statusOf(agent)).toMatch(/before a rollback: worker holds data.*a restart does not take it back/s);
+  expect(statusOf(agent)).toMatch(/a restart does not take it back.*before a rollback: worker holds data/s);
   expect(statusOf(agent)).toContain('$ homeostat plan propose INC-0001 --step workload.rollback:worker');
   expect(statusOf({ ...agent, mayUse: () => false })).not.toMatch(/no undo|plan propose/);
 });

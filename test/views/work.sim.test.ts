@@ -22,7 +22,7 @@ test('an outage shows its counts in status, on both first screens and in the pag
   });
   expect(status).toMatch(/^Impact +Work fails at nginx .*: \d+ of \d+ requests good$/m);
   expect(sentBy(watched, 'page')[0]?.text).toMatch(/^Impact: Work fails at nginx: \d+ of \d+ requests good/);
-  expect(tui()).toMatch(/work is bad.*\n bad +_+[▁-█]+ +nginx: .* C +C change\n.*Roll back api/s);
+  expect(tui()).toMatch(/work is bad.*Roll back api.*\n bad +_+[▁-█]+ +nginx: .* C +C change\n/s);
   expect(tui({ isPlain: true })).toContain('stack requests, BAD');
   expect(web.markup).toMatch(/<rect class="missed"[^>]* height="2\d"/);
   expect(JSON.stringify(mcpStatusSummary(overview))).not.toContain('nginx:requests');

@@ -27,11 +27,13 @@ function mapOf(faulty: string, query = {}): string {
     ),
     edges: links.map(([from, to]) => ({ kind: 'depends-on', from: ref(from), to: ref(to) })),
   };
-  const unmeasured = { demandPerS: NaN, durationMs: NaN, active: NaN, blocked: NaN, cpuRatio: NaN };
   const agent = {
     ...fakeAgent([{ ...incident, entity: ref(faulty) }]),
     inventory: () => stack,
-    vitals: () => ({ ...unmeasured, donePerS: 12, failedRatio: 0.4, tailMs: 900 }),
+    traffic: (keys: readonly string[] = []) => ({
+      components: keys.map((key) => ({ key, figures: ['12/s', '40 % errors'] })),
+      edges: [{ from: 'workload/nginx', to: 'workload/api', figures: ['7/s'] }],
+    }),
   };
   return mapScreen({
     ...situationSourcesOf(agent),
@@ -48,9 +50,11 @@ test('monitoring is hidden unless it is asked for or at fault', () => {
   expect(maps.map((markup) => markup.includes('db-exporter'))).toEqual([false, true, true]);
 });
 
-test('rate, errors and latency are shown from the fault up to where work enters', () => {
-  const measured = mapOf('db').matchAll(/aria-label="(\S+) [^"]*12\/s · 40\s% errors · p95 900\sms"/g);
-  expect([...measured].map(([, name]) => name).sort()).toEqual(['api', 'db', 'nginx', 'worker']);
+test('every box and edge shows the rates that are known, and the way to the fault is bold', () => {
+  const markup = mapOf('db');
+  expect(markup.match(/aria-label="\S+ [^"]*12\/s · 40 % errors"/g)).toHaveLength(6);
+  expect(markup.match(/<text class="flow"[^>]*>[^<]*/g)).toEqual([expect.stringContaining('7/s')]);
+  expect(markup.match(/<path class="fault"/g)).toHaveLength(4);
 });
 
 test('no edge runs through a box', () => {

@@ -1,5 +1,5 @@
 import { inLanguage, phrase, t } from '../../model/messages/language.ts';
-import { entityColumns, entityListTitle } from '../../views/entities/columns.ts';
+import { type EntityColumn, entityColumns, entityListTitle, stateAndWorkText } from '../../views/entities/columns.ts';
 import { healthRank } from '../../views/entities/health.ts';
 import type {
   EntityHealth,
@@ -8,11 +8,12 @@ import type {
   EntityRow,
   EntitySortKey,
 } from '../../views/entities/types.ts';
+import { shortNamer } from '../../views/work/workloads.ts';
 import { type Glyphs, sparkline } from './glyphs.ts';
 import { healthStateSymbol } from './health.ts';
 import { shownView } from './live-views.ts';
-import { type PanelRow, type TableCell, type TableColumn, type TuiPanel, tableCell } from './table.ts';
-import type { UiState } from './ui-state.ts';
+import { fittingWidth, type PanelRow, type TableCell, type TableColumn, type TuiPanel, tableCell } from './table.ts';
+import { currentRoute, type UiState } from './ui-state.ts';
 
 const healthStates = { critical: 'down', warning: 'warn', unknown: 'unknown', ok: 'ok' } as const;
 
@@ -21,8 +22,8 @@ const layouts: Record<EntitySortKey, Omit<TableColumn, 'title'> & { amount?(row:
   name: { width: 12, grow: true, priority: 0, cutAt: 'middle' },
   health: { width: 14, grow: true, priority: 0 },
   ready: { width: 3, priority: 1, amount: ({ ready }) => ready?.count ?? null },
-  cpu: { width: 4, priority: 1, amount: ({ cpuRatio }) => cpuRatio && cpuRatio * 100 },
-  memory: { width: 4, priority: 1, amount: ({ memoryBytes }) => memoryBytes && memoryBytes / 2 ** 20 },
+  cpu: { width: 4, priority: 2, amount: ({ cpuRatio }) => cpuRatio && cpuRatio * 100 },
+  memory: { width: 4, priority: 2, amount: ({ memoryBytes }) => memoryBytes && memoryBytes / 2 ** 20 },
   restarts: { width: 2, priority: 2, amount: (row) => row.restarts },
   age: { width: 4, priority: 4, amount: ({ ageMs }) => ageMs && ageMs / 60_000 },
   version: { width: 7, grow: true, priority: 3, cutAt: 'middle' },
@@ -36,12 +37,14 @@ export function entityStateCell(health: EntityHealth, text: string): TableCell {
   return tableCell(`${mark} ${text}`, style, healthRank(health));
 }
 
-/** The list of the current screen. */
+/** The list of the current screen. On the overview, it shows each workload's work beside its state. */
 export function liveListPanel(kind: EntityListKind, ui: UiState, glyphs: Glyphs): TuiPanel {
   const { list, problem } = shownView(ui);
   const none = { kind, rows: [], offset: 0, total: 0, unhealthy: 0, foldedHealthy: 0, namespaces: [] };
   return list
-    ? entityListPanel(list, glyphs)
+    ? currentRoute(ui).screen === 'overview'
+      ? workPanel(list, glyphs)
+      : entityListPanel(list, glyphs)
     : {
         ...entityListPanel(none, glyphs),
         title: entityListTitle(kind).toUpperCase(),
@@ -51,22 +54,45 @@ export function liveListPanel(kind: EntityListKind, ui: UiState, glyphs: Glyphs)
 
 /** A response is drawn many times, and can have thousands of rows. */
 const panels = new WeakMap<EntityListView, TuiPanel>();
+const workPanels = new WeakMap<EntityListView, TuiPanel>();
 
 export function entityListPanel(list: EntityListView, glyphs: Glyphs, parent: string | null = null): TuiPanel {
-  if (!panels.has(list)) panels.set(list, buildPanel(list, glyphs, parent));
+  if (!panels.has(list)) panels.set(list, buildPanel(list, glyphs, parent, entityColumns(list.kind)));
   return panels.get(list)!;
 }
 
-function buildPanel(list: EntityListView, glyphs: Glyphs, parent: string | null): TuiPanel {
+/** Names and work come first, and usage only as far as there is room. */
+function workPanel(list: EntityListView, glyphs: Glyphs): TuiPanel {
+  if (!workPanels.has(list)) {
+    const shortName = shortNamer(list.rows.map(({ application }) => application));
+    const texts: Partial<Record<EntitySortKey, EntityColumn['text']>> = {
+      name: ({ name }) => shortName(name),
+      health: stateAndWorkText,
+    };
+    const columns = entityColumns(list.kind).map((column) => ({ ...column, text: texts[column.key] ?? column.text }));
+    workPanels.set(list, buildPanel(list, glyphs, null, columns));
+  }
+  return workPanels.get(list)!;
+}
+
+/** These columns are as wide as their texts, up to a limit. One that does not fit is dropped rather than cut. */
+const wholeTextMax: Partial<Record<EntitySortKey, number>> = { name: 30, health: 51, version: 32 };
+
+function buildPanel(
+  list: EntityListView,
+  glyphs: Glyphs,
+  parent: string | null,
+  shared: readonly EntityColumn[],
+): TuiPanel {
   const { kind, total, foldedHealthy, unhealthy } = list;
-  const shared = entityColumns(kind);
-  const columns = inLanguage('en', () => entityColumns(kind)).map(
-    ({ key, label, isNumeric }): TableColumn => ({
-      ...layouts[key],
-      title: label,
-      align: isNumeric ? 'right' : 'left',
-    }),
-  );
+  const nameWidth = fittingWidth(list.rows.map(shared[0]!.text), wholeTextMax.name!);
+  const columns = inLanguage('en', () => entityColumns(kind)).map(({ key, label, isNumeric }, index): TableColumn => {
+    // Names and states are never dropped, so together they must fit a terminal of 80 columns.
+    const max = key === 'health' ? Math.min(wholeTextMax.health!, 68 - nameWidth) : wholeTextMax[key];
+    const texts = list.rows.map((row) => `${key === 'health' ? '.. ' : ''}${shared[index]!.text(row)}`);
+    const width = max === undefined ? layouts[key].width : fittingWidth(texts, max);
+    return { ...layouts[key], width, title: label, align: isNumeric ? 'right' : 'left' };
+  });
   const trendTitle = kind === 'queues' ? phrase('LAST 30 MIN') : phrase('CPU, 30 MIN');
   if (list.rows.some(({ trend }) => trend.length > 0))
     columns.push({ title: trendTitle, width: 15, priority: 6, isGraphic: true });
@@ -90,7 +116,7 @@ function buildPanel(list: EntityListView, glyphs: Glyphs, parent: string | null)
     const banner =
       unhealthy > rows.length
         ? t`${hidden} more, ${unhealthy - rows.length} of them unhealthy`
-        : t`${hidden} more, all healthy`;
+        : t`${hidden} more, none with a fault`;
     rows.push({
       id: 'folded',
       banner,

@@ -1,4 +1,5 @@
 import { t } from '../../model/messages/language.ts';
+import { sum } from '../../model/statistics.ts';
 import { askScreenLines } from './ask-screen.ts';
 import { auditPanels, auditScreenLines } from './audit-screen.ts';
 import { breadcrumbLines, completionsLine, headerSeparatorLine, keyHintsLine, tuiHeaderLine } from './bars.ts';
@@ -19,7 +20,7 @@ import { primaryKeyLabel } from './keymap.ts';
 import { logPanels, logScreenLines } from './log-screen.ts';
 import { clusterMapPanels, clusterMapScreenLines } from './map-screen.ts';
 import { incidentsPanel, overviewPanels } from './overview.ts';
-import { type FilteredSortedPanel, filterAndSortPanels, panelLines } from './panel-lines.ts';
+import { type FilteredSortedPanel, filterAndSortPanels, leastHeight, linesByPanel, panelLines } from './panel-lines.ts';
 import { planScreenLines } from './plan-screen.ts';
 import { policyScreenLines } from './policy-screen.ts';
 import { rowLabelLookup } from './row-entities.ts';
@@ -56,7 +57,7 @@ function rawPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDisplayOptions): 
     case 'audit':
       return auditPanels(snapshot);
     case 'logs':
-      return logPanels(ui);
+      return logPanels(ui, view);
     case 'fleet':
       return fleetPanels(snapshot);
     case 'moves':
@@ -151,11 +152,8 @@ function bodyLines(
 ): ScreenLine[] {
   const { screen, id } = currentRoute(ui);
   switch (screen) {
-    case 'overview': {
-      const impacts = situationLines(snapshot, view).slice(0, height / 2);
-      const top = [...impacts, ...workLines(snapshot, view, Math.floor(height / 2) - impacts.length)];
-      return [...top, ...panelLines(panels, ui, height - top.length, view)];
-    }
+    case 'overview':
+      return overviewLines(panels, snapshot, ui, height, view);
     case 'plan':
       return visibleScrolledLines(planScreenLines(snapshot, ui, view), ui.scroll, height, view);
     case 'entity':
@@ -185,6 +183,23 @@ function bodyLines(
     default:
       return panelLines(panels, ui, height, view);
   }
+}
+
+/** The impact, the next steps, the causes and the workloads come first. The charts of the work get the rows left over. */
+function overviewLines(
+  panels: readonly FilteredSortedPanel[],
+  snapshot: UiSnapshot,
+  ui: UiState,
+  height: number,
+  view: TuiDisplayOptions,
+): ScreenLine[] {
+  const impacts = situationLines(snapshot, view).slice(0, height / 2);
+  const present = panels.filter(({ panel, isFocused }) => isFocused || !panel.isHistory);
+  const spare = height - impacts.length - sum(present.map((item) => leastHeight(item, view)));
+  const charts = workLines(snapshot, view, Math.min(spare, Math.floor(height / 2)));
+  const stacked = linesByPanel(panels, ui, height - impacts.length - charts.length, view);
+  const chartsAt = panels.findIndex(({ panel }) => panel.key === 'workloads') + 1;
+  return [...impacts, ...stacked.toSpliced(chartsAt, 0, charts).flat()];
 }
 
 function tinyLine(snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine {

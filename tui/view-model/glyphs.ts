@@ -11,6 +11,8 @@ export interface Glyphs {
   readonly doubleRule: string;
   readonly verticalRule: string;
   readonly cursor: string;
+  /** The arrows of a tree: to a child that has a sibling below it, and to the last child. */
+  readonly branches: readonly [inner: string, last: string];
   readonly measured: string;
   readonly expected: string;
   readonly band: string;
@@ -23,6 +25,7 @@ export const blockGlyphs: Glyphs = {
   doubleRule: '━',
   verticalRule: '│',
   cursor: '▶',
+  branches: ['├─→', '└─→'],
   measured: '●',
   expected: '█',
   band: '░',
@@ -35,6 +38,7 @@ export const asciiGlyphs: Glyphs = {
   doubleRule: '=',
   verticalRule: '|',
   cursor: '>',
+  branches: ['+->', '`->'],
   measured: 'o',
   expected: '*',
   band: '.',

@@ -7,6 +7,7 @@ export type ViewRequest =
   | { readonly kind: 'entity'; readonly id: string }
   | { readonly kind: 'investigation'; readonly id: string }
   | { readonly kind: 'brief'; readonly id: string }
+  | { readonly kind: 'traffic' }
   | { readonly kind: 'card'; readonly id: DecisionId }
   | {
       readonly kind: 'list';
@@ -25,6 +26,7 @@ export function wantedView(ui: UiState): ViewRequest | null {
   if (screen === 'entity') return { kind: 'entity', id: id! };
   if (screen === 'incident' && id !== null) return { kind: 'investigation', id };
   if (screen === 'brief' && id !== null) return { kind: 'brief', id };
+  if (screen === 'map') return { kind: 'traffic' };
   if (screen === 'plan') return { kind: 'card', id: id as DecisionId };
   const list = screen === 'overview' ? 'workloads' : screen;
   if (!isListScreen(list)) return null;

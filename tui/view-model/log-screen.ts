@@ -4,7 +4,7 @@ import type { LogsView } from '../../views/logs.ts';
 import { detailBlockLines, detailBlockRow } from './blocks.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { type FilteredSortedPanel, panelLines } from './panel-lines.ts';
-import { type TuiPanel, tableCell } from './table.ts';
+import { fittingWidth, type TableColumn, type TuiPanel, tableCell } from './table.ts';
 import type { ScreenLine } from './text.ts';
 import { currentRoute, type FollowedLog, type UiState } from './ui-state.ts';
 
@@ -16,6 +16,17 @@ const errorPattern = /error|fail|fatal|panic|exception|warn/i;
 function ownTime(text: string | null): string | null {
   const atMs = Date.parse(/^.{0,20}?(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:?\d\d))/.exec(text ?? '')?.[1] ?? '');
   return Number.isNaN(atMs) ? null : formatTimeOfDay(atMs);
+}
+
+const date = String.raw`(?:\d{4}[-/]\d\d[-/]\d\d|\d\d?[ /][A-Z][a-z]{2}[ /]\d{4}|[A-Z][a-z]{2} +\d\d?)`;
+const zone = String.raw`(?:Z| ?[+-]\d\d:?\d\d| UTC| GMT)`;
+const timestamp = new RegExp(String.raw`^(.{0,48}?)(\[?)${date}[T :]\d\d:\d\d:\d\d(?:[.,]\d+)?${zone}?(\]?) *`);
+
+/** A row has a column for the time, so the engine's timestamp and the program's own would only push its text out. */
+function withoutTimestamps(text: string): string {
+  const once = (line: string) =>
+    line.replace(timestamp, (_, before, opened, closed) => `${before}${opened && closed ? '' : opened + closed}`);
+  return once(once(text));
 }
 
 /** Appends the new lines of a logs response to the displayed log. */
@@ -51,19 +62,33 @@ function newIn(tail: readonly string[], before: readonly string[]): readonly (st
   return before.length === 0 ? tail : [null, ...tail];
 }
 
-export function logPanels(ui: UiState): TuiPanel[] {
+export function logPanels(ui: UiState, view: TuiDisplayOptions): TuiPanel[] {
   const log = ui.log?.entity === currentRoute(ui).id ? ui.log : null;
+  const writers = [...new Set(log?.lines.map(({ of }) => of))];
+  const columns: TableColumn[] = [
+    { title: phrase('LINE'), width: 4, align: 'right', priority: 2 },
+    { title: phrase('TIME'), width: 9, align: 'right', priority: 0 },
+    {
+      title: phrase('WRITER'),
+      width: fittingWidth(writers, 18),
+      grow: true,
+      priority: writers.length > 1 ? 0 : 1,
+      cutAt: 'middle',
+    },
+    // The other columns give way until the text has most of the screen.
+    {
+      title: phrase('TEXT'),
+      width: Math.min(100, view.columns - (writers.length > 1 ? 34 : 14)),
+      grow: true,
+      priority: 0,
+    },
+  ];
   return [
     {
       key: 'logs',
       title: t`LOGS`,
       note: log === null ? '' : noteOf(log),
-      columns: [
-        { title: phrase('LINE'), width: 4, align: 'right', priority: 1 },
-        { title: phrase('TIME'), width: 9, align: 'right', priority: 0 },
-        { title: phrase('WRITER'), width: 8, grow: true, priority: 0, cutAt: 'middle' },
-        { title: phrase('TEXT'), width: 36, grow: true, priority: 0 },
-      ],
+      columns,
       rows: (log?.lines ?? []).toReversed().map(({ number, of, text, time }) => ({
         id: String(number),
         about: of,
@@ -75,7 +100,7 @@ export function logPanels(ui: UiState): TuiPanel[] {
           tableCell(of, 'dim'),
           text === null
             ? tableCell(t`(lines may be missing here)`, 'dim')
-            : tableCell(text, errorPattern.test(text) ? 'warn' : 'plain'),
+            : tableCell(withoutTimestamps(text), errorPattern.test(text) ? 'warn' : 'plain'),
         ],
       })),
       empty: log === null ? t`reading ...` : t`no log lines received`,

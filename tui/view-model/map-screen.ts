@@ -6,10 +6,12 @@ import { findEntities, impactView } from '../../views/impact.ts';
 import { headingLine } from './bars.ts';
 import { detailBlockLines, detailBlockRow, labelledRow } from './blocks.ts';
 import { type ClusterPanelEntry, clusterPanelEntries } from './cluster-panel.ts';
+import { dependencyTreeLines } from './dependency-tree.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { type HealthState, healthCell, healthLookup, healthStateSymbol } from './health.ts';
+import { shownView } from './live-views.ts';
 import { type FilteredSortedPanel, panelLines } from './panel-lines.ts';
-import { type TuiPanel, tableCell } from './table.ts';
+import { fittingWidth, type TuiPanel, tableCell } from './table.ts';
 import { fitToWidth, lineWidth, type ScreenLine, screenLine, styledSpan, type TextSpan } from './text.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
 import type { UiState } from './ui-state.ts';
@@ -25,7 +27,16 @@ export function clusterMapPanels(snapshot: UiSnapshot): TuiPanel[] {
       title: t`PARTS`,
       note: inventory === null ? '' : t`${inventory.nodes.length} nodes, ${inventory.instances.length} instances`,
       columns: [
-        { title: phrase('PART'), width: 20, grow: true, priority: 0 },
+        {
+          title: phrase('PART'),
+          width: fittingWidth(
+            entries.map(({ key }) => key),
+            48,
+          ),
+          grow: true,
+          priority: 0,
+          cutAt: 'middle',
+        },
         { title: phrase('HEALTH'), width: 10, priority: 0 },
         { title: phrase('STATE'), width: 16, grow: true, priority: 1 },
         { title: phrase('ON'), width: 18, grow: true, priority: 2 },
@@ -77,7 +88,7 @@ function isUp({ state, ready }: Instance): boolean {
   return state === 'running' && ready !== false;
 }
 
-/** The cluster map screen: nodes by zone, the entity list, and the impact if the selected entity stops. */
+/** The cluster map screen: the dependencies, nodes by zone, the entity list, and the impact if the selected entity stops. */
 export function clusterMapScreenLines(
   panels: readonly FilteredSortedPanel[],
   snapshot: UiSnapshot,
@@ -88,13 +99,24 @@ export function clusterMapScreenLines(
   if (snapshot.inventory === null) return panelLines(panels, ui, height, view);
   const { inventory } = snapshot;
   const third = Math.floor(height / 3);
-  const zones = view.isPlain ? [] : atMost(zoneLines(inventory, snapshot, view), third);
   const impact = atMost(
     impactLines(inventory, panels[0]?.selected ?? null, view),
     view.isPlain ? height : Math.max(3, third - 2),
   );
-  return [...zones, ...panelLines(panels, ui, Math.max(3, height - zones.length - impact.length), view), ...impact];
+  const zones =
+    view.isPlain || inventory.nodes.length < 2 ? [] : atMost(zoneLines(inventory, snapshot, view), third - 1);
+  const healthOf = healthLookup(snapshot);
+  const health = new Map(clusterPanelEntries(inventory).map(({ key, entities, up }) => [key, healthOf(entities, up)]));
+  const tree = atMost(
+    dependencyTreeLines({ inventory, traffic: shownView(ui).traffic, health }, view),
+    Math.max(3, Math.min(2 * third, height - zones.length - impact.length - listRowsMin)),
+  );
+  const top = [...tree, ...zones];
+  return [...top, ...panelLines(panels, ui, Math.max(3, height - top.length - impact.length), view), ...impact];
 }
+
+/** The list keeps its two headings and two rows, since the selection is made there. */
+const listRowsMin = 4;
 
 function atMost(lines: ScreenLine[], count: number): ScreenLine[] {
   if (lines.length <= count) return lines;

@@ -7,6 +7,7 @@ import { type IncidentSummary, incidentsView } from '../../views/incident.ts';
 import { outcomeLabel, outcomeReason, workText } from '../../views/outcome-reason.ts';
 import { buildOverview, type Overview } from '../../views/overview.ts';
 import { journalRecordText } from '../../views/record-line.ts';
+import { overviewWorkloadsMax } from '../../views/work/workloads.ts';
 import { raisedSignalCounts } from './activity.ts';
 import { sloNote } from './cluster-panel.ts';
 import { liveListPanel } from './entity-list.ts';
@@ -19,6 +20,7 @@ import {
   translatedTermCell,
 } from './format.ts';
 import { type Glyphs, sparkline, type TuiDisplayOptions } from './glyphs.ts';
+import { shownView } from './live-views.ts';
 import { holdsPanel, outstandingPanel } from './outstanding-panel.ts';
 import { rolloutPanel } from './rollout-panel.ts';
 import { causesPanel, shownSituation, stepsPanel } from './situation-panels.ts';
@@ -39,6 +41,9 @@ export function overviewPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
   const now = buildOverview(knowledge, status, nowMs);
   const situation = shownSituation(snapshot);
   const workloads = liveListPanel('workloads', ui, view.glyphs);
+  // A small application is listed whole, before the panels below it get any row.
+  const own = shownView(ui).list?.rows.filter(({ application, health }) => application || health !== 'ok').length ?? 0;
+  const workloadRows = own <= overviewWorkloadsMax ? Math.max(3, own) : 3;
   const optional = [
     outstandingPanel(now.outstanding, nowMs),
     holdsPanel(now.holds, nowMs),
@@ -46,10 +51,10 @@ export function overviewPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
     ...(view.rows < eventsPanelRowsMin ? [] : [eventsPanel(snapshot)]),
   ];
   return [
-    stepsPanel(situation, snapshot),
-    situation.causes.length > 0 ? causesPanel(situation, nowMs) : incidentsPanel(snapshot, view.glyphs),
+    stepsPanel(situation, snapshot, view),
+    situation.causes.length > 0 ? causesPanel(situation, nowMs, view) : incidentsPanel(snapshot, view.glyphs),
     ...(now.rollout === undefined ? [] : [rolloutPanel(now.rollout)]),
-    { ...workloads, note: workloads.note || sloNote(snapshot), rowsMin: 3 },
+    { ...workloads, note: workloads.note || sloNote(snapshot), rowsMin: workloadRows },
     ...optional.filter(({ rows }) => rows.length > 0),
   ];
 }
@@ -86,8 +91,11 @@ function incidentRow(incident: IncidentSummary, { knowledge, rows, nowMs }: UiSn
   const [cause] = causes;
   const isOpen = resolvedAtMs === null;
   const durationMs = (resolvedAtMs ?? nowMs) - incident.openedAtMs;
+  // The confidence was in the diagnosis at the time, and would read as a claim about the present.
   const causeText =
-    cause === undefined ? incident.headline : `${incident.headline} (${confidenceLevelText(cause.confidence)})`;
+    cause === undefined || !isOpen
+      ? incident.headline
+      : `${incident.headline} (${confidenceLevelText(cause.confidence)})`;
   return {
     id: incident.id,
     copyText: incident.id,
@@ -136,6 +144,7 @@ function lastActionsPanel({ lastActions }: Overview, { knowledge, rows }: UiSnap
     })),
     empty: t`nothing was done yet`,
     share: 2,
+    isHistory: true,
   };
 }
 
@@ -170,6 +179,7 @@ function eventsPanel({ rows }: UiSnapshot): TuiPanel {
     rows: events,
     empty: t`nothing happened yet`,
     share: 0.7,
+    isHistory: true,
   };
 }
 

@@ -49,9 +49,28 @@ export function panelLines(
   height: number,
   view: TuiDisplayOptions,
 ): ScreenLine[] {
-  const heights = allocateHeights(arranged, height, view);
-  return arranged.flatMap((item, index) => onePanel(item, ui, heights[index]!, view));
+  return linesByPanel(arranged, ui, height, view).flat();
 }
+
+export function linesByPanel(
+  arranged: readonly FilteredSortedPanel[],
+  ui: UiState,
+  height: number,
+  view: TuiDisplayOptions,
+): ScreenLine[][] {
+  const heights = allocateHeights(arranged, height, view);
+  return arranged.map((item, index) => onePanel(item, ui, heights[index]!, view));
+}
+
+const frameHeight = (item: FilteredSortedPanel, view: TuiDisplayOptions): number =>
+  1 + headHeight(item.panel, view) + detailLines(item, view).length;
+
+const wantedHeight = (item: FilteredSortedPanel, view: TuiDisplayOptions): number =>
+  item.rows.length === 0 ? 2 : frameHeight(item, view) + (item.panel.lead?.length ?? 0) + item.rows.length;
+
+/** The height that a panel gets before any other gets more than this. */
+export const leastHeight = (item: FilteredSortedPanel, view: TuiDisplayOptions): number =>
+  Math.min(wantedHeight(item, view), frameHeight(item, view) + (item.panel.lead ? 1 : 0) + (item.panel.rowsMin ?? 1));
 
 function onePanel(item: FilteredSortedPanel, ui: UiState, height: number, view: TuiDisplayOptions): ScreenLine[] {
   if (height <= 0) return [];
@@ -106,13 +125,8 @@ function detailLines({ rows, selected, isFocused }: FilteredSortedPanel, view: T
  * that need more, weighted by `share`.
  */
 function allocateHeights(arranged: readonly FilteredSortedPanel[], height: number, view: TuiDisplayOptions): number[] {
-  const frames = arranged.map((item) => 1 + headHeight(item.panel, view) + detailLines(item, view).length);
-  const wants = arranged.map(({ rows, panel }, index) =>
-    rows.length === 0 ? 2 : frames[index]! + (panel.lead?.length ?? 0) + rows.length,
-  );
-  const heights = arranged.map(({ panel }, index) =>
-    Math.min(wants[index]!, frames[index]! + (panel.lead ? 1 : 0) + (panel.rowsMin ?? 1)),
-  );
+  const wants = arranged.map((item) => wantedHeight(item, view));
+  const heights = arranged.map((item) => leastHeight(item, view));
   let left = height - sum(heights);
   while (left > 0) {
     const wantingMore = arranged.flatMap((_, index) => (heights[index]! < wants[index]! ? [index] : []));

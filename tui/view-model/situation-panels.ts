@@ -9,7 +9,7 @@ import { blockLines } from '../../views/situation/text.ts';
 import type { NextStep, Situation, SituationImpact } from '../../views/situation/types.ts';
 import { compactDuration, incidentNumber, severityCell } from './format.ts';
 import { sparkline, type TuiDisplayOptions } from './glyphs.ts';
-import { type PanelRow, type TuiPanel, tableCell } from './table.ts';
+import { fittingWidth, type PanelRow, type TuiPanel, tableCell } from './table.ts';
 import {
   displayWidth,
   lineWidth,
@@ -78,8 +78,17 @@ const stepStyles: Readonly<Record<NextStep['state'], SpanStyle>> = {
   verifying: 'acting',
 };
 
-export function stepsPanel({ steps }: Situation, snapshot: UiSnapshot): TuiPanel {
+/** The cursor, the incident's number, and the gaps around a title. */
+const marginCells = 11;
+
+export function stepsPanel({ steps }: Situation, snapshot: UiSnapshot, view: TuiDisplayOptions): TuiPanel {
   const count = steps.filter(({ needsYou }) => needsYou).length;
+  const stateWidth = fittingWidth(
+    steps.map(({ stateText }) => stateText),
+    30,
+  );
+  const titleRoom = view.columns - stateWidth - marginCells;
+  const rows = steps.map((step) => stepRow(step, snapshot, titleRoom));
   return {
     key: 'needs-you',
     title: count === 0 && steps.length > 0 ? t`NEXT STEPS` : t`NEEDS YOU (${count})`,
@@ -88,17 +97,26 @@ export function stepsPanel({ steps }: Situation, snapshot: UiSnapshot): TuiPanel
     rowsMin: 3,
     columns: [
       { title: phrase('INC'), width: 4, priority: 0 },
-      { title: phrase('PROPOSED ACTION'), width: 28, grow: true, priority: 0 },
-      { title: phrase('STATE'), width: 20, grow: true, priority: 0 },
+      {
+        title: phrase('PROPOSED ACTION'),
+        width: fittingWidth(
+          rows.map(({ cells }) => cells[1]!.text),
+          titleRoom,
+        ),
+        grow: true,
+        priority: 0,
+      },
+      { title: phrase('STATE'), width: stateWidth, grow: true, priority: 0 },
       { title: phrase('REQUIRED BY'), width: 24, grow: true, priority: 1 },
     ],
-    rows: steps.map((step) => stepRow(step, snapshot)),
+    rows,
     empty: t`no approval is pending`,
     share: 4,
   };
 }
 
-function stepRow(step: NextStep, { knowledge }: UiSnapshot): PanelRow {
+/** @param titleRoom a title that is wider than this is cut, and shown whole below the selected row */
+function stepRow(step: NextStep, { knowledge }: UiSnapshot, titleRoom: number): PanelRow {
   const { id, incidentId, decisionId, state, blocks, commands } = step;
   const decision = decisionId && knowledge.decisions.get(decisionId);
   const proposal = decision && proposalView(decision.plan);
@@ -111,7 +129,7 @@ function stepRow(step: NextStep, { knowledge }: UiSnapshot): PanelRow {
     id,
     copyText: id,
     opens: { screen: decisionId === null ? 'incident' : 'plan', id },
-    detail: [state === 'manual' && step.title.length > 40 ? step.title : '', step.helps, ...shell, ...block].filter(
+    detail: [displayWidth(tag + step.title) > titleRoom ? step.title : '', step.helps, ...shell, ...block].filter(
       (text) => text !== '',
     ),
     cells: [
@@ -123,7 +141,7 @@ function stepRow(step: NextStep, { knowledge }: UiSnapshot): PanelRow {
   };
 }
 
-export function causesPanel({ causes }: Situation, nowMs: number): TuiPanel {
+export function causesPanel({ causes }: Situation, nowMs: number, view: TuiDisplayOptions): TuiPanel {
   return {
     key: 'causes',
     title: t`CAUSES (${causes.length})`,
@@ -136,7 +154,10 @@ export function causesPanel({ causes }: Situation, nowMs: number): TuiPanel {
       { title: phrase('LASTS'), width: 3, priority: 0, align: 'right' },
       {
         title: phrase('CAUSE'),
-        width: Math.min(48, Math.max(...causes.map(({ title }) => displayWidth(title)))),
+        width: fittingWidth(
+          causes.map(({ title }) => title),
+          view.columns - 2 * marginCells,
+        ),
         grow: true,
         priority: 0,
       },

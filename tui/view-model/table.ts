@@ -73,6 +73,8 @@ export interface TuiPanel {
   readonly isHeadless?: true;
   /** The rows that it gets before the panels below it get any; 1 by default. */
   readonly rowsMin?: number;
+  /** True if it lists what is past. Such a panel gives way to the charts of the present. */
+  readonly isHistory?: true;
   /** Text shown if there are no rows. */
   readonly empty: string;
   /** The panel's weight when the screen's height is divided among panels. */
@@ -82,6 +84,10 @@ export interface TuiPanel {
 export function tableCell(text: string, style: SpanStyle = 'plain', sort: string | number = text): TableCell {
   return { text, style, sort };
 }
+
+/** The width of a column whose texts must not be cut, as long as none is wider than `max`. */
+export const fittingWidth = (texts: readonly string[], max: number): number =>
+  Math.min(max, Math.max(1, ...texts.slice(0, measuredMax).map(displayWidth)));
 
 const gap = 2;
 const cursorWidth = 3;

@@ -13,6 +13,7 @@ import {
 } from '../../views/entities/types.ts';
 import type { InvestigationView } from '../../views/investigation.ts';
 import type { LogsView } from '../../views/logs.ts';
+import type { TrafficView } from '../../views/map/traffic.ts';
 import type { NewLogLine } from '../../views/new-log-lines.ts';
 import type { PolicyMatrixView } from '../../views/policy-matrix.ts';
 
@@ -84,6 +85,7 @@ export interface FollowedLog {
 export interface LiveView {
   readonly list?: EntityListView;
   readonly entity?: EntityView;
+  readonly traffic?: TrafficView | null;
   readonly card?: ApprovalCard;
   readonly briefing?: Briefing;
   /** The text of an incident's brief. */

@@ -18,21 +18,21 @@ const markSpans = {
 
 /** Each application's good and bad work over time, in at most `height` lines. */
 export function workLines(snapshot: UiSnapshot, view: TuiDisplayOptions, height: number): ScreenLine[] {
-  const { applications = [], slos = [] } = snapshot.status ?? {};
+  const { status } = snapshot;
+  const { applications = [] } = status ?? {};
   const panels = workPanels(snapshot);
   const lines: ScreenLine[] = [];
   let hidden = applications.filter(({ slis }) => slis.length > 0).length;
   for (const panel of panels) {
-    const fitting = [panel, { ...panel, rows: panel.rows.slice(0, 1) }]
+    const fitting = [panel, { ...panel, rows: panel.rows.slice(0, 1) }, { rows: panel.rows.slice(0, 1), marks: [] }]
       .map((shown) => (view.isPlain ? sentencesOf(shown) : chartLines(shown, view)))
       .find((own) => lines.length + own.length <= height);
     if (fitting === undefined) break;
     lines.push(...fitting);
     hidden -= 1;
   }
-  // An SLO also says how the work goes, and has its own place on this screen.
-  const missing = panels.length === 0 && slos.length > 0 ? null : missingSliText(applications);
-  const note = hidden > 0 ? t`${hidden} more: homeostat ${'status --all'}` : missing;
+  const missing = status && missingSliText(status);
+  const note = hidden > 0 && lines.length > 0 ? t`${hidden} more: homeostat ${'status --all'}` : missing;
   const notes = note === null ? [] : wrapText(note, view.columns - 2).map((text) => [styledSpan(` ${text}`, 'dim')]);
   return lines.length + notes.length <= height ? [...lines, ...notes] : lines;
 }
@@ -47,7 +47,7 @@ function sentencesOf({ rows, marks }: WorkPanel): ScreenLine[] {
 }
 
 /** Good and bad work have a row each and one scale, so that neither needs a colour. */
-function chartLines({ rows, marks }: WorkPanel, { glyphs }: TuiDisplayOptions): ScreenLine[] {
+function chartLines({ rows, marks }: WorkPanel, { glyphs, columns }: TuiDisplayOptions): ScreenLine[] {
   const label = (text: string) => styledSpan(` ${fitToWidth(text, 5)}`, 'dim');
   const charts = rows.flatMap(({ title, state, text, chart: { steps, stepMs } }) => {
     const max = Math.max(...steps.map((step) => (step ? totalWork(step) : 0)));
@@ -62,7 +62,7 @@ function chartLines({ rows, marks }: WorkPanel, { glyphs }: TuiDisplayOptions): 
     ];
     return [
       screenLine(label(t`good`), ...bars('good'), ...heading),
-      screenLine(label(t`bad`), ...bars('bad'), `  ${text}`),
+      screenLine(label(t`bad`), ...bars('bad'), `  ${fitToWidth(text, columns - steps.length - 8).trimEnd()}`),
     ];
   });
   const chart = rows[0]?.chart;

@@ -48,11 +48,17 @@ function memoryText({ memoryBytes, memoryRatio }: EntityRow): string | null {
   return memoryRatio === null ? amount(memoryBytes, 'By') : `${amount(memoryBytes, 'By')} ${amount(memoryRatio, '1')}`;
 }
 
+const heldStateText = ({ isHeld, stateText }: EntityRow): string => (isHeld ? t`${stateText}, held` : stateText);
+
+/** Such as `healthy; 47 of 47 requests good`, or `running; its work is not measured`. */
+export const stateAndWorkText = (row: EntityRow): string =>
+  row.work ? `${heldStateText(row)}; ${row.work.text}` : heldStateText(row);
+
 /** The columns of one list, or else all columns. */
 export function entityColumns(kind?: EntityListKind): EntityColumn[] {
   const all: Record<EntitySortKey, readonly [label: string, text: (row: EntityRow) => string | null]> = {
     name: [t`Name`, (row) => row.name],
-    health: [t`State`, (row) => (row.isHeld ? t`${row.stateText}, held` : row.stateText)],
+    health: [t`State`, heldStateText],
     ready: [t`Ready`, ({ ready }) => ready && `${ready.count}/${ready.of}`],
     cpu: ['CPU', (row) => amount(row.cpuRatio, '1')],
     memory: [t`Memory`, memoryText],

@@ -5,8 +5,10 @@ import { actionTargetsKind } from '../../agent/guard/policy-analysis/matrix-rows
 import { redactText } from '../../agent/knowledge/redact.ts';
 import { ancestorsOf } from '../../agent/monitor/ancestors.ts';
 import { indexInventory, isInInventory } from '../../agent/monitor/inventory-index.ts';
+import { topologyOf } from '../../agent/monitor/topology.ts';
 import { actionTypesOf } from '../../agent/policy/custom-actions.ts';
 import { isInDeclaredScope } from '../../model/actions/custom-action-scope.ts';
+import { actionEntryOf } from '../../model/actions.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -189,14 +191,20 @@ function relationsOf(sources: EntitySources, entity: EntityRef, isOwn: Concerns)
 export function permittedActions(agent: AgentState, entity: EntityRef, nowMs: number): PermittedAction[] {
   const cluster = livePolicyScope(agent)?.cluster;
   const order = ['auto', 'ask', 'deny'];
-  return actionTypesOf(agent.guard.policy)
-    .filter((type) => actionTargetsKind(type, entity.kind) && cluster?.canBeDone(type.name, entity))
-    .filter(({ definition }) => !definition || (cluster && isInDeclaredScope(definition, entity, cluster.inventory)))
-    .flatMap(({ name: action }) => {
-      const result = explainOnLiveCluster(agent, { action, target: entityKey(entity), policy: null, set: {} }, nowMs);
-      if (!result?.ok) return [];
-      const { subject, effect, rule, why } = result.explanation;
-      return renderForDisplay({ action, title: subject, effect, rule, why });
-    })
-    .sort((a, b) => order.indexOf(a.effect) - order.indexOf(b.effect));
+  return (
+    actionTypesOf(agent.guard.policy)
+      .filter((type) => actionTargetsKind(type, entity.kind) && cluster?.canBeDone(type.name, entity))
+      .filter(({ definition }) => !definition || (cluster && isInDeclaredScope(definition, entity, cluster.inventory)))
+      // Without a change to undo or a version to return to, the guard could judge only a made-up one.
+      .filter(
+        (type) => !cluster || actionEntryOf(type).fromCluster?.(entity.id, topologyOf(cluster.inventory)) !== null,
+      )
+      .flatMap(({ name: action }) => {
+        const result = explainOnLiveCluster(agent, { action, target: entityKey(entity), policy: null, set: {} }, nowMs);
+        if (!result?.ok) return [];
+        const { subject, effect, rule, why } = result.explanation;
+        return renderForDisplay({ action, title: subject, effect, rule, why });
+      })
+      .sort((a, b) => order.indexOf(a.effect) - order.indexOf(b.effect))
+  );
 }

@@ -6,6 +6,7 @@ import { healthRank } from './health.ts';
 import { entityRow, holdsOn, instancesUnder, isPartOf, labelsOf, namespaceRow } from './rows.ts';
 import { type EntitySources, meanOverTime, thinned } from './sources.ts';
 import type { EntityListKind, EntityListQuery, EntityListView, EntityRow, EntitySortKey } from './types.ts';
+import { workOfWorkload } from './work.ts';
 
 const kindOfList = {
   workloads: 'workload',
@@ -34,7 +35,7 @@ const sortValues: Record<EntitySortKey, (row: EntityRow) => string | number | nu
 /** One page of a list. Only its rows read any history, which keeps a long list cheap. */
 export function entityListView(sources: EntitySources, query: EntityListQuery): EntityListView {
   const { kind, namespace, filter = '', sort = 'health', reverse = false, healthy = 'auto', limit = 50 } = query;
-  const all = rowsOf(sources, kind, query.parent);
+  const all = rowsOf(sources, kind, query.parent, query.ids);
   const terms = filter.toLowerCase().match(/\S+/g) ?? [];
   const isScoped = Boolean(namespace) && ['workloads', 'instances', 'jobs'].includes(kind);
   const found = all.filter(
@@ -57,7 +58,12 @@ export function entityListView(sources: EntitySources, query: EntityListQuery): 
   };
 }
 
-function rowsOf(sources: EntitySources, kind: EntityListKind, parentName: string | undefined): EntityRow[] {
+function rowsOf(
+  sources: EntitySources,
+  kind: EntityListKind,
+  parentName: string | undefined,
+  ids?: readonly string[],
+): EntityRow[] {
   if (kind === 'namespaces') {
     const members = [...rowsOf(sources, 'workloads', parentName), ...rowsOf(sources, 'jobs', parentName)];
     return [...Map.groupBy(members, (row) => row.namespace)].flatMap(([name, own]) =>
@@ -68,6 +74,7 @@ function rowsOf(sources: EntitySources, kind: EntityListKind, parentName: string
   if (parent === undefined) return [];
   const items = parent && kind === 'instances' ? instancesUnder(sources, parent) : sources.inventory[kind];
   return items
+    .filter(({ id }) => ids?.includes(id) ?? true)
     .map(({ id }): EntityRef => ({ kind: kindOfList[kind], id }))
     .filter((entity) => parent === null || kind === 'instances' || isPartOf(sources, entity, parent))
     .map((entity) => entityRow(sources, entity));
@@ -85,7 +92,9 @@ function matches(sources: EntitySources, row: EntityRow, term: string): boolean 
 function rowOrder(sort: EntitySortKey, reverse: boolean): (a: EntityRow, b: EntityRow) => number {
   return (a, b) => {
     const [x, y] = [sortValues[sort](a), sortValues[sort](b)];
-    if (x === y) return compareNames(a.name, b.name);
+    // Among equally healthy workloads, those of an application come before the monitoring.
+    const byRole = sort === 'health' ? Number(a.application === undefined) - Number(b.application === undefined) : 0;
+    if (x === y) return byRole || compareNames(a.name, b.name);
     if (x === null || y === null) return x === null ? 1 : -1;
     return (reverse ? -1 : 1) * (typeof x === 'number' ? Number(y) - x : compareNames(x, String(y)));
   };
@@ -103,6 +112,7 @@ export function shownRow(sources: EntitySources, row: EntityRow): EntityRow {
   );
   return renderForDisplay({
     ...row,
+    ...(entity.kind === 'workload' && workOfWorkload(sources, entity.id)),
     isHeld: holdsOn(sources, entity).length > 0,
     trend: trend.map(([, value]) => value),
   });

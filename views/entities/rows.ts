@@ -20,6 +20,7 @@ import {
 } from './health.ts';
 import { currentValue, type EntitySources } from './sources.ts';
 import type { EntityRow } from './types.ts';
+import { workStanding } from './work.ts';
 
 function rowOf(sources: EntitySources, entity: EntityRef, own: Standing, values: Partial<EntityRow> = {}): EntityRow {
   const key = entityKey(entity);
@@ -108,16 +109,23 @@ function workloadRow(sources: EntitySources, workload: Workload): EntityRow {
   ).length;
   const isUnlisted = serverless !== undefined && instances.length === 0;
   const shortage: Standing = count + excused === 0 ? ['critical', 'down'] : ['warning', 'degraded'];
+  const planned: Standing | undefined = rollout
+    ? [rollout === 'stuck' ? 'warning' : 'ok', `rollout-${rollout}`]
+    : desired === 0
+      ? ['ok', 'idle']
+      : undefined;
+  const working = workStanding(sources, id);
+  const application = sources.applications?.get(id)?.name;
   const standing = worstOf(
-    rollout
-      ? [rollout === 'stuck' ? 'warning' : 'ok', `rollout-${rollout}`]
-      : ['ok', desired === 0 ? 'idle' : 'healthy'],
+    planned ?? working,
     count + excused < desired && !isUnlisted ? shortage : undefined,
+    working,
     standingOfParts(rows),
   );
   return rowOf(sources, entity, standing, {
     ...totalsOf(rows),
     namespace: namespaceOfWorkload(workload) || null,
+    ...(application !== undefined && { application }),
     ready: isUnlisted ? null : { count, of: desired },
     version,
   });
@@ -179,13 +187,15 @@ export function entityRow(sources: EntitySources, entity: EntityRef): EntityRow 
 
 /** @param members its workloads and jobs */
 export function namespaceRow(name: string, members: readonly EntityRow[]): EntityRow {
-  const [health, state] = standingOfParts(members);
+  const [health, overall] = standingOfParts(members);
+  const state = overall === 'healthy' && members.some((one) => one.state === 'running') ? 'running' : overall;
+  const { application: _, ...first } = members[0]!;
   const ready = {
     count: sum(members.map((one) => one.ready?.count ?? 0)),
     of: sum(members.map((one) => one.ready?.of ?? 0)),
   };
   return {
-    ...members[0]!,
+    ...first,
     ...totalsOf(members),
     key: `namespace/${name}`,
     entity: null,

@@ -1,9 +1,11 @@
 import type { AgentState } from '../../agent/agent-state.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import type { Monitor } from '../../agent/monitor/monitor.ts';
 import { findSeries, lastSampleValue, type SeriesStore } from '../../agent/monitor/series-store.ts';
 import { maxSampleGapMs, newestSampleAgeMs, readSeriesWindow } from '../../agent/monitor/series-window.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { Inventory, InventoryPart } from '../../model/inventory.ts';
+import type { ApplicationWork } from '../../model/telemetry/application-work.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { ChartPoint } from '../html/line-chart.ts';
 
@@ -11,6 +13,10 @@ export interface EntitySources {
   readonly knowledge: Knowledge;
   readonly inventory: Inventory;
   readonly nowMs: number;
+  /** Absent for a journal, which counts no work. */
+  readonly monitor?: Monitor;
+  /** The application of each workload that belongs to one. The monitoring and the cluster's own workloads do not. */
+  readonly applications?: ReadonlyMap<string, ApplicationWork>;
   /** The most trusted first. */
   readonly stores: readonly SeriesStore[];
   /** Keys of the entities whose sources have all fallen silent. */
@@ -21,6 +27,7 @@ export function entitySourcesOf(
   { knowledge, monitor }: AgentState,
   inventory: Inventory,
   nowMs: number,
+  work: readonly ApplicationWork[] = [],
 ): EntitySources {
   const { silent = [], heard = [] } = Object.groupBy(monitor.parts, ([source]) => {
     const ageMs = nowMs - (inventory.observedAtMs[source] ?? 0);
@@ -29,7 +36,8 @@ export function entitySourcesOf(
   const stale = new Set(silent.flatMap(([, { part }]) => keysOf(part)));
   if (stale.size > 0) for (const key of heard.flatMap(([, { part }]) => keysOf(part))) stale.delete(key);
   const stores = [monitor, monitor.pushed].map(({ series }) => series);
-  return { knowledge, inventory, nowMs, stores, stale };
+  const applications = new Map(work.flatMap((one) => one.workloadIds.map((id) => [id, one] as const)));
+  return { knowledge, inventory, nowMs, monitor, applications, stores, stale };
 }
 
 function keysOf({ nodes, workloads, instances, queues, jobs, replicaGroups }: InventoryPart): string[] {

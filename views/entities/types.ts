@@ -1,5 +1,6 @@
 import type { EdgeKind } from '../../model/cluster/topology-edge.ts';
 import type { EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
+import type { SliState } from '../../model/telemetry/sli.ts';
 import type { VerdictEffect } from '../../model/verdict.ts';
 
 export const entityListKinds = ['workloads', 'instances', 'nodes', 'queues', 'jobs', 'namespaces'] as const;
@@ -29,6 +30,8 @@ export interface EntityListQuery {
   readonly namespace?: string | undefined;
   /** The key of a workload, node, zone, queue or replica group. */
   readonly parent?: string | undefined;
+  /** Lists only the entities with these ids. */
+  readonly ids?: readonly string[] | undefined;
   /** Terms that must all match: `text`, `a|b`, `label=value` or `!term`. */
   readonly filter?: string | undefined;
   /** Names ascend and amounts descend. Unknown values come last. */
@@ -52,6 +55,10 @@ export interface EntityRow {
   readonly state: string;
   /** The state, or what is wrong, in the reader's language. */
   readonly stateText: string;
+  /** Set for a workload of an application. */
+  readonly application?: string;
+  /** What such a workload gets done, such as `47 of 47 requests good`, or that this is not measured. */
+  readonly work?: { readonly state: SliState; readonly text: string };
   readonly ready: { readonly count: number; readonly of: number } | null;
   /** Share of the limit; the mean over several instances. */
   readonly cpuRatio: number | null;

@@ -70,6 +70,10 @@ export function withSituation(
   return { ...view, briefing, situation: { atMs: sources.nowMs, impacts, steps: briefing.steps } };
 }
 
+/** A minor problem does not change how the situation is to be read, so the screens show it after the next action. */
+export const isMinorProblem = ({ kind }: AgentProblem): boolean =>
+  kind === 'paging' || kind === 'window' || kind === 'slo-unmeasured';
+
 function statusProblems(sources: SituationSources): AgentProblem[] {
   const { status } = sources;
   if (!status) return [];

@@ -11,7 +11,8 @@ import { minuteMs } from '../../model/time.ts';
 import { workText } from '../outcome-reason.ts';
 import { completedActionText } from '../short-descriptions.ts';
 import type { SituationSources } from '../situation/sources.ts';
-import { sliText } from './text.ts';
+import { sliCountsText } from './text.ts';
+import { shortNamer } from './workloads.ts';
 
 export interface WorkMark {
   /** A `change` is somebody else's. The agent's `action` is a `repair` once good work has confirmed it. */
@@ -46,7 +47,7 @@ export function workPanels(sources: SituationSources): WorkPanel[] {
         .map((sli) => ({
           title: `${name} ${translated(unitLabels[sli.unit])}`,
           state: sli.state,
-          text: sliText(sli),
+          text: `${shortNamer([name])(sli.workloadId)}: ${sliCountsText(sli)}`,
           chart,
         })),
     );

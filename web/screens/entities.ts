@@ -1,15 +1,17 @@
 import { entityEndpoints } from '../../api/entity-endpoints.ts';
 import { t } from '../../model/messages/language.ts';
 import { type EntityColumn, entityColumns, entityListTitle } from '../../views/entities/columns.ts';
-import { type EntityHealth, type EntityListView, type EntityRow, entityListKinds } from '../../views/entities/types.ts';
+import { type EntityListView, type EntityRow, entityListKinds } from '../../views/entities/types.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { sparklineSvg } from './charts.ts';
 import { entityHref, headlineHtml, hrefOf, searchField, type WebScreenProps } from './screen.ts';
 
 const tones = { critical: 'missed', warning: 'other', unknown: 'seen', ok: 'held' } as const;
 
-export const healthHtml = (health: EntityHealth, text: string): Html =>
-  html`<span class="state ${tones[health]}">${text}</span>`;
+/** A workload that only runs is grey, since nothing shows that it does its work. */
+export function healthHtml({ health, work }: Pick<EntityRow, 'health' | 'work'>, text: string): Html {
+  return html`<span class="state ${health === 'ok' && work?.state === 'unknown' ? 'idle' : tones[health]}">${text}</span>`;
+}
 
 export function entityListScreen({ agent, query, about }: WebScreenProps): Html | null {
   const asked = entityEndpoints.entities.query.safeParse({ ...query, filter: about }).data;
@@ -30,10 +32,10 @@ export function entityListScreen({ agent, query, about }: WebScreenProps): Html 
   const links = [
     offset > 0 && ([href({ offset: String(Math.max(0, offset - limit)) }), t`Previous page`] as const),
     offset + rows.length < total && ([href({ offset: String(offset + limit) }), t`Next page`] as const),
-    foldedHealthy > 0 && ([href({ healthy: 'show' }), t`Show ${foldedHealthy} healthy`] as const),
+    foldedHealthy > 0 && ([href({ healthy: 'show' }), t`Show ${foldedHealthy} without a fault`] as const),
   ].flatMap((link) => (link ? html`<a href="${link[0]}">${link[1]}</a>` : []));
   return html`<nav class="tabs" aria-label="${t`Lists`}">${tabs}</nav>
-${headlineHtml(entityListTitle(kind), total + foldedHealthy === 0 ? '' : t`${total + foldedHealthy - unhealthy} of ${total + foldedHealthy} healthy`)}
+${headlineHtml(entityListTitle(kind), total + foldedHealthy === 0 ? '' : t`${total + foldedHealthy - unhealthy} of ${total + foldedHealthy} without a fault`)}
 ${scope && html`<p class="lead">${scope} · <a href="${href({ namespace: '', parent: '' })}">${t`Show all`}</a></p>`}${searchField(about, { kind, namespace, parent })}
 ${rows.length === 0 ? html`<p class="pager">${t`Nothing to list.`}</p>` : entityTable(list, heading)}
 <p class="pager">${total > rows.length ? html`<small>${offset + 1}–${offset + rows.length} / ${total}</small>` : null}${links}</p>`;
@@ -59,7 +61,8 @@ export function entityTable(
 function cellHtml({ key, text, isNumeric }: EntityColumn, row: EntityRow): Html {
   if (key === 'name')
     return html`<th scope="row"><a href="${row.entity ? entityHref(row.key) : hrefOf('/entities', { namespace: row.name })}">${row.name}</a></th>`;
-  if (key === 'health') return html`<td>${healthHtml(row.health, text(row))}</td>`;
+  if (key === 'health')
+    return html`<td>${healthHtml(row, text(row))}${row.work ? html`<br><small>${row.work.text}</small>` : null}</td>`;
   if (key === 'node' && row.nodeId)
     return html`<td><a href="${entityHref(`node/${row.nodeId}`)}">${row.nodeId}</a></td>`;
   return html`<td class="${isNumeric ? 'amount' : ''}">${text(row)}</td>`;

@@ -1,6 +1,6 @@
 import { t, term } from '../../model/messages/language.ts';
 import { dateText, formatTimeOfDay } from '../../model/text.ts';
-import { entityColumns } from '../../views/entities/columns.ts';
+import { entityColumns, stateAndWorkText } from '../../views/entities/columns.ts';
 import type { EntityEvent, EntityView, PermittedAction, RelatedEntity } from '../../views/entities/types.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { findEntities } from '../../views/impact.ts';
@@ -45,7 +45,7 @@ export function entityScreen({ agent, about, nowMs }: WebScreenProps): Html {
     .filter(({ isOpen }) => !isOpen)
     .map(({ id, title, openedAtMs }) => html`<span>${time(openedAtMs)} <a href="/stories/${id}">${title}</a></span>`);
   const open = incidents.filter(({ isOpen }) => isOpen);
-  return html`<p class="crumb">${term(view.entity.kind)}</p><div class="buttons title"><h1>${row.name} ${healthHtml(row.health, row.stateText)}</h1>
+  return html`<p class="crumb">${term(view.entity.kind)}</p><div class="buttons title"><h1>${row.name} ${healthHtml(row, stateAndWorkText(row))}</h1>
 ${holds.some((one) => one.entity === row.key) ? null : holdButton(row.key)}<span><a href="${hrefOf('/logs', { q: row.key })}" aria-keyshortcuts="L">${t`Logs`}${shortcutKeyHtml('L')}</a></span></div>
 ${open.map(({ id, title }) => html`<p class="warning"><a href="/stories/${id}">${title}</a> <small>${id}</small></p>`)}
 <dl class="vitals">${figures}</dl><dl class="facts">${view.facts.map(({ label, value }) => html`<dt>${label}</dt><dd>${value}</dd>`)}</dl>
@@ -90,7 +90,7 @@ function relatedHtml(all: readonly RelatedEntity[]): Html | null {
     .slice(0, relatedMax)
     .map(
       ({ key, name, health, stateText }) =>
-        html`<span><a href="${entityHref(key)}">${name}</a> <small>${term(key.split('/')[0]!)}</small></span>${healthHtml(health, stateText)}`,
+        html`<span><a href="${entityHref(key)}">${name}</a> <small>${term(key.split('/')[0]!)}</small></span>${healthHtml({ health }, stateText)}`,
     );
   return all.length === 0 ? null : html`${listHtml(rows, 'rows')}${omittedCountHtml(all, relatedMax)}`;
 }

@@ -114,7 +114,7 @@ function firstScreenHtml(
   const { agent, knowledge, nowMs, newLogLines: logLines } = props;
   const briefing = briefingOf(situationSourcesOf(agent, nowMs), incident, { steps, logLines });
   return html`<p class="crumb">${incident.id} · SEV${incident.severity} · ${t`open ${coarseDurationText(nowMs - incident.openedAtMs)}`}</p>
-<h1 class="tight">${incidentTitle(knowledge, incident)}</h1>${briefingHtml(briefing, cards.length === 0 ? null : html`${cards}`)}`;
+<h1 class="tight">${incidentTitle(knowledge, incident)}</h1>${briefingHtml(briefing, cards)}`;
 }
 
 function suspectText({ kind, entity, confidence, evidenceFor }: Rendered<RankedCause>): string {

@@ -3,11 +3,11 @@ import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { entityDisplayName } from '../../model/text.ts';
 import { namespaceOfWorkload } from '../../views/agent-api.ts';
-import { faultPathOf, monitoringKeysOf, trafficFigures } from '../../views/fault-path.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { findEntities, impactView } from '../../views/impact.ts';
+import { type Dependency, dependenciesOf, faultPathOf, monitoringKeysOf } from '../../views/map/dependencies.ts';
 import { someNames } from '../../views/situation/titles.ts';
-import { dependencyGraphSvg, type GraphEdge, type GraphNode } from './graph.ts';
+import { dependencyGraphSvg, type GraphNode } from './graph.ts';
 import {
   entityHref,
   hasNoRecentData,
@@ -56,23 +56,23 @@ export function mapScreen({ agent, knowledge, status, situation, about, query }:
   const toggle = showsAll
     ? html`<a href="/map">${t`Hide monitoring`}</a>`
     : html`<a href="/map?monitoring=show">${t`Show monitoring (${all.length - parts.length})`}</a>`;
-  return html`${names.length === 0 ? headlineHtml(t`Every component is healthy.`) : headlineHtml(t`Something is wrong in ${someNames(names)}.`)}
+  return html`${names.length === 0 ? headlineHtml(t`No component shows a fault.`) : headlineHtml(t`Something is wrong in ${someNames(names)}.`)}
 <p class="lead">${t`Choose a component to see what stops if it stops.`} ${monitoring.size > 0 && about === '' ? toggle : null}</p>${searchField(about)}${chosen.map((entity) => stopImpactSection(inventory, entity))}
-${dependenciesHtml(agent, parts, arrowsOf(inventory), about === '' ? null : found)}
+${dependenciesHtml(agent, parts, dependenciesOf(inventory), about === '' ? null : found)}
 ${sectionHtml(t`Unhealthy components`, partRows(failing))}
-${sectionHtml(t`Healthy components`, healthy.length <= chipsMax ? partRows(healthy) : foldedByNamespace(healthy))}`;
+${sectionHtml(t`Components without a fault`, healthy.length <= chipsMax ? partRows(healthy) : foldedByNamespace(healthy))}`;
 }
 
 /** @param found the results of a search, on which the picture then centres */
 function dependenciesHtml(
   agent: WebScreenProps['agent'],
   parts: readonly Component[],
-  edges: readonly GraphEdge[],
+  edges: readonly Dependency[],
   found: readonly Component[] | null,
 ): Html {
   const keysOf = (some: readonly Component[]) => some.map(({ key }) => key);
   const known = new Set(keysOf(parts));
-  const arrows = edges.filter((ends) => ends.every((key) => known.has(key)));
+  const arrows = edges.filter(({ from, to }) => known.has(from) && known.has(to));
   const unhealthy = parts.filter(({ isUnhealthy }) => isUnhealthy);
   const path = faultPathOf(keysOf(unhealthy), arrows);
   const linked = neighboursOf(new Set(keysOf(found ?? parts)), arrows);
@@ -89,13 +89,22 @@ function dependenciesHtml(
   const drawn = boxes
     .filter(({ key }) => boxes.length <= boxesMax || near.size === 0 || near.has(key))
     .sort((a, b) => Number(path.has(b.key)) - Number(path.has(a.key)))
-    .slice(0, boxesMax)
-    .map((box) => (path.has(box.key) ? { ...box, figures: trafficFigures(agent, box.entity) } : box));
-  return html`${sectionHtml(t`Dependencies`, dependencyGraphSvg(drawn, arrows))}${omittedCountHtml(boxes, drawn.length)}`;
+    .slice(0, boxesMax);
+  const traffic = agent.traffic?.(keysOf(drawn));
+  const graph = dependencyGraphSvg(
+    drawn.map((box) => ({ ...box, figures: traffic?.components.find(({ key }) => key === box.key)?.figures ?? [] })),
+    arrows.map(({ from, to }) => ({
+      from,
+      to,
+      isOnFaultPath: path.has(to),
+      label: traffic?.edges.find((edge) => edge.from === from && edge.to === to)?.figures.join(' · ') ?? '',
+    })),
+  );
+  return html`${sectionHtml(t`Dependencies`, graph)}${omittedCountHtml(boxes, drawn.length)}`;
 }
 
-const neighboursOf = (keys: ReadonlySet<string>, arrows: readonly GraphEdge[]) =>
-  new Set(arrows.filter((ends) => ends.some((key) => keys.has(key))).flat());
+const neighboursOf = (keys: ReadonlySet<string>, arrows: readonly Dependency[]) =>
+  new Set(arrows.flatMap(({ from, to }) => (keys.has(from) || keys.has(to) ? [from, to] : [])));
 
 function partRows(parts: readonly Component[]): Html | null {
   return parts.length === 0
@@ -110,7 +119,7 @@ function foldedByNamespace(parts: readonly Component[]): Html {
     .slice(0, shownMax)
     .map(
       ([name, own]) =>
-        html`<details id="fold-${name}" class="fold"><summary>${name} <small>${t`${own.length} healthy`}</small></summary>${partRows(own)}</details>`,
+        html`<details id="fold-${name}" class="fold"><summary>${name} <small>${t`${own.length} without a fault`}</small></summary>${partRows(own)}</details>`,
     );
   return html`${folds}${omittedCountHtml(groups, shownMax)}`;
 }
@@ -141,7 +150,7 @@ function partsOf(
       const own = byWorkload.get(id) ?? [];
       const up = own.filter(isInstanceReady).length;
       const members = own.map((one) => part('instance', one.id, one.state === 'running' ? '' : term(one.state)));
-      const whole = part('workload', id, t`${up} of ${desired} running`, up < desired, members);
+      const whole = part('workload', id, t`${up} of ${desired} ready`, up < desired, members);
       return { ...whole, isDown: up === 0 && desired > 0, namespace: namespaceOfWorkload(workload) };
     }),
     ...replicaGroups.map(({ id, members, quorum }) => {
@@ -171,21 +180,6 @@ function partsOf(
   ];
 }
 
-/** Edges between components. Instances are mapped to their workload, and `runs-on` edges are omitted. */
-function arrowsOf({ edges, instances }: Inventory): GraphEdge[] {
-  const workloadOf = new Map(instances.map(({ id, workloadId }) => [id, workloadId]));
-  const keyOf = (one: EntityRef) =>
-    entityKey(one.kind === 'instance' ? { kind: 'workload', id: workloadOf.get(one.id) ?? '' } : one);
-  const arrows = edges
-    .filter(({ kind }) => kind !== 'runs-on')
-    .map(
-      ({ kind, from, to }): GraphEdge =>
-        kind === 'replicates' && to.kind === 'replica-group' ? [keyOf(to), keyOf(from)] : [keyOf(from), keyOf(to)],
-    )
-    .filter(([from, to]) => from !== to);
-  return [...new Map(arrows.map((arrow) => [arrow.join(' '), arrow])).values()];
-}
-
 function partRow({ href, name, caption, members }: Component): Html {
   const notable = members.length <= chipsMax ? members : members.filter((one) => one.isUnhealthy || one.caption);
   const folded = members.length - notable.length;
@@ -195,7 +189,7 @@ function partRow({ href, name, caption, members }: Component): Html {
       (one) =>
         html`<a href="${one.href}" class="state ${one.isUnhealthy ? 'other' : one.caption ? 'seen' : 'held'}">${one.name} ${one.caption || (one.isUnhealthy ? t`unhealthy` : '')}</a>`,
     );
-  return html`<div><a href="${href}"><b>${name}</b></a><br><small>${caption}</small></div><div class="members">${chips}${omittedCountHtml(notable, chipsMax)}${folded === 0 ? null : html`<a href="${href}" class="state held">${t`${folded} healthy`}</a>`}</div>`;
+  return html`<div><a href="${href}"><b>${name}</b></a><br><small>${caption}</small></div><div class="members">${chips}${omittedCountHtml(notable, chipsMax)}${folded === 0 ? null : html`<a href="${href}" class="state held">${t`${folded} without a fault`}</a>`}</div>`;
 }
 
 export function stopImpactSection(inventory: Inventory, entity: EntityRef): Html {
@@ -204,7 +198,7 @@ export function stopImpactSection(inventory: Inventory, entity: EntityRef): Html
   const unread = inventory.edges.filter(({ kind, from }) => kind === 'consumes-from' && emptied.has(entityKey(from)));
   const degraded = [...new Set([...weakened, ...unread.map(({ to }) => entityKey(to))])];
   const lines = [
-    ...workloads.map(({ id, healthyAfter, desired }) => t`${id} is left with ${healthyAfter} of ${desired} members.`),
+    ...workloads.map(({ id, healthyAfter, desired }) => t`${id} is left with ${healthyAfter} of ${desired} replicas.`),
     ...replicaGroups.map(({ id, keepsQuorum, losesLeader }) =>
       !keepsQuorum
         ? t`${id} loses its quorum.`

@@ -10,9 +10,10 @@ import { outcomeLabel, workText } from '../../views/outcome-reason.ts';
 import { actionsSince } from '../../views/overview.ts';
 import { currentRolloutView } from '../../views/rollout.ts';
 import { completedActionText } from '../../views/short-descriptions.ts';
-import type { AgentProblem } from '../../views/situation/types.ts';
+import { isMinorProblem } from '../../views/situation/situation.ts';
 import { workPanels } from '../../views/work/panels.ts';
-import { missingSliText, unmeasuredIdsOf } from '../../views/work/text.ts';
+import { isAllWorkGood, missingSliText, unmeasuredText } from '../../views/work/text.ts';
+import { overviewWorkloads } from '../../views/work/workloads.ts';
 import { upcomingForecastRows } from './forecast.ts';
 import { holdsSection } from './holds.ts';
 import { outstandingSection } from './outstanding.ts';
@@ -28,11 +29,11 @@ import {
   type WebScreenProps,
 } from './screen.ts';
 import { situationHtml } from './situation.ts';
-import { workHtml } from './work.ts';
+import { workHtml, workloadsHtml } from './work.ts';
 
 const rowsMax = 8;
 
-/** The home screen: the situation, then recent actions and forecasts. */
+/** The home screen: the next action, the situation and the workloads, then recent actions and forecasts. */
 export function webHomeScreen(props: WebScreenProps): Html {
   const { agent, knowledge, nowMs, status, situation } = props;
   const rollout = currentRolloutView(knowledge, nowMs);
@@ -50,41 +51,43 @@ export function webHomeScreen(props: WebScreenProps): Html {
     .filter(([, { untilMs }]) => untilMs > nowMs)
     .map(([entity, { untilMs, why }]) => ({ entity, untilMs, why: renderForDisplay(why) }));
   const notes = [
-    ...situation.agentProblems.filter(isMinor).map(({ text }) => text),
+    ...situation.agentProblems.filter(isMinorProblem).map(({ text }) => text),
     ...(status.policyWarnings ?? []).slice(0, 3).map((warning) => t`policy warning: ${warning}`),
   ];
-  // Only the worst application comes before the steps, which must stay on the first screen.
   const panels = workPanels({ knowledge, status, nowMs, inventory: agent.inventory() });
-  const missing = missingSliText(status.applications);
+  const workloads = overviewWorkloads(agent, status.applications);
+  const isListed = (name: string) => workloads.some(({ application }) => application === name);
+  const unlisted = { ...status, applications: status.applications?.filter(({ name }) => !isListed(name)) ?? [] };
+  const gaps = [unmeasuredText(unlisted), missingSliText(status)].flatMap((text) => (text ? html`<p>${text}</p>` : []));
+  const work = workloads.length + gaps.length === 0 ? null : html`${workloadsHtml(workloads)}${gaps}`;
   const warn = (text: string) => html`<p class="warning">${text}</p>`;
   return html`${summaryHeadline(props, warnings.length + notes.length > 0)}
-${warnings.map(warn)}${workHtml(panels.slice(0, 1))}${situationHtml(props)}${workHtml(panels.slice(1))}${notes.map(warn)}${rolloutSection(rollout)}${outstandingSection(props)}
+${warnings.map(warn)}${situationHtml(props, workHtml(panels.slice(0, 1)))}${notes.map(warn)}${sectionHtml(t`Work`, work)}${workHtml(panels.slice(1))}${rolloutSection(rollout)}${outstandingSection(props)}
 <div class="columns" id="day"><div>${sectionHtml(t`The last 24 hours`, lastDay(props))}${sectionHtml(t`What the agent did`, recentActions(props))}</div>
 <div>${sectionHtml(t`Coming up`, listHtml(coming.length === 0 ? [nothingBreaksText(status.predictionHorizonMs)] : coming.slice(0, rowsMax), 'rows'))}${omittedCountHtml(coming, rowsMax)}
-${sectionHtml(t`Service objectives`, objectives(props))}${sectionHtml(t`Work`, missing === null ? null : html`<p>${missing}</p>`)}${holdsSection(holds, nowMs)}</div></div>`;
+${sectionHtml(t`Service objectives`, objectives(props))}${holdsSection(holds, nowMs)}</div></div>`;
 }
 
 function summaryHeadline({ agent, situation, status }: WebScreenProps, isWarned: boolean): Html {
-  if (situation.level === 'critical' || situation.level === 'warning')
-    return html`<h1 class="tight">${situation.headline}</h1>`;
+  if (situation.level === 'critical' || situation.level === 'warning') {
+    const { detail, sinceMs = null } = situation.impacts.find(({ title }) => title === situation.headline) ?? {};
+    const extent = [detail, sinceMs !== null && t`since ${formatTimeOfDay(sinceMs).slice(0, 5)}`].filter(Boolean);
+    return html`<h1 class="tight">${situation.headline}</h1>${extent.length === 0 ? null : html`<p class="lead">${extent.join(', ')}</p>`}`;
+  }
   if (hasNoRecentData(status)) return headlineHtml(t`The cluster is not reporting.`);
   if (situation.level === 'unknown') return headlineHtml(situation.headline);
-  const isHealthy =
-    !isWarned && unmeasuredIdsOf(status.applications).length === 0 && !situation.steps.some(({ needsYou }) => needsYou);
+  const isHealthy = !isWarned && isAllWorkGood(status) && !situation.steps.some(({ needsYou }) => needsYou);
   const ages = Object.values(status.dataAgeMs).filter((age) => age !== null);
   const lastUpdate =
     ages.length === 0
       ? null
-      : t`Members: ${agent.inventory()?.instances.length ?? 0}. Sources: ${agent.sources().length}. Last updated ${coarseDurationText(Math.min(...ages))} ago.`;
+      : t`Containers: ${agent.inventory()?.instances.length ?? 0}. Sources: ${agent.sources().length}. Last updated ${coarseDurationText(Math.min(...ages))} ago.`;
   return html`${headlineHtml(isHealthy ? t`All is well.` : t`No incident is open.`)}<p class="lead">${lastUpdate}</p>`;
 }
 
-/** These do not change how the situation is to be read, so they follow it. */
-const isMinor = ({ kind }: AgentProblem) => kind === 'paging' || kind === 'window' || kind === 'slo-unmeasured';
-
 function warningsOf({ agent, situation }: WebScreenProps): string[] {
   return [
-    ...situation.agentProblems.filter((one) => !isMinor(one)).map(({ text }) => text),
+    ...situation.agentProblems.filter((one) => !isMinorProblem(one)).map(({ text }) => text),
     ...agent.sources().flatMap(({ name, state }) => (state === 'silent' ? t`${name} has stopped reporting.` : [])),
   ];
 }

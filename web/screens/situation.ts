@@ -19,8 +19,11 @@ import {
 
 const itemsMax = 30;
 
-/** The leading incident's briefing, the steps of all incidents, and then the other impacts and causes. */
-export function situationHtml(props: WebScreenProps): Html {
+/**
+ * The next action, the leading incident's briefing and the other steps, and then the other impacts and causes.
+ * @param work the charts of the worst application
+ */
+export function situationHtml(props: WebScreenProps, work: Html | null): Html {
   const { situation, agent, nowMs, newLogLines, quotedId } = props;
   const briefing = leadingBriefing(situationSourcesOf(agent, nowMs), situation, (id) =>
     id === quotedId ? newLogLines : [],
@@ -30,19 +33,28 @@ export function situationHtml(props: WebScreenProps): Html {
   const needs = steps.filter(({ needsYou }) => needsYou).length;
   // A request for approval is never left out for a step that ranks higher.
   const shown = steps.filter(({ state }, index) => index < itemsMax || state === 'approval');
-  const cards = html`${stepCards(props, shown)}${omittedCountHtml(steps, shown.length)}`;
+  const heading = needs > 0 ? attentionCountText(needs) : t`To do`;
   const others = [
+    omittedCountHtml(steps, shown.length),
     foldedList('impacts', impacts, 2, impactHtml),
     sectionHtml(
       t`Other causes`,
       foldedList('causes', causes, 3, (cause) => causeHtml(props, cause)),
     ),
   ];
-  return html`<div id="situation">${briefingHtml(briefing, steps.length === 0 ? null : cards, needs > 0 ? attentionCountText(needs) : t`To do`)}${others.filter((part) => part !== null)}</div>`;
+  return html`<div id="situation">${briefingHtml(briefing, stepCards(props, shown), heading, work)}${others.filter((part) => part !== null)}</div>`;
 }
 
-/** @param cards the steps, with their buttons */
-export function briefingHtml(briefing: Briefing | null, cards: Html | null, heading = t`To do`): Html {
+/**
+ * The first step comes before everything else, so that its buttons are on the first screen of a phone.
+ * @param cards the steps, with their buttons
+ */
+export function briefingHtml(
+  briefing: Briefing | null,
+  cards: readonly Html[],
+  heading = t`To do`,
+  work: Html | null = null,
+): Html {
   const { rows = [], chart } = briefing ?? {};
   const linesOf = ({ lines }: BriefingRow) =>
     lines.map(({ kind, text }) => (kind === 'text' ? html`<p>${text}</p>` : html`<p><code>${text}</code></p>`));
@@ -50,10 +62,12 @@ export function briefingHtml(briefing: Briefing | null, cards: Html | null, head
     .filter(({ key, lines }) => key !== 'next' && lines.length > 0)
     .map((row) => html`<dt>${row.label}</dt><dd data-row="${row.key}">${linesOf(row)}</dd>`);
   const advice = rows.filter(({ key }) => key === 'next').flatMap(linesOf);
-  const next = cards === null && advice.length === 0 ? null : sectionHtml(heading, html`${advice}${cards}`);
+  const [first = null, ...later] = cards;
+  const next = first === null && advice.length === 0 ? null : sectionHtml(heading, html`${advice}${first}`);
+  const more = later.length === 0 ? null : sectionHtml(t`Other steps`, html`${later}`);
   const figure = chart ? situationChartHtml(chart) : null;
-  const isOnCard = figure !== null && String(cards).includes(String(figure));
-  return html`<div class="situation">${facts.length === 0 ? null : html`<dl class="facts">${facts}</dl>`}${next}${isOnCard ? null : figure}</div>`;
+  const isOnCard = figure !== null && cards.some((card) => String(card).includes(String(figure)));
+  return html`<div class="situation">${next}${work}${facts.length === 0 ? null : html`<dl class="facts">${facts}</dl>`}${isOnCard ? null : figure}${more}</div>`;
 }
 
 function foldedList<Item>(

@@ -2,9 +2,14 @@ import { t, translated } from '../../model/messages/language.ts';
 import type { WorkChart } from '../../model/telemetry/application-work.ts';
 import { sumWork, totalWork, type WorkCounts } from '../../model/telemetry/sli.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
+import { stateAndWorkText } from '../../views/entities/columns.ts';
+import type { EntityRow } from '../../views/entities/types.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { markLabels, type WorkMark, type WorkPanel } from '../../views/work/panels.ts';
 import { sliStateText } from '../../views/work/text.ts';
+import { shortNamer } from '../../views/work/workloads.ts';
+import { healthHtml } from './entities.ts';
+import { entityHref, listHtml } from './screen.ts';
 
 const stateTones = { good: 'held', bad: 'missed', unknown: 'other' } as const;
 const markTones = { change: 'other', action: 'acted', repair: 'held' } as const;
@@ -15,6 +20,16 @@ const [axisY, barHeight] = [42, 26];
 /** Each application's good and bad work over time. */
 export function workHtml(panels: readonly WorkPanel[]): Html | null {
   return panels.length === 0 ? null : html`<div class="work">${panels.map(panelHtml)}</div>`;
+}
+
+/** Each workload with its state and its work. Only counted good work is green. */
+export function workloadsHtml(rows: readonly EntityRow[]): Html | null {
+  const shortName = shortNamer(rows.map(({ application }) => application));
+  const items = rows.map(
+    (row) =>
+      html`<span><a href="${entityHref(row.key)}">${shortName(row.name)}</a> <small>${row.ready && t`${row.ready.count} of ${row.ready.of} ready`}</small></span>${healthHtml(row, stateAndWorkText(row))}`,
+  );
+  return listHtml(items, 'rows workloads');
 }
 
 function panelHtml({ rows, marks }: WorkPanel): Html {

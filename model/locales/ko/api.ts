@@ -84,7 +84,7 @@ export const apiTexts = {
   'this command does not come from the signed-in web UI': '로그인한 페이지에서 보낸 명령이 아닙니다',
   'sign out and sign in again': '로그아웃한 뒤 다시 로그인하세요',
   'this link or token is not valid': '이 링크나 토큰으로는 로그인할 수 없습니다',
-  'run homeostat page for a new link': 'homeostat page 명령으로 새 링크를 받으세요',
+  'run homeostat web for a new link': 'homeostat web 명령으로 새 링크를 받으세요',
   '{0} has exceeded its ingest rate limit': '{0}의 초당 전송량이 한도에 도달했습니다',
   'it must contain exactly one secret of at least 22 characters': '22자 이상의 시크릿 하나가 들어 있지 않습니다',
   'does not exist': '존재하지 않습니다',

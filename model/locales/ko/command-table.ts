@@ -34,6 +34,17 @@ export const commandTableTexts = {
     '질문이나 명령을 입력하세요. 목록은 "help", 자동 완성은 Tab, 종료는 Ctrl-D입니다.',
   'the agent did not reply; "status" shows whether anything changed':
     '에이전트가 답하지 않았습니다. 바뀐 것이 있는지 "status"로 확인하세요',
+  'Beside {0}': '{0} 관련',
+  'To test the agent': '에이전트 시험',
+  'Long forms': '긴 형식',
+  'Other commands, each with its own --help:': '그 밖의 명령(각각 --help 제공):',
+  'Without a question, it starts a conversation, as homeostat chat does.':
+    '질문이 없으면 homeostat chat처럼 대화를 시작합니다.',
+  'Four commands hold the agent back:': '에이전트를 제한하는 네 가지 명령:',
+  'no new repairs anywhere; pages go on (ends with resume)': '모든 새 복구 중지, 호출은 계속 (resume으로 해제)',
+  'no repairs of one entity; pages go on (ends with release)': '한 엔티티의 복구 중지, 호출은 계속 (release로 해제)',
+  'no pages for it; repairs go on (ends with unmute)': '호출 중지, 복구는 계속 (unmute로 해제)',
+  'neither pages nor repairs for it (ends with unsilence)': '호출과 복구 모두 중지 (unsilence로 해제)',
   'All commands: homeostat help --all': '전체 명령: homeostat help --all',
   'The impact, its causes and the next step': '영향, 원인, 다음 조치',
   'The open incidents': '진행 중인 장애',

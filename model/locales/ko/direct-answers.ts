@@ -63,6 +63,27 @@ export const directAnswersTexts: Readonly<Record<string, string>> = {
   'it reached nobody': '아무에게도 전달되지 않음',
   'not acknowledged': '확인되지 않음',
   '{0} was paged for {1} ({2})': '{1} 건으로 {0} 호출({2})',
+  'Nobody was paged, because the agent saw no incident of {0} in the last day.':
+    '지난 하루 동안 {0}의 인시던트가 없어 아무도 호출되지 않았습니다.',
+  'Send a test page to each receiver': '각 수신처에 시험 호출 보내기',
+  'See the incident': '인시던트 보기',
+  'A page for {0} was due at {1}, but it was {2}': '{1}에 {0}의 호출이 필요했으나 {2}',
+  '{0} paged {1} at {2}: {3}': '{0}: {2}에 {1} 호출: {3}',
+  'A page for {0} was {1} at {2}': '{0}의 호출: {2}에 {1}',
+  'Nobody was paged for {0}, because {1}': '{0}에 대해 아무도 호출되지 않았습니다. 이유: {1}',
+  'its pages were muted or silenced': '호출이 음소거 또는 사일런스됨',
+  'an operator had already taken it': '운영자가 이미 맡음',
+  'it is a consequence of {0}': '{0}의 결과임',
+  'the agent is repairing it alone, and a page waits for the result of {0}':
+    '에이전트가 자동 복구 중이며 호출은 {0}의 결과를 기다림',
+  'the agent repaired it alone ({0})': '에이전트가 자동으로 복구함 ({0})',
+  'it is a SEV{0}, and was not seen to harm work for {1} on end':
+    'SEV{0}이며 {1} 동안 계속된 작업 피해가 관측되지 않음',
+  'it has lasted only {0}, and harm pages after {1}': '아직 {0}만 지속되었고 피해는 {1} 후에 호출함',
+  'it ended after {0}, and harm pages after {1}': '{0} 만에 끝났고 피해는 {1} 후에 호출함',
+  'An incident is open: {0}.': '열린 인시던트가 있습니다: {0}.',
+  'Earlier:': '이전:',
+  'Summary of {0}': '{0} 요약',
   'Nobody has been paged or has taken an incident': '호출되었거나 인시던트를 맡은 사람은 없습니다',
   'I cannot tell who is on call: your pager has the schedule. {0}.':
     '당직자는 알 수 없습니다. 일정은 호출 서비스에 있습니다. {0}.',

@@ -53,6 +53,7 @@ export const situationTexts = {
   'in progress': '진행 중',
   'in the rehearsal it adds {0} of loss': '리허설에서는 손실이 {0} 늘어납니다',
   'in the rehearsal, this alone does not reduce the loss': '리허설에서는 이 조치만으로 손실이 줄지 않습니다',
+  'runs alone once it is proven': '입증되면 자동 실행',
   'needs approval, {0} left': '승인 필요, {0} 남음',
   'needs {0} of {1}': '{1} 중 {0}명 필요',
   'no plan is waiting for approval': '승인 대기 중인 계획이 없습니다',

@@ -59,7 +59,7 @@ export const tuiScreenTexts = {
   workloads: '워크로드',
   '{0} is held for {1}: {2}': '{0} 보류 중 ({1} 남음): {2}',
   '{0} more need nobody': '그 외 {0}건은 자동 진행',
-  '{0} more, all healthy': '그 외 {0}개, 모두 정상',
+  '{0} more, none with a fault': '{0}개 더 있음, 장애 없음',
   '{0} more, {1} of them unhealthy': '그 외 {0}개, 그중 비정상 {1}개',
   '{0} of {1} nodes healthy': '노드 {1}개 중 {0}개 정상',
   '{0} unhealthy': '비정상 {0}개',
