@@ -9,6 +9,7 @@ import type {
   InvestigationToolCall,
 } from '../../model/investigation/investigation.ts';
 import { inLanguage, t } from '../../model/messages/language.ts';
+import type { AgentApi } from '../../views/agent-api.ts';
 import type { PresentState, QuestionFocus } from '../../views/answers/investigator.ts';
 import { type Briefing, briefingOf, leadingIncidentId } from '../../views/briefing.ts';
 import { stateAndWorkText } from '../../views/entities/columns.ts';
@@ -19,13 +20,15 @@ import { buildSituation } from '../../views/situation/situation.ts';
 import type { SituationSources } from '../../views/situation/sources.ts';
 import { incidentTitle } from '../../views/situation/titles.ts';
 import { unmeasuredText } from '../../views/work/text.ts';
-import type { LiveQueries } from './direct/query.ts';
 import type { QuestionSlots } from './slots.ts';
 
 /*
  * What the screens show of the present, added to an answer after the model has been asked. A person who asks during an
  * outage gets the incident's summary even if the rules did not understand a word of the question.
  */
+
+/** What only a running agent knows. */
+type LiveViews = Pick<AgentApi, 'status'> & Partial<Pick<AgentApi, 'entities'>>;
 
 interface Asked {
   readonly slots: QuestionSlots;
@@ -35,7 +38,7 @@ interface Asked {
   readonly looks: readonly InvestigationToolCall[];
 }
 
-export function presentStateOf(asked: Asked, context: QueryContext, live: LiveQueries | null): PresentState {
+export function presentStateOf(asked: Asked, context: QueryContext, live: LiveViews | null): PresentState {
   return inLanguage(asked.focus.language, () => {
     const { focus, ruled, direct, looks } = asked;
     const sources = { ...context, status: live?.status() ?? null };
@@ -80,7 +83,7 @@ function duringIncident(
   asked: Asked,
   incident: Incident,
   sources: SituationSources,
-  live: LiveQueries | null,
+  live: LiveViews | null,
 ): PresentState {
   const { focus, ruled, slots } = asked;
   const isVague = focus.entity === null && focus.isLoose === true && slots.reference === null;
@@ -96,7 +99,7 @@ function duringIncident(
 }
 
 /** An incident that is over does not explain what is asked in the present tense, and neither does silence. */
-function withoutIncident({ focus, slots }: Asked, sources: SituationSources, live: LiveQueries | null): PresentState {
+function withoutIncident({ focus, slots }: Asked, sources: SituationSources, live: LiveViews | null): PresentState {
   const { status, inventory } = sources;
   const isAboutPast = slots.reference !== null || slots.backMs !== null || pastTense.test(slots.text);
   if (isAboutPast || focus.namespace !== undefined) return {};
@@ -122,13 +125,13 @@ function withoutIncident({ focus, slots }: Asked, sources: SituationSources, liv
 
 const pastTense = /\b(was|were|did|had|happened|caused|went|broke|failed|crashed|last)\b|[었았했였됐]/;
 
-function rowOf({ kind, id }: EntityRef, live: LiveQueries | null) {
+function rowOf({ kind, id }: EntityRef, live: LiveViews | null) {
   if (kind !== 'workload') return undefined;
   return live?.entities?.({ kind: 'workloads', ids: [id] })?.rows.find(({ key }) => key === entityKey({ kind, id }));
 }
 
 /** Such as `web: degraded; 21 of 42 requests good.` */
-function subjectStateText(entity: EntityRef, live: LiveQueries | null): string | null {
+function subjectStateText(entity: EntityRef, live: LiveViews | null): string | null {
   const row = rowOf(entity, live);
   return row ? `${row.name}: ${stateAndWorkText(row)}.` : null;
 }

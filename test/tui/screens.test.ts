@@ -136,7 +136,7 @@ test.each([false, true])('all text except names comes from the message catalogue
     ...'Enter Esc Tab PgDn PgUp logs ascii NO_COLOR theme dark light cb-safe mono plain read-only keys mouse'.split(
       ' ',
     ),
-    ...'homeostat UTC MiB CPU cpu stream-small oncall broker worker gateway v1'.split(' '),
+    ...'homeostat UTC MiB CPU cpu stream-small oncall broker worker gateway orders v1'.split(' '),
   ];
   expect([...new Set(untranslated)].filter((word) => !ids.test(word) && !allowed.includes(word)).join(' ')).toBe('');
 });

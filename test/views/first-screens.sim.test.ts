@@ -13,7 +13,7 @@ function frontEndsOf(watched: WatchedStack) {
   const screens = screensOf(watched);
   const { agent } = screens;
   const nowMs = () => watched.kernel.nowMs();
-  const source = nightSource({ api: agent, startMs: nowMs(), nowMs } as Parameters<typeof nightSource>[0]);
+  const source = nightSource({ api: agent, startMs: nowMs(), nowMs } as never);
   return {
     ...screens,
     ask: (text: string) => agent.investigator.ask({ text, reader, place: 'test', follows: false }),
@@ -142,7 +142,7 @@ test('a report begins with one line for each fault, with its consequences and it
 
 test('a crash after an undone deploy is not blamed on that deploy', () => {
   const watched = badDeploy({}, 540);
-  const exits = [{ atMs: watched.kernel.nowMs(), code: 137, reason: 'killed' }] as const;
+  const exits = [{ atMs: watched.kernel.nowMs(), code: 137, reason: 'exited' }] as const;
   watched.stack.set('api-1', { state: 'stopped', ready: false, exits });
   const before = watched.records.length;
   const blamed = watched

@@ -20,7 +20,7 @@ export interface TrafficView {
   readonly edges: readonly { readonly from: string; readonly to: string; readonly figures: readonly string[] }[];
 }
 
-export interface TrafficSources {
+interface TrafficSources {
   readonly monitor: Monitor;
   readonly inventory: Inventory;
   readonly nowMs: number;

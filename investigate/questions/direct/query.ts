@@ -14,10 +14,9 @@ import type { Situation } from '../../../views/situation/types.ts';
 import type { QuestionSlots } from '../slots.ts';
 
 /** What only a running agent can say. */
-export type LiveQueries = Pick<AgentApi, 'status' | 'explainPolicy' | 'policyMatrix' | 'whatIf'> &
-  Partial<Pick<AgentApi, 'entities'>> & {
-    readonly simulated?: ((question: WhatIfQuestion) => WhatIfResult) | undefined;
-  };
+export type LiveQueries = Pick<AgentApi, 'status' | 'explainPolicy' | 'policyMatrix' | 'whatIf'> & {
+  readonly simulated?: ((question: WhatIfQuestion) => WhatIfResult) | undefined;
+};
 
 export type RecordQuery = QuestionSlots & QueryContext;
 export type LiveQuery = RecordQuery & LiveQueries & { readonly inventory: Inventory; situation(): Situation };
