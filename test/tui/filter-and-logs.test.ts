@@ -119,7 +119,7 @@ describe('a log', () => {
   test.each([
     ['1:M 03 Jan 2027 08:19:06.123 * Ready to accept connections tcp', '1:M * Ready to accept connections tcp'],
     ['[2027-01-03 08:19:06 +0000] [7] [INFO] Booting worker with pid: 7', '[7] [INFO] Booting worker with pid: 7'],
-    ['10.0.0.1 - - [03/Jan/2027:08:19:06 +0000] "GET /links" 500', '10.0.0.1 - - "GET /links" 500'],
+    ['10.0.0.1 - - [03/Jan/2027:08:19:06 +0000] "GET /links" 500', '[ip] - - "GET /links" 500'],
   ])('shows the whole message of %j in a row of 80 columns', async (line, message) => {
     const ui = await receiveLogs(typing('jl'), [`2027-01-03T08:19:06.123456789Z ${line}`]);
     const screen = screenText(uiSnapshot, ui, createTestView({ columns: 80, rows: 24 }));

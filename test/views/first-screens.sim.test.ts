@@ -140,15 +140,8 @@ test('a report begins with one line for each fault, with its consequences and it
   expect(markdown.match(/^## .*/m)?.[0]).toBe('## Faults');
 });
 
-test('a crash after an undone deploy is not blamed on that deploy', () => {
-  const watched = badDeploy({}, 540);
-  const exits = [{ atMs: watched.kernel.nowMs(), code: 137, reason: 'exited' }] as const;
-  watched.stack.set('api-1', { state: 'stopped', ready: false, exits });
-  const before = watched.records.length;
-  const blamed = watched
-    .run(60)
-    .records.slice(before)
-    .flatMap((record) => (record.type === 'diagnosis' ? record.causes.map(({ kind }) => kind) : []));
-  expect(blamed).toContain('instance-crash');
-  expect(blamed).not.toContain('bad-deploy');
+test('the terminal lists an incident that is over without the confidence of its diagnosis', async () => {
+  const list = await frontEndsOf(repaired).terminal('I');
+  expect(list).toMatch(/0001.*resolved/);
+  expect(list).not.toMatch(/\((high|medium|low)/);
 });

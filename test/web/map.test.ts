@@ -52,7 +52,7 @@ test('monitoring is hidden unless it is asked for or at fault', () => {
 
 test('every box and edge shows the rates that are known, and the way to the fault is bold', () => {
   const markup = mapOf('db');
-  expect(markup.match(/aria-label="\S+ [^"]*12\/s · 40 % errors"/g)).toHaveLength(6);
+  expect(markup.match(/aria-label="\S+ [^"]*12\/s · 40\s% errors"/g)).toHaveLength(6);
   expect(markup.match(/<text class="flow"[^>]*>[^<]*/g)).toEqual([expect.stringContaining('7/s')]);
   expect(markup.match(/<path class="fault"/g)).toHaveLength(4);
 });
