@@ -107,6 +107,9 @@ export function clusterMapScreenLines(
     view.isPlain || inventory.nodes.length < 2 ? [] : atMost(zoneLines(inventory, snapshot, view), third - 1);
   const healthOf = healthLookup(snapshot);
   const health = new Map(clusterPanelEntries(inventory).map(({ key, entities, up }) => [key, healthOf(entities, up)]));
+  // The list keeps its two headings, and a row for each of the first parts that are down.
+  const down = panels[0]?.rows.filter(({ cells }) => cells[1]?.sort === healthCell('down').sort).length ?? 0;
+  const listRowsMin = 2 + Math.min(4, Math.max(2, down));
   const tree = atMost(
     dependencyTreeLines({ inventory, traffic: shownView(ui).traffic, health }, view),
     Math.max(3, Math.min(2 * third, height - zones.length - impact.length - listRowsMin)),
@@ -114,9 +117,6 @@ export function clusterMapScreenLines(
   const top = [...tree, ...zones];
   return [...top, ...panelLines(panels, ui, Math.max(3, height - top.length - impact.length), view), ...impact];
 }
-
-/** The list keeps its two headings and two rows, since the selection is made there. */
-const listRowsMin = 4;
 
 function atMost(lines: ScreenLine[], count: number): ScreenLine[] {
   if (lines.length <= count) return lines;
