@@ -358,7 +358,10 @@ export interface Notifier {
   readonly escalates?: true;
   /** Whether this receiver should get a notification. If absent, it gets all of them. */
   takes?(note: NotificationMessage): boolean;
-  /** Makes one delivery attempt; the outbox retries. A failed attempt without `failure` counts as transient. */
+  /**
+   * Makes one delivery attempt; the outbox retries. A failed attempt without `failure` counts as transient. A receiver
+   * without `renew` also gets the end of an incident here, as a message of the kind `resolve`.
+   */
   notify(
     note: NotificationMessage,
     done: (delivered: boolean, detail: string, failure?: DeliveryFailure) => void,

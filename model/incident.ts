@@ -174,7 +174,14 @@ export interface Incident {
   readonly severity: 1 | 2 | 3 | 4;
   /** The severity by its signals alone, if harm or a merge has raised it. Counts of work may come from a log. */
   readonly signalSeverity?: 1 | 2 | 3 | 4;
+  /** What was first seen, or the condition that leads. People read the title that `incidentHeadline` makes. */
   readonly title: Statement;
+  /** The worst impact that has been measured, such as `Work fails at api`. */
+  readonly impactTitle?: Statement;
+  /** The diagnosed cause in the owner's names. Absent if `title` says the same. */
+  readonly causeTitle?: Statement;
+  /** What the engine puts before the owner's names in this application, such as a Compose project. */
+  readonly namePrefix?: string;
   readonly entity: EntityRef;
   readonly signalIds: readonly string[];
   readonly decisionIds: readonly DecisionId[];
@@ -182,6 +189,8 @@ export interface Incident {
   readonly trust?: UnverifiedSource;
   /** The incident whose cause must be fixed first, if any. Handling that incident counts as handling this one. */
   readonly waitsFor?: IncidentId | null;
+  /** The incidents that were merged into this one. Their pages and acknowledgements count as its own. */
+  readonly mergedIds?: readonly IncidentId[];
 }
 
 /** Whether an incident is SEV1 or SEV2. Such an incident must always be handled by the agent or by on-call. */

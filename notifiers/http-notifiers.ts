@@ -17,7 +17,7 @@ export function webhookNotifier(url: string, settings: HttpClientSettings = {}):
       postJsonToReceivers(
         settings,
         [url],
-        kind === 'notice' ? { kind, ...note } : note,
+        kind === 'notice' || kind === 'resolve' ? { kind, ...note } : note,
         done,
         id === undefined ? {} : { 'idempotency-key': id },
       ),

@@ -63,7 +63,7 @@ async function post(options: SlackNotifierOptions, note: NotificationMessage): P
   const { severity, title, text, incidentId, decisionId, to = [] } = note;
   const about = [incidentId, decisionId].filter((id) => id !== null).join(' ');
   const mentions = to.flatMap(({ slackGroup }) => (slackGroup === undefined ? [] : [`<!subteam^${slackGroup}> `]));
-  const message = `${note.kind === 'notice' ? '' : `SEV${severity} `}${title}\n${text}${about === '' ? '' : `\n${about}`}`;
+  const message = `${(note.kind ?? 'page') === 'page' ? `SEV${severity} ` : ''}${title}\n${text}${about === '' ? '' : `\n${about}`}`;
   const response = await sendToReceiver(options, new URL('chat.postMessage', slackApiUrl), {
     headers: { authorization: `Bearer ${await readSecretFile(botTokenFile, 'botTokenFile')}` },
     body: new URLSearchParams({

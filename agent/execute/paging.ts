@@ -11,7 +11,12 @@ import {
   noPlanRemediationBlock,
   remediationBlocksOfIncident,
 } from '../knowledge/blocks.ts';
-import { externalSilenceOf, openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
+import {
+  continuingIncidentOf,
+  externalSilenceOf,
+  openIncidents,
+  silencedUntilMs,
+} from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { activeMuteOf, pagesOfIncident } from '../knowledge/notifications.ts';
 import type { ProposalState } from '../plan/proposals/state.ts';
@@ -285,25 +290,29 @@ function renewAlerts(agent: PagingScope, log: StepLog, nowMs: number): void {
   log.requests.push({ type: 'renew-alerts', alerts });
 }
 
-/** Builds one alert for each paged incident that is still open or has just been resolved. */
+/**
+ * Builds one alert for each paged incident that is still open, and an ended one for each that has just been resolved after
+ * a page or a notice. A merge does not end a fault, so the alert of a merged incident lasts as long as the other incident.
+ */
 function alertsOf(agent: PagingScope, nowMs: number): ActiveAlertNotification[] {
   const { knowledge } = agent;
   return [...new Set([...knowledge.calls.keys(), ...knowledge.notifications.keys()])].flatMap((id) => {
-    const incident = knowledge.incidents.get(id);
+    const incident = continuingIncidentOf(knowledge, id);
     const endedAtMs = incident?.resolvedAtMs ?? null;
     if (incident === undefined || (endedAtMs !== null && nowMs - endedAtMs > resolveWindowMs)) return [];
-    const calls = raisedPages(knowledge, id);
-    if (calls.length === 0) return [];
-    const about = incidentNotification(
-      agent,
-      incident,
-      remediationBlocksOfIncident(knowledge, incident, nowMs)[0] ?? null,
-      nowMs,
-    );
+    const wasPaged = knowledge.calls.has(id) || pagesOfIncident(knowledge, id).length > 0;
+    const calls = wasPaged ? raisedPages(knowledge, id) : [];
+    // A notice that is sent after the end says so itself.
+    const notice = knowledge.notifications.get(id)?.find(({ raisedAtMs }) => raisedAtMs < (endedAtMs ?? -Infinity));
+    const sinceMs = calls[0]?.atMs ?? notice?.raisedAtMs;
+    if (sinceMs === undefined) return [];
+    const [block = null] = remediationBlocksOfIncident(knowledge, incident, nowMs);
+    const about = incidentNotification(agent, incident, block, nowMs);
     // Never lower an alert's severity below that of a page already sent.
-    const severity = Math.min(incident.severity, ...calls.map((call) => call.severity)) as Incident['severity'];
+    const severities = [knowledge.incidents.get(id)!, ...calls].map(({ severity }) => severity);
+    const severity = Math.min(...severities) as Incident['severity'];
     const rungs = new Set(calls.map(({ rung = 1 }) => rung));
     const to = [...rungs].flatMap((rung) => pageRecipientsOf(agent.guard.policy, rung));
-    return [{ note: { ...about, severity, to }, sinceMs: calls[0]!.atMs, endedAtMs }];
+    return [{ note: { ...about, incidentId: id, severity, to }, sinceMs, endedAtMs }];
   });
 }

@@ -3,6 +3,7 @@ import type { IncidentId } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import { isBlindSpot, isBlindSpotOverdue } from '../knowledge/blind-spots.ts';
+import { withMergedIds } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { pagesOfIncident } from '../knowledge/notifications.ts';
 import type { Policy } from '../policy/policy.ts';
@@ -54,16 +55,19 @@ function holdsBackBlindSpot(
 }
 
 /**
- * The pages sent to on-call for an incident, oldest first. Each is dated when it was raised, so that slow delivery does
- * not delay escalation.
+ * The pages sent to on-call for an incident and for those that were merged into it, oldest first. Each is dated when it
+ * was raised, so that slow delivery does not delay escalation.
  */
 export function raisedPages(knowledge: Knowledge, id: IncidentId): Pick<PageRecord, 'atMs' | 'severity' | 'rung'>[] {
-  const pages = pagesOfIncident(knowledge, id).map(({ raisedAtMs, note: { severity, rung: level = 1 } }) => ({
-    atMs: raisedAtMs,
-    severity,
-    rung: level,
-  }));
-  const others = (knowledge.calls.get(id) ?? []).filter(({ pageId }) => pageId === undefined);
+  const ids = withMergedIds(knowledge, id);
+  const pages = ids
+    .flatMap((own) => pagesOfIncident(knowledge, own))
+    .map(({ raisedAtMs, note: { severity, rung: level = 1 } }) => ({
+      atMs: raisedAtMs,
+      severity,
+      rung: level,
+    }));
+  const others = ids.flatMap((own) => knowledge.calls.get(own) ?? []).filter(({ pageId }) => pageId === undefined);
   return [...others, ...pages].toSorted((a, b) => a.atMs - b.atMs);
 }
 

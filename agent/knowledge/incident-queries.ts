@@ -10,6 +10,26 @@ export function openIncidents({ incidents }: Pick<Knowledge, 'incidents'>): Inci
     .sort((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs || (a.id < b.id ? -1 : 1));
 }
 
+/** The incident that continues this one after any number of merges. Without a merge, that is the incident itself. */
+export function continuingIncidentOf(knowledge: Pick<Knowledge, 'incidents'>, id: IncidentId): Incident | undefined {
+  const incident = knowledge.incidents.get(id);
+  // The event stream delivers titles as text, so the terminal UI finds a merge by the other incident's list.
+  if (typeof incident?.title === 'string' && incident.resolution === 'merged')
+    return (
+      [...knowledge.incidents.values()].find(
+        (other) => other.resolution !== 'merged' && other.mergedIds?.includes(id),
+      ) ?? incident
+    );
+  if (incident?.title.code !== 'part-of') return incident;
+  return continuingIncidentOf(knowledge, incident.title.values.incident as IncidentId) ?? incident;
+}
+
+/** The id of an incident, and the ids of those that were merged into it. */
+export const withMergedIds = ({ incidents }: Pick<Knowledge, 'incidents'>, id: IncidentId): IncidentId[] => [
+  id,
+  ...(incidents.get(id)?.mergedIds ?? []),
+];
+
 /** Whether an incident still has a raised signal or a pending recovery. If not, it is only waiting to be closed. */
 export function isIncidentStillUnhealthy({ signals }: Knowledge, { signalIds, pendingRecovery }: Incident): boolean {
   return pendingRecovery !== undefined || signalIds.some((id) => signals.has(id));

@@ -145,16 +145,32 @@ export class NotificationOutbox {
   }
 
   #receiversOf(note: NotificationMessage): string[] {
-    const wasPaged = (name: string) =>
-      this.#notificationsOf(note.incidentId).some(
-        ({ kind, deliveries }) => kind !== 'notice' && deliveries.some(({ receiver }) => receiver === name),
-      );
-    const isFor = ({ name, takes, renew, escalates }: Notifier) => {
-      if (note.kind === 'resolve') return renew !== undefined && (wasPaged(name) || takes?.(note) !== false);
+    const isFor = (notifier: Notifier) => {
+      if (note.kind === 'resolve') return this.#holdsAlert(notifier, note) || this.#wasInformed(notifier, note);
       // A receiver that handles escalation itself is only paged at the first level.
-      return takes?.(note) !== false && !(escalates && (note.rung ?? 1) > 1);
+      return notifier.takes?.(note) !== false && !(notifier.escalates && (note.rung ?? 1) > 1);
     };
     return this.#options.notifiers.filter(isFor).map(({ name }) => name);
+  }
+
+  /** Whether a receiver may hold an open alert that the resolve must close. */
+  #holdsAlert({ name, takes, renew }: Notifier, note: NotificationMessage): boolean {
+    const { incidentId } = note;
+    const pages = this.#notificationsOf(incidentId).filter(({ kind }) => kind === 'page');
+    // Older releases did not record who got a page, and the agent resolves its own problems after every start.
+    const mayBeUnrecorded = incidentId === null || pages.length > 0 || this.#options.knowledge.calls.has(incidentId);
+    const wasPaged = pages.some(({ deliveries }) => deliveries.some(({ receiver }) => receiver === name));
+    return renew !== undefined && (wasPaged || (mayBeUnrecorded && takes?.(note) !== false));
+  }
+
+  /** Whether a receiver has got a page or a notice about the incident, or is still to get one. */
+  #wasInformed({ name }: Notifier, { incidentId }: NotificationMessage): boolean {
+    const reaches = (delivery: NotificationDelivery) =>
+      delivery.receiver === name && (delivery.status === 'delivered' || isDeliveryOutstanding(delivery));
+    return (
+      incidentId !== null &&
+      this.#notificationsOf(incidentId).some(({ kind, deliveries }) => kind !== 'resolve' && deliveries.some(reaches))
+    );
   }
 
   /**
@@ -216,8 +232,18 @@ export class NotificationOutbox {
       wake();
     };
     if (notification.kind !== 'resolve') notifier.notify(this.#withDelayNote(notification), done);
-    else
-      notifier.renew?.([this.#endedAlert(notification, nowMs)], (ok, detail, _, failure) => done(ok, detail, failure));
+    else if (this.#holdsAlert(notifier, notification.note))
+      notifier.renew!([this.#endedAlert(notification, nowMs)], (ok, detail, _, failure) => done(ok, detail, failure));
+    else notifier.notify(this.#resolvedMessage(notification, notifier), done);
+  }
+
+  /**
+   * The message for a receiver that has no alert to close. It has the lowest severity and mentions nobody, because
+   * receivers may wake someone on severity alone. Where a message would open an alert, it goes as a notice.
+   */
+  #resolvedMessage({ note: { to: _, ...note } }: Notification, { renew }: Notifier): NotificationMessage {
+    const title = inLanguage(this.#options.language ?? 'en', () => t`Resolved: ${note.title}`);
+    return { ...note, kind: renew === undefined ? 'resolve' : 'notice', severity: 4, title };
   }
 
   /** Adds a note to a delayed page if its incident has been resolved in the meantime. */

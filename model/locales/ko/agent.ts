@@ -173,6 +173,7 @@ export const agentTexts = {
   'row {0} breaks the hash chain: it or an earlier row was edited': '{0}행이 앞 행과 이어지지 않거나 수정되었습니다',
   'row {0} was erased without an erasure record': '{0}행을 삭제한 사유가 기록에 없습니다',
   'This page was delayed; {0} has been resolved since.': '이 호출은 지연되었으며, 그사이 {0} 장애는 해결되었습니다.',
+  'Resolved: {0}': '해결됨: {0}',
   'is a {0}, should be a {1}': '{1} 타입이어야 하는데 {0}입니다',
   'does not type-check': '타입이 맞지 않습니다',
   'compare it with a value, such as > 0.5': '> 0.5처럼 값과 비교하세요',

@@ -466,3 +466,36 @@ test('a new leader awaits the pages of an outage before it pages for a SEV1', ()
   const { pagesAt } = pagingAfter(...planned({ severity: 1, state: 'verifying' }), sample.action);
   expect(pagesAt(1, 20_000, 20_001)).toEqual([20_001]);
 });
+
+describe('a paged incident that is merged into another', () => {
+  const other = incident({ id: 'INC-0002', mergedIds: [incidentId] });
+  const merged = resolved({ resolution: 'merged', title: statement('part-of', { title: why, incident: other.id }) });
+
+  test('sends no second page, unless the severity rises', () => {
+    expect(pagingAfter(call(), merged, other).pagesAt(60_000, 120_000)).toEqual([]);
+    expect(pagingAfter(call(), merged, { ...other, severity: 1 }).pagesAt(0, 60_000)).toEqual([60_000]);
+  });
+
+  test('passes on its acknowledgement, unless the other incident is more severe', () => {
+    const owned = control('owned', { person: { id: 'unix:maria', via: 'cli' } });
+    expect(pagingAfter(owned, merged, other).pagesAt(60_000)).toEqual([]);
+    expect(pagingAfter(owned, { ...merged, severity: 3 }, other).pagesAt(60_000)).toEqual([60_000]);
+  });
+
+  test('keeps its alert open until the other incident ends', () => {
+    const paging = pagingAfter(call(), merged, other);
+    expect(paging.alerts(10_000)).toMatchObject([{ note: { incidentId }, endedAtMs: null }]);
+    paging.record({ ...other, atMs: 20_000, resolvedAtMs: 20_000 });
+    expect(paging.alerts(20_000)).toMatchObject([{ note: { incidentId }, endedAtMs: 20_000 }]);
+  });
+});
+
+test.each([
+  [5_000, 1],
+  [9_000, 0],
+])('an incident that ends at 9 s after only a notice at %i ms has %i ended alerts', (raisedAtMs, count) => {
+  const note = { severity: 4, title: '', text: '', incidentId, decisionId: null, reason: null } as const;
+  const about = { id: 'notice', kind: 'notice', incidentId, raisedAtMs, note, deliveries: [] } as const;
+  const paging = pagingAfter({ type: 'notification', atMs: raisedAtMs, ...about }, resolved());
+  expect(paging.alerts(9_000)).toHaveLength(count);
+});

@@ -123,6 +123,19 @@ test('a SEV1 that the agent fixes alone pages, is resolved once, and sends one n
   expect(view().called).toHaveLength(1);
 });
 
+test('a receiver that keeps no alerts gets one resolved message that wakes nobody, if it got the page', () => {
+  const [webhook, broken] = [receiver('a'), receiver('b', { permanent: true })];
+  const notifiers = [webhook, broken].map(({ name, notify }) => ({ name, notify }));
+  const { agent, about, view } = started({ restart: 'auto', notifiers }, 3 * minuteMs);
+  agent.restart(1_000);
+  agent.runForMs(3 * minuteMs);
+  const [page, ...resolves] = about(webhook).filter(({ kind }) => kind !== 'notice');
+  expect(page!.title).toMatch(/^INC-\d+: \S+ rejects all writes; broker-\d crashed$/);
+  expect(resolves).toMatchObject([{ kind: 'resolve', severity: 4, title: `Resolved: ${page!.title}` }]);
+  expect(resolves[0]!.to).toBeUndefined();
+  expect(view().notifications.find(({ kind }) => kind === 'resolve')!.deliveries).toHaveLength(1);
+});
+
 describe('a mute', () => {
   const mute = { type: 'mute', forMs: 3 * minuteMs, why: 'known' } as const;
 
