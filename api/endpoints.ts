@@ -138,7 +138,8 @@ export const apiEndpoints = {
     method: 'get',
     path: '/v1/decisions/:id',
     scope: 'read',
-    summary: 'One decision: evidence, plan, rehearsal, verdict, approval, actions and outcome',
+    summary:
+      'One decision: evidence, plan, rehearsal, verdict, approval, actions and outcome. The id of an incident names its present decision',
   },
   approvals: {
     method: 'get',
@@ -150,10 +151,10 @@ export const apiEndpoints = {
     method: 'post',
     path: '/v1/approvals/:id/answer',
     scope: 'answer',
-    summary: 'Approves or denies one plan',
+    summary: 'Approves or rejects one plan, named by the id of its decision or of its incident',
     needsIdempotencyKey: true,
     body: z.strictObject({
-      answer: z.enum(['approve', 'deny']),
+      answer: z.enum(['approve', 'reject', 'deny']).describe('`deny` is an alias of `reject`'),
       planHash: z.string().min(1).describe('hash of the plan that was reviewed; an answer for another plan is refused'),
       reason,
     }),

@@ -5,6 +5,7 @@ import { renderStatement } from '../model/messages/render-statement.ts';
 import type { Plan } from '../model/plan.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import type { ApprovalCard } from '../views/approval-card/types.ts';
+import { approvalSubjectId } from '../views/approval-confirmation.ts';
 import { approvalsView, rolloutOfApproval } from '../views/approvals.ts';
 import { briefConsequences } from '../views/consequences.ts';
 import { patchLinesOf } from '../views/patch.ts';
@@ -17,7 +18,7 @@ import { textChatMessage } from './message.ts';
 import { stepFact } from './status-message.ts';
 import type { ChatButtonAction } from './store.ts';
 
-/** The number of an incident id (`0042` of `INC-0042`), which a user types to confirm. */
+/** The number of an incident id (`0042` of `INC-0042`), which is enough in a typed command. */
 export function incidentConfirmationNumber(incidentId: IncidentId): string {
   return incidentId.slice('INC-'.length);
 }
@@ -37,7 +38,7 @@ export function approvalForm(
     submitLabel: approves ? t`Approve` : t`Reject`,
     ...approvalParts(sources, plan),
     inputs: [
-      { id: 'number', label: t`Type ${incidentConfirmationNumber(incidentId)}`, optional: false },
+      { id: 'number', label: t`Type ${approvalSubjectId(incidentId, plan.decisionId)}`, optional: false },
       { id: 'note', label: t`Note`, optional: true },
     ],
   };

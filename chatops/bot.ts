@@ -4,11 +4,11 @@ import { currentDisplayLanguage, inLanguage, t, term } from '../model/messages/l
 import { escapeForDisplay } from '../model/text.ts';
 import { hourMs } from '../model/time.ts';
 import { approvalCardOf } from '../views/approval-card/approval-card.ts';
-import { parseIncidentId } from '../views/commands/arguments.ts';
+import { approvalSubjectId, confirmsSubject } from '../views/approval-confirmation.ts';
 import { decisionView } from '../views/decision.ts';
 import { requestProgressOf } from '../views/request-progress.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
-import { approvalForm, incidentConfirmationNumber } from './approval-message.ts';
+import { approvalForm } from './approval-message.ts';
 import type { ChatBotOptions } from './bot-options.ts';
 import { isOfOtherCluster, newCardToken } from './button-token.ts';
 import type { CardOptions } from './card-parts.ts';
@@ -126,17 +126,15 @@ export class ChatBot {
   }
 
   /**
-   * Checks the incident number that the user typed to confirm an approval or rejection. Returns an error message, or
-   * null if the number is right.
+   * Checks the id that the user typed to confirm an approval or rejection. Returns an error message, or
+   * null if the id is right.
    */
   checkForm({ token, number, ...who }: Pick<SubmittedForm, 'userId' | 'token' | 'number'>): string | null {
     const action = this.#options.store.actionOf(token);
     if (action === null)
       return this.#inUserLanguage(who, () => this.#misdelivered(token) ?? t`This form has expired; nothing ran.`);
-    const wanted = incidentConfirmationNumber(action.incidentId);
-    return parseIncidentId(number.trim()) === action.incidentId
-      ? null
-      : this.#inUserLanguage(who, () => t`type ${wanted} to confirm`);
+    const wanted = approvalSubjectId(action.incidentId, action.decisionId ?? '');
+    return confirmsSubject(number, wanted) ? null : this.#inUserLanguage(who, () => t`type ${wanted} to confirm`);
   }
 
   async submitForm(form: SubmittedForm): Promise<void> {

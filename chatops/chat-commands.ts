@@ -10,7 +10,7 @@ import { changeSetLines, changeSetsView } from '../views/changes.ts';
 import { parseDecisionId, parseIncidentId } from '../views/commands/arguments.ts';
 import { commandReplyText } from '../views/commands/reply.ts';
 import { type CommandName, commandNamed } from '../views/commands/table.ts';
-import { currentDecisions } from '../views/current-decisions.ts';
+import { decisionsOfIncidentId } from '../views/current-decisions.ts';
 import { decisionView } from '../views/decision.ts';
 import { fleetHeadline, fleetRowText, fleetTables } from '../views/fleet/tables.ts';
 import { expectationMetSuffix } from '../views/format-amounts.ts';
@@ -134,8 +134,7 @@ function incidentMessage(api: AgentApi, about: string, nowMs: number): ChatMessa
 
 function whyMessage(api: AgentApi, about: string): ChatMessage {
   const incidentId = parseIncidentId(about);
-  const [latest, ...others] =
-    incidentId === null ? [] : currentDecisions(recall(api.knowledge(), incidentId), incidentId);
+  const [latest, ...others] = incidentId === null ? [] : decisionsOfIncidentId(api.knowledge(), incidentId);
   const id = parseDecisionId(about) ?? latest?.id ?? null;
   const view = id === null ? null : decisionView(api.knowledge(), id);
   if (view === null) return textChatMessage(t`nothing was decided about ${escapeForDisplay(about, 40)}`);

@@ -1,9 +1,9 @@
 import type { AgentCommand } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
 import type { Decision, Knowledge } from '../views/agent-api.ts';
-import { recall } from '../views/agent-api.ts';
+import { continuingIncidentOf, recall } from '../views/agent-api.ts';
 import type { UnderstoodLine } from '../views/commands/parse.ts';
-import { waitingDecisions } from '../views/current-decisions.ts';
+import { isOnlyOffer, waitingDecisions } from '../views/current-decisions.ts';
 import { isProposal } from '../views/proposal.ts';
 import { planTitle } from '../views/situation/titles.ts';
 import type { ChatTurn } from './turn.ts';
@@ -39,9 +39,14 @@ function candidatesOf(knowledge: Knowledge, { args, line }: UnderstoodLine): Dec
 
 /** The incident's plan, if the user cannot have had another in mind. */
 function seenDecision(knowledge: Knowledge, { cards }: ChatTurn, parsed: UnderstoodLine): Decision | undefined {
-  const { id, decisionIds } = recall(knowledge, parsed.args.incidentId!).incidents.get(parsed.args.incidentId!)!;
-  const asked = decisionIds.filter((one) => knowledge.decisions.get(one)?.approval);
-  const seenId = cards ? cards.shownDecision(id) : asked.length === 1 && asked[0];
+  const { id } = continuingIncidentOf(recall(knowledge, parsed.args.incidentId!), parsed.args.incidentId!)!;
+  const onlyOffer = () =>
+    knowledge.decisions
+      .values()
+      .filter((one) => one.approval?.incidentId === id && isOnlyOffer(knowledge, one))
+      .toArray()
+      .at(-1);
+  const seenId = cards ? cards.shownDecision(id) : onlyOffer()?.id;
   const isClear = candidatesOf(knowledge, parsed).every((one) => one.id === seenId && !isProposal(one.plan));
   return seenId && isClear ? knowledge.decisions.get(seenId) : undefined;
 }

@@ -51,7 +51,8 @@ export async function shellCompletions(
 async function completionsAfter(before: readonly string[], prefix: string, read: DaemonReader): Promise<Completion[]> {
   if (before[0] === '--lang' && before.length > 1) return completionsAfter(before.slice(2), prefix, read);
   const named = cliCommands.find(({ name }) => name === before.slice(0, 2).join(' '));
-  const entry = named ?? cliCommands.find(({ alias = null }) => alias === before[0]);
+  const entry =
+    named ?? cliCommands.find(({ alias = null, formerVerb = null }) => [alias, formerVerb].includes(before[0]!));
   const options = entry === undefined ? [langOption] : [...entry.options, ...globalCliOptions];
   const takingValue = (word = '') =>
     options.find(([flags]) => flags.includes('<') && flags.split(/,? /).includes(word));

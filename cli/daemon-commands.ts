@@ -7,7 +7,7 @@ const verbsByNoun: Readonly<Record<string, readonly string[]>> = {
   case: ['record'],
   change: ['ls', 'undo'],
   cluster: ['status', 'forecast', 'map'],
-  decision: ['pending', 'approve', 'deny', 'show'],
+  decision: ['pending', 'approve', 'reject', 'show'],
   entity: ['describe'],
   feedback: ['not-an-incident', 'wrong-cause', 'right', 'undo', 'ls', 'calibration'],
   hold: ['add', 'ls', 'rm'],

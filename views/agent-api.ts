@@ -33,7 +33,7 @@ import type { ReadAccess } from './query/read-access.ts';
 import type { SourceRow } from './sources.ts';
 
 export type { LivePolicyExplanation } from '../agent/guard/policy-analysis/explain-live.ts';
-export { isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
+export { continuingIncidentOf, isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { activeMuteOf } from '../agent/knowledge/notifications.ts';
 export { recall, recallAll, recallSince } from '../agent/knowledge/recall.ts';

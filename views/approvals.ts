@@ -1,10 +1,11 @@
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
-import { type DecisionId, type IncidentId, noIncident } from '../model/entity.ts';
+import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import type { Approval } from '../model/plans/approval.ts';
 import { formatAction } from '../model/text.ts';
 import type { ApprovalCard } from './approval-card/types.ts';
 import { consequencesOf } from './consequences.ts';
+import { isOnlyOffer } from './current-decisions.ts';
 import { optionalPatchLines } from './patch.ts';
 import { planReasonIfNoRehearsedGain } from './plan-reason.ts';
 import { optionalProposalField, type ProposalView } from './proposal.ts';
@@ -40,6 +41,8 @@ export interface ApprovalView {
   readonly requestedAtMs: number;
   readonly expiresAtMs: number;
   readonly leftMs: number;
+  /** Set if the incident has asked for no other plan, so that its id alone names this one. */
+  readonly isOnlyOffer?: true;
 }
 
 /** The approval requests still open at `nowMs`, sorted by earliest expiry. */
@@ -50,14 +53,14 @@ export function approvalsView(knowledge: Knowledge, nowMs: number): ApprovalView
       const open = approval !== null && approval.state === 'requested' && approval.expiresAtMs > nowMs;
       if (!open) return [];
       const rollout = rolloutOfApproval(knowledge, decision.id);
-      return { ...approvalView(decision, approval, nowMs), ...(rollout && { rollout }) };
+      return {
+        ...approvalView(decision, approval, nowMs),
+        ...(rollout && { rollout }),
+        ...(isOnlyOffer(knowledge, decision) && { isOnlyOffer: true as const }),
+      };
     })
     .toSorted((a, b) => a.expiresAtMs - b.expiresAtMs);
 }
-
-/** The id by which approvers know a request: its incident's, or the decision's if it has no incident. */
-export const approvalSubjectId = (incidentId: IncidentId, id: string): string =>
-  incidentId === noIncident ? id : incidentId;
 
 /** The rollout that this decision requests approval for, if any. */
 export function rolloutOfApproval({ rollouts }: Knowledge, id: DecisionId | undefined): RolloutView | null {

@@ -1,5 +1,7 @@
+import { continuingIncidentOf, withMergedIds } from '../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
-import type { IncidentId } from '../model/entity.ts';
+import { recall } from '../agent/knowledge/recall.ts';
+import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { type DecisionState, decisionState } from './decision.ts';
 import { isProposal } from './proposal.ts';
 
@@ -19,6 +21,29 @@ export function currentDecisions({ decisions }: Knowledge, incidentId: IncidentI
   return last === undefined ? [] : [last];
 }
 
+/** The decisions that an incident's id stands for in a command. The id of a merged incident goes on working. */
+export function decisionsOfIncidentId(recent: Knowledge, id: IncidentId): Decision[] {
+  const knowledge = recall(recent, id);
+  const continued = currentDecisions(knowledge, continuingIncidentOf(knowledge, id)?.id ?? id);
+  return continued.length > 0 ? continued : currentDecisions(knowledge, id);
+}
+
+/** The decision that `why` explains for an id of a decision or an incident; undefined if the incident has none. */
+export function explainedDecisionId(knowledge: Knowledge, id: string): DecisionId | undefined {
+  return id.startsWith('INC-') ? decisionsOfIncidentId(knowledge, id as IncidentId)[0]?.id : (id as DecisionId);
+}
+
 export function waitingDecisions(knowledge: Knowledge, incidentId: IncidentId): Decision[] {
-  return currentDecisions(knowledge, incidentId).filter((one) => decisionState(one) === 'waiting-approval');
+  return decisionsOfIncidentId(knowledge, incidentId).filter((one) => decisionState(one) === 'waiting-approval');
+}
+
+/**
+ * Whether an incident has never asked for any other plan, so that an approver who names only the incident cannot have
+ * seen another. A proposal never qualifies, because anyone may add one while the approver types.
+ */
+export function isOnlyOffer(knowledge: Knowledge, { plan }: Decision): boolean {
+  const ids = withMergedIds(knowledge, plan.incidentId);
+  const isOtherOffer = ({ approval }: Decision) =>
+    approval !== null && ids.includes(approval.incidentId) && approval.planHash !== plan.planHash;
+  return !isProposal(plan) && !knowledge.decisions.values().some(isOtherOffer);
 }

@@ -6,6 +6,7 @@ import { phrase } from '../../model/messages/language.ts';
 import type { Operator } from '../../model/plans/approval.ts';
 import type { AgentApi, AgentCommand } from '../../views/agent-api.ts';
 import { recall } from '../../views/agent-api.ts';
+import { decisionsOfIncidentId } from '../../views/current-decisions.ts';
 import type { ApiAccessEnv } from '../access.ts';
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { type HttpErrorStatus, HttpProblem } from '../problems.ts';
@@ -42,8 +43,9 @@ export function apiCommandHandlers({ agent }: ApiDependencies): ApiHandlers<Comm
   const submit = createCommandSubmitter(agent);
   return {
     answer: ({ context, id, body }) => {
-      const decisionId = requireDecisionId(agent, id);
-      return submit(context, { type: 'answer', decisionId, ...body });
+      const decisionId = id.startsWith('INC-') ? offerWithHash(agent, id, body.planHash) : requireDecisionId(agent, id);
+      const answer = body.answer === 'approve' ? 'approve' : 'deny';
+      return submit(context, { type: 'answer', decisionId, ...body, answer });
     },
     revoke: ({ context, id, body }) =>
       submit(context, { type: 'revoke', decisionId: requireDecisionId(agent, id), ...body }),
@@ -90,6 +92,15 @@ export function apiCommandHandlers({ agent }: ApiDependencies): ApiHandlers<Comm
  */
 function requireDecisionId(agent: AgentApi, id: string): DecisionId {
   return recall(agent.knowledge(), id).decisions.get(id as DecisionId)?.id ?? throwNotFound('approval', id);
+}
+
+/**
+ * Finds the incident's offer that the caller has reviewed. If none has that hash, returns the present one, for which the
+ * agent then refuses the answer and says why.
+ */
+function offerWithHash(agent: AgentApi, id: string, planHash: string): DecisionId {
+  const current = decisionsOfIncidentId(agent.knowledge(), requireIncidentId(agent, id));
+  return (current.find(({ plan }) => plan.planHash === planHash) ?? current[0])?.id ?? throwNotFound('approval', id);
 }
 
 export function requireIncidentId(agent: AgentApi, id: string): IncidentId {

@@ -1,4 +1,4 @@
-import { type DecisionId, type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
+import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { escapeKeepingNewlines } from '../../model/text.ts';
@@ -6,6 +6,7 @@ import { alertHygiene } from '../../views/alert-hygiene.ts';
 import { withCard } from '../../views/approval-card/approval-card.ts';
 import { approvalsView } from '../../views/approvals.ts';
 import { changeSetsView } from '../../views/changes.ts';
+import { explainedDecisionId } from '../../views/current-decisions.ts';
 import { decisionView } from '../../views/decision.ts';
 import { calibrationView, feedbackView } from '../../views/feedback.ts';
 import { type ForecastsView, forecastsView } from '../../views/forecasts.ts';
@@ -191,7 +192,8 @@ function investigatedHandlers({
     },
     decision({ id, context }) {
       const sources = sourcesFor(agent, context.get('caller'), clock.nowMs());
-      const view = decisionView(agent.knowledge(), id as DecisionId, sources.nowMs) ?? throwNotFound('decision', id);
+      const decisionId = explainedDecisionId(agent.knowledge(), id) ?? throwNotFound('decision', id);
+      const view = decisionView(agent.knowledge(), decisionId, sources.nowMs) ?? throwNotFound('decision', id);
       return withModelsReason(withCard(sources, view), investigationsFor(agent, context.get('caller')));
     },
     approvals({ context }) {

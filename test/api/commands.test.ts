@@ -22,6 +22,12 @@ test('forwards an approval to the agent with its plan hash', async () => {
   ]);
 });
 
+test('takes the id of an incident for its plan, and `reject` for `deny`', async () => {
+  await answer({ ...approve, answer: 'reject' }, 'k1', 'INC-0001');
+  expect(api.agent.submitted).toMatchObject([{ command: { decisionId: 'D-1', answer: 'deny', planHash: '9c1e44aa' } }]);
+  expect((await answer(approve, 'k2', 'INC-0009')).status).toBe(404);
+});
+
 test('needs an idempotency key and a plan hash to answer', async () => {
   expect(await (await answer(approve, null)).json()).toMatchObject({ code: 'IDEMPOTENCY_KEY_MISSING', status: 422 });
   expect((await answer({ answer: 'approve' }, 'k1')).status).toBe(422);

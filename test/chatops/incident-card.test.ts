@@ -122,7 +122,7 @@ test('the form carries its token and nothing else', () => {
     closeLabel: 'Not now',
     submitLabel: 'Approve',
     facts: [{ label: 'Plan', value: ['restart'] }],
-    inputs: [{ id: 'number', label: 'Type 0001', optional: false }],
+    inputs: [{ id: 'number', label: 'Type INC-0001', optional: false }],
   });
   expect(slackErrorOf('views.open', { trigger_id: 't', view: form })).toBeNull();
   expect(form.private_metadata).toBe('token-of-approve');

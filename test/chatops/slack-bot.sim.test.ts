@@ -183,7 +183,7 @@ test('the wrong number keeps the form open and asks again', async () => {
   await chat.settled();
   expect(answer).toEqual({
     response_action: 'errors',
-    errors: { number: `type ${incidentNumberIn(card.text)} to confirm` },
+    errors: { number: `type INC-${incidentNumberIn(card.text)} to confirm` },
   });
   expect(chat.answers()).toEqual([]);
 });

@@ -133,10 +133,10 @@ describe.runIf(canRun('docker', 'example-image', 'tmux'))('front ends of one age
     },
     async approve({ number }) {
       terminal.press('Tab', 'Enter');
-      await onScreen(`Type ${number} to approve`);
+      await onScreen(`Type INC-${number} to approve`);
       terminal.type('9999');
       terminal.press('Enter');
-      await onScreen(`that is not ${number}; nothing was sent`);
+      await onScreen(`that is not INC-${number}; nothing was sent`);
       terminal.press('BSpace', 'BSpace', 'BSpace', 'BSpace');
       terminal.type(number);
       await onScreen(`to approve: ${number}_`);

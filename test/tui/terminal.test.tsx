@@ -74,7 +74,7 @@ describe('on a terminal', () => {
     stdin.type('\r');
     await app.waitUntilRenderFlush();
     expect(source.sent).toMatchObject([{ type: 'answer', answer: 'approve' }]);
-    expect(stdout.written).toContain('Type 0004 to approve');
+    expect(stdout.written).toContain('Type INC-0004 to approve');
   });
 
   test(":ask answers in the question's language, supports follow-ups, and sends no command", async () => {

@@ -7,13 +7,13 @@ import { diffTooLong } from '../../model/patches/patch-lines.ts';
 import type { ProposalResult } from '../../model/plans/proposal.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { type AgentCommand, activeMuteOf } from '../../views/agent-api.ts';
-import { approvalSubjectId, approvalsView } from '../../views/approvals.ts';
+import { approvalSubjectId, confirmsSubject } from '../../views/approval-confirmation.ts';
+import { approvalsView } from '../../views/approvals.ts';
 import { briefConsequences } from '../../views/consequences.ts';
 import { incidentView } from '../../views/incident.ts';
 import { canOverrideIncident } from '../../views/needs-you.ts';
 import { proposalApprovalWarnings } from '../../views/proposal.ts';
 import { proposalResultLines } from '../../views/proposal-steps.ts';
-import { incidentNumber } from './format.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { rolloutApprovalLines } from './rollout-panel.ts';
 import {
@@ -30,7 +30,7 @@ import type { UiSnapshot } from './ui-snapshot.ts';
 import type { ConfirmDialog, UiState } from './ui-state.ts';
 
 /*
- * Confirmation dialogs. Each opens on "Not now"; approving then needs the incident's number and rejecting needs a
+ * Confirmation dialogs. Each opens on "Not now"; approving then needs the incident's id and rejecting needs a
  * reason, so that a reflexive key press changes nothing.
  *
  * closed --key--> choose --"Not now", Esc--> closed
@@ -41,8 +41,8 @@ import type { ConfirmDialog, UiState } from './ui-state.ts';
 const notNow = phrase('Not now');
 const reasonMax = 500;
 
-const numberToType = ({ incidentId, question }: ConfirmDialog) =>
-  incidentId === null ? '' : incidentNumber(approvalSubjectId(incidentId, question?.decisionId ?? ''));
+const idToType = ({ incidentId, question }: ConfirmDialog) =>
+  incidentId === null ? '' : approvalSubjectId(incidentId, question?.decisionId ?? '');
 
 /** The dialog for a decision's pending approval request; null if it has none. */
 export function approvalDialog(
@@ -155,9 +155,9 @@ function typeKey(dialog: ConfirmDialog, typing: NonNullable<ConfirmDialog['typin
 }
 
 function finishTyping(dialog: ConfirmDialog, { wants, text }: NonNullable<ConfirmDialog['typing']>): DialogKeyResult {
-  const number = numberToType(dialog);
-  if (wants === 'number' && text.trim().padStart(number.length, '0') !== number) {
-    return { dialog: { ...dialog, error: t`that is not ${number}; nothing was sent` }, command: null };
+  const id = idToType(dialog);
+  if (wants === 'number' && !confirmsSubject(text, id)) {
+    return { dialog: { ...dialog, error: t`that is not ${id}; nothing was sent` }, command: null };
   }
   if (wants === 'reason' && text.trim() === '') {
     return { dialog: { ...dialog, error: t`a reason is needed; nothing was sent` }, command: null };
@@ -339,7 +339,7 @@ function controlLines(dialog: ConfirmDialog, width: number): ScreenLine[] {
       ]);
     return [screenLine(...shown), screenLine(styledSpan(t`Tab moves, Enter chooses, Esc closes`, 'dim'))];
   }
-  const prompt = typing.wants === 'number' ? t`Type ${numberToType(dialog)} to approve: ` : t`Why? `;
+  const prompt = typing.wants === 'number' ? t`Type ${idToType(dialog)} to approve: ` : t`Why? `;
   const shown = suffixThatFits(typing.text, width - displayWidth(prompt) - 1);
   return [
     screenLine(styledSpan(prompt, 'strong'), styledSpan(`${shown}_`, 'accent')),

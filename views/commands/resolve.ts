@@ -6,7 +6,7 @@ import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.t
 import type { Inventory } from '../../model/inventory.ts';
 import { t } from '../../model/messages/language.ts';
 import { dayMs } from '../../model/time.ts';
-import { type AgentStatus, type Knowledge, silencedUntilMs } from '../agent-api.ts';
+import { type AgentStatus, continuingIncidentOf, type Knowledge, silencedUntilMs } from '../agent-api.ts';
 import type { ReadArguments } from './arguments.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import type { CommandEntry, FrontEnd } from './table.ts';
@@ -36,7 +36,9 @@ export function resolveCommand(
   const incident = args.incidentId && recall(context.knowledge, incidentId).incidents.get(incidentId);
   if (args.incidentId && name !== 'feedback' && !incident)
     return refuseLine('unknown-name', t`There is no incident ${incidentId}.`, ['incidents']);
-  if ((name === 'ack' || name === 'silence') && incident!.resolvedAtMs !== null)
+  // A page may bear the id of an incident that has been merged into another since.
+  const continuing = name === 'ack' ? continuingIncidentOf(context.knowledge, incidentId) : undefined;
+  if ((name === 'ack' || name === 'silence') && (continuing ?? incident!).resolvedAtMs !== null)
     return refuseLine('no-effect', t`${incidentId} is already closed.`, ['incidents']);
   switch (name) {
     case 'pause':
@@ -46,7 +48,7 @@ export function resolveCommand(
     case 'stop':
       return stopPlan(args.decisionId!, why, context);
     case 'ack':
-      return { type: 'own', incidentId };
+      return { type: 'own', incidentId: continuing?.id ?? incidentId };
     case 'mute':
     case 'silence':
       return { type: name, incidentId, forMs, why };

@@ -81,7 +81,7 @@ export const commandTable = [
     confirms: 'if-wordy',
   }),
   entry('reject', ['plan', 'why?'], phrase('Reject a plan'), {
-    cli: 'decision deny',
+    cli: 'decision reject',
     aliases: ['deny', '반려', '거절'],
     type: 'answer',
     frontEnds,

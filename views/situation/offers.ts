@@ -83,7 +83,7 @@ export function commandsFor(
         cli: approveCommandLine({ ...plan, planHash }),
         planHash,
       });
-    commands.push({ kind: 'reject', label: t`Reject`, cli: `homeostat deny ${id}`, planHash });
+    commands.push({ kind: 'reject', label: t`Reject`, cli: `homeostat reject ${id}`, planHash });
   }
   if (knowledge.incidents.get(plan.incidentId)?.resolvedAtMs !== null || blocks.length === 0) return commands;
   if (isLatestPlan(sources, decision) && canOverrideIncident(knowledge, plan.incidentId)) {

@@ -1,7 +1,7 @@
 import { t, term } from '../../model/messages/language.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import type { ApprovalCard, CardRow } from '../../views/approval-card/types.ts';
-import { approvalSubjectId } from '../../views/approvals.ts';
+import { approvalSubjectId, confirmationPattern } from '../../views/approval-confirmation.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { rolloutTimeText } from '../../views/rollout-text.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
@@ -56,9 +56,8 @@ function rowsHtml({ diff }: ApprovalCard, rows: readonly CardRow[], change: Html
 export function answerButtons(card: ApprovalCard, change: Html | null, key: (letter: string) => string): Html[] {
   const { id, incidentId, title, risk, rows, commands } = card;
   const subject = approvalSubjectId(incidentId, id);
-  const number = /\d+$/.exec(subject)?.[0] ?? subject;
   const binding = rows.filter((row) => !['why', 'expect', 'waiting'].includes(row.key));
-  const typed = html`<label>${t`Type ${number} to approve`}<input required pattern="${number}" inputmode="numeric" autocomplete="off"></label>`;
+  const typed = html`<label>${t`Type ${subject} to approve`}<input required pattern="${confirmationPattern(subject)}" autocapitalize="characters" autocomplete="off"></label>`;
   return commands.flatMap(({ kind, label, planHash }) => {
     if (planHash === undefined) return [];
     const approves = kind === 'approve';

@@ -1,13 +1,14 @@
 import type { Config } from '../../../config/config.ts';
-import type { DecisionId } from '../../../model/entity.ts';
+import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { approvalCardLines, cardCommandLines } from '../../../views/approval-card/text.ts';
+import { approvalSubjectId, confirmsSubject } from '../../../views/approval-confirmation.ts';
 import type { ApprovalView } from '../../../views/approvals.ts';
 import type { DecisionView } from '../../../views/decision.ts';
 import { hanging } from '../../../views/plain-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow, sendDaemonCommand } from '../../daemon-client.ts';
-import { parseDecisionIdArgument, parseIncidentIdArgument } from '../../ids.ts';
+import { isIncidentId, parsePlanIdArgument } from '../../ids.ts';
 import {
   CliError,
   type CliIo,
@@ -26,35 +27,65 @@ const planPrefixMin = 6;
 /** `homeostat approve`. Exit code 6 if more approvals are needed. */
 export async function approveCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const config = loadConfig(io);
-  await rejectIncidentId(config, args[0]!, 'approve');
-  const request = await pendingApproval(config, parseDecisionIdArgument(args[0]!));
-  checkPlan(request, textOption(options, 'plan'));
+  const id = parsePlanIdArgument(args[0]!);
+  const request = await namedApproval(config, id, options, 'approve');
+  const willPrompt = io.ask !== null && textOption(options, 'confirm') === null;
+  if (!willPrompt) requireSeenOffer(io, id, request, options, 'approve');
   await confirm(io, request, options);
   return sendAnswer(io, config, request, { answer: 'approve', reason: textOption(options, 'reason') });
 }
 
-export async function denyCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
+export async function rejectCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const config = loadConfig(io);
-  await rejectIncidentId(config, args[0]!, 'deny');
-  const request = await pendingApproval(config, parseDecisionIdArgument(args[0]!));
-  checkPlan(request, textOption(options, 'plan'));
+  const id = parsePlanIdArgument(args[0]!);
+  const request = await namedApproval(config, id, options, 'reject');
+  requireSeenOffer(io, id, request, options, 'reject');
   return sendAnswer(io, config, request, { answer: 'deny', reason: textOption(options, 'reason') });
 }
 
-/**
- * Rejects an incident id given to `approve` or `deny`, and lists the incident's waiting decisions. The id is ambiguous,
- * because an incident can have several plans waiting for approval.
- */
-async function rejectIncidentId(config: Config, text: string, command: 'approve' | 'deny'): Promise<void> {
-  if (!/^inc-\d+$/i.test(text)) return;
-  const id = parseIncidentIdArgument(text);
-  const waiting = (await readApprovals(config)).filter((one) => one.incidentId === id);
+type Verb = 'approve' | 'reject';
+
+/** The waiting request that the id and `--plan` name. */
+async function namedApproval(config: Config, id: IncidentId | DecisionId, options: CliOptions, verb: Verb) {
+  const plan = textOption(options, 'plan');
+  const request = isIncidentId(id)
+    ? await approvalOfIncident(config, id, plan, verb)
+    : await pendingApproval(config, id);
+  checkPlan(request, plan);
+  return request;
+}
+
+/** If several plans of the incident wait and `--plan` names none of them, the error lists them. */
+async function approvalOfIncident(config: Config, id: IncidentId, plan: string | null, verb: Verb) {
+  const read = await getFromDaemon(config, `/v1/decisions/${id}`);
+  if (read === null) throw noDaemonError(config);
+  if (read.status === 404)
+    throw notFoundError('<id>', t`no plan of ${id} is waiting for approval`, `homeostat incident show ${id}`);
+  const present = responseBodyOrThrow(read) as DecisionView;
+  // After a merge, the plan belongs to the incident that continues the named one.
+  const waiting = (await readApprovals(config)).filter(({ incidentId }) => incidentId === present.plan.incidentId);
+  const reviewed = waiting.find(({ planHash }) => plan !== null && planHash.startsWith(plan));
+  if (reviewed !== undefined || waiting.length < 2)
+    return reviewed ?? waiting[0] ?? pendingApproval(config, present.id);
   const choices = waiting.map(
     (one) =>
-      `  homeostat ${command} ${one.id}  # ${one.does.join(t`, then `)}; ${one.proposal?.label ?? t`from a playbook`}`,
+      `  homeostat ${verb} ${one.id}  # ${one.does.join(t`, then `)}; ${one.proposal?.label ?? t`from a playbook`}`,
   );
-  const hint = [waiting.length === 0 ? t`no plan of ${id} is waiting for approval` : t`name the decision:`, ...choices];
-  throw usageError('<id>', t`${id} is an incident, not a decision`, hint.join('\n'));
+  throw usageError('<id>', t`several plans of ${id} are waiting`, [t`name the decision:`, ...choices].join('\n'));
+}
+
+/**
+ * An incident's offer can be replaced between a page and its answer. Unless the incident has had only one offer, an
+ * answer without a prompt must therefore name the plan.
+ */
+function requireSeenOffer(io: CliIo, id: string, request: ApprovalView, options: CliOptions, verb: Verb): void {
+  if (!isIncidentId(id) || request.isOnlyOffer || textOption(options, 'plan') !== null) return;
+  if (!io.json) io.log(approvalRequestText(io, request));
+  throw usageError(
+    '--plan',
+    t`${request.id} may not be the plan that you saw for ${id}; nothing was sent`,
+    t`if you mean this plan: ${`homeostat ${verb} ${id} --plan ${request.planHash.slice(0, 12)}`}`,
+  );
 }
 
 async function readApprovals(config: Config): Promise<readonly ApprovalView[]> {
@@ -103,14 +134,15 @@ function checkPlan(request: ApprovalView, plan: string | null): void {
 }
 
 /**
- * Interactive users confirm by typing the id. For a high-risk or severe-risk plan, scripts must pass `--confirm` and
- * `--plan`.
+ * Interactive users confirm by typing the incident's id; the decision's is accepted too. For a high-risk or severe-risk
+ * plan, scripts must pass `--confirm` and `--plan`.
  */
 async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): Promise<void> {
   const confirmed = textOption(options, 'confirm');
   const risky = request.risk === 'high' || request.risk === 'severe';
-  if (confirmed !== null && parseDecisionIdArgument(confirmed) !== request.id) {
-    throw usageError('--confirm', t`--confirm ${confirmed} is not ${request.id}`);
+  const subjectId = approvalSubjectId(request.incidentId, request.id);
+  if (confirmed !== null && !confirmsSubject(confirmed, subjectId) && parsePlanIdArgument(confirmed) !== request.id) {
+    throw usageError('--confirm', t`--confirm ${confirmed} is not ${subjectId}`);
   }
   if (risky && confirmed === null && io.ask === null) {
     // The hint hands out the plan's hash, so show the change that it stands for.
@@ -118,7 +150,7 @@ async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): P
     throw usageError(
       '--confirm',
       t`this plan has ${term(request.risk)} risk`,
-      t`add --confirm ${request.id} --plan ${request.planHash.slice(0, 12)}`,
+      t`add --confirm ${subjectId} --plan ${request.planHash.slice(0, 12)}`,
     );
   }
   if (risky && io.ask === null && textOption(options, 'plan') === null) {
@@ -130,8 +162,9 @@ async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): P
   }
   if (confirmed !== null || io.ask === null) return;
   io.log(approvalRequestText(io, request));
-  const typed = await io.ask(t`Type ${request.id} to approve, or anything else to cancel: `);
-  if (typed !== request.id) throw usageError('answer', t`not approved`, t`nothing was sent`);
+  const typed = await io.ask(t`Type ${subjectId} to approve, or anything else to cancel: `);
+  if (typed !== request.id && !confirmsSubject(typed ?? '', subjectId))
+    throw usageError('answer', t`not approved`, t`nothing was sent`);
 }
 
 function approvalRequestText(io: CliIo, request: ApprovalView): string {

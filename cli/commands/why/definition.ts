@@ -6,9 +6,9 @@ export const whyCommands: readonly CliCommandEntry[] = [
     name: 'decision show',
     alias: 'why',
     args: '<id>',
-    summary: phrase('Explain a decision: evidence, verdict and outcome'),
+    summary: phrase('Explain the plan of an incident or a decision: evidence, verdict and outcome'),
     options: [['--all', phrase('also list the passed checks, the conditions and the hashes')], ...watchOptions],
-    example: 'homeostat why D-4127',
+    example: 'homeostat why INC-0042',
     load: async () => (await import('./why.ts')).explainDecisionCommand,
   },
 ];

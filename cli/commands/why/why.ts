@@ -9,6 +9,7 @@ import { isVerdictDueToApproval } from '../../../model/verdict.ts';
 import { buildApprovalCard } from '../../../views/approval-card/approval-card.ts';
 import { approvalCardLines, cardCommandLines, foldedLines } from '../../../views/approval-card/text.ts';
 import { consequencesOf } from '../../../views/consequences.ts';
+import { explainedDecisionId } from '../../../views/current-decisions.ts';
 import { type DecisionView, decisionView } from '../../../views/decision.ts';
 import { expectationMetSuffix } from '../../../views/format-amounts.ts';
 import { hanging } from '../../../views/plain-text.ts';
@@ -16,21 +17,28 @@ import { proposalModelAndReasonLines } from '../../../views/proposal.ts';
 import { outcomeText, rehearsalText } from '../../../views/record-line.ts';
 import type { TextLayout } from '../../../views/situation/text.ts';
 import { loadConfig } from '../../config-file.ts';
-import { parseDecisionIdArgument } from '../../ids.ts';
-import { type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
+import { isIncidentId, parsePlanIdArgument } from '../../ids.ts';
+import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
 import { readViewFromDaemonOrJournal } from '../../read-view.ts';
 import { padToWidth } from '../../table.ts';
 
 export async function explainDecisionCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
-  const id = parseDecisionIdArgument(args[0]!);
+  const id = parsePlanIdArgument(args[0]!);
   const view = await readViewFromDaemonOrJournal(io, loadConfig(io), `/v1/decisions/${id}`, (knowledge) => {
-    const stored = decisionView(knowledge, id);
-    const card = buildApprovalCard({ knowledge, nowMs: io.nowMs() }, id);
+    const decisionId = explainedDecisionId(knowledge, id);
+    if (decisionId === undefined) return null;
+    const stored = decisionView(knowledge, decisionId);
+    const card = buildApprovalCard({ knowledge, nowMs: io.nowMs() }, decisionId);
     // No agent runs that could take a command.
     return (
       stored && card && { ...stored, card: { ...card, commands: card.commands.filter(({ kind }) => kind === 'show') } }
     );
+  }).catch((error: unknown) => {
+    if (isIncidentId(id) && !io.json && error instanceof CliError && error.exitCode === exitCodes.notFound) return null;
+    throw error;
   });
+  // Until an incident has a plan, its own screen says what is known.
+  if (view === null) return (await import('../incident/incident.ts')).showIncident(io, [id]);
   const layout = textLayoutOf(io);
   printResult(io, view, () =>
     [whyText(view, layout), ...(options.all === true && view.card ? ['', ...foldedLines(view.card, layout)] : [])].join(
