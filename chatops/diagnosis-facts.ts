@@ -5,12 +5,12 @@ import { renderStatement } from '../model/messages/render-statement.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { Knowledge } from '../views/agent-api.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../views/feedback.ts';
-import { datedDiagnosis } from '../views/incident.ts';
+import { datedDiagnosis, recordedDiagnosisOf } from '../views/incident.ts';
 import type { ChatMessageField } from './message.ts';
 
 /** The evidence for and against the leading cause. */
 export function diagnosisFacts(knowledge: Knowledge, incidentId: IncidentId, nowMs: number): ChatMessageField[] {
-  const diagnosis = datedDiagnosis({ knowledge, nowMs }, knowledge.diagnoses.get(incidentId));
+  const diagnosis = datedDiagnosis({ knowledge, nowMs }, recordedDiagnosisOf(knowledge, incidentId));
   return [...evidenceFacts(diagnosis?.causes[0], diagnosis?.notSeen ?? []), ...confidenceFacts(knowledge, incidentId)];
 }
 

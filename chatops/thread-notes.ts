@@ -39,7 +39,10 @@ export function threadNoteOf({ seq, record }: JournalRow, knownSeverity: number 
     case 'incident': {
       const grew = knownSeverity !== null && knownSeverity > channelSeverity && record.severity <= channelSeverity;
       return grew
-        ? note(t`${record.id} is now severity ${record.severity}: ${renderForDisplay(record.title)}`, true)
+        ? note(
+            t`${record.id} is now severity ${record.severity}: ${renderForDisplay(record.causeTitle ?? record.title)}`,
+            true,
+          )
         : null;
     }
     case 'control':

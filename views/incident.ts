@@ -1,6 +1,8 @@
 import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge/blocked-by.ts';
 import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
+import { recordedDiagnosisOf } from '../agent/knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
+import type { IncidentHistory } from '../agent/knowledge/knowledge-types.ts';
 import { recall } from '../agent/knowledge/recall.ts';
 import { type Trial, trialsOf } from '../agent/knowledge/trials.ts';
 import type { ObjectRef } from '../model/conditions/condition.ts';
@@ -40,7 +42,7 @@ export interface IncidentSummary {
   readonly severity: Incident['severity'];
   readonly state: Incident['state'];
   readonly title: string;
-  /** The title that front ends show: the diagnosed cause, where `title` only names a signal. */
+  /** The title that front ends show: the impact and the cause. */
   readonly headline: string;
   readonly entity: string;
   readonly openedAtMs: number;
@@ -139,7 +141,7 @@ function bySeverity(a: Incident, b: Incident): number {
 }
 
 function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number): IncidentSummary {
-  const diagnosis = knowledge.diagnoses.get(incident.id);
+  const diagnosis = recordedDiagnosisOf(knowledge, incident.id);
   const brief = ({ kind, entity, confidence, condition, suspected }: RankedCause) => ({
     kind,
     entity: entityDisplayName(entity),
@@ -176,7 +178,7 @@ export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): 
   const incident = knowledge.incidents.get(id);
   if (incident === undefined) return null;
   const decisions = [...knowledge.decisions.values()].filter((decision) => decision.plan.incidentId === id);
-  const diagnosis = datedDiagnosis({ knowledge, nowMs }, knowledge.diagnoses.get(id)) ?? null;
+  const diagnosis = datedDiagnosis({ knowledge, nowMs }, recordedDiagnosisOf(knowledge, id)) ?? null;
   const summary = incidentSummary(knowledge, incident, nowMs);
   return renderForDisplay({
     ...summary,
@@ -190,7 +192,12 @@ export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): 
     options: optionsOf(knowledge, id),
     trials: trialsOf(knowledge, incident).map((trial) => ({ ...trial, target: entityDisplayName(trial.target) })),
     ...savedEvidenceOf(decisions),
-    timeline: timelineOf(summary, diagnosis, decisions, operatorActivity(knowledge, incident)),
+    timeline: timelineOf(
+      summary,
+      historyOf(knowledge, incident, decisions),
+      decisions,
+      operatorActivity(knowledge, incident),
+    ),
   });
 }
 
@@ -205,16 +212,29 @@ function savedEvidenceOf(decisions: readonly Decision[]): Pick<IncidentView, 'sa
   return savedEvidence.length === 0 ? {} : { savedEvidence };
 }
 
+/** Knowledge from a snapshot of an earlier release has only the latest records. */
+function historyOf(
+  { histories, diagnoses }: Knowledge,
+  incident: Incident,
+  decisions: readonly Decision[],
+): IncidentHistory {
+  const diagnosis = diagnoses.get(incident.id);
+  const verdicts = decisions.flatMap(({ verdict }) =>
+    verdict === null ? [] : { ...verdict, isDueToApproval: isVerdictDueToApproval(verdict) },
+  );
+  return histories.get(incident.id) ?? { openedAs: incident.title, diagnoses: diagnosis ? [diagnosis] : [], verdicts };
+}
+
 function timelineOf(
   incident: IncidentSummary,
-  diagnosis: Diagnosis | null,
+  { openedAs, diagnoses, verdicts }: IncidentHistory,
   decisions: readonly Decision[],
   operatorEntries: readonly TimelineEntry[],
 ): TimelineEntry[] {
-  const entries: TimelineEntry[] = [{ atMs: incident.openedAtMs, text: t`opened: ${incident.title}` }];
-  if (diagnosis !== null) entries.push({ atMs: diagnosis.atMs, text: diagnosisText(diagnosis) });
+  const entries: TimelineEntry[] = [{ atMs: incident.openedAtMs, text: t`opened: ${renderForDisplay(openedAs)}` }];
+  for (const diagnosis of diagnoses) entries.push({ atMs: diagnosis.atMs, text: diagnosisText(diagnosis) });
   entries.push(...operatorEntries);
-  for (const decision of decisions) entries.push(...decisionEntries(decision));
+  for (const decision of decisions) entries.push(...decisionEntries(decision, verdicts));
   entries.push(...pageTimelineEntries(incident.called), ...notificationLines(incident.notifications));
   if (incident.resolvedAtMs !== null)
     entries.push({ atMs: incident.resolvedAtMs, text: appendIncidentResolution(term('resolved'), incident) });
@@ -227,19 +247,19 @@ export function appendIncidentResolution(text: string, { resolution }: Pick<Inci
 }
 
 /** The leading cause with its confidence, or why there is none. */
-export function diagnosisText(diagnosis: Diagnosis | Rendered<Diagnosis>): string {
+export function diagnosisText(diagnosis: IncidentHistory['diagnoses'][number] | Rendered<Diagnosis>): string {
   const cause = diagnosis.causes[0];
   if (cause === undefined) return t`diagnosis abstained: ${renderStatement(diagnosis.abstained ?? t`no cause fits`)}`;
   return t`cause ${term(cause.kind)} of ${entityDisplayName(cause.entity)} (${confidenceLevelText(cause.confidence)})`;
 }
 
-function decisionEntries(decision: Decision): TimelineEntry[] {
-  const { id, plan, verdict, outcome } = decision;
+function decisionEntries(decision: Decision, verdicts: IncidentHistory['verdicts']): TimelineEntry[] {
+  const { id, plan, outcome } = decision;
   const entries = [{ atMs: plan.atMs, text: t`${id} planned: ${renderStatement(plan.summary)}` }];
-  if (verdict !== null) {
+  for (const verdict of verdicts.filter(({ decisionId }) => decisionId === id)) {
     entries.push({
       atMs: verdict.atMs,
-      text: isVerdictDueToApproval(verdict)
+      text: verdict.isDueToApproval
         ? `${id} ${renderStatement(verdict.why)}`
         : t`${id} ${term(verdict.effect)} by ${verdict.rule}: ${renderStatement(verdict.why)}`,
     });
@@ -256,4 +276,4 @@ function decisionEntries(decision: Decision): TimelineEntry[] {
   return entries;
 }
 
-export { datedDiagnosis };
+export { datedDiagnosis, recordedDiagnosisOf };

@@ -31,10 +31,7 @@ export function onCallPageText(
 }
 
 /** The title of a page about an incident; null if the id is unknown. */
-export function onCallPageTitle(
-  { knowledge, monitor }: Pick<AgentState, 'knowledge' | 'monitor'>,
-  id: IncidentId,
-): string | null {
+export function onCallPageTitle({ knowledge }: Pick<AgentState, 'knowledge'>, id: IncidentId): string | null {
   const incident = knowledge.incidents.get(id);
-  return incident === undefined ? null : renderStatement(pageTitleOf({ knowledge, monitor }, incident));
+  return incident === undefined ? null : renderStatement(pageTitleOf({ knowledge }, incident));
 }

@@ -134,16 +134,20 @@ function decisionsOf(knowledge: Knowledge, view: IncidentView): DecisionView[] {
 }
 
 /** What an operator has to do about an incident, if anything. */
-function todoOf({ incident, diagnosis }: IncidentView, decisions: readonly DecisionView[], quote: Quote): string[] {
+function todoOf(
+  { incident, headline, diagnosis }: IncidentView,
+  decisions: readonly DecisionView[],
+  quote: Quote,
+): string[] {
   if (incident.resolvedAtMs !== null) return [];
   const waiting = decisions.filter(({ approval }) => approval?.state === 'requested');
   const answers = waiting.map(
-    ({ id, plan }) => t`Approve or deny ${id}: ${quote(plan.summary)} (${approveCommandLine(plan)})`,
+    ({ id, plan }) => t`Approve or reject ${id}: ${quote(plan.summary)} (${approveCommandLine(plan)})`,
   );
   if (answers.length > 0) return answers;
   const what = diagnosis?.abstained ?? diagnosis?.notSeen[0] ?? null;
   const hint = what === null ? '' : t`; it would help to know: ${quote(what)}`;
-  return [t`Investigate ${incident.id} (${term(incident.state)}): ${quote(incident.title)}${hint}`];
+  return [t`Investigate ${incident.id} (${term(incident.state)}): ${quote(headline)}${hint}`];
 }
 
 function todoSection(todo: readonly string[], followsChanges: boolean): string {
@@ -156,7 +160,7 @@ function listed(title: string, texts: readonly string[]): string[] {
 }
 
 function incidentSection(
-  { incident, diagnosis, timeline, changedBefore, suspectChanges = [], alerts, investigation }: IncidentView,
+  { incident, headline, diagnosis, timeline, changedBefore, suspectChanges = [], alerts, investigation }: IncidentView,
   decisions: readonly DecisionView[],
   nowMs: number,
 ): string {
@@ -172,7 +176,7 @@ function incidentSection(
     ),
   );
   return [
-    `## ${incident.id}: ${inCode(incident.title)}`,
+    `## ${incident.id}: ${inCode(headline)}`,
     t`Severity ${incident.severity}, ${term(incident.state)}, ${duration} since ${dateTimeText(incident.openedAtMs)}.`,
     ...(causes.length > 0 ? [t`Causes:`, causes.join('\n')] : []),
     ...(investigation ? listed(`${investigationHeading(investigation)}:`, investigationRows(investigation)) : []),

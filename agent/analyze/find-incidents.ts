@@ -4,9 +4,11 @@ import type { Incident } from '../../model/incident.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { Forecast } from '../../model/prediction/forecast.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
+import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import { activeFeedback } from '../knowledge/feedback-history.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { withEarlierValues } from '../knowledge/model-outputs.ts';
+import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { replicasOf } from '../monitor/topology.ts';
@@ -120,6 +122,8 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
     isAccepted: covered,
     recoveryOf: (signal, incident) => recoveryInIncident(agent, signal, incident),
     wasRepaired: (incident) => wasRepaired(agent, incident),
+    isAcknowledged: (id) => acknowledgementsOf(agent.knowledge, id).length > 0,
+    blamedChangesOf: (id) => likelyChangesOf(agent.knowledge, id),
     feedback,
     excused: signalsDismissedByFeedback(analyses, feedback, nowMs),
     monitor: agent.monitor,

@@ -53,7 +53,7 @@ export function incidentNotification(
   const acknowledge = statement('command', { command: `homeostat ack ${incident.id}` });
   return {
     severity: incident.severity,
-    title: pageTitleOf({ knowledge, monitor }, incident),
+    title: pageTitleOf({ knowledge }, incident),
     text: [
       ...body,
       ...(block === null ? [] : [templated(phrase('Rule: {0}'), block.rule)]),

@@ -8,7 +8,7 @@ import { dated } from '../knowledge/dated-figures.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import { incidentHeadline, titleCauseOf } from '../knowledge/incident-title.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
-import { quorumImpactTitle } from '../knowledge/quorum-impact.ts';
+import { signalImpactTitle } from '../knowledge/quorum-impact.ts';
 
 interface Scope {
   readonly knowledge: Knowledge;
@@ -46,21 +46,9 @@ export function impactSignals(scope: Scope, incident: Incident): Signal[] {
   ];
 }
 
-const impactTitle = (signal: Signal): Statement =>
-  signal.kind === 'slo-burn' ? templated(phrase('{0} misses its SLO'), signal.entity.id) : quorumImpactTitle(signal);
-
 /** The title of every page about an incident. A pager shows nothing else on a phone's lock screen. */
-export function pageTitleOf(scope: Scope, incident: Incident): Statement {
-  return statement('about', { what: incident.id, why: impactAndCauseOf(scope, incident) });
-}
-
-export function impactAndCauseOf(scope: Scope, incident: Incident): Statement {
-  const [worst] = impactSignals(scope, incident);
-  const title = incidentHeadline(scope.knowledge, incident);
-  if (worst === undefined) return title;
-  const repeatsIt =
-    title.code === 'trouble' && title.values.kind === worst.kind && title.values.entity === worst.entity.id;
-  return repeatsIt ? impactTitle(worst) : statement('each', { all: [impactTitle(worst), title] });
+export function pageTitleOf({ knowledge }: Pick<Scope, 'knowledge'>, incident: Incident): Statement {
+  return statement('about', { what: incident.id, why: incidentHeadline(knowledge, incident) });
 }
 
 /** How far the impact goes, and the requests of other incidents whose approval would help the same quorum. */
@@ -81,7 +69,7 @@ export function describeImpactForPage(scope: Scope, incident: Incident, nowMs = 
   return [
     ...signals
       .slice(0, linesMax)
-      .map((one) => templated('{0} ({1})', impactTitle(one), dated(one.explanation, one.atMs, nowMs))),
+      .map((one) => templated('{0} ({1})', signalImpactTitle(one), dated(one.explanation, one.atMs, nowMs))),
     ...requests.slice(0, linesMax),
   ];
 }

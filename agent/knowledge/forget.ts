@@ -66,6 +66,7 @@ export function dropIncidentDetails(knowledge: Knowledge, id: IncidentId): void 
 export const incidentFields = [
   'incidents',
   'diagnoses',
+  'histories',
   'drafts',
   'calls',
   'notifications',

@@ -1,43 +1,124 @@
+import { changedSettingsOf } from '../../model/changes/change-lines.ts';
+import type { DescribedChange } from '../../model/changes/recorded-change.ts';
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
-import { isSameEntity } from '../../model/entity.ts';
-import { diagnosisConfidenceMin, type Incident, isBuiltInCause, type RankedCause } from '../../model/incident.ts';
+import { type IncidentId, isSameEntity } from '../../model/entity.ts';
+import {
+  causeTraits,
+  type Diagnosis,
+  diagnosisConfidenceMin,
+  type Incident,
+  isBuiltInCause,
+  type RankedCause,
+} from '../../model/incident.ts';
 import { causeTemplate } from '../../model/incidents/cause-title.ts';
-import { type Statement, statement } from '../../model/statement.ts';
-import type { Knowledge } from './knowledge.ts';
+import { inOwnNames } from '../../model/incidents/own-names.ts';
+import { phrase } from '../../model/messages/language.ts';
+import { type Statement, statement, templated } from '../../model/statement.ts';
+import { isSameCause } from './feedback-history.ts';
+import type { Knowledge } from './knowledge-types.ts';
 
-type Diagnoses = Pick<Knowledge, 'diagnoses'>;
+type Diagnoses = Pick<Knowledge, 'diagnoses'> & Partial<Pick<Knowledge, 'histories' | 'signals'>>;
 
-/** The cause that names an incident. A fault of its own entity keeps that place when a likelier one joins it. */
-export function titleCauseOf({ diagnoses }: Diagnoses, { id, entity }: Incident): RankedCause | undefined {
-  const causes = diagnoses.get(id)?.causes ?? [];
-  // A queue only shows the symptoms, and an engine's finding explains what the rules see.
-  if (entity.kind === 'queue' || causes[0]?.condition) return causes[0];
-  return (
-    causes.find((one) => one.confidence >= diagnosisConfidenceMin && isSameEntity(one.entity, entity)) ?? causes[0]
-  );
-}
-
-/** The event stream delivers titles as text. In every language, that of a signal begins with the entity. */
-function namesOnlySignal(incident: Incident, cause: RankedCause): boolean {
-  const title = incident.title as Statement | string;
-  if (typeof title !== 'string') return title.code === 'trouble';
-  return !cause.condition && title.startsWith(`${incident.entity.id}: `);
-}
-
-/** The one title of an incident for people. A diagnosed cause replaces a title that only names a signal. */
+/**
+ * The one title of an incident for people: its impact, if one has been measured, and then its cause. It no longer changes
+ * once a repair or an operator has confirmed the cause.
+ */
 export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Statement {
   const { title } = incident;
   if (title.code === 'part-of' && typeof title.values.title !== 'string') {
     const own = incidentHeadline(knowledge, { ...incident, title: title.values.title });
     return statement('part-of', { ...title.values, title: own });
   }
-  const cause = titleCauseOf(knowledge, incident);
-  if (cause === undefined || (cause.suspected && !cause.condition?.program) || !namesOnlySignal(incident, cause))
-    return incident.title;
-  if (!isBuiltInCause(cause.kind)) return cause.condition ? conditionTitle(cause.condition) : incident.title;
-  return statement('diagnosed-title', {
-    template: causeTemplate(cause.kind, cause.evidenceAgainst),
-    entity: cause.entity.id,
-    trust: incident.trust === 'pushed' ? 'pushed' : null,
-  });
+  const { impactTitle } = knowledge.histories?.get(incident.id)?.confirmed ?? incident;
+  const cause = causeHeadline(knowledge, incident);
+  if (!impactTitle) return cause;
+  // Until it is diagnosed, an incident that such a signal has opened would say the same thing twice.
+  const repeatsImpact =
+    cause.code === 'trouble' && (cause.values.kind === 'slo-burn' || cause.values.kind === 'quorum-at-risk');
+  return repeatsImpact ? impactTitle : statement('each', { all: [impactTitle, cause] });
+}
+
+/** The part of the title that names the cause, or the symptom while no cause is known. It holds still during a repair. */
+export function causeHeadline(knowledge: Diagnoses, incident: Incident): Statement {
+  const history = knowledge.histories?.get(incident.id);
+  const fixed = history?.confirmed ?? history?.attempt;
+  // Records of earlier releases have no title of the cause.
+  return fixed?.title ?? incident.causeTitle ?? diagnosedTitle(incident, knowledge.diagnoses.get(incident.id));
+}
+
+/** The diagnosis that reports show: the confirmed one, or else the latest. The planner always reads the latest. */
+export const recordedDiagnosisOf = ({ diagnoses, histories }: Diagnoses, id: IncidentId): Diagnosis | undefined =>
+  histories?.get(id)?.confirmed?.diagnosis ?? diagnoses.get(id);
+
+/** The cause that pages and screens explain. It is the confirmed one, unless a further fault keeps the incident open. */
+export function titleCauseOf(knowledge: Diagnoses, incident: Incident): RankedCause | undefined {
+  const latest = leadingCauseOf(incident, knowledge.diagnoses.get(incident.id));
+  const confirmed = knowledge.histories?.get(incident.id)?.confirmed?.diagnosis.causes[0];
+  if (confirmed === undefined || latest === undefined) return confirmed ?? latest;
+  const isRaised = latest.evidenceFor.some(({ signalId }) => signalId !== null && knowledge.signals?.has(signalId));
+  const isPresentFault = isRaised && (!latest.suspected || isSameCause(latest, confirmed));
+  return incident.resolvedAtMs === null && isPresentFault ? latest : confirmed;
+}
+
+/** A fault of the incident's own entity keeps the first place when a likelier one joins it. */
+function leadingCauseOf({ entity }: Incident, diagnosis: Diagnosis | null | undefined): RankedCause | undefined {
+  const causes = diagnosis?.causes ?? [];
+  // A queue only shows the symptoms, and an engine's finding explains what the rules see.
+  if (entity.kind === 'queue' || causes[0]?.condition) return causes[0];
+  // A condition further down, such as a failing probe, is only how the leading cause shows at this entity.
+  const isOwnFault = (cause: RankedCause) =>
+    isBuiltInCause(cause.kind) && cause.confidence >= diagnosisConfidenceMin && isSameEntity(cause.entity, entity);
+  return causes.find(isOwnFault) ?? causes[0];
+}
+
+/** Whether the incident's own title says less than the cause: it names a signal, or a condition that no longer leads. */
+function namesOnlySymptom(incident: Incident, cause: RankedCause): boolean {
+  const title = incident.title as Statement | string;
+  // The event stream delivers titles as text. In every language, that of a signal begins with the entity.
+  if (typeof title === 'string') return !cause.condition && title.startsWith(`${incident.entity.id}: `);
+  return title.code === 'trouble' || (title.code === 'condition-title' && cause.condition === undefined);
+}
+
+/**
+ * Names the diagnosed cause, where the incident's own title names only a symptom.
+ * @param blamed the recorded changes on which the incident is blamed, the likeliest first
+ */
+export function diagnosedTitle(
+  incident: Incident,
+  diagnosis: Diagnosis | null | undefined,
+  blamed: readonly DescribedChange[] = [],
+): Statement {
+  const cause = leadingCauseOf(incident, diagnosis);
+  const named = (title: Statement) => inOwnNames(title, incident.namePrefix);
+  if (cause === undefined || (cause.suspected && !cause.condition?.program) || !namesOnlySymptom(incident, cause))
+    return named(incident.title);
+  if (!isBuiltInCause(cause.kind)) return named(cause.condition ? conditionTitle(cause.condition) : incident.title);
+  const changes = blamed.slice(0, 1).filter(({ entity }) => isSameEntity(entity, cause.entity));
+  const isChange = cause.kind === 'bad-deploy' || cause.kind === 'config-error';
+  if (isChange && changes.length > 0 && incident.trust !== 'pushed') return changeTitleOf(incident, changes);
+  return named(
+    statement('diagnosed-title', {
+      template: causeTemplate(cause.kind, cause.evidenceAgainst),
+      entity: cause.entity.id,
+      trust: incident.trust === 'pushed' ? 'pushed' : null,
+    }),
+  );
+}
+
+/** A title has room for this many names of settings. */
+const settingsMax = 2;
+
+/** Names the changed settings, such as `DATABASE_URL`. A new image, or a change of many settings, is called a deploy. */
+export function changeTitleOf({ namePrefix }: Incident, changes: readonly DescribedChange[]): Statement {
+  const { id } = changes[0]!.entity;
+  const settings = changedSettingsOf(changes);
+  const isDeploy =
+    settings.length === 0 || settings.length > settingsMax || settings.some((name) => /^image$/i.test(name));
+  const title =
+    changes[0]!.verb === 'deleted'
+      ? templated(phrase('{0} was deleted'), id)
+      : isDeploy
+        ? statement('diagnosed-title', { template: causeTraits['bad-deploy'].title, entity: id, trust: null })
+        : templated(phrase('A change of {0} in {1} went wrong'), settings.join(', '), id);
+  return inOwnNames(title, namePrefix);
 }

@@ -1,7 +1,7 @@
 import type { Action } from '../../model/action.ts';
 import type { PageRecord } from '../../model/alerts/page-record.ts';
 import type { ActionId, DecisionId, EntityKey, EntityRef, IncidentId } from '../../model/entity.ts';
-import type { Diagnosis, Incident } from '../../model/incident.ts';
+import type { Diagnosis, Incident, RankedCause } from '../../model/incident.ts';
 import type { IncidentContext } from '../../model/incidents/incident-context.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -80,6 +80,7 @@ export interface Knowledge
   readonly forecasts: Map<string, Forecast>;
   readonly incidents: Map<IncidentId, Incident>;
   readonly diagnoses: Map<IncidentId, Diagnosis>;
+  readonly histories: Map<IncidentId, IncidentHistory>;
   readonly decisions: Map<DecisionId, Decision>;
   /** LLM requests to draft a plan for an incident, with their replies, oldest first. */
   readonly drafts: Map<IncidentId, readonly LlmRanking[]>;
@@ -111,4 +112,28 @@ export interface Knowledge
   lastIncidentNumber: number;
   /** Incremented by every decision or control record, so that derived data can be cached. */
   changes: number;
+}
+
+/** A cause with the part of the incident's title that names it. The cause leads the diagnosis. */
+export interface NamedCause {
+  readonly title: Statement;
+  readonly diagnosis: Diagnosis;
+}
+
+/** What later records of an incident must not change. */
+export interface IncidentHistory {
+  /** The incident's first title. */
+  readonly openedAs: Statement;
+  /** Each change of the leading cause, oldest first. */
+  readonly diagnoses: readonly (Pick<Diagnosis, 'atMs' | 'abstained'> & {
+    readonly causes: readonly Pick<RankedCause, 'kind' | 'entity' | 'confidence'>[];
+  })[];
+  /** Each change of a decision's effect or deciding rule, oldest first. */
+  readonly verdicts: readonly (Pick<Verdict, 'decisionId' | 'atMs' | 'effect' | 'rule' | 'why'> & {
+    readonly isDueToApproval: boolean;
+  })[];
+  /** The cause that the running repair treats. */
+  readonly attempt?: NamedCause & { readonly decisionId: DecisionId };
+  /** The cause that a repair has confirmed, or an operator if `decisionId` is null. */
+  readonly confirmed?: NamedCause & { readonly decisionId: DecisionId | null; readonly impactTitle: Statement | null };
 }

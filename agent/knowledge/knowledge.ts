@@ -21,6 +21,7 @@ import {
   rememberTopRankedCause,
 } from './feedback-history.ts';
 import { forgetBeforeMs, forgetDecisions, forgetIncidents, forgetPlanned } from './forget.ts';
+import { rememberIncidentHistory } from './incident-history.ts';
 import type { Knowledge } from './knowledge-types.ts';
 import { rememberForecast, rememberModelCard } from './model-outputs.ts';
 import { rememberNotification } from './notifications.ts';
@@ -45,6 +46,7 @@ export function createKnowledge(): Knowledge {
     predictionsScored: [],
     incidents: new Map(),
     diagnoses: new Map(),
+    histories: new Map(),
     decisions: new Map(),
     drafts: new Map(),
     calls: new Map(),
@@ -89,6 +91,11 @@ const repairsMax = 500;
  * have erased that decision's plan.
  */
 export function applyRecordToKnowledge(knowledge: Knowledge, record: AgentRecord): void {
+  applyByType(knowledge, record);
+  rememberIncidentHistory(knowledge, record);
+}
+
+function applyByType(knowledge: Knowledge, record: AgentRecord): void {
   switch (record.type) {
     case 'signal':
       if (record.clearedAtMs === null) knowledge.signals.set(record.id, record);

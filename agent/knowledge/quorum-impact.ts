@@ -11,3 +11,7 @@ export function quorumImpactTitle({ entity: { id }, severity, explanation: { cod
       : [phrase('{0} rejects all writes'), phrase('{0} stops at the next failure')];
   return templated(severity === 'critical' ? lost : atRisk, id);
 }
+
+/** What a `slo-burn` or `quorum-at-risk` signal means for users. */
+export const signalImpactTitle = (signal: Signal): Statement =>
+  signal.kind === 'slo-burn' ? templated(phrase('{0} misses its SLO'), signal.entity.id) : quorumImpactTitle(signal);

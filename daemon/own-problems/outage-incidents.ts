@@ -2,9 +2,9 @@ import { hash } from 'node:crypto';
 import type { AgentState } from '../../agent/agent-state.ts';
 import type { FaultEvidence } from '../../agent/analyze/health/health.ts';
 import { describeIncidentForPage } from '../../agent/execute/page-details.ts';
-import { impactAndCauseOf } from '../../agent/execute/page-impact.ts';
 import { pageRecipientsOf } from '../../agent/guard/escalation.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { incidentHeadline } from '../../agent/knowledge/incident-title.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { incidentIdOfNumber } from '../../agent/knowledge/summaries.ts';
 import { outagePageKeyPrefix } from '../../model/alerts/own-problem.ts';
@@ -70,7 +70,7 @@ export function outagePageOf(
   const lines = describeIncidentForPage({ knowledge, monitor }, incident, incident.atMs, { next });
   return {
     severity: incident.severity,
-    title: renderStatement(impactAndCauseOf({ knowledge, monitor }, incident)),
+    title: renderStatement(incidentHeadline(knowledge, incident)),
     text: [...lines.map((line) => renderStatement(line)), 'homeostat status'].join('\n'),
     incidentId: null,
     decisionId: null,

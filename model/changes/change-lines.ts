@@ -21,6 +21,18 @@ export function changeHeading({ object, verb, atMs, by }: Omit<DescribedChange, 
 export const shownFieldsOf = ({ verb, fields }: Pick<DescribedChange, 'verb' | 'fields'>) =>
   verb === 'created' || verb === 'deleted' ? [] : fields;
 
+/** The names of the changed settings. The last name in a path, such as `DB` in `env[name=DB].value`, is the known one. */
+export function changedSettingsOf(changes: readonly Pick<DescribedChange, 'verb' | 'fields'>[]): string[] {
+  const names = changes.flatMap(shownFieldsOf).map(
+    ({ path }) =>
+      /(?:"(.+)"\]|([\w-]+)\]?)$/
+        .exec(path.replace(/\.value$/, ''))
+        ?.slice(1)
+        .find(Boolean) ?? path,
+  );
+  return [...new Set(names)];
+}
+
 export const undoCommandOf = (id: string): string => `homeostat change undo ${id}`;
 
 export const optInHint = (missing: readonly string[]): Statement =>

@@ -1,12 +1,15 @@
 import { afterAll, expect, test } from 'vitest';
 import type { AgentOptions } from '../../agent/agent-state.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { createLiveAgentApi } from '../../daemon/live-api.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import type { ExternalAlert, ExternalSilence } from '../../model/alerts/external-alert.ts';
 import type { TrustLevel } from '../../model/observation.ts';
+import { createControlRecord } from '../../model/record.ts';
+import { verbatimStatement } from '../../model/statement.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';
 import { overviewOf } from '../../views/overview.ts';
 import { liveQueryContext } from '../../views/query/query-context.ts';
@@ -134,14 +137,24 @@ test('an alert joins the incident of its entity, however late it fires', () => {
 });
 
 test.each([
-  ['just before', 0, ['merged', undefined]],
-  ['for days', -3 * 86_400_000, [undefined, undefined]],
-])('a measured fault gets its own incident beside an alert that has fired %s', (_, agoMs, resolutions) => {
+  ['just before takes over its incident', 0, [undefined]],
+  ['for days gets its own incident', -3 * 86_400_000, [undefined, undefined]],
+])('a measured fault beside an alert that has fired %s', (_, agoMs, resolutions) => {
   const harness = started();
   poll(harness, [harness.alert(down, { startedAtMs: harness.nowMs + agoMs })]).watch(5);
   harness.lose('node-1').watch(20);
   expect(harness.incidents().map(({ resolution }) => resolution)).toEqual(resolutions);
-  expect(harness.incidents()[1]).toMatchObject({ severity: 2, signalIds: ['node-down:node/node-1'] });
+  expect(harness.incidents().at(-1)).toMatchObject({ severity: 2, signalIds: ['node-down:node/node-1'] });
+});
+
+test('a measured fault does not inherit the mute of the alert that came before it', () => {
+  const harness = started();
+  poll(harness, [harness.alert(down, { startedAtMs: harness.nowMs })]).watch(5);
+  const muted = { incidentId: harness.incidents()[0]!.id, untilMs: harness.nowMs + 3_600_000 };
+  const record = createControlRecord('muted', harness.nowMs, verbatimStatement('noisy'));
+  applyRecordToKnowledge(harness.agent.knowledge, { ...record, ...muted, person: { id: 'unix:maria', via: 'cli' } });
+  harness.lose('node-1').watch(20);
+  expect(harness.incidents().map(({ resolution }) => resolution)).toEqual(['merged', undefined]);
 });
 
 test('one alert from a webhook, Prometheus and Alertmanager is one incident, and a silence mutes it', () => {

@@ -246,10 +246,11 @@ test('shows an approved plan as approved, and an unattended one as automatic', a
   agent.append({ ...verdict, effect: 'auto' });
   expect((await bench.run('why D-1')).stdout).toMatch(/verdict +AUTO by worker-ask/);
   agent.append(approved, { ...verdict, effect: 'auto', why, checks: [consent] });
-  for (const command of ['why D-1', 'incident show 1']) {
+  // The timeline also keeps the earlier verdict.
+  for (const [command, automatic] of Object.entries({ 'why D-1': 0, 'incident show 1': 1 })) {
     const { stdout } = await bench.run(command);
     expect(stdout).toMatch(/(verdict +|D-1 )approved by unix:maria/);
-    expect(stdout).not.toMatch(/auto by/i);
+    expect(stdout.match(/auto by/gi) ?? []).toHaveLength(automatic);
   }
 });
 

@@ -9,7 +9,7 @@ test("lists the operator's to-do items before the incidents", () => {
   agent.runForMs(3 * 60_000);
   const nowMs = agent.world.clock.nowMs();
   const report = buildIncidentReport(agent.shell.agent.knowledge, { only: null, fromMs: 0, nowMs });
-  expect(report?.data.todo).toEqual([expect.stringContaining('Approve or deny D-1')]);
+  expect(report?.data.todo).toEqual([expect.stringContaining('Approve or reject D-1')]);
   expect(report?.markdown.indexOf('## To do')).toBeLessThan(report!.markdown.indexOf('## INC-0001'));
 });
 

@@ -4,6 +4,7 @@ import { effectiveMode } from '../../agent/guard/guard.ts';
 import { acknowledgementsOf } from '../../agent/knowledge/acknowledgements.ts';
 import { actionHistory } from '../../agent/knowledge/action-history.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { incidentHeadline } from '../../agent/knowledge/incident-title.ts';
 import { redactText } from '../../agent/knowledge/redact.ts';
 import { isSourceSilent } from '../../agent/monitor/monitor.ts';
 import { playbookOutcomeCounts } from '../../agent/plan/ranking/priors.ts';
@@ -27,13 +28,14 @@ export function ownFleetReport(agent: AgentState, isEdge: boolean, nowMs: number
     limits: platformLimitsVersion(guard.platformLimits),
     settings: settingsOf(guard.policy.text),
     open: open.length,
-    incidents: open.slice(0, reportedIncidentsMax).map(({ id, severity, state, title, waitsFor, decisionIds }) => {
+    incidents: open.slice(0, reportedIncidentsMax).map((incident) => {
+      const { id, severity, state, waitsFor, decisionIds } = incident;
       const about = waitsFor ? [waitsFor, id] : [id];
       const acknowledgement = about.flatMap((one) => acknowledgementsOf(knowledge, one)).at(-1);
       // An incident stays open briefly after a successful remediation; report it as `verifying` during that time.
       const outcome = knowledge.decisions.get(decisionIds.at(-1)!)?.outcome;
       const isSettling = state === 'open' && outcome?.result === 'succeeded' && nowMs - outcome.atMs < 60_000;
-      const renderTitle = () => redactText(renderStatement(title));
+      const renderTitle = () => redactText(renderStatement(incidentHeadline(knowledge, incident)));
       return {
         id,
         severity,

@@ -1,8 +1,9 @@
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { t, term } from '../../model/messages/language.ts';
-import type { Rendered } from '../../model/messages/render.ts';
+import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import type { PredictionCheck } from '../../model/outcome.ts';
 import type { Rehearsal } from '../../model/plan.ts';
+import type { Statement } from '../../model/statement.ts';
 import { durationText, formatTimeOfDay, isoTime } from '../../model/text.ts';
 import { type DecisionView, decisionView } from '../decision.ts';
 import { type IncidentView, incidentView } from '../incident.ts';
@@ -12,7 +13,7 @@ import { operatorActivity } from '../operator-activity.ts';
 import { outcomeLabel, outcomeReason, workText } from '../outcome-reason.ts';
 import { proposalLines, proposalModelAndReasonLines } from '../proposal.ts';
 import { pageTimelineEntries } from '../sent-pages.ts';
-import { causeText, completedActionText } from '../short-descriptions.ts';
+import { completedActionText } from '../short-descriptions.ts';
 import { type Html, html } from './html.ts';
 import type { ChartTone } from './line-chart.ts';
 import type { TimelineRow } from './timeline-chart.ts';
@@ -52,17 +53,16 @@ export function incidentTimelines(knowledge: Knowledge, nowMs: number): Incident
 }
 
 export function incidentTimeline(knowledge: Knowledge, view: IncidentView): IncidentTimeline {
-  const { incident, diagnosis, decisions } = view;
-  const cause = diagnosis?.causes[0];
+  const { incident, decisions } = view;
   return {
     id: incident.id,
-    title: cause === undefined ? incident.title : causeText(cause),
+    title: view.headline,
     signalIds: incident.signalIds,
     fromMs: incident.openedAtMs,
     toMs: incident.resolvedAtMs,
     events: [
       ...backgroundEvents(view),
-      ...detectionEvents(view),
+      ...detectionEvents(view, knowledge.histories.get(incident.id)?.openedAs),
       ...[
         ...pageTimelineEntries(view.called),
         ...notificationLines(view.notifications),
@@ -93,7 +93,9 @@ function backgroundEvents({ incident: { openedAtMs }, changedBefore, alerts, qui
 }
 
 /** Events for the detection and for the diagnosis with its strongest evidence; merged if both happened at once. */
-function detectionEvents({ incident: { openedAtMs, title }, diagnosis }: IncidentView): TimelineEvent[] {
+function detectionEvents({ incident, diagnosis }: IncidentView, openedAs: Statement | undefined): TimelineEvent[] {
+  const { openedAtMs } = incident;
+  const title = openedAs === undefined ? incident.title : renderForDisplay(openedAs);
   const seen = { atMs: openedAtMs, tone: 'seen', what: t`Detected`, text: html`${title}` } as const;
   const evidence = diagnosis?.causes[0]?.evidenceFor[0];
   if (diagnosis === null || evidence === undefined) return [seen];

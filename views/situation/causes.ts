@@ -1,16 +1,16 @@
 import { inPlainWords, withoutRepeatedExitCode } from '../../agent/knowledge/briefing/plain-words.ts';
 import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { dated, datedEvidence } from '../../agent/knowledge/dated-figures.ts';
-import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
+import { causeHeadline, titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
+import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { upcomingFailureOf } from '../breaks-next/breaks-next.ts';
 import { causeText } from '../short-descriptions.ts';
 import { raisedSignalsOf } from './impacts.ts';
 import type { SituationSources } from './sources.ts';
-import { incidentTitle } from './titles.ts';
 import type { SituationCause } from './types.ts';
 
 export const faultKey = ({ kind, entity }: Pick<SituationCause, 'kind' | 'entity'>): string =>
@@ -45,7 +45,7 @@ function leadingCause(sources: SituationSources, incident: Incident): SituationC
     entity: (cause ?? incident).entity,
     severity,
     state,
-    title: incidentTitle(sources.knowledge, incident),
+    title: renderForDisplay(causeHeadline(sources.knowledge, incident)),
     detail: pendingRecovery ? renderStatement(inPlainWords(pendingRecovery)) : detail,
     sinceMs: incident.openedAtMs,
     ...(['will-run-out', 'will-expire'].includes(incident.title.code) && { isPrediction: true }),

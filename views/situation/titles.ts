@@ -1,7 +1,7 @@
 import { incidentHeadline } from '../../agent/knowledge/incident-title.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { type ActionName, type ActionSpec, actionEntryOf } from '../../model/actions.ts';
-import { shownFieldsOf } from '../../model/changes/change-lines.ts';
+import { changedSettingsOf } from '../../model/changes/change-lines.ts';
 import type { DescribedChange } from '../../model/changes/recorded-change.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase, t, translated } from '../../model/messages/language.ts';
@@ -59,7 +59,7 @@ const imperatives: Partial<Record<ActionName, string>> = {
 
 const namesMax = 3;
 
-/** The title of an incident in every front end, such as `broker-2 hung`. */
+/** The title of an incident in every front end, such as `orders rejects all writes; broker-2 hung`. */
 export function incidentTitle(knowledge: Knowledge, incident: Incident): string {
   return renderForDisplay(incidentHeadline(knowledge, incident));
 }
@@ -87,15 +87,7 @@ function undoTitle(changes: readonly DescribedChange[]): string {
   const targets = someNames(changes.map(({ entity }) => entity.id));
   if (changes.every(({ verb }) => verb === 'deleted')) return t`Undo the deletion of ${targets}`;
   if (changes.every(({ verb }) => verb === 'created')) return t`Undo the creation of ${targets}`;
-  // The last name in a path, such as `DB` in `env[name=DB].value`, is the one that people know.
-  const settings = changes.flatMap(shownFieldsOf).flatMap(
-    ({ path }) =>
-      /(?:"(.+)"\]|([\w-]+)\]?)$/
-        .exec(path.replace(/\.value$/, ''))
-        ?.slice(1)
-        .find(Boolean) ?? path,
-  );
-  return t`Undo the change of ${someNames([...new Set(settings)])} in ${targets}`;
+  return t`Undo the change of ${someNames(changedSettingsOf(changes))} in ${targets}`;
 }
 
 /** Such as `Restart worker`, for an action that has no plan yet. */

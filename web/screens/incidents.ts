@@ -10,7 +10,7 @@ import { recallAll } from '../../views/agent-api.ts';
 import { briefingOf } from '../../views/briefing.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
-import { appendIncidentResolution, datedDiagnosis } from '../../views/incident.ts';
+import { appendIncidentResolution, datedDiagnosis, recordedDiagnosisOf } from '../../views/incident.ts';
 import { newLogLineText } from '../../views/new-log-lines.ts';
 import { optionsOf, optionText } from '../../views/options.ts';
 import { recallWithSimilar } from '../../views/query/similar-incidents.ts';
@@ -92,7 +92,7 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
       : sectionHtml(t`To do`, html`${cards}`);
   const report = isOpen ? html`${incidentHistoryHtml(input)}` : contentOf(incidentHtmlReport(input));
   const propose = html`<a class="go" href="/stories/${incident.id}/propose">${t`Propose a plan`}</a>`;
-  const diagnosis = datedDiagnosis({ knowledge, nowMs }, knowledge.diagnoses.get(incident.id));
+  const diagnosis = datedDiagnosis({ knowledge, nowMs }, recordedDiagnosisOf(knowledge, incident.id));
   const cause = renderForDisplay(diagnosis?.causes[0]);
   const { entity } = cause ?? incident;
   const suspects = renderForDisplay(diagnosis?.suspects ?? []);

@@ -5,6 +5,7 @@ import type { Monitor } from '../../monitor/monitor.ts';
 import { lastSampleAtMs, seriesOfEntity } from '../../monitor/series-store.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
 import { symptomCauses } from '../programs/signals.ts';
+import { isLoggedSymptom } from './by-application.ts';
 import type { TrackedIncident } from './incident-registry.ts';
 
 interface Scope {
@@ -49,8 +50,9 @@ export function isOnlyAftermath(
   const [was] = old.causes;
   const [is] = next.causes;
   if (was === undefined || is === undefined) return false;
-  // If the new cause is a condition that is still raised, always accept the new diagnosis.
-  if (is.condition !== undefined && raised.some(({ condition }) => condition?.key === is.condition!.key)) return false;
+  // A condition that is still raised is a fault of its own, unless it is only the errors that a proven fault leaves in logs.
+  const reported = is.condition && raised.find(({ condition }) => condition?.key === is.condition!.key);
+  if (reported !== undefined && (was.suspected || !isLoggedSymptom(reported))) return false;
   if (was.kind === is.kind && entityKey(was.entity) === entityKey(is.entity)) return false;
   if (is.kind === 'instance-crash' && isPoisonMessageCrash(is, old, topology))
     return next.causes.some(({ kind }) => kind === was.kind);

@@ -15,6 +15,7 @@ import { isProgramSignal, programSource } from '../programs/signals.ts';
 import { foldAlongDependencies } from '../services/fold-groups.ts';
 import { isAlertIncident, isAlertSymptom, isEngineSignal, isPushed, isTextSignal } from '../signals/trust.ts';
 import { hasOtherAlerts } from './by-alert.ts';
+import { foldWithinApplications } from './by-application.ts';
 import { groupSignalsByCondition } from './by-condition.ts';
 import { groupByIntrusion, intrusionIdOf } from './by-intrusion.ts';
 import { groupSignals, type SignalGroup } from './group-signals.ts';
@@ -79,7 +80,12 @@ export function groupSignalsByTrust(
       .filter(({ condition }) => condition.source !== programSource)
       .filter((signal) => intrusionIdOf(signal) === undefined && !isLossSignal(signal) && !isStarvedSignal(signal));
     const joined = foldAlongDependencies(groupSignalsByCondition(groups, faults, topology), { monitor, topology });
-    const explained = [...foldUnderPrograms(joined, own.filter(isProgramSignal), topology)];
+    const explained = [
+      ...foldWithinApplications(foldUnderPrograms(joined, own.filter(isProgramSignal), topology), {
+        monitor,
+        topology,
+      }),
+    ];
     return [
       ...foldAlongPipeline(explained, own.filter(isStarvedSignal), monitor),
       ...groupLosses(own),

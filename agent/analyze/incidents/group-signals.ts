@@ -261,7 +261,8 @@ function workloadIfMostAffected(
   const members = topology.instancesOfWorkload.get(workloadId) ?? [];
   const isInRollout = topology.workloads.get(workloadId)?.rollout !== undefined;
   if (isInRollout && signalTraits[signal.kind].instance === 'starting') return { kind: 'workload', id: workloadId };
-  if (members.length < 3) return null;
+  // Two replicas say something about their workload only if both fail outright.
+  if (members.length < (signalTraits[signal.kind].instance === undefined ? 3 : 2)) return null;
   // Replicas that grow alike reach the threshold one after another.
   if (exhaustionOfSignal(signal)?.peersAlike) return { kind: 'workload', id: workloadId };
   const ids = new Set(members.map((member) => member.id));

@@ -21,6 +21,8 @@ export interface TrackedIncident {
   /** Since when it has harmed work, not counting short breaks; null if it does not now. */
   harmSinceMs: number | null;
   harmCheckedAtMs: number;
+  /** How bad the impact in its title is; lower is worse. */
+  impactRank: number;
   /** When it last held a broken stage together with symptoms at other stages. */
   foldedAtMs?: number;
 }
@@ -40,6 +42,8 @@ export interface IncidentRegistry {
   readonly cases: Map<IncidentId, TrackedIncident>;
   /** Signals of recently recovered incidents, which baselines must still exclude. */
   recovered: { readonly signal: Signal; readonly atMs: number }[];
+  /** The incidents that have recovered in the last minutes, whose after-effects may still show. */
+  ended: Incident[];
   /** Times within the last hour at which incidents were opened from log text alone. */
   suspectedAtMs: number[];
   /** The harm of the last few minutes, also of incidents that have been closed. */
@@ -64,6 +68,8 @@ export function trackIncident(
     aftermathSinceMs: null,
     harmSinceMs: null,
     harmCheckedAtMs: Number.NEGATIVE_INFINITY,
+    // After a restart, the title keeps its impact.
+    impactRank: incident.impactTitle === undefined ? Number.POSITIVE_INFINITY : 1,
   };
   registry.cases.set(incident.id, tracked);
   return tracked;

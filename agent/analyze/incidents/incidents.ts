@@ -1,3 +1,4 @@
+import type { DescribedChange } from '../../../model/changes/recorded-change.ts';
 import { diagnosisConditions } from '../../../model/conditions/condition-lines.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../../model/entity.ts';
 import { type Diagnosis, type Incident, isHighSeverity } from '../../../model/incident.ts';
@@ -14,6 +15,7 @@ import { describesRepair } from '../services/repair-aftermath.ts';
 import { isEngineSignal, isPushed } from '../signals/trust.ts';
 import { isOnlyAftermath, setEndedSignalsAside } from './aftermath.ts';
 import { hasOtherAlerts, splitAlerts } from './by-alert.ts';
+import { isSideEffectOfIncident } from './by-application.ts';
 import {
   claimIncidents,
   incidentExplaining,
@@ -50,10 +52,11 @@ import {
   withoutPendingRecovery,
 } from './resolve.ts';
 import { followsConsumerRollout, isExpectedOfRollout } from './rollout-signals.ts';
-import { incidentSeverityOf, takeOverSeverity, warrantsIncident, withSeverityAtLeast } from './severity.ts';
+import { incidentSeverityOf, takeOverFromMerged, warrantsIncident, withSeverityAtLeast } from './severity.ts';
 import { subjectOf, titleOf } from './subject.ts';
 import { quorumsLostThrough } from './symptoms.ts';
 import { catchUpMs, harmPagesAfterMs } from './timing.ts';
+import { updateTitle } from './titles.ts';
 
 export interface IncidentInput extends IncidentRecoveryInput {
   readonly monitor: Monitor;
@@ -61,6 +64,10 @@ export interface IncidentInput extends IncidentRecoveryInput {
   /** Operator feedback on incidents, and the ids of the signals that it keeps from opening one. */
   readonly feedback?: readonly Feedback[];
   readonly excused?: ReadonlySet<string>;
+  /** Whether an operator has acknowledged, muted or silenced an incident. */
+  readonly isAcknowledged?: (id: IncidentId) => boolean;
+  /** The recorded changes on which an incident is blamed, the likeliest first. */
+  readonly blamedChangesOf?: (id: IncidentId) => readonly DescribedChange[];
 }
 
 export interface IncidentChanges {
@@ -74,7 +81,7 @@ const diagnoseEveryMs = 5_000;
 const checkHarmEveryMs = 3_000;
 
 export function createIncidentRegistry(): IncidentRegistry {
-  return { cases: new Map(), joined: new Map(), recovered: [], suspectedAtMs: [], recentHarm: new Map() };
+  return { cases: new Map(), joined: new Map(), recovered: [], ended: [], suspectedAtMs: [], recentHarm: new Map() };
 }
 
 /**
@@ -102,7 +109,7 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     const sharing = incidentsOfGroup(registry, group, input.nowMs);
     const joined = isMeasuredGroup(group)
       ? null
-      : joinTrustedIncident(registry, group, sharing, { topology, ...input });
+      : joinTrustedIncident(registry, group, sharing, { topology, journalledIds: before, ...input });
     over.push(...(joined ?? []));
     if (joined !== null) continue;
     const isRollout =
@@ -113,6 +120,7 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     const unexcused = group.signals.filter(({ id }) => !input.excused?.has(id));
     const mayOpen = () =>
       warrantsIncident(unexcused.filter((signal) => !isExpectedOfRollout(signal, input, topology))) &&
+      !isSideEffectOfIncident(registry, group, scope) &&
       canOpenIncident(openFaultsOf(registry), group) &&
       admitWithinLogIncidentLimit(registry, group, input.nowMs);
     if (held.length === 0 && !mayOpen()) continue;
@@ -133,6 +141,9 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   for (const [first, ...others] of incidentsWithSameCause(registry))
     over.push(...others.map((other) => mergeInto(registry, first!, other, input.nowMs)));
   updateHarm(registry, scope, unaccepted);
+  for (const tracked of registry.cases.values())
+    if ([tracked.incident.atMs, tracked.diagnosedAtMs, tracked.harmCheckedAtMs].includes(input.nowMs))
+      updateTitle(tracked, scope, unaccepted, input.blamedChangesOf?.(tracked.incident.id) ?? []);
   const changed = [...registry.cases.values()]
     .map((one) => one.incident)
     .filter((i) => hasIncidentChanged(before.get(i.id), i));
@@ -239,7 +250,7 @@ function mergeInto(
 ): Incident {
   for (const [id, signal] of other.signals) target.signals.set(id, signal);
   registry.cases.delete(other.incident.id);
-  takeOverSeverity(target, other, nowMs);
+  takeOverFromMerged(target, other, nowMs);
   return markMerged(other.incident, target.incident.id, nowMs);
 }
 

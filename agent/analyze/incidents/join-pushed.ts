@@ -2,18 +2,26 @@ import { type EntityRef, entityKey, type IncidentId, isSameEntity } from '../../
 import type { Incident } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
+import type { Monitor } from '../../monitor/monitor.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { proximityToIncident } from '../external/proximity.ts';
-import { isAlertSymptom, isPushed, isTextSignal } from '../signals/trust.ts';
+import { isAlertIncident, isAlertSymptom, isPushed, isTextSignal } from '../signals/trust.ts';
 import { alertLagMs } from './by-alert.ts';
+import { isAlertOfOutage } from './by-application.ts';
 import { isAlertGroup, isPushedGroup } from './by-trust.ts';
 import type { SignalGroup } from './group-signals.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { type IncidentRecoveryInput, markMerged } from './resolve.ts';
-import { takeOverSeverity } from './severity.ts';
+import { takeOverFromMerged, withSeverityAtLeast } from './severity.ts';
 import { onsetMsOf, sameOnsetMs } from './timing.ts';
 
-type Scope = IncidentRecoveryInput & { readonly topology: Topology };
+type Scope = IncidentRecoveryInput & {
+  readonly monitor: Monitor;
+  readonly topology: Topology;
+  readonly isAcknowledged?: (id: IncidentId) => boolean;
+  /** The incidents that were open before this step. */
+  readonly journalledIds: { has(id: IncidentId): boolean };
+};
 
 const subjectsMax = 20;
 
@@ -51,15 +59,47 @@ export function joinTrustedIncident(
   if (group.lead !== undefined || held.some(({ incident }) => incident.state === 'acting')) return null;
   // An alert that has long had its own incident is not part of a later fault.
   const isAnyTime = isAlertGroup(group) && held.length === 0;
-  const host = registry.cases.values().find((tracked) => showsFaultOf(tracked, group, scope, isAnyTime));
+  const open = [...registry.cases.values()];
+  const host =
+    open.find((tracked) => showsFaultOf(tracked, group, scope, isAnyTime)) ??
+    open.find((tracked) => isAnyTime && !isAlertIncident(tracked.incident) && isAlertOfOutage(tracked, group, scope));
   if (host === undefined) return group.signals.every(({ id }) => registry.joined.has(id)) ? [] : null;
+  const isUnjournalled = ({ incident }: TrackedIncident) => !scope.journalledIds.has(incident.id);
+  const heir =
+    isAlertGroup(group) && isUnjournalled(host) && !host.incident.mergedIds
+      ? held.find((other) => !isUnjournalled(other) && !scope.isAcknowledged?.(other.incident.id))
+      : undefined;
+  if (heir !== undefined) continueUnderId(registry, host, heir, nowMs);
+  const merged = held.filter((other) => other !== heir);
   const incidentId = host.incident.id;
   for (const signal of group.signals) registry.joined.set(signal.id, { signal, incidentId, openAtMs: nowMs });
-  for (const other of held) {
+  for (const other of merged) {
     registry.cases.delete(other.incident.id);
-    takeOverSeverity(host, other, nowMs);
+    takeOverFromMerged(host, other, nowMs);
   }
-  return held.map(({ incident }) => markMerged(incident, incidentId, nowMs));
+  return merged.map(({ incident }) => markMerged(incident, incidentId, nowMs));
+}
+
+/**
+ * An alert often fires before the agent has measured the same fault. The new incident, which is not in the journal yet, then
+ * takes the place of the alert's, so that people go on with the id that they know. That does not hold for an alert
+ * that an operator has acknowledged or muted, since the measured fault may be worse than what they dismissed.
+ */
+function continueUnderId(
+  registry: IncidentRegistry,
+  fresh: TrackedIncident,
+  known: TrackedIncident,
+  nowMs: number,
+): void {
+  const { id, openedAtMs, decisionIds, severity, mergedIds } = known.incident;
+  const provisionalId = fresh.incident.id;
+  for (const [signalId, entry] of registry.joined)
+    if (entry.incidentId === provisionalId) registry.joined.set(signalId, { ...entry, incidentId: id });
+  registry.cases.delete(provisionalId);
+  registry.cases.set(id, fresh);
+  const continued = { ...fresh.incident, id, openedAtMs, decisionIds, ...(mergedIds && { mergedIds }) };
+  fresh.incident = withSeverityAtLeast(continued, severity, nowMs);
+  fresh.harmSinceMs = known.harmSinceMs;
 }
 
 function showsFaultOf(

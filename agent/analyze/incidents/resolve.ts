@@ -7,7 +7,7 @@ import type { RecoveryStatus } from '../recovery/measurements.ts';
 import { serviceDetectorName } from '../services/readings.ts';
 import { incidentQuietPeriodMs, isAtIncidentLimit } from './by-trust.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
-import { sameFaultMs } from './timing.ts';
+import { catchUpMs, sameFaultMs } from './timing.ts';
 
 export interface IncidentRecoveryInput {
   /** Raised signals, of every severity and trust. */
@@ -150,7 +150,9 @@ export function closeIncident(
   registry.cases.delete(id);
   // Only recovered signals stay excluded from baselines. An accepted level is the new normal, so baselines should learn
   // it.
-  if (resolution === 'recovered')
-    for (const signal of one.signals.values()) registry.recovered.push({ signal, atMs: nowMs });
-  return [markResolved(one.incident, resolution, nowMs)];
+  const closed = markResolved(one.incident, resolution, nowMs);
+  if (resolution !== 'recovered') return [closed];
+  for (const signal of one.signals.values()) registry.recovered.push({ signal, atMs: nowMs });
+  registry.ended = [...registry.ended.filter(({ atMs }) => Math.abs(nowMs - atMs) <= catchUpMs), closed];
+  return [closed];
 }

@@ -43,10 +43,15 @@ export function withSeverityAtLeast(incident: Incident, severity: Incident['seve
   return { ...incident, atMs: nowMs, severity, signalSeverity: incident.signalSeverity ?? incident.severity };
 }
 
-/** A merge never lowers the severity, nor starts the time of the harm again. Pushed telemetry has no say in either. */
-export function takeOverSeverity(target: TrackedIncident, merged: TrackedIncident, nowMs: number): void {
+/**
+ * A merge never lowers the severity or restarts the time of the harm, and the pages of the merged incident go on counting.
+ * An incident that rests on pushed telemetry passes on none of these, because it may be forged.
+ */
+export function takeOverFromMerged(target: TrackedIncident, merged: TrackedIncident, nowMs: number): void {
   if (isPushed(merged.incident) || isPushed(target.incident)) return;
-  target.incident = withSeverityAtLeast(target.incident, merged.incident.severity, nowMs);
+  const { id, severity, mergedIds: earlier = [] } = merged.incident;
+  const mergedIds = [...(target.incident.mergedIds ?? []), ...earlier, id];
+  target.incident = { ...withSeverityAtLeast(target.incident, severity, nowMs), atMs: nowMs, mergedIds };
   if (merged.harmSinceMs !== null) target.harmSinceMs = Math.min(target.harmSinceMs ?? Infinity, merged.harmSinceMs);
 }
 

@@ -7,6 +7,7 @@ import { type Statement, statement } from '../../../model/statement.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { lossTitleOf } from '../pipeline/losses.ts';
 import { programSource } from '../programs/signals.ts';
+import { hasOnlyLoggedSymptoms } from './by-application.ts';
 import { isOutageSignalGroup } from './by-condition.ts';
 import { isPushedGroup } from './by-trust.ts';
 import type { SignalGroup } from './group-signals.ts';
@@ -19,7 +20,9 @@ export function subjectOf(
   groups: readonly SignalGroup[],
 ): Pick<Incident, 'entity' | 'title'> {
   const old = one.incident;
-  if (isLeftoverFinding(old, group)) return old;
+  // Errors in a log outlast the fault that caused them, and do not take over its incident.
+  const isLeftoverError = hasOnlyLoggedSymptoms(group) && group.signals.every(({ id }) => old.signalIds.includes(id));
+  if ((isLeftoverError && old.title.code !== 'condition-title') || isLeftoverFinding(old, group)) return old;
   if (group.lead !== undefined) {
     const title = lossTitleOf(one) ?? conditionTitle(group.lead);
     return JSON.stringify(title) === JSON.stringify(old.title) ? old : { entity: group.anchor, title };

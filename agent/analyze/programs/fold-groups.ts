@@ -8,7 +8,7 @@ import { isTextSignal } from '../signals/trust.ts';
 import { deepestFirst, isProgramSignal, isRootFault, reachedIds, symptomCauses } from './signals.ts';
 
 /** What a runtime reports of a process whose dependency fails. */
-const knockOnKinds: readonly Signal['kind'][] = ['crash-looping', 'not-ready', 'hung'];
+export const knockOnKinds: readonly Signal['kind'][] = ['crash-looping', 'not-ready', 'hung'];
 
 const isOnlyText = ({ signals }: SignalGroup) => signals.every(isTextSignal);
 

@@ -8,7 +8,7 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import type { ApplicationWork } from '../../../model/telemetry/application-work.ts';
 import { dated, datedEvidence } from '../dated-figures.ts';
 import { isRequestIncident } from '../incident-queries.ts';
-import { incidentHeadline } from '../incident-title.ts';
+import { causeHeadline } from '../incident-title.ts';
 import type { Knowledge } from '../knowledge.ts';
 import { manualRepairOf, manualRollbackLines, recentStops, whatChanged } from './changes.ts';
 import { inPlainWords, withoutRepeatedExitCode } from './plain-words.ts';
@@ -139,7 +139,7 @@ function causeStatement(cause: RankedCause): Statement {
 }
 
 function whereLines({ knowledge }: Scope, incident: Incident, cause: RankedCause | undefined): Statement[] {
-  const headline = incidentHeadline(knowledge, incident);
+  const headline = causeHeadline(knowledge, incident);
   if (isRequestIncident(incident)) return [headline];
   if (cause === undefined) {
     const { suspects = [], abstained } = knowledge.diagnoses.get(incident.id) ?? {};

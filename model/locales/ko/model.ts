@@ -110,6 +110,7 @@ export const modelTexts = {
   'A poison message in * broke its consumers': '* 처리할 수 없는 메시지',
   'Load on * rose': '* 부하 급증',
   'A deploy of * went wrong': '* 배포 결함',
+  'A change of {0} in {1} went wrong': '{1}의 {0} 변경 결함',
   'A new configuration of * was wrong': '* 설정 오류',
   'A retry storm flooded *': '* 재시도 폭주',
   'Leader of * was flapping': '* 잦은 리더 교체',

@@ -173,7 +173,7 @@ export const viewsTexts = {
   'reason given, unverified: "{0}"': '제안 사유(검증 안 됨): "{0}"',
   'Generated {0}; {1} incidents.': '{0} 작성, 장애 {1}건.',
   'Only the fields to change are shown.': '여기에 없는 항목은 그대로 둡니다.',
-  'Approve or deny {0}: {1} ({2})': '{0} 승인 요청에 응답: {1} ({2})',
+  'Approve or reject {0}: {1} ({2})': '{0} 승인 요청에 응답: {1} ({2})',
   '; it would help to know: {0}': '; 확인하면 좋은 것: {0}',
   'Investigate {0} ({1}): {2}{3}': '{0} 확인 ({1}): {2}{3}',
   'Nothing.': '없습니다.',

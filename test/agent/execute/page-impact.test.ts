@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { describeImpactForPage, pageTitleOf } from '../../../agent/execute/page-impact.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
+import { signalImpactTitle } from '../../../agent/knowledge/quorum-impact.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import type { AgentRecord } from '../../../model/record.ts';
@@ -40,7 +41,9 @@ function page(instance: string, more: Partial<Incident>, ...others: AgentRecord[
 }
 
 test('a page leads with the two worst impacts', () => {
-  expect(page('worker-1', { signalIds: ['risk', 'burn', 'cleared', 'lost'] })).toEqual([
+  expect(
+    page('worker-1', { impactTitle: signalImpactTitle(signals[0]!), signalIds: ['risk', 'burn', 'cleared', 'lost'] }),
+  ).toEqual([
     'INC-0002: orders rejects all writes; worker-1 crashed',
     'orders rejects all writes (lost)',
     'orders misses its SLO (burn)',

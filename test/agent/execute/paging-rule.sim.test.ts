@@ -82,10 +82,7 @@ test('the owner’s critical alert keeps its severity in a minor incident, and p
   night.stack.scrape = () => scrape().map((sample) => (isTaxDuration(sample) ? { ...sample, value: 900 } : sample));
   const incidents = () => [...night.watched.shell.agent.knowledge.incidents.values()];
   night.run(88);
-  expect(incidents()).toMatchObject([
-    { resolution: 'merged', severity: 3 },
-    { severity: 3, signalSeverity: 4 },
-  ]);
+  expect(incidents()).toMatchObject([{ severity: 3, signalSeverity: 4 }]);
   expect(wakingPagesWithin(night, 20)).toHaveLength(1);
 });
 

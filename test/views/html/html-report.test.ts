@@ -61,7 +61,7 @@ test("an incident's timeline runs from detection to outcome, with expected and m
   const knowledge = createKnowledge();
   for (const record of [...recordsUntilApproval, ...recordsAfterApproval]) applyRecordToKnowledge(knowledge, record);
   const [incidentTimeline] = incidentTimelines(knowledge, 0);
-  expect(incidentTimeline!.title).toBe('worker-3 crashed');
+  expect(incidentTimeline!.title).toBe('worker-3 is gone');
   expect(incidentTimeline!.events.map(({ what }) => what)).toEqual([
     'Detected',
     'People',
