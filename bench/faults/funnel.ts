@@ -3,10 +3,11 @@ import type { Suspect } from '../../agent/analyze/diagnose/ranking.ts';
 import { sum } from '../../model/statistics.ts';
 import type { scoreBaselines } from './baselines.ts';
 import type { LiveResult } from './live-case.ts';
+import type { Noise } from './noise.ts';
 import type { Truth } from './recording.ts';
 import { type Score, stages } from './score.ts';
 
-export interface ReplayResult extends Score, ReturnType<typeof scoreBaselines> {
+export interface ReplayResult extends Score, Noise, ReturnType<typeof scoreBaselines> {
   /** The suspects of the last ranking up to the first offer, or the end; empty if none was made after the fault. */
   readonly ranking: readonly Suspect[];
 }
@@ -21,8 +22,21 @@ export const funnelOf = (stack: string, truths: readonly Truth[], cases: readonl
   ...totals(cases, ...stages, 'falseIncidents', 'incidents'),
 });
 
+/** One fault should open one incident and send at most one page, and a healthy run should page nobody. */
+function noiseTotals(truths: readonly Truth[], cases: readonly ReplayResult[]) {
+  const withFaults = (count: number) =>
+    cases.filter(({ id }) => truths.some((truth) => truth.id === id && truth.faults.length === count));
+  return {
+    singleFaults: withFaults(1).length,
+    oneIncidentOnePage: withFaults(1).filter(({ opened, pages }) => opened === 1 && pages <= 1).length,
+    healthyPages: totals(withFaults(0), 'pages').pages,
+    ...totals(cases, 'retitled'),
+  };
+}
+
 export const replayFunnel = (stack: string, truths: readonly Truth[], cases: readonly ReplayResult[]) => ({
   ...funnelOf(stack, truths, cases),
+  ...noiseTotals(truths, cases),
   baselines: {
     zScore: totals(
       cases.map(({ zScore }) => zScore),
@@ -83,5 +97,11 @@ export function funnelText(funnel: ReturnType<typeof replayFunnel | typeof liveF
     `${funnel.stack}: ${funnel.faults} faults, ${funnel.curable} curable`,
     tableText(['case', 'reached', 'blamed', 'first offer', 'false incidents'], cases),
     tableText(head, rows),
+    ...('singleFaults' in funnel
+      ? [
+          `${funnel.oneIncidentOnePage} of ${funnel.singleFaults} single faults opened one incident and sent at most one page; ` +
+            `${funnel.retitled} titles changed after a confirmation; healthy runs sent ${funnel.healthyPages} pages`,
+        ]
+      : []),
   ].join('\n');
 }

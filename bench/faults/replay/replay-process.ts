@@ -5,6 +5,7 @@ import { serveJobs } from '../../process-pool.ts';
 import { scoreBaselines } from '../baselines.ts';
 import { engines } from '../engines.ts';
 import type { ReplayResult } from '../funnel.ts';
+import { noiseOf } from '../noise.ts';
 import { type Recording, readRecording, type Truth } from '../recording.ts';
 import { type Score, scoreJournal } from '../score.ts';
 import type { Stack } from '../stack.ts';
@@ -32,6 +33,12 @@ function lastRanking({ engine }: Stack, { cluster, faultsAtMs }: Recording, { fi
 serveJobs(async ({ stack, truth }: ReplayJob): Promise<ReplayResult> => {
   rankingsByTime.clear();
   const recording = readRecording(stack, truth.id);
-  const score = scoreJournal(stack, truth, recording, await replayCase(stack, recording));
-  return { ...score, ...scoreBaselines(stack, truth, recording), ranking: lastRanking(stack, recording, score) };
+  const journal = await replayCase(stack, recording);
+  const score = scoreJournal(stack, truth, recording, journal);
+  return {
+    ...score,
+    ...noiseOf(journal),
+    ...scoreBaselines(stack, truth, recording),
+    ranking: lastRanking(stack, recording, score),
+  };
 });
