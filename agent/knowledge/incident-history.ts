@@ -55,6 +55,8 @@ function withDiagnosis(history: IncidentHistory, { atMs, causes: [first], abstai
 
 function withVerdict(history: IncidentHistory, verdict: Verdict): IncidentHistory {
   const { decisionId, atMs, effect, rule, why } = verdict;
+  // Nearly every plan first waits a few seconds for its fault to last, which would only clutter the timeline.
+  if (rule === 'limits.holdDown') return history;
   const isDueToApproval = isVerdictDueToApproval(verdict);
   const last = history.verdicts.findLast((entry) => entry.decisionId === decisionId);
   if (last?.effect === effect && last.rule === rule && last.isDueToApproval === isDueToApproval) return history;
