@@ -11,7 +11,7 @@ function watch(approvesAfterMs = nobodyApproves, applicationOf = (_id: string) =
   const writers: { id: string; holds: () => boolean }[] = [];
   const withoutEdges = (seen: Observation): Observation => {
     if (seen.kind !== 'inventory') return seen;
-    const workloads = seen.part.workloads?.map((workload) => ({
+    const workloads = (seen.part.workloads ?? []).map((workload) => ({
       ...workload,
       application: applicationOf(workload.id),
     }));
