@@ -166,6 +166,7 @@ async function draftStacks({ stacks, jobs, answers }: Options, folder: string): 
 export async function runFaultBench(argv: readonly string[]): Promise<number> {
   if (argv.includes('--unattended') || (argv.includes('--live') && argv.includes('--placebo')))
     return (await import('./trials/main.ts')).runTrials(argv);
+  if (argv.includes('--first-pages')) return (await import('./first-pages.ts')).runFirstPages(argv);
   let options: Options | undefined;
   try {
     options = parseOptions(argv);

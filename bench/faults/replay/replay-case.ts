@@ -1,4 +1,4 @@
-import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { appendFileSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -60,12 +60,13 @@ export const replayCase = (stack: Stack, recording: Recording): Promise<AgentRec
 /**
  * Runs `init` and then the daemon on a recording, and calls `read` while it still runs. Nobody approves. Replays cannot
  * overlap.
+ * @param recording may bring YAML, which is appended to the configuration that `init` writes
  * @param watch is called every few seconds of the replay, and must not change the agent
  * @throws if the agent asks for something that the replay cannot answer, since its score would then mean nothing
  */
 export async function replayAndRead<Result>(
   stack: Stack,
-  recording: Recording,
+  recording: Recording & { readonly addedConfig?: string },
   read: (folder: string, daemon: Daemon) => Result | Promise<Result>,
   watch?: (daemon: Daemon, nowMs: number) => void,
   policy?: string,
@@ -83,6 +84,7 @@ export async function replayAndRead<Result>(
     [...initArguments(source, prometheus.url, folder.path, policy), ...offline, ...(modelOn ? standInModel : [])],
     folder.path,
   );
+  appendFileSync(join(folder.path, 'homeostat.yaml'), `\n${recording.addedConfig ?? ''}\n`);
   const daemon = await startAgent(folder.path, time, modelOn);
   try {
     for (let nowMs = time.clock.nowMs(); watch && nowMs < recording.endsAtMs; nowMs += watchEveryMs) {
