@@ -32,7 +32,7 @@ import { expireEntities } from './expire-entities.ts';
 import { planGiveBacks } from './give-back/plan-give-backs.ts';
 import { approvedUntilMs, requestApproval, withdrawApproval } from './guard/approvals.ts';
 import { awaitPreflight, refreshApproval } from './guard/asking.ts';
-import { decideVerdictWithoutHints } from './guard/decide.ts';
+import { decideVerdictWithDangers } from './guard/decide.ts';
 import { withWouldRunAlone } from './guard/evidence/would-run-alone.ts';
 import {
   applyEmergencyStop,
@@ -238,7 +238,7 @@ function planProactively(agent: AgentState, log: StepLog, nowMs: number): void {
 /** Takes a waiting plan of any origin one step on: it starts, asks for approval, or loses an approval that is spent. */
 function evaluateDecision(agent: AgentState, log: StepLog, decision: Decision, nowMs: number): void {
   refreshApproval(agent, log, decision, nowMs);
-  const bare = evaluatePlan(agent, decision.plan, 'apply', nowMs, undefined, decideVerdictWithoutHints);
+  const bare = evaluatePlan(agent, decision.plan, 'apply', nowMs, undefined, decideVerdictWithDangers);
   if (bare === null) return;
   const wouldAsk = bare.effect === 'ask' && decision.approval === null && !agent.options.shadows;
   if (wouldAsk && awaitPreflight(agent, log, decision.plan, nowMs)) return;

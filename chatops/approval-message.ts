@@ -1,12 +1,16 @@
 import { isCustomAction } from '../model/actions.ts';
 import type { IncidentId } from '../model/entity.ts';
-import { t, term } from '../model/messages/language.ts';
+import type { Inventory } from '../model/inventory.ts';
+import { t } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
+import { diffTooLong } from '../model/patches/patch-lines.ts';
 import type { Plan } from '../model/plan.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
+import { riskTexts } from '../views/approval-card/text.ts';
 import type { ApprovalCard } from '../views/approval-card/types.ts';
 import { approvalSubjectId } from '../views/approval-confirmation.ts';
 import { approvalsView, rolloutOfApproval } from '../views/approvals.ts';
+import { rollbackDiffLines } from '../views/changes.ts';
 import { briefConsequences } from '../views/consequences.ts';
 import { patchLinesOf } from '../views/patch.ts';
 import { rolloutApprovalFacts, rolloutApprovalSummary } from '../views/rollout-text.ts';
@@ -47,13 +51,15 @@ export function approvalForm(
 /** Even with every character escaped, this leaves room for the rest of a message on all platforms. */
 const diffCharsMax = 1_400;
 
-export function diffOf(plans: readonly Plan[]): Pick<ChatMessage, 'diff'> {
-  const patches = plans.filter((plan) => patchLinesOf(plan).length > 0);
-  const diff = patches.flatMap((plan) =>
-    patchLinesOf(plan, diffCharsMax / patches.length).map((line, index) =>
-      index === 0 ? `${plan.decisionId}: ${line}` : line,
-    ),
-  );
+export function diffOf(plans: readonly Plan[], inventory: Inventory | null = null): Pick<ChatMessage, 'diff'> {
+  const diffs = plans
+    .map((plan) => ({ id: plan.decisionId, lines: [...patchLinesOf(plan), ...rollbackDiffLines(plan, inventory)] }))
+    .filter(({ lines }) => lines.length > 0);
+  const diff = diffs.flatMap(({ id, lines }) => {
+    const fits = lines.join('\n').length <= diffCharsMax / diffs.length;
+    const [first, ...rest] = fits ? lines : [renderStatement(diffTooLong(id))];
+    return [`${id}: ${first}`, ...rest];
+  });
   return diff.length === 0 ? {} : { diff };
 }
 
@@ -69,21 +75,26 @@ export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, r
       ...fact(t`Details`, 'homeostat patch status'),
     ];
   return [
-    ...fact(t`Plan`, stepTitle(card), t`risk ${term(card.risk)}`),
+    ...fact(t`Plan`, stepTitle(card), ...riskTexts(card)),
     ...rows.flatMap(({ key, label, lines }) => {
       const joined = lines.join('; ');
       // A declared command is shown whole, in as many fields as it takes.
       if (key === 'change' && plan.steps.some(({ action }) => isCustomAction(action)))
         return (joined.match(new RegExp(`.{1,${valueCharsMax}}`, 'gsu')) ?? []).flatMap((part) => fact(label, part));
       const mayCut = joined.length <= valueCharsMax || !['warning', 'change', 'affects'].includes(key);
-      return (mayCut ? [joined] : briefConsequences(card.id, lines)).flatMap((line) => fact(label, line));
+      return (mayCut ? [joined] : key === 'warning' ? lines : briefConsequences(card.id, lines)).flatMap((line) =>
+        fact(label, line),
+      );
     }),
   ];
 }
 
 /** The whole approval card, without the proposer's own words. */
 export function approvalParts(sources: SituationSources, plan: Plan): Pick<ChatMessage, 'facts' | 'diff'> {
-  return { facts: planFacts(sources, buildApprovalCard(sources, plan.decisionId)!), ...diffOf([plan]) };
+  return {
+    facts: planFacts(sources, buildApprovalCard(sources, plan.decisionId)!),
+    ...diffOf([plan], sources.inventory),
+  };
 }
 
 const approvalsMax = 10;

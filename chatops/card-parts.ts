@@ -4,6 +4,7 @@ import { escapeForDisplay } from '../model/text.ts';
 import { sparkline } from '../views/approval-card/text.ts';
 import type { Briefing } from '../views/briefing.ts';
 import { commandReplyText } from '../views/commands/reply.ts';
+import type { FaultSummaryRow, FaultSummaryView } from '../views/fault-summary.ts';
 import type { NextStep, SituationChart } from '../views/situation/types.ts';
 import { typedCommand } from '../views/usable-commands.ts';
 import type { ChatButton, ChatMessage, ChatMessageField } from './message.ts';
@@ -38,6 +39,19 @@ export function briefingFacts({ rows }: Briefing): ChatMessageField[] {
     const typed = (text: string) => (key === 'changed' ? commandReplyText(text, 'chat') : text);
     const texts = lines.flatMap(({ kind, text }) => (kind === 'command' ? [] : typed(text)));
     return fact(label, clipText(dotted(...texts), valueCharsMax));
+  });
+}
+
+/**
+ * The rows of a fault's summary that have these keys. Long telemetry is cut, so that it cannot push the rest out, but each
+ * danger has a field of its own.
+ */
+export function summaryFacts({ rows }: FaultSummaryView, keys: readonly FaultSummaryRow['key'][]): ChatMessageField[] {
+  return rows.flatMap(({ key, label, lines }) => {
+    if (!keys.includes(key)) return [];
+    if (key === 'danger') return lines.flatMap((line) => fact(label, line));
+    const typed = lines.map((line) => (key === 'next' ? commandReplyText(line, 'chat') : line).trim());
+    return fact(label, clipText(dotted(...typed), valueCharsMax));
   });
 }
 

@@ -8,10 +8,12 @@ import type { Approval } from '../model/plans/approval.ts';
 import { dateText, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { type Decision, type Knowledge, silencedUntilMs } from '../views/agent-api.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
+import type { CardRow } from '../views/approval-card/types.ts';
 import { rolloutOfApproval } from '../views/approvals.ts';
 import { briefingOf } from '../views/briefing.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
 import { decisionState } from '../views/decision.ts';
+import { type FaultSummaryView, faultSummaryView } from '../views/fault-summary.ts';
 import { appendIncidentResolution } from '../views/incident.ts';
 import { outcomeReason } from '../views/outcome-reason.ts';
 import { isProposal, proposalApprovalWarnings, proposalView } from '../views/proposal.ts';
@@ -30,6 +32,7 @@ import {
   fact,
   levelIcons,
   shellCommandsOf,
+  summaryFacts,
   typedOffers,
 } from './card-parts.ts';
 import type { ButtonKind, ChatButton, ChatMessage, ChatMessageField, ChatTextSegments } from './message.ts';
@@ -38,7 +41,9 @@ import { stepFact } from './status-message.ts';
 
 type IncidentCardOptions = CardOptions & Required<Pick<CardOptions, 'tokenOf'>> & { readonly clusterId: string };
 
-/** An incident's briefing, with what its plan needs or how it ended. A whole channel reads it, so it quotes no new log line. */
+const explainingKeys = ['model', 'danger', 'impact', 'cause', 'changed', 'evidence'] as const;
+
+/** An incident's summary, with what its plan needs or how it ended. A whole channel reads it, so it quotes no new log line. */
 export function incidentCard(
   sources: SituationSources,
   incidentId: IncidentId,
@@ -56,6 +61,7 @@ export function incidentCard(
   const [step] = briefing.steps;
   const decision = waiting[0] ?? (step?.decisionId && knowledge.decisions.get(step.decisionId)) ?? current[0] ?? null;
   const others = waiting.filter((one) => one !== decision);
+  const summary = isOpen ? faultSummaryView(sources, incident, step?.decisionId === null ? null : decision) : null;
   const state = stateOf(incident, decision);
   const [impact] = impacts;
   const level = impact?.level === 'critical' || severity <= 2 ? 'critical' : 'warning';
@@ -68,14 +74,18 @@ export function incidentCard(
       term(state, stateLabels[state] ?? state.toUpperCase()),
     ),
     facts: [
-      ...briefingFacts(briefing),
+      ...(summary ? summaryFacts(summary, explainingKeys) : briefingFacts(briefing)),
       ...(step?.decisionId === null ? stepFact(t`To do`, step) : []),
-      ...(decision === null ? [] : decisionFacts(sources, decision, others.length > 0, options.clusterId)),
+      ...(summary && decision === null && !step?.helps ? summaryFacts(summary, ['next']) : []),
+      ...(decision === null ? [] : decisionFacts(sources, decision, others.length > 0, options.clusterId, summary)),
       ...peopleFacts(knowledge, incident),
       ...silenceFacts(sources, incident),
       ...fact(t`Ended`, !isOpen && appendIncidentResolution(formatTimeOfDay(resolvedAtMs), incident)),
     ],
-    ...diffOf([decision ?? [], others].flat().map(({ plan }) => plan)),
+    ...diffOf(
+      [decision ?? [], others].flat().map(({ plan }) => plan),
+      sources.inventory,
+    ),
     ...chartAndLink(briefing.chart, options, `/stories/${incidentId}`),
     lists: others.map((other) => alsoWaiting(other, options.clusterId)),
     lines: [
@@ -170,6 +180,7 @@ function decisionFacts(
   decision: Decision,
   hasOthers: boolean,
   clusterId: string,
+  summary: FaultSummaryView | null,
 ): ChatMessageField[] {
   const { id, plan, approval, outcome } = decision;
   const card = buildApprovalCard(sources, id)!;
@@ -177,9 +188,14 @@ function decisionFacts(
   const typedAs = `${hasOthers || isProposal(plan) ? id : incidentConfirmationNumber(plan.incidentId)} --cluster ${clusterId}`;
   // A typed approval opens no form, so whatever could do harm must be on the card.
   const isHarmless = plan.risk === 'low' && plan.blastRadius.healthyInstances.length === 0;
-  const cautions = card.rows.filter(
-    ({ key, lines }) => key === 'warning' || (key === 'affects' && (lines.length > 1 || !isHarmless)),
-  );
+  const dangers = summary?.rows.find(({ key }) => key === 'danger')?.lines ?? [];
+  const cautions = card.rows.flatMap((row): CardRow[] => {
+    const { key, lines } = row;
+    // The dangers lead the message.
+    if (key === 'warning') return [{ key, label: t`Caution`, lines: lines.filter((line) => !dangers.includes(line)) }];
+    if (key === 'asked') return [{ key, label: t`Asked`, lines: lines.slice(0, 1) }];
+    return key === 'downtime' || (key === 'affects' && (lines.length > 1 || !isHarmless)) ? [row] : [];
+  });
   const isToDo =
     decision.actions.size === 0 && outcome === null && (approval === null || approval.state === 'requested');
   const block = card.blocks.find(({ rule }) => rule !== 'approval');

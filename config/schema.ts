@@ -313,7 +313,7 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
         discord: discord.optional().describe('the Discord bot; it receives no pages'),
         pageUrl: configHttpUrlSchema
           .optional()
-          .describe('URL of the web UI for links in chat; default: `api.oidc.pageUrl`'),
+          .describe('URL of the web UI for links in chat, pages and approval cards; default: `api.oidc.pageUrl`'),
         names: z
           .record(z.string(), z.string().min(1).max(80))
           .optional()

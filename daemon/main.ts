@@ -26,6 +26,7 @@ import { loadDiskModel, loadPrompts } from './agent-files.ts';
 import type { DaemonOptions, LeadershipOptions } from './daemon-options.ts';
 import { joinAgentGroup, restrictPassiveGroupMember } from './group-member.ts';
 import { startAgentHeartbeat } from './heartbeat.ts';
+import { withIncidentLinks } from './incident-links.ts';
 import { keepKnownSecrets } from './keep-known-secrets.ts';
 import { Leadership } from './leadership.ts';
 import { createLiveAgentApi, type LiveAgentApi } from './live-api.ts';
@@ -117,7 +118,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
     config,
     time.clock,
     createIncidentTeamLookup(() => api),
-  ).map((notifier) => withFindings(notifier, () => api.investigator, config.language));
+  ).map((notifier) => withFindings(withIncidentLinks(notifier, config), () => api.investigator, config.language));
   const calls = callBudget(config.ownLimits.callsPerMinute, time.clock);
   const onProblem = (source: string, problem: string) => logger.error({ source }, redactText(problem));
   const integrated = await openIntegrations(options, { ...time, calls }, onProblem);

@@ -176,7 +176,7 @@ export interface Incident {
   readonly signalSeverity?: 1 | 2 | 3 | 4;
   /** What was first seen, or the condition that leads. People read the title that `incidentHeadline` makes. */
   readonly title: Statement;
-  /** The worst impact that has been measured, such as `Work fails at api`. */
+  /** The worst impact that has been measured, such as `Requests fail at api`. */
   readonly impactTitle?: Statement;
   /** The diagnosed cause in the owner's names. Absent if `title` says the same. */
   readonly causeTitle?: Statement;

@@ -49,3 +49,7 @@ export function isStatement(value: unknown): value is Statement {
   if (typeof value !== 'object' || value === null) return false;
   return 'code' in value && 'values' in value && Object.keys(value).length === 2;
 }
+
+/** Whether a statement was made from this template. */
+export const hasTemplate = (text: Statement, template: string): boolean =>
+  text.code === 'templated' && text.values.template === template;

@@ -69,6 +69,8 @@ export interface Verdict {
   readonly unavailableMax?: number;
   /** What the guard measured itself. Set if a rule reads `plan.evidence`, or with `wouldRunAlone`. */
   readonly evidence?: PlanEvidence;
+  /** What the guard has measured that could make the plan harmful, such as a migration. Absent if there is nothing. */
+  readonly dangers?: readonly Statement[];
   /** In the modes `observe` and `propose`: the autonomous preset would have run the plan unattended, at this time. */
   readonly wouldRunAlone?: { readonly preset: string; readonly atMs: number };
   readonly wouldBeAutoIf: readonly Statement[];

@@ -10,7 +10,7 @@ export const localViews = (api: AgentApi): ViewReader => ({
   entities: async (query) => api.entities(query),
   brief: async (id) => api.brief(id as IncidentId, ownerReadAccess),
   traffic: async () => api.traffic?.() ?? null,
-  card: async (id) => approvalCardOf(api, id),
+  card: async (id) => approvalCardOf(api, id, (incidentId) => api.newLogLines(incidentId, ownerReadAccess)),
   async entity(key) {
     const inventory = api.inventory();
     const entity = inventory && findEntities(inventory, key)[0];

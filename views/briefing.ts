@@ -1,14 +1,13 @@
 import { type BriefingQuestion, briefIncident, impactsMax } from '../agent/knowledge/briefing/briefing.ts';
+import { restartCaveatOf } from '../agent/knowledge/briefing/changes.ts';
 import { applicationsOfIncident } from '../agent/knowledge/briefing/work-impacts.ts';
 import { titleCauseOf } from '../agent/knowledge/incident-title.ts';
-import { likelyChangesOf } from '../agent/knowledge/undo-queries.ts';
 import { fixStatements } from '../model/conditions/condition-lines.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident, RankedCause } from '../model/incident.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import { onlyRestarts } from '../model/plans/moves.ts';
 import { type Statement, templated, verbatimStatement } from '../model/statement.ts';
 import type { NewLogLine } from './new-log-lines.ts';
 import { causeText } from './short-descriptions.ts';
@@ -68,9 +67,7 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
     impacts: shown.map((impact) => verbatimStatement(impactText(impact))),
     impactedIds: shown.map(({ entity }) => entity.id),
     applications: applicationsOfIncident(sources.status?.applications ?? [], sources.inventory, incident),
-    next: isOpen
-      ? [...restartCaveat(sources, steps, incident), ...adviceBeside(sources, steps, incident, cause)]
-      : done,
+    next: isOpen ? [...restartCaveat(sources, steps), ...adviceBeside(sources, steps, incident, cause)] : done,
     evidenceMax,
     cause,
     currentFigures: (signalId) => currentReasons(sources, signalId)?.map((text) => verbatimStatement(text)),
@@ -156,18 +153,9 @@ function withQuote(
 }
 
 /** Warns where the first offer only restarts a workload whose blamed change is still in effect. */
-function restartCaveat({ knowledge }: SituationSources, [first]: readonly NextStep[], { id }: Incident): Statement[] {
-  const [change] = likelyChangesOf(knowledge, id);
+function restartCaveat({ knowledge }: SituationSources, [first]: readonly NextStep[]): Statement[] {
   const plan = first?.needsYou && first.decisionId && knowledge.decisions.get(first.decisionId)?.plan;
-  if (!plan || !change || change.ended || !plan.blastRadius.workloads.includes(change.entity.id)) return [];
-  return onlyRestarts(plan)
-    ? [
-        templated(
-          phrase('The change of {0} is the likely cause, and a restart does not take it back'),
-          change.entity.id,
-        ),
-      ]
-    : [];
+  return plan ? restartCaveatOf(knowledge, plan) : [];
 }
 
 /** A finding's own fix, where the agent can only guess or is blocked. A manual step states it itself. */

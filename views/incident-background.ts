@@ -3,6 +3,7 @@ import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { FiredAlert } from '../model/alerts/alert.ts';
 import type { ChangeRecord } from '../model/changes/change.ts';
 import { suspectChangeLines } from '../model/changes/change-lines.ts';
+import { isSameRelease } from '../model/changes/versions.ts';
 import type { Incident } from '../model/incident.ts';
 import type { IncidentProximity } from '../model/incidents/incident-context.ts';
 import { t, term } from '../model/messages/language.ts';
@@ -99,7 +100,7 @@ function precedingChange(change: ChangeRecord, nearness: IncidentProximity): Pre
 /** Formats a change: `4 min before, deploy of workload/checkout: checkout 1.8.2 by ann (3f2c1ab)`. */
 export function precedingChangeText(change: PrecedingChange, openedAtMs: number): string {
   const { atMs, kind, entity, what, from, to, by, commit, link, reported } = change;
-  const versions = to === null ? '' : `, ${from === null ? '' : `${from} -> `}${to}`;
+  const versions = to === null || isSameRelease(from, to) ? '' : `, ${from === null ? '' : `${from} -> `}${to}`;
   // Add the author only for changes reported by webhook. An engine's own description already names the author.
   const author = by === null || !reported ? '' : t` by ${by}`;
   const source = [commit, link].filter((one) => one !== null).join(' ');

@@ -18,6 +18,7 @@ import { isVerdictDueToApproval } from '../model/verdict.ts';
 import type { AbnormalSeries } from './abnormal-series.ts';
 import type { Briefing } from './briefing.ts';
 import { type DecisionSummary, decisionSummary } from './decision.ts';
+import type { FaultSummaryView } from './fault-summary.ts';
 import { type IncidentProbabilities, incidentProbabilities } from './feedback.ts';
 import { type IncidentBackground, incidentBackground } from './incident-background.ts';
 import type { InvestigationView } from './investigation.ts';
@@ -99,6 +100,8 @@ export interface IncidentView extends IncidentSummary, IncidentBackground {
   readonly situation?: Pick<Situation, 'atMs' | 'impacts' | 'steps'>;
   /** Its first screen, while it is open. Absent in the answers of earlier releases. */
   readonly briefing?: Briefing;
+  /** What its page says, while it is open. Absent in the answers of earlier releases. */
+  readonly faultSummary?: FaultSummaryView;
   readonly chances: IncidentProbabilities;
   /** Signals that are still raised. */
   readonly signals: readonly Rendered<Signal>[];

@@ -48,9 +48,8 @@ export function incidentPages(knowledge: Knowledge, id: IncidentId): PageView[] 
 export function unsentPages(knowledge: Knowledge, id: IncidentId): PageView[] {
   const page = pagesOfIncident(knowledge, id).find(({ deliveries }) => deliveries.length === 0);
   if (page === undefined) return [];
-  // The page leads with the impact, if there is one, and names the blocking rule below it.
-  const [lines, rule] = [page.note.text.split('\n'), page.note.reason?.rule];
-  const reason = (rule && lines.find((line) => line.includes(rule))) || lines[0];
+  const { reason: cause, title } = page.note;
+  const reason = cause ? `${cause.rule}: ${translated(reasonCodes[cause.code])}` : title;
   const why = t`a page was due, but no receiver is configured (set notify: in the configuration): ${reason}`;
   return [{ person: t`nobody`, atMs: page.raisedAtMs, acknowledgedAtMs: null, acknowledgedBy: null, why, sent: false }];
 }

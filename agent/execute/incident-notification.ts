@@ -1,65 +1,49 @@
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
+import { outcomeLabelOf } from '../../model/messages/outcome-label.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
-import { isStateAfterCheck } from '../../model/plans/state-after.ts';
+import { planTitleOf } from '../../model/plans/plan-title.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import type { AgentNotification } from '../core.ts';
 import { explainRemediationBlock } from '../knowledge/blocked-by.ts';
 import {
+  isDecisionBlocked,
   lastDecision,
-  noPlanRemediationBlock,
   type RemediationBlock,
   remediationBlocksOfDecision,
 } from '../knowledge/blocks.ts';
+import { approvalLines, offeredRepairOf } from '../knowledge/briefing/offers.ts';
 import { exhaustionsOfIncident } from '../knowledge/exhaustions.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
-import type { Monitor } from '../monitor/monitor.ts';
 import { describeExhaustions } from './exhaustion-paging.ts';
-import { describeWaitingDraft } from './investigation-news.ts';
-import { describeIncidentForPage } from './page-details.ts';
+import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
-import { describeWaitingPatch } from './page-patches.ts';
 
 /**
- * Builds the notification for an incident: what is wrong, what blocks remediation, and how to unblock it.
+ * Builds the notification for an incident: its summary, and what the reader can do.
  * @param block the blocking rule, or null while the agent is remediating
  */
 export function incidentNotification(
-  { knowledge, monitor }: { readonly knowledge: Knowledge; readonly monitor: Monitor },
+  scope: PageScope,
   incident: Incident,
   block: RemediationBlock | null,
   nowMs: number,
 ): AgentNotification {
+  const { knowledge } = scope;
   const decision = lastDecision(knowledge, incident);
-  const isOver = incident.resolvedAtMs !== null;
-  const statusLines =
-    block === null
-      ? [isOver ? resolutionLine(incident) : statement('agent-is-on-it')]
-      : blockLines(block, incident, decision);
-  const drafted = isOver ? [] : describeWaitingDraft(knowledge, incident.id);
-  const next = [
-    ...(drafted.length > 0 && !block?.asks ? [] : statusLines),
-    ...(drafted.length > 0 ? drafted : describeWaitingPatch(knowledge, incident.id)),
-  ];
-  const exhaustions = exhaustionsOfIncident(knowledge, incident);
-  const advice = exhaustions[0]?.exhaustion.advice;
-  const body = isOver
-    ? next
-    : describeIncidentForPage({ knowledge, monitor }, incident, nowMs, {
-        next: advice ? [...next, advice] : next,
-        predicted: describeExhaustions(exhaustions, nowMs),
-      });
-  const show = statement('command', { command: `homeostat incident show ${incident.id}` });
-  const acknowledge = statement('command', { command: `homeostat ack ${incident.id}` });
+  const command = (template: string, verb: string) => templated(template, `homeostat ${verb} ${incident.id}`);
+  const show = command(phrase('Details: {0}'), 'incident show');
   return {
     severity: incident.severity,
-    title: pageTitleOf({ knowledge }, incident),
-    text: [
-      ...body,
-      ...(block === null ? [] : [templated(phrase('Rule: {0}'), block.rule)]),
-      show,
-      ...(isOver ? [] : [acknowledge]),
-    ],
+    title: pageTitleOf(scope, incident),
+    text:
+      incident.resolvedAtMs === null
+        ? [
+            ...describeOpenIncident(scope, incident, block, nowMs),
+            show,
+            command(phrase('To acknowledge this page: {0}'), 'ack'),
+          ]
+        : [resolutionLine(incident), show],
     incidentId: incident.id,
     decisionId: decision?.id ?? null,
     reason: block === null ? null : { rule: block.rule, code: block.code },
@@ -70,28 +54,54 @@ function resolutionLine({ resolution = 'recovered' }: Incident): Statement {
   return resolution === 'recovered' ? statement('incident-is-over') : statement('closed-unrecovered', { resolution });
 }
 
-const consequencesShownMax = 4;
+function describeOpenIncident(scope: PageScope, incident: Incident, block: RemediationBlock | null, nowMs: number) {
+  const { knowledge } = scope;
+  const decision = offeredRepairOf(knowledge, incident);
+  const exhaustions = exhaustionsOfIncident(knowledge, incident);
+  const advice = exhaustions[0]?.exhaustion.advice;
+  const status = decision ? repairStatusLines(knowledge, decision, nowMs) : noRepairLines(knowledge, incident, block);
+  return describeIncidentForPage(scope, incident, nowMs, {
+    decision,
+    next: advice ? [...status, advice] : status,
+    predicted: describeExhaustions(exhaustions, nowMs),
+  });
+}
 
-function blockLines(block: RemediationBlock, incident: Incident, decision: Decision | null): Statement[] {
-  const { rule, why, freedBy } = explainRemediationBlock(block, decision?.id, incident.id);
-  const freed = statement('freed-by-line', { freedBy });
-  if (
-    decision === null ||
-    isPageOnlyPlan(decision.plan) ||
-    (block === noPlanRemediationBlock && decision.plan.waits) ||
-    remediationBlocksOfDecision(decision).length === 0
-  ) {
-    return [statement('nothing-is-done', { rule, why }), freed];
-  }
-  const actions = decision.plan.steps.map(({ action }) => statement('action', { spec: action }));
-  if (block.code === 'GUARD_NOT_DUE')
-    return [
-      templated(phrase('{0} will run by itself when it is due: {1}'), decision.id, statement('each', { all: actions })),
-    ];
-  const consequences = decision.verdict?.checks.filter((one) => isStateAfterCheck(one) && one.name !== rule) ?? [];
+/** What becomes of the repair that the page has described. */
+function repairStatusLines(knowledge: Knowledge, decision: Decision, nowMs: number): Statement[] {
+  if (decision.approval?.state === 'requested') return approvalLines(knowledge, decision);
+  if (decision.actions.size > 0)
+    return [templated(phrase('Nothing yet. The agent is running this repair, and checks whether it helps.'))];
+  const [block] = remediationBlocksOfDecision(decision, nowMs);
+  if (block?.code === 'GUARD_NOT_DUE' || (block === undefined && decision.plan.waits))
+    return [templated(phrase('This repair will run by itself when it is due.'))];
+  if (block === undefined || !(isDecisionBlocked(decision) || decision.approval?.state === 'expired'))
+    return [templated(phrase('Nothing yet. The agent is about to start this repair, or to ask for its approval.'))];
+  const { rule, why, freedBy } = explainRemediationBlock(block, decision.id, decision.plan.incidentId);
   return [
-    statement(block.asks ? 'plan-asks' : 'plan-refused', { decision: decision.id, does: actions, rule, why }),
-    ...consequences.slice(0, consequencesShownMax).map((check) => check.why),
-    freed,
+    templated(phrase('The agent may not run this repair: {0}'), why),
+    statement('freed-by-line', { freedBy }),
+    templated(phrase('Rule: {0}'), rule),
+  ];
+}
+
+/** Why the agent offers nothing. It follows the advice on where to look first. */
+function noRepairLines(knowledge: Knowledge, incident: Incident, block: RemediationBlock | null): Statement[] {
+  const tried = lastDecision(knowledge, incident);
+  if (block?.code === 'RECOVERY_PENDING') {
+    const { why, freedBy } = explainRemediationBlock(block, tried?.id, incident.id);
+    return [templated(phrase('The recovery is not confirmed yet: {0}'), why), statement('freed-by-line', { freedBy })];
+  }
+  if (tried?.outcome && !isPageOnlyPlan(tried.plan)) {
+    const { outcome, plan } = tried;
+    const result = statement('about', { what: templated(outcomeLabelOf(outcome)), why: outcome.why });
+    return [templated(phrase('Already tried: {0}. {1}'), planTitleOf(plan), result)];
+  }
+  if (block === null) return [templated(phrase('The agent has not found a repair yet.'))];
+  const why = block.code === 'PLAN_NONE' && block.found;
+  return [
+    why
+      ? templated(phrase('The agent has no repair for this: {0}'), why)
+      : templated(phrase('The agent has no repair for this.')),
   ];
 }

@@ -1,27 +1,24 @@
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { patchReviewOf } from '../../model/patches/patch-review.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import type { AgentNotification } from '../core.ts';
+import { approvalLines } from '../knowledge/briefing/offers.ts';
+import { summarizeFault } from '../knowledge/briefing/summary.ts';
+import { summaryLines, summaryRows } from '../knowledge/briefing/summary-rows.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { lastModelDecision } from '../knowledge/model-decisions.ts';
 import { pagesOfIncident } from '../knowledge/notifications.ts';
-import { describeWaitingPatch } from './page-patches.ts';
 
 /* These texts are journalled, so they hold none of the model's words. The daemon adds those as it sends them. */
 
-/** The lines of a page about the model's draft that awaits approval. */
-export function describeWaitingDraft(knowledge: Knowledge, incidentId: IncidentId): Statement[] {
+/** The lines of a notice about the model's draft that awaits approval. */
+function describeWaitingDraft(knowledge: Knowledge, incidentId: IncidentId): Statement[] {
   const decision = lastModelDecision(knowledge, incidentId);
   if (decision?.approval?.state !== 'requested') return [];
-  const { id, plan } = decision;
-  const approve = statement('command', { command: `homeostat approve ${id}` });
-  return [
-    templated(phrase('{0} awaits approval. {1}'), id, plan.summary),
-    ...describeWaitingPatch(knowledge, incidentId),
-    ...(patchReviewOf(plan) === null ? [approve] : []),
-  ];
+  const subject = { incident: undefined, decision };
+  const summary = summarizeFault({ knowledge, nowMs: decision.approval.atMs }, subject);
+  return summaryLines(summaryRows(summary, approvalLines(knowledge, decision)));
 }
 
 /** The notice that is due about an investigation that has ended: its findings, its draft, or the draft's expiry. */

@@ -4,43 +4,50 @@ import type { Incident, RankedCause } from '../../model/incident.ts';
 import { type Instance, type Inventory, isWorkProtectionVeto } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
+import { type LogLineSources, logLinesOfIncident } from '../analyze/detectors/incident-log-lines.ts';
 import { readApplications } from '../analyze/slis/read-applications.ts';
-import { briefIncident, impactsMax } from '../knowledge/briefing/briefing.ts';
-import { applicationsOfIncident, workImpacts } from '../knowledge/briefing/work-impacts.ts';
+import { impactsMax } from '../knowledge/briefing/briefing.ts';
+import { inOwnersNames, summarizeFault } from '../knowledge/briefing/summary.ts';
+import { summaryLines, summaryRows } from '../knowledge/briefing/summary-rows.ts';
+import { applicationsOfIncident } from '../knowledge/briefing/work-impacts.ts';
 import { workloadImpacts } from '../knowledge/briefing/workload-impacts.ts';
 import { titleCauseOf } from '../knowledge/incident-title.ts';
-import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { redactText } from '../knowledge/redact.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { listApplications } from '../monitor/slis/applications.ts';
-import { describeImpactForPage, impactSignals } from './page-impact.ts';
+import { describeImpactForPage } from './page-impact.ts';
 
 /** The sources of detail for a page: recent log lines and, if available, the inventory. */
 type LogsAndInventory = Pick<Monitor, 'logs'> &
   Partial<Pick<Monitor, 'parts'>> & { readonly inventory: Inventory | null };
 
 interface PageParts {
-  /** What the agent is doing, or what it waits for. */
+  /** What the agent is doing, or what the reader can do. */
   readonly next: readonly Statement[];
+  /** The repair that is offered, blocked or running. */
+  readonly decision?: Decision | null;
   readonly predicted?: readonly Statement[];
   readonly cause?: RankedCause | undefined;
 }
 
+export interface PageScope extends LogLineSources {
+  readonly knowledge: Knowledge;
+}
+
 /** Their evidence is the prediction, which a notification already gives with the current time left. */
 const predictedCauses: readonly string[] = ['memory-leak', 'resource-leak', 'resource-exhaustion', 'disk-fill'];
-/** More than on a screen, since the reader may have nothing but the page. */
-const evidenceMax = 8;
 
-/** The body of every page about an open incident: its briefing, then the details of its cause. */
+/** The body of every page about an open incident: its summary and, if there is no repair, the details of its cause. */
 export function describeIncidentForPage(
-  scope: { readonly knowledge: Knowledge; readonly monitor: Monitor },
+  scope: PageScope,
   incident: Incident,
   nowMs: number,
-  { next, predicted = [], cause: diagnosed = titleCauseOf(scope.knowledge, incident) }: PageParts,
+  parts: PageParts,
 ): Statement[] {
   const { knowledge, monitor } = scope;
+  const { next, decision = null, predicted = [], cause: diagnosed = titleCauseOf(knowledge, incident) } = parts;
   const cause = diagnosed && withoutAvertedForecast(diagnosed, monitor.parts);
-  const isPredicted = predicted.length > 0 && predictedCauses.includes(cause?.kind ?? '');
   const signals = incident.signalIds.flatMap((id) => knowledge.signals.get(id) ?? []);
   const inventory = monitor.observedInventory;
   const applications = readApplications(
@@ -48,36 +55,28 @@ export function describeIncidentForPage(
     nowMs,
     applicationsOfIncident(listApplications(monitor), inventory, incident),
   );
-  const ofWork = workImpacts(applications);
-  const short = [...ofWork, ...workloadImpacts(monitor.inventory, signals)]
-    .slice(0, impactsMax)
+  const lost = [...describeImpactForPage(scope, incident, nowMs), ...predicted];
+  const short = workloadImpacts(monitor.inventory, signals)
+    .slice(0, Math.max(1, impactsMax - 1 - lost.length))
     .map(({ title, detail }) => statement('about', { what: title, why: detail }));
-  const answers = briefIncident({ knowledge, inventory, nowMs }, incident, {
-    impacts: [...describeImpactForPage(scope, incident, nowMs), ...predicted, ...short],
-    impactedIds: [
-      ...impactSignals(scope, incident).map(({ entity }) => entity.id),
-      ...ofWork.map(({ sli }) => sli.workloadId),
-    ],
-    applications,
-    next: [...next, ...(cause?.condition ? fixStatements(cause.condition) : [])],
-    evidenceMax,
-    cause,
-  });
-  const briefing = answers
-    .filter(({ key }) => key !== 'evidence' || !isPredicted)
-    .flatMap(({ label, lines }) =>
-      lines.map((why, index) => (index === 0 ? statement('about', { what: label, why }) : why)),
-    );
-  if (isPredicted) return briefing;
-  return [
-    ...briefing,
+  const logLines = logLinesOfIncident(scope, incident).map((line) => ({ ...line, source: line.entity.id }));
+  const subject = { incident, decision, cause, applications, impacts: [...lost, ...short], logLines };
+  const summary = summarizeFault({ knowledge, inventory, nowMs }, subject);
+  if (predicted.length > 0 && predictedCauses.includes(cause?.kind ?? ''))
+    return summaryLines(summaryRows({ ...summary, evidence: [], sinceMs: null }, next));
+  const lines = summaryLines(summaryRows(summary, next, nowMs));
+  const runbook = cause?.condition?.runbook;
+  if (decision !== null) return runbook ? [...lines, ...fixStatements({ runbook })] : lines;
+  const details = [
+    ...summary.moreEvidence,
     ...(cause ? describeCauseForPage(cause, monitor) : describeSharedFailureTraits(incident.entity, monitor)),
-  ];
+  ].map((line) => inOwnersNames(line, summary));
+  return details.length === 0 ? lines : [...lines, templated(phrase('More evidence:')), ...details];
 }
 
 /** The details of a cause, with the instance's last log lines. Those go only to operators, never to an LLM. */
 export function describeCauseForPage(
-  { kind, entity, condition }: Pick<RankedCause, 'kind' | 'entity' | 'condition'>,
+  { entity, condition }: Pick<RankedCause, 'entity' | 'condition'>,
   { logs, inventory }: LogsAndInventory,
 ): Statement[] {
   const logLines = instancesToQuote(entity, inventory?.instances ?? []).flatMap((instanceId) => {
@@ -87,8 +86,8 @@ export function describeCauseForPage(
       : [statement('wrote-last', { instance: instanceId }), ...lines.map((line) => verbatimStatement(`> ${line}`))];
   });
   return [
-    templated(phrase('Diagnosis: {0}'), statement('known-cause', { cause: kind, of: entity.id })),
-    ...(condition ? [objectStatement(condition)] : []),
+    // The page names the entity already, so the object is news only if it is another one.
+    ...(condition && condition.object.name !== entity.id ? [objectStatement(condition)] : []),
     ...(entity.kind === 'instance' ? [] : describeProtectedWork(entity, inventory)),
     ...describeSharedFailureTraits(entity, { logs, inventory }),
     ...logLines,

@@ -32,7 +32,7 @@ export function lostQuorums({ knowledge, monitor }: Scope, incident: Incident): 
 const isQuorumLost = ({ kind, severity }: Signal) => kind === 'quorum-at-risk' && severity === 'critical';
 
 /** What users lose through this incident, the worst first. A page may go to one team, so other incidents stay out. */
-export function impactSignals(scope: Scope, incident: Incident): Signal[] {
+function impactSignals(scope: Scope, incident: Incident): Signal[] {
   if (incident.resolvedAtMs !== null) return [];
   const own = incident.signalIds.flatMap((id) => scope.knowledge.signals.get(id) ?? []);
   const ofKind = (kind: Signal['kind']) => own.filter((one) => one.kind === kind);

@@ -27,6 +27,7 @@ import { blindSpotNotice } from './blind-spot-notice.ts';
 import { type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { investigationNotice } from './investigation-news.ts';
+import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
 import { isUnattended, leavesPageToRule, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
 
@@ -58,7 +59,8 @@ export function createPagingState(): PagingState {
   return { attention: new Map(), alertsRenewedAtMs: Number.NEGATIVE_INFINITY };
 }
 
-interface PagingScope extends PagingRuleScope {
+interface PagingScope extends PagingRuleScope, Pick<PageScope, 'pushed'> {
+  readonly analysis: PagingRuleScope['analysis'] & PageScope['analysis'];
   readonly calls: PagingState;
   readonly proposals?: Pick<ProposalState, 'drafting'>;
   readonly guard: PagingRuleScope['guard'] & { readonly policy: Pick<Policy, 'escalation' | 'people'> };
@@ -127,7 +129,9 @@ export function pageAfterAction(
   const mayBeRemediated = leavesPageToRule(agent, incident, notification);
   const shouldDefer = mayBeRemediated || externalSilenceOf(agent.knowledge, incident.id, nowMs) !== null;
   if (shouldDefer && notification.severity > 1) return null;
-  const text = [notification.title, ...notification.text];
+  // The reader may have had no page about this incident, so the page says what fails before what became of the action.
+  const next = [notification.title, ...notification.text];
+  const text = incident.resolvedAtMs === null ? describeIncidentForPage(agent, incident, nowMs, { next }) : next;
   return toEscalationPage(agent, { ...notification, title: pageTitleOf(agent, incident), text }, incident, nowMs);
 }
 

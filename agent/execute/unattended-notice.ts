@@ -134,12 +134,33 @@ function writtenFieldsOf({ spec, undo, reverses }: Action): FieldChange[] {
     }));
 }
 
-function resultOf({ outcome }: Decision): Statement {
+function resultOf(decision: Decision): Statement {
+  const { outcome } = decision;
   if (outcome === null) return templated(outcomeLabelOf(null));
-  const { result, work = [], why } = outcome;
-  const counts = work[0] ? describeWorkComparison(work[0]) : why;
+  const { result, verifiedBy, work: [work] = [], why } = outcome;
+  // A short outage leaves too few failures to compare with. What the reader needs is that it is over.
+  if (verifiedBy === 'readiness' && work && work.after.good >= 1 && work.after.bad === 0)
+    return statement('each', {
+      all: [...downtimeOf(decision), templated(succeedsAgain[work.unit], Math.round(work.after.good))],
+    });
+  const counts = work ? describeWorkComparison(work) : why;
   // The reason of a failure begins with the counts.
   return statement('about', { what: templated(outcomeLabelOf(outcome)), why: result === 'succeeded' ? counts : why });
+}
+
+const succeedsAgain = {
+  requests: phrase('all {0} requests since have succeeded'),
+  jobs: phrase('all {0} jobs since have succeeded'),
+  probes: phrase('all {0} test requests since have succeeded'),
+};
+
+/** From the exit of what a plan has started until that start. */
+function downtimeOf(decision: Decision): Statement[] {
+  const [exit] = Object.values(decision.plan.exits ?? {});
+  const started = changesMadeBy(decision).at(-1);
+  if (exit === undefined || started === undefined || started.atMs - exit.atMs < 1_000)
+    return [templated(phrase('It is ready again'))];
+  return [templated(phrase('It was down for {0}'), statement('time-span', { ms: started.atMs - exit.atMs }))];
 }
 
 function takeBackOf(

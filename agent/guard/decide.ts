@@ -10,6 +10,7 @@ import { denialForGuardError, strictestEffect, verdictFromChecks } from './build
 import { failedCheck, passCheckIfPageOnly, passedCheck } from './check.ts';
 import { checkLimits } from './check-limits.ts';
 import { conditionsForAutoVerdict } from './counterfactuals.ts';
+import { withDangers } from './evidence/dangers.ts';
 import {
   buildGuardContext,
   type GuardContext,
@@ -41,7 +42,7 @@ export function decideVerdict(input: GuardInput): Verdict {
   return failClosed(input, () => {
     const decided = decide(factual);
     return {
-      ...decided,
+      ...withDangers(input, decided),
       wouldBeAutoIf: decided.effect === 'auto' ? [] : conditionsForAutoVerdict(factual, decided, decide),
     };
   });
@@ -53,6 +54,11 @@ export function decideVerdict(input: GuardInput): Verdict {
  */
 export function decideVerdictWithoutHints(input: GuardInput): Verdict {
   return failClosed(input, () => decide({ ...input, suppose: null }));
+}
+
+/** The same with its dangers, for noticing that the verdict on a waiting plan has changed. */
+export function decideVerdictWithDangers(input: GuardInput): Verdict {
+  return failClosed(input, () => withDangers(input, decide({ ...input, suppose: null })));
 }
 
 /** Turns any exception into a denial, because a failing guard must not allow anything. */

@@ -40,6 +40,7 @@ import { severityWithoutIncident } from '../policy/selector.ts';
 import type { LeaseGrant } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
 import { decideVerdict, decideVerdictWithoutHints } from './decide.ts';
+import { hasNewDanger } from './evidence/dangers.ts';
 import { establishEvidence } from './evidence/establish-evidence.ts';
 import { whyPlanUnconfirmed } from './evidence/unconfirmed.ts';
 import type { ClusterFacts } from './facts.ts';
@@ -299,6 +300,7 @@ export function hasVerdictChanged(decision: Decision, verdict: Verdict): boolean
     last.wouldEffect !== verdict.wouldEffect ||
     last.wouldRunAlone?.atMs !== verdict.wouldRunAlone?.atMs ||
     unmetConditionOf(last.evidence)?.name !== unmetConditionOf(verdict.evidence)?.name ||
+    hasNewDanger(last, verdict) ||
     failedCheckNames(last) !== failedCheckNames(verdict) ||
     quietUntilMs(last) !== quietUntilMs(verdict)
   );

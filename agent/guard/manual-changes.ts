@@ -1,5 +1,7 @@
 import type { Action } from '../../model/action.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
+import { changedSettingsOf } from '../../model/changes/change-lines.ts';
+import { isSameRelease } from '../../model/changes/versions.ts';
 import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
@@ -60,7 +62,7 @@ export function detectManualChanges(
     guard.eventsChecked.add(event);
     const did = changeKindOf(event);
     if (did === null || isAgentChange(event, knowledge, inventory, latencyOf(monitor, event.source), nowMs)) continue;
-    const record = recordOf(event, did, nowMs);
+    const record = recordOf(event, did, inventory, nowMs);
     if (![...knowledge.controls, ...records].some((known) => isSameChange(known, record))) records.push(record);
   }
   return records;
@@ -122,9 +124,28 @@ function affects(action: ActionSpec, entity: EntityRef, inventory: Inventory): b
   return [entityKey(action.target), ...taken].some((key) => around.has(key));
 }
 
-function recordOf({ entity, observedAtMs, attributes }: ClusterEvent, did: ChangeKind, nowMs: number): ControlRecord {
+/** A sentence has room for this many names of settings. */
+const settingsMax = 3;
+
+/** The settings that a deploy changed, if it kept the image's name. */
+function redeployedSettingsOf({ entity, observedAtMs, attributes }: ClusterEvent, { recordedChanges = [] }: Inventory) {
+  if (!isSameRelease(attributes.previous?.toString(), attributes.version?.toString())) return {};
+  const change = recordedChanges.findLast(
+    (recorded) => recorded.entity.id === entity.id && Math.abs(recorded.atMs - observedAtMs) <= oneChangeMs,
+  );
+  const settings = change && !change.traits.includes('version') ? changedSettingsOf([change]) : [];
+  return { settings: settings.length > settingsMax ? [] : settings };
+}
+
+function recordOf(event: ClusterEvent, did: ChangeKind, inventory: Inventory, nowMs: number): ControlRecord {
+  const { entity, observedAtMs, attributes } = event;
   const person = attributes.person === undefined ? null : ({ id: String(attributes.person), via: 'engine' } as const);
-  const why = statement('changed-by-person', { person: person?.id ?? null, did, target: entity.id });
+  const why = statement('changed-by-person', {
+    person: person?.id ?? null,
+    did,
+    target: entity.id,
+    ...redeployedSettingsOf(event, inventory),
+  });
   const record = { ...createControlRecord('person-change-seen', Math.min(nowMs, observedAtMs), why), entity, person };
   const { version, previous } = attributes;
   if (version === undefined) return record;

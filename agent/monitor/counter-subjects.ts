@@ -1,11 +1,11 @@
+import { isMetricsRelay } from '../../model/cluster/entity-alias.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { MetricSample } from '../../model/observation.ts';
 import { watchedCounterOf } from '../../model/telemetry/watched-counter.ts';
 import { type Topology, topologyOf } from './topology.ts';
 
-/** Whether a workload is named for passing on the metrics that others send to it. */
-export const isMetricsRelay = (workloadId: string): boolean => /statsd|pushgateway|telegraf/i.test(workloadId);
+export { isMetricsRelay };
 
 const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z][a-z\d]+/g) ?? [];
 const nameOf = (id: string): string => id.slice(id.lastIndexOf('/') + 1);

@@ -23,7 +23,15 @@ export function findEntities(inventory: Inventory, name: string): EntityRef[] {
     idsNamed([inventory], kind, name.replace(new RegExp(`^${kind}/`), '')).map((id) => ({ kind, id }));
   // An alias of both kinds means the workload, unless it is an address with a port.
   const [instances, workloads] = [aliased('instance'), aliased('workload')];
-  return [others, name.includes(':') ? instances : [], workloads].find(({ length }) => length > 0) ?? instances;
+  const choices = [others, name.includes(':') ? instances : [], workloads, instances];
+  return choices.find(({ length }) => length > 0) ?? instancesByOwnName(inventory, name);
+}
+
+/** Pages name an instance without its project, such as `web-1` for `shop-web-1`. */
+function instancesByOwnName({ workloads, instances }: Inventory, name: string): EntityRef[] {
+  const ownName = name.replace(/^instance\//, '');
+  const ids = new Set(workloads.flatMap(({ application }) => (application ? `${application}-${ownName}` : [])));
+  return instances.flatMap(({ id }) => (ids.has(id) ? { kind: 'instance' as const, id } : []));
 }
 
 function matchEntities(all: readonly EntityRef[], inventory: Inventory, name: string): EntityRef[] {

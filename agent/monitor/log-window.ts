@@ -1,5 +1,6 @@
 import type { EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
+import { plainLogLine } from '../../model/logs/plain-line.ts';
 import type { LogLine } from '../../model/observation.ts';
 import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 import { hourMs } from '../../model/time.ts';
@@ -93,8 +94,10 @@ export class LogWindow {
   /** An entity's last lines, oldest first. They are untrusted: shown to operators, never used for decisions. */
   lastLines(entity: EntityRef): readonly string[] {
     // A secret that is cut in two would not be recognized later, so more is kept than is shown.
-    const shown = (line: string) =>
-      line.length > lastLineLength ? withoutSecrets(line).slice(0, lastLineLength) : line;
+    const shown = (raw: string) => {
+      const line = plainLogLine(raw);
+      return raw.length > lastLineLength ? withoutSecrets(line).slice(0, lastLineLength) : line;
+    };
     return this.#last.get(entityKey(entity))?.map(shown) ?? [];
   }
 

@@ -209,7 +209,8 @@ function investigatedHandlers({
 }
 
 function sourcesFor(agent: ApiDependencies['agent'], caller: ApiCaller | null, nowMs: number) {
-  return { ...situationSourcesOf(agent, nowMs), mayUse: commandFilterOf(agent, caller) };
+  const logLinesOf = (id: IncidentId) => agent.newLogLines(id, readerOf(agent, caller));
+  return { ...situationSourcesOf(agent, nowMs), mayUse: commandFilterOf(agent, caller), logLinesOf };
 }
 
 function overviewFor(agent: ApiDependencies['agent'], caller: ApiCaller | null, nowMs: number): Overview {

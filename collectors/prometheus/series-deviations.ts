@@ -67,16 +67,14 @@ export function seriesDeviations(
     fewOfEach(scored, ({ metric }) => metric),
     ({ baseline, value }) => `${baseline.toPrecision(2)} ${value.toPrecision(2)}`,
   );
-  return varied
-    .slice(0, limits.all)
-    .map(({ series, isRate, baseline, value, score, extremes }) => ({
-      series,
-      isRate,
-      baseline,
-      value,
-      score,
-      ...(extremes && { extremes }),
-    }));
+  return varied.slice(0, limits.all).map(({ series, isRate, baseline, value, score, extremes }) => ({
+    series,
+    isRate,
+    baseline,
+    value,
+    score,
+    ...(extremes && { extremes }),
+  }));
 }
 
 /** The first of each kind, and then the second of each. */

@@ -1,3 +1,4 @@
+import { withEditedNotes } from '../../agent/paging/edited-notes.ts';
 import type { NotificationMessage, Notifier } from '../../agent/ports.ts';
 import { inLanguage, type Language } from '../../model/messages/language.ts';
 import type { Investigator } from '../../views/answers/investigator.ts';
@@ -18,16 +19,5 @@ export function withFindings(
         note.incidentId && note.kind !== 'resolve' && investigator().investigationOf(note.incidentId, ownerReadAccess);
       return view ? { ...note, text: [...investigationPageLines(view), note.text].join('\n') } : note;
     });
-  const { renew } = notifier;
-  return {
-    ...notifier,
-    notify: (note, done) => notifier.notify(extended(note), done),
-    ...(renew && {
-      renew: (alerts, done) =>
-        renew(
-          alerts.map((alert) => ({ ...alert, note: extended(alert.note) })),
-          done,
-        ),
-    }),
-  };
+  return withEditedNotes(notifier, extended);
 }

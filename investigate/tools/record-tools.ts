@@ -1,6 +1,7 @@
 import { datedDiagnosis, datedSignal } from '../../agent/knowledge/dated-figures.ts';
 import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { isSameRelease } from '../../model/changes/versions.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
 import { conditionLinesWithoutFix, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -163,7 +164,11 @@ export function changesTool(scope: ToolScope): ToolFact[] {
           .filter((one) => one.nearness !== 'elsewhere')
           .flatMap(({ id }) => knowledge.changesMade.get(id) ?? []);
   return found.map(({ atMs, entity, what, from, to, by, trust }) => {
-    const more = [to && `${from ?? '?'} -> ${to}`, trust && by, trust && words.unverified()].filter(Boolean);
+    const more = [
+      to && !isSameRelease(from, to) && `${from ?? '?'} -> ${to}`,
+      trust && by,
+      trust && words.unverified(),
+    ].filter(Boolean);
     return {
       id: `change:${entityKey(entity)}:${formatTimeOfDay(atMs)}`,
       text: [`${formatTimeOfDay(atMs)} ${entity.id}: ${renderStatement(what)}`, ...more].join(', '),

@@ -83,3 +83,6 @@ export function measuredEntity(edges: readonly TopologyEdge[], entity: EntityRef
   const id = entity.kind === 'workload' ? watchedByExporter(edges).get(entity.id) : undefined;
   return id === undefined || /^(cpu|memory)\./.test(metric) ? entity : { kind: 'workload', id };
 }
+
+/** Whether a workload is named for passing on the metrics that others send to it. */
+export const isMetricsRelay = (workloadId: string): boolean => /statsd|pushgateway|telegraf/i.test(workloadId);

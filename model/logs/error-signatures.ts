@@ -174,3 +174,6 @@ const signatures: readonly ErrorSignature[] = [
 
 export const errorSignatureOf = (text: string): ErrorSignature | undefined =>
   signatures.find(({ pattern }) => pattern.test(text));
+
+/** The advice for an error that has no signature. */
+export const unknownErrorHint = phrase('Resolve the error in its log');

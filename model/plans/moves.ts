@@ -1,4 +1,4 @@
-import type { ActionSpec, RiskClass } from '../actions.ts';
+import { type ActionSpec, type RiskClass, settingsOf } from '../actions.ts';
 import type { EntityRef, IncidentId } from '../entity.ts';
 import type { Statement } from '../statement.ts';
 
@@ -73,3 +73,9 @@ export const isRestartStep = ({ action }: PlanOption['steps'][number]): boolean 
   action.name === 'instance.restart' || action.name === 'workload.restart';
 
 export const onlyRestarts = ({ steps }: Pick<PlanOption, 'steps'>): boolean => steps.every(isRestartStep);
+
+/** Whether a plan returns to an earlier version or to earlier settings. */
+export const goesBack = ({ steps }: Pick<PlanOption, 'steps'>): boolean =>
+  steps.some(
+    ({ action }) => settingsOf(action).version !== undefined || settingsOf(action).revert?.restore === 'before',
+  );

@@ -18,6 +18,8 @@ export interface EvidenceCondition {
   readonly holds: boolean;
   /** The measurement. */
   readonly why: Statement;
+  /** The warning for an approver, if the measurement shows that the plan could do harm. A mere lack of proof has none. */
+  readonly danger?: Statement;
 }
 
 /** The conditions of the one kind of evidence that could speak for a plan. */
@@ -28,6 +30,9 @@ export interface PlanEvidence {
   /** Digests of the versions and values that the plan takes away, to know them if they are deployed again. */
   readonly undoneStates?: readonly string[];
 }
+
+/** The danger of going back after a migration. `{0}` is the sign of it. */
+export const migrationWarning = phrase('{0}; the earlier version may not work with the migrated data');
 
 export const unmetConditionOf = (evidence: PlanEvidence | undefined): EvidenceCondition | undefined =>
   evidence?.conditions.find(({ holds }) => !holds);

@@ -1,6 +1,7 @@
 import type { ActionSource } from '../changes/field-source.ts';
 import type { NodeScheduling, Placement } from '../cluster/placement.ts';
 import type { WorkloadPace } from '../cluster/rollout-pace.ts';
+import { phrase } from '../messages/language.ts';
 
 /* The facts from which the guard predicts the state after an action (docs/adr/0068). */
 
@@ -93,3 +94,8 @@ export const isStateAfterCheck = ({ name }: { readonly name: string }): boolean 
 
 /** Whether it names a part of a deploy that an undo cannot write. */
 export const isLeftOutCheck = ({ name }: { readonly name: string }): boolean => name.startsWith('stateAfter.leftOut.');
+
+/** Why the undo of a setting or a limit asks where a workload has volumes. Unlike an earlier version, that is no danger. */
+export const keepsVersionOnData = phrase(
+  '{0} keeps its version, and opens its data with the earlier settings (volumes: {1})',
+);

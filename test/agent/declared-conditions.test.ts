@@ -62,7 +62,7 @@ Fix: Create it
   expect(faulty.pages).toHaveLength(1);
   const [page] = faulty.pages;
   expect(page).toMatch(
-    /Changed: Deployment shop\/web was changed by helm.*Evidence: ConfigMap layouts does not exist/s,
+    /Changed: helm changed name of Deployment shop\/web.*Evidence: ConfigMap layouts does not exist/s,
   );
   for (const line of explanation.split('\n').filter((text) => !text.startsWith('Change:')))
     expect(page).toContain(line.replace(/^(Cause|Evidence): /, ''));

@@ -225,11 +225,15 @@ test('the card of an order drops a withdrawn cause and its rehearsal', async () 
   const shown = (kind: CauseKind) => {
     const causes = diagnosis.causes.map((cause) => ({ ...cause, kind }));
     const diagnoses = new Map(knowledge().diagnoses).set('INC-0001', { ...diagnosis, atMs: chat.nowMs, causes });
-    return JSON.stringify(buildApprovalCard({ ...sources, knowledge: { ...knowledge(), diagnoses } }, id)?.rows);
+    return JSON.stringify(buildApprovalCard({ ...sources, knowledge: { ...knowledge(), diagnoses } }, id));
   };
   expect(shown(diagnosis.causes[0].kind)).toMatch(/crashed.*this alone does not/);
   expect(shown('bad-deploy')).toMatch(/diagnosis has changed.*rehearsal no longer matches/);
-  expect(shown('bad-deploy')).not.toMatch(/crashed|this alone does not/);
+  expect(
+    shown('bad-deploy')
+      .replace(/"diff":.*/, '')
+      .replace(/.*"rows":/, ''),
+  ).not.toMatch(/crashed|this alone does not/);
 });
 
 test('an approval that is about to be withdrawn is not first reported as held', async () => {

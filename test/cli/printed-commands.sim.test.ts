@@ -68,7 +68,7 @@ function waiting(action: string): string {
 }
 
 test('old figures carry their time', async () => {
-  const evidence = (await run('incident show 3')).split('\n').filter((line) => /^ +\+ .* MiB/.test(line));
+  const evidence = (await run('incident show 3 --all')).split('\n').filter((line) => /^ +\+ .* MiB/.test(line));
   expect(evidence).not.toEqual([]);
   for (const line of evidence) expect(line).toMatch(/\(as of \d\d:\d\d UTC\)/);
   const status = await run('status');

@@ -26,8 +26,8 @@ test('through four overlapping faults, the situation leads with the impact and t
   expect(faults()).toEqual(['bad-deploy worker', 'slow-node node-2', 'instance-hang broker-2']);
   expect(
     approvalCardOf(api, 'D-2')!
-      .rows.find(({ key }) => key === 'waiting')!
-      .lines.join(),
+      .rows.flatMap(({ key, lines }) => (key === 'waiting' || key === 'impact' ? lines : []))
+      .join(),
   ).not.toContain('SLO');
   expect(situationOf(api).steps[0]).toMatchObject(rollback);
 
@@ -45,8 +45,17 @@ test('through four overlapping faults, the situation leads with the impact and t
   expect(steps[2]!.blocks[0]!.ruleToAdd).toContain('workload.rollback');
 
   const card = approvalCardOf(api, steps[0]!.decisionId!)!;
-  expect(card.rows.map(({ key }) => key)).toEqual(['why', 'change', 'affects', 'undo', 'expect', 'waiting', 'asked']);
-  expect(card.rows[1]!.lines[1]).toContain('1 of 3 → 2 of 3');
+  expect(card.rows.map(({ key }) => key)).toEqual([
+    'impact',
+    'why',
+    'change',
+    'affects',
+    'undo',
+    'expect',
+    'waiting',
+    'asked',
+  ]);
+  expect(card.rows[2]!.lines[1]).toContain('1 of 3 → 2 of 3');
   expect(card.chart!.withPlan[1]![1]).toBeLessThan(card.chart!.measured.at(-1)![1]);
   const [page] = api.knowledge().notifications.get(card.incidentId)!.values();
   expect(page!.note.title).toBe(`${card.incidentId}: ${headline}; broker-1 hung`);

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { failedCheck } from '../../agent/guard/check.ts';
+import { isDangerCheck } from '../../agent/knowledge/briefing/dangers.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import { statement, verbatimStatement } from '../../model/statement.ts';
-import { withOneStandingReason } from '../../views/approval-card/asked.ts';
 import { proposalView } from '../../views/proposal.ts';
 import { actionOn, guardInputFor, testStep } from '../agent/guard/fixture.ts';
 
-test('a card gives one reason of the policy for an approval, and every warning', () => {
+test('of the checks that ask, only those that warn of harm are dangers', () => {
   const asking = [
     failedCheck('mode', 'ask', 'GUARD_MODE', statement('mode-propose')),
     failedCheck('origin', 'ask', 'GUARD_PROPOSAL', statement('proposal-asks')),
@@ -14,8 +14,7 @@ test('a card gives one reason of the policy for an approval, and every warning',
     failedCheck('rule.ask-first', 'ask', 'GUARD_RULE_ASK', verbatimStatement('test')),
     failedCheck('rehearsal', 'ask', 'GUARD_REHEARSAL', statement('unfit-twin-objects')),
   ];
-  expect(withOneStandingReason(asking).map(({ name }) => name)).toEqual(['rule.ask-first', 'rehearsal']);
-  expect(withOneStandingReason(asking.slice(0, 3)).map(({ name }) => name)).toEqual(['mode']);
+  expect(asking.filter(isDangerCheck).map(({ name }) => name)).toEqual(['rehearsal']);
 });
 
 test('an action that needs no undo is not called final', () => {

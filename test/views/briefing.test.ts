@@ -93,7 +93,7 @@ async function firstScreens(records: readonly AgentRecord[]): Promise<string[]> 
     page.text
       .map(renderStatement)
       .join('\n')
-      .replace(/\n(Diagnosis|Rule):.*/s, ''),
+      .replace(/\nRule:.*/s, ''),
     ...web.map((markup) => /<div class="situation">.*?data-row=.*?<\/dl>/s.exec(markup)?.[0] ?? ''),
   ];
 }
@@ -101,8 +101,8 @@ async function firstScreens(records: readonly AgentRecord[]): Promise<string[]> 
 test('every front end gives the five answers, and names no rule', async () => {
   for (const screen of await firstScreens([...deniedRecords, blaming()])) {
     // `status` and the web UI put the action before the explanation.
-    expect(screen).toMatch(/Impact.*Where.*worker-3 crashed.*Changed.*by ann.*8025.*8026.*Evidence/is);
-    expect(screen).toMatch(/(To do|needs you).*restart worker-3/is);
+    expect(screen).toMatch(/Impact.*(Where|Cause).*worker-3 crashed.*Changed.*ann changed.*8025.*8026.*Evidence/is);
+    expect(screen).toMatch(/(To do|needs you|Repair).*restart worker-3/is);
     // The rule's id is also a word of its reason: "the cooldown is 10 min".
     expect(screen).not.toMatch(/(?<!the )cooldown/);
   }
@@ -137,16 +137,16 @@ const undiagnosed: AgentRecord[] = [
 
 test('without a diagnosis, no front end names a detector or a log template', async () => {
   for (const screen of await firstScreens(undiagnosed)) {
-    expect(screen).toMatch(/error rate 3 a second.*worker: high error rate.*142/s);
+    expect(screen).toMatch(/error rate 3 a second.*not known.*142/s);
     expect(screen).not.toMatch(/level-high|work\.errors|L11/);
   }
 });
 
-test('a change of another service that is not blamed says so, and shows no diff', () => {
+test('a change of another service that is not blamed says so, and shows its diff', () => {
   const text = statusOf(
     fakeAgent([...undiagnosed, blaming({ isLikely: false, entity: { kind: 'workload', id: 'api' } })]),
   );
-  expect([text.includes('not known to be related'), text.includes('8026')]).toEqual([true, false]);
+  expect(text).toMatch(/may be unrelated\n.*8026/);
 });
 
 const rollback = [seen(-9_000, 'v1', 'v2'), seen(20_000, 'v2', 'v1')];

@@ -46,11 +46,11 @@ test('the culprit is quoted first, errors before earlier lines, each template on
   ]);
 });
 
-test('a line is kept redacted and bounded, and shown escaped', () => {
+test('a line is kept redacted and bounded, and shown without terminal codes', () => {
   const { harness, log, quoted } = incidentAfterBaseline();
   log('mailer', `\u001b[2J\nsmtp://ann:hunter2@relay ${'and on '.repeat(999)}`);
   const [text = ''] = quoted();
-  expect(text).toMatch(/^\\u\{1b\}\[2J smtp:/);
+  expect(text).toMatch(/^smtp:/);
   expect(text.length).toBeLessThan(320);
   expect(JSON.stringify([...harness.analysis.logs.byKey.values()])).not.toContain('hunter2');
 });

@@ -45,11 +45,11 @@ test('a page includes the cause, the exit codes and the last log lines, with sec
   knowledge.decisions.set('D-1', { plan: { atMs: 0, incidentId: 'INC-1', cause } } as never);
   expect(onCallPageText({ knowledge, monitor }, 'D-1').split('\n')).toEqual([
     'Impact: not known, since no work is counted',
-    'Where: worker-3 was in a crash loop',
-    'Changed: no change was seen near it',
+    'Cause: worker-3 was in a crash loop (since 10:00:01 UTC)',
     `Evidence: ${why}`,
-    'To do: homeostat incident show INC-1',
-    'Diagnosis: crash-loop of worker-3',
+    'To do: Look first at the state and the log of worker-3.',
+    'Details: homeostat incident show INC-1',
+    'More evidence:',
     'last log lines of worker-3:',
     ...['> try 0', '> try 1', '> try 2', '> try 3'],
     '> no database at password=[secret]',

@@ -20,8 +20,8 @@ test('an outage shows its counts in status, on both first screens and in the pag
     source: 'metric',
     state: 'bad',
   });
-  expect(status).toMatch(/^Impact +Work fails at nginx .*: \d+ of \d+ requests good$/m);
-  expect(sentBy(watched, 'page')[0]?.text).toMatch(/^Impact: Work fails at nginx: \d+ of \d+ requests good/);
+  expect(status).toMatch(/^Impact +Requests fail at nginx .*: \d+ of \d+ requests good$/m);
+  expect(sentBy(watched, 'page')[0]?.text).toMatch(/^Impact: \d+ of \d+ requests to nginx fail/);
   expect(tui()).toMatch(/work is bad.*Roll back api.*\n bad +_+[▁-█]+ +nginx: .* C +C change\n/s);
   expect(tui({ isPlain: true })).toContain('stack requests, BAD');
   expect(web.markup).toMatch(/<rect class="missed"[^>]* height="2\d"/);
@@ -64,7 +64,7 @@ test.each([
   [application('shop', 'good', 61, 0), /^no failed or late work; shop\/web: 61 of 61/],
   [application('shop', 'good', 99, 1), /^shop\/web: 99 of 100/],
   [application('shop', 'unknown', 0, 2), /^not known yet; shop\/web: 0 of 2/],
-  [application('shop', 'bad', 0, 44, false), /^Work fails at shop\/web .* 0 of 44 requests good \(access log\)/],
+  [application('shop', 'bad', 0, 44, false), /^Requests fail at shop\/web .* 0 of 44 requests good \(access log\)/],
   [{ ...application('shop', 'unknown', 0, 0), slis: [] }, /^not known/],
 ])('the impact of an incident is that of its own application: %#', (own, expected) => {
   const { agent } = screensOf(new WatchedStack());

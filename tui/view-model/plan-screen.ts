@@ -1,6 +1,7 @@
 import type { DecisionId } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { buildApprovalCard } from '../../views/approval-card/approval-card.ts';
+import { riskTexts } from '../../views/approval-card/text.ts';
 import type { ApprovalCard } from '../../views/approval-card/types.ts';
 import { deniedOrderHints } from '../../views/commands/reply.ts';
 import { waitingDecisions } from '../../views/current-decisions.ts';
@@ -34,7 +35,7 @@ export function planScreenLines(snapshot: UiSnapshot, ui: UiState, view: TuiDisp
   const state = isAsking ? t`${shortDuration(card.expiresAtMs! - nowMs)} left` : term(decisionState(decision));
   const title = screenLine(
     styledSpan(` ${card.title}`, 'title'),
-    `   ${t`risk ${term(card.risk)}`}   `,
+    ['', ...riskTexts(card), ''].join('   '),
     styledSpan(state, 'accent'),
     styledSpan(`   ${card.folded.summary}`, 'dim'),
   );
@@ -94,7 +95,7 @@ function checksBlock({ folded }: ApprovalCard): DetailBlock {
   return {
     title: folded.summary,
     rows: [
-      ...[hashes, ...folded.conditions].map((text) => detailBlockRow(2, text)),
+      ...[...(folded.notes ?? []), hashes, ...folded.conditions].map((text) => detailBlockRow(2, text)),
       ...folded.passedChecks.map(({ name, why }) => detailBlockRow(4, styledSpan(`${name}: `, 'good'), why)),
     ],
   };

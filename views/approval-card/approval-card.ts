@@ -1,38 +1,48 @@
 import { declaredSurgeOf } from '../../agent/guard/run-once.ts';
+import { isDangerCheck } from '../../agent/knowledge/briefing/dangers.ts';
+import { type FaultSummary, inOwnersNames } from '../../agent/knowledge/briefing/summary.ts';
+import type { SummaryKey } from '../../agent/knowledge/briefing/summary-rows.ts';
+import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
+import { isRequestIncident } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { recall } from '../../agent/knowledge/recall.ts';
 import { leavesBadVersion } from '../../agent/knowledge/rejected-versions.ts';
 import { type ActionSpec, actionEntryOf, isCustomAction, settingsOf } from '../../model/actions.ts';
 import type { DecisionId } from '../../model/entity.ts';
+import type { RankedCause } from '../../model/incident.ts';
 import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Plan } from '../../model/plan.ts';
 import { returnOf } from '../../model/plans/experiment.ts';
-import { isStateAfterCheck } from '../../model/plans/state-after.ts';
+import { goesBack } from '../../model/plans/moves.ts';
+import { planTitleOf, someNamesOf } from '../../model/plans/plan-title.ts';
 import { entityDisplayName, formatAction, percentText } from '../../model/text.ts';
+import type { GuardCheck } from '../../model/verdict.ts';
 import { rolloutOfApproval } from '../approvals.ts';
 import { rollbackDiffLines } from '../changes.ts';
 import { consequencesOf } from '../consequences.ts';
+import { faultSummaryOf, faultSummaryRowsOf } from '../fault-summary.ts';
 import { patchLinesOf } from '../patch.ts';
 import { proposalApprovalWarnings, proposalReasonLines, proposalView } from '../proposal.ts';
 import { rolloutApprovalTerminalLines } from '../rollout-text.ts';
 import { causeText } from '../short-descriptions.ts';
 import { diagnosedCauseOf, hasFault, laterDiagnosisOf, withoutOutdatedRehearsal } from '../situation/benefit.ts';
-import { evidenceLines } from '../situation/causes.ts';
 import { roughDuration } from '../situation/chart.ts';
 import { impactsOfIncident } from '../situation/impacts.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from '../situation/sources.ts';
 import { stepOfDecision } from '../situation/steps.ts';
 import { planTitle, someNames } from '../situation/titles.ts';
-import { withOneStandingReason } from './asked.ts';
 import { changeLines, declarationLines } from './changes.ts';
 import { effectChart, expectLines, waitingLines } from './effect.ts';
 import type { ApprovalCard, CardRow } from './types.ts';
 
-export const approvalCardOf = (api: SituationApi, id: DecisionId): ApprovalCard | null =>
-  buildApprovalCard(situationSourcesOf(api), id);
+export const approvalCardOf = (
+  api: SituationApi,
+  id: DecisionId,
+  logLinesOf?: SituationSources['logLinesOf'],
+): ApprovalCard | null => buildApprovalCard({ ...situationSourcesOf(api), logLinesOf }, id);
 
 /** The card of any decision; null if the id is unknown. */
 export function buildApprovalCard(given: SituationSources, id: DecisionId): ApprovalCard | null {
@@ -40,57 +50,89 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
   const { knowledge } = present;
   const decision = knowledge.decisions.get(id);
   if (decision === undefined) return null;
-  const { verdict, actions, outcome } = decision;
   const plan = withoutOutdatedRehearsal(present, decision);
   const incident = knowledge.incidents.get(plan.incidentId);
-  const isAhead = actions.size === 0 && outcome === null && incident?.resolvedAtMs == null;
+  const isAhead = decision.actions.size === 0 && decision.outcome === null && incident?.resolvedAtMs == null;
   // Once a plan has started, the cluster no longer shows the state before it.
   const sources = isAhead ? present : { ...present, inventory: null };
   const { title, helps, state, untilMs, blocks, commands } = stepOfDecision(sources, decision);
-  const impacts = isAhead && incident ? impactsOfIncident(sources, incident) : [];
-  const rollout = rolloutOfApproval(knowledge, id);
-  const proposal = proposalView(plan);
-  const { checks = [] } = verdict ?? {};
-  const consequences = renderForDisplay(consequencesOf({ checks: checks.filter((check) => !isCaution(check)) }, plan));
-  const rows = [
-    row('warning', t`Caution`, [
-      ...checks.filter(isCaution).map(({ why }) => renderStatement(why)),
-      ...proposalApprovalWarnings(proposal),
+  const cause = diagnosedCauseOf(sources, plan);
+  const summary = faultSummaryOf(present, { incident, decision, cause });
+  const isRollout = rolloutOfApproval(knowledge, id) !== null;
+  return renderForDisplay<ApprovalCard>({
+    id,
+    incidentId: plan.incidentId,
+    title: isRollout ? title : renderStatement(inOwnersNames(planTitleOf(plan), summary)),
+    helps,
+    risk: plan.risk,
+    showsRisk: summary.dangers.length > 0 || !goesBack(plan),
+    expiresAtMs: state === 'approval' ? untilMs : null,
+    rows: rowsOf(sources, { ...decision, plan }, summary, isAhead),
+    unverified: proposalReasonLines(proposalView(plan)),
+    diff: [...patchLinesOf(plan), ...rollbackDiffLines(plan, sources.inventory ?? null)],
+    chart: isAhead ? effectChart(sources, plan, incident ? impactsOfIncident(sources, incident) : []) : null,
+    blocks: isAhead ? blocks : [],
+    commands,
+    folded: foldedPart(decision, notesOf(plan, decision, summary, cause)),
+  });
+}
+
+/** The summary of the fault, with what only an approver needs: every step, the way back, and the expected effect. */
+function rowsOf(sources: SituationSources, decision: Decision, summary: FaultSummary, isAhead: boolean): CardRow[] {
+  const { id, plan, verdict } = decision;
+  const summarized = faultSummaryRowsOf(summary);
+  const linesOf = (...keys: SummaryKey[]) => summarized.flatMap(({ key, lines }) => (keys.includes(key) ? lines : []));
+  const rollout = rolloutOfApproval(sources.knowledge, id);
+  const downtime = linesOf('downtime');
+  const isOutage = verdict?.checks.some(({ name }) => name === 'stateAfter.downtime');
+  const consequences = consequencesOf({ checks: (verdict?.checks ?? []).filter(isPlainConsequence) }, plan);
+  const why = undiagnosedWhyLines(sources, decision) ?? linesOf('cause', 'changed', 'evidence');
+  return [
+    row('model', t`Model`, linesOf('model')),
+    row('warning', linesOf('danger').length > 0 ? t`Danger` : t`Caution`, [
+      ...linesOf('danger'),
+      ...proposalApprovalWarnings(proposalView(plan)),
       plan.proposal?.leftOut
         ? t`leaves out ${someNames(plan.proposal.leftOut)}, since too few healthy instances would remain; ask again once all are healthy`
         : '',
       ...(isAhead ? [...repeatLines(sources, plan), ...secondReplicaLines(sources, plan)] : []),
-      ...checks.flatMap(({ code, why }) => (code === 'GUARD_BAD_VERSION' ? renderStatement(why) : [])),
     ]),
-    row('why', t`Why`, whyLines(sources, decision)),
+    row('impact', t`Impact`, isAhead ? linesOf('impact') : []),
+    row('why', t`Why`, why),
+    row('log', t`Log`, linesOf('log')),
     row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, plan)),
-    row('affects', t`Affects`, [...(rollout ? [] : affectsLines(plan)), ...consequences]),
+    row('downtime', t`Downtime`, isOutage ? downtime : []),
+    row('affects', t`Affects`, [
+      ...(rollout || isOutage ? [] : affectsLines(plan, summary)),
+      ...renderForDisplay(consequences),
+    ]),
     row('undo', t`Undo`, rollout ? [] : undoLines(decision)),
     row('expect', t`Expect`, rollout ? [] : expectLines(sources, plan)),
-    row('waiting', t`Waiting`, isAhead ? waitingLines(plan, impacts, sources.nowMs) : []),
-    row('asked', t`Asked`, askedLines(decision)),
+    row('waiting', t`If not`, isAhead ? waitingLines(plan, linesOf('impact').length > 0, sources.nowMs) : []),
+    row('asked', t`Approval`, askedLines(decision, linesOf('asks'))),
     row('output', t`Output`, outputLines(decision)),
-  ];
-  return renderForDisplay<ApprovalCard>({
-    id,
-    incidentId: plan.incidentId,
-    title,
-    helps,
-    risk: plan.risk,
-    expiresAtMs: state === 'approval' ? untilMs : null,
-    rows: rows.filter(({ lines }) => lines.length > 0),
-    unverified: proposalReasonLines(proposal),
-    diff: [...patchLinesOf(plan), ...rollbackDiffLines(plan, sources.inventory ?? null)],
-    chart: isAhead ? effectChart(sources, plan, impacts) : null,
-    blocks: isAhead ? blocks : [],
-    commands,
-    folded: foldedPart(decision),
-  });
+  ].filter(({ lines }) => lines.length > 0);
 }
 
-/** What going back exposes or leaves out is read first. */
-const isCaution = ({ name }: { readonly name: string }): boolean =>
-  /^stateAfter\.(leftOut|credentials|protection)\./.test(name);
+/** How an undo is tried, and that the next deploy may revert a repair, are true of every such plan. */
+const isRoutineNote = ({ name, ok }: GuardCheck): boolean => ok && /^stateAfter\.(experiment|source\.)/.test(name);
+
+/** What a plan leaves behind, apart from its dangers and its downtime. */
+const isPlainConsequence = (check: GuardCheck): boolean =>
+  (check.ok || check.effect === 'deny') && !isDangerCheck(check) && !isRoutineNote(check);
+
+/** What an approver can do without. The passed checks follow it. */
+function notesOf(plan: Plan, { approval }: Decision, summary: FaultSummary, cause: RankedCause | undefined): string[] {
+  const { rehearsal } = currentRehearsalOf(plan);
+  const others = approval?.state === 'requested' ? (summary.repair?.otherReasons ?? []) : [];
+  return [
+    ...others.map((why) => renderStatement(inOwnersNames(why, summary))),
+    ...(cause ? [`${causeText(cause)} (${confidenceLevelText(cause.confidence)})`] : []),
+    ...(rehearsal.status === 'rehearsed' || plan.graphRehearsal
+      ? []
+      : [t`not rehearsed: ${renderStatement(rehearsal.why)}`]),
+  ];
+}
 
 function row(key: CardRow['key'], label: string, lines: readonly string[]): CardRow {
   return {
@@ -130,23 +172,21 @@ function secondReplicaLines({ inventory }: SituationSources, { steps }: Plan): s
   });
 }
 
-function whyLines(sources: SituationSources, decision: Decision): string[] {
+/** Why a plan was made if the present diagnosis does not name its cause; null if it does. */
+function undiagnosedWhyLines(sources: SituationSources, decision: Decision): string[] | null {
   const { plan } = decision;
   const later = laterDiagnosisOf(sources, decision);
   if (later) {
     const current = later.causes.find(({ suspected }) => !suspected);
     return [current ? t`the diagnosis has changed to: ${causeText(current)}` : '', renderStatement(plan.summary)];
   }
-  const cause = diagnosedCauseOf(sources, plan);
-  if (cause)
-    return [
-      `${causeText(cause)} (${confidenceLevelText(cause.confidence)})`,
-      ...evidenceLines(sources, cause, plan.incidentId).slice(0, 2),
-    ];
+  const incident = sources.knowledge.incidents.get(plan.incidentId);
+  if (incident && !isRequestIncident(incident) && (plan.undoes || diagnosedCauseOf(sources, plan))) return null;
   return [...(hasFault(plan) ? [causeText(plan.cause)] : []), renderStatement(plan.summary)];
 }
 
-function affectsLines({ steps, blastRadius: { instances, healthyInstances, capacityRatio } }: Plan): string[] {
+function affectsLines({ steps, blastRadius }: Plan, summary: FaultSummary): string[] {
+  const { instances, healthyInstances, capacityRatio } = blastRadius;
   // Killing a job or shedding load takes no instance away, and is far from harmless.
   if (instances.length === 0)
     return [someNames([...new Set(steps.map(({ action }) => entityDisplayName(action.target)))])];
@@ -157,9 +197,10 @@ function affectsLines({ steps, blastRadius: { instances, healthyInstances, capac
       t`${instances.length} of the replicas of ${workloads}, chosen by the engine; ${percentText(capacityRatio)} of capacity`,
     ];
   }
+  const names = renderStatement(inOwnersNames(someNamesOf(instances), summary));
   return healthyInstances.length === 0
-    ? [t`${someNames(instances)}; no healthy instance`]
-    : [t`${someNames(instances)}; ${healthyInstances.length} healthy, ${percentText(capacityRatio)} of capacity`];
+    ? [t`${names}; no healthy instance`]
+    : [t`${names}; ${healthyInstances.length} healthy, ${percentText(capacityRatio)} of capacity`];
 }
 
 function undoLines({ plan, verdict }: Decision): string[] {
@@ -175,7 +216,12 @@ function undoLines({ plan, verdict }: Decision): string[] {
     const why = undoReason ? renderStatement(undoReason) : '-';
     return reversible && inverse === null ? t`none: ${why}` : t`${action.name} cannot be undone: ${why}`;
   });
-  return [planTitle({ steps: undos.reverse() }), ...undos.flatMap(({ action }) => declarationLines(action)), ...others];
+  // The title of the way back from an undo would only name the ids of changes.
+  return [
+    plan.undoes ? '' : planTitle({ steps: undos.reverse() }),
+    ...undos.flatMap(({ action }) => declarationLines(action)),
+    ...others,
+  ];
 }
 
 const outputLinesMax = 12;
@@ -187,25 +233,24 @@ function outputLines({ actions, plan }: Decision): string[] {
   return [...lines.slice(0, outputLinesMax), `… homeostat incident show ${plan.incidentId}`];
 }
 
-function askedLines({ verdict, approval }: Decision): string[] {
-  if (verdict === null || approval?.state !== 'requested') return [];
-  const asking = verdict.checks.filter((one) => !one.ok && one.effect === 'ask' && !isStateAfterCheck(one));
-  const reasons = asking.length > 0 ? withOneStandingReason(asking) : [{ name: verdict.rule, why: verdict.why }];
+function askedLines({ approval }: Decision, reason: readonly string[]): string[] {
+  if (approval?.state !== 'requested') return [];
   const { need, from } = approval.need;
   const given = approval.answers.filter(({ answer }) => answer === 'approve').map(({ person }) => person.id);
   return [
-    ...reasons.map(({ name, why }) => `${name.replace(/^rule\./, '')}: ${renderStatement(why)}`),
+    ...reason,
     t`needs ${need} of ${from.join(', ')}`,
     ...(given.length > 0 ? [t`approved by ${given.join(', ')}`] : []),
   ];
 }
 
-function foldedPart({ plan, verdict }: Decision): ApprovalCard['folded'] {
+function foldedPart({ plan, verdict }: Decision, notes: readonly string[]): ApprovalCard['folded'] {
   const passed = (verdict?.checks ?? []).filter(({ ok }) => ok);
   const declared = plan.steps.flatMap(({ action }) => (isCustomAction(action) ? action.definition.verify : []));
   const ofSteps = plan.steps.flatMap(({ checks = [], until = [], expect = [] }) => [...checks, ...until, ...expect]);
   return {
     summary: t`${passed.length} checks passed`,
+    notes,
     passedChecks: passed.map(({ name, why }) => ({ name, why: renderStatement(why) })),
     conditions: [
       ...new Set([

@@ -1,6 +1,7 @@
 import { commandPlaceOf } from '../../agent/monitor/command-place.ts';
 import { customCommandText } from '../../model/actions/custom-action.ts';
 import { type ActionSpec, actionEntryOf, isCustomAction } from '../../model/actions.ts';
+import { isSameRelease } from '../../model/changes/versions.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
@@ -13,6 +14,8 @@ const groupsMax = 3;
 
 /** Every step with its values before and after. A stored undo holds the values before. */
 export function changeLines(sources: SituationSources, plan: Plan): string[] {
+  // The diff names each change that an undo takes back.
+  if (plan.undoes) return [t`restores the state before the change`];
   return [
     ...plan.steps.flatMap((step) => [stepLine(sources, step), ...declarationLines(step.action, sources.inventory)]),
     ...restoredGroups(sources, plan)
@@ -53,6 +56,12 @@ function stepLine({ inventory }: SituationSources, { action, undo }: PlanStep): 
     const after = name === 'instance.restart' ? t`restarted` : term(name === 'instance.stop' ? 'stopped' : 'running');
     return line(`${before} → ${after}`);
   }
+  if (
+    name === 'workload.rollback' &&
+    undo?.name === name &&
+    isSameRelease(undo.params.toVersion, action.params.toVersion)
+  )
+    return line(t`restores the state before the change`);
   const before = valuesOf(undo?.name === name ? undo : null);
   const values = [...valuesOf(action)];
   // An action's own description says more than parameters that are only ids.

@@ -3,7 +3,6 @@ import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts'
 import { isSameEntity } from '../../model/entity.ts';
 import { formatCost } from '../../model/messages/en/capacity.ts';
 import { t } from '../../model/messages/language.ts';
-import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Plan } from '../../model/plan.ts';
 import { percentText } from '../../model/text.ts';
 import { signalChart } from '../briefing.ts';
@@ -14,7 +13,7 @@ import type { SituationSources } from '../situation/sources.ts';
 import type { SituationChart, SituationImpact } from '../situation/types.ts';
 
 export function expectLines(sources: SituationSources, plan: Plan): string[] {
-  const { steps, gain, costPerHour, graphRehearsal } = plan;
+  const { steps, gain, costPerHour } = plan;
   const { rehearsal } = currentRehearsalOf(plan);
   const lines = [
     ...(gain ? [helpsText(sources, plan)] : []),
@@ -22,8 +21,7 @@ export function expectLines(sources: SituationSources, plan: Plan): string[] {
     ...steps.flatMap(({ predict }) => (predict ? predictedEffectText(predict) : [])),
     ...(costPerHour ? [t`cost per hour: ${formatCost(costPerHour, 'exceptZero')}`] : []),
   ];
-  if (rehearsal.status !== 'rehearsed')
-    return graphRehearsal ? lines : [...lines, t`not rehearsed: ${renderStatement(rehearsal.why)}`];
+  if (rehearsal.status !== 'rehearsed') return lines;
   const [sparedMs, lostMs] = [rehearsal.spared[1], rehearsal.withPlan[1]];
   if (sparedMs <= -twinResolutionMs) lines.push(t`in the rehearsal it adds ${roughDuration(-sparedMs)} of loss`);
   else if (sparedMsOf(plan) === 0 && lostMs >= twinResolutionMs)
@@ -34,16 +32,15 @@ export function expectLines(sources: SituationSources, plan: Plan): string[] {
 /** A rehearsal gets older only if its plan was rejected, or no agent runs. */
 const currentForMs = 6 * 60_000;
 
-export function waitingLines(plan: Plan, [worst]: readonly SituationImpact[], nowMs: number): string[] {
+/** What the twin expects if the plan does not run. */
+export function waitingLines(plan: Plan, hasImpact: boolean, nowMs: number): string[] {
   const { rehearsal, atMs } = currentRehearsalOf(plan);
-  const lines = worst ? [worst.title] : [];
-  if (rehearsal.status !== 'rehearsed') return lines;
-  if (nowMs - atMs > currentForMs) return [...lines, t`last rehearsed ${roughDuration(nowMs - atMs)} ago`];
+  if (rehearsal.status !== 'rehearsed') return [];
+  if (nowMs - atMs > currentForMs) return [t`last rehearsed ${roughDuration(nowMs - atMs)} ago`];
   const { doNothing, horizonMs, recoversAlone, service } = rehearsal;
   const [lost, horizon] = [roughDuration(doNothing[1]), roughDuration(horizonMs)];
-  if (doNothing[1] < twinResolutionMs) return worst ? lines : [t`the rehearsal found no loss within ${horizon}`];
+  if (doNothing[1] < twinResolutionMs) return hasImpact ? [] : [t`the rehearsal found no loss within ${horizon}`];
   return [
-    ...lines,
     service ? t`about ${lost} of downtime in the next ${horizon}` : t`about ${lost} of SLO loss in the next ${horizon}`,
     ...(recoversAlone >= 0.5 ? [t`doing nothing recovers in ${percentText(recoversAlone)} of the samples`] : []),
   ];

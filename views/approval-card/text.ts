@@ -1,3 +1,4 @@
+import { noIncident } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
 import { amountText, roughDuration } from '../situation/chart.ts';
@@ -8,25 +9,39 @@ import type { ApprovalCard } from './types.ts';
 const margin = ' '.repeat(13);
 const bars = '▁▂▃▄▅▆▇█';
 
+/** The risk class, where it tells an approver something. */
+export const riskTexts = ({ risk, showsRisk = true }: ApprovalCard): string[] =>
+  showsRisk ? [t`risk ${term(risk)}`] : [];
+
 /** The card for a terminal, without its commands. */
 export function approvalCardLines(card: ApprovalCard, { nowMs, width }: TextLayout): string[] {
-  const { id, title, risk, expiresAtMs, rows, diff, chart, blocks } = card;
-  const left = expiresAtMs === null ? '' : `, ${t`${roughDuration(expiresAtMs - nowMs)} left`}`;
+  const { id, title, expiresAtMs, rows, diff, chart, blocks } = card;
+  const left = expiresAtMs === null ? [] : [t`${roughDuration(expiresAtMs - nowMs)} left`];
+  const notes = [...riskTexts(card), ...left];
+  const chartAfter = rows.findLast(({ key }) => key === 'waiting' || key === 'impact');
   return [
-    ...hanging(`${id}  `, `${title} (${t`risk ${term(risk)}`}${left})`, width),
+    ...hanging(`${id}  `, notes.length === 0 ? title : `${title} (${notes.join(', ')})`, width),
     ...rows.flatMap(({ key, label, lines }) => [
       ...lines.flatMap((line, index) =>
         hanging(index === 0 ? padToWidth(`  ${label}`, margin.length) : margin, line, width),
       ),
       ...(key === 'change' ? diff.map((line) => margin + line) : []),
-      ...(key === 'waiting' && chart ? hanging(margin, sparkline(chart), width) : []),
+      ...(key === chartAfter?.key && chart ? hanging(margin, sparkline(chart), width) : []),
     ]),
     ...blocks.flatMap((block) => blockLines(block, '  ', width)),
   ];
 }
 
-export const cardCommandLines = ({ commands }: ApprovalCard): string[] =>
-  commands.filter(({ kind }) => kind !== 'show').map(({ cli }) => `  $ ${cli}`);
+/** An answer names the incident, which is the id that the reader knows. The plan's hash says which offer is meant. */
+export function cardCommandLines({ id, incidentId, commands }: ApprovalCard): string[] {
+  return commands
+    .filter(({ kind }) => kind !== 'show')
+    .map(({ cli, planHash }) => {
+      if (planHash === undefined || incidentId === noIncident) return `  $ ${cli}`;
+      const named = cli.replaceAll(` ${id}`, ` ${incidentId}`);
+      return `  $ ${named.includes(' --plan ') ? named : `${named} --plan ${planHash.slice(0, 12)}`}`;
+    });
+}
 
 export function sparkline({ title, measured, unit, limit }: SituationChart): string {
   const values = measured.filter((_, index) => (measured.length - 1 - index) % 3 === 0).map(([, value]) => value);
@@ -36,8 +51,9 @@ export function sparkline({ title, measured, unit, limit }: SituationChart): str
 }
 
 export function foldedLines({ folded }: ApprovalCard, { width }: TextLayout): string[] {
-  const { summary, passedChecks, conditions, planHash, policyHash } = folded;
+  const { summary, notes = [], passedChecks, conditions, planHash, policyHash } = folded;
   return [
+    ...(notes.length > 0 ? [t`Also noted`, ...notes.flatMap((note) => hanging('  - ', note, width))] : []),
     summary,
     ...passedChecks.flatMap(({ name, why }) => hanging('  - ', `${name}: ${why}`, width)),
     ...(conditions.length > 0 ? [t`Conditions (CEL)`, ...conditions.map((one) => `  ${one}`)] : []),

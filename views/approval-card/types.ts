@@ -10,9 +10,11 @@ export interface ApprovalCard {
   /** The benefit in a few words; may be empty. */
   readonly helps: string;
   readonly risk: string;
+  /** Whether to show `risk` beside the title. Every undo has the same class, so it is shown only with a danger. */
+  readonly showsRisk?: boolean;
   /** Null unless a request is open. */
   readonly expiresAtMs: number | null;
-  /** In reading order, without empty ones. Never hide `warning` or `affects` from an approver. */
+  /** In reading order, without empty ones. Never hide `warning`, `downtime` or `affects` from an approver. */
   readonly rows: readonly CardRow[];
   /** A patch's diff with its other readers, to be shown after `change`. Show all of the lines or none. */
   readonly diff: readonly string[];
@@ -26,6 +28,8 @@ export interface ApprovalCard {
   readonly folded: {
     /** Such as `35 checks passed`. */
     readonly summary: string;
+    /** The other reasons for asking, and what else the guard and the twin note. Absent in the answers of earlier releases. */
+    readonly notes?: readonly string[];
     readonly passedChecks: readonly { readonly name: string; readonly why: string }[];
     /** In CEL: the checks before the plan, and the expectations after it. */
     readonly conditions: readonly string[];
@@ -35,7 +39,20 @@ export interface ApprovalCard {
 }
 
 export interface CardRow {
-  readonly key: 'warning' | 'why' | 'change' | 'affects' | 'undo' | 'expect' | 'waiting' | 'asked' | 'output';
+  readonly key:
+    | 'model'
+    | 'warning'
+    | 'impact'
+    | 'why'
+    | 'log'
+    | 'change'
+    | 'downtime'
+    | 'affects'
+    | 'undo'
+    | 'expect'
+    | 'waiting'
+    | 'asked'
+    | 'output';
   /** One word. */
   readonly label: string;
   readonly lines: readonly string[];

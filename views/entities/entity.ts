@@ -9,6 +9,7 @@ import { topologyOf } from '../../agent/monitor/topology.ts';
 import { actionTypesOf } from '../../agent/policy/custom-actions.ts';
 import { isInDeclaredScope } from '../../model/actions/custom-action-scope.ts';
 import { actionEntryOf } from '../../model/actions.ts';
+import { isSameRelease } from '../../model/changes/versions.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -127,7 +128,7 @@ function changesOf({ knowledge }: EntitySources, concerns: Concerns): EntityEven
       ({ atMs, entity, what, from, to }): EntityEvent => ({
         atMs,
         kind: 'change',
-        text: `${entity.id}: ${renderForDisplay(what)}${from && to ? ` (${from} → ${to})` : ''}`,
+        text: `${entity.id}: ${renderForDisplay(what)}${from && to && !isSameRelease(from, to) ? ` (${from} → ${to})` : ''}`,
       }),
     ),
     ...actions,

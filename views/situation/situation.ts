@@ -6,6 +6,7 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import { formatDateTimeWithZone } from '../../model/text.ts';
 import { minuteMs } from '../../model/time.ts';
 import { briefingOf } from '../briefing.ts';
+import { faultSummaryView } from '../fault-summary.ts';
 import type { IncidentView } from '../incident.ts';
 import type { NewLogLine } from '../new-log-lines.ts';
 import { muteView, notificationsView, pagingWarnings } from '../notifications.ts';
@@ -67,7 +68,13 @@ export function withSituation(
   if (incident?.resolvedAtMs !== null) return view;
   const impacts = renderForDisplay(impactsOfIncident(sources, incident));
   const briefing = briefingOf(sources, incident, { impacts, logLines });
-  return { ...view, briefing, situation: { atMs: sources.nowMs, impacts, steps: briefing.steps } };
+  const summary = faultSummaryView({ ...sources, logLinesOf: () => logLines }, incident);
+  return {
+    ...view,
+    briefing,
+    faultSummary: summary,
+    situation: { atMs: sources.nowMs, impacts, steps: briefing.steps },
+  };
 }
 
 /** A minor problem does not change how the situation is to be read, so the screens show it after the next action. */

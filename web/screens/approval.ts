@@ -10,17 +10,9 @@ import { listHtml } from './screen.ts';
 
 /** @param change a patch rollout's plan, which replaces the lines of the row `change` */
 export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
-  const { summary, passedChecks, conditions, planHash, policyHash } = card.folded;
-  // The names of the rules that ask are folded, and their reasons stay in sight.
-  const ruleName = /^[\w.-]+: /;
-  const asked = card.rows.find(({ key }) => key === 'asked');
-  const rows = card.rows.map((row) =>
-    row === asked ? { ...row, lines: row.lines.map((line) => line.replace(ruleName, '')) } : row,
-  );
+  const { summary, notes = [], passedChecks, conditions, planHash, policyHash } = card.folded;
   const folded = [
-    ...(asked?.lines ?? [])
-      .filter((line) => ruleName.test(line))
-      .map((line) => html`${t`Asked`}: ${withCodeMarked(line)}`),
+    ...notes.map((note) => html`${note}`),
     ...passedChecks.map(({ name, why }) => html`<code>${name}</code> ${why}`),
     ...conditions.map((one) => html`<code>${one}</code>`),
     html`${t`Plan hash`} <code>${planHash}</code>`,
@@ -28,10 +20,12 @@ export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
   ];
   const expiry =
     card.expiresAtMs &&
-    t`The approval request expires at ${(change ? rolloutTimeText : formatTimeOfDay)(card.expiresAtMs)}, and this plan does not run.`;
-  return html`<div class="choice"><div>${rowsHtml(card, rows, change)}${listHtml(card.unverified)}</div><div>${card.chart && situationChartHtml(card.chart)}<p><small>${t`Risk: ${term(card.risk)}.`} ${expiry}</small></p></div></div>
+    t`If nobody answers by ${(change ? rolloutTimeText : formatTimeOfDay)(card.expiresAtMs)}, this plan does not run.`;
+  return html`<div class="${card.chart ? 'choice' : ''}"><div>${rowsHtml(card, card.rows, change)}${listHtml(card.unverified)}<p><small>${riskSentence(card)} ${expiry}</small></p></div>${card.chart && html`<div>${situationChartHtml(card.chart)}</div>`}</div>
 <details id="checks-${card.id}"><summary>${summary}</summary>${listHtml(folded)}</details>`;
 }
+
+const riskSentence = ({ risk, showsRisk = true }: ApprovalCard): string => (showsRisk ? t`Risk: ${term(risk)}.` : '');
 
 /** A line may begin with the name of an action or a rule. */
 function withCodeMarked(line: string): Html {
@@ -54,9 +48,10 @@ function rowsHtml({ diff }: ApprovalCard, rows: readonly CardRow[], change: Html
 }
 
 export function answerButtons(card: ApprovalCard, change: Html | null, key: (letter: string) => string): Html[] {
-  const { id, incidentId, title, risk, rows, commands } = card;
+  const { id, incidentId, title, rows, commands } = card;
   const subject = approvalSubjectId(incidentId, id);
-  const binding = rows.filter((row) => !['why', 'expect', 'waiting'].includes(row.key));
+  // A log line or a model's sentence could talk an approver round, so neither stands beside the button.
+  const binding = rows.filter((row) => !['model', 'impact', 'why', 'log', 'expect', 'waiting'].includes(row.key));
   const typed = html`<label>${t`Type ${subject} to approve`}<input required pattern="${confirmationPattern(subject)}" autocapitalize="characters" autocomplete="off"></label>`;
   return commands.flatMap(({ kind, label, planHash }) => {
     if (planHash === undefined) return [];
@@ -67,7 +62,7 @@ export function answerButtons(card: ApprovalCard, change: Html | null, key: (let
       key: key(approves ? 'A' : 'R'),
       isMain: approves,
       prompt: approves ? t`${subject}: may the agent do this?` : t`${subject}: reject this plan?`,
-      body: html`<p><b>${title}</b> <small>${t`Risk: ${term(risk)}.`}</small></p>${rowsHtml(card, binding, change)}
+      body: html`<p><b>${title}</b> <small>${riskSentence(card)}</small></p>${rowsHtml(card, binding, change)}
 <p><small>${t`Your answer applies only to plan ${planHash.slice(0, 6)} of ${id}. If the plan or a check changes, it is withdrawn.`}</small></p>${approves ? typed : reasonInputHtml('reason')}`,
       path: `/v1/approvals/${id}/answer`,
       sends: { answer: approves ? 'approve' : 'deny', planHash },

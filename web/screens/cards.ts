@@ -38,8 +38,8 @@ ${step.blocks.map((block) => blockHtml(block, state))}<div class="buttons">${but
   });
 }
 
-function cardWithCause({ agent, pendingInvestigations }: WebScreenProps, id: DecisionId) {
-  const card = approvalCardOf(agent, id);
+function cardWithCause({ agent, pendingInvestigations, quotedId, newLogLines = [] }: WebScreenProps, id: DecisionId) {
+  const card = approvalCardOf(agent, id, (incidentId) => (incidentId === quotedId ? newLogLines : []));
   return card && withModelsReason({ id, card }, (incidentId) => pendingInvestigations?.[incidentId] ?? null).card;
 }
 

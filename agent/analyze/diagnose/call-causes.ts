@@ -101,7 +101,10 @@ function causesAt(context: DiagnosisContext, id: string, blamed: readonly CallBl
       .fact(isItself && traced?.mostly === 'cpu' && traced.service === id, 1, statement('cpu-rose'))
       // Log text can be forged (docs/adr/0027), so changed log patterns only say where to look.
       .missing(isItself && diverging !== undefined, statement('see-other-ways', { service: diverging ?? id }))
-      .missing(true, statement('see-inside-service', { service: suspect }));
+      .missing(
+        context.monitor.activity.of(suspect) === undefined,
+        statement('see-inside-service', { service: suspect }),
+      );
     return cause.hypothesis;
   });
 }

@@ -206,7 +206,8 @@ function explain(context: DiagnosisContext, service: ServiceState, victim = serv
   const isFailing = impairment === null || impairment.kind === 'failing';
   const itself = blame(isFailing ? 'failing-service' : isWaiting ? 'slow-sink' : 'slow-service', service, 2);
   if (cpuLimit !== null) itself.fact(true, 1, cpuLimit);
-  itself.missing(cpuLimit === null, statement('see-inside-service', { service: id }));
+  const isLogRead = context.monitor.activity.of(id) !== undefined;
+  itself.missing(cpuLimit === null && !isLogRead, statement('see-inside-service', { service: id }));
   return [withUnmeasuredCallees(context, service, itself)];
 }
 

@@ -1,7 +1,8 @@
 import { stringify } from 'yaml';
 import type { Condition, Remedy } from '../../../model/conditions/condition.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
-import { errorSignatureOf } from '../../../model/logs/error-signatures.ts';
+import { errorSignatureOf, unknownErrorHint } from '../../../model/logs/error-signatures.ts';
+import { plainLogLine } from '../../../model/logs/plain-line.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { totalWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
@@ -50,7 +51,7 @@ const futility: Readonly<Record<Remedy, string>> = {
   rollback: phrase('A rollback of {0} does not cure this'),
 };
 
-const quoted = (text: string) => escapeForDisplay(redactText(text).replace(/\s+/g, ' ').trim(), quoteCharsMax);
+const quoted = (text: string) => escapeForDisplay(redactText(plainLogLine(text)), quoteCharsMax);
 const logged = ({ id }: EntityRef, text: string): Statement => templated(phrase('{0} logs: {1}'), id, quoted(text));
 
 function about(type: string, entity: EntityRef) {
@@ -165,7 +166,7 @@ const errorsLogged = {
 /** For errors that no profile knows. */
 export function describeErrors(entity: EntityRef, text: string, isNew: boolean): CurrentCondition {
   const type = { ...errorsLogged, severity: isNew ? 3 : 4 } as const;
-  const fix = { text: templated(errorSignatureOf(text)?.hint ?? phrase('Resolve the error in its log')) };
+  const fix = { text: templated(errorSignatureOf(text)?.hint ?? unknownErrorHint) };
   const found = { summary: logged(entity, text), fix, explains: [], evidence: [], confidence: confidences.errors };
   return currentCondition({ ...about(type.id, entity), ...found, suspected: true }, type, programSource);
 }

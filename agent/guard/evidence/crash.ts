@@ -47,7 +47,7 @@ export const isUntouched = ofEachInstance(({ id, workloadId, nodeId, startedAtMs
   const last = facts.history.findLast(
     (entry) => [id, workloadId, nodeId].includes(entry.target.id) && explainsStop(entry),
   );
-  if (last === undefined) return met(phrase('no person or unfinished plan has stopped or changed {0}'), id);
+  if (last === undefined) return met(phrase('the journal holds no recent change or unfinished plan for {0}'), id);
   return last.did
     ? { holds: false, why: last.did }
     : unmet(phrase('{0} has stopped or changed {1}'), `${last.decisionId}`, id);

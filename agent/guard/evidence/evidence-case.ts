@@ -46,10 +46,21 @@ export const unmet = (...why: Parameters<typeof templated>): ConditionResult => 
 const measurementsShown = 3;
 
 /** The first result that does not hold, or else the measurements. Having none proves nothing. */
+/**
+ * Marks an unmet condition as a danger.
+ * @param warning a template that adds the consequence to the measurement, which is its `{0}`
+ */
+export const dangerous = (result: ConditionResult, warning?: string): ConditionResult => ({
+  ...result,
+  danger: warning === undefined ? result.why : templated(warning, result.why),
+});
+
+/** Holds if all results do. Otherwise it is the first that is a danger, or else the first that does not hold. */
 export function allMet(results: readonly ConditionResult[]): ConditionResult {
   if (results.length === 0) return unmet(phrase('nothing is known of its target'));
   const all = results.slice(0, measurementsShown).map(({ why }) => why);
-  return results.find(({ holds }) => !holds) ?? { holds: true, why: statement('each', { all }) };
+  const failed = results.find(({ danger }) => danger) ?? results.find(({ holds }) => !holds);
+  return failed ?? { holds: true, why: statement('each', { all }) };
 }
 
 export const ofEachInstance =

@@ -1,9 +1,11 @@
+import { isDataStore } from '../../../model/cluster/stored-data.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import type { PlanKind } from '../../../model/plans/plan-kind.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { type Effect, hasEffect } from '../effects.ts';
 import { hasCrashed, isUntouched } from './crash.ts';
-import { type ConditionTest, ofEachWorkload } from './evidence-case.ts';
+import { type ConditionTest, dangerous, ofEachWorkload } from './evidence-case.ts';
 import {
   failsOrLeavesWork,
   finishesNoWork,
@@ -43,6 +45,12 @@ interface Grant {
 }
 
 const isStateless = ofEachWorkload(holdsNoData);
+const restartsNoStore = ofEachWorkload((id, given) => {
+  const result = holdsNoData(id, given);
+  return isDataStore(given.topology.workloads.get(id))
+    ? dangerous(result, phrase('{0}; a restart loses what it keeps only in memory'))
+    : result;
+});
 const resizes = ({ action }: Effect): boolean => sizeSetBy(action) !== undefined;
 
 /** What the guard must measure before a move may run unattended. The first row that fits a plan is its only one. */
@@ -67,7 +75,7 @@ export const evidenceTable: readonly Grant[] = [
     isMove: (target) => ['instance', 'workload'].includes(target.entity.kind) && hasEffect(target, 'interrupts'),
     conditions: {
       source: isDraftedFromFacts,
-      stateless: isStateless,
+      stateless: restartsNoStore,
       served: hasServed,
       stuck: failsOrLeavesWork,
       'no-work': finishesNoWork,

@@ -3,6 +3,7 @@ import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import { isExperiment, namesLogin, returnOf } from '../../../model/plans/experiment.ts';
+import { migrationWarning } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Sli } from '../../../model/telemetry/sli.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
@@ -13,6 +14,7 @@ import { workHealthOf } from '../../analyze/health/work.ts';
 import { recentMs } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf, namespaceOf, withAllConnected } from '../../analyze/services/service-graph.ts';
 import { rolloutSeenWithinMs, rolloutsOf } from '../../analyze/services/symptoms.ts';
+import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { gracefulExitCodes, wasKilledFromOutside } from '../../knowledge/exits.ts';
 import { rejectedVersionsOf } from '../../knowledge/rejected-versions.ts';
@@ -24,6 +26,7 @@ import {
   allMet,
   type ConditionResult,
   type ConditionTest,
+  dangerous,
   describeSliReading,
   type EvidenceCase,
   met,
@@ -61,9 +64,9 @@ const closingSwitch = /maintenance|read[-_]?only$|kill[-_]?switch|lockdown/i;
 
 export const undoesAnEdit = ofEachChange(({ targetId, recorded, atMs, fields }, { nowMs }) => {
   const closing = fields.find(({ path }) => closingSwitch.test(path));
-  if (closing) return unmet(phrase('{0} may turn work away on purpose'), closing.path);
+  if (closing) return dangerous(unmet(phrase('{0} may turn work away on purpose'), closing.path));
   const login = fields.find(namesLogin);
-  if (login) return unmet(phrase('{0} may be part of a rotation of credentials'), login.path);
+  if (login) return dangerous(unmet(phrase('{0} may be part of a rotation of credentials'), login.path));
   if (
     recorded?.verb === 'deleted' ||
     recorded?.verb === 'created' ||
@@ -141,7 +144,8 @@ export const wasGoodBefore = ofEachChange((change, given) =>
       const unmeasured = unmet(phrase('the earlier state of {0} was not measured as good'), id);
       if (followsAtOnce(change, given)) return unmeasured;
       const peer = changedPeerOf(change, id, given);
-      if (peer) return unmet(phrase('the earlier state of {0} has not run with the present one of {1}'), id, peer);
+      if (peer)
+        return dangerous(unmet(phrase('the earlier state of {0} has not run with the present one of {1}'), id, peer));
       const measured = readingsBefore(change, id, given).filter(({ state }) => state !== 'unknown');
       const reading = measured.find(({ sli, state }) => sli.workloadId === id && state === 'bad') ?? measured[0];
       if (reading)
@@ -162,12 +166,21 @@ export const wentBadRightAfter = ofEachChange((change, given) => {
     .flatMap((part) =>
       part.workloadIds.flatMap((id) => lostReadiness(part, id, given) ?? lostWork(part, id, given) ?? []),
     );
-  return harm
-    ? met(phrase('since the change, {0}'), harm)
-    : unmet(
-        phrase('neither work nor readiness is measured to have gone bad right after the change of {0}'),
-        change.targetId,
-      );
+  if (harm) return met(phrase('since the change, {0}'), harm);
+  const unverified = slisServedBy(given, change.workloadIds).find(
+    (sli) => !sli.isTrusted && readSli(given, sli).state === 'bad',
+  );
+  if (unverified)
+    return unmet(
+      unverified.source === 'access-log'
+        ? phrase('only the access log of {0} shows the failures')
+        : phrase('only unverified telemetry of {0} shows the failures'),
+      unverified.workloadId,
+    );
+  return unmet(
+    phrase('neither work nor readiness is measured to have gone bad right after the change of {0}'),
+    change.targetId,
+  );
 });
 
 function lostReadiness(change: UndoneChange, id: string, given: EvidenceCase): Statement | undefined {
@@ -250,7 +263,8 @@ export const showsNoMigration = ofEachChange(({ targetId, workloadIds, atMs, fie
   const logger =
     connected.find(hasMigrated) ??
     (unlistedMigration && unlistedMigration.atMs >= sinceMs ? unlistedMigration.id : undefined);
-  if (logger !== undefined) return unmet(phrase('the log of {0} mentions a migration'), logger);
+  if (logger !== undefined)
+    return dangerous(unmet(phrase('the log of {0} mentions a migration'), logger), migrationWarning);
   const commands = version === null ? [] : workloadIds.flatMap((id) => instanceProfilesOf(given, id));
   const started = monitor.events.filter(({ observedAtMs }) => observedAtMs >= sinceMs).map(({ entity }) => entity.id);
   const jobs = version === null ? [] : topology.inventory.jobs.map(({ id }) => id);
@@ -262,7 +276,7 @@ export const showsNoMigration = ofEachChange(({ targetId, workloadIds, atMs, fie
     ].find((name) => mentionsMigration(name.replace(applicationOf(monitor, targetId), '')));
   return sign === undefined
     ? met(phrase('no log, command or job near {0} mentions a migration'), targetId)
-    : unmet(phrase('{0} may run a migration'), sign);
+    : dangerous(unmet(phrase('{0} may run a migration'), sign), migrationWarning);
 });
 
 /** An undo would hardly cure it. The lines count before they have lasted long enough to raise a signal. */
@@ -299,7 +313,7 @@ export const isNotRedeployed: ConditionTest = (given) => {
     )[0];
   return earlier === undefined
     ? met(phrase('it has not been undone before'))
-    : unmet(phrase('{0} has undone this before, and it is in place again'), `${earlier.decisionId}`);
+    : dangerous(unmet(phrase('{0} has undone this before, and it is in place again'), `${earlier.decisionId}`));
 };
 
 export const canReturn: ConditionTest = ({ plan, topology }) =>

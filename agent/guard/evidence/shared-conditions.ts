@@ -11,6 +11,7 @@ import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import {
   type ConditionResult,
   type ConditionTest,
+  dangerous,
   type EvidenceCase,
   met,
   ofEachWorkload,
@@ -45,10 +46,12 @@ export const hasNotFailed =
     );
     return failure === undefined
       ? met(phrase('this move has not failed on {0}'), given.workloadIds.join(', '))
-      : unmet(
-          phrase('this move failed in {0}; `homeostat record reset {1}` grants it again'),
-          `${failure.decisionId}`,
-          `${failure.rule}`,
+      : dangerous(
+          unmet(
+            phrase('this move failed in {0}; `homeostat record reset {1}` grants it again'),
+            `${failure.decisionId}`,
+            `${failure.rule}`,
+          ),
         );
   };
 

@@ -9,9 +9,9 @@ import type { GuardContext } from '../guard-input.ts';
 
 const texts = {
   canary: phrase(
-    'one replica of {0} goes first, if its work or readiness can be compared; the agent returns if it does worse',
+    'one replica of {0} goes first, if its work or readiness can be compared; if it does worse than the others, the agent restores the present state',
   ),
-  whole: phrase('the result is compared with the last minute; the agent returns if it is worse'),
+  whole: phrase('if more work fails afterwards than in the minute before, the agent restores the present state'),
   tried: phrase('{0} has tried going back, and did not find it better'),
 };
 

@@ -1,4 +1,8 @@
-import { statement } from '../../../model/statement.ts';
+import type { ChangeTrait } from '../../../model/changes/recorded-change.ts';
+import { isDataStore } from '../../../model/cluster/stored-data.ts';
+import type { Workload } from '../../../model/inventory.ts';
+import { keepsVersionOnData } from '../../../model/plans/state-after.ts';
+import { statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck } from '../check.ts';
@@ -47,18 +51,28 @@ export function checkEphemeralData(context: GuardContext): GuardCheck[] {
   });
 }
 
+/** Only another program, or a data store's own setting, is likely to change the format of stored data. */
+const keepsDataFormat = (traits: readonly ChangeTrait[], workload: Workload | undefined): boolean =>
+  workload !== undefined &&
+  !traits.some((trait) => trait === 'version' || trait === 'program' || (trait === 'setting' && isDataStore(workload)));
+
 /** Asks before an earlier version or configuration opens data that the current one could write to. */
 export function checkOlderVersions({ effects, facts: { inventory } }: GuardContext): GuardCheck[] {
   const { workloads } = indexInventory(inventory);
   return effects.flatMap((effect) => {
     const { fields } = effect.sets;
-    const after = fields?.restore === 'after' ? fields.patch : changesRevertedBy(effect.action, inventory)[0]?.after;
+    const [reverted] = changesRevertedBy(effect.action, inventory);
+    const after = fields?.restore === 'after' ? fields.patch : reverted?.after;
     const workload = effect.entity.id;
     const isRolledBack = effect.entity.kind === 'workload' && hasEffect(effect, 'reverts');
     const ofWorkload = isRolledBack ? workloads.get(workload)?.dataVolumes : undefined;
     const volumes = (effect.isTarget && after ? after.dataVolumes : ofWorkload) ?? [];
     if (volumes.length === 0) return [];
-    const why = statement('older-version-on-data', { workload, volumes });
+    const traits = inventory.recordedChanges?.find(({ id }) => id === reverted?.id)?.traits;
+    const why =
+      traits && keepsDataFormat(traits, workloads.get(workload))
+        ? templated(keepsVersionOnData, workload, volumes.join(', '))
+        : statement('older-version-on-data', { workload, volumes });
     return failedCheck(`stateAfter.version.${workload}`, 'ask', 'GUARD_OLDER_VERSION', why);
   });
 }

@@ -55,6 +55,7 @@ interface Given {
 }
 
 export const impactsMax = 3;
+export const noSymptomLeft = phrase('no symptom is left');
 
 export function briefIncident(scope: Scope, incident: Incident, given: Given): Answer[] {
   const { knowledge } = scope;
@@ -82,13 +83,10 @@ export function briefIncident(scope: Scope, incident: Incident, given: Given): A
     ),
     where: whereLines(scope, incident, cause),
     changed: or(
-      [...whatChanged(knowledge, incident, cause), ...recentStops(scope, incident, given.applications)],
+      [...whatChanged(knowledge, incident, cause), ...recentStops(scope, incident, cause, given.applications)],
       templated(phrase('no change was seen near it')),
     ),
-    evidence: or(
-      evidenceOf(scope, incident, given, signals).slice(0, given.evidenceMax),
-      templated(phrase('no symptom is left')),
-    ),
+    evidence: or(evidenceOf(scope, incident, given, signals).slice(0, given.evidenceMax), templated(noSymptomLeft)),
     next: [
       ...manualRollbackLines(knowledge, incident),
       ...(repair ? [templated(phrase('Already done: {0}'), repair.text)] : []),
@@ -127,8 +125,11 @@ function worstSymptoms(signals: readonly Signal[]): Signal[] {
 const signalText = ({ nowMs }: Scope, { entity, explanation, atMs }: Signal): Statement =>
   statement('about', { what: entity.id, why: dated(explanation, atMs, nowMs) });
 
-function causeStatement(cause: RankedCause): Statement {
+/** @param incident if it only predicts that a disk fills up, its own title is used, since that of a cause is in the past tense */
+export function causeStatement(cause: RankedCause, incident?: Incident): Statement {
   const { kind, entity, condition } = cause;
+  const isPredicted = incident?.title.code === 'will-run-out' || incident?.title.code === 'will-expire';
+  if (isPredicted && kind === 'disk-fill') return incident.title;
   if (isBuiltInCause(kind))
     return statement('diagnosed-title', {
       template: causeTemplate(kind, cause.evidenceAgainst),
@@ -149,9 +150,7 @@ function whereLines({ knowledge }: Scope, incident: Incident, cause: RankedCause
       ...suspects.slice(0, 2).map((suspect) => templated(phrase('suspected: {0}'), causeStatement(suspect))),
     ];
   }
-  // The title of a cause is in the past tense, which is wrong for what is only predicted.
-  const isPredicted = incident.title.code === 'will-run-out' || incident.title.code === 'will-expire';
-  const title = isPredicted && cause.kind === 'disk-fill' ? headline : causeStatement(cause);
+  const title = causeStatement(cause, incident);
   const field = cause.condition?.field;
   return [
     cause.suspected ? templated(phrase('suspected: {0}'), title) : title,

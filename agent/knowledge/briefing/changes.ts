@@ -1,13 +1,16 @@
 import { settingsOf } from '../../../model/actions.ts';
-import { shownFieldsOf, undoLinesOf } from '../../../model/changes/change-lines.ts';
+import { changedSettingsOf, shownFieldsOf, undoLinesOf } from '../../../model/changes/change-lines.ts';
 import { manualRollbackOf } from '../../../model/changes/deploys.ts';
 import type { ChangeVerb, DescribedChange, SuspectChange } from '../../../model/changes/recorded-change.ts';
 import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
-import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
+import { isSameRelease } from '../../../model/changes/versions.ts';
+import { type FieldChange, formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { onlyRestarts } from '../../../model/plans/moves.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ApplicationWork } from '../../../model/telemetry/application-work.ts';
 import { minuteMs } from '../../../model/time.ts';
@@ -25,64 +28,131 @@ const verbs: Readonly<Record<ChangeVerb, string>> = {
   deleted: phrase('{0} was deleted'),
 };
 
-/** The changes on which an incident is blamed, with their diffs; or else one of the culprit, or the nearest. */
+/** The changes on which an incident is blamed, with their diffs and their undo; or else one of the culprit, or the nearest. */
 export function whatChanged(knowledge: Knowledge, incident: Incident, cause: RankedCause | undefined): Statement[] {
+  const blamed = blamedChangeLines(knowledge, incident, cause);
+  if (blamed.length === 0) return unblamedChangeLines(knowledge, incident, cause, false);
+  const likely = likelyChangesOf(knowledge, incident.id);
+  const isUnplanned = incident.resolvedAtMs === null && undoDecisionsFor(knowledge, incident.id).length === 0;
+  const needsAdvice = isUnplanned && likely[0] && !likely[0].ended && !manualRollbackOf(likely);
+  return needsAdvice ? [...blamed, ...undoAdvice(knowledge, incident, likely[0]!)] : blamed;
+}
+
+export function blamedChangeLines(
+  knowledge: Knowledge,
+  incident: Incident,
+  cause: RankedCause | undefined,
+): Statement[] {
   const likely = likelyChangesOf(knowledge, incident.id);
   const reported = cause?.condition?.change;
   const blamed: Omit<DescribedChange, 'setId' | 'entity'>[] =
     likely.length > 0 ? likely : reported ? [{ ...reported, verb: 'updated' as const }] : [];
-  const diffOf = (change: Pick<DescribedChange, 'verb' | 'fields'>) =>
-    firstOf(shownFieldsOf(change), fieldsMax, (field) => [statement('field-change', withByteUnits(field))]);
-  const isUnplanned = incident.resolvedAtMs === null && undoDecisionsFor(knowledge, incident.id).length === 0;
-  const undo =
-    isUnplanned && likely[0] && !likely[0].ended && !manualRollbackOf(likely)
-      ? undoAdvice(knowledge, incident, likely[0])
-      : [];
-  if (blamed.length > 0)
-    return firstOf(blamed, changesMax, (change) => [headingOf(change, incident), ...diffOf(change)]).concat(undo);
-  const isCulprit = ({ entity }: Pick<DescribedChange, 'entity'>) => isSameEntity(entity, (cause ?? incident).entity);
-  const unblamed = (text: Statement) => templated(phrase('not known to be related: {0}'), text);
-  const { suspects: listed = [], changes = [], ownAction } = knowledge.contexts.get(incident.id) ?? {};
+  return firstOf(blamed, changesMax, (change) => [headingOf(change, incident), ...fieldLines(shownFieldsOf(change))]);
+}
+
+/** A value can be a whole file. Where two long values differ is what matters, so the rest is left out. */
+const valueCharsMax = 120;
+
+/** The first few fields of a diff. */
+export const fieldLines = (fields: readonly FieldChange[]): Statement[] =>
+  firstOf(fields, fieldsMax, (field) => [statement('field-change', aroundDifference(withByteUnits(field)))]);
+
+function aroundDifference(field: FieldChange): FieldChange {
+  const [before, after] = [field.before ?? '', field.after ?? ''];
+  if (Math.max(before.length, after.length) <= valueCharsMax) return field;
+  let same = 0;
+  while (same < before.length && before[same] === after[same]) same++;
+  const from = Math.max(0, same - valueCharsMax / 4);
+  const part = (value: string | null) =>
+    value &&
+    `${from > 0 ? '…' : ''}${value.slice(from, from + valueCharsMax)}${value.length > from + valueCharsMax ? '…' : ''}`;
+  return { ...field, before: part(field.before), after: part(field.after) };
+}
+
+const isOfCulprit = ({ entity }: Pick<DescribedChange, 'entity'>, incident: Incident, cause: RankedCause | undefined) =>
+  isSameEntity(entity, (cause ?? incident).entity);
+
+/** The recorded change to check first: the blamed one, or else one of the culprit, or else the likeliest. */
+export function suspectedChangeOf(
+  knowledge: Knowledge,
+  incident: Incident,
+  cause: RankedCause | undefined,
+): SuspectChange | undefined {
+  const { suspects = [] } = knowledge.contexts.get(incident.id) ?? {};
+  const standing = suspects.filter((change) => !wasUndone(knowledge, change, incident));
+  return (
+    standing.find(({ isLikely }) => isLikely) ??
+    standing.find((change) => isOfCulprit(change, incident, cause)) ??
+    standing[0]
+  );
+}
+
+/** What changed near an incident that is blamed on no change. */
+export function unblamedChangeLines(
+  knowledge: Knowledge,
+  incident: Incident,
+  cause: RankedCause | undefined,
+  onlyOfCulprit: boolean,
+): Statement[] {
+  const { changes = [], ownAction } = knowledge.contexts.get(incident.id) ?? {};
   if (ownAction) {
     const { decisionId, what, atMs } = ownAction;
-    return [
-      timed(
-        templated(phrase('the first suspect is the agent’s own action {0}: {1}'), decisionId, what),
-        atMs,
-        incident,
-      ),
-    ];
+    const action = templated(phrase('the first suspect is the agent’s own action {0}: {1}'), decisionId, what);
+    return [timed(action, atMs, incident)];
   }
+  const isCulprit = (change: Pick<DescribedChange, 'entity'>) => isOfCulprit(change, incident, cause);
+  const marked = (change: Pick<DescribedChange, 'entity'>, text: Statement, diff: Statement[] = []) => {
+    if (isCulprit(change)) return [text, ...diff];
+    return onlyOfCulprit ? [] : [templated(phrase('{0}; this may be unrelated'), text), ...diff];
+  };
   const stands = (change: TimedChange) => !wasUndone(knowledge, change, incident);
-  const suspects = listed.filter(stands);
   const onset = changesDuring(knowledge, incident).find(
     (change) => isCulprit(change) && stands(change) && !isResponseTo(incident, change.atMs),
   );
-  const suspect = suspects.find(isCulprit) ?? suspects[0];
-  if (onset && !suspects.some(isCulprit)) return [templated(phrase('{0}, as the incident began'), onset.what)];
-  if (suspect)
-    return isCulprit(suspect)
-      ? [headingOf(suspect, incident), ...diffOf(suspect)]
-      : [unblamed(headingOf(suspect, incident))];
+  const suspect = suspectedChangeOf(knowledge, incident, cause);
+  if (onset && !(suspect && isCulprit(suspect))) return [templated(phrase('{0}, as the incident began'), onset.what)];
+  if (suspect) return marked(suspect, headingOf(suspect, incident), fieldLines(shownFieldsOf(suspect)));
   const near = changes
     .flatMap(({ id, nearness }) => (nearness !== 'elsewhere' && knowledge.changesMade.get(id)) || [])
     .filter(stands);
   const nearest = near.find(isCulprit) ?? near[0];
   if (nearest === undefined) return [];
   const { what, from, to, atMs } = nearest;
-  const text = timed(from && to ? templated('{0} ({1} → {2})', what, from, to) : what, atMs, incident);
-  return [isCulprit(nearest) ? text : unblamed(text)];
+  const showsVersions = from && to && !isSameRelease(from, to);
+  return marked(nearest, timed(showsVersions ? templated('{0} ({1} → {2})', what, from, to) : what, atMs, incident));
+}
+
+/** Warns where a plan only restarts a workload whose blamed change is still in effect. */
+export function restartCaveatOf(knowledge: Knowledge, plan: Plan): Statement[] {
+  const [change] = likelyChangesOf(knowledge, plan.incidentId);
+  if (!change || change.ended || !plan.blastRadius.workloads.includes(change.entity.id) || !onlyRestarts(plan))
+    return [];
+  return [
+    templated(phrase('The change of {0} is the likely cause, and a restart does not take it back'), change.entity.id),
+  ];
 }
 
 /** Clients that do not get over a stop show it within this time. */
 const stopMattersMs = 10 * minuteMs;
 
-/** The instances of its applications that were stopped and started just before it. No history lists that as a change. */
+/**
+ * The stops that may explain an incident, which no history lists as changes. If the culprit itself is down, that is its
+ * own stop, provided that it was asked to. Otherwise it is the instances that were stopped and started just before.
+ */
 export function recentStops(
   { knowledge, inventory }: { readonly knowledge: Knowledge; readonly inventory?: Inventory | null },
   incident: Incident,
+  cause: RankedCause | undefined,
   applications: readonly ApplicationWork[],
 ): Statement[] {
+  const culpritId = (cause ?? incident).entity.id;
+  const own = inventory?.instances.filter(({ id, workloadId }) => id === culpritId || workloadId === culpritId) ?? [];
+  if (own.length > 0 && own.every(({ state }) => state !== 'running'))
+    return own.slice(0, changesMax).flatMap(({ id, stoppedBy, exits }) => {
+      const exit = exits.at(-1);
+      const wasAsked = exit !== undefined && (stoppedBy === 'operator' || exit.wasRequested);
+      return wasAsked ? timed(templated(phrase('{0} was stopped on request'), id), exit.atMs, incident) : [];
+    });
   const near = new Set(applications.flatMap(({ workloadIds }) => workloadIds));
   const stops = (inventory?.instances ?? []).flatMap(({ id, workloadId, state, exits }) => {
     if (state !== 'running' || !near.has(workloadId) || id === incident.entity.id) return [];
@@ -91,10 +161,20 @@ export function recentStops(
     );
     // Repeated exits are a crash loop, which is a fault and no change.
     if (exit === undefined || again !== undefined) return [];
+    // A crash with an incident of its own has been dealt with.
+    const hadIncident = knowledge.incidents
+      .values()
+      .some(
+        (other) =>
+          other.id !== incident.id &&
+          other.entity.id === id &&
+          other.openedAtMs >= exit.atMs &&
+          other.resolution === 'recovered',
+      );
     const isRecorded = knowledge.changesMade
       .values()
       .some(({ entity, atMs }) => [id, workloadId].includes(entity.id) && Math.abs(atMs - exit.atMs) <= sameChangeMs);
-    return isRecorded ? [] : { id, atMs: exit.atMs };
+    return isRecorded || hadIncident ? [] : { id, atMs: exit.atMs };
   });
   return firstOf(
     stops.sort((a, b) => b.atMs - a.atMs),
@@ -148,9 +228,23 @@ function firstOf<Item>(items: readonly Item[], max: number, linesOf: (item: Item
   return [...items.slice(0, max).flatMap(linesOf), ...more];
 }
 
-function headingOf(change: Pick<DescribedChange, 'object' | 'verb' | 'atMs' | 'by'>, incident: Incident): Statement {
-  const what = templated(verbs[change.verb], formatEngineObjectRef(change.object));
-  return timed(change.by === null ? what : templated(phrase('{0} by {1}'), what, change.by), change.atMs, incident);
+/** "Workload" is our word for a service of an engine that has no kinds of objects, so it is left out. */
+export const changedNameOf = ({ object }: Pick<DescribedChange, 'object'>): string =>
+  object.kind === 'Workload' && !object.namespace ? object.name : formatEngineObjectRef(object);
+
+/** Such as `docker compose changed DATABASE_URL of web, 12 s before the incident`. */
+export function headingOf(
+  change: Pick<DescribedChange, 'object' | 'verb' | 'atMs' | 'by' | 'fields'>,
+  incident: Incident,
+): Statement {
+  const { verb, by, atMs } = change;
+  const [name, settings] = [changedNameOf(change), changedSettingsOf([change])];
+  if (verb === 'updated' && settings.length > 0 && settings.length <= fieldsMax) {
+    const author = by ?? templated(phrase('somebody'));
+    return timed(templated(phrase('{0} changed {1} of {2}'), author, settings.join(', '), name), atMs, incident);
+  }
+  const what = templated(verbs[verb], name);
+  return timed(by === null ? what : templated(phrase('{0} by {1}'), what, by), atMs, incident);
 }
 
 function timed(what: Statement, atMs: number, { openedAtMs }: Incident): Statement {

@@ -36,7 +36,7 @@ function exitCodeIn(signal: Statement | string): number | null {
 type ChangedField = DescribedChange['fields'][number];
 
 /** Only names that leave no doubt about the unit: a program's own `MEMORY` may count kilobytes. */
-const countsBytes = /(^mem_limit|^shm_size|(limits|requests)\.memory|(?<![a-z])bytes)$/i;
+const countsBytes = /(^mem(swap)?_limit|^shm_size|(limits|requests)\.memory|(?<![a-z])bytes)$/i;
 
 export function withByteUnits(field: ChangedField): ChangedField {
   const sized = (value: string | null) =>
@@ -44,4 +44,22 @@ export function withByteUnits(field: ChangedField): ChangedField {
   const [before, after] = [sized(field.before), sized(field.after)];
   // Rounding must not hide the change.
   return countsBytes.test(field.path) && before !== after ? { ...field, before, after } : field;
+}
+
+/** A finding without the name of its subject, its time and its source. */
+export function coreOf(line: Statement): Statement {
+  const inner =
+    line.code === 'about' || line.code === 'condition-cause'
+      ? line.values.why
+      : line.code === 'as-of'
+        ? line.values.text
+        : line.code === 'hearsay' && line.values.what;
+  return isStatement(inner) ? coreOf(inner) : line;
+}
+
+/** Leaves out each line that says the same as an earlier one, or as one that the reader has seen already. */
+export function distinctLines(lines: readonly Statement[], seen: readonly Statement[] = []): Statement[] {
+  const keyOf = (line: Statement) => JSON.stringify(inPlainWords(coreOf(line)));
+  const keys = new Set(seen.map(keyOf));
+  return lines.filter((line) => !keys.has(keyOf(line)) && keys.add(keyOf(line)));
 }

@@ -1,3 +1,4 @@
+import { isMetricsRelay } from '../../../model/cluster/entity-alias.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { Inventory } from '../../../model/inventory.ts';
@@ -53,20 +54,61 @@ export function describeSli({ unit, counts, source, isTrusted, reason }: SliStat
   return templated(source === 'access-log' ? phrase('{0} (access log)') : phrase('{0} (unverified)'), work);
 }
 
-const titles: Readonly<Record<string, string>> = {
-  stalled: phrase('Work stalls at {0}'),
-  late: phrase('Work is late at {0}'),
-  'catching-up': phrase('Work is late at {0}, and catching up'),
+type Harm = 'failing' | 'stalled' | 'late' | 'catching-up';
+
+/** A probe stands for the requests that it imitates. */
+const titles: Readonly<Record<'requests' | 'jobs', Record<Harm, string>>> = {
+  requests: {
+    failing: phrase('Requests fail at {0}'),
+    stalled: phrase('Requests stall at {0}'),
+    late: phrase('Requests are late at {0}'),
+    'catching-up': phrase('Requests are late at {0}, and catching up'),
+  },
+  jobs: {
+    failing: phrase('Jobs fail at {0}'),
+    stalled: phrase('Jobs stall at {0}'),
+    late: phrase('Jobs are late at {0}'),
+    'catching-up': phrase('Jobs are late at {0}, and catching up'),
+  },
 };
+
+const harmOf = ({ reason }: SliStatus): Harm =>
+  reason === 'stalled' || reason === 'late' || reason === 'catching-up' ? reason : 'failing';
+
+const titleOf = (sli: SliStatus): Statement =>
+  templated(titles[sli.unit === 'jobs' ? 'jobs' : 'requests'][harmOf(sli)], sli.workloadId);
 
 export function workImpacts(applications: readonly ApplicationWork[]) {
   return applications
     .flatMap(({ slis }) => leadingSlis(slis.filter(({ state }) => state === 'bad')))
-    .map((sli) => ({
-      sli,
-      title: templated(titles[sli.reason ?? ''] ?? phrase('Work fails at {0}'), sli.workloadId),
-      detail: describeSli(sli),
-    }));
+    .map((sli) => ({ sli, title: titleOf(sli), detail: describeSli(sli) }));
+}
+
+const failedOfAll = {
+  requests: phrase('{0} of {1} requests to {2} fail'),
+  jobs: phrase('{0} of {1} jobs of {2} fail'),
+  probes: phrase('{0} of {1} test requests to {2} fail'),
+};
+
+/** A bad SLI in one sentence, such as `21 of 42 requests to web fail`. */
+export function describeBadWork(sli: SliStatus): Statement {
+  const { unit, counts, workloadId, isTrusted, source } = sli;
+  const [bad, total] = [Math.round(counts.bad), Math.round(totalWork(counts))];
+  if (harmOf(sli) === 'stalled' && total === 0)
+    return templated(
+      isMetricsRelay(workloadId)
+        ? phrase('no work is getting done, as counted by {0}')
+        : unit === 'jobs'
+          ? phrase('no jobs are getting done at {0}')
+          : phrase('no requests are getting done at {0}'),
+      workloadId,
+    );
+  // Late work still ends well, so its counts would seem to contradict the title.
+  if (bad === 0 && harmOf(sli) !== 'stalled') return titleOf(sli);
+  if (harmOf(sli) !== 'failing') return statement('about', { what: titleOf(sli), why: describeSli(sli) });
+  const failed = templated(failedOfAll[unit], bad, total, workloadId);
+  if (isTrusted) return failed;
+  return templated(source === 'access-log' ? phrase('{0} (access log)') : phrase('{0} (unverified)'), failed);
 }
 
 /** What can be said of an incident's impact if none is found. Only counted good work shows that there is none. */

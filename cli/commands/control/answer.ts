@@ -1,11 +1,12 @@
 import type { Config } from '../../../config/config.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import { t, term } from '../../../model/messages/language.ts';
-import { approvalCardLines, cardCommandLines } from '../../../views/approval-card/text.ts';
+import { approvalCardLines, cardCommandLines, foldedLines } from '../../../views/approval-card/text.ts';
 import { approvalSubjectId, confirmsSubject } from '../../../views/approval-confirmation.ts';
 import type { ApprovalView } from '../../../views/approvals.ts';
 import type { DecisionView } from '../../../views/decision.ts';
 import { hanging } from '../../../views/plain-text.ts';
+import { incidentLinkLines } from '../../../views/web-link.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow, sendDaemonCommand } from '../../daemon-client.ts';
 import { isIncidentId, parsePlanIdArgument } from '../../ids.ts';
@@ -146,7 +147,7 @@ async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): P
   }
   if (risky && confirmed === null && io.ask === null) {
     // The hint hands out the plan's hash, so show the change that it stands for.
-    if (request.patchLines || !io.json) io.log(approvalRequestText(io, request));
+    if (request.patchLines || !io.json) io.log(approvalRequestText(io, request, options.all === true));
     throw usageError(
       '--confirm',
       t`this plan has ${term(request.risk)} risk`,
@@ -161,13 +162,13 @@ async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): P
     );
   }
   if (confirmed !== null || io.ask === null) return;
-  io.log(approvalRequestText(io, request));
+  io.log(approvalRequestText(io, request, options.all === true));
   const typed = await io.ask(t`Type ${subjectId} to approve, or anything else to cancel: `);
   if (typed !== request.id && !confirmsSubject(typed ?? '', subjectId))
     throw usageError('answer', t`not approved`, t`nothing was sent`);
 }
 
-function approvalRequestText(io: CliIo, request: ApprovalView): string {
+function approvalRequestText(io: CliIo, request: ApprovalView, showsAll = false): string {
   const { id, card, summary, does, patchLines = [], consequences = [], expiresAtMs, leftMs } = request;
   // A daemon of an earlier release serves no card.
   if (card === undefined) return [`${id}: ${summary}`, ...does, ...patchLines, ...consequences].join('\n');
@@ -177,7 +178,10 @@ function approvalRequestText(io: CliIo, request: ApprovalView): string {
       ? card.unverified.slice(0, 1).flatMap((line) => [...hanging('', line, textLayoutOf(io).width), ''])
       : []),
     ...approvalCardLines(card, textLayoutOf(io, expiresAtMs - leftMs)),
-    `  ${card.folded.summary}: homeostat why ${id} --all`,
+    ...incidentLinkLines(loadConfig(io).chatPageUrl, request.incidentId).map((line) => `  ${line}`),
+    ...(showsAll
+      ? foldedLines(card, textLayoutOf(io))
+      : [`  ${t`The other reasons and all checks: ${`homeostat why ${id} --all`}`}`]),
   ].join('\n');
 }
 

@@ -27,6 +27,7 @@ export const controlCommands: readonly CliCommandEntry[] = [
     summary: phrase('Approve the waiting plan of an incident or a decision'),
     options: [
       ['--plan <hash>', phrase('hash of the plan that you reviewed; at least its first 6 characters')],
+      ['--all', phrase('also list the other reasons for asking, the passed checks and the hashes')],
       ['--confirm <id>', phrase('repeat the id to skip the confirmation prompt')],
       ['--reason <text>', phrase('recorded with the answer')],
     ],

@@ -21,7 +21,10 @@ export const incidentCommands: readonly CliCommandEntry[] = [
     name: 'incident show',
     args: '<id>',
     summary: phrase('Show one incident: causes with evidence, decisions, timeline'),
-    options: [...watchOptions],
+    options: [
+      ['--all', phrase('show the diagnosis and the timeline also while a repair waits for approval')],
+      ...watchOptions,
+    ],
     example: 'homeostat incident show 42',
     load: async () => (await import('./incident.ts')).showIncident,
   },

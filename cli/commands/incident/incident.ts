@@ -3,6 +3,7 @@ import { confidenceLevelText } from '../../../model/incidents/confidence-level.t
 import { phrase, t, term } from '../../../model/messages/language.ts';
 import { dateTimeText, durationText, formatTimeOfDay } from '../../../model/text.ts';
 import { abnormalSeriesText } from '../../../views/abnormal-series.ts';
+import { sparkline } from '../../../views/approval-card/text.ts';
 import { briefingLines } from '../../../views/briefing-text.ts';
 import { incidentProbabilityLines } from '../../../views/feedback.ts';
 import {
@@ -23,10 +24,12 @@ import { investigationLines, ownerReadAccess, withInvestigation } from '../../..
 import { newLogLineText } from '../../../views/new-log-lines.ts';
 import { pagingWarnings } from '../../../views/notifications.ts';
 import { optionText } from '../../../views/options.ts';
-import { columnLines, hanging } from '../../../views/plain-text.ts';
+import { columnLines, hanging, padToWidth } from '../../../views/plain-text.ts';
 import { proposalLines } from '../../../views/proposal.ts';
 import { withSituation } from '../../../views/situation/situation.ts';
+import { idCells } from '../../../views/situation/text.ts';
 import type { NextStep } from '../../../views/situation/types.ts';
+import { incidentLinkLines } from '../../../views/web-link.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseIncidentIdArgument } from '../../ids.ts';
 import {
@@ -91,7 +94,7 @@ function causeText({ causes: [cause] }: IncidentSummary): string {
   return cause === undefined ? '-' : `${term(cause.kind)} ${cause.entity}`;
 }
 
-export async function showIncident(io: CliIo, args: readonly string[]): Promise<number> {
+export async function showIncident(io: CliIo, args: readonly string[], options: CliOptions = {}): Promise<number> {
   const id = parseIncidentIdArgument(args[0]!);
   const config = loadConfig(io);
   let isStored = false;
@@ -106,13 +109,44 @@ export async function showIncident(io: CliIo, args: readonly string[]): Promise<
     const found = await withLocalInvestigator(io, config, (local) => local.investigationOf(id, ownerReadAccess));
     view = withInvestigation(view, () => found);
   }
-  printResult(io, view, () => incidentText(view, textLayoutOf(io).width));
+  printResult(io, view, () =>
+    incidentText(view, textLayoutOf(io).width, { showsAll: options.all === true, pageUrl: config.chatPageUrl }),
+  );
   return exitCodes.done;
 }
 
-export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINITY): string {
-  const { incident, diagnosis, situation, briefing } = view;
-  const notesOf = (step: NextStep) => proposalLines(view.decisions.find(({ id }) => id === step.id)?.proposal);
+/** The summary of an open incident with its next steps. A daemon of an earlier release serves only the briefing. */
+function summaryLines({ briefing, faultSummary, decisions }: IncidentView, width: number): string[] {
+  if (briefing === undefined) return [];
+  const notesOf = (step: NextStep) => proposalLines(decisions.find(({ id }) => id === step.id)?.proposal);
+  const layout = { width, blocksMax: 1, notesOf };
+  if (faultSummary === undefined) return briefingLines(briefing, layout);
+  const { steps, chart } = briefing;
+  const stepCommands = steps.flatMap(({ commands }) => commands.map(({ cli }) => cli));
+  const explained = faultSummary.rows.flatMap(({ key, label, lines }) => {
+    const margin = (index: number) => padToWidth(`${index === 0 ? label : ''} `, idCells);
+    if (key === 'next') return [];
+    return [
+      ...lines.flatMap((line, index) => hanging(margin(index), line.trim(), width)),
+      ...(key === 'impact' && chart ? hanging(margin(1), sparkline(chart), width) : []),
+    ];
+  });
+  // A step that is a finding's own fix states that advice itself.
+  const advice = (faultSummary.rows.find(({ key }) => key === 'next')?.lines ?? [])
+    .map((line) => line.trim())
+    .filter((line) => !stepCommands.includes(line) && !steps.some(({ title }) => line.endsWith(title)))
+    .map((text) => ({ kind: /^(homeostat|kubectl|helm|docker) /.test(text) ? 'command' : 'text', text }) as const);
+  const rows = [{ key: 'next', label: t`To do`, lines: advice } as const];
+  return [...explained, ...briefingLines({ ...briefing, rows, chart: null }, layout)];
+}
+
+/** While a repair waits for approval, the summary is all that the reader needs, and the rest takes `showsAll`. */
+export function incidentText(
+  view: IncidentView,
+  width = Number.POSITIVE_INFINITY,
+  { showsAll = true, pageUrl }: { readonly showsAll?: boolean; readonly pageUrl?: string | undefined } = {},
+): string {
+  const { incident, diagnosis, situation, briefing, faultSummary } = view;
   const end =
     incident.resolvedAtMs === null ? term(incident.state) : t`resolved ${dateTimeText(incident.resolvedAtMs)}`;
   const wrap = (lines: readonly string[]) =>
@@ -120,11 +154,21 @@ export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINIT
       const [margin] = /^ *([-+] )?/.exec(line)!;
       return hanging(margin, line.slice(margin.length), width);
     });
-  return [
+  const head = [
     t`${incident.id}  severity ${incident.severity}  ${appendIncidentResolution(end, incident)}`,
     ...wrap([view.headline ?? incident.title]),
     '',
-    ...(briefing ? [...briefingLines(briefing, { width, blocksMax: 1, notesOf }), '', t`DIAGNOSIS`] : []),
+    ...summaryLines(view, width),
+    ...incidentLinkLines(pageUrl, incident.id),
+  ];
+  const investigation = view.investigation ? ['', ...investigationLines(view.investigation, width)] : [];
+  if (!showsAll && briefing?.steps.some(({ id, state }) => state === 'approval' && id === faultSummary?.decisionId)) {
+    const more = t`The diagnosis and the timeline: ${`homeostat incident show ${incident.id} --all`}`;
+    return [...head, ...wrap(pagingWarnings(view)), ...investigation, ...wrap(trialLines(view)), '', more].join('\n');
+  }
+  return [
+    ...head,
+    ...(briefing ? ['', t`DIAGNOSIS`] : []),
     ...diagnosisConditions(diagnosis).flatMap((condition) => [...conditionLines(condition), '']),
     ...wrap([
       ...causeLines(view),
@@ -133,7 +177,7 @@ export function incidentText(view: IncidentView, width = Number.POSITIVE_INFINIT
       ...pagingWarnings(view),
     ]),
     ...quotedLines(view, width),
-    ...(view.investigation ? ['', ...investigationLines(view.investigation, width)] : []),
+    ...investigation,
     ...blockedLines(view),
     ...wrap(optionLines(view)),
     ...wrap(backgroundLines(view)),

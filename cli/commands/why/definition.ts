@@ -7,7 +7,10 @@ export const whyCommands: readonly CliCommandEntry[] = [
     alias: 'why',
     args: '<id>',
     summary: phrase('Explain the plan of an incident or a decision: evidence, verdict and outcome'),
-    options: [['--all', phrase('also list the passed checks, the conditions and the hashes')], ...watchOptions],
+    options: [
+      ['--all', phrase('also list the other reasons for asking, the passed checks and the hashes')],
+      ...watchOptions,
+    ],
     example: 'homeostat why INC-0042',
     load: async () => (await import('./why.ts')).explainDecisionCommand,
   },

@@ -16,6 +16,7 @@ import { hanging } from '../../../views/plain-text.ts';
 import { proposalModelAndReasonLines } from '../../../views/proposal.ts';
 import { outcomeText, rehearsalText } from '../../../views/record-line.ts';
 import type { TextLayout } from '../../../views/situation/text.ts';
+import { incidentLinkLines } from '../../../views/web-link.ts';
 import { loadConfig } from '../../config-file.ts';
 import { isIncidentId, parsePlanIdArgument } from '../../ids.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';
@@ -38,26 +39,56 @@ export async function explainDecisionCommand(io: CliIo, args: readonly string[],
     throw error;
   });
   // Until an incident has a plan, its own screen says what is known.
-  if (view === null) return (await import('../incident/incident.ts')).showIncident(io, [id]);
+  if (view === null) return (await import('../incident/incident.ts')).showIncident(io, [id], options);
   const layout = textLayoutOf(io);
-  printResult(io, view, () =>
-    [whyText(view, layout), ...(options.all === true && view.card ? ['', ...foldedLines(view.card, layout)] : [])].join(
-      '\n',
-    ),
-  );
+  const link = incidentLinkLines(loadConfig(io).chatPageUrl, view.plan.incidentId);
+  printResult(io, view, () => whyText(view, layout, options.all === true, link));
   return exitCodes.done;
 }
 
-/** A plan that a person can still decide on leads with its card. */
-function whyText(view: DecisionView, layout: TextLayout): string {
+/** A plan that a person can still decide on leads with its card. If it only waits for approval, the rest needs `--all`. */
+function whyText(view: DecisionView, layout: TextLayout, showsAll: boolean, link: readonly string[]): string {
   const { card } = view;
-  if (!card || (card.expiresAtMs === null && card.blocks.length === 0)) return decisionText(view, layout.width);
-  return [
-    ...approvalCardLines(card, layout),
-    ...cardCommandLines(card),
-    '',
-    decisionText({ ...view, patchLines: [] }, layout.width, [t`undo`, t`gains`, t`impact`]),
-  ].join('\n');
+  if (!card) return decisionText(view, layout.width);
+  const { notes = [], passedChecks } = card.folded;
+  if (card.expiresAtMs === null && card.blocks.length === 0) {
+    const text = decisionText(view, layout.width);
+    const folded = { ...card.folded, notes: [] };
+    return showsAll ? [text, '', ...foldedLines({ ...card, folded }, layout)].join('\n') : text;
+  }
+  const head = [...approvalCardLines(card, layout), ...cardCommandLines(card), ...link.map((line) => `  ${line}`)];
+  const isAsking = card.blocks.length === 0 && view.verdict?.effect !== 'auto';
+  if (isAsking && !showsAll) {
+    const reason = card.unverified.flatMap((line) => hanging('  ', line, layout.width));
+    return [...head, ...reason, `  ${t`The other reasons and all checks: ${`homeostat why ${view.id} --all`}`}`].join(
+      '\n',
+    );
+  }
+  // The card and its notes hold every reason for asking, so the verdict's own list would repeat them.
+  const verdict = isAsking ? null : view.verdict;
+  const isRehearsed = (view.currentRehearsal ?? view.plan).rehearsal.status === 'rehearsed';
+  const shown = [
+    t`undo`,
+    t`gains`,
+    t`impact`,
+    ...(isAsking ? [t`verdict`, t`cause`, ...(isRehearsed ? [] : [t`twin`])] : []),
+  ];
+  const details = decisionText({ ...view, verdict, patchLines: [] }, layout.width, shown);
+  const unsaid = passedChecks.filter(({ why }) => !card.rows.some(({ lines }) => lines.includes(why)));
+  const folded = { ...card.folded, notes: isAsking ? notes : [], passedChecks: unsaid };
+  const proof = isAsking && view.verdict ? provenLines(view.verdict, layout.width) : [];
+  return [...head, '', details, ...proof, ...(showsAll ? ['', ...foldedLines({ ...card, folded }, layout)] : [])].join(
+    '\n',
+  );
+}
+
+/** The conditions of the proof that hold, and what would let the plan run without approval. */
+function provenLines(verdict: NonNullable<DecisionView['verdict']>, width: number): string[] {
+  const lines = [
+    ...evidenceLines(verdict).filter(([label]) => label !== `  ${t`unmet`}`),
+    ...verdict.wouldBeAutoIf.map((text) => [t`  runs if`, text] as const),
+  ];
+  return lines.flatMap(([label, text]) => hanging(`  ${padToWidth(label, 10)} `, text, width));
 }
 
 /** Formats a decision from its cause to its outcome, one labelled line per fact, except for the labels in `shown`. */

@@ -1,6 +1,7 @@
 import { explainDecisionBlocks, explainIncidentBlocks } from '../../../agent/knowledge/blocked-by.ts';
 import type { Decision } from '../../../agent/knowledge/knowledge.ts';
 import { owningTeamOf } from '../../../agent/monitor/domains.ts';
+import { isSameRelease } from '../../../model/changes/versions.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { formatOperatorId } from '../../../model/messages/en/format.ts';
 import { t, term } from '../../../model/messages/language.ts';
@@ -175,7 +176,9 @@ export function answerChanges(query: RecordQuery): DirectAnswer {
       const isFreeText = typeof what === 'string' || what.code === 'quoted';
       const names = (name: string) => (isFreeText ? renderStatement(what) : Object.values(what.values)).includes(name);
       const author = by ? !names(by) && t`by ${by}` : /\bwho|누[가구]/.test(text) && t`author not recorded`;
-      const more = [to && `${from ?? '?'} -> ${to}`, author, trust && t`unverified`].filter(Boolean);
+      const more = [to && !isSameRelease(from, to) && `${from ?? '?'} -> ${to}`, author, trust && t`unverified`].filter(
+        Boolean,
+      );
       return {
         atMs,
         id: `change:${entityKey(entity)}`,

@@ -6,8 +6,8 @@ export const autonomyTexts = {
   '{0} has never run': '{0}은(는) 실행된 적이 없습니다',
   '{0} is down, and nobody is known to have stopped it': '{0}이(가) 중단되었고, 중지한 사람은 알려져 있지 않습니다',
   '{0} exited with code {1}': '{0}이(가) 코드 {1}(으)로 종료되었습니다',
-  'no person or unfinished plan has stopped or changed {0}':
-    '사람이나 미완료 계획이 {0}을(를) 중지하거나 변경하지 않았습니다',
+  'the journal holds no recent change or unfinished plan for {0}':
+    '저널에 {0}에 대한 최근 변경이나 끝나지 않은 계획이 없습니다',
   '{0} has stopped or changed {1}': '{0}이(가) {1}을(를) 중지하거나 변경했습니다',
   'nothing is known of its target': '대상에 대해 알려진 것이 없습니다',
   '{0} has passed its health check since its start': '{0}은(는) 시작 후 상태 검사를 통과한 적이 있습니다',

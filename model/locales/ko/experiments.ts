@@ -19,10 +19,10 @@ export const experimentTexts = {
   'the undo had reached only one replica; check that all run the same version':
     '레플리카 하나만 되돌린 상태였습니다. 모두 같은 버전인지 확인하세요',
   'it cost about {0} more failures in {1} s ({2})': '{1}초 동안 실패가 약 {0}건 늘었습니다({2})',
-  'one replica of {0} goes first, if its work or readiness can be compared; the agent returns if it does worse':
-    '처리 결과나 준비 상태를 비교할 수 있으면 {0}의 레플리카 하나에 먼저 적용하고, 더 나빠지면 원래대로 돌립니다',
-  'the result is compared with the last minute; the agent returns if it is worse':
-    '결과를 직전 1분과 비교하고, 더 나빠지면 원래대로 돌립니다',
+  'one replica of {0} goes first, if its work or readiness can be compared; if it does worse than the others, the agent restores the present state':
+    '작업이나 준비 상태를 비교할 수 있으면 {0}의 레플리카 하나에 먼저 적용합니다. 다른 레플리카보다 나쁘면 에이전트가 현재 상태로 복원합니다',
+  'if more work fails afterwards than in the minute before, the agent restores the present state':
+    '이후 실패하는 작업이 직전 1분보다 많으면 에이전트가 현재 상태로 복원합니다',
   '{0} has tried going back, and did not find it better': '{0}에서 되돌려 보았으나 나아지지 않았습니다',
   '{0}; waived, because it ends an experiment that has begun': '{0}; 이미 시작한 실험을 끝내는 것이므로 면제됩니다',
   'going back was tried, and not found better': '되돌려 보았으나 나아지지 않음',

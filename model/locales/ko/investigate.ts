@@ -1,5 +1,4 @@
 export const investigateTexts: Readonly<Record<string, string>> = {
-  '{0} awaits approval. {1}': '{0} 승인 대기 중. {1}',
   'The investigation of {0} has ended': '{0} 조사가 끝났습니다',
   'A repair for {0} awaits approval': '{0}의 복구안이 승인을 기다립니다',
   'The repair for {0} expired without an answer': '{0}의 복구안이 응답 없이 만료되었습니다',

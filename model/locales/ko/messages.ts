@@ -76,7 +76,7 @@ export const statementTexts = {
   'of {0} partitions, {1} are offline, {2} reject writes, {3} are under-replicated':
     '파티션 {0}개 중 오프라인 {1}개, 쓰기 불가 {2}개, 복제본 부족 {3}개',
   'leadership was lost {0} times in {1}, normally never': '{1} 동안 리더를 {0}회 잃음, 평소에는 없음',
-  'a new version was deployed': '새 버전 배포',
+  'a new version or setting was deployed': '새 버전 또는 설정 배포',
   'its configuration was changed': '설정 변경',
   'it was scaled': '규모 조정',
   'it was cordoned': '배치 차단',
@@ -97,8 +97,6 @@ export const statementTexts = {
   ', usual {0}': ', 평소 {0}',
   '{0}{1} a second over {2}': '{2} 동안 초당 {0}{1}',
   'backlog of {0} messages{1}; {2}': '메시지 {0}건 대기{1}; {2}',
-  '{0} lines of {1} new log templates, {2} of them errors': '새 유형 {1}종의 로그 {0}줄, 그중 오류 {2}줄',
-  '{0}, in {1}; {2}; {3}': '{1} 동안 {0}; {2}; {3}',
   '{0} log lines with a suspected prompt injection, in {1}; {2}; {3}':
     '{1} 동안 프롬프트 인젝션이 의심되는 로그 {0}줄; {2}; {3}',
   'no inventory from {0} for {1}': '{1} 동안 {0}에서 상태를 받지 못함',
@@ -650,7 +648,8 @@ export const statementTexts = {
   '{0} is not among the resources that the plan affects': '계획의 범위에 {0} 없음',
   'unchanged since the plan was made': '계획 당시와 같음',
   '{0} targets; the limit is {1}': '대상 {0}개, 최대 {1}개',
-  '{0} of a workload; the limit is {1}': '워크로드의 {0}, 최대 {1}',
+  'it interrupts {0} of the replicas of a workload at once; the limit is {1}':
+    '워크로드 레플리카의 {0}을(를) 한 번에 중단합니다. 한도는 {1}입니다',
   '{0}: {1} healthy would remain; the minimum is {2} of {3}': '{0}: 정상 {1}개 남음, {3}개 중 최소 {2}개 필요',
   'disrupts no healthy member': '정상 멤버에 영향 없음',
   '{0}: {1} of {2} would stay in sync; the minimum is {3}': '{0}: {2}개 중 {1}개 동기화 유지, 최소 {3}개',
@@ -713,8 +712,8 @@ export const statementTexts = {
     '조회한 텔레메트리가 근거로 필요하지만, 이를 허용하는 규칙에 `evidence: queried`가 없음',
   'its rule accepts queried telemetry': '규칙이 조회한 텔레메트리를 근거로 인정함',
   'the trust level of its evidence has changed': '근거의 신뢰 수준이 바뀜',
-  'it needs pushed telemetry or log text, which can be forged':
-    '위조될 수 있는 푸시 텔레메트리나 로그 텍스트가 근거로 필요함',
+  'it relies on log text or pushed telemetry, on which the agent never acts alone':
+    '로그 텍스트나 푸시된 텔레메트리에 의존하며, 에이전트는 이것만으로는 단독 조치하지 않습니다',
   'it costs no SLO time': 'SLO 손실 없음',
   'no data becomes unavailable': '데이터 접근 중단 없음',
   'data is unavailable for {0}': '{0} 동안 데이터 접근 중단',
@@ -1092,7 +1091,8 @@ export const statementTexts = {
   'the twin failed: {0}': '트윈 오류: {0}',
   '{0} is not in the twin': '트윈에 {0} 없음',
   'too little data on the load of queue {0}': '{0} 큐의 부하 정보 부족',
-  'no SLO covers the age or depth of a queue': '큐의 대기 시간이나 길이에 대한 SLO가 없음',
+  'the twin can only simulate queues that have an SLO, and there is none':
+    '트윈은 SLO가 있는 큐만 시뮬레이션할 수 있는데, 그런 큐가 없습니다',
   'it affects more data and jobs than the twin can simulate in time': '데이터와 작업이 많아 트윈이 제때 계산할 수 없음',
   'too little history to back-test the twin': '트윈을 검증할 이력이 부족함',
   'in a back-test over {0} min, the twin was off by {1} s on the wait time of queue {2}; the limit is {3} s':

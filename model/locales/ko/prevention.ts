@@ -5,7 +5,6 @@ export const preventionTexts: Readonly<Record<string, string>> = {
     '{0}의 두 번째 레플리카는 예약된 작업을 중복 실행합니다. 여러 개를 실행할 수 있다면 {1} 레이블을 붙이세요',
   '{0} holds data, which a second replica would share or lack; if it can run several, label it {1}':
     '{0}에는 데이터가 있어 두 번째 레플리카가 이를 함께 쓰거나 데이터 없이 실행됩니다. 여러 개를 실행할 수 있다면 {1} 레이블을 붙이세요',
-  '{0} will run by itself when it is due: {1}': '{0}은(는) 실행 시점이 되면 자동으로 실행됩니다: {1}',
   'it runs as late as is safe, because the growth may still level off':
     '증가가 멈출 수도 있으므로 안전한 범위에서 최대한 늦게 실행합니다',
   '{0} is not known to tolerate a second replica; declare that with the label {1} or `limits.allowSurge: [{0}]`':

@@ -1,5 +1,4 @@
 export const situationTexts = {
-  'also list the passed checks, the conditions and the hashes': '통과한 검사, 조건, 해시도 표시',
   'Conditions (CEL)': '조건 (CEL)',
   'Plan hash: {0}': '계획 해시: {0}',
   'Shed the load on *': '* 부하 차단',
@@ -36,7 +35,6 @@ export const situationTexts = {
   'The policy file was rejected: {0}': '정책 파일이 거부되었습니다: {0}',
   'The state of the cluster is not known': '클러스터 상태를 알 수 없습니다',
   'The state of {0} cannot be read': '{0} 상태 조회 불가',
-  Waiting: '대기 비용',
   'about {0} of SLO loss in the next {1}': '앞으로 {1} 중 약 {0} SLO 위반',
   'about {0} of downtime in the next {1}': '앞으로 {1} 중 약 {0} 중단',
   'an attempt without a diagnosis': '진단 없이 시도하는 완화 조치',

@@ -98,8 +98,6 @@ export const webTexts = {
   'severity {0}': '심각도 {0}',
   '{0} is on it.': '{0} 님이 대응 중입니다.',
   '{0} was paged at {1}.': '{1}에 {0} 호출.',
-  'The approval request expires at {0}, and this plan does not run.':
-    '{0}에 요청이 만료되고, 이 계획은 실행하지 않습니다.',
   'Risk: {0}.': '위험도: {0}.',
   'Your answer applies only to plan {0} of {1}. If the plan or a check changes, it is withdrawn.':
     '이 응답은 {1}의 계획 {0}에만 적용됩니다. 계획이나 점검 결과가 바뀌면 철회됩니다.',

@@ -94,7 +94,7 @@ export const analysisMessages = {
     t`leadership was lost ${times} times in ${formatRoundedDuration(overMs)}, normally never`,
 
   // Changes; `text` holds the user names that the engine reports
-  deployed: () => t`a new version was deployed`,
+  deployed: () => t`a new version or setting was deployed`,
   configured: () => t`its configuration was changed`,
   scaled: () => t`it was scaled`,
   cordoned: () => t`it was cordoned`,
@@ -151,9 +151,10 @@ export const analysisMessages = {
 
   // Log anomalies
   'log-lines-new': (found: AnomalousLogLines & { kinds: number; some: readonly number[]; errors: number }) => {
-    const { lines, kinds, errors, overMs } = found;
-    const what = t`${lines} lines of ${kinds} new log templates, ${errors} of them errors`;
-    return t`${what}, in ${formatRoundedDuration(overMs)}; ${formatBaselineLines(found)}; ${formatPeerLines(found)}`;
+    const { lines, errors, overMs, peers } = found;
+    const what = t`it logged ${lines} lines of a kind not seen before in ${formatRoundedDuration(overMs)}`;
+    const counted = errors === 0 ? what : t`${what}, ${errors} of them errors`;
+    return [counted, formatBaselineLines(found), ...(peers ? [formatPeerLines(found)] : [])].join('; ');
   },
   'log-lines-to-reader': (found: AnomalousLogLines) =>
     t`${found.lines} log lines with a suspected prompt injection, in ${formatRoundedDuration(found.overMs)}; ${formatBaselineLines(found)}; ${formatPeerLines(found)}`,

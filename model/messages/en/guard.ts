@@ -123,7 +123,7 @@ const targets = {
 const blastRadius = {
   'targets-at-once': ({ targets, max }: { targets: number; max: number }) => t`${targets} targets; the limit is ${max}`,
   'capacity-at-once': ({ ratio, maxRatio }: { ratio: number; maxRatio: number }) =>
-    t`${formatRatio(ratio)} of a workload; the limit is ${formatRatio(maxRatio)}`,
+    t`it interrupts ${formatRatio(ratio)} of the replicas of a workload at once; the limit is ${formatRatio(maxRatio)}`,
   'healthy-remain': (it: { workload: string; remaining: number; min: number; desired: number }) =>
     t`${it.workload}: ${it.remaining} healthy would remain; the minimum is ${it.min} of ${it.desired}`,
   'takes-no-healthy-member': () => t`disrupts no healthy member`,
@@ -209,11 +209,20 @@ const operatorActivity = {
     person,
     did,
     target,
+    settings,
   }: {
     person: string | null;
     did: keyof typeof manualChanges;
     target: string;
-  }) => manualChanges[did](person ?? t`a person`, target),
+    /** Set for a deploy that kept the image's name: the settings that it changed, as far as they are known. */
+    settings?: readonly string[];
+  }) => {
+    const who = person ?? t`a person`;
+    if (settings === undefined) return manualChanges[did](who, target);
+    return settings.length === 0
+      ? t`${who} redeployed ${target}`
+      : t`${who} changed ${settings.join(', ')} of ${target}`;
+  },
   'left-to-person': ({ change, agoMs, untilMs }: { change: string; agoMs: number; untilMs: number }) =>
     t`${change} ${durationText(agoMs)} ago; left alone until ${formatTimeOfDay(untilMs)}`,
   'nobody-changes-it': () => t`no operator is changing the affected resources`,
@@ -236,7 +245,7 @@ const trust = {
   'only-queried': () => t`it needs queried telemetry, and no rule that grants it has \`evidence: queried\``,
   'queried-accepted': () => t`its rule accepts queried telemetry`,
   'trust-changed': () => t`the trust level of its evidence has changed`,
-  'only-pushed': () => t`it needs pushed telemetry or log text, which can be forged`,
+  'only-pushed': () => t`it relies on log text or pushed telemetry, on which the agent never acts alone`,
   'not-rehearsed': ({ status }: { status: 'none' | 'cannot-rehearse' }) => term(status),
   'no-slo-at-stake': () => t`it costs no SLO time`,
   'data-rehearsed': ({ awayMs }: { awayMs: number }) =>

@@ -1,6 +1,6 @@
 import type { ReasonCode } from '../../plans/reason-codes.ts';
 import { shellQuote } from '../../strings/shell-quote.ts';
-import { durationText, formatDateTimeWithZone, formatPropertyOfEntity } from '../../text.ts';
+import { durationText, formatDateTimeWithZone, formatPropertyOfEntity, formatTimeWithZone } from '../../text.ts';
 import { phrase, t, term, translated } from '../language.ts';
 
 /** What an operator can do about each refusal. Codes that are not listed need another plan. */
@@ -61,6 +61,21 @@ export const pagingMessages = {
   'merge-it': ({ url }: { url: string }) =>
     t`The target is managed in a repository. Merge or close ${url}; the agent verifies the change once it is deployed.`,
   'not-merged': ({ url }: { url: string }) => t`${url} was closed, or was not deployed within a day`,
+  since: ({ what, sinceMs, forMs }: { what: string; sinceMs: number; forMs: number | null }) => {
+    const time = formatTimeWithZone(sinceMs);
+    return forMs === null || forMs < 1_000
+      ? t`${what} (since ${time})`
+      : t`${what} (for ${durationText(forMs)}, since ${time})`;
+  },
+  /** One step of a plan in words. `*` in the template stands for the targets. */
+  'action-title': (it: { template: string; targets: string; detail: string; isFirst: boolean }) => {
+    const words = translated(it.template);
+    return (
+      (it.isFirst ? words : words.charAt(0).toLowerCase() + words.slice(1)).replace('*', () => it.targets) + it.detail
+    );
+  },
+  'in-turn': ({ all }: { all: readonly string[] }) => all.join(t`, then `),
+  listed: ({ all }: { all: readonly string[] }) => all.join(', '),
   'agent-is-on-it': () => t`The agent is on it.`,
   'resolved-without-page': ({ incident, title, afterMs }: { incident: string; title: string; afterMs: number }) =>
     t`No action needed: SEV1 ${incident} was resolved after ${durationText(afterMs)} without a page: ${title}`,

@@ -6,7 +6,7 @@ import { objectStatement } from '../../../model/conditions/condition-lines.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { RankedCause } from '../../../model/incident.ts';
 import type { Instance, Inventory, Veto } from '../../../model/inventory.ts';
-import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
+import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';
 import { statementsIn } from '../../fixtures/statements-in.ts';
 import { testCluster, testInstance } from '../guard/fixture.ts';
 
@@ -74,16 +74,15 @@ test("a page gives its cause's own evidence, and the log of the instance that is
   };
   const page = (more: Partial<RankedCause>, inventory: Inventory | null = testCluster({ instances })) =>
     describeCauseForPage({ ...cause, ...more }, { logs, inventory });
-  const known = [templated('Diagnosis: {0}', statement('known-cause', { cause: 'instance-crash', of: 'worker' }))];
   const log = [statement('wrote-last', { instance: 'worker-2' }), verbatimStatement('> worker-2')];
-  expect(page({})).toEqual([...known, ...log]);
-  expect(page({ entity: { kind: 'instance', id: 'worker-2' } }).slice(1)).toEqual(log);
+  expect(page({})).toEqual(log);
+  expect(page({ entity: { kind: 'instance', id: 'worker-2' } })).toEqual(log);
   for (const entity of [
     { kind: 'instance', id: 'quiet' },
     { kind: 'queue', id: 'worker' },
   ] as const)
-    expect(page({ entity })).toHaveLength(1);
-  expect(describeCauseForPage(cause, { logs, inventory: null })).toEqual([known[0]]);
+    expect(page({ entity })).toEqual([]);
+  expect(describeCauseForPage(cause, { logs, inventory: null })).toEqual([]);
 
   const condition = {
     type: 'instance-crash',
@@ -92,7 +91,7 @@ test("a page gives its cause's own evidence, and the log of the instance that is
     reason: null,
     evidence: [why] as readonly Statement[],
   } as ReportedCondition;
-  expect(page({ condition }, null)).toEqual([...known, objectStatement(condition)]);
+  expect(page({ condition }, null)).toEqual([objectStatement(condition)]);
 });
 
 test('unready replicas share their node and version, but not an exit from which they have restarted', () => {
@@ -134,7 +133,5 @@ test.each<[EntityRef, Partial<Veto>, boolean]>([
     of: 'workload/worker',
     numbers: {},
   });
-  expect(
-    describeCauseForPage({ kind: 'instance-crash', entity }, { logs: new LogWindow(), inventory }).slice(1),
-  ).toEqual(isNamed ? [line] : []);
+  expect(describeCauseForPage({ entity }, { logs: new LogWindow(), inventory })).toEqual(isNamed ? [line] : []);
 });

@@ -15,6 +15,7 @@ import { noIncident } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { IncidentContext } from '../../../model/incidents/incident-context.ts';
 import type { Veto } from '../../../model/inventory.ts';
+import { renderForDisplay } from '../../../model/messages/render.ts';
 import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import { type AgentRecord, type ControlRecord, createControlRecord } from '../../../model/record.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -73,9 +74,8 @@ const denial = (code: ReasonCode, found = why): Verdict => ({
   effect: 'deny',
   checks: [failedCheck('limit', 'deny', code, found), failedCheck('other', 'deny', 'GUARD_MODE', why)],
 });
-const [show, ack] = ['incident show', 'ack'].map((verb) =>
-  statement('command', { command: `homeostat ${verb} ${incidentId}` }),
-);
+const show = templated('Details: {0}', `homeostat incident show ${incidentId}`);
+const ack = templated('To acknowledge this page: {0}', `homeostat ack ${incidentId}`);
 const restart = statement('action', { spec: sample.action.spec });
 
 /** On-call paging for a SEV2 incident that opened at 0, after these further records. */
@@ -112,23 +112,14 @@ function pagingAfter(...records: AgentRecord[]) {
 }
 
 const row = (label: string, why: object = {}) => ({ code: 'about', values: { what: templated(label), why } });
-const firstRows = ['Impact', 'Where', 'Changed', 'Evidence'].map((label) => row(label));
+const firstRows = ['Impact', 'Cause', 'Evidence', 'To do'].map((label) => row(label));
+const linesOf = (page: { text: readonly Statement[] } | undefined) => renderForDisplay(page?.text ?? []).join('\n');
 
 describe('an unattended incident', () => {
   test('pages after 50 s, with what blocks it and the next commands', () => {
     const { step, notes } = pagingAfter();
     expect(step(49_999).requests).toEqual([]);
-    const text = [
-      ...firstRows,
-      row(
-        'To do',
-        statement('nothing-is-done', { rule: 'playbooks', why: statement('reason-code', { code: 'PLAN_NONE' }) }),
-      ),
-      { code: 'freed-by-line', values: { freedBy: { code: 'freed-by' } } },
-      templated('Rule: {0}', 'playbooks'),
-      show,
-      ack,
-    ];
+    const text = [...firstRows, templated('The agent has no repair for this.'), show, ack];
     const title = statement('about', { what: incidentId, why: sample.incident.title });
     expect(notes(50_000)).toMatchObject([
       {
@@ -144,17 +135,13 @@ describe('an unattended incident', () => {
   });
 
   test.each([
-    ['plan-asks', sample.verdict],
-    ['plan-refused', denial('GUARD_WINDOW')],
-  ])('names its plan and its cause: %s', (code, verdict) => {
+    [sample.verdict, /about to start this repair, or to ask/],
+    [denial('GUARD_WINDOW'), /may not run this repair: .*\nTo unblock: .*\nRule: /],
+  ])('names its cause, its plan and what holds that up: case %#', (verdict, status) => {
     const [page] = pagingAfter(...planned(), verdict, sample.diagnosis).notes(50_000);
-    expect([page!.decisionId, page!.text[4]]).toMatchObject([
-      'D-1',
-      row('To do', { code, values: { decision: 'D-1', does: [restart] } }),
-    ]);
-    expect(page!.text).toContainEqual(
-      templated('Diagnosis: {0}', statement('known-cause', { cause: 'instance-crash', of: 'worker-3' })),
-    );
+    expect(page?.decisionId).toBe('D-1');
+    expect(linesOf(page)).toMatch(/Cause: worker-3 crashed.*Repair: Restart worker-3\n/s);
+    expect(linesOf(page)).toMatch(status);
   });
 
   test('names the nearest change while it is open', () => {
@@ -191,7 +178,7 @@ describe('an unattended incident', () => {
     const ended = pagingAfter(...planned(), sample.action, { ...sample.outcome, atMs: 30_000 });
     const handedBack = pagingAfter(control('overridden', { atMs: 30_000, person: { id: 'unix:oncall', via: 'cli' } }));
     for (const { pagesAt } of [ended, handedBack]) expect(pagesAt(79_999, 80_000)).toEqual([80_000]);
-    expect(ended.notes(80_000)[0]!.text[4]).toMatchObject(row('To do', { code: 'nothing-is-done' }));
+    expect(linesOf(ended.notes(80_000)[0])).toContain('Already tried: Restart worker-3');
   });
 
   const objection = (code: Veto['code']) =>
@@ -212,7 +199,7 @@ test('a confirmed login after password guessing pages at once, unless it is mute
     ({ ...sample.signal, condition: { type: 'login-after-guessing', ...more } }) as Signal;
   expect(pagingAfter(login(), incident({ signalIds: ['gone', sample.signal.id] })).notes(0)).toMatchObject([
     {
-      text: [...firstRows, row('To do', statement('agent-is-on-it')), show, ack],
+      text: [...firstRows, templated('The agent has not found a repair yet.'), show, ack],
       reason: { rule: 'security', code: 'INTRUSION_SUSPECTED' },
     },
   ]);
@@ -253,7 +240,15 @@ describe('a SEV1 that ends before anybody was paged', () => {
       atMs: 0,
     }));
     expect(notesAfter(...done, ended, call({ severity: 3 }))).toEqual([
-      { kind: 'notice', severity: 4, title, text: [restart, show], incidentId, decisionId: 'D-1', reason: null },
+      {
+        kind: 'notice',
+        severity: 4,
+        title,
+        text: [restart, statement('command', { command: `homeostat incident show ${incidentId}` })],
+        incidentId,
+        decisionId: 'D-1',
+        reason: null,
+      },
     ]);
     expect(notesAfter()).toHaveLength(1);
   });
@@ -319,7 +314,7 @@ describe('a page about an action', () => {
         ...note,
         ...more,
         title: statement('about', { what: incidentId, why: minor.title }),
-        text: [why],
+        text: expect.arrayContaining([why]),
         severity,
         rung: 1,
         to: [{ group: 'oncall' }],

@@ -6,10 +6,13 @@ import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
 import type { Action } from '../../../model/action.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
+import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import type { EntityRef } from '../../../model/entity.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
 import type { ClusterEvent, EventName } from '../../../model/observation.ts';
 import { createControlRecord } from '../../../model/record.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import { recordedChange } from '../recorded-change.ts';
 import { actionOn, noonMs, planFor, policyWith, testCluster } from './fixture.ts';
 
 const worker2: EntityRef = { kind: 'instance', id: 'worker-2' };
@@ -55,6 +58,19 @@ function agentThatDid(actions: readonly OwnAction[] = []) {
 type ChangeKind = Extract<Statement, { code: 'changed-by-person' }>['values']['did'];
 const changedBy = (person: string | null, did: ChangeKind, target: string) =>
   statement('changed-by-person', { person, did, target });
+
+test('a deploy that keeps the name of its image is described by the settings that it changed', () => {
+  const said = (recordedChanges: RecordedChange[]) => {
+    const monitor = createMonitor({ clusterId: 'test' });
+    monitor.inventory = { ...testCluster(), recordedChanges };
+    const attributes = { previous: 'app:1.0', version: 'app:1.0+27e8b72' };
+    ingestObservations(monitor, noonMs, [event('workload.deployed', { entity: worker, attributes })]);
+    const agent = { guard: createGuard(policyWith()), monitor, knowledge: createKnowledge() };
+    return detectManualChanges(agent, noonMs).map(({ why }) => renderStatement(why));
+  };
+  expect(said([recordedChange('worker', { atMs: noonMs - 2_000 })])).toEqual(['a person changed PORT of worker']);
+  expect(said([])).toEqual(['a person redeployed worker']);
+});
 
 describe('what counts as a manual change', () => {
   test.each<[EventName, EventFields, Statement]>([

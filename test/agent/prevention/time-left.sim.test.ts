@@ -24,7 +24,7 @@ describe('the time left', () => {
   test('pages with what runs out, when, why and what to do', () => {
     const { notes } = new GrowingCluster({ resource: 'inodes', used: leak, trust: 'queried' }).run(40);
     expect(notes).toMatchObject([{ severity: 2, title: 'INC-0001: node-1 will run out of inodes' }]);
-    expect(notes[0]?.text).toMatch(/limit in \d+ min \(.*\n.* a minute for \d+ min.*\nWhere: /);
+    expect(notes[0]?.text).toMatch(/limit in \d+ min \(.*\n.* a minute for \d+ min.*\nCause: /);
     expect(notes[0]?.text).toMatch(/\nTo do: .*\nFind the directory/s);
   });
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWaitingPatch } from '../../../agent/execute/page-patches.ts';
+import { summarizeFault } from '../../../agent/knowledge/briefing/summary.ts';
+import { summaryLines, summaryRows } from '../../../agent/knowledge/briefing/summary-rows.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
 import type { Actuator } from '../../../agent/ports.ts';
 import { approvalForm } from '../../../chatops/approval-message.ts';
@@ -136,7 +137,13 @@ test("an MCP client's patch is shown whole in every front end, and its reason in
     ),
     JSON.stringify(renderSlackForm(approvalForm('t', { ...plan, verb: 'approve' }, plan, { knowledge, nowMs: 0 }))),
     page.match(/<template.*?<\/template>/gs)!.join(''),
-    renderForDisplay(describeWaitingPatch(knowledge, 'INC-0001')).join('\n'),
+    renderForDisplay(
+      summaryLines(
+        summaryRows(
+          summarizeFault({ knowledge, nowMs: 0 }, { incident: undefined, decision: knowledge.decisions.get('D-1')! }),
+        ),
+      ),
+    ).join('\n'),
   ];
   const others = [page, (await bench.run('why D-1')).stdout];
   for (const text of [...controls, ...others])

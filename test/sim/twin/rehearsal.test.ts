@@ -267,7 +267,7 @@ describe('the twin cannot rehearse', () => {
   test('a cluster without a supported SLO', () => {
     const clusterSnapshot = { ...watched.snapshot(), slos: [] };
     expect(renderForDisplay(rehearsePlans([planThat(scale(8))], clusterSnapshot)[0])).toMatchObject({
-      why: 'no SLO covers the age or depth of a queue',
+      why: 'the twin can only simulate queues that have an SLO, and there is none',
     });
   });
 });

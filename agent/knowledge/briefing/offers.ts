@@ -1,0 +1,41 @@
+import type { Incident } from '../../../model/incident.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { patchReviewOf } from '../../../model/patches/patch-review.ts';
+import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { planTitleOf } from '../../../model/plans/plan-title.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
+import { lastDecision } from '../blocks.ts';
+import type { Decision, Knowledge } from '../knowledge.ts';
+
+const requestsOf = ({ decisions }: Knowledge, incidentId: string): Decision[] => [
+  ...decisions
+    .values()
+    .filter(({ plan, approval }) => plan.incidentId === incidentId && approval?.state === 'requested'),
+];
+
+/** The repair that an incident's summary describes: the one that runs or asks, or else the latest that may still start. */
+export function offeredRepairOf(knowledge: Knowledge, incident: Incident): Decision | null {
+  const last = lastDecision(knowledge, incident);
+  const isDropped = last?.approval?.state === 'superseded' || last?.approval?.state === 'withdrawn';
+  const open = last !== null && last.outcome === null && !isDropped && !isPageOnlyPlan(last.plan) ? last : null;
+  if (open && (open.actions.size > 0 || open.approval?.state === 'requested')) return open;
+  return requestsOf(knowledge, incident.id)[0] ?? (incident.pendingRecovery === undefined ? open : null);
+}
+
+const othersMax = 2;
+
+/** How to approve a waiting repair. The incident's id names it, unless other plans of that incident wait too. */
+export function approvalLines(knowledge: Knowledge, { id, plan }: Decision): Statement[] {
+  const others = requestsOf(knowledge, plan.incidentId).filter((other) => other.id !== id);
+  // The hash binds the approval to the diff that the reader has seen.
+  const hash = patchReviewOf(plan) === null ? '' : ` --plan ${plan.planHash.slice(0, 12)}`;
+  return [
+    templated(phrase('If you agree with this repair, run:')),
+    statement('command', { command: `homeostat approve ${others.length === 0 ? plan.incidentId : id}${hash}` }),
+    ...others
+      .slice(0, othersMax)
+      .map((other) =>
+        templated(phrase('Also waiting: {0} ({1})'), planTitleOf(other.plan), `homeostat why ${other.id}`),
+      ),
+  ];
+}

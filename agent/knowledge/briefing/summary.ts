@@ -1,0 +1,62 @@
+import { inOwnNames, namePrefixOf } from '../../../model/incidents/own-names.ts';
+import type { Statement } from '../../../model/statement.ts';
+import { titleCauseOf } from '../incident-title.ts';
+import { dangersOf } from './dangers.ts';
+import { explainFault, type FaultExplanation } from './explanation.ts';
+import { firstLookOf } from './first-look.ts';
+import { type RepairSummary, summarizeRepair } from './repair.ts';
+import type { SummaryScope, SummarySubject } from './summary-subject.ts';
+
+/** What a person must read about a fault, in ten seconds. Pages, chat messages and approval cards all render this. */
+export interface FaultSummary extends FaultExplanation {
+  /** A language model's reading of the cause, in one sentence. It is hostile text. */
+  readonly modelCause?: string | null;
+  /** A risk of the repair that the model has named. It is hostile text. */
+  readonly modelRisk?: string | null;
+  /** How the repair could do harm, the worst first. No rendering may leave one out. */
+  readonly dangers: readonly Statement[];
+  readonly repair: RepairSummary | null;
+  /** Where a person should begin. Empty if there is a repair that is more than a guess. */
+  readonly firstLook: readonly Statement[];
+  /** What the engine puts before the owner's names, such as a Compose project. */
+  readonly namePrefix: string | undefined;
+}
+
+/** The one summary of a fault and its repair. */
+export function summarizeFault(scope: SummaryScope, subject: SummarySubject): FaultSummary {
+  const { incident, decision } = subject;
+  const cause = subject.cause ?? (incident && titleCauseOf(scope.knowledge, incident));
+  const explanation = explainFault(scope, { ...subject, cause });
+  const dangers = decision ? dangersOf(scope, decision) : [];
+  return {
+    ...modelReadingOf(),
+    ...explanation,
+    dangers,
+    repair: decision && summarizeRepair(scope, decision, dangers),
+    firstLook: firstLookOf(scope, { ...subject, cause }),
+    namePrefix: prefixOf(scope, subject),
+  };
+}
+
+/** The only place where a model's words enter a summary. The journal holds no reading of a model so far. */
+const modelReadingOf = (): Pick<FaultSummary, 'modelCause' | 'modelRisk'> => ({ modelCause: null, modelRisk: null });
+
+function prefixOf(
+  { inventory }: SummaryScope,
+  { incident, decision, applications = [] }: SummarySubject,
+): string | undefined {
+  const ids = [
+    ...applications.flatMap(({ workloadIds }) => workloadIds),
+    ...(incident?.workloadIds ?? []),
+    ...(decision?.plan.blastRadius.workloads ?? []),
+  ];
+  const workload = inventory?.workloads.find(({ id }) => ids.includes(id));
+  return inventory && workload ? namePrefixOf(workload, inventory.workloads) : undefined;
+}
+
+/** Their values are quoted from a program, a spec or a shell, where a name must stay as it is. */
+const verbatimCodes: ReadonlySet<string> = new Set(['field-change', 'command', 'fix-command']);
+
+/** A line of a summary with the owner's names for services, such as `web` for `shop-web`. */
+export const inOwnersNames = (line: Statement, { namePrefix }: Pick<FaultSummary, 'namePrefix'>): Statement =>
+  verbatimCodes.has(line.code) ? line : inOwnNames(line, namePrefix);
