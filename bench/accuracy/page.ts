@@ -13,43 +13,55 @@ const docFile = path.join(root, 'docs/measurements/accuracy.md');
 const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as { version: string };
 const preface = `# Accuracy on labelled public data
 
+This page scores the agent's algorithms for anomaly detection, log parsing, root cause analysis and forecasting on public data sets, and
+compares them with published results.
+
 **Expect lower scores on your own data.** The algorithms were developed on the files below, and several sets are small. On files that
 were never used in development, root cause analysis, alerting and log parsing all scored clearly lower than they do here.
 
 ## What decides in the live loop
 
-Most algorithms on this page decide little. [Recorded faults](fault-benchmark.md) and [failure prediction](prediction.md) score those that do:
+Most algorithms on this page play only a small part in a running agent. Its decisions come mainly from the following rules, which the pages
+on [recorded faults](fault-benchmark.md) and [failure prediction](prediction.md) score:
 
-- **Incidents** open on engines' conditions, profiles, thresholds on services and counters, SLO burn, robust z-scores and CUSUM, and the trend of a resource.
-- **Causes** come from rules and one ranking. Their weights are chosen, not learned, except those for traces.
+- **Incidents** open for faults that an engine reports or a program's profile describes, for thresholds on service metrics and counters,
+  and for SLO violations. They also open for anomalies (robust z-scores and CUSUM), and for a resource that is running out.
+- **Causes** come from rules and from one ranking of the suspects. The weights of that ranking were set by hand, except that those for
+  evidence from traces were learned.
 
-| Scored here on | In a running agent |
+| Data sets on this page | What a running agent does with the algorithm |
 | --- | --- |
-| NAB, SMD, ASD, cloud monitoring | watch the minute means of 32 subjects; open an incident only if an SLO's indicator moves towards its bound |
-| loghub-2k | groups log lines, as evidence |
-| PetShop, Train Ticket | name the culprit only where traces arrive |
-| M4, request rates | forecast the load for capacity planning |
-| Backblaze | warns; no page or action |
+| NAB, SMD, ASD, cloud monitoring | It watches the one-minute averages of 32 entities for anomalies. An anomaly opens an incident only if an SLO's metric is also moving towards its threshold. |
+| loghub-2k | It groups similar log lines, which then serve as evidence. |
+| PetShop, Train Ticket | It names the service at fault, but only if it receives traces. |
+| M4, request rates | It forecasts the load for capacity planning. |
+| Backblaze | It warns that a disk may fail, but neither pages nor acts. |
 
 ## Scores
 
-The table is from version ${version}. The figures for other settings are from before 0.3.0.`;
+The table is from version ${version}. [Method](#method) explains its columns and measures. The figures for alternative settings in the
+sections further down are from before 0.3.0.`;
 const method = `## Method
 
-- **Held out**: each file (machine, log system or fault type) is scored with settings that were chosen on the others.
-- **Fitted**: the shipped settings, on the files on which they were chosen.
-- Only numeric settings can be held out. Rules and constants that were written with all files in view inflate both columns; each
-  section names them ([ADR 42](../adr/0042-held-out-accuracy.md)).
+- In the column **Held out**, each file is scored with settings that were chosen on the other files. Depending on the data set, a file is
+  one machine, one system's log or one type of fault.
+- The column **Fitted** gives the score of the shipped settings, on the same files on which they were chosen.
+- The last column names other methods with their scores.
+- Only numeric settings can be held out. Rules and constants that were written with all files in view inflate both columns. The section
+  on each data set names them ([ADR 42](../adr/0042-held-out-accuracy.md)).
 - Published results were measured under their authors' conditions.
 
 | Measure | Meaning |
 | --- | --- |
-| NAB score | 100 for a perfect detector, 0 for one that never alarms; three profiles weigh the errors differently |
-| event F1 | F1 over labelled events, at the detector's own alert threshold |
-| VUS-PR | volume under the precision-recall surface; needs no threshold |
-| GA, PA; FGA, FTA | share of lines that are grouped, or parsed, correctly; the same as F1 over templates |
-| AC@1, AC@3 | share of faults whose true cause is ranked first, or among the first three |
-| OWA, relative MAE | forecast error relative to a naive forecast; lower is better |
+| NAB score | It is 100 for a perfect detector, and 0 for one that never alarms. Its three variants weigh false positives and false negatives differently. |
+| event F1 | This is the F1 score over the labelled events. "At own alerts" means that the detector chose its own alert threshold. |
+| threshold in hindsight | The baseline was given the threshold that scores best on the test data. |
+| VUS-PR | This is the volume under the precision-recall surface, which needs no threshold. Higher is better. |
+| GA, PA | These are the shares of log lines that are grouped correctly (GA) and parsed correctly (PA). |
+| FGA, FTA | These are F1 scores for grouping (FGA) and parsing (FTA), counted over log templates instead of lines. |
+| AC@1, AC@3 | These are the shares of faults whose true cause is ranked first, and among the first three. |
+| OWA, relative MAE, MASE | These are forecast errors relative to a naive forecast. Lower is better. |
+| sMAPE | This is the symmetric mean absolute percentage error of a forecast. Lower is better. |
 
 ## Reproducing the figures
 

@@ -5,9 +5,9 @@ const templates: AccuracyChapter = {
   task: 'loghub2k',
   title: 'loghub-2k: log templates',
   protocol:
-    '8 systems of 2,000 lines each from [logpai/loghub](https://github.com/logpai/loghub), with the corrected ' +
-    'templates of [logpai/loghub-2.0](https://github.com/logpai/loghub-2.0) and logparser. Homeostat uses one ' +
-    'configuration for all systems; the published parsers are configured per system.',
+    'The test uses 2,000 log lines from each of 8 systems in [logpai/loghub](https://github.com/logpai/loghub), with ' +
+    'the corrected templates of [logpai/loghub-2.0](https://github.com/logpai/loghub-2.0) and logparser. Homeostat ' +
+    'uses one configuration for all systems, whereas the published parsers are configured for each system.',
   scorer: 'score_logparse.py',
   args: dataArgs('loghub2k'),
   predictions: 'loghub2k',
@@ -24,10 +24,10 @@ const templates: AccuracyChapter = {
     { name: 'FTA', at: ['mean', 'FTA'], goal: 0.78, peers: 'LogPPT 0.54, Drain 0.30' },
   ],
   heldOut:
-    'One system is left out in turn: the two fan-outs are chosen on the other seven, and value patterns (a date, ' +
-    'a version) that only this system needs are removed. Not held out: the other patterns and the rules that ' +
-    'merge templates. The agent uses the same parser, but reads only 1,000 characters of a line and 200 new ' +
-    'templates an hour per writer.',
+    'Each system is scored with two settings, the parser’s fan-out limits, that were chosen on the other seven. ' +
+    'Patterns for values such as a date or a version are removed if only that system needs them. The other patterns ' +
+    'and the rules that merge templates were not held out. A running agent uses the same parser, but reads only ' +
+    '1,000 characters of a line, and learns at most 200 new templates an hour from each source of logs.',
   shortfall:
     'One rule, that a unit of time or size belongs to the value before it, was written with a 947-line Proxifier ' +
     'message in view. Without it GA is 0.91 and FGA 0.93.',
@@ -61,31 +61,32 @@ export const rootCauseChapters: readonly AccuracyChapter[] = [
     ...alerted,
     title: 'PetShop: root causes on a call graph',
     protocol:
-      'The low-traffic scenario of ' +
+      'The test uses the low-traffic scenario of ' +
       '[amazon-science/petshop-root-cause-analysis](https://github.com/amazon-science/petshop-root-cause-analysis) ' +
-      '(Hardt et al., CLeaR 2024): 26 issues with only five distinct culprits, and 20 normal cases. As in the ' +
-      'agent, the metric that alerted is followed along the calls.',
+      '(Hardt et al., CLeaR 2024). It has 26 faults with only five distinct culprits, and 20 normal cases. As in a ' +
+      'running agent, the algorithm starts at the metric that alerted, and follows it along the calls between ' +
+      'services.',
     measures: [
       ...alerted.measures,
       { ...specificity, goal: 0.95, oneCase: 1 / 20, peers: 'authors 0.17 (latency) and 1.00 (availability)' },
     ],
     heldOut:
-      'Latency and availability faults are left out in turn, each with its normal cases. The bound is the worst ' +
-      'value of any node in the normal recording at the current traffic; only the margin on it (1, 2 or 4) is ' +
-      'chosen on the other fault type. Not held out: how impact is counted, and the form of the bound, which was ' +
-      'picked from about eighty on all cases.',
+      'A metric counts as abnormal if it exceeds a bound by a margin. The bound is the worst value that any service ' +
+      'had in the normal recording at the current traffic. Latency faults are scored with a margin (1, 2 or 4) that ' +
+      'was chosen on the availability faults, and the other way round. The way in which impact is counted was not ' +
+      'held out. Nor was the definition of the bound, which was picked from about eighty that were tried on all ' +
+      'cases.',
     shortfall:
-      'The normal recording contains unlabelled outages: ' +
-      'without a margin the bound alarms in up to 18 % of it, and a bound at the 98 % quantile misses up to 12 ' +
-      'faults. The data has no daily cycle; with a simulated one of ±70 %, up to 8 of the 26 faults are missed at ' +
-      'night.',
+      'The normal recording contains unlabelled outages. Without a margin, the algorithm raises an alarm in up to 18 ' +
+      '% of that recording. With the bound at the 98 % quantile, it misses up to 12 faults. The data has no daily ' +
+      'cycle. If a cycle of ±70 % is added, up to 8 of the 26 faults are missed at night.',
   },
   {
     ...allMetrics,
     title: 'PetShop, all metrics: `homeostat backtest diagnose`',
     protocol:
-      'The same cases with all metrics of all nodes, and no hint of which metric alerted. There is no held-out ' +
-      'figure.',
+      'This test uses the same cases with all metrics of all services, and does not tell the algorithm which metric ' +
+      'alerted. It has no held-out figure.',
     predictions: 'petshop-all-metrics.json',
     measures: [...allMetrics.measures, specificity],
   },
@@ -93,27 +94,29 @@ export const rootCauseChapters: readonly AccuracyChapter[] = [
     ...rootCauses('nezha-tt', 13, ['Nezha 0.87, MicroRCA 0.20 (all 45)', 'Nezha 0.98, MicroRCA 0.31'], 0.88),
     title: 'Train Ticket: root causes from traces, logs and metrics',
     protocol:
-      '13 of the 45 faults of [IntelligentDDS/Nezha](https://github.com/IntelligentDDS/Nezha) (Yu et al., FSE ' +
-      '2023), so one case is worth 0.08. Spans and log lines go through the agent’s call graph and ranking. The ' +
-      'agent runs this ranking only once a service is slow or failing. A service implicated only by log lines (6 of' +
-      ' the 13) is reported as the place to look, not as a cause.',
+      'The test uses 13 of the 45 faults of [IntelligentDDS/Nezha](https://github.com/IntelligentDDS/Nezha) (Yu et ' +
+      'al., FSE 2023), so one case changes a score by 0.08. The spans and log lines go through the agent’s call ' +
+      'graph and ranking. A running agent uses this ranking only once a service is slow or failing. If only log ' +
+      'lines point to a service, as in 6 of the 13 faults, it reports that service as the place to look, and not as ' +
+      'a cause.',
     heldOut:
-      'The weights of four kinds of evidence are learned by a conditional logit (`bench/accuracy/train/ranking.ts`)' +
-      ' without the fault type that is being scored. Not held out: the kinds of evidence, their constants and the ' +
-      'training method, which were all written with these 13 cases in view.',
+      'The weights of four kinds of evidence are learned by a conditional logit model ' +
+      '(`bench/accuracy/train/ranking.ts`), without the type of fault that is being scored. The kinds of evidence, ' +
+      'their constants and the training method were not held out: all were written with these 13 cases in view.',
     shortfall:
-      'The result depends on dense traces. With every other trace the first cause is right in 21 of 26 cases, and ' +
-      'with 30 % of the traces, drawn five times, in 42 of 65. An incident without a cause also lists as suspects the services whose spans began to fail, ' +
-      'log errors or skip their usual steps, and the fitted ranking includes them. That list is no diagnosis: 23 ' +
-      'of the 28 normal cases have an entry.',
+      'The result depends on having most traces. With half of the traces, the first cause is right in 21 of 26 ' +
+      'trials. With five random samples of 30 % of the traces, it is right in 42 of 65. If the agent finds no cause, ' +
+      'it still lists as suspects the services whose spans began to fail, log errors or skip their usual steps. The ' +
+      'fitted score includes those suspects. Such a list is not a diagnosis: 23 of the 28 normal cases have a ' +
+      'suspect too.',
   },
   {
     task: 'nezha-tt',
     title: 'Train Ticket, normal cases: false diagnoses',
     protocol:
-      'The data has no normal cases, so 28 are derived from it: each fault-free minute compared with the other, and' +
-      ' each faulty minute, without the traces that pass the culprit, compared with both. They rest on 15 minutes ' +
-      'of data and may contain side effects of the fault.',
+      'The data has no normal cases, so 28 are derived from it. The two fault-free minutes are compared with each ' +
+      'other. Each faulty minute is compared with both of them, after the traces that pass through the culprit have ' +
+      'been removed. These cases come from only 15 minutes of data, and may contain side effects of the fault.',
     scorer: 'score_rca.py',
     args: ({ predictionsDir }) => ['--labels', path.join(predictionsDir, 'nezha-tt-labels.json')],
     predictions: 'nezha-tt-normal.json',

@@ -4,9 +4,9 @@ const m4: AccuracyChapter = {
   task: 'm4hourly',
   title: 'M4 hourly: forecasts',
   protocol:
-    '207 of the 414 hourly series of the M4 competition ' +
-    '([Mcompetitions/M4-methods](https://github.com/Mcompetitions/M4-methods); Makridakis et al., 2020), 48 steps' +
-    ' ahead. The published figures are for all 414.',
+    'The test uses 207 of the 414 hourly series of the M4 competition ' +
+    '([Mcompetitions/M4-methods](https://github.com/Mcompetitions/M4-methods); Makridakis et al., 2020), and ' +
+    'forecasts 48 steps ahead. The published figures are for all 414.',
   scorer: 'score_forecast.py',
   args: (dirs) => ['m4', ...dataArgs('m4hourly')(dirs)],
   predictions: 'm4hourly.csv',
@@ -22,9 +22,10 @@ const m4: AccuracyChapter = {
     { name: 'MASE', at: ['MASE'], peers: 'Doornik 0.801, ES-RNN 0.893' },
   ],
   heldOut:
-    'This is the ensemble with which the agent forecasts a day ahead for `capacity:`. Coefficients and weights ' +
-    'come from each series’ own history. Not held out: the weighting rule and the model families, which were ' +
-    'selected on these series and the request rates; other selections gave an OWA of 0.38 to 0.42.',
+    'The forecaster is the ensemble of models with which the agent forecasts a day ahead for capacity planning. Its ' +
+    'coefficients and weights come from each series’ own history. The weighting rule and the kinds of model were not ' +
+    'held out: they were selected on these series and on the request rates. Other selections gave an OWA of 0.38 to ' +
+    '0.42.',
   shortfall:
     'The margin over the published methods is within chance: another draw of 207 series moves OWA by' +
     ' 0.03. The weighting rule was one of about twenty tried; choosing it by five-fold cross-validation gives ' +
@@ -35,9 +36,9 @@ const requests: AccuracyChapter = {
   task: 'reqrate',
   title: 'Request rates: forecasts for scaling',
   protocol:
-    '14 series from the NASA HTTP logs of 1995 (Internet Traffic Archive), the cloud monitoring data and NAB; ' +
-    'rolling origins, one day ahead. MAE is relative to the seasonal naive forecast. There are no published ' +
-    'results, so a baseline is shown.',
+    'The test uses 14 series from the NASA HTTP logs of 1995 (Internet Traffic Archive), the cloud monitoring data ' +
+    'and NAB. Each is forecast one day ahead from several starting points. The mean absolute error (MAE) is relative ' +
+    'to that of the seasonal naive forecast. There are no published results, so the table shows a baseline.',
   scorer: 'score_forecast.py',
   args: (dirs) => ['reqrate', ...dataArgs('reqrate')(dirs)],
   predictions: 'reqrate.jsonl',
@@ -54,20 +55,20 @@ const requests: AccuracyChapter = {
     { name: 'coverage of the 80 % interval, day', at: ['day', 'coverage80'], peers: 'seasonal mean and level 0.68' },
   ],
   heldOut:
-    'The same ensemble. Not held out: the families, the weighting rule, the constants of the daily profiles and ' +
-    'the width of the interval. The minute-level forecasts in `homeostat models ls` use other models, which this ' +
-    'data is too coarse to measure; the agent scores them as it runs.',
+    'The forecaster is the same ensemble. The kinds of model, the weighting rule, the constants of the daily ' +
+    'patterns and the width of the interval were not held out. The minute-by-minute forecasts in `homeostat models ' +
+    'ls` use other models, for which this data is too coarse. The agent scores those while it runs.',
 };
 
 const disks: AccuracyChapter = {
   task: 'backblaze',
   title: 'Backblaze: disk failure prediction',
   protocol:
-    '21,802 drives, of which 1,308 failed, from Backblaze’s drive statistics of 2013 to 2016, as processed in ' +
-    '[boennecd/dynamichazard](https://github.com/boennecd/dynamichazard). An alarm must be active 1 to 30 days ' +
-    'before the failure. Alarms never clear, so an earlier one counts too and is also listed separately. The ' +
-    'agent runs this model and threshold on [SMART values from Prometheus](../integrations/prometheus.md#disks). Its model of ' +
-    'failing nodes is not measured here.',
+    'The test uses 21,802 drives, of which 1,308 failed, from Backblaze’s drive statistics of 2013 to 2016, as ' +
+    'processed in [boennecd/dynamichazard](https://github.com/boennecd/dynamichazard). A failure counts as detected ' +
+    'if an alarm is active 1 to 30 days before it. Alarms never clear, so an earlier alarm counts too; the table ' +
+    'also lists those separately. A running agent applies the same model and threshold to [SMART values from ' +
+    'Prometheus](../integrations/prometheus.md#disks). Its separate model of failing nodes is not measured here.',
   scorer: 'score_failure.py',
   args: labelsArgs('backblaze', 'labels.csv.gz'),
   predictions: 'backblaze.csv',
@@ -84,9 +85,9 @@ const disks: AccuracyChapter = {
     { name: 'failed drives alarmed more than 30 days ahead', at: ['fixed', 'early'], peers: '' },
   ],
   heldOut:
-    'Four folds of drives: the trees never saw the fold, and its threshold and calibration come from ' +
-    'cross-validation on the other three. Not held out: the features, the size of the trees and the weight of the' +
-    ' sum of warning attributes.',
+    'The drives are split into four groups. Each group is scored by decision trees that were trained on the other ' +
+    'three, with a threshold and calibration from cross-validation on those three. The features, the size of the ' +
+    'trees and the weight given to the sum of the SMART warning attributes were not held out.',
   shortfall:
     'The sampling error is 0.014. 407 of the ' +
     '1,308 failures show none of the five warning attributes (SMART 5, 187, 188, 197, 198) a day before.',
@@ -95,14 +96,16 @@ const disks: AccuracyChapter = {
 const unknownTypes: AccuracyChapter = {
   ...disks,
   title: 'Backblaze, unseen drive models',
-  protocol: 'The same drives; each fold is a whole drive model, such as ST3000DM001.',
+  protocol: 'This test uses the same drives, but holds out one whole drive model at a time, such as ST3000DM001.',
   predictions: 'backblaze-types.csv',
   measures: [
     { name: 'failures detected, frozen threshold', at: ['fixed', 'FDR'], peers: '' },
     { name: 'healthy drives alarmed', at: ['fixed', 'FAR'], peers: '' },
     { name: 'failures detected at 1 %, in hindsight', at: ['FAR<=1%_ORACLE', 'FDR'], peers: 'sum of logs 0.405' },
   ],
-  heldOut: 'Neither the trees nor the threshold saw the drive model. The features did, as above.',
+  heldOut:
+    'The decision trees and the threshold are fitted without the drive model that is scored. As above, the features ' +
+    'were chosen with all models in view.',
   shortfall: 'On an unseen drive model the result is little better than a plain sum of the warning attributes.',
 };
 
