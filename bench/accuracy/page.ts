@@ -31,7 +31,7 @@ on [recorded faults](fault-benchmark.md) and [failure prediction](prediction.md)
 
 | Data sets on this page | What a running agent does with the algorithm |
 | --- | --- |
-| NAB, SMD, ASD, cloud monitoring | It watches the one-minute averages of 32 entities for anomalies. An anomaly opens an incident only if an SLO's metric is also moving towards its threshold. |
+| NAB, SMD, ASD, cloud monitoring | It watches the one-minute averages of up to 32 series or machines for anomalies. An anomaly opens an incident only if an SLO's metric is also moving towards its threshold. |
 | loghub-2k | It groups similar log lines, which then serve as evidence. |
 | PetShop, Train Ticket | It names the service at fault, but only if it receives traces. |
 | M4, request rates | It forecasts the load for capacity planning. |
