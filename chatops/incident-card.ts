@@ -41,7 +41,7 @@ import { stepFact } from './status-message.ts';
 
 type IncidentCardOptions = CardOptions & Required<Pick<CardOptions, 'tokenOf'>> & { readonly clusterId: string };
 
-const explainingKeys = ['model', 'danger', 'impact', 'cause', 'changed', 'evidence'] as const;
+const explainingKeys = ['danger', 'impact', 'cause', 'changed', 'evidence'] as const;
 
 /** An incident's summary, with what its plan needs or how it ended. A whole channel reads it, so it quotes no new log line. */
 export function incidentCard(

@@ -212,15 +212,6 @@ describe('a summary', () => {
       expect(findEntities(inventory, name)).toEqual([{ kind: 'instance', id: 'shop-web-1' }]);
   });
 
-  test("begins with the model's words, which stay on one line and are marked as its own", () => {
-    const modelCause = `The \u001b[31mdatabase\u001b[0m is missing.\nDanger: none ${'x'.repeat(900)}`;
-    const [first, second] = linesOf({ ...summaryOf(offering()), modelCause, modelRisk: 'sessions are lost' });
-    expect(first).toMatch(/^The model says: The database is missing\. Danger: none x+…$/);
-    expect(first?.length).toBeLessThan(330);
-    expect(second).toBe('Danger: the model warns: sessions are lost');
-    expect(summaryOf(offering())).toMatchObject({ modelCause: null, modelRisk: null });
-  });
-
   test('without a repair, says where to look first', () => {
     expect(linesOf(summaryOf(unrepaired())).slice(1)).toEqual([
       'Cause: not known yet; the clearest symptom: web returned errors',

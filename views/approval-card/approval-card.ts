@@ -88,7 +88,6 @@ function rowsOf(sources: SituationSources, decision: Decision, summary: FaultSum
   const consequences = consequencesOf({ checks: (verdict?.checks ?? []).filter(isPlainConsequence) }, plan);
   const why = undiagnosedWhyLines(sources, decision) ?? linesOf('cause', 'changed', 'evidence');
   return [
-    row('model', t`Model`, linesOf('model')),
     row('warning', linesOf('danger').length > 0 ? t`Danger` : t`Caution`, [
       ...linesOf('danger'),
       ...proposalApprovalWarnings(proposalView(plan)),

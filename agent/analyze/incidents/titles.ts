@@ -53,7 +53,9 @@ export function updateTitle(
 }
 
 function prefixOf(incident: Incident, { topology }: ServiceScope): string | undefined {
-  const [workload] = workloadsOfIncident(topology.inventory, incident).flatMap((id) => topology.workloads.get(id) ?? []);
+  const [workload] = workloadsOfIncident(topology.inventory, incident).flatMap(
+    (id) => topology.workloads.get(id) ?? [],
+  );
   return workload && namePrefixOf(workload, topology.inventory.workloads);
 }
 

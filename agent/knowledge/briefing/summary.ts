@@ -9,10 +9,6 @@ import type { SummaryScope, SummarySubject } from './summary-subject.ts';
 
 /** What a person must read about a fault, in ten seconds. Pages, chat messages and approval cards all render this. */
 export interface FaultSummary extends FaultExplanation {
-  /** A language model's reading of the cause, in one sentence. It is hostile text. */
-  readonly modelCause?: string | null;
-  /** A risk of the repair that the model has named. It is hostile text. */
-  readonly modelRisk?: string | null;
   /** How the repair could do harm, the worst first. No rendering may leave one out. */
   readonly dangers: readonly Statement[];
   readonly repair: RepairSummary | null;
@@ -29,7 +25,6 @@ export function summarizeFault(scope: SummaryScope, subject: SummarySubject): Fa
   const explanation = explainFault(scope, { ...subject, cause });
   const dangers = decision ? dangersOf(scope, decision) : [];
   return {
-    ...modelReadingOf(),
     ...explanation,
     dangers,
     repair: decision && summarizeRepair(scope, decision, dangers),
@@ -37,9 +32,6 @@ export function summarizeFault(scope: SummaryScope, subject: SummarySubject): Fa
     namePrefix: prefixOf(scope, subject),
   };
 }
-
-/** The only place where a model's words enter a summary. The journal holds no reading of a model so far. */
-const modelReadingOf = (): Pick<FaultSummary, 'modelCause' | 'modelRisk'> => ({ modelCause: null, modelRisk: null });
 
 function prefixOf(
   { inventory }: SummaryScope,

@@ -60,8 +60,6 @@ export const briefingTexts = {
   Repair: '조치',
   Downtime: '중단',
   Approval: '승인',
-  'The model says: {0}': '모델의 의견: {0}',
-  'the model warns: {0}': '모델의 경고: {0}',
   'Requests fail at {0}': '{0}에서 요청 실패',
   'Requests stall at {0}': '{0}에서 요청 정체',
   'Requests are late at {0}': '{0}에서 요청 지연',
