@@ -53,7 +53,9 @@ export function checkUnknownResults({ actions, facts, plan }: GuardContext): Gua
 /** A model or an MCP client may propose an owner's action only if the policy opts in. */
 export function checkCustomProposal({ actions, plan, policy }: GuardContext): GuardCheck[] {
   const own = actions.find(isCustomAction);
-  if (own === undefined || plan.origin !== 'model' || policy.limits.widerRepairs?.includes('custom-actions')) return [];
+  // A playbook that the model has only preferred is still the owner's own use of the action.
+  const isOfModel = plan.origin === 'model' && (plan.kind === 'proposal' || plan.move !== undefined);
+  if (own === undefined || !isOfModel || policy.limits.widerRepairs?.includes('custom-actions')) return [];
   const why = templated(phrase('a model may propose {0} only with `limits.widerRepairs: [custom-actions]`'), own.name);
   return [failedCheck('proposal.customActions', 'deny', 'GUARD_PROPOSAL_RISK', why)];
 }
