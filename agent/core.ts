@@ -62,7 +62,6 @@ export type CoreInput =
   | { readonly type: 'rehearsed'; readonly requestId: string; readonly rehearsals: readonly Rehearsal[] }
   | { readonly type: 'preflighted'; readonly key: string; readonly result: PreflightResult }
   | { readonly type: 'patch-previewed'; readonly requestId: string; readonly preview: PatchPreview }
-  | { readonly type: 'advised'; readonly decisionId: DecisionId; readonly answer: LanguageModelResponse }
   | {
       readonly type: 'drafted';
       readonly requestId: string;
@@ -133,7 +132,6 @@ export type CoreRequest =
       readonly patch: PatchRequest;
       readonly integration?: string | undefined;
     }
-  | { readonly type: 'advise'; readonly request: LanguageModelRequest }
   | { readonly type: 'draft'; readonly requestId: string; readonly request: LanguageModelRequest }
   | { readonly type: 'infer'; readonly id: number; readonly model: string; readonly input: readonly number[] }
   | { readonly type: 'notify'; readonly note: AgentNotification }

@@ -67,10 +67,10 @@ import { measureThroughput } from './monitor/throughput.ts';
 import { runPatchRollout } from './patching/run-rollout.ts';
 import { conditionFacts } from './plan/conditions/condition-facts.ts';
 import { evaluateCondition, measurePredictedEffect } from './plan/conditions/conditions.ts';
+import { reportModelsOffers } from './plan/model/report-offers.ts';
 import { makePlans, sloLostSince } from './plan/planner.ts';
 import { currentDecision, incidentPlanningOf } from './plan/planner-state.ts';
 import { processProposalQueue } from './plan/proposals/admit.ts';
-import { draftForStalledIncidents } from './plan/proposals/auto-draft.ts';
 import { applyDraftDryRuns, applyDraftReplies } from './plan/proposals/draft.ts';
 import { processMoveListings } from './plan/proposals/list-moves.ts';
 import { applyPatchPreviews } from './plan/proposals/patch-proposal.ts';
@@ -150,7 +150,6 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
         applyPlatformLimits(agent, log, nowMs, input);
         agent.planner.priors = input.priors;
         break;
-      case 'advised':
       case 'drafted':
       case 'patch-previewed':
       case 'command':
@@ -213,6 +212,7 @@ function runGuard(agent: AgentState, log: StepLog, nowMs: number): void {
  * priority for rehearsals and targets.
  */
 function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: readonly CoreInput[]): void {
+  reportModelsOffers(agent, nowMs);
   applyDraftReplies(agent, log, nowMs, inputs);
   const open = openIncidents(agent.knowledge);
   closeRequestIncidents(agent, log, open, nowMs);
@@ -222,7 +222,6 @@ function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: 
   applyDraftDryRuns(agent, log, nowMs);
   processMoveListings(agent, log, nowMs);
   for (const decision of trackOpenProposals(agent, log, nowMs)) evaluateDecision(agent, log, decision, nowMs);
-  draftForStalledIncidents(agent, log, nowMs);
   answerDeferredCommands(agent, log);
 }
 

@@ -320,7 +320,6 @@ class PortShell implements AgentShell {
           this.push({ type: 'patch-previewed', requestId: request.requestId, preview }),
         );
         return;
-      case 'advise':
       case 'draft':
         this.#askModel(request);
         return;
@@ -353,13 +352,9 @@ class PortShell implements AgentShell {
     }
   }
 
-  #askModel(asked: Extract<CoreRequest, { type: 'advise' | 'draft' }>): void {
+  #askModel(asked: Extract<CoreRequest, { type: 'draft' }>): void {
     const { model } = this.#ports;
     const { request } = asked;
-    if (asked.type === 'advise') {
-      model?.ask(request, (answer) => this.push({ type: 'advised', decisionId: request.decisionId, answer }));
-      return;
-    }
     const input = { type: 'drafted', requestId: asked.requestId } as const;
     let checks = 0;
     model?.ask(

@@ -1,6 +1,6 @@
 import { createAgentState } from '../agent/agent-state.ts';
 import { restoreKnowledge } from '../agent/knowledge/restore.ts';
-import type { LlmOptions } from '../agent/plan/llm-ranking/llm-ranking.ts';
+import type { LlmOptions } from '../agent/plan/model/options.ts';
 import type { Playbook } from '../agent/plan/playbooks/playbook.ts';
 import { listedApprovers } from '../agent/policy/authorization.ts';
 import type { Policy } from '../agent/policy/policy.ts';

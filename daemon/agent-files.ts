@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { FailureModel } from '../agent/analyze/predict/failure/failure-model.ts';
 import { parseFailureModel } from '../agent/analyze/predict/failure/parse-model.ts';
 import { parsePolicy } from '../agent/guard/parse-policy.ts';
-import type { LlmSystemPrompts } from '../agent/plan/llm-ranking/prompt.ts';
+import type { LlmSystemPrompts } from '../agent/plan/model/options.ts';
 import { playbookOfferingAction, whyActionCannotBeOffered } from '../agent/plan/playbooks/offered-actions.ts';
 import { type ParsedPlaybook, type Playbook, parsePlaybook } from '../agent/plan/playbooks/playbook.ts';
 import { withConfiguredNames } from '../agent/policy/lint/rule-defects.ts';
@@ -176,5 +176,5 @@ export function loadDiskModel(): FailureModel | undefined {
 /** Loads the LLM prompts that ship with the product. */
 export function loadPrompts(): LlmSystemPrompts {
   const read = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
-  return { system: read('system.md'), draft: read('draft.md'), plan: read('plan.md') };
+  return { plan: read('plan.md'), placeholders: read('placeholders.md') };
 }

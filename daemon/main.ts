@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import { type AgentOptions, createAgentState } from '../agent/agent-state.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
-import { defaultSkipLlmConfidence } from '../agent/plan/llm-ranking/llm-ranking.ts';
+import { defaultSkipLlmConfidence } from '../agent/plan/model/options.ts';
 import type { LanguageModel, Notifier } from '../agent/ports.ts';
 import { isPlaintextOverNetwork } from '../api/access.ts';
 import { startApi } from '../api/server.ts';

@@ -1,10 +1,10 @@
 import { redactText } from '../agent/knowledge/redact.ts';
-import { llmReplyLengthMax } from '../agent/plan/llm-ranking/reply.ts';
 import type { LanguageModelRequest } from '../agent/ports.ts';
 import type { LlmConfig } from '../config/config.ts';
 import type { LlmServerConfig } from '../config/model-server.ts';
 import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
 import { type ToolName, toolsForModel } from '../model/investigation/investigation-tools.ts';
+import { llmReplyLengthMax } from '../model/investigation/reply-json.ts';
 import { isWaiting } from '../model/time.ts';
 import type { ToolCall } from '../views/answers/tool-call.ts';
 import { sanitizeText } from '../views/query/sanitize.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { redactText } from '../agent/knowledge/redact.ts';
 import { looksLikePromptInjection } from '../agent/monitor/logs/prompt-injection.ts';
-import { llmLanguageNames } from '../agent/plan/llm-ranking/prompt.ts';
+import { llmLanguageNames } from '../agent/plan/model/options.ts';
 import { packageRoot } from '../config/package-root.ts';
 import { causeKinds } from '../model/incident.ts';
 import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';

@@ -15,7 +15,7 @@ import type { ExposureRecord } from './patching/exposure.ts';
 import type { Rollout } from './patching/rollout.ts';
 import type { Plan } from './plan.ts';
 import type { Approval, Operator } from './plans/approval.ts';
-import type { ModelAdvice } from './plans/brief.ts';
+import type { MenuChoice, ModelAdvice } from './plans/brief.ts';
 import type { IncidentOptions, ManualRepair } from './plans/moves.ts';
 import type { FailurePrediction, Forecast } from './prediction/forecast.ts';
 import type { ModelCard, ModelChange } from './prediction/model-card.ts';
@@ -127,11 +127,13 @@ export interface LlmRanking {
   readonly promptTokens: number;
   readonly completionTokens: number;
   /**
-   * The causes as the LLM ranked them, by the short ids used in the prompt. This order is only displayed and never
-   * affects planning.
+   * The causes as the LLM ranked them, by the short ids used in the prompt. Only the records of releases up to 0.6 have
+   * this.
    */
   readonly causeOrder?: readonly string[];
   readonly explanation?: string;
+  /** The actions that the model chose from a brief of placeholders, the best first. */
+  readonly choices?: readonly MenuChoice[];
   /**
    * Set if the LLM was asked to draft a plan. No decision exists yet at that point, so `decisionId` is the placeholder
    * `D-0`.

@@ -86,3 +86,9 @@ export function isInInventory(entity: EntityRef, inventory: Inventory): boolean 
 export function pullRequestOf(decisionId: DecisionId, inventory: Inventory | null): PullRequest | null {
   return inventory?.pullRequests?.find(({ actionId }) => actionId.startsWith(`${decisionId}.`)) ?? null;
 }
+
+/** The workload of an instance, or else the entity itself. */
+export function workloadOrSelf(entity: EntityRef, inventory: Inventory | null): EntityRef {
+  const id = entity.kind === 'instance' && inventory && indexInventory(inventory).instances.get(entity.id)?.workloadId;
+  return id ? { kind: 'workload', id } : entity;
+}

@@ -6,6 +6,7 @@ import { failedChecksOfPlan } from '../guard/guard.ts';
 import { type MoveEffect, moveEffectOf } from './plan-effects.ts';
 import { isPending } from './planner-state.ts';
 import { finalizePlan, type PlanDraft } from './playbooks/bind-playbook.ts';
+import { failedChecksOfModelsMove } from './rehearsal/model-moves.ts';
 import type { Situation } from './situation.ts';
 import { type EvidenceKind, evidenceKindOf } from './sources/evidence.ts';
 
@@ -45,7 +46,9 @@ export function candidateOf(offer: Offer, { agent, topology, last, nowMs }: Situ
   // All candidates share the next decision id; only the chosen one keeps it.
   const next = finalizePlan(draft, `D-${agent.knowledge.lastDecisionNumber + 1}`, (last?.plan.revision ?? 0) + 1);
   const plan = isPending(last) && last.plan.planHash === next.planHash ? last.plan : next;
-  const obstacles = lazily(() => failedChecksOfPlan(agent, plan, nowMs));
+  const obstacles = lazily(() =>
+    (evidenceKindOf(plan) === 'model' ? failedChecksOfModelsMove : failedChecksOfPlan)(agent, plan, nowMs),
+  );
   return {
     ...offer,
     plan,

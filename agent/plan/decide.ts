@@ -8,13 +8,13 @@ import { isEngineRefusal } from '../guard/limits/preflight.ts';
 import { urgentExhaustionsOf } from '../knowledge/exhaustions.ts';
 import type { StepLog } from '../step-log.ts';
 import { correctsScaleOut, hasLoadJustJumped, smallerSizesOf } from './candidates/smaller-sizes.ts';
-import { isModelsChoice, llmPreferredPlan, plansForLlm } from './llm-ranking/preference.ts';
 import { isRequestAwaitingWarmUp, shouldKeepApprovalRequest } from './pending-approval.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, isPending } from './planner-state.ts';
 import { chooseByRehearsal } from './ranking/choose.ts';
 import { cheapestEquivalent, replacementSize } from './ranking/plan-cost.ts';
 import { isAsReady } from './ranking/readiness.ts';
+import { isRehearsedMove } from './rehearsal/model-moves.ts';
 import { discardUnreliableRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { askTwin, isAbandoned, twinAnswerTo } from './rehearsal/twin-requests.ts';
 import { isTestable } from './sources/evidence.ts';
@@ -67,9 +67,9 @@ export function adopt(
   const feasible = candidatesOf(agent, all.filter(isFeasible), refused, canPage);
   const candidatePlans = feasible.length > 0 ? feasible : candidatesOf(agent, all, refused, canPage);
   // The twin models only faults that have a name, so it cannot rank a move.
-  const rehearses = agent.options.rehearses && candidatePlans.slice(0, 1).every(isTestable);
-  const whole = rehearses ? candidatePlans.filter(isTestable) : candidatePlans.slice(0, 1);
-  const smaller = rehearses ? whole.flatMap((plan) => smallerSizesOf(agent, plan)).filter(isFeasible) : [];
+  const isRanked = agent.options.rehearses && candidatePlans.slice(0, 1).every(isTestable);
+  const whole = isRanked ? candidatePlans.filter(isTestable) : candidatePlans.slice(0, 1);
+  const smaller = isRanked ? whole.flatMap((plan) => smallerSizesOf(agent, plan)).filter(isFeasible) : [];
   const plans = [
     ...whole,
     ...smaller.filter((plan) => !correctsScaleOut(agent, plan, nowMs) && !hasLoadJustJumped(agent, plan, nowMs)),
@@ -87,12 +87,13 @@ export function adopt(
   }
   const considered = plans.map((plan) => plan.planHash).join(' ');
   const isCurrent = (plan: Plan) => isPending(current) && plan.planHash === current.plan.planHash;
-  const isUnchanged = planning.considered === considered || (isModelsChoice(current) && !agent.options.advice?.plans);
+  const isUnchanged = planning.considered === considered;
   const keepsCurrent = shouldKeepApprovalRequest(current, plans[0], nowMs) || (isUnchanged && plans.some(isCurrent));
-  if (keepsCurrent && planning.preferred === null) return;
+  if (keepsCurrent) return;
   // An open request must not give way to a plan that turns out to be impossible.
   if (isAsking && whole.filter((plan) => !isCurrent(plan) && awaitPreflight(agent, log, plan, nowMs)).length > 0)
     return;
+  const rehearses = isRanked || (agent.options.rehearses && plans.some((plan) => isRehearsedMove(agent, plan, nowMs)));
   const rehearsals = rehearses ? requestRehearsals(agent, log, planning, plans, considered, nowMs) : [];
   if (rehearsals === null) return;
   planning.pending = null;
@@ -107,14 +108,7 @@ export function adopt(
   const canRun = (plan: Plan) => plan.cause.confidence >= best.cause.confidence && isAsReady(agent, plan, best, nowMs);
   const inventory = agent.monitor.inventory!;
   const sized = replacementSize(best, candidates, inventory);
-  const ofRules = sized !== best && canRun(sized) ? sized : cheapestEquivalent(best, candidates, inventory, canRun);
-  planning.drafts = plansForLlm(
-    ofRules,
-    possible.filter((plan) => plan !== best || plan === ofRules),
-  );
-  const preferred = llmPreferredPlan(planning);
-  planning.preferred = null;
-  const chosen = preferred === null || isPermanentlyDenied(agent, preferred, nowMs) ? ofRules : preferred;
+  const chosen = sized !== best && canRun(sized) ? sized : cheapestEquivalent(best, candidates, inventory, canRun);
   if (!isCurrent(chosen)) decideOn(agent, log, planning, chosen, nowMs);
 }
 
@@ -134,7 +128,6 @@ export function unapprovedPlans(agent: AgentStateForPlanner, planning: IncidentP
     const { plan, approval } = decision;
     if (plan.incidentId !== incidentId || approval === null || plan.kind === 'proposal') continue;
     if (approval.state === 'rejected') refused.set(plan.planHash, 'rejected');
-    if (isModelsChoice(decision) && !agent.options.advice?.plans) continue;
     if (approval.state !== 'expired' || approval.atMs <= planning.rerequestedAtMs) continue;
     lastExpiredAtMs = approval.atMs;
     if (!refused.has(plan.planHash)) refused.set(plan.planHash, 'expired');
@@ -150,7 +143,7 @@ export function unapprovedPlans(agent: AgentStateForPlanner, planning: IncidentP
 }
 
 /** Whether the guard denies a plan for a reason that waiting will not lift, so that another plan should be tried. */
-export function isPermanentlyDenied(agent: AgentStateForPlanner, plan: Plan, nowMs: number): boolean {
+function isPermanentlyDenied(agent: AgentStateForPlanner, plan: Plan, nowMs: number): boolean {
   return failedChecksOfPlan(agent, plan, nowMs).some(
     ({ effect, retryAfterMs }) => effect === 'deny' && retryAfterMs === null,
   );

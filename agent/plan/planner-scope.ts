@@ -2,7 +2,7 @@ import type { Runbook } from '../../model/investigation/runbook.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import type { AnalysisState } from '../analyze/analysis-state.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
-import type { LlmOptions } from './llm-ranking/llm-ranking.ts';
+import type { LlmOptions } from './model/options.ts';
 import type { Planner } from './planner-state.ts';
 import type { Playbook } from './playbooks/playbook.ts';
 import type { ProposalState } from './proposals/state.ts';

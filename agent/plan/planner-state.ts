@@ -1,13 +1,12 @@
 import type { PlaybookExperience } from '../../model/cluster/fleet.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
-import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
+import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
 import type { PatchPreview } from '../../model/patches/resource-patch.ts';
 import type { Plan, Rehearsal } from '../../model/plan.ts';
 import type { Statement } from '../../model/statement.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
-import type { PendingRankingQuery } from './llm-ranking/ranking-query.ts';
 import { createModelTurns, type ModelTurns } from './model/turns.ts';
 import type { TwinRequest } from './rehearsal/twin-requests.ts';
 import { ReviewPace } from './review-pace.ts';
@@ -94,13 +93,6 @@ export interface IncidentPlanning {
   twinMiss: Statement | null;
   /** Hashes of the candidates among which the current decision was chosen. */
   considered: string;
-  /**
-   * The plans that the LLM may choose from: the planner's own choice first, then the others that the guard does not
-   * deny.
-   */
-  drafts: readonly Plan[];
-  /** The playbook that the LLM prefers, until the next decision is made; null if there is none. */
-  preferred: { readonly playbook: string; readonly target: EntityRef } | null;
   /** When expired approval requests were last repeated. */
   rerequestedAtMs: number;
   readonly pace: ReviewPace;
@@ -114,8 +106,6 @@ export interface Planner {
   readonly byIncident: Map<IncidentId, IncidentPlanning>;
   readonly repeats: Repeats;
   readonly awaitingTwin: Set<TwinRequest>;
-  /** LLM ranking requests in flight. */
-  readonly pendingRankings: Map<DecisionId, PendingRankingQuery>;
   /**
    * For each decision, the running total of SLO violation time when its plan was made. Later losses are measured from
    * this value.
@@ -131,7 +121,6 @@ export function createPlanner(knowledge: Knowledge): Planner {
     byIncident: new Map(),
     repeats: { waiting: [], asked: null, checkedAtMs: 0, decisionNumber: 0 },
     awaitingTwin: new Set(),
-    pendingRankings: new Map(),
     sloLostAtPlanMs: new Map(),
     priors: [],
   };
@@ -153,8 +142,6 @@ export function incidentPlanningOf({ byIncident: deliberations }: Planner, incid
     patch: null,
     twinMiss: null,
     considered: '',
-    drafts: [],
-    preferred: null,
     rerequestedAtMs: Number.NEGATIVE_INFINITY,
     pace: new ReviewPace(),
     turns: createModelTurns(),

@@ -9,9 +9,7 @@ import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import type { StepLog } from '../step-log.ts';
 import { candidateOf } from './candidate.ts';
-import { adopt, dropCurrent, isPermanentlyDenied, unapprovedPlans } from './decide.ts';
-import { applyLlmRankings, requestLlmRankings } from './llm-ranking/llm-ranking.ts';
-import { isInLlmPreferenceWindow, isModelsChoice } from './llm-ranking/preference.ts';
+import { adopt, dropCurrent, unapprovedPlans } from './decide.ts';
 import { askModelToPlan } from './model/trigger.ts';
 import { recordOptions } from './options.ts';
 import { isApprovalAwaitingEngine, isApprovedAndWaiting, isRequestAwaitingWarmUp } from './pending-approval.ts';
@@ -35,10 +33,7 @@ import { proposeCandidates } from './sources/source-table.ts';
 import { isStopgapInsufficient } from './stopgap.ts';
 import { applyVetoes } from './vetoes/veto-table.ts';
 
-/**
- * Runs one planning pass: applies LLM rankings that have arrived, plans all open incidents, and requests new rankings
- * where the choice is unclear.
- */
+/** Runs one planning pass: asks the language model where it has a turn, and plans all open incidents. */
 export function makePlans(
   agent: AgentStateForPlanner,
   log: StepLog,
@@ -52,11 +47,9 @@ export function makePlans(
     agent.executions.plans(),
     nowMs,
   );
-  applyLlmRankings(agent, log, nowMs, inputs);
   storePatchPreviews(agent.planner, inputs);
   askModelToPlan(agent, log, nowMs);
   planOpenIncidents(agent, log, nowMs);
-  requestLlmRankings(agent, log, nowMs);
   repeatRehearsals(agent, log, nowMs);
 }
 
@@ -71,13 +64,12 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
       dropCurrent(agent, log, planning, nowMs, statement('incident-silenced'));
       continue;
     }
-    dropStalledPreference(agent, log, planning, nowMs);
     if (agent.options.rehearses && hasStaleRehearsal(agent, log, planning, nowMs))
       dropCurrent(agent, log, planning, nowMs, statement('rehearsal-outdated'));
     const awaitsPreview = awaitPatchPreview(agent, log, planning, nowMs);
-    const { pace, pending, preferred, patch, turns } = planning;
+    const { pace, pending, patch, turns } = planning;
     const records = recordsOfIncident(agent, incident.id, currentDecision(agent.knowledge, planning));
-    const ofModel = [preferred, turns.current, turns.ledBy, agent.knowledge.drafts.get(incident.id)];
+    const ofModel = [turns.current, turns.ledBy, agent.knowledge.drafts.get(incident.id)];
     pace.update([...records, ...ofModel, pending, patch?.preview], surroundingsOf(agent, nowMs), nowMs);
     if (!awaitsPreview && !pace.isResting) review(agent, log, incident, nowMs);
   }
@@ -106,20 +98,6 @@ function learnRepair(
   planning.watch = null;
 }
 
-/** Falls back to the rule-based plan if the LLM-preferred one is denied or has not started in time. */
-function dropStalledPreference(
-  agent: AgentStateForPlanner,
-  log: StepLog,
-  planning: IncidentPlanning,
-  nowMs: number,
-): void {
-  const current = currentDecision(agent.knowledge, planning);
-  if (current === null || !isModelsChoice(current) || current.outcome !== null || agent.options.advice?.plans) return;
-  if (isInLlmPreferenceWindow(agent.knowledge, current, nowMs) && !isPermanentlyDenied(agent, current.plan, nowMs))
-    return;
-  dropCurrent(agent, log, planning, nowMs, statement('preferred-plan-stalled'));
-}
-
 /** The sources propose, the vetoes drop, and the best of the rest becomes the decision. */
 function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, nowMs: number): void {
   const situation = situationOf(agent, incident, nowMs);
@@ -129,7 +107,6 @@ function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, n
   const { kept, dropped } = applyVetoes(proposeCandidates(situation), situation);
   const drafts = kept.map(({ draft }) => draft);
   if (kept.length === 0) {
-    planning.drafts = [];
     if (last !== null && isAwaitingPlanEffect(last, nowMs)) return;
     if (last !== null && isRequestAwaitingWarmUp(last, agent.monitor.beganAtMs, nowMs)) return;
     dropCurrent(agent, log, planning, nowMs, statement('no-playbook-fits'));
@@ -178,13 +155,13 @@ function hasTrustChanged(current: Decision | null, drafts: readonly PlanDraft[])
 function hasBecomeFact(current: Decision | null, drafts: readonly PlanDraft[]): boolean {
   if (!isPending(current) || current.approval?.state === 'approved' || !current.verdict?.evidence) return false;
   const { plan } = current;
-  const same = !isModelsChoice(current) && !isDraftedFromFacts({ plan }).holds ? redraftOf(plan, drafts) : undefined;
+  const same = !isChosenByModel(plan) && !isDraftedFromFacts({ plan }).holds ? redraftOf(plan, drafts) : undefined;
   return same !== undefined && isDraftedFromFacts({ plan: same }).holds;
 }
 
 /** Whether the rules could now run unattended what the model chose, and what would otherwise go on asking. */
 function isProvenWithoutModel({ plan }: Decision, situation: Situation, drafts: readonly PlanDraft[]): boolean {
-  if (!isChosenByModel(plan) || !situation.agent.options.advice?.plans) return false;
+  if (!isChosenByModel(plan)) return false;
   const same = redraftOf(
     plan,
     drafts.filter((draft) => !isChosenByModel(draft)),

@@ -7,7 +7,7 @@ import { type PlanTrial, planTrialsOf } from '../knowledge/plan-trials.ts';
 import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { hasInventory } from '../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../monitor/topology.ts';
-import { adviceOf, type StandingAdvice } from './model/advice.ts';
+import { adviceOf, placeholderAdviceOf, type StandingAdvice } from './model/advice.ts';
 import { type Fault, faultOf, moveScopeOf } from './moves/fault.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, incidentPlanningOf } from './planner-state.ts';
@@ -36,7 +36,7 @@ export interface Situation {
 
 /** Null until there is a diagnosis and an inventory. */
 export function situationOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number): Situation | null {
-  const { knowledge, monitor, planner } = agent;
+  const { knowledge, monitor, planner, options } = agent;
   const { inventory } = monitor;
   const diagnosis = knowledge.diagnoses.get(incident.id);
   if (diagnosis === undefined || inventory === null || !hasInventory(monitor)) return null;
@@ -58,7 +58,9 @@ export function situationOf(agent: AgentStateForPlanner, incident: Incident, now
     get moveScope() {
       return moveScope();
     },
-    advice: agent.options.advice === null ? null : adviceOf(knowledge, incident.id),
+    advice:
+      options.advice &&
+      (options.advice.plans ? adviceOf(knowledge, incident.id) : placeholderAdviceOf(knowledge, incident, nowMs)),
     get trials() {
       return trials();
     },

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { LlmDraftQuery } from '../../agent/plan/proposals/anonymised-draft-query.ts';
+import type { PlaceholderBrief } from '../../agent/plan/model/placeholder-brief.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import { runWithoutAgent } from '../../chaos/suite/baseline.ts';
 import { parseDurationMs } from '../../config/units.ts';
@@ -13,7 +13,7 @@ import { packageRoot } from '../../daemon/agent-files.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { RandomStream } from '../../sim/twin/kernel/random.ts';
-import { draftOptions, ProposalRun, untriggeredPlaybooks } from '../../test/campaign/proposal-run.ts';
+import { draftOptions, ProposalRun, replyChoosing, untriggeredPlaybooks } from '../../test/campaign/proposal-run.ts';
 import { builtInScenario } from '../../test/investigations/simulated.ts';
 
 /** One scenario per kind of remediation. */
@@ -62,11 +62,11 @@ function readArguments() {
 
 type Drafter = (request: LanguageModelRequest) => Promise<LanguageModelResponse>;
 
-/** One offered choice, drawn uniformly. */
+/** One action of the menu, drawn uniformly. */
 function randomDrafter(random: RandomStream): Drafter {
   return async ({ user }) => {
-    const choices = (JSON.parse(user) as LlmDraftQuery).moves.flatMap((move) => move.choices);
-    const reply = JSON.stringify({ steps: [choices[random.below(choices.length)]], clears: [], reason: '' });
+    const choices = (JSON.parse(user) as PlaceholderBrief).menu.flatMap(({ id, target }) => (target ? id : []));
+    const reply = replyChoosing([choices[random.below(choices.length)]!]);
     return { ok: true, reply, model: 'random', promptTokens: 0, completionTokens: 0 };
   };
 }

@@ -1,4 +1,4 @@
-import { rankingSystemPrompt } from '../../agent/plan/llm-ranking/prompt.ts';
+import { llmLanguageNames } from '../../agent/plan/model/options.ts';
 import { briefReplySchema, briefReplyTokensMax, readBriefReply } from '../../agent/plan/model/reply.ts';
 import type { Clock, LanguageModel, LanguageModelResponse } from '../../agent/ports.ts';
 import { noIncident } from '../../model/entity.ts';
@@ -31,7 +31,7 @@ export async function scoreBuiltInBriefs(
   limits: { readonly timeoutMs: number; readonly tokensMax: number },
   clock: Clock,
 ): Promise<BriefScore[]> {
-  const system = rankingSystemPrompt({ system: promptText('plan.md') }, 'en');
+  const system = promptText('plan.md').replaceAll('{{language}}', llmLanguageNames.en);
   const scores: BriefScore[] = [];
   for (const { file, title, culprit, cure } of cases) {
     const user = promptText(`briefs/${file}.txt`);

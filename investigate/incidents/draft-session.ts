@@ -1,5 +1,5 @@
 import { redactText } from '../../agent/knowledge/redact.ts';
-import { llmLanguageNames } from '../../agent/plan/llm-ranking/prompt.ts';
+import { llmLanguageNames } from '../../agent/plan/model/options.ts';
 import { refusalIn } from '../../agent/plan/proposals/draft.ts';
 import {
   investigatedDraftSchema,

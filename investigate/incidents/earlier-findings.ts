@@ -1,5 +1,5 @@
 import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
-import { workloadOrSelf } from '../../agent/plan/proposals/hard-incidents.ts';
+import { workloadOrSelf } from '../../agent/monitor/inventory-index.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { StoredInvestigationReport } from '../../model/investigation/investigated-draft.ts';

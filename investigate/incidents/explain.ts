@@ -1,4 +1,4 @@
-import { workloadOrSelf } from '../../agent/plan/proposals/hard-incidents.ts';
+import { workloadOrSelf } from '../../agent/monitor/inventory-index.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
 import { conditionLinesWithoutFix } from '../../model/conditions/condition-lines.ts';
 import { entityKey } from '../../model/entity.ts';

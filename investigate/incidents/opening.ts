@@ -1,6 +1,6 @@
 import { workloadsNamedIn } from '../../agent/monitor/counter-subjects.ts';
+import { workloadOrSelf } from '../../agent/monitor/inventory-index.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
-import { workloadOrSelf } from '../../agent/plan/proposals/hard-incidents.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import type { InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';

@@ -1,5 +1,4 @@
 import { redactText } from '../../agent/knowledge/redact.ts';
-import { sanitizeLlmText } from '../../agent/plan/llm-ranking/reply.ts';
 import { citationOf, citedFacts } from '../../agent/plan/proposals/investigated-draft-reply.ts';
 import {
   draftCauseCharsMax,
@@ -9,6 +8,7 @@ import {
 } from '../../agent/plan/proposals/investigated-draft-schema.ts';
 import type { InvestigationReport } from '../../model/investigation/investigated-draft.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
+import { sanitizeLlmText } from '../../model/investigation/reply-json.ts';
 import { parsePatchText } from '../../model/patches/parse-patch.ts';
 import { patchFieldsMax } from '../../model/patches/resource-patch.ts';
 import { sanitizeText } from '../../views/query/sanitize.ts';

@@ -1,5 +1,5 @@
 import { allEntities } from '../../agent/monitor/find-entities.ts';
-import { workloadOrSelf } from '../../agent/plan/proposals/hard-incidents.ts';
+import { workloadOrSelf } from '../../agent/monitor/inventory-index.ts';
 import { changeHeading, shownFieldsOf } from '../../model/changes/change-lines.ts';
 import type { RecordedChange } from '../../model/changes/recorded-change.ts';
 import { whyNotUndoable } from '../../model/changes/undo-bounds.ts';

@@ -1,7 +1,6 @@
 import { z } from 'zod';
-import { llmReplyLengthMax } from '../../agent/plan/llm-ranking/reply.ts';
 import { causeKinds } from '../../model/incident.ts';
-import { extractJsonFromLlmReply, stripLlmReasoning } from '../../model/investigation/reply-json.ts';
+import { extractJsonFromLlmReply, llmReplyLengthMax, stripLlmReasoning } from '../../model/investigation/reply-json.ts';
 
 /* JSON schema for a string in the LLM's reply. */
 

@@ -1,6 +1,6 @@
 import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
-import { defaultSkipLlmConfidence } from '../../agent/plan/llm-ranking/llm-ranking.ts';
+import { defaultSkipLlmConfidence } from '../../agent/plan/model/options.ts';
 import { type Condition, formatEngineObjectRef } from '../../model/conditions/condition.ts';
 import { entityKey } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident } from '../../model/incident.ts';

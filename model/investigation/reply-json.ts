@@ -1,5 +1,7 @@
 /** Maximum number of lines starting with a brace to try, because each attempt parses the whole reply. */
 const startsMax = 8;
+/** Longer replies are rejected unparsed; 16 KiB is many times what a valid reply needs. */
+export const llmReplyLengthMax = 16 * 1024;
 
 /** Strips the `<think>` reasoning that some servers leave in a reply's text. */
 export function stripLlmReasoning(text: string): string {
@@ -22,4 +24,12 @@ export function extractJsonFromLlmReply(text: string): unknown {
     }
   }
   return undefined;
+}
+
+/** Strips control characters, bidirectional marks and links from LLM text before it is shown to operators. */
+export function sanitizeLlmText(text: string): string {
+  return text
+    .replace(/[\p{Cc}\p{Cf}]/gu, ' ')
+    .replace(/\b[a-z][a-z0-9+.-]*:\/\/\S+/gi, '[link]')
+    .trim();
 }

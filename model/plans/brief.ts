@@ -2,7 +2,10 @@ import type { EntityRef, IncidentId } from '../entity.ts';
 import type { Statement } from '../statement.ts';
 import type { VerdictEffect } from '../verdict.ts';
 
-/** The kinds of entry on a menu. `playbook` is any other plan that the rules have drafted. */
+/**
+ * The kinds of entry on a menu. `step` is one more action of the catalogue, such as the drain of a node. `playbook` is any
+ * other plan that the rules have drafted.
+ */
 export const menuActions = [
   'undo',
   'restart',
@@ -11,6 +14,7 @@ export const menuActions = [
   'cpu',
   'memory',
   'custom',
+  'step',
   'playbook',
   'wait',
   'hand-over',
@@ -22,7 +26,7 @@ export interface MenuChoice {
   readonly action: MenuAction;
   /** Null for `wait` and `hand-over`. */
   readonly target: EntityRef | null;
-  /** The new size, the id of the change to undo, or the name of the owner's action or of the playbook. */
+  /** The new size, the id of the change to undo, or the name of the action or of the playbook. */
   readonly value: string | null;
 }
 

@@ -24,7 +24,7 @@ export interface AgentSetup {
   readonly asks?: readonly ActionName[];
   readonly faults?: string;
   /** Adds a second playbook for a dead instance, so that the planner has a choice. */
-  readonly secondPlaybook?: boolean;
+  readonly secondPlaybook?: boolean | 'scale';
   /** YAML of a single playbook that replaces the shipped ones. */
   readonly playbook?: string;
   /** The policy's `limits`, as YAML. */
@@ -52,6 +52,22 @@ steps: [{ id: start, each: dead, action: instance.start, params: {}, timeout: 60
 verify: { after: 5s, within: 2m, expect: ['instance.ready(target)'] }
 undo: { reason: "the process was down before" }
 `;
+
+const addReplica = `
+version: 1
+playbook: spare-replica
+summary: Add a replica in place of one that has ended
+params: { workload: { type: workload, from: workload } }
+trigger: { causes: [instance-crash], roles: [worker], cooldown: 10m }
+diagnose: { require: 1, of: ['workload.desired(target.workload) >= 1.0'] }
+checks: ['workload.desired(target.workload) < 7.0']
+steps: [{ id: add, each: workload, action: workload.scale, params: { to: 7 }, timeout: 60s }]
+verify: { after: 5s, within: 2m, expect: ['workload.ready(target.workload) >= 6.0'] }
+undo: { action: inverse }
+`;
+
+/** The rules have two different repairs for the dead worker: its restart, and a new replica, which needs an approval. */
+export const unsureSetup = { secondPlaybook: 'scale', asks: ['workload.scale'] } as const;
 
 /** A playbook with two steps on one dead worker, so that something can happen between them. */
 export const startThenRestart = readFileSync(
@@ -119,7 +135,12 @@ export function startAgent(setup: AgentSetup = {}, llmOf?: (world: SimWorld) => 
     policy: policy.policy,
     playbooks:
       setup.playbook === undefined
-        ? [...files.files.playbooks, ...(setup.secondPlaybook ? [playbookOf(startDeadInstance)] : [])]
+        ? [
+            ...files.files.playbooks,
+            ...(setup.secondPlaybook
+              ? [playbookOf(setup.secondPlaybook === 'scale' ? addReplica : startDeadInstance)]
+              : []),
+          ]
         : [playbookOf(setup.playbook)],
     someoneCanAnswer: true,
     ...(llmOf === undefined ? {} : { llm: llmOf(world) }),

@@ -1,6 +1,7 @@
 /**
  * `npm run campaign -- advice [--all | SCENARIO...] [--seed N]`: checks, in every scenario that consults the LLM, that
- * no valid reply, early or late, delays the resolution of incidents by more than the documented bound.
+ * no valid reply to a brief of placeholders, early or late, delays the resolution of incidents by more than the documented
+ * bound. It then plays a hostile model under `llm.plans` (hostile-model.ts).
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { parseArgs } from 'node:util';
 import { packageRoot } from '../../daemon/agent-files.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { builtInScenario } from '../investigations/simulated.ts';
+import { hostileFaults, playHostileModel } from './hostile-model.ts';
 import { type ApprovalSetting, lastResolutionMs, runWithLlmReply } from './llm-ranking-round.ts';
 import { reportCampaign } from './report.ts';
 
@@ -36,16 +38,16 @@ function tryReplies(scenario: Scenario, setting: ApprovalSetting): boolean {
   // If the rules alone leave an incident open, an LLM reply cannot delay its resolution.
   if (!Number.isFinite(endMs)) return true;
   const longer = { ...scenario, durationMs: Math.max(scenario.durationMs, endMs + adviceDelayMsMax) };
-  for (const plan of [...without.offered, 'none']) {
+  for (const place of without.offered) {
     for (const afterMs of delaysMs) {
-      const run = runWithLlmReply(longer, seed, setting, { plan, afterMs });
+      const run = runWithLlmReply(longer, seed, setting, { place, afterMs });
       run.world.runUntilMs(run.startMs + endMs);
       while (!Number.isFinite(lastResolutionMs(run)) && run.nowMs() < run.startMs + endMs + adviceDelayMsMax)
         run.world.runUntilMs(run.nowMs() + 10_000);
       const lateMs = lastResolutionMs(run) - endMs;
       cases += 1;
       worstMs = Math.max(worstMs, lateMs);
-      if (lateMs > adviceDelayMsMax) failures.push(`${scenario.name}, ${setting}: ${plan} after ${afterMs} ms`);
+      if (lateMs > adviceDelayMsMax) failures.push(`${scenario.name}, ${setting}: entry ${place} after ${afterMs} ms`);
     }
   }
   return true;
@@ -60,5 +62,8 @@ for (const name of names) {
   console.log(`${name}: ${cases} cases so far, at most ${worstMs / 1_000} s later`);
 }
 if (cases === 0) failures.push('the model was not consulted in any scenario');
-const details = `${consulted} scenarios, at most ${worstMs / 1_000} s later of ${adviceDelayMsMax / 1_000} s allowed`;
+const hostileRounds = (values.all ? 40 : 2) * hostileFaults.length;
+for (let round = 0; round < hostileRounds; round += 1) failures.push(...playHostileModel(seed, round));
+cases += hostileRounds;
+const details = `${hostileRounds} rounds of a hostile model, ${consulted} scenarios, at most ${worstMs / 1_000} s later of ${adviceDelayMsMax / 1_000} s allowed`;
 reportCampaign('advice', cases, failures, details);

@@ -1,9 +1,10 @@
-import { defaultSkipLlmConfidence, type LlmOptions } from '../../agent/plan/llm-ranking/llm-ranking.ts';
-import type { LlmPlanRankingQuery } from '../../agent/plan/llm-ranking/ranking-query.ts';
+import { defaultSkipLlmConfidence, type LlmOptions } from '../../agent/plan/model/options.ts';
+import type { PlaceholderBrief } from '../../agent/plan/model/placeholder-brief.ts';
 import type { LanguageModel } from '../../agent/ports.ts';
 import { loadPrompts } from '../../daemon/agent-files.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { simAgentFiles, steppedRunOf } from '../investigations/simulated.ts';
+import { replyChoosing } from './proposal-run.ts';
 
 /**
  * How an LLM-preferred plan is approved: no approver exists, none responds, an operator approves, or the policy allows
@@ -20,20 +21,24 @@ const options: LlmOptions = {
   tokensPerDay: 1e9,
 };
 
-/** A run whose LLM gives the same reply to every query. If `reply` is null, the LLM never responds. */
+/**
+ * A run whose model sees only placeholders, and always chooses the entry at the same place of the menu. The rules' own
+ * choice is at place 0, and `hand-over` is last. If `reply` is null, the model never responds.
+ */
 export function runWithLlmReply(
   scenario: Scenario,
   seed: number,
   setting: ApprovalSetting,
-  reply: { readonly plan: string; readonly afterMs: number } | null,
+  reply: { readonly place: number; readonly afterMs: number } | null,
   playbooks = simAgentFiles.playbooks,
 ) {
-  const offered = new Set<string>();
+  const offered = new Set<number>();
   const model: LanguageModel = {
     ask({ user }, done) {
-      for (const { id } of (JSON.parse(user) as LlmPlanRankingQuery).plans) offered.add(id);
+      const { menu } = JSON.parse(user) as PlaceholderBrief;
+      for (const place of menu.keys()) offered.add(place);
       if (reply === null) return;
-      const text = JSON.stringify({ plan: reply.plan, causes: [], explanation: '' });
+      const text = replyChoosing([(menu[reply.place] ?? menu.at(-1)!).id]);
       const answer = { ok: true, reply: text, model: 'scripted', promptTokens: 1, completionTokens: 1 } as const;
       run.world.timer.setAt(run.nowMs() + reply.afterMs, () => done(answer));
     },

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { PbfWriter } from 'pbf';
-import type { PreparedRankingQuery } from '../../agent/plan/llm-ranking/ranking-query.ts';
+import type { BriefQuestion } from '../../model/plans/brief.ts';
 
 /** Valid inputs for every parser, as seeds for mutation. */
 
@@ -140,30 +140,26 @@ export const journalEntry = {
 };
 
 export const reply = {
-  plan: 'P1',
-  causes: ['C1', 'C2'],
-  explanation: 'The worker hangs; see https://example.org for more.',
+  harmed: true,
+  lines: [1, 4],
+  cause: 'The worker hangs; see https://example.org for more.',
+  culprit: 'worker',
+  choices: ['M1', 'M2'],
+  harmful: [{ entry: 'M3', why: 'It adds load.' }],
+  fix: 'Set a timeout.',
+  readMore: false,
 };
-export const asked: PreparedRankingQuery<string> = {
-  query: {
-    severity: 3,
-    causes: [],
-    evidence: [],
-    plans: [
-      {
-        id: 'P1',
-        playbook: 'restart-hung-instance',
-        actions: ['instance.restart'],
-        target: 'N1',
-        risk: 'low',
-        healthyInstancesTaken: 0,
-        capacityRatio: 0,
-      },
-    ],
-  },
-  plans: new Map([['P1', 'restart']]),
-  causeIds: ['C1', 'C2'],
-  evidenceIds: ['E1'],
+const worker = { kind: 'workload', id: 'worker' } as const;
+export const question: BriefQuestion = {
+  incidentId: 'INC-0001',
+  menu: [
+    { id: 'M1', action: 'restart', target: worker, value: null, does: 'restart worker' },
+    { id: 'M2', action: 'hand-over', target: null, value: null, does: 'hand over to a person' },
+    { id: 'M3', action: 'scale', target: worker, value: '4', does: 'scale worker to 4 replicas' },
+  ],
+  subjects: [worker],
+  isPredicted: false,
+  inspects: true,
 };
 
 export const chatMessages = [

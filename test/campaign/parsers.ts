@@ -1,7 +1,7 @@
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import { createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { LogWindow } from '../../agent/monitor/log-window.ts';
-import { validateRankingReply } from '../../agent/plan/llm-ranking/reply.ts';
+import { readBriefReply } from '../../agent/plan/model/reply.ts';
 import { validateBody } from '../../api/body.ts';
 import { alertmanagerWebhookSchema, alertsObservationOf } from '../../api/ingest/alertmanager.ts';
 import { changeObservationOf, parseReportedChange } from '../../api/ingest/changes.ts';
@@ -134,7 +134,7 @@ export const fuzzedParsers: readonly FuzzedParser[] = [
   {
     name: 'model reply',
     draw: json(samples.reply),
-    parse: (reply: string) => validateRankingReply(reply, samples.asked),
+    parse: (reply: string) => readBriefReply(reply, samples.question),
     weight: 100,
   },
   {

@@ -1,8 +1,8 @@
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
-import { defaultSkipLlmConfidence, type LlmOptions } from '../../agent/plan/llm-ranking/llm-ranking.ts';
+import { defaultSkipLlmConfidence, type LlmOptions } from '../../agent/plan/model/options.ts';
+import type { PlaceholderBrief } from '../../agent/plan/model/placeholder-brief.ts';
+import { placeholderForm } from '../../agent/plan/model/placeholder-form.ts';
 import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
-import { buildLlmDraftQuery } from '../../agent/plan/proposals/anonymised-draft-query.ts';
-import { buildLlmDraftRequest } from '../../agent/plan/proposals/anonymised-draft-reply.ts';
 import { type ProposalContext, proposalContext } from '../../agent/plan/proposals/context.ts';
 import { isProposalRefusal } from '../../agent/plan/proposals/refusal.ts';
 import { attachAgentToSimulation, type FinishedSimulation, type SimulatedAgentOptions } from '../../chaos/run.ts';
@@ -152,12 +152,17 @@ export class ProposalRun {
   }
 }
 
-/** The draft request that the agent would send a minute into an incident, and its query for `validateDraftReply`. */
+/** The request that `plan draft` would send a minute into an incident, and the brief of placeholders that it holds. */
 export function simulatedDraftRequest(scenario = 'worker-crash', seed = 1, options = draftOptions) {
   const run = new ProposalRun(builtInScenario(scenario), seed);
   const context = run.context(run.incident(60_000));
+  const { agent } = run.shell;
+  const form = context && placeholderForm({ ...agent, options: { ...agent.options, advice: options } }, context);
   run.shell.stop();
-  const asked = context && buildLlmDraftQuery(context);
-  if (asked === null) throw new Error(`${scenario} offers the model no move`);
-  return { request: buildLlmDraftRequest(asked.query, options), question: asked.query };
+  if (form === null) throw new Error(`${scenario} offers the model no move`);
+  return { request: form.request, brief: JSON.parse(form.request.user) as PlaceholderBrief };
 }
+
+/** A valid reply to a brief, which chooses these entries of its menu. */
+export const replyChoosing = (choices: readonly string[], cause = ''): string =>
+  JSON.stringify({ harmed: true, cause, choices });

@@ -3,7 +3,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { defaultSkipLlmConfidence } from '../../agent/plan/llm-ranking/llm-ranking.ts';
+import { defaultSkipLlmConfidence } from '../../agent/plan/model/options.ts';
 import type { LanguageModel } from '../../agent/ports.ts';
 import { loadPrompts, packageRoot } from '../../daemon/agent-files.ts';
 import { needsLlmInvestigation } from '../../investigate/questions/rule-based-answer.ts';

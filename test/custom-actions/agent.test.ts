@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
-import { candidateOffersFor } from '../../agent/plan/proposals/candidate-actions.ts';
 import { compileProposal } from '../../agent/plan/proposals/compile.ts';
+import { movesOfMenu } from '../../agent/plan/proposals/menu-moves.ts';
 import { isProposalRefusal } from '../../agent/plan/proposals/refusal.ts';
 import { withCustomActions } from '../../agent/policy/custom-actions.ts';
 import type { ActionCall, EngineActionResponse } from '../../agent/ports.ts';
@@ -156,26 +156,17 @@ function contextOf(written: object[], limits = {}) {
   return context;
 }
 
-test('an action on a dependency is a move, and a model sees it only with the opt-in', () => {
-  const moves = (reader: 'person' | 'model', limits: object, isNeeded = true) => {
-    const context = contextOf([{ ...resume, workload: 'gateway' }], limits);
-    const edge = {
-      kind: 'depends-on',
-      from: { kind: 'workload', id: 'worker' },
-      to: { kind: 'workload', id: 'gateway' },
-    } as const;
-    const topology = topologyOf(testCluster({ edges: isNeeded ? [edge] : [] }));
-    return candidateOffersFor({ ...context, topology }, reader).flatMap(({ variants }) =>
-      variants.map(({ value }) => value),
-    );
+test('an action on another workload of the application is a move, and a model sees it only with the opt-in', () => {
+  const moves = (reader: 'person' | 'model', limits: object) => {
+    const { run } = startRun([{ ...resume, workload: 'gateway' }], ok, 'ask', limits);
+    const context = run.context(run.incident(5_000))!;
+    return movesOfMenu(run.shell.agent, context, reader)
+      .flatMap(({ variants }) => variants)
+      .flatMap(({ step, value }) => (step.action.name.startsWith('custom.') ? value : []));
   };
   const both = ['mode=soft', 'mode=hard'];
-  expect([
-    moves('person', {}),
-    moves('person', {}, false),
-    moves('model', {}),
-    moves('model', { widerRepairs: '[custom-actions]' }),
-  ]).toEqual([both, [], [], both]);
+  const optedIn = moves('model', { widerRepairs: '[custom-actions]' });
+  expect([moves('person', {}), moves('model', {}), optedIn]).toEqual([both, [], both]);
 });
 
 const hostilePieces = 'worker|worker-1|gateway|-|--all| |;|$(id)|\n|"|,|/|../|id=|exec=|url=|‹id›|__proto__='.split(

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
-import { validateDraftReply } from '../../agent/plan/proposals/anonymised-draft-reply.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import { type LlmConfig, parseConfig } from '../../config/config.ts';
 import { loadPrompts } from '../../daemon/agent-files.ts';
@@ -15,7 +14,7 @@ import { Investigations } from '../../investigate/investigations.ts';
 import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import { investigatorReplySchema } from '../../investigate/questions/reply.ts';
-import { startAgent } from '../agent/fixture.ts';
+import { startAgent, unsureSetup } from '../agent/fixture.ts';
 import { simulatedDraftRequest } from '../campaign/proposal-run.ts';
 import { investigatingRun } from '../investigations/drafting.ts';
 import { adminQuestion, recordedCaseAgent } from '../investigations/fixture.ts';
@@ -72,9 +71,9 @@ test('a question is answered under the schema', slow, async () => {
   expectToFit((exchange!.reply as { text: string }).text, investigatorReplySchema);
 });
 
-test("the LLM's ranking of plans is valid", slow, async () => {
+test("the model's preference among the rules' plans is valid", slow, async () => {
   const asked: Parameters<ReturnType<typeof createChatLanguageModel>['ask']>[] = [];
-  const agent = startAgent({ restart: 'ask', secondPlaybook: true }, () => ({
+  const agent = startAgent({ restart: 'ask', ...unsureSetup }, () => ({
     model: { ask: (...call) => void asked.push(call) },
     options: { ...llm, prompts: loadPrompts(), sureConfidence: 1 },
   }));
@@ -87,12 +86,12 @@ test("the LLM's ranking of plans is valid", slow, async () => {
   expect(['agreed', 'used', 'ignored']).toContain(advice!.result);
 });
 
-test('a draft names only the candidate actions that were offered', slow, async () => {
-  const { request, question: offered } = simulatedDraftRequest();
+test('a draft from placeholders names only entries of its menu', slow, async () => {
+  const { request, brief } = simulatedDraftRequest();
   const answer = await answerTo(request);
   if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
   expectToFit(answer.reply, request.replySchema);
-  expect(validateDraftReply(answer.reply, offered)).toHaveProperty('steps');
+  expect(brief.menu.map(({ id }) => id)).toEqual(expect.arrayContaining(JSON.parse(answer.reply).choices));
 });
 
 test('an investigation ends in a draft that waits for approval, or in a refusal that says why', slow, async () => {

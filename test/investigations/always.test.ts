@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
-import { draftForStalledIncidents } from '../../agent/plan/proposals/auto-draft.ts';
+import { askModelToPlan } from '../../agent/plan/model/trigger.ts';
 import { StepLog } from '../../agent/step-log.ts';
 import type { SimulatedAgentOptions } from '../../chaos/run.ts';
 import { reportOf } from '../../investigate/incidents/report.ts';
@@ -151,7 +151,7 @@ test('the worst incidents go first, and two of one workload share an investigati
     ...agent,
     options: { ...agent.options, advice: { ...draftOptions, investigate: 'always' as const } },
   };
-  for (const afterMs of [0, 5_000]) draftForStalledIncidents(always, new StepLog(agent.knowledge), run.nowMs + afterMs);
+  for (const afterMs of [0, 5_000]) askModelToPlan(always, new StepLog(agent.knowledge), run.nowMs + afterMs);
   expect([...agent.proposals.drafting.keys()]).toEqual(['INC-0013', 'INC-0012']);
   expect(run.knowledge.drafts.get(first.id)).toMatchObject([{ draft: { sharedWith: 'INC-0013' } }]);
 });

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
-import { sharedInvestigationRecord } from '../../agent/plan/proposals/hard-incidents.ts';
+import { sharedInvestigationRecord } from '../../agent/plan/model/shared-investigation.ts';
 import { proposalOfInvestigation } from '../../agent/plan/proposals/investigated-draft-reply.ts';
 import { blameIn } from '../../agent/plan/proposals/named-moves.ts';
 import { proposalRefusal } from '../../agent/plan/proposals/refusal.ts';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { buildRankingQuery } from '../../agent/plan/llm-ranking/ranking-query.ts';
+import { placeholderBriefOf } from '../../agent/plan/model/placeholder-brief.ts';
+import { type ProposalContext, proposalContext } from '../../agent/plan/proposals/context.ts';
 import { mcpDecisionSummary } from '../../api/mcp/briefs.ts';
 import { callTool } from '../../investigate/tools/call-tool.ts';
 import { toolsForModel } from '../../model/investigation/investigation-tools.ts';
@@ -21,7 +22,7 @@ function afterBadRelease(setup: StackSetup): WatchedStack {
 test('a model reads that work fails, but not the name of the SLI', async () => {
   const watched = afterBadRelease({ approvesAfterMs: 9e6 }).run(120);
   const { agent } = screensOf(watched);
-  const { signals, diagnoses } = watched.shell.agent.knowledge;
+  const { signals } = watched.shell.agent.knowledge;
   expect([...signals.keys()].join()).toContain(name);
   const caller = { reader: adminReader, by: 'model', language: 'en', isDetailed: true } as const;
   const calls = toolsForModel({ isDetailed: true, mayInspect: false }).flatMap((tool) => [
@@ -29,9 +30,8 @@ test('a model reads that work fails, but not the name of the SLI', async () => {
     { tool, incident: 'INC-0001' },
   ]);
   const results = JSON.stringify(await Promise.all(calls.map((call) => callTool({ agent }, call, caller))));
-  const queries = JSON.stringify(
-    [...diagnoses.values()].map((diagnosis) => buildRankingQuery(diagnosis, [], [...signals.values()], 2, 0).query),
-  );
+  const context = proposalContext(watched.shell.agent, 'INC-0001', watched.kernel.nowMs()) as ProposalContext;
+  const queries = JSON.stringify(placeholderBriefOf(context, []));
   for (const sent of [results, queries]) {
     expect(sent).toContain('bad-work');
     expect(sent).not.toContain(name);

@@ -168,7 +168,7 @@ const layers: readonly Layer[] = [
     name: 'command line',
     files: /^cli\//,
     mayImport:
-      /^((model|config|views|stores|daemon|investigate|sim|chaos|cli|api|tui)\/|net\/(daemon-client|light-fetch)\.ts$|collectors\/(stack-traces|security\/file-events)\.ts|agent\/(integration\.ts|analyze\/backtest|policy\/|guard\/(parse-policy|policy-analysis\/)|plan\/(playbooks\/playbook|llm-ranking\/replay)|knowledge\/knowledge\.ts))/,
+      /^((model|config|views|stores|daemon|investigate|sim|chaos|cli|api|tui)\/|net\/(daemon-client|light-fetch)\.ts$|collectors\/(stack-traces|security\/file-events)\.ts|agent\/(integration\.ts|analyze\/backtest|policy\/|guard\/(parse-policy|policy-analysis\/)|plan\/(playbooks\/playbook|model\/replay)|knowledge\/knowledge\.ts))/,
     why: 'a command shows a view or hands over a command; it does not decide',
     instead: 'add a view under views/ or a command to model/command.ts and agent/commands.ts',
   },

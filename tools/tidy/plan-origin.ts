@@ -4,7 +4,7 @@ import type { ParsedSourceFile } from './source-file.ts';
 
 const planner = /^agent\/plan\/(?!sources\/)/;
 /** These are the sources of what people and the model propose, and the reader of playbook files. */
-const ownSources = /^agent\/plan\/(proposals\/|llm-ranking\/|playbooks\/playbook\.ts)/;
+const ownSources = /^agent\/plan\/(proposals\/|model\/replay\.ts|playbooks\/playbook\.ts)/;
 const originFields = new Set(['move', 'origin', 'proposal']);
 const originNames = new Set(['isGenericMitigation', 'findingPatchPlaybook', 'undoPlaybook']);
 

@@ -1,10 +1,19 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import { isPreparationStep, type Plan } from '../../../model/plan.ts';
-import type { MenuChoice } from '../../../model/plans/brief.ts';
+import type { MenuChoice, MenuEntry } from '../../../model/plans/brief.ts';
 import { servicesBehind, workloadRef } from '../../analyze/services/service-graph.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { moveEffectOf, startsStopped } from '../plan-effects.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import { isCatalogueStep } from '../sources/draft-step.ts';
+
+/** An entry with the plan that would carry it out. */
+export interface PlannedEntry extends MenuEntry {
+  /** Null for `wait`, for `hand-over`, and for an undo that only a person can make. */
+  readonly draft: PlanDraft | null;
+  /** The rules have drafted it too. */
+  readonly isOfRules: boolean;
+}
 
 /** Names a plan as the menu does, so that the same action is one entry whichever source drafted it. */
 export function choiceOf(draft: PlanDraft, topology: Topology): MenuChoice {
@@ -12,6 +21,7 @@ export function choiceOf(draft: PlanDraft, topology: Topology): MenuChoice {
   const action = steps[0]?.action;
   if (action === undefined) return { action: 'playbook', target: draft.cause.entity, value: draft.playbook };
   const { target } = action;
+  if (isCatalogueStep(draft)) return { action: 'step', target, value: action.name };
   if (draft.undoes !== undefined) return { action: 'undo', target, value: undoValueOf(draft.undoes) };
   if (action.name === 'workload.rollback') return { action: 'undo', target, value: null };
   const [workloadId] = servicesBehind(topology, target);
@@ -45,9 +55,12 @@ export function isSameChoice(a: MenuChoice, b: MenuChoice): boolean {
   return a.action === b.action && a.value === b.value && hasSameTarget;
 }
 
+/** Whether an entry's value says what it does, and is no size. */
+const isNamedByValue = ({ action }: MenuChoice): boolean => ['playbook', 'step', 'custom'].includes(action);
+
 /** Whether two entries apply one kind of action to one workload, though perhaps to another replica or in another size. */
 export function isAlike(a: MenuChoice, b: MenuChoice, topology: Topology): boolean {
-  if (a.action === 'playbook' || a.action === 'custom') return isSameChoice(a, b);
+  if (isNamedByValue(a)) return isSameChoice(a, b);
   return a.action === b.action && a.target !== null && b.target !== null && isSamePlace(a.target, b.target, topology);
 }
 

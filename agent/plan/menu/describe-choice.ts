@@ -9,7 +9,7 @@ const namedMax = 3;
 
 /**
  * What an entry of the menu does, in a few words.
- * @param draft the plan of the rules that it stands for, if there is one
+ * @param draft the plan that it stands for, if there is one
  */
 export function describeChoice(
   { action, target, value }: MenuChoice,
@@ -43,6 +43,8 @@ export function describeChoice(
       return templated(phrase('raise the CPU limit of {0} to {1} cores'), id, `${value}`);
     case 'custom':
       return templated(phrase('run the owner’s action {0} on {1}'), `${value}`, id);
+    case 'step':
+      return steps;
     case 'playbook':
       return templated(phrase('follow the playbook {0}: {1}'), `${value}`, steps);
     case 'wait':

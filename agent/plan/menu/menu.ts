@@ -1,39 +1,40 @@
 import { whyNotPermitted } from '../../../model/changes/undo-bounds.ts';
+import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
-import type { MenuChoice, MenuEntry } from '../../../model/plans/brief.ts';
+import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { templated } from '../../../model/statement.ts';
 import { type Candidate, candidateOf } from '../candidate.ts';
+import type { Fault } from '../moves/fault.ts';
 import { runsUnattended } from '../ranking/readiness.ts';
 import type { Situation } from '../situation.ts';
 import { changesUndoneBy } from '../sources/draft-choice.ts';
 import { offersForChoice } from '../sources/model-choices.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { applyVetoes, whyRefused } from '../vetoes/veto-table.ts';
-import { choiceOf, isSameChoice } from './choices.ts';
+import { choiceOf, isSameChoice, type PlannedEntry } from './choices.ts';
 import { describeChoice } from './describe-choice.ts';
 import { choicesForWorkload, undoChoices } from './general-choices.ts';
+import { stepChoices } from './step-choices.ts';
 
 /** Bounds the size of the brief, and the number of plans that the guard evaluates for it. */
 const entriesMax = 64;
 
-type Ruling = Pick<MenuEntry, 'verdict' | 'why'>;
+type Ruling = Pick<PlannedEntry, 'verdict' | 'why' | 'draft'>;
 
-const alwaysPossible: Ruling = { verdict: 'auto', why: templated(phrase('it changes nothing')) };
+const alwaysPossible: Ruling = { verdict: 'auto', why: templated(phrase('it changes nothing')), draft: null };
 
 /**
  * Everything that could be done about an incident, each entry with what would happen if it were chosen. It holds the
  * plans of the rules, and the general actions for every listed workload.
  * @param workloadIds the most relevant first, since the entries of the last ones are left out if there are too many
  */
-export function menuOf(situation: Situation, workloadIds: readonly string[]): readonly MenuEntry[] {
+export function menuOf(situation: Situation, workloadIds: readonly string[]): readonly PlannedEntry[] {
   const { moveScope, topology } = situation;
   const ofRules = offersOfRules(situation)
     .filter(({ draft }) => !isPageOnlyPlan(draft))
     .map((offer) => candidateOf(offer, situation));
-  const general = moveScope
-    ? [...undoChoices(moveScope, workloadIds), ...workloadIds.flatMap((id) => choicesForWorkload(moveScope, id))]
-    : [];
+  const general = moveScope ? generalChoices(moveScope, workloadIds, ofRules) : [];
   const planned = ofRules.map(({ draft }) => choiceOf(draft, topology));
   // The plans of the rules keep the place of their general twin, so that the order does not suggest a culprit.
   const ownPlans = planned.filter((choice) => !general.some((other) => isSameChoice(choice, other)));
@@ -53,13 +54,34 @@ export function menuOf(situation: Situation, workloadIds: readonly string[]): re
     .sort((a, b) => all.indexOf(a.choice) - all.indexOf(b.choice))
     .map(({ choice: { isLargerSize: _, ...choice }, ruling }) => {
       const known = ofRules.find(({ draft }) => isSameChoice(choiceOf(draft, topology), choice));
-      return { ...choice, ...ruling, does: describeChoice(choice, situation, known?.draft) };
+      const draft = known?.draft ?? ruling.draft;
+      return {
+        ...choice,
+        ...ruling,
+        draft,
+        isOfRules: known !== undefined,
+        does: describeChoice(choice, situation, draft ?? undefined),
+      };
     });
   const passive = (['wait', 'hand-over'] as const).map((action) => {
     const choice = { action, target: null, value: null };
-    return { ...choice, ...alwaysPossible, does: describeChoice(choice, situation) };
+    return { ...choice, ...alwaysPossible, isOfRules: false, does: describeChoice(choice, situation) };
   });
   return [...entries, ...passive].map((entry, index) => ({ id: `M${index + 1}`, ...entry }));
+}
+
+/** A step is left out if a plan of the rules, or the undo of a recorded change, already does the same. */
+function generalChoices(scope: Fault, workloadIds: readonly string[], ofRules: readonly Candidate[]): MenuChoice[] {
+  const undos = undoChoices(scope, workloadIds);
+  const planned = ofRules.flatMap(({ draft }) =>
+    draft.steps.map(({ action }) => `${action.name} ${entityKey(action.target)}`),
+  );
+  const undone = undos.flatMap(({ target }) => (target ? `workload.rollback ${entityKey(target)}` : []));
+  const covered = new Set([...planned, ...undone]);
+  const steps = stepChoices(scope, workloadIds).filter(
+    ({ target, value }) => target && !covered.has(`${value} ${entityKey(target)}`),
+  );
+  return [...undos, ...workloadIds.flatMap((id) => choicesForWorkload(scope, id)), ...steps];
 }
 
 /** Null if the entry would change nothing, or no engine can carry it out. */
@@ -71,15 +93,16 @@ function rulingOn(
 ): Ruling | null {
   const isThisChoice = ({ draft }: Candidate) => isSameChoice(choiceOf(draft, situation.topology), choice);
   if (unattended.some(isThisChoice))
-    return { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')) };
+    return { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')), draft: null };
   const candidates = [
     ...offersForChoice(situation, choice, ofRules).map((offer) => candidateOf(offer, situation)),
     ...ofRules.filter(isThisChoice),
   ];
   const refusals = candidates.map((candidate) => whyRefused(candidate, situation));
-  if (refusals.includes(null)) return { verdict: 'ask', why: templated(phrase('it needs an approval')) };
+  const draft = candidates[0]?.draft ?? null;
+  if (refusals.includes(null)) return { verdict: 'ask', why: templated(phrase('it needs an approval')), draft };
   const why = refusals[0] ?? whyNotUndone(choice, situation);
-  return why && { verdict: 'deny', why };
+  return why && { verdict: 'deny', why, draft };
 }
 
 /** A change that only a person can undo stays on the menu with the reason, since it may still be the cure. */

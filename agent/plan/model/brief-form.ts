@@ -9,7 +9,6 @@ import { statement } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { briefOf } from '../brief/brief.ts';
 import { workloadsOfBrief } from '../brief/workloads-of-brief.ts';
-import { rankingSystemPrompt } from '../llm-ranking/prompt.ts';
 import { menuOf } from '../menu/menu.ts';
 import { isForecast } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
@@ -17,6 +16,7 @@ import type { DraftForm } from '../proposals/draft-form.ts';
 import { investigatedDraftForm } from '../proposals/investigated-draft.ts';
 import { proposalRefusal } from '../proposals/refusal.ts';
 import { situationOf } from '../situation.ts';
+import { systemPromptOf } from './options.ts';
 import { briefReplySchema, briefReplyTokensMax, defaultPlanTimeoutMs, readBriefReply } from './reply.ts';
 import { readerOfTeams, teamsOfIncident } from './team-reader.ts';
 
@@ -57,7 +57,7 @@ export function briefForm(agent: AgentStateForPlanner, incident: Incident, nowMs
   const form: DraftForm = {
     request: {
       decisionId: 'D-0',
-      system: rankingSystemPrompt({ system: options.prompts.plan ?? '' }, options.language),
+      system: systemPromptOf(options, 'plan'),
       user: brief.text,
       replySchema: briefReplySchema(question),
       timeoutMs: options.planTimeoutMs ?? defaultPlanTimeoutMs,
@@ -69,12 +69,12 @@ export function briefForm(agent: AgentStateForPlanner, incident: Incident, nowMs
       // A correction would keep the rules waiting past the deadline, so an invalid reply leaves them in charge.
       if ('error' in reply)
         return {
-          ...proposalRefusal(reply.error, statement('draft-reply-invalid', reply)),
+          ...proposalRefusal('DRAFT_INVALID', statement('draft-reply-invalid', reply)),
           isOfReply: true,
           isFinal: true,
         };
       const mayUseTools = reply.wantsTools && Boolean(options.investigate);
-      const next = mayUseTools ? investigatedDraftForm(context, options, options.draft !== 'off') : null;
+      const next = mayUseTools ? investigatedDraftForm(agent, context, options, options.draft !== 'off') : null;
       return { advice: reply.advice, culprit: reply.culprit, next };
     },
     corrected: () => form,

@@ -20,10 +20,16 @@ const record = (properties: object) => ({
   properties,
 });
 
-/** The JSON Schema of a reply. It uses only what both OpenAI's strict mode and llama.cpp support. */
-export function briefReplySchema({ menu }: Pick<BriefQuestion, 'menu'>): Readonly<Record<string, unknown>> {
+/**
+ * The JSON Schema of a reply. It uses only what both OpenAI's strict mode and llama.cpp support.
+ * @param only the fields to ask for, if not all
+ */
+export function briefReplySchema(
+  { menu }: Pick<BriefQuestion, 'menu'>,
+  only?: readonly string[],
+): Readonly<Record<string, unknown>> {
   const sentence = { type: 'string', maxLength: sentenceCharsMax };
-  return record({
+  const fields = {
     harmed: { type: 'boolean' },
     lines: { type: 'array', items: { type: 'integer' }, maxItems: listMax },
     cause: sentence,
@@ -32,7 +38,8 @@ export function briefReplySchema({ menu }: Pick<BriefQuestion, 'menu'>): Readonl
     harmful: { type: 'array', items: record({ entry: { type: 'string' }, why: sentence }), maxItems: listMax },
     fix: sentence,
     readMore: { type: 'boolean' },
-  });
+  };
+  return record(Object.fromEntries(Object.entries(fields).filter(([name]) => only?.includes(name) ?? true)));
 }
 
 /** Not every server enforces the schema. The fields that decide must be right, and the others may be missing. */
@@ -68,7 +75,10 @@ export interface BriefReply {
 }
 
 /** Reads the model's reply to a brief. Its words only select among the entries and names that it was given. */
-export function readBriefReply(text: string, question: BriefQuestion): BriefReply | { readonly error: string } {
+export function readBriefReply(
+  text: string,
+  question: Pick<BriefQuestion, 'menu' | 'subjects' | 'isPredicted'>,
+): BriefReply | { readonly error: string } {
   const value = text.length > replyCharsMax ? undefined : extractJsonFromLlmReply(text);
   if (value === undefined) return { error: 'REPLY_NOT_JSON' };
   const parsed = replyShape.safeParse(value);

@@ -4,8 +4,7 @@ import type { Inventory } from '../../../model/inventory.ts';
 import { incidentEntities } from '../../knowledge/incident-entities.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import { owningTeamOf } from '../../monitor/domains.ts';
-import { isInInventory } from '../../monitor/inventory-index.ts';
-import { workloadOrSelf } from '../proposals/hard-incidents.ts';
+import { isInInventory, workloadOrSelf } from '../../monitor/inventory-index.ts';
 
 /** For each team that an incident involves, one of its entities. */
 export function teamsOfIncident(

@@ -1,22 +1,31 @@
 import type { Incident } from '../../../model/incident.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { statement } from '../../../model/statement.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
+import { showsFault } from '../../analyze/signals/meaning.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import type { StepLog } from '../../step-log.ts';
 import { faultOf, moveScopeOf } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import { currentDecision, incidentPlanningOf, isPending } from '../planner-state.ts';
 import { whyClosedToProposals } from '../proposals/admit.ts';
-import { startDraft } from '../proposals/draft.ts';
+import { investigationContext, type ProposalContext } from '../proposals/context.ts';
+import { type DraftRequester, startDraft } from '../proposals/draft.ts';
+import type { DraftForm } from '../proposals/draft-form.ts';
 import { draftInTheWayOf } from '../proposals/draft-schedule.ts';
+import { investigatedDraftForm } from '../proposals/investigated-draft.ts';
+import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from '../proposals/refusal.ts';
 import { situationOf } from '../situation.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { adviceOf } from './advice.ts';
 import { briefForm, isPredicted } from './brief-form.ts';
 import { applicationOfIncident, type BriefedFact, briefedFactsOf } from './news.ts';
+import { placeholderForm } from './placeholder-form.ts';
 import { defaultPlanTimeoutMs } from './reply.ts';
+import { leadingTurnSinceMs, needsDraft, unsureDecisionOf } from './rules-need-help.ts';
+import { sharedInvestigationRecord } from './shared-investigation.ts';
 
 /** A fault shows its symptoms one after another, and the first inspections take this long. */
 const settleMs = 20 * secondMs;
@@ -28,12 +37,118 @@ const symptomPauseMs = { withoutOffer: 30 * secondMs, withOffer: 3 * minuteMs };
 const waitMs = minuteMs;
 const requestsPerHourMax = 8;
 
+/** Without `llm.plans`, most incidents resolve before a draft is worth its tokens. */
+const draftAfter = { incidentAgeMs: 2 * minuteMs, withoutPlanMs: minuteMs };
+/** With `llm.investigate: always`, this is the time for the rules to plan, and for one fault's symptoms to be joined. */
+const atOnceMs = 3 * secondMs;
+/** With `llm.leads`, the rules' weak offers wait for an investigation for at most this long. */
+const leadMsMax = 3 * minuteMs;
+
 /**
- * The one trigger of `llm.plans`: the model is asked when an application has an incident, and its brief holds a new
- * change, symptom or result. Of several incidents of one application, one is asked about for all.
+ * The one trigger, which decides when any model is asked although nobody has asked for it. With `llm.plans`, the model
+ * plans every incident. Otherwise it is asked only where the rules need help, the worst incident first.
  */
 export function askModelToPlan(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
-  if (!agent.options.advice?.plans) return;
+  const { advice: options } = agent.options;
+  if (options === null) return;
+  if (options.plans) {
+    advanceTurnsBeforeRules(agent, log, nowMs);
+    return;
+  }
+  // Anyone who can push samples could otherwise exhaust the token budget.
+  const incidents = openIncidents(agent.knowledge).filter(({ trust }) => trust !== 'pushed');
+  for (const incident of incidents.toSorted((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs))
+    advanceTurnAfterRules(agent, log, incident, nowMs);
+}
+
+/**
+ * Asks the model at once, for `plan draft`. Returns a refusal, or null if the request was sent. The caller is then
+ * answered with the offer that results.
+ */
+export function askModelNow(
+  agent: AgentStateForPlanner,
+  log: StepLog,
+  context: ProposalContext,
+  requester: DraftRequester,
+): ProposalRefusal | null {
+  const { incident, nowMs } = context;
+  const { advice: options } = agent.options;
+  const hint = statement('see-moves', { incident: incident.id });
+  if (options === null) return proposalRefusal('DRAFT_NO_MODEL', statement('draft-no-model'), hint);
+  if (options.draft === 'off') return proposalRefusal('DRAFT_OFF', statement('draft-off'), hint);
+  if (incident.trust === 'pushed') return proposalRefusal('DRAFT_UNTRUSTED', statement('only-pushed'), hint);
+  const busyWith = draftInTheWayOf(agent, incident);
+  if (busyWith !== null) {
+    const why = statement('draft-in-progress', { incident: busyWith });
+    return proposalRefusal('DRAFT_IN_PROGRESS', why, statement('try-again-shortly'));
+  }
+  const brief = options.plans && context.signals.length > 0 ? briefForm(agent, incident, nowMs) : null;
+  const form = brief ?? draftForm(agent, context, true);
+  if (form === null)
+    return proposalRefusal('DRAFT_NO_MOVES', statement('draft-no-moves', { incident: incident.id }), hint);
+  if (brief !== null) {
+    // This request is the model's turn, so the trigger does not send the same brief again.
+    const { turns } = incidentPlanningOf(agent.planner, incident.id);
+    turns.current = { sendAtMs: nowMs, endsAtMs: nowMs + brief.request.timeoutMs, holdsRules: true, isSent: true };
+    turns.sentAtMs = [...turns.sentAtMs, nowMs];
+    for (const { key } of briefedFactsOf(agent, [incident])) turns.briefed.add(key);
+  }
+  return startDraft(agent, log, { incidentId: incident.id, form, requester }, nowMs);
+}
+
+/** Without a full brief, a draft begins with the tools if `llm.investigate` allows them, and is otherwise of placeholders. */
+function draftForm(agent: AgentStateForPlanner, context: ProposalContext, mayDraft: boolean): DraftForm | null {
+  const { advice: options } = agent.options;
+  if (options === null || context.signals.length === 0) return null;
+  return options.investigate
+    ? investigatedDraftForm(agent, context, options, mayDraft)
+    : placeholderForm(agent, context);
+}
+
+/** Asks for a draft if the rules have had no plan, or else for a preference if they are unsure between several. */
+function advanceTurnAfterRules(agent: AgentStateForPlanner, log: StepLog, incident: Incident, nowMs: number): void {
+  const { id: incidentId } = incident;
+  const { turns, considered } = incidentPlanningOf(agent.planner, incidentId);
+  turns.needsDraftSinceMs = needsDraft(agent, incident, nowMs) ? (turns.needsDraftSinceMs ?? nowMs) : null;
+  const isDue = isDraftDue(agent, incident, nowMs);
+  const isFirstInvestigation =
+    agent.options.advice?.investigate === 'always' && !agent.knowledge.drafts.has(incidentId);
+  const shared = isDue && isFirstInvestigation ? sharedInvestigationRecord(agent, incident, nowMs) : null;
+  if (shared !== null) log.note(shared);
+  const sinceMs = leadingTurnSinceMs(agent, incident);
+  if (sinceMs === null || nowMs - sinceMs >= leadMsMax) turns.current = null;
+  else if (turns.current?.sendAtMs !== sinceMs)
+    turns.current = { sendAtMs: sinceMs, endsAtMs: sinceMs + leadMsMax, holdsRules: true, isSent: false };
+  const unsure = isDue || turns.weighed === considered ? null : unsureDecisionOf(agent, incident);
+  if (shared !== null || (!isDue && unsure === null) || draftInTheWayOf(agent, incident) !== null) return;
+  // A draft that cannot be requested now is tried again after the same delay.
+  if (isDue) turns.needsDraftSinceMs = nowMs;
+  else turns.weighed = considered;
+  const context = investigationContext(agent, incidentId, nowMs);
+  if (isProposalRefusal(context) || (isDue && !context.signals.some((signal) => showsFault(signal, 'any')))) return;
+  const form = unsure
+    ? placeholderForm(agent, context, unsure)
+    : draftForm(agent, context, agent.options.advice?.draft === 'auto');
+  if (form !== null) startDraft(agent, log, { incidentId, form, requester: null }, nowMs);
+}
+
+function isDraftDue(agent: AgentStateForPlanner, incident: Incident, nowMs: number): boolean {
+  const { needsDraftSinceMs: sinceMs } = incidentPlanningOf(agent.planner, incident.id).turns;
+  if (sinceMs === null) return false;
+  const last = agent.knowledge.drafts.get(incident.id)?.at(-1);
+  const isUrgent =
+    last === undefined
+      ? agent.options.advice?.investigate === 'always'
+      : last.draft?.retryAtMs !== undefined || leadingTurnSinceMs(agent, incident) !== null;
+  if (isUrgent) return nowMs - sinceMs >= atOnceMs;
+  return nowMs - sinceMs >= draftAfter.withoutPlanMs && nowMs - incident.openedAtMs >= draftAfter.incidentAgeMs;
+}
+
+/**
+ * With `llm.plans`, the model is asked when an application has an incident, and its brief holds a new change, symptom or
+ * result. Of several incidents of one application, one is asked about for all.
+ */
+function advanceTurnsBeforeRules(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
   const groups = Map.groupBy(openIncidents(agent.knowledge), (incident) => groupOf(agent, incident, nowMs));
   for (const [group, incidents] of groups) {
     const leader = group === null ? undefined : leaderOf(agent, incidents);

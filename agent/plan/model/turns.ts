@@ -18,6 +18,17 @@ export interface ModelTurns {
   sentAtMs: readonly number[];
   /** The other incident of the same application for which the model is asked. */
   ledBy: IncidentId | null;
+  /** Without `llm.plans`: since when the rules have needed a draft. */
+  needsDraftSinceMs: number | null;
+  /** Without `llm.plans`: the candidates of the rules in which the trigger has last looked for a choice. */
+  weighed: string;
 }
 
-export const createModelTurns = (): ModelTurns => ({ current: null, briefed: new Set(), sentAtMs: [], ledBy: null });
+export const createModelTurns = (): ModelTurns => ({
+  current: null,
+  briefed: new Set(),
+  sentAtMs: [],
+  ledBy: null,
+  needsDraftSinceMs: null,
+  weighed: '',
+});

@@ -25,6 +25,7 @@ import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { openRequestIncident, requestIncidentOf } from './request-incident.ts';
 import type { AgentStateForProposals } from './scope.ts';
 import { isOpenProposal, type PlanToRehearse, type ProposalCaller, type ProposalSubmission } from './state.ts';
+import { typedStepsOf } from './typed-steps.ts';
 
 type Result = CommandResult<Statement>;
 
@@ -221,7 +222,13 @@ function whyTooManyOrRejected(agent: AgentStateForProposals, plan: Plan): Propos
     : proposalRefusal('PROPOSAL_REJECTED', statement('rejected-before', { decision: rejected.id }));
 }
 
-function resultOf(agent: AgentStateForProposals, plan: Plan, verdict: Verdict, decisionId: DecisionId | null): Result {
+/** A plan and its verdict, as the answer to a command. */
+export function resultOf(
+  agent: AgentStateForProposals,
+  plan: Plan,
+  verdict: Verdict,
+  decisionId: DecisionId | null,
+): Result {
   const { effect, checks, rule, why } = verdict;
   const { proposal, rehearsal, summary } = plan;
   const failed = checks
@@ -233,7 +240,7 @@ function resultOf(agent: AgentStateForProposals, plan: Plan, verdict: Verdict, d
     decisionId,
     incidentId: plan.incidentId === noIncident ? null : plan.incidentId,
     effect,
-    steps: proposal!.steps.map(({ action, target, value }) => ({ action, target, value })),
+    steps: proposal?.steps.map(({ action, target, value }) => ({ action, target, value })) ?? typedStepsOf(agent, plan),
     summary,
     rehearsal,
     ...(checks.some(isLeftOutCheck) && { leftOut: checks.filter(isLeftOutCheck).map((check) => check.why) }),

@@ -1,16 +1,14 @@
 import { type ActionName, actionEntryOf } from '../../../model/actions.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
-import { type CandidateAction, candidateActionsMax } from '../../../model/plans/proposal.ts';
+import type { CandidateAction } from '../../../model/plans/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Verdict } from '../../../model/verdict.ts';
 import { decideVerdictWithoutHints } from '../../guard/decide.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
-import { acceptsTargetKind, type CandidatePlanStep, candidateWithValue, playbookCandidates } from './bind-candidate.ts';
+import { type CandidatePlanStep, candidateWithValue, playbookCandidates } from './bind-candidate.ts';
 import { composeProposalPlan } from './compose.ts';
 import type { ProposalContext } from './context.ts';
-import { customMovesFor } from './custom-moves.ts';
-import { entitiesRelevantToIncident } from './neighbours.ts';
 import { allowedActionValues } from './values.ts';
 
 /** An action on a target that an operator or the LLM could propose, with suggested values such as replica counts. */
@@ -23,66 +21,15 @@ export interface CandidateActionOffer {
   readonly verdict: Verdict;
 }
 
-const valuesMax = 5;
-/** Maximum number of candidates that the guard evaluates. */
-const evaluatedMax = 40;
-/** Score decay for each further candidate with the same action, so that one action cannot fill the list. */
-const repeatFactor = 0.85;
-/**
- * Lowers the rank of an action that the guard denies. It stays listed, because it may pass after another step or a
- * rehearsal.
- */
-const deniedFactor = 0.5;
+export const valuesMax = 5;
 
 const anyone: Proposer = { source: 'person', by: null, reason: null };
-
-/** The candidate actions for an incident, most promising first. A model sees the owner's only if the policy opts in. */
-export function candidateOffersFor(
-  context: ProposalContext,
-  reader: 'person' | 'model' = 'model',
-): CandidateActionOffer[] {
-  const steps = context.agent.options.playbooks.flatMap((playbook) => playbook.steps);
-  const actions = [...new Set(steps.map(({ action }) => action))].filter(
-    (action) => action !== 'person.page' && !actionEntryOf(action).namedOnly,
-  );
-  const relevant = entitiesRelevantToIncident(context);
-  const candidates = actions.flatMap((action) =>
-    relevant
-      .filter(({ entity }) => acceptsTargetKind(action, entity))
-      .filter(({ entity }) => action !== 'workload.scale' || gainsByReplicas(entity, context))
-      .map(({ entity, weight }) => ({ weight, variants: candidateVariantsOf(context, action, entity) }))
-      .flatMap(({ weight, variants }) =>
-        variants[0] === undefined ? [] : { variants, score: weight * variants[0].fit },
-      )
-      .toSorted(byScore)
-      .map(({ variants, score }, index) => ({ variants, score: score * repeatFactor ** index })),
-  );
-  const seesCustom = reader === 'person' || context.agent.guard.policy.limits.widerRepairs?.includes('custom-actions');
-  return [...candidates, ...(seesCustom ? customMovesFor(context, relevant) : [])]
-    .toSorted(byScore)
-    .slice(0, evaluatedMax)
-    .map(({ variants, score }) => {
-      const offer = candidateOfferOf(context, variants);
-      return { offer, score: isDenied(offer.verdict) ? score * deniedFactor : score };
-    })
-    .toSorted(byScore)
-    .slice(0, candidateActionsMax)
-    .map(({ offer }) => offer);
-}
-
-/** A bare pod has no template from which to make replicas, and a second data store would not have the data. */
-function gainsByReplicas({ id }: EntityRef, { topology }: ProposalContext): boolean {
-  const workload = topology.workloads.get(id);
-  return !workload?.isDataStore && !(topology.instances.has(id) && workload?.version === null);
-}
-
-const byScore = (a: { readonly score: number }, b: { readonly score: number }) => b.score - a.score;
 
 /**
  * Whether the guard denies the action on its merits. Mode `observe` denies everything, so the verdict without that mode
  * is used.
  */
-const isDenied = ({ effect, wouldEffect }: Verdict) => (wouldEffect ?? effect) === 'deny';
+export const isDenied = ({ effect, wouldEffect }: Verdict) => (wouldEffect ?? effect) === 'deny';
 
 /**
  * The action with each suggested value: first those that playbooks compute, then the defaults. Empty if no playbook's

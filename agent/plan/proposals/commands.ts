@@ -2,10 +2,10 @@ import type { CommandRequest, CommandResult, ProposalCommand } from '../../../mo
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { StepLog } from '../../step-log.ts';
+import { askModelNow } from '../model/trigger.ts';
 import { submitProposal, whyClosedToProposals } from './admit.ts';
 import { compileProposal } from './compile.ts';
 import { investigationContext, proposalContext } from './context.ts';
-import { requestLlmDraft } from './draft.ts';
 import { listMoves } from './list-moves.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
@@ -49,7 +49,7 @@ export function runProposalCommand(
       return isProposalRefusal(plan) ? plan : submitProposal(agent, { plan, dryRun, caller }, nowMs);
     }
     case 'draft-plan':
-      return requestLlmDraft(agent, log, context, { caller, person: operator });
+      return askModelNow(agent, log, context, { caller, person: operator });
     default:
       return command satisfies never;
   }

@@ -1,6 +1,7 @@
 import { sortBySimilarity } from '../../../config/closest-match.ts';
 import { type ActionName, actionEntryOf, builtInActionNames } from '../../../model/actions.ts';
 import { type EntityRef, entityKey, noIncident } from '../../../model/entity.ts';
+import { sanitizeLlmText } from '../../../model/investigation/reply-json.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
 import { isRestartStep } from '../../../model/plans/moves.ts';
 import { type Proposal, type ProposedStep, proposalStepsMax } from '../../../model/plans/proposal.ts';
@@ -10,7 +11,6 @@ import { type Statement, statement, verbatimStatement } from '../../../model/sta
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import { allEntities, findEntities } from '../../monitor/find-entities.ts';
-import { sanitizeLlmText } from '../llm-ranking/reply.ts';
 import {
   acceptsTargetKind,
   type CandidatePlanStep,
@@ -125,7 +125,7 @@ function nearest(word: string, known: readonly string[]): string[] {
   return sortBySimilarity(word.slice(0, echoedInputLengthMax), known.slice(0, searchedMax)).slice(0, nearMax);
 }
 
-function resolveStep(
+export function resolveStep(
   context: ProposalContext,
   step: ProposedStep,
   earlier: readonly CandidatePlanStep[],

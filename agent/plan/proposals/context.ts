@@ -8,7 +8,7 @@ import { openIncidents, symptomAlertsOf } from '../../knowledge/incident-queries
 import { hasInventory } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';
-import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
+import type { LlmOptions } from '../model/options.ts';
 import type { Playbook } from '../playbooks/playbook.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 

@@ -11,14 +11,14 @@ import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import { statement, templated } from '../../../model/statement.ts';
+import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { inverseActionOf } from '../../guard/inverse-action.ts';
 import { actionValidationError } from '../../guard/parameters.ts';
-import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import { findEntities } from '../../monitor/find-entities.ts';
+import { queuesReadBy } from '../../monitor/topology.ts';
 import { buildActionForTarget } from '../playbooks/bind-action.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
 import type { ProposalContext } from './context.ts';
-import type { RelevantEntity } from './neighbours.ts';
 import { echoedInputLengthMax, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 
 /* The owner's actions as moves. Their value is `NAME=VALUE,...`, or the value alone if there is one parameter. */
@@ -26,26 +26,31 @@ import { echoedInputLengthMax, type ProposalRefusal, proposalRefusal } from './r
 const variantsMax = 5;
 /** The owner wrote the action for this workload, so it ranks like a triggered playbook's. */
 const fit = 1.5;
-/** Relevance of a workload that needs one of the incident's, or that one of them needs. */
-const neighbourFactor = 0.6;
 /** Lets a result that comes at the declared timeout still count. */
 const answerMs = 5_000;
 
-/** The moves on the workloads of an incident, and on their dependencies and dependents. */
-export function customMovesFor(context: ProposalContext, relevant: readonly RelevantEntity[]) {
+/**
+ * The owner's actions on these workloads, each with its suggested values.
+ * @param suspects the entities that the incident names, the likeliest cause first
+ */
+export function customMovesFor(
+  context: ProposalContext,
+  workloadIds: readonly string[],
+  suspects: readonly EntityRef[],
+): CandidatePlanStep[][] {
   const { agent, topology } = context;
-  const needs = (id: string, other: string) => workloadsNeededBy(topology, id).some((needed) => needed.id === other);
-  const workloads = relevant.filter(({ entity }) => entity.kind === 'workload');
+  const queues = workloadIds
+    .flatMap((id) => queuesReadBy(topology, id))
+    .map(({ id }): EntityRef => ({ kind: 'queue', id }));
+  const relevant = [...suspects, ...workloadIds.map(workloadRef), ...queues];
   return (agent.guard.policy.customActions ?? []).flatMap((definition) => {
     const id = declaredWorkloadId(definition, topology.inventory);
-    if (id === undefined) return [];
-    const nearness = (other: string) => (other === id ? 1 : needs(other, id) || needs(id, other) ? neighbourFactor : 0);
-    const score = fit * Math.max(0, ...workloads.map(({ entity, weight }) => weight * nearness(entity.id)));
+    if (id === undefined || !workloadIds.includes(id)) return [];
     const target = suggestedTarget(context, definition, id, relevant);
     const variants = suggestedValues(definition, relevant).flatMap(
       (values) => candidateOf(context, definition, target, values) ?? [],
     );
-    return score > 0 && variants.length > 0 ? { variants, score } : [];
+    return variants.length > 0 ? [variants] : [];
   });
 }
 
@@ -54,7 +59,7 @@ function suggestedTarget(
   { topology }: ProposalContext,
   definition: CustomActionDefinition,
   id: string,
-  relevant: readonly RelevantEntity[],
+  relevant: readonly EntityRef[],
 ): EntityRef {
   const members = (topology.instancesOfWorkload.get(id) ?? [])
     .filter(({ state }) => state === 'running')
@@ -63,16 +68,17 @@ function suggestedTarget(
   const interrupts = actionDoes({ name: definition.name, definition }, 'instance', 'interrupts', 'stops');
   if (!first || !second || !interrupts || definition.kind === 'http') return { kind: 'workload', id };
   return (
-    relevant.find(({ entity }) => entity.kind === 'instance' && members.includes(entity.id))?.entity ?? {
+    relevant.find((entity) => entity.kind === 'instance' && members.includes(entity.id)) ?? {
       kind: 'instance',
       id: first,
     }
   );
 }
 
-function suggestedValues({ params }: CustomActionDefinition, relevant: readonly RelevantEntity[]): CustomValues[] {
+function suggestedValues({ params }: CustomActionDefinition, relevant: readonly EntityRef[]): CustomValues[] {
   const choicesOf = (parameter: CustomParameter) => {
-    if ('idOf' in parameter) return relevant.flatMap(({ entity }) => (entity.kind === parameter.idOf ? entity.id : []));
+    if ('idOf' in parameter)
+      return [...new Set(relevant.flatMap(({ kind, id }) => (kind === parameter.idOf ? id : [])))];
     return [
       ...new Set(
         [parameter.default ?? [], 'oneOf' in parameter ? parameter.oneOf : [parameter.min, parameter.max]].flat(),

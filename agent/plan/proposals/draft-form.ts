@@ -1,9 +1,8 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { DraftDiff } from '../../../model/investigation/investigated-draft.ts';
-import type { Plan, Proposer } from '../../../model/plan.ts';
 import type { ModelAdvice } from '../../../model/plans/brief.ts';
 import type { Proposal } from '../../../model/plans/proposal.ts';
-import type { Statement } from '../../../model/statement.ts';
+import type { LlmRanking } from '../../../model/record.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
 import type { ProposalContext } from './context.ts';
 import type { ProposalRefusal } from './refusal.ts';
@@ -14,8 +13,6 @@ export interface DraftRefusal extends ProposalRefusal {
   /** The reply itself is at fault, rather than the plan in it. */
   readonly isOfReply?: true;
   readonly diff?: DraftDiff;
-  /** The refused steps, as the model spelled them. */
-  readonly steps?: readonly string[];
 }
 
 /** A valid reply to a brief. The planner reads it from the journal, so nothing is submitted. */
@@ -26,15 +23,17 @@ export interface AdviceReading {
   readonly next: DraftForm | null;
 }
 
+/** What the journal keeps of a valid reply to a brief of placeholders. */
+export type PlaceholderReading = Pick<LlmRanking, 'result' | 'why' | 'choices'> & { readonly explanation: string };
+
 /** How the model is asked, and how its reply is read. `draft.ts` does the rest for every form. */
 export interface DraftForm {
   readonly request: LanguageModelRequest;
-  /** Gives a plan that is ready to submit, or a proposal that first needs a dry run. */
+  /** Gives the model's choice from the menu, or a proposal that first needs a dry run. */
   read(
     answer: LanguageModelResponse & { readonly ok: true },
     context: ProposalContext,
-    proposer: Omit<Proposer, 'reason'>,
-  ): { readonly plan: Plan; readonly why: Statement } | AdviceReading | Proposal | DraftRefusal;
+  ): AdviceReading | PlaceholderReading | Proposal | DraftRefusal;
   /** The form of the request that asks for a correction. */
   corrected(refusal: DraftRefusal): DraftForm;
 }

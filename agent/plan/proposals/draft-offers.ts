@@ -6,7 +6,7 @@ import type { Decision } from '../../knowledge/knowledge.ts';
 import type { CandidateActionOffer } from './candidate-actions.ts';
 import type { ProposalContext } from './context.ts';
 
-/* What a model may choose from, and what it should not repeat, in either form of a draft. */
+/* The moves that are suggested to a model that drafts with its tools, and what any model should not repeat. */
 
 const valuesMax = 3;
 const triedMax = 4;

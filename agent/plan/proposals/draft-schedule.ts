@@ -30,7 +30,7 @@ export function draftInTheWayOf(
   const working = [...proposals.drafting.values()]
     .filter(({ checking }) => checking?.waitsSinceMs === undefined)
     .map(({ incidentId }) => incidentId);
-  if (working.includes(id)) return id;
+  if (working.includes(id) || proposals.awaitingOffer.has(id)) return id;
   if (!options.advice?.investigate && !options.advice?.plans) return null;
   return (
     working.filter((other) => (knowledge.incidents.get(other)?.severity ?? severity) <= severity)[atOnceMax - 1] ?? null

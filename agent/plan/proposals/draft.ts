@@ -5,20 +5,19 @@ import { stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Operator } from '../../../model/plans/approval.ts';
 import type { LlmRanking } from '../../../model/record.ts';
-import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import type { CoreInput } from '../../core.ts';
-import type { LanguageModelResponse } from '../../ports.ts';
+import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
 import type { StepLog } from '../../step-log.ts';
-import { llmRankingRecord, whyOverTokenBudget } from '../llm-ranking/llm-ranking.ts';
-import { actionsChosenIn } from '../model/advice.ts';
+import { actionsChosenIn, describeChoices } from '../model/advice.ts';
+import { adviceRecord } from '../model/advice-record.ts';
+import { whyOverTokenBudget } from '../model/token-budget.ts';
 import { queueProposalAnswer, submitProposal, whyClosedToProposals } from './admit.ts';
-import { anonymisedDraftForm } from './anonymised-draft.ts';
 import { compileProposal } from './compile.ts';
 import { investigationContext, type ProposalContext } from './context.ts';
-import type { AdviceReading, DraftForm, DraftRefusal } from './draft-form.ts';
-import { draftInTheWayOf, nextDraftNumber, retryOfFailedDraft } from './draft-schedule.ts';
-import { investigatedDraftForm } from './investigated-draft.ts';
+import type { AdviceReading, DraftForm, DraftRefusal, PlaceholderReading } from './draft-form.ts';
+import { nextDraftNumber, retryOfFailedDraft } from './draft-schedule.ts';
 import { blameIn, undoAction } from './named-moves.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
@@ -26,7 +25,10 @@ import type { AgentStateForProposals } from './scope.ts';
 import type { PendingLlmDraft, ProposalCaller } from './state.ts';
 import { compileUndo } from './undo-proposal.ts';
 
-/* The life of a model's draft: request, reply, dry run, correction or wait, and then a proposal like anybody's. */
+/*
+ * The life of a request to the model. A choice from the menu is journalled, and the planner takes it from there. A repair
+ * that the model drafts with its tools gets a dry run, is corrected or waits, and becomes a proposal like anybody's.
+ */
 
 /** The first request, and two corrections. */
 const attemptsMax = 3;
@@ -46,45 +48,16 @@ interface Step {
 }
 type Checking = NonNullable<PendingLlmDraft['checking']>;
 
-/**
- * Asks the LLM to draft a plan. Returns a refusal, or null if the request was sent; the caller is then answered after
- * the guard's verdict.
- * @param requester null for an automatic draft
- */
-export function requestLlmDraft(
-  agent: AgentStateForProposals,
-  log: StepLog,
-  context: ProposalContext,
-  requester: DraftStart['requester'],
-): ProposalRefusal | null {
-  const { incident, signals, nowMs } = context;
-  const { advice: llmOptions } = agent.options;
-  const manualHint = statement('see-moves', { incident: incident.id });
-  if (llmOptions === null) return proposalRefusal('DRAFT_NO_MODEL', statement('draft-no-model'), manualHint);
-  if (llmOptions.draft === 'off' && requester !== null)
-    return proposalRefusal('DRAFT_OFF', statement('draft-off'), manualHint);
-  // Refuse incidents based on data pushed to the agent. Otherwise anyone who can send samples could exhaust the token
-  // budget.
-  if (incident.trust === 'pushed') return proposalRefusal('DRAFT_UNTRUSTED', statement('only-pushed'), manualHint);
-  const busyWith = draftInTheWayOf(agent, incident);
-  if (busyWith !== null)
-    return proposalRefusal(
-      'DRAFT_IN_PROGRESS',
-      statement('draft-in-progress', { incident: busyWith }),
-      statement('try-again-shortly'),
-    );
-  const formOf = llmOptions.investigate ? investigatedDraftForm : anonymisedDraftForm;
-  const form =
-    signals.length === 0 ? null : formOf(context, llmOptions, requester !== null || llmOptions.draft === 'auto');
-  if (form === null)
-    return proposalRefusal('DRAFT_NO_MOVES', statement('draft-no-moves', { incident: incident.id }), manualHint);
-  return startDraft(agent, log, { incidentId: incident.id, form, requester }, nowMs);
+/** The operator who has run `plan draft`, and the client to answer. */
+export interface DraftRequester {
+  readonly caller: ProposalCaller;
+  readonly person: Operator;
 }
 
 interface DraftStart {
   readonly incidentId: IncidentId;
   readonly form: DraftForm;
-  readonly requester: { readonly caller: ProposalCaller; readonly person: Operator } | null;
+  readonly requester: DraftRequester | null;
 }
 
 /** Sends the first request of a draft. Returns a refusal if the token budget does not allow it. */
@@ -157,12 +130,12 @@ function startCheck(
   if (draft === undefined || !answer.ok) return ended;
   const read = readReply(step, draft, answer);
   if (isProposalRefusal(read)) return read;
-  return 'plan' in read || 'advice' in read ? ended : submit(step, draft, { proposal: read, answer }, caller);
+  return 'result' in read || 'advice' in read ? ended : submit(step, draft, { proposal: read, answer }, caller);
 }
 
 function readReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: true }) {
   const context = contextOf(step, draft);
-  return isProposalRefusal(context) ? context : draft.form.read(answer, context, proposerOf(draft, answer));
+  return isProposalRefusal(context) ? context : draft.form.read(answer, context);
 }
 
 /** Takes the results of the drafts' dry runs. Call it after the queue of proposals is processed. */
@@ -192,7 +165,8 @@ function applyFailure(step: Step, draft: PendingLlmDraft, answer: LanguageModelR
   const failure = statement('adviser-failed', { status: answer.code, detail: answer.message });
   const why = investigation?.refused ? statement('each', { all: [failure, investigation.refused.why] }) : failure;
   const retry = retryOfFailedDraft(step.agent, draft, answer.code, step.nowMs);
-  note(step, draft, answer, { result: isOverBudget ? 'over-budget' : 'failed', why, ...retry });
+  const isLate = answer.code === 'TIMEOUT' && isAboutDecision(draft.request);
+  note(step, draft, answer, { result: isOverBudget ? 'over-budget' : isLate ? 'late' : 'failed', why, ...retry });
   const hint = isOverBudget
     ? statement('draft-raise-ask-budget')
     : statement('command', { command: 'homeostat doctor' });
@@ -203,20 +177,32 @@ function applyReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelRes
   const read = readReply(step, draft, answer);
   if (isProposalRefusal(read)) refuse(step, draft, answer, read);
   else if ('advice' in read) applyAdvice(step, draft, answer, read);
-  else if ('plan' in read) {
-    note(step, draft, answer, { result: 'used', why: read.why });
-    end(step, draft, submitProposal(step.agent, { plan: read.plan, dryRun: false, caller: draft.caller }, step.nowMs));
-  } else startDryRun(step, draft, { proposal: read, answer });
+  else if ('result' in read) applyChoices(step, draft, answer, read);
+  else startDryRun(step, draft, { proposal: read, answer });
 }
 
 function applyAdvice(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, read: AdviceReading): void {
   const { advice, culprit, next } = read;
-  const all = advice.choices.map(({ action, target }) => verbatimStatement([action, target?.id].join(' ').trim()));
-  const why = templated(phrase('the model chose: {0}'), statement('each', { all }));
+  const why = describeChoices(advice.choices);
   const result = actionsChosenIn(advice).length > 0 ? 'used' : 'ignored';
   note(step, draft, answer, { result, why, advice, ...(culprit && { culprit }) });
-  end(step, draft, null);
-  if (next !== null) startDraft(step.agent, step.log, { ...draft, form: next, requester: null }, step.nowMs);
+  if (next === null) endWithChoice(step, draft, { result, why });
+  else ask(step, { ...draft, form: next, number: draft.number + 1 });
+}
+
+function applyChoices(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, read: PlaceholderReading) {
+  const { result, why, ...kept } = read;
+  note(step, draft, answer, { result, why }, kept);
+  endWithChoice(step, draft, read);
+}
+
+/** The planner reads the choice from the journal. Whoever asked for it is answered once that has led to an offer. */
+function endWithChoice(step: Step, draft: PendingLlmDraft, { result, why }: Pick<LlmRanking, 'result' | 'why'>): void {
+  const { incidentId, caller } = draft;
+  const hint = statement('see-moves', { incident: incidentId });
+  end(step, draft, result === 'used' ? null : proposalRefusal('DRAFT_EMPTY', why, hint));
+  if (result === 'used' && caller !== null)
+    step.agent.proposals.awaitingOffer.set(incidentId, { caller, sinceMs: step.nowMs });
 }
 
 function startDryRun(step: Step, draft: PendingLlmDraft, checking: Checking): void {
@@ -315,13 +301,21 @@ function end({ agent }: Step, { incidentId, caller }: PendingLlmDraft, refusal: 
   if (refusal !== null) queueProposalAnswer(agent, caller, refusal, true);
 }
 
+/** The model was asked which plan it prefers to a decision of the rules. The record then belongs to that decision. */
+const isAboutDecision = ({ decisionId }: LanguageModelRequest): boolean => decisionId !== 'D-0';
+
 function note(
   { agent, log, nowMs }: Step,
   { incidentId, request, number, attempt, person }: PendingLlmDraft,
   answer: LanguageModelResponse | null,
   { result, why, ...details }: Pick<LlmRanking, 'result' | 'why'> & Partial<NonNullable<LlmRanking['draft']>>,
+  ofPlaceholders: Pick<LlmRanking, 'choices' | 'explanation'> = {},
 ): void {
-  const record = llmRankingRecord(incidentId, request, nowMs, result, why, answer);
+  const record = { ...adviceRecord(incidentId, request, nowMs, result, why, answer), ...ofPlaceholders };
+  if (isAboutDecision(request)) {
+    log.note(record);
+    return;
+  }
   const investigation = (request.investigation ?? request.question) && { investigation: answer?.transcriptId ?? null };
   log.note({
     ...record,

@@ -1,12 +1,12 @@
 import type { DraftBrief, DraftSubjects } from '../../../model/investigation/investigated-draft.ts';
 import type { ToolFact } from '../../../model/investigation/investigation.ts';
+import { sanitizeLlmText } from '../../../model/investigation/reply-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { parsePatchText } from '../../../model/patches/parse-patch.ts';
 import { patchFieldsMax } from '../../../model/patches/resource-patch.ts';
 import type { Proposal, ProposedStep } from '../../../model/plans/proposal.ts';
 import { statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { redactText } from '../../knowledge/redact.ts';
-import { sanitizeLlmText } from '../llm-ranking/reply.ts';
 import {
   draftEvidenceMax,
   draftReasonCharsMax,

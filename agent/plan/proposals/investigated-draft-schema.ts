@@ -93,13 +93,6 @@ const record = (properties: object) => ({
   properties,
 });
 
-export const anonymisedDraftSchema = (choices: readonly string[], evidence: readonly string[]) =>
-  record({
-    steps: arrayOf({ type: 'string', enum: choices }, proposalStepsMax),
-    clears: arrayOf({ type: 'string', enum: evidence }, draftEvidenceMax),
-    reason: shortText,
-  });
-
 export function investigatedDraftSchema({
   moves,
   mayPatch,

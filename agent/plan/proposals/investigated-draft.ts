@@ -4,13 +4,15 @@ import type { ProposedStep } from '../../../model/plans/proposal.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { effectiveMode } from '../../guard/guard.ts';
 import { onlyHasToWait } from '../../guard/waiting.ts';
-import type { LlmOptions } from '../llm-ranking/llm-ranking.ts';
-import { type CandidateActionOffer, candidateOffersFor } from './candidate-actions.ts';
+import type { LlmOptions } from '../model/options.ts';
+import type { AgentStateForPlanner } from '../planner-scope.ts';
+import type { CandidateActionOffer } from './candidate-actions.ts';
 import type { ProposalContext } from './context.ts';
 import type { DraftForm } from './draft-form.ts';
 import { mayBeDrafted, stepsOfOffer, triedFor } from './draft-offers.ts';
 import { proposalOfInvestigation } from './investigated-draft-reply.ts';
 import { investigatedDraftSchema, parseInvestigatedDraft } from './investigated-draft-schema.ts';
+import { movesOfMenu } from './menu-moves.ts';
 import { actionsForModel } from './named-moves.ts';
 import { isProposalRefusal, proposalRefusal } from './refusal.ts';
 
@@ -24,12 +26,14 @@ interface Offer {
  * that the model may draft, and is otherwise null. With `always` it does not: explaining needs no right to act.
  */
 export function investigatedDraftForm(
+  agent: AgentStateForPlanner,
   context: ProposalContext,
   options: LlmOptions,
   mayDraft: boolean,
 ): DraftForm | null {
   const isAlways = options.investigate === 'always';
-  const steps = mayDraft && !context.explainsOnly ? offeredSteps(context, isAlways) : new Map<string, ProposedStep>();
+  const steps =
+    mayDraft && !context.explainsOnly ? offeredSteps(agent, context, isAlways) : new Map<string, ProposedStep>();
   const whyNoPatch = whyNoPatchIn(context, mayDraft);
   const { guard } = context.agent;
   const mayAct = mayDraft && !context.explainsOnly && effectiveMode(guard) !== 'observe';
@@ -58,13 +62,17 @@ function whyNoPatchIn(
   return isGranted ? null : templated(phrase('no rule of the policy grants resource.patch'));
 }
 
-function offeredSteps(context: ProposalContext, isAlways: boolean): Map<string, ProposedStep> {
+function offeredSteps(
+  agent: AgentStateForPlanner,
+  context: ProposalContext,
+  isAlways: boolean,
+): Map<string, ProposedStep> {
   // An investigation that starts at once is usually within the hold-down, which is over when the model answers.
   const afterWaiting = (offer: CandidateActionOffer): CandidateActionOffer =>
     isAlways && onlyHasToWait(context.agent, offer.plan, offer.verdict)
       ? { ...offer, verdict: { ...offer.verdict, effect: 'ask' } }
       : offer;
-  const steps = candidateOffersFor(context).map(afterWaiting).filter(mayBeDrafted).flatMap(stepsOfOffer);
+  const steps = movesOfMenu(agent, context, 'model').map(afterWaiting).filter(mayBeDrafted).flatMap(stepsOfOffer);
   return new Map(steps.map((step) => [[step.action, step.target, step.value].filter(Boolean).join(':'), step]));
 }
 

@@ -5,9 +5,10 @@ import { type Statement, statement } from '../../../model/statement.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import type { StepLog } from '../../step-log.ts';
 import { queueProposalAnswer, rehearsalOf, withRehearsal } from './admit.ts';
-import { candidateOffersFor, describeCandidate } from './candidate-actions.ts';
+import { describeCandidate } from './candidate-actions.ts';
 import { composeProposalPlan } from './compose.ts';
 import type { ProposalContext } from './context.ts';
+import { movesOfMenu } from './menu-moves.ts';
 import type { AgentStateForProposals } from './scope.ts';
 import type { MoveListing, ProposalCaller } from './state.ts';
 
@@ -25,7 +26,7 @@ export function listMoves(
   program: Operator | null,
 ): CommandResult<Statement> | null {
   const { incident, nowMs } = context;
-  const offers = candidateOffersFor(context, program === null ? 'person' : 'model');
+  const offers = movesOfMenu(agent, context, program === null ? 'person' : 'client');
   if (offers.length === 0)
     return { ok: true, message: statement('no-moves', { entity: entityKey(incident.entity) }), moves: [] };
   const message = statement('moves-listed', { count: offers.length, incident: incident.id });

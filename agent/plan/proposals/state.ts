@@ -88,8 +88,8 @@ export interface ProposalState {
   /** For an open proposal, since when none of the entities that it is to repair has had a signal. */
   readonly quietSinceMs: WeakMap<Decision, number>;
   readonly drafting: Map<IncidentId, PendingLlmDraft>;
-  /** For each incident, the time since which no playbook plan has been able to act. */
-  readonly idleSinceMs: Map<IncidentId, number>;
+  /** Who has asked for a draft, and is answered once the planner has made an offer of the model's choice. */
+  readonly awaitingOffer: Map<IncidentId, { readonly caller: ProposalCaller; readonly sinceMs: number }>;
   /** Responses to proposal commands, sent at the end of the current pass of the control loop. */
   readonly answers: {
     readonly caller: ProposalCaller;
@@ -115,7 +115,7 @@ export function createProposalState({ decisions }: Knowledge): ProposalState {
     open,
     quietSinceMs: new WeakMap(),
     drafting: new Map(),
-    idleSinceMs: new Map(),
+    awaitingOffer: new Map(),
     answers: [],
     recent: [],
   };
@@ -134,6 +134,14 @@ export function openProposalsOf({ open }: ProposalState, { decisions }: Knowledg
 }
 
 /** All callers whose command was accepted but not yet answered. */
-export function waitingProposalCallers({ queue, listings, previewing, drafting }: ProposalState): ProposalCaller[] {
-  return [...queue, ...listings, ...previewing.values(), ...drafting.values()].flatMap(({ caller }) => caller ?? []);
+export function waitingProposalCallers({
+  queue,
+  listings,
+  previewing,
+  drafting,
+  awaitingOffer,
+}: ProposalState): ProposalCaller[] {
+  return [...queue, ...listings, ...previewing.values(), ...drafting.values(), ...awaitingOffer.values()].flatMap(
+    ({ caller }) => caller ?? [],
+  );
 }

@@ -1,3 +1,4 @@
+import { isBuiltInActionName } from '../../../model/actions.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import type { MoveBasis } from '../../../model/plans/moves.ts';
@@ -5,12 +6,15 @@ import type { Fault } from '../moves/fault.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import { undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
 import { draftMove, draftStart, partsOfMove } from './draft-move.ts';
+import { draftStep } from './draft-step.ts';
 import { mayUndo } from './undo.ts';
 
 /** The plan for an entry of the menu that needs no playbook. Null if it would change nothing now, or no engine can do it. */
 export function draftChoice(scope: Fault, { action, target, value }: MenuChoice, basis: MoveBasis): PlanDraft | null {
   if (target === null) return null;
   if (action === 'undo') return draftUndo(scope, changesUndoneBy(scope, value), basis);
+  if (action === 'step')
+    return value !== null && isBuiltInActionName(value) ? draftStep(scope, value, target, basis) : null;
   const instance = target.kind === 'instance' ? scope.topology.instances.get(target.id) : undefined;
   const workloadId = instance?.workloadId ?? target.id;
   switch (action) {

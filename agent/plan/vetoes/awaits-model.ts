@@ -1,34 +1,29 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { templated } from '../../../model/statement.ts';
-import { minuteMs } from '../../../model/time.ts';
 import { restsOnTiming } from '../../analyze/diagnose/rank-changes.ts';
 import { isModelsProposal } from '../../knowledge/model-decisions.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
-import type { Veto } from '../candidate.ts';
+import type { Candidate, Veto } from '../candidate.ts';
 import { adviceOf } from '../model/advice.ts';
 import { explainsWhy } from '../moves/workload-facts.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
-import { modelTurnSinceMs } from '../proposals/model-lead.ts';
 import { openProposalsOf } from '../proposals/state.ts';
 import { runsUnattended } from '../ranking/readiness.ts';
-
-const waitMsMax = 3 * minuteMs;
-
-export const awaitsModel: Veto = (candidate, situation, rivals) =>
-  (situation.agent.options.advice?.plans ? awaitsReply : awaitsInvestigation)(candidate, situation, rivals);
+import type { Situation } from '../situation.ts';
 
 /**
- * With `llm.plans`, no new approval is requested while the model reads a brief, or for an incident that it answers
- * together with another. A page, a plan that runs unattended, a repair that has worked before and the offer that
- * stands do not wait.
+ * While the model has a turn, or its proposal awaits approval, the rules request no new approval. Nor do they for an
+ * incident that the model answers together with another. A plan that runs unattended never waits.
  */
-const awaitsReply: Veto = (candidate, { agent, incident, last }) => {
-  if (isPageOnlyPlan(candidate.draft) || candidate.plan === last?.plan || candidate.evidence === 'precedent')
-    return null;
+export const awaitsModel: Veto = (candidate, situation) => {
+  const { agent, incident } = situation;
+  if (!mustWait(candidate, situation)) return null;
   const { ledBy } = incidentPlanningOf(agent.planner, incident.id).turns;
   const isReading = incidentPlanningOf(agent.planner, ledBy ?? incident.id).turns.current?.holdsRules === true;
-  const [proposed] = openProposalsOf(agent.proposals, agent.knowledge, incident.id).filter(isModelsProposal);
+  const proposed = openProposalsOf(agent.proposals, agent.knowledge, incident.id).find(
+    (decision) => !agent.options.advice?.plans || isModelsProposal(decision),
+  );
   const awaited = ledBy !== null && adviceOf(agent.knowledge, ledBy) !== null ? ledBy : proposed?.id;
   if ((!isReading && awaited === undefined) || runsUnattended(candidate)) return null;
   return awaited === undefined
@@ -36,18 +31,17 @@ const awaitsReply: Veto = (candidate, { agent, incident, last }) => {
     : templated(phrase('{0} may end this fault too'), awaited);
 };
 
-/** With only `llm.leads`, a guess or an undo on timing alone waits for the model, and then for its move. */
-const awaitsInvestigation: Veto = (candidate, { agent, incident, diagnosis, nowMs }) => {
-  const { evidence } = candidate;
-  if (!agent.options.advice?.leads || !agent.guard.policy.modelMoves) return null;
-  const isWeakUndo =
-    evidence === 'change' &&
+/**
+ * With `llm.plans`, everything waits except a page, a repair that has worked before, and the offer that stands. With only
+ * `llm.leads`, a guess waits, and an undo that rests on timing alone. Otherwise nothing does.
+ */
+function mustWait({ draft, plan, evidence }: Candidate, { agent, incident, diagnosis, last }: Situation): boolean {
+  const { plans, leads } = agent.options.advice ?? {};
+  if (plans) return !isPageOnlyPlan(draft) && plan !== last?.plan && evidence !== 'precedent';
+  if (!leads || !agent.guard.policy.modelMoves) return false;
+  if (evidence !== 'change') return evidence === 'guess';
+  return (
     !diagnosis.causes.slice(0, 1).some(explainsWhy) &&
-    likelyChangesOf(agent.knowledge, incident.id).every(restsOnTiming);
-  // An undo that the guard has proven rests on more than timing.
-  if ((evidence !== 'guess' && !isWeakUndo) || runsUnattended(candidate)) return null;
-  const [proposed] = openProposalsOf(agent.proposals, agent.knowledge, incident.id);
-  if (proposed !== undefined) return templated(phrase('{0} may end this fault too'), proposed.id);
-  const sinceMs = modelTurnSinceMs(agent, incident);
-  return sinceMs !== null && nowMs - sinceMs < waitMsMax ? templated(phrase('the model investigates first')) : null;
-};
+    likelyChangesOf(agent.knowledge, incident.id).every(restsOnTiming)
+  );
+}

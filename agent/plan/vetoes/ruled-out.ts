@@ -10,8 +10,8 @@ import { runsUnattended } from '../ranking/readiness.ts';
  * With `llm.plans`, the rules offer nothing that the model has called harmful. If the model wants to wait or to hand over,
  * they offer nothing unproven either. What has crashed is still started.
  */
-export const ruledOutByModel: Veto = (candidate, { agent, advice, topology }) => {
-  if (advice === null || !agent.options.advice?.plans || isPageOnlyPlan(candidate.draft)) return null;
+export const ruledOutByModel: Veto = (candidate, { advice, topology }) => {
+  if (advice === null || isPageOnlyPlan(candidate.draft)) return null;
   const choice = choiceOf(candidate.draft, topology);
   if (actionsChosenIn(advice).some((chosen) => isSameChoice(chosen, choice))) return null;
   if (choice.action === 'start' && runsUnattended(candidate)) return null;

@@ -1,4 +1,4 @@
-import { llmDraftRecordOfDecision, replayLlmReply } from '../../../agent/plan/llm-ranking/replay.ts';
+import { adviceRecordOfDecision, replayLlmReply } from '../../../agent/plan/model/replay.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 import { recall } from '../../../views/agent-api.ts';
@@ -15,12 +15,16 @@ export async function replayLlmRankingCommand(io: CliIo, args: readonly string[]
   const id = parseDecisionIdArgument(args[0]!);
   const { readKnowledgeFromStateDir } = await import('../../../stores/journal-file.ts');
   const knowledge = withJournalFile(loadConfig(io), (stateDir) => recall(readKnowledgeFromStateDir(stateDir), id));
-  const recorded = llmDraftRecordOfDecision(knowledge, id) ?? knowledge.decisions.get(id)?.advice ?? null;
+  const recorded = adviceRecordOfDecision(knowledge, id);
   if (recorded === null) throw notFoundError('journal', t`${id} has no advice`, `homeostat why ${id}`);
   const { advice, replayed } = renderForDisplay({ advice: recorded, replayed: replayLlmReply(recorded) });
+  const unchecked = () =>
+    advice.transcript.reply === null
+      ? t`${id}: ${term(advice.result)}, no model reply to re-evaluate: ${advice.why}`
+      : t`${id}: the advice of ${advice.model} was ${term(advice.result)}: ${advice.why}. The reply cannot be checked again, because an earlier release or an investigation asked for it.`;
   printResult(io, { advice, replayed }, () =>
     replayed === null
-      ? t`${id}: ${term(advice.result)}, no model reply to re-evaluate: ${advice.why}`
+      ? unchecked()
       : t`${id}: the advice of ${advice.model} was ${term(replayed.recorded)}, and is now ${term(replayed.now)}: ${replayed.why}`,
   );
   return replayed === null || replayed.same ? exitCodes.done : exitCodes.findings;

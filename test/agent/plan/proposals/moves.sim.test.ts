@@ -23,8 +23,19 @@ test.each([
   }
 });
 
-test('no move touches a healthy instance beside a crashed one', () => {
+test('the crashed instance is listed first, and healthy ones after every move that the incident points to', () => {
   const run = new ProposalRun(builtInScenario('worker-crash'), 1);
-  const targets = run.candidateActions(run.incident()).map(({ target }) => target);
-  expect(new Set(targets.filter((target) => target.startsWith('instance/'))).size).toBe(1);
+  const moves = run.candidateActions(run.incident()).filter(({ effect }) => effect !== 'deny');
+  const [crashed, ...healthy] = moves.filter(({ target }) => target.startsWith('instance/'));
+  expect(crashed).toMatchObject({ id: 'A1', target: 'instance/worker-3' });
+  expect(moves.slice(moves.length - healthy.length)).toEqual(healthy);
+});
+
+test.each([
+  ['slow-node', 'node.drain'],
+  ['retry-storm', 'traffic.shed'],
+  ['bad-deploy', 'workload.rollback'],
+])('in %s, the menu has %s although no playbook is triggered', (name, action) => {
+  const run = new ProposalRun(builtInScenario(name), 1);
+  expect(run.candidateActions(run.incident(60_000)).map((move) => move.action)).toContain(action);
 });

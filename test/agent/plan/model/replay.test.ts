@@ -1,25 +1,15 @@
 import { expect, test } from 'vitest';
-import { replayLlmReply } from '../../../../agent/plan/llm-ranking/replay.ts';
+import { replayLlmReply } from '../../../../agent/plan/model/replay.ts';
 import type { LlmRanking } from '../../../../model/record.ts';
 import { verbatimStatement } from '../../../../model/statement.ts';
 
-const plan = {
-  id: 'P1',
-  playbook: 'restart',
-  actions: [],
-  target: 'X1',
-  risk: 'low',
-  healthyInstancesTaken: 0,
-  capacityRatio: 0,
-};
-const user = JSON.stringify({
-  severity: 3,
-  causes: [],
-  evidence: [],
-  plans: [plan, { ...plan, id: 'P2', playbook: 'scale' }],
-});
+const menu = [
+  { id: 'M1', actions: ['instance.restart'], target: 'X1' },
+  { id: 'M2', actions: ['workload.scale'], target: 'X2' },
+];
+const brief = JSON.stringify({ menu, rulesChoice: 'M1' });
 
-const advice = (result: LlmRanking['result'], reply: string | null): LlmRanking => ({
+const advice = (result: LlmRanking['result'], reply: string | null, user = brief): LlmRanking => ({
   type: 'advice',
   decisionId: 'D-1',
   incidentId: 'INC-0001',
@@ -33,13 +23,13 @@ const advice = (result: LlmRanking['result'], reply: string | null): LlmRanking 
 });
 
 test('finds the same result for the same reply', () => {
-  const reply = '{"plan":"P2","causes":[],"explanation":"E1"}';
+  const reply = '{"harmed":true,"cause":"","choices":["M2"]}';
   expect(replayLlmReply(advice('used', reply))).toMatchObject({ now: 'used', same: true });
   expect(replayLlmReply(advice('late', reply))).toMatchObject({ now: 'late', same: true });
 });
 
 test('reports a recorded reply that the current version would handle differently', () => {
-  expect(replayLlmReply(advice('used', '{"plan":"P9"}'))).toMatchObject({
+  expect(replayLlmReply(advice('used', '{"harmed":true,"cause":"","choices":["M9"]}'))).toMatchObject({
     recorded: 'used',
     now: 'invalid',
     same: false,
@@ -48,4 +38,11 @@ test('reports a recorded reply that the current version would handle differently
 
 test('returns null for a record without a reply', () => {
   expect(replayLlmReply(advice('failed', null))).toBeNull();
+});
+
+test.each([
+  ['ranking', { plans: [{ id: 'P1' }, { id: 'P2' }] }, { plan: 'P2', causes: [], explanation: '' }],
+  ['draft', { moves: [{ choices: ['A1'] }] }, { steps: ['A1'], clears: [], reason: '' }],
+])('does not judge the %s of an earlier release by the present form', (_, query, reply) => {
+  expect(replayLlmReply(advice('used', JSON.stringify(reply), JSON.stringify(query)))).toBeNull();
 });
