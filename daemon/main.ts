@@ -114,11 +114,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const options = restrictPassiveGroupMember(given);
   const { config, logger, time, trouble: selfFault } = options;
   checkStateFormats(config.stateDir);
-  const notifiers = notifiersOf(
-    config,
-    time.clock,
-    createIncidentTeamLookup(() => api),
-  ).map((notifier) => withFindings(withIncidentLinks(notifier, config), () => api.investigator, config.language));
+  const notifiers = incidentNotifiers(options, () => api);
   const calls = callBudget(config.ownLimits.callsPerMinute, time.clock);
   const onProblem = (source: string, problem: string) => logger.error({ source }, redactText(problem));
   const integrated = await openIntegrations(options, { ...time, calls }, onProblem);
@@ -181,6 +177,13 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const { port, reloadTls } = server;
   const reloadPolicy = () => leadership.reloadPolicy();
   return { port, acting: api.acting, reloadTls, reloadPolicy, areModelsBusy: () => inference.isBusy };
+}
+
+/** The configured receivers. Each page gets a link to its incident and what the model has found. */
+function incidentNotifiers({ config, time }: Pick<LeadershipOptions, 'config' | 'time'>, api: () => LiveAgentApi) {
+  return notifiersOf(config, time.clock, createIncidentTeamLookup(api)).map((notifier) =>
+    withFindings(withIncidentLinks(notifier, config), () => api().investigator, config.language),
+  );
 }
 
 /** Adds the owner's runbooks, which the brief quotes. */

@@ -254,16 +254,8 @@ function reportAuditFields(
         target: null,
         result: record.options.map(planTitle).join('; '),
       };
-    case 'repair': {
-      const { move } = record;
-      const target = move.kind === 'undo' ? move.entity.id : move.workloadId;
-      return {
-        id: record.incidentId,
-        what: record.isModelsChoice ? t`repair that the model chose` : t`repair by an operator`,
-        target,
-        result: move.kind,
-      };
-    }
+    case 'repair':
+      return repairAuditFields(record);
     case 'context':
       return {
         id: record.incidentId,
@@ -274,6 +266,16 @@ function reportAuditFields(
     default:
       return record satisfies never;
   }
+}
+
+function repairAuditFields(record: Extract<AgentRecord, { type: 'repair' }>): AuditFields {
+  const { move } = record;
+  return {
+    id: record.incidentId,
+    what: record.isModelsChoice ? t`repair that the model chose` : t`repair by an operator`,
+    target: move.kind === 'undo' ? move.entity.id : move.workloadId,
+    result: move.kind,
+  };
 }
 
 function targetsOf(targets: Readonly<Record<string, string>>): string {

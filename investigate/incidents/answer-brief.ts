@@ -2,6 +2,7 @@ import { type BriefReply, readBriefReply } from '../../agent/plan/model/reply.ts
 import type { LanguageModelResponse } from '../../agent/ports.ts';
 import type { InvestigationReport } from '../../model/investigation/investigated-draft.ts';
 import type { InvestigationToolCall } from '../../model/investigation/investigation.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { BriefQuestion } from '../../model/plans/brief.ts';
 import { displayable } from './report.ts';
 
@@ -13,7 +14,10 @@ export function reportOfBriefReply(
 ): InvestigationReport | null {
   const reply = answer.ok ? readBriefReply(answer.reply, question) : null;
   if (reply === null || 'error' in reply) return null;
-  const doesOf = (id: string) => question.menu.find((entry) => entry.id === id)?.does ?? id;
+  const doesOf = (id: string): string => {
+    const does = question.menu.find((entry) => entry.id === id)?.does;
+    return does === undefined ? id : renderStatement(does);
+  };
   return {
     cause: displayable(reply.cause),
     evidence: citedLines(reply, briefText),

@@ -63,8 +63,8 @@ export async function scoreBuiltInBriefs(
 function questionOf(text: string, culprit: string | null): BriefQuestion {
   const menu = [...text.matchAll(/^(M\d+) (.*)$/gm)].map(([, id = '', does = '']) =>
     /^(wait|hand over)/.test(does)
-      ? ({ id, does, action: 'wait', target: null, value: null } as const)
-      : ({ id, does, action: 'playbook', target: { kind: 'cluster', id: '' }, value: does } as const),
+      ? ({ id, action: 'wait', target: null, value: null } as const)
+      : ({ id, action: 'playbook', target: { kind: 'cluster', id: '' }, value: does } as const),
   );
   const subjects =
     culprit === null

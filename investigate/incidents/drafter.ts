@@ -7,6 +7,7 @@ import type { EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { DraftBrief } from '../../model/investigation/investigated-draft.ts';
 import type { InvestigationToolCall, LlmUsage, ToolFact } from '../../model/investigation/investigation.ts';
+import { inLanguage } from '../../model/messages/language.ts';
 import type { BriefQuestion } from '../../model/plans/brief.ts';
 import { sum } from '../../model/statistics.ts';
 import { dayMs } from '../../model/time.ts';
@@ -92,7 +93,9 @@ export class Drafter {
     const answer = await replied.promise;
     this.#running.delete(incident.id);
     signal.removeEventListener('abort', cancel);
-    const report = reportOfBriefReply(answer, question, request.user);
+    const report = inLanguage(consultant.access.language ?? 'en', () =>
+      reportOfBriefReply(answer, question, request.user),
+    );
     if (report)
       store.saveReport(incident, startMs, {
         ...report,

@@ -68,8 +68,8 @@ export interface ModelAdvice {
 /** What a reply to a brief is checked against. */
 export interface BriefQuestion {
   readonly incidentId: IncidentId;
-  /** The entries that the brief shows, each with what it does in plain English. */
-  readonly menu: readonly (MenuChoice & { readonly id: string; readonly does: string })[];
+  /** The entries that the brief shows, each with what it does if people will be shown the reply. */
+  readonly menu: readonly (MenuChoice & { readonly id: string; readonly does?: Statement })[];
   /** The workloads of the brief and their replicas, which the model may blame. */
   readonly subjects: readonly EntityRef[];
   /** A failure is forecast, so the model may choose an action although no work is harmed yet. */

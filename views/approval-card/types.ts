@@ -40,7 +40,6 @@ export interface ApprovalCard {
 
 export interface CardRow {
   readonly key:
-    | 'model'
     | 'warning'
     | 'impact'
     | 'why'

@@ -1,7 +1,5 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
-import { inLanguage } from '../../../model/messages/language.ts';
-import { renderStatement } from '../../../model/messages/render-statement.ts';
 import type { BriefQuestion } from '../../../model/plans/brief.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -46,10 +44,7 @@ export function briefForm(agent: AgentStateForPlanner, incident: Incident, nowMs
     incidentId: incident.id,
     menu: menu
       .filter(({ id }) => brief.menu.some((shown) => shown.id === id))
-      .map(({ id, action, target, value, does }) => ({
-        ...{ id, action, target, value },
-        does: inLanguage(options.language, () => renderStatement(does)),
-      })),
+      .map(({ id, action, target, value, does }) => ({ id, action, target, value, does })),
     subjects: [...new Map(subjects.map((entity) => [entityKey(entity), entity])).values()],
     isPredicted: isPredicted(situation.moveScope?.signals ?? []),
     inspects: true,

@@ -11,11 +11,9 @@ const explanationCharsMax = 600;
 
 type Entries = readonly (MenuChoice & { readonly id: string })[];
 
-const menuOfQuestion = (entries: Entries) => entries.map((entry) => ({ ...entry, does: '' }));
-
 /** The model has seen no name, so it is asked for no culprit. Nor may it rule anything out. */
 export const placeholderReplySchema = (entries: Entries) =>
-  briefReplySchema({ menu: menuOfQuestion(entries) }, ['harmed', 'cause', 'choices']);
+  briefReplySchema({ menu: entries }, ['harmed', 'cause', 'choices']);
 
 /**
  * Reads a reply without looking at the cluster, so that `homeostat replay` can read a recorded one again.
@@ -27,7 +25,7 @@ export function readPlaceholderReply(
   entries: Entries,
 ): PlaceholderReading | { readonly error: string; readonly why: Statement } {
   // This brief has no counts of work, so the model's choices stand whether or not it sees harm.
-  const reply = readBriefReply(text, { menu: menuOfQuestion(entries), subjects: [], isPredicted: true });
+  const reply = readBriefReply(text, { menu: entries, subjects: [], isPredicted: true });
   if ('error' in reply) return { ...reply, why: statement('draft-reply-invalid', reply) };
   const explanation = sanitizeLlmText(redactText(reply.cause)).slice(0, explanationCharsMax);
   const isPreference = rulesChoice !== undefined;

@@ -20,7 +20,7 @@ export type StoredReply =
 /** The replies to each case's requests, in their order. */
 export type StoredReplies = Readonly<Record<string, readonly StoredReply[]>>;
 
-export const storedRepliesPath = (stack: string): string => join(import.meta.dirname, 'replies', `${stack}.json`);
+const storedRepliesPath = (stack: string): string => join(import.meta.dirname, 'replies', `${stack}.json`);
 
 export const readStoredReplies = (stack: string): StoredReplies =>
   existsSync(storedRepliesPath(stack)) ? JSON.parse(readFileSync(storedRepliesPath(stack), 'utf8')) : {};

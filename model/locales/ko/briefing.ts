@@ -53,7 +53,6 @@ export const briefingTexts = {
     '에이전트는 입증된 경우에만 단독으로 조치하므로 필요합니다: {0}',
   'your policy requires it for this kind of change (rule {0})': '정책이 이런 변경에 승인을 요구합니다(규칙 {0})',
   'your policy requires it (rule {0}): {1}': '정책이 승인을 요구합니다(규칙 {0}): {1}',
-  Model: '모델',
   Danger: '위험',
   Cause: '원인',
   Log: '로그',

@@ -7,9 +7,21 @@ const api = { kind: 'workload', id: 'shop/api' } as const;
 const question: BriefQuestion = {
   incidentId: 'INC-0001',
   menu: [
-    { id: 'M1', action: 'restart', target: api, value: null, does: 'restart shop/api' },
-    { id: 'M2', action: 'scale', target: api, value: '4', does: 'scale shop/api to 4 replicas' },
-    { id: 'M3', action: 'wait', target: null, value: null, does: 'wait' },
+    {
+      id: 'M1',
+      action: 'restart',
+      target: api,
+      value: null,
+      does: { code: 'quoted', values: { text: 'restart shop/api' } },
+    },
+    {
+      id: 'M2',
+      action: 'scale',
+      target: api,
+      value: '4',
+      does: { code: 'quoted', values: { text: 'scale shop/api to 4 replicas' } },
+    },
+    { id: 'M3', action: 'wait', target: null, value: null, does: { code: 'quoted', values: { text: 'wait' } } },
   ],
   subjects: [api, { kind: 'workload', id: 'shop/a-db' }, { kind: 'workload', id: 'shop/b-db' }],
   isPredicted: false,
