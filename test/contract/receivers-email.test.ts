@@ -34,7 +34,7 @@ describe.runIf(canRun('smtp', 'openssl'))('e-mail, through a real SMTP server', 
     const server = spawn('/usr/bin/python3', [script, tls, company.folder], { stdio: ['ignore', 'pipe', 'ignore'] });
     onTestFinished(() => void server.kill());
     const lines = createInterface(server.stdout)[Symbol.asyncIterator]();
-    const next = async () => JSON.parse((await lines.next()).value);
+    const next = async () => JSON.parse(String((await lines.next()).value));
     const port: number = await next();
     const login = tls === 'none' ? {} : { user: 'agent', passwordFile: company.write('password', 'right\n') };
     const settings = { host: '127.0.0.1', port, tls, caFile: company.path('ca.pem'), ...login };

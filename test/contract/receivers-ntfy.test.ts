@@ -53,7 +53,7 @@ describe.runIf(canRun('ntfy'))('ntfy, with the real server', () => {
     const { send, check } = receiverOf({ ntfy: { url: `${url}/open-kinds` } });
     expect(await check()).toMatchObject({ result: 'ok' });
     await send({ title: '주문 실패 💥', text: '첫 줄\n**second** {{.x}}', ...withLink });
-    await send({ severity: 2, title: 'down', rung: 2, to: [{ group: 'platform', users: [] }] });
+    await send({ severity: 2, title: 'down', rung: 2, to: [{ group: 'platform' }] });
     await send({ severity: 4, title: 'a\r\nX-Priority: 5 =?UTF-8?B?T0s=?=' });
     await send({ kind: 'notice', title: 'repaired' });
     await send({ kind: 'resolve', title: 'Resolved: down' });
