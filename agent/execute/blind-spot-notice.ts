@@ -7,6 +7,10 @@ import type { AgentNotification } from '../core.ts';
 import { blindSpotPagesAfterMs, isBlindSpot } from '../knowledge/blind-spots.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 
+const keyPrefix = 'blind-';
+
+export const isBlindSpotNotice = ({ key }: { readonly key?: string }): boolean => key?.startsWith(keyPrefix) === true;
+
 /** Lets the neighbours that lose their telemetry a little later join the incident first. */
 const gatherMs = 30_000;
 /** An engine that is slow by fits and starts opens many short incidents. */
@@ -20,8 +24,8 @@ export function blindSpotNotice(knowledge: Knowledge, incident: Incident, nowMs:
   if (ageMs < gatherMs || ageMs >= blindSpotPagesAfterMs || !isBlindSpot(knowledge, incident)) return null;
   const raised = signalIds.flatMap((signalId) => knowledge.signals.get(signalId) ?? []);
   const source = raised.find((signal) => signal.entity.kind === 'cluster')?.metric;
-  const key = `blind-${entityKey(entity)}${source ? `/${source}` : ''}`;
-  const covers = (sentKey = '') => sentKey === key || (!source && sentKey.startsWith('blind-cluster/'));
+  const key = `${keyPrefix}${entityKey(entity)}${source ? `/${source}` : ''}`;
+  const covers = (sentKey = '') => sentKey === key || (!source && sentKey.startsWith(`${keyPrefix}cluster/`));
   const isTold = knowledge.notifications
     .values()
     .some((sent) => sent.some(({ note, raisedAtMs }) => covers(note.key) && nowMs - raisedAtMs < repeatAfterMs));

@@ -23,7 +23,7 @@ import type { ProposalState } from '../plan/proposals/state.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { NotificationMessage, PagerAcknowledgement } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
-import { blindSpotNotice } from './blind-spot-notice.ts';
+import { blindSpotNotice, isBlindSpotNotice } from './blind-spot-notice.ts';
 import { type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { investigationNotice } from './investigation-news.ts';
@@ -306,8 +306,11 @@ function alertsOf(agent: PagingScope, nowMs: number): ActiveAlertNotification[] 
     if (incident === undefined || (endedAtMs !== null && nowMs - endedAtMs > resolveWindowMs)) return [];
     const wasPaged = knowledge.calls.has(id) || pagesOfIncident(knowledge, id).length > 0;
     const calls = wasPaged ? raisedPages(knowledge, id) : [];
-    // A notice that is sent after the end says so itself.
-    const notice = knowledge.notifications.get(id)?.find(({ raisedAtMs }) => raisedAtMs < (endedAtMs ?? -Infinity));
+    // A notice that is sent after the end says so itself. Telemetry that is lost again is not announced again, so
+    // "resolved" could remain as a false last word.
+    const notice = knowledge.notifications
+      .get(id)
+      ?.find(({ raisedAtMs, note }) => raisedAtMs < (endedAtMs ?? -Infinity) && !isBlindSpotNotice(note));
     const sinceMs = calls[0]?.atMs ?? notice?.raisedAtMs;
     if (sinceMs === undefined) return [];
     const [block = null] = remediationBlocksOfIncident(knowledge, incident, nowMs);

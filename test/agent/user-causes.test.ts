@@ -40,7 +40,7 @@ test('a log signature opens one suspected incident for the workload, pages, and 
   expect(faulty.incidents()).toMatchObject([
     { severity: 3, title: 'shop/web has no free connection', cause: { kind: 'pool-exhausted', suspected: true } },
   ]);
-  expect(faulty.pages).toEqual([expect.stringMatching(/pool exhausted for password=\[secret\].*wiki.example/s)]);
+  expect(faulty.pages).toEqual([expect.stringMatching(/wiki.example.*pool exhausted for password=\[secret\]/s)]);
   expect(JSON.stringify(faulty.records)).not.toContain('hunter2');
   expect(faulty.actions).toEqual([]);
   expect(faulty.run(90).incidents()).toMatchObject([{ resolution: 'recovered' }]);

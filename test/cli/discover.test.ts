@@ -236,7 +236,7 @@ test('init sets up a model only when asked, says what it is sent, and overwrites
     api: 'anthropic',
     model: 'm',
     investigate: 'always',
-    leads: true,
+    plans: true,
     promptCache: true,
   });
 });

@@ -2,14 +2,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { verbatimStatement } from '../../model/statement.ts';
-import { incident, recordsAfterApproval, recordsUntilApproval } from '../views/records.ts';
+import { recordsAfterApproval, recordsUntilApproval } from '../views/records.ts';
 import { type CliTestBench, createCliTestBench } from './fixture.ts';
 
 let bench: CliTestBench;
 beforeEach(() => {
   bench = createCliTestBench();
-  const hostile = { ...incident, title: verbatimStatement('<script>alert(1)</script> & co') };
-  bench.journal([...recordsUntilApproval, hostile, ...recordsAfterApproval.slice(0, -1)]);
+  const title = verbatimStatement('<script>alert(1)</script> & co');
+  const records = [...recordsUntilApproval, ...recordsAfterApproval.slice(0, -1)];
+  bench.journal(records.map((record) => (record.type === 'incident' ? { ...record, title } : record)));
 });
 afterEach(() => bench.remove());
 

@@ -79,9 +79,7 @@ test('the API answers concurrent callers in their own languages, and the journal
 
 test("shows times in the browser's time zone, or in UTC if that is invalid", async () => {
   const endIn = async (zone: string) => {
-    const [, time] = /The approval request expires at ([\d:]+)/.exec(
-      await read('/', 'en', { cookie: `homeostat-zone=${zone}` }),
-    )!;
+    const [, time] = /If nobody answers by ([\d:]+)/.exec(await read('/', 'en', { cookie: `homeostat-zone=${zone}` }))!;
     return Date.parse(`1970-01-01T${time}Z`) / 3_600_000;
   };
   const [india, nowhere, utc] = await Promise.all([endIn('Asia/Kolkata'), endIn('<b>'), endIn('')]);
