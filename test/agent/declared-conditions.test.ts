@@ -70,7 +70,7 @@ Fix: Create it
 
 test("earlier signals join the condition's incident, and the condition replaces their causes", () => {
   const faulty = started().set('shop/web', { ready: false }).run(8);
-  expect(faulty.open()).toEqual(['instance-hang', 'instance-hang']);
+  expect(faulty.open()).toEqual(['instance-hang']);
   faulty.report(missingConfig).run(180);
   expect(faulty.open()).toEqual(['missing-config']);
   expect(faulty.actions).toEqual([]);
