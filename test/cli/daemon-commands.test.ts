@@ -275,7 +275,7 @@ test('status explains that a rejected policy lowered the mode, with file and lin
 test('approvals shows the card, and only why --all unfolds the checks that passed', async () => {
   await bench.serve();
   const { name } = verdict.checks.find(({ ok }) => ok)!;
-  expect((await bench.run('approvals')).stdout).toMatch(/^D-1 {2}Restart worker-3.*approve INC-0001 --plan/s);
+  expect((await bench.run('approvals')).stdout).toMatch(/^D-1 {2}Restart worker-3.*approve D-1 --plan/s);
   expect((await bench.run('why D-1')).stdout).not.toContain(`${name}:`);
   expect((await bench.run('why D-1 --all')).stdout).toContain(`${name}:`);
 });

@@ -64,11 +64,11 @@ const recorded =
 
 /** Each command line, with the untranslated names that its output may contain. */
 test.each([
-  ['status', 'lab docker nats oncall worker-ask homeostat approve plan deny'],
+  ['status', 'lab docker nats oncall worker-ask homeostat approve plan reject'],
   ['sources', 'docker'],
   ['incident ls', ''],
-  ['incident show 1', 'worker-ask homeostat approve plan deny'],
-  ['why D-1', 'worker-ask homeostat approve plan deny'],
+  ['incident show 1', 'worker-ask homeostat approve plan reject'],
+  ['why D-1', 'worker-ask homeostat approve plan reject'],
   ['forecast', 'linear'],
   ['map', ''],
   ['map --impact broker-1', ''],

@@ -54,7 +54,7 @@ const screens = ['status', 'approvals', 'forecast', 'ask "what should I do?"', '
 async function followCommands(): Promise<string[]> {
   const incidents = [...night.api.knowledge().incidents.keys()].map((id) => `incident show ${id}`);
   const lines = new Set([...screens, ...incidents].map((line) => `${line} --config night.yaml`));
-  const changesPlans = (line: string) => /^(approve|deny|release|resume|plan propose(?!.*--dry-run))/.test(line);
+  const changesPlans = (line: string) => /^(approve|deny|reject|release|resume|plan propose(?!.*--dry-run))/.test(line);
   for (const line of lines) if (!changesPlans(line)) for (const next of commandsIn(await paste(line))) lines.add(next);
   return [...lines].filter(changesPlans);
 }
@@ -97,9 +97,9 @@ test('every screen prints the same approval of the risky plan, and it works', as
 test('the repaired deploy stays in the list, and the other incidents keep their subjects', async () => {
   await night.playTo(21.5);
   expect(incidentsView(night.api.knowledge(), night.nowMs())).toMatchObject([
-    { id: 'INC-0002', headline: 'broker-3 hung', resolvedAtMs: null },
+    { id: 'INC-0002', headline: 'orders misses its SLO; broker-3 hung', resolvedAtMs: null },
     { id: 'INC-0003', headline: expect.stringContaining('gateway-1'), resolvedAtMs: null },
-    { id: 'INC-0001', headline: 'A deploy of worker went wrong', resolution: 'recovered' },
+    { id: 'INC-0001', headline: 'orders misses its SLO; A deploy of worker went wrong', resolution: 'recovered' },
   ]);
 });
 

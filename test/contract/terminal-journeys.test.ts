@@ -78,7 +78,7 @@ test.runIf(canRun('tmux'))(
     await minji.sees(/\[운영\].*▶ 0001 [^\n]*승인 필요/s);
     await minji.types('a', '[> 나중에 <]');
     await minji.types('\t\r승인\r', '번호가 달라 보내지 않았습니다');
-    await minji.types('\x7f\x7f0001', '승인하려면 0001 입력: 0001_');
+    await minji.types('\x7f\x7f0001', '승인하려면 INC-0001 입력: 0001_');
     await minji.types('\r', '결과: 성공');
 
     await anna.sees(/was approved by token:local in tui.*OUTCOME succeeded/s);

@@ -259,7 +259,7 @@ describe('an approval card', () => {
     expect(card.folded.notes?.join('\n')).toMatch(
       /the limit is 50 %.*earlier settings.*pushed.*intended.*confidence.*not rehearsed/s,
     );
-    expect(cardCommandLines(card)[0]).toBe('  $ homeostat approve INC-0001 --plan 9c1e44aa --confirm INC-0001');
+    expect(cardCommandLines(card)[0]).toBe('  $ homeostat approve D-1 --plan 9c1e44aa --confirm D-1');
   });
 
   test('begins with every danger, a migration first, and a check that it does not know counts as one', () => {

@@ -1,4 +1,3 @@
-import { noIncident } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
 import { amountText, roughDuration } from '../situation/chart.ts';
@@ -32,16 +31,9 @@ export function approvalCardLines(card: ApprovalCard, { nowMs, width }: TextLayo
   ];
 }
 
-/** An answer names the incident, which is the id that the reader knows. The plan's hash says which offer is meant. */
-export function cardCommandLines({ id, incidentId, commands }: ApprovalCard): string[] {
-  return commands
-    .filter(({ kind }) => kind !== 'show')
-    .map(({ cli, planHash }) => {
-      if (planHash === undefined || incidentId === noIncident) return `  $ ${cli}`;
-      const named = cli.replaceAll(` ${id}`, ` ${incidentId}`);
-      return `  $ ${named.includes(' --plan ') ? named : `${named} --plan ${planHash.slice(0, 12)}`}`;
-    });
-}
+/** The commands that answer a card, exactly as every other screen prints them. */
+export const cardCommandLines = ({ commands }: ApprovalCard): string[] =>
+  commands.filter(({ kind }) => kind !== 'show').map(({ cli }) => `  $ ${cli}`);
 
 export function sparkline({ title, measured, unit, limit }: SituationChart): string {
   const values = measured.filter((_, index) => (measured.length - 1 - index) % 3 === 0).map(([, value]) => value);
