@@ -63,6 +63,12 @@ describe.runIf(canRun('prometheus'))('the replay of real faults', () => {
     expect(JSON.parse(stdout)).toMatchObject({ stack: name, faults: sample.length, detected: sample.length });
   });
 
+  it("offers the cure that a model's stored reply chose, with only the generic profiles", () => {
+    const options = ['--generic-profiles', '--stored-replies', '-o', 'json', '--only=01-hung-scheduler'];
+    const { stdout, stderr } = bench('airflow', ...options);
+    expect(JSON.parse(stdout), stderr).toMatchObject({ located: 1, offered: 1, medianRequests: 1, unanswered: 0 });
+  });
+
   it.each([
     ['mail', ['01-hung-milter', '05-freeze-postgres']],
     ['airflow', ['14-freeze-airflow-worker']],

@@ -82,7 +82,7 @@ export async function playWithReplies({ stack, truth, folder }: BriefJob): Promi
     actsOnFalseAlarm: actsOn(falseAlarm, folder, neutralName(stack.name, truth.id, 'false alarm')),
   };
   const [faultAtMs = 0] = recording.faultsAtMs;
-  const page = journal.find(({ type, atMs }) => type === 'call' && atMs >= faultAtMs);
+  const page = journal.find((one) => one.type === 'notification' && one.kind === 'page' && one.atMs >= faultAtMs);
   const firstPageAfterMs = page ? page.atMs - faultAtMs : null;
   const usage = { firstPageAfterMs, requests: tokens.length, tokens: sum(tokens), unanswered, replies };
   return { ...scoreJournal(stack, truth, recording, journal), ...usage, ...(healthy && { healthy }) };

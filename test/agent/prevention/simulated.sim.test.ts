@@ -36,7 +36,11 @@ test('the only gateway is renewed behind a second one, and no SLO time is lost',
   expect(run('at: 1m, kind: memory-leak, target: gateway-1, rate: 25MiB/min', '20m')).toMatchObject({
     did: ['workload.scale gateway', 'instance.restart gateway-1', 'workload.scale gateway'],
     killed: [],
-    notes: [{ kind: 'notice' }, { kind: 'notice', title: expect.stringContaining('ran unattended') }],
+    notes: [
+      { kind: 'notice' },
+      { kind: 'notice', title: expect.stringContaining('ran unattended') },
+      { kind: 'resolve' },
+    ],
     lostMs: 0,
   });
 });
