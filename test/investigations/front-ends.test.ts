@@ -70,7 +70,7 @@ test('the findings reach the operator and the pager, and no anonymous reader', a
     });
     await vi.waitFor(() => {
       wall.runUntilMs(wall.nowMs() + 1_000);
-      expect(JSON.stringify(pager.requests)).toMatch(/licence ran out.*homeostat approve D-/);
+      expect(JSON.stringify(pager.requests)).toMatch(/licence ran out.*homeostat approve INC-0001/);
     }, 60_000);
     for (const line of ['status', 'approvals', 'why D-1', 'report INC-1', 'report INC-1 --format html'])
       expect(await shown(line), line).toContain(cause);

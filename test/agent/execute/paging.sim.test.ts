@@ -25,23 +25,9 @@ describe('a SEV1 incident whose plan the guard denies', () => {
     expect(page).toMatchObject({ to: ['oncall'], severity: 1, rule: 'workers', code: 'GUARD_RULE_DENY' });
     expect(secondsUntil(page!.atMs, incident)).toBeLessThan(60);
     const note = agent.notes.find(({ incidentId }) => incidentId === incident.id)!;
-    expect(note.text).toContain(
-      renderStatement(
-        statement('plan-refused', {
-          decision: 'D-1',
-          does: ['instance.restart broker-1', 'instance.restart broker-2'],
-          rule: 'workers',
-          why: 'workers are replaceable',
-        }),
-      ),
-    );
-    expect(note.text).toContain(
-      renderStatement(
-        statement('freed-by-line', {
-          freedBy: statement('freed-by', { approve: null, code: 'GUARD_RULE_DENY', endsAtMs: null }),
-        }),
-      ),
-    );
+    expect(note.text).toContain('Repair: Restart broker-1, broker-2');
+    expect(note.text).toContain('may not run this repair: workers are replaceable');
+    expect(note.text).toContain('To unblock: a change to that policy rule\nRule: workers');
   });
 
   test('pages once, even across a restart, and again after an hour', () => {
