@@ -43,7 +43,7 @@ test('all help text except command syntax comes from the message catalogue', asy
   const names = [
     ...investigationToolNames,
     'help',
-    ...cliCommands.flatMap(({ name, alias }) => [...name.split(' '), alias]),
+    ...cliCommands.flatMap(({ name, alias, formerVerb }) => [...name.split(' '), alias, formerVerb]),
   ];
   const typed = /^(~|config\.fish).*|(?<=^ {2}|Usage:⟧ )homeostat .*|--[\w-]+|<.*?>|\[.*?\]/gm;
   for (const name of ['', ...Object.keys(commandGroupDescriptions), ...cliCommands.map(({ name }) => name)]) {

@@ -34,8 +34,8 @@ test('a daemon posts to two chat platforms in their configured languages, and pa
   });
   const soon = (messages: () => unknown) =>
     expect.poll(() => lab.pass(2).then(() => JSON.stringify(messages())), { timeout: 600_000 });
-  await soon(() => [...discord.messages.values()]).toContain('**위치**');
-  await soon(() => slack.messages).toContain('Where');
+  await soon(() => [...discord.messages.values()]).toContain('**원인**');
+  await soon(() => slack.messages).toContain('Cause');
   writeFileSync(policy, 'broken');
   utimesSync(policy, 1, 1);
   await soon(() => slack.messages).toContain('새 정책 거부됨');
