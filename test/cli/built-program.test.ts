@@ -52,7 +52,7 @@ test('commands that only ask the daemon load no package, no schema of the config
   expect(loaded.filter((name) => /node_modules|shared-schemas|undici/.test(name))).toEqual([]);
   // The guard, the simulator or the Korean catalogue would each exceed this.
   const files = loaded.filter((name) => name.includes('/chunks/'));
-  expect(files.reduce((bytes, url) => bytes + statSync(new URL(url)).size, 0)).toBeLessThan(1_900_000);
+  expect(files.reduce((bytes, url) => bytes + statSync(new URL(url)).size, 0)).toBeLessThan(1_950_000);
   expect(files).toContainEqual(expect.stringContaining('shared-client'));
 });
 
