@@ -99,7 +99,7 @@ describe('the shipped night, on another seed than the default', () => {
   test('the summary has expected and measured results, in 80 columns without a frame', () => {
     const text = demoSummaryLines(night).join('\n');
     expect(text).toMatch(/^PLAN +EXPECTED +MEASURED\nD-\d/m);
-    expect(text).toContain('Automation is liveness probes');
+    expect(text).toMatch(/Automation\sis\sliveness\sprobes/);
     expect(text.split('\n').filter((line) => line.length > 80 || /[│─]|People/.test(line))).toEqual([]);
   });
 
