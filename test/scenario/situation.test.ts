@@ -46,6 +46,7 @@ test('through four overlapping faults, the situation leads with the impact and t
 
   const card = approvalCardOf(api, steps[0]!.decisionId!)!;
   expect(card.rows.map(({ key }) => key)).toEqual([
+    'warning',
     'impact',
     'why',
     'change',
@@ -55,7 +56,7 @@ test('through four overlapping faults, the situation leads with the impact and t
     'waiting',
     'asked',
   ]);
-  expect(card.rows[2]!.lines[1]).toContain('1 of 3 → 2 of 3');
+  expect(card.rows[3]!.lines[1]).toContain('1 of 3 → 2 of 3');
   expect(card.chart!.withPlan[1]![1]).toBeLessThan(card.chart!.measured.at(-1)![1]);
   const [page] = api.knowledge().notifications.get(card.incidentId)!.values();
   expect(page!.note.title).toBe(`${card.incidentId}: ${headline}; broker-1 hung`);
