@@ -2,28 +2,9 @@ import { expect, test } from 'vitest';
 import type { Observation } from '../../model/observation.ts';
 import { buildIncidentReport } from '../../views/report.ts';
 import { missingSliText } from '../../views/work/text.ts';
+import { frontEndsOf } from '../fixtures/task-stack/front-ends.ts';
 import { actAlonePolicy, screensOf } from '../fixtures/task-stack/screens.ts';
 import { type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
-import { createTestView } from '../tui/fixture.ts';
-import { nightSource, tuiSession } from '../tui/session.ts';
-
-const reader = { id: 'owner', mayRead: () => true };
-
-function frontEndsOf(watched: WatchedStack) {
-  const screens = screensOf(watched);
-  const { agent } = screens;
-  const nowMs = () => watched.kernel.nowMs();
-  const source = nightSource({ api: agent, startMs: nowMs(), nowMs } as never);
-  return {
-    ...screens,
-    ask: (text: string) => agent.investigator.ask({ text, reader, place: 'test', follows: false }),
-    async terminal(keys = '') {
-      const session = tuiSession(source, createTestView({ columns: 80, rows: 24 }));
-      await session.type(keys);
-      return session.text();
-    },
-  };
-}
 
 function badDeploy(setup: StackSetup, seconds: number): WatchedStack {
   const watched = new WatchedStack({ countsWork: true, ...setup }).run(140);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { readApplications } from '../../../agent/analyze/slis/read-applications.ts';
 import { startingPolicyText } from '../../../cli/commands/init/starting-policy.ts';
+import { frontEndsOf } from '../../fixtures/task-stack/front-ends.ts';
 import { type ActivitySetup, hangWorkers, watchActivity } from '../../fixtures/task-stack/logged-activity.ts';
 import { screensOf } from '../../fixtures/task-stack/screens.ts';
 import type { WatchedStack } from '../../fixtures/task-stack/watch.ts';
@@ -161,11 +162,11 @@ describe("a worker's SLI without a declared queue", () => {
   });
 });
 
-test('the screens do not call a workload well of which only activity is known', () => {
+test('the screens do not call a workload well of which only activity is known', async () => {
   const watched = start();
-  const { status, tui, web } = screensOf(watched);
-  for (const text of [status, tui({ columns: 160, rows: 50 }), web.markup])
-    expect(text).toMatch(/worker.*: running; (its|their) work is not measured/);
+  const { status, terminal, web } = frontEndsOf(watched);
+  for (const text of [status, await terminal(), web.markup])
+    expect(text).toMatch(/worker.*\brunning; (its|their) work is not measured/);
   expect(web.markup).not.toContain('All is well');
   hangWorkers(watched);
   expect(screensOf(watched.run(90)).overview.situation).toMatchObject({
