@@ -210,7 +210,16 @@ test('every command of the CLI is in the table or is refused by name', () => {
 test('a card has five answers, a chart and a link on both platforms', async () => {
   const options = { clusterId: 'shop', tokenOf: () => 't', pageUrl: 'https://homeostat.example.com' };
   const { message } = incidentCard(situationSourcesOf(night.api), request.incidentId, options)!;
-  expect(message.facts.map(({ label }) => label)).toEqual(['Danger', 'Impact', 'Cause', 'Changed', 'Evidence', 'To do', 'Asked', 'Needs']);
+  expect(message.facts.map(({ label }) => label)).toEqual([
+    'Danger',
+    'Impact',
+    'Cause',
+    'Changed',
+    'Evidence',
+    'To do',
+    'Asked',
+    'Needs',
+  ]);
   expect(slackErrorOf('chat.postMessage', { channel: 'C0OPS', ...renderSlackMessage(message) })).toBeNull();
   for (const drawn of [renderSlackMessage(message).blocks, renderDiscordMessage(message)])
     for (const part of ['rejects all writes', 'Restart broker-1', '█', `"url":"${options.pageUrl}/stories/INC-`])

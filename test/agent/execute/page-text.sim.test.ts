@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { evaluatePlan } from '../../../agent/guard/guard.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 import type { Observation } from '../../../model/observation.ts';
 import { Night } from '../../fixtures/task-stack/night.ts';
@@ -22,7 +23,13 @@ test('failures that only an access log shows are not called unmeasured', () => {
     seen.kind === 'work' ? { ...seen, measure: { ...seen.measure, source: 'access-log' } } : seen;
   const night = new Night({ tamper: (_, sent) => sent.map(asLogged), without: / (work|call)\./ });
   night.stack.deploy('api', 'failing');
-  const last = conditionsIn(night.run(200), 'bad-after').at(-1);
+  // An access log alone leads to no rollback, so the plan comes from the same night with all of its metrics.
+  const measured = new Night({ policy: askFirstPolicy });
+  measured.stack.deploy('api', 'failing');
+  const plan = measured.run(100).watched.records.find((record) => record.type === 'plan')!;
+  const { shell, kernel } = night.run(100).watched;
+  const { evidence } = evaluatePlan(shell.agent, plan, 'apply', kernel.nowMs())!;
+  const last = evidence?.conditions.find(({ name }) => name === 'bad-after');
   expect(renderForDisplay(last?.why)).toMatch(/^only the access log of \w+ shows the failures$/);
 });
 
