@@ -4,10 +4,10 @@ import { type CliCommandEntry, columnsOption, reasonCliOption, watchOptions } fr
 const waysToHoldBack = () =>
   [
     t`Four commands hold the agent back:`,
-    `  pause             ${t`no new repairs anywhere; pages go on (ends with resume)`}`,
-    `  hold ENTITY       ${t`no repairs of one entity; pages go on (ends with release)`}`,
-    `  mute INCIDENT     ${t`no pages for it; repairs go on (ends with unmute)`}`,
-    `  silence INCIDENT  ${t`neither pages nor repairs for it (ends with unsilence)`}`,
+    `  pause               ${t`no new repairs anywhere; pages go on (ends with resume)`}`,
+    `  hold <entity>       ${t`no repairs of one entity; pages go on (ends with release)`}`,
+    `  mute <incident>     ${t`no pages for it; repairs go on (ends with unmute)`}`,
+    `  silence <incident>  ${t`neither pages nor repairs for it (ends with unsilence)`}`,
   ].join('\n');
 
 export const controlCommands: readonly CliCommandEntry[] = [
