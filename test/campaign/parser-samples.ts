@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { PbfWriter } from 'pbf';
 import type { BriefQuestion } from '../../model/plans/brief.ts';
+import { templated } from '../../model/statement.ts';
 
 /** Valid inputs for every parser, as seeds for mutation. */
 
@@ -153,9 +154,9 @@ const worker = { kind: 'workload', id: 'worker' } as const;
 export const question: BriefQuestion = {
   incidentId: 'INC-0001',
   menu: [
-    { id: 'M1', action: 'restart', target: worker, value: null, does: 'restart worker' },
-    { id: 'M2', action: 'hand-over', target: null, value: null, does: 'hand over to a person' },
-    { id: 'M3', action: 'scale', target: worker, value: '4', does: 'scale worker to 4 replicas' },
+    { id: 'M1', action: 'restart', target: worker, value: null, does: templated('restart worker') },
+    { id: 'M2', action: 'hand-over', target: null, value: null, does: templated('hand over to a person') },
+    { id: 'M3', action: 'scale', target: worker, value: '4', does: templated('scale worker to 4 replicas') },
   ],
   subjects: [worker],
   isPredicted: false,
