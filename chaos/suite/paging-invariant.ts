@@ -7,6 +7,8 @@ import type { FinishedSimulation } from '../run.ts';
 
 /** Maximum time that a high-severity incident may be unattended, ms. */
 const unattendedMaxMs = 60_000;
+/** After a merge, a page counts for an incident that opened up to this long after it, ms. */
+const sharedPageMs = 120_000;
 
 export const alwaysSucceedingPager: Notifier = { name: 'pager', notify: (_note, done) => done(true, 'heard') };
 
@@ -56,6 +58,8 @@ class AttendanceTracker {
   readonly #underWay = new Map<DecisionId, IncidentId>();
   /** Incidents that an operator knows about. Each counts as attended until the given time, Unix ms. */
   readonly #knownUntilMs = new Map<IncidentId, number>();
+  /** When each incident was last paged or taken over, and which others were open then. */
+  readonly #told = new Map<IncidentId, { readonly atMs: number; readonly open: ReadonlySet<IncidentId> }>();
   readonly #unattendedSinceMs = new Map<IncidentId, number>();
 
   observe(record: AgentRecord): void {
@@ -67,6 +71,7 @@ class AttendanceTracker {
       case 'incident':
         if (record.resolvedAtMs === null) this.#open.set(record.id, record);
         else this.#open.delete(record.id);
+        for (const mergedId of record.mergedIds ?? []) this.#inherit(record, mergedId);
         return;
       case 'action':
         this.#underWay.set(record.decisionId, record.incidentId);
@@ -75,20 +80,32 @@ class AttendanceTracker {
         this.#underWay.delete(record.decisionId);
         return;
       case 'call':
-        this.#knownUntilMs.set(record.incidentId, Number.POSITIVE_INFINITY);
+        this.#tell(record.incidentId, record.atMs);
         return;
       case 'approval':
         // An operator who rejects the plan takes responsibility for the incident, so it counts as attended. After an
         // approval, the agent is still responsible.
-        if (record.state === 'rejected') this.#knownUntilMs.set(record.incidentId, Number.POSITIVE_INFINITY);
+        if (record.state === 'rejected') this.#tell(record.incidentId, record.atMs);
         return;
       case 'control':
         if (record.incidentId !== null && record.person !== null)
-          this.#knownUntilMs.set(record.incidentId, record.untilMs ?? Number.POSITIVE_INFINITY);
+          this.#tell(record.incidentId, record.atMs, record.untilMs);
         return;
       default:
         return;
     }
+  }
+
+  #tell(id: IncidentId, atMs: number, untilMs?: number | null): void {
+    this.#knownUntilMs.set(id, untilMs ?? Number.POSITIVE_INFINITY);
+    this.#told.set(id, { atMs, open: new Set(this.#open.keys()) });
+  }
+
+  /** An operator who knows of a merged incident knows of the one that continues it, unless that began much later. */
+  #inherit({ id, openedAtMs }: Incident, mergedId: IncidentId): void {
+    const told = this.#told.get(mergedId);
+    if (told === undefined || (!told.open.has(id) && Math.abs(openedAtMs - told.atMs) > sharedPageMs)) return;
+    this.#knownUntilMs.set(id, Math.max(this.#knownUntilMs.get(id) ?? 0, this.#knownUntilMs.get(mergedId) ?? 0));
   }
 
   /** Starts or clears the unattended timer of each open incident. */

@@ -44,6 +44,15 @@ test('an incident is attended if an operator owns it, its blocking incident was 
   expect(unattended(900, at(30, { ...incident, waitsFor: 'INC-0007' }))).toHaveLength(1);
 });
 
+test('the page of a merged incident counts, unless the remaining one opened over 2 min after it', () => {
+  const absorbs = (openedS: number) => ({ ...incident, openedAtMs: openedS * secondMs, mergedIds: ['INC-0007'] });
+  expect(unattended(900, at(30, page('INC-0007')), at(40, absorbs(0)))).toEqual([]);
+  const openedAt = (seconds: number) =>
+    unattendedIncidents([at(0, signal), at(0, page('INC-0007')), at(seconds, absorbs(seconds))], 0, 900 * secondMs);
+  expect(openedAt(120)).toEqual([]);
+  expect(openedAt(121)).toHaveLength(1);
+});
+
 test('rows before the starting index are not checked, whatever their timestamps', () => {
   const rows = [at(5_000, signal), at(5_000, incident)];
   expect(unattendedIncidents(rows, 100 * secondMs, 160 * secondMs, 2)).toEqual([]);
