@@ -11,6 +11,8 @@ import type { PagedGroup } from '../ports.ts';
 
 /** How long a page or an acknowledgement stays valid. After that, escalation restarts at level 1. */
 const escalationResetMs = 60 * 60_000;
+/** How long before an incident opened a page may have been sent for another, and still count for it after a merge. */
+const sharedPageMs = 2 * 60_000;
 
 /**
  * The escalation level (from 1) to page for an incident now. Null if the incident is acknowledged or the last page has
@@ -54,21 +56,32 @@ function holdsBackBlindSpot(
   return !isBlindSpotOverdue(knowledge, incident, nowMs) || raisedPages(knowledge, id).length > 0;
 }
 
+type RaisedPage = Pick<PageRecord, 'atMs' | 'severity' | 'rung'>;
+
 /**
- * The pages sent to on-call for an incident and for those that were merged into it, oldest first. Each is dated when it
- * was raised, so that slow delivery does not delay escalation.
+ * The pages sent to on-call for an incident and for those that were merged into it, oldest first. A page from long before
+ * the incident opened does not count, because its reader knows nothing of the fault that has come since.
  */
-export function raisedPages(knowledge: Knowledge, id: IncidentId): Pick<PageRecord, 'atMs' | 'severity' | 'rung'>[] {
-  const ids = withMergedIds(knowledge, id);
-  const pages = ids
-    .flatMap((own) => pagesOfIncident(knowledge, own))
-    .map(({ raisedAtMs, note: { severity, rung: level = 1 } }) => ({
-      atMs: raisedAtMs,
-      severity,
-      rung: level,
-    }));
-  const others = ids.flatMap((own) => knowledge.calls.get(own) ?? []).filter(({ pageId }) => pageId === undefined);
-  return [...others, ...pages].toSorted((a, b) => a.atMs - b.atMs);
+export function raisedPages(knowledge: Knowledge, id: IncidentId): RaisedPage[] {
+  const fromMs = (knowledge.incidents.get(id)?.openedAtMs ?? 0) - sharedPageMs;
+  const pagesOf = (one: IncidentId) => {
+    // A page can be dated after its incident was merged only if the clock was set back, so its age is unknown.
+    const mergedAtMs = knowledge.incidents.get(one)?.resolvedAtMs ?? Number.POSITIVE_INFINITY;
+    return ownPages(knowledge, one).filter(({ atMs }) => one === id || (atMs >= fromMs && atMs <= mergedAtMs));
+  };
+  return withMergedIds(knowledge, id)
+    .flatMap(pagesOf)
+    .toSorted((a, b) => a.atMs - b.atMs);
+}
+
+/** Each page is dated when it was raised, so that slow delivery does not delay escalation. */
+function ownPages(knowledge: Knowledge, id: IncidentId): RaisedPage[] {
+  const sent = pagesOfIncident(knowledge, id).map(({ raisedAtMs, note: { severity, rung = 1 } }) => ({
+    atMs: raisedAtMs,
+    severity,
+    rung,
+  }));
+  return [...(knowledge.calls.get(id) ?? []).filter(({ pageId }) => pageId === undefined), ...sent];
 }
 
 /** The recipients at a 1-based escalation level. */

@@ -471,6 +471,15 @@ describe('a paged incident that is merged into another', () => {
     expect(pagingAfter(call(), merged, { ...other, severity: 1 }).pagesAt(0, 60_000)).toEqual([60_000]);
   });
 
+  test('does not stand in for the page of a fault that came over 2 min later', () => {
+    const pagesIfOpenedAt = (openedAtMs: number) => {
+      const mergedThen = { ...merged, atMs: openedAtMs, resolvedAtMs: openedAtMs };
+      const paging = pagingAfter(call({ atMs: 0 }), mergedThen, { ...other, atMs: openedAtMs, openedAtMs });
+      return paging.pagesAt(openedAtMs + 60_000).length;
+    };
+    expect([120_000, 121_000].map(pagesIfOpenedAt)).toEqual([0, 1]);
+  });
+
   test('passes on its acknowledgement, unless the other incident is more severe', () => {
     const owned = control('owned', { person: { id: 'unix:maria', via: 'cli' } });
     expect(pagingAfter(owned, merged, other).pagesAt(60_000)).toEqual([]);
