@@ -12,6 +12,7 @@ import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { replicasOf } from '../monitor/topology.ts';
+import { adviceOf } from '../plan/model/advice.ts';
 import type { StepLog } from '../step-log.ts';
 import type { AnalysisState } from './analysis-state.ts';
 import type { CurrentCondition } from './detectors/conditions.ts';
@@ -124,6 +125,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
     wasRepaired: (incident) => wasRepaired(agent, incident),
     isAcknowledged: (id) => acknowledgementsOf(agent.knowledge, id).length > 0,
     blamedChangesOf: (id) => likelyChangesOf(agent.knowledge, id),
+    isHarmByModel: (id) => adviceOf(agent.knowledge, id)?.isHarmed === true,
     feedback,
     excused: signalsDismissedByFeedback(analyses, feedback, nowMs),
     monitor: agent.monitor,

@@ -26,17 +26,21 @@ import { onsetMsOf } from './timing.ts';
  * Since when an incident has harmed work, or null if it does not now. Severity and paging both rest on this answer,
  * which does not depend on the policy or on any repair.
  * @param signals its raised signals, and the owner's alerts that show the same fault
+ * @param isHarmByModel the language model has found that work is harmed. That decides only for output that has stopped
+ * while its demand is not known.
  */
 export function harmSinceMsOf(
   scope: ServiceScope,
   tracked: TrackedIncident,
   signals: readonly Signal[],
+  isHarmByModel: boolean,
 ): number | null {
   const faults = signals.filter(isPresentFault);
   const shown = signals.filter(showsHarm);
   const observedSinceMs = Math.min(
     badWorkSinceMs(scope, faults),
     outageSinceMs(scope, faults),
+    onsetMsOf(faults.filter(({ kind }) => isHarmByModel && kind === 'activity-stopped')),
     onsetMsOf(shown.filter((signal) => isAlertSymptom(signal) || !isContradicted(scope, signal))),
   );
   // What began before the agent was watching counts from then, so that it has time to start what has crashed.

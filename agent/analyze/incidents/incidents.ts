@@ -10,9 +10,8 @@ import type { Monitor } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { continuesLoss, isLossIncident } from '../pipeline/losses.ts';
 import { isLeftOfSymptoms, setSymptomsAside, withCauseAsTitle } from '../pipeline/stage-incidents.ts';
-import type { ServiceScope } from '../services/readings.ts';
 import { describesRepair } from '../services/repair-aftermath.ts';
-import { isEngineSignal, isPushed } from '../signals/trust.ts';
+import { isEngineSignal } from '../signals/trust.ts';
 import { isOnlyAftermath, setEndedSignalsAside } from './aftermath.ts';
 import { hasOtherAlerts, splitAlerts } from './by-alert.ts';
 import { isSideEffectOfIncident } from './by-application.ts';
@@ -38,8 +37,7 @@ import {
 } from './by-trust.ts';
 import { diagnoseIncident } from './diagnose-incident.ts';
 import { isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
-import { harmSinceMsOf } from './harm.ts';
-import { continueHarm } from './harm-clock.ts';
+import { updateHarm } from './harm-clock.ts';
 import { type IncidentRegistry, type TrackedIncident, trackIncident } from './incident-registry.ts';
 import { expireJoinedSignals, joinTrustedIncident, signalsJoinedTo } from './join-pushed.ts';
 import { splitBySubject } from './keep-subjects.ts';
@@ -52,10 +50,10 @@ import {
   withoutPendingRecovery,
 } from './resolve.ts';
 import { followsConsumerRollout, isExpectedOfRollout } from './rollout-signals.ts';
-import { incidentSeverityOf, takeOverFromMerged, warrantsIncident, withSeverityAtLeast } from './severity.ts';
+import { incidentSeverityOf, takeOverFromMerged, warrantsIncident } from './severity.ts';
 import { subjectOf, titleOf } from './subject.ts';
 import { quorumsLostThrough } from './symptoms.ts';
-import { catchUpMs, harmPagesAfterMs } from './timing.ts';
+import { catchUpMs } from './timing.ts';
 import { updateTitle } from './titles.ts';
 
 export interface IncidentInput extends IncidentRecoveryInput {
@@ -68,6 +66,8 @@ export interface IncidentInput extends IncidentRecoveryInput {
   readonly isAcknowledged?: (id: IncidentId) => boolean;
   /** The recorded changes on which an incident is blamed, the likeliest first. */
   readonly blamedChangesOf?: (id: IncidentId) => readonly DescribedChange[];
+  /** Whether the language model, in its last reply about an incident, found that work is harmed. */
+  readonly isHarmByModel?: (id: IncidentId) => boolean;
 }
 
 export interface IncidentChanges {
@@ -77,8 +77,6 @@ export interface IncidentChanges {
 
 // An open incident is diagnosed again at this interval, as evidence accumulates.
 const diagnoseEveryMs = 5_000;
-// Reading the SLIs of every open incident at every step would be costly in a large outage.
-const checkHarmEveryMs = 3_000;
 
 export function createIncidentRegistry(): IncidentRegistry {
   return { cases: new Map(), joined: new Map(), recovered: [], ended: [], suspectedAtMs: [], recentHarm: new Map() };
@@ -140,7 +138,7 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   const diagnoses = diagnoseOpen(registry, input, topologyFor);
   for (const [first, ...others] of incidentsWithSameCause(registry))
     over.push(...others.map((other) => mergeInto(registry, first!, other, input.nowMs)));
-  updateHarm(registry, scope, unaccepted);
+  updateHarm(registry, scope, unaccepted, input.isHarmByModel);
   for (const tracked of registry.cases.values())
     if ([tracked.incident.atMs, tracked.diagnosedAtMs, tracked.harmCheckedAtMs].includes(input.nowMs))
       updateTitle(tracked, scope, unaccepted, input.blamedChangesOf?.(tracked.incident.id) ?? []);
@@ -148,28 +146,6 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     .map((one) => one.incident)
     .filter((i) => hasIncidentChanged(before.get(i.id), i));
   return { incidents: [...changed, ...over], diagnoses };
-}
-
-/** Notes since when each open incident has harmed work, and makes it a SEV2 once that has lasted. */
-function updateHarm(registry: IncidentRegistry, scope: ServiceScope, signals: readonly Signal[]): void {
-  const { nowMs } = scope;
-  const raised = new Map(signals.map((signal) => [signal.id, signal]));
-  const hasLasted = ({ harmSinceMs }: TrackedIncident) =>
-    harmSinceMs !== null && nowMs - harmSinceMs >= harmPagesAfterMs;
-  for (const tracked of registry.cases.values()) {
-    const { id, atMs, severity } = tracked.incident;
-    const isDue = atMs === nowMs || Math.abs(nowMs - tracked.harmCheckedAtMs) >= checkHarmEveryMs;
-    if (isPushed(tracked.incident) || !(isDue || (severity > 2 && hasLasted(tracked)))) continue;
-    const own = [...tracked.signals.values(), ...signalsJoinedTo(registry, id)];
-    const sinceMs = harmSinceMsOf(
-      scope,
-      tracked,
-      own.flatMap((signal) => raised.get(signal.id) ?? []),
-    );
-    tracked.harmSinceMs = sinceMs === null ? null : continueHarm(registry, tracked, sinceMs, scope);
-    tracked.harmCheckedAtMs = nowMs;
-    if (hasLasted(tracked)) tracked.incident = withSeverityAtLeast(tracked.incident, 2, nowMs);
-  }
 }
 
 /** Lost telemetry is left out: it says nothing of what an alert on the same entity reports. */

@@ -166,7 +166,10 @@ function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number)
   const wasRepaired = incident.decisionIds
     .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
     .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan));
-  return scope !== null && !wasRepaired && (incident.severity < 4 || isPredicted(scope.signals)) ? incident.id : null;
+  if (scope === null || wasRepaired) return null;
+  // The rules cannot tell whether output that has stopped is missed, so the model is asked although it is only a SEV4.
+  const hasStopped = scope.signals.some(({ kind }) => kind === 'activity-stopped');
+  return incident.severity < 4 || hasStopped || isPredicted(scope.signals) ? incident.id : null;
 }
 
 /** The incident that has the offer keeps the lead, so that the application never has two. */

@@ -5,6 +5,7 @@ import { frontEndsOf } from '../../fixtures/task-stack/front-ends.ts';
 import { type ActivitySetup, hangWorkers, watchActivity } from '../../fixtures/task-stack/logged-activity.ts';
 import { screensOf } from '../../fixtures/task-stack/screens.ts';
 import type { WatchedStack } from '../../fixtures/task-stack/watch.ts';
+import { startWithModel } from '../plan/model/fixture.ts';
 import { offers } from '../plan/moves-fixture.ts';
 
 const policy = startingPolicyText('autonomous', 'stack', 'UTC');
@@ -133,6 +134,17 @@ test('one silent replica among working ones is a warning, and no harm', () => {
   const [stop, ...others] = stops(watched.run(200));
   expect([stop?.entity.id, stop?.harm, others]).toEqual(['worker-2', undefined, []]);
   expect([...watched.shell.agent.knowledge.incidents.values()].map(({ severity }) => severity)).toEqual([4]);
+});
+
+test.each([
+  [true, 1],
+  [false, 0],
+])('output that stops while its demand is unknown pages only if the model reads it as harm: %s', (harmed, pages) => {
+  const { watched, requests } = startWithModel([{ choices: [], harmed }], {}, {}, ({ llm }) => start({ llm }));
+  watched.stack.deaf.add('worker-2');
+  expect(stops(watched.run(300)).map(({ harm }) => harm ?? false)).toEqual([false]);
+  expect(requests.length).toBeGreaterThan(0);
+  expect(watched.records.filter(({ type }) => type === 'call')).toHaveLength(pages);
 });
 
 describe("a worker's SLI without a declared queue", () => {
