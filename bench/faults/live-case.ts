@@ -1,6 +1,7 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
+import { parseDocument } from 'yaml';
 import { packageRoot } from '../../config/package-root.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
@@ -23,6 +24,14 @@ export type LiveResult = Score &
     /** Over the last five minutes. A stack that is starved of CPU does not recover, whatever the agent does. */
     readonly loadAverage: number;
   };
+
+/** A model that answers through the relay's files is slower than one behind an API. */
+function extendPlanTimeout(agentFolder: string): void {
+  const file = join(agentFolder, 'homeostat.yaml');
+  const config = parseDocument(readFileSync(file, 'utf8'));
+  config.setIn(['llm', 'planTimeout'], '2m');
+  writeFileSync(file, config.toString({ lineWidth: 0 }));
+}
 
 /** Plays a recorded case again on the real stack, with a real agent whose owner approves whatever it offers. */
 export async function playLive(
@@ -47,6 +56,7 @@ export async function playLive(
     ...initArguments(await engine.liveSource(copy), await engine.prometheusUrl(copy, stack), folder),
     ...modelArguments(llm, model),
   );
+  if (llm) extendPlanTimeout(folder);
   using _proxy = slow ? await engine.slowDown(copy, folder, seededDelays(Number(slow))) : null;
   await using owner = await startApprovingOwner(folder);
   using approving = new DisposableStack();
