@@ -56,10 +56,12 @@ export function resolveRecoveredIncidents(registry: IncidentRegistry, input: Inc
 
 /**
  * An incident stays open while its action runs. A saturated job also waits for the verdict on its rescale, because any
- * job looks relieved while its new tasks start. So does a program's fault, whose symptoms may come late.
+ * job looks relieved while its new tasks start. So does a program's fault, whose symptoms may come late, and a stall,
+ * since a replica that logs again may still fail every job.
  */
 function awaitsOutcome({ incident: { state }, signals }: TrackedIncident): boolean {
-  const needsVerdict = ({ kind, condition }: Signal) => kind === 'job-saturated' || condition?.program !== undefined;
+  const needsVerdict = ({ kind, condition }: Signal) =>
+    kind === 'job-saturated' || kind === 'activity-stopped' || condition?.program !== undefined;
   return state === 'acting' || (state === 'verifying' && signals.values().some(needsVerdict));
 }
 

@@ -64,6 +64,16 @@ test('an approved restart ends the incident, and a second hang ten minutes later
   expectStall(watched.run(70), hungAtMs);
 });
 
+test('a stall is not resolved before its repair has been judged', () => {
+  const watched = start({ approvesAfterMs: 60_000 });
+  hangWorkers(watched);
+  const ends = watched.run(420).records.flatMap((record) => {
+    if (record.type === 'outcome') return 'judged';
+    return record.type === 'incident' && record.resolvedAtMs !== null ? 'resolved' : [];
+  });
+  expect(ends).toEqual(['judged', 'resolved']);
+});
+
 test('a hang that ends by itself does not hide the next', () => {
   const watched = start();
   hangWorkers(watched);
