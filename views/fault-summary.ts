@@ -2,7 +2,7 @@ import { offeredRepairOf } from '../agent/knowledge/briefing/offers.ts';
 import { type FaultSummary, summarizeFault } from '../agent/knowledge/briefing/summary.ts';
 import { type SummaryKey, summaryRows } from '../agent/knowledge/briefing/summary-rows.ts';
 import type { SummarySubject } from '../agent/knowledge/briefing/summary-subject.ts';
-import { applicationsOfIncident } from '../agent/knowledge/briefing/work-impacts.ts';
+import { applicationsOfIncident, withoutWorkOfOthers } from '../agent/knowledge/briefing/work-impacts.ts';
 import type { DecisionId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
@@ -37,10 +37,11 @@ export function faultSummaryOf(
     .filter(({ sliId }) => sliId === undefined)
     .slice(0, otherImpactsMax)
     .map(({ title, detail }) => statement('about', { what: title, why: detail }));
+  const work = applicationsOfIncident(sources.status?.applications ?? [], sources.inventory, incident);
   return summarizeFault(sources, {
     ...subject,
     impacts,
-    applications: applicationsOfIncident(sources.status?.applications ?? [], sources.inventory, incident),
+    applications: withoutWorkOfOthers(work, incident, sources.knowledge.incidents.values()),
     logLines: sources.logLinesOf?.(incident.id).map((line) => ({ ...line, source: line.entity })) ?? [],
   });
 }

@@ -9,7 +9,7 @@ import { readApplications } from '../analyze/slis/read-applications.ts';
 import { impactsMax } from '../knowledge/briefing/briefing.ts';
 import { inOwnersNames, summarizeFault } from '../knowledge/briefing/summary.ts';
 import { summaryLines, summaryRows } from '../knowledge/briefing/summary-rows.ts';
-import { applicationsOfIncident } from '../knowledge/briefing/work-impacts.ts';
+import { applicationsOfIncident, withoutWorkOfOthers } from '../knowledge/briefing/work-impacts.ts';
 import { workloadImpacts } from '../knowledge/briefing/workload-impacts.ts';
 import { titleCauseOf } from '../knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
@@ -50,11 +50,8 @@ export function describeIncidentForPage(
   const cause = diagnosed && withoutAvertedForecast(diagnosed, monitor.parts);
   const signals = incident.signalIds.flatMap((id) => knowledge.signals.get(id) ?? []);
   const inventory = monitor.observedInventory;
-  const applications = readApplications(
-    monitor,
-    nowMs,
-    applicationsOfIncident(listApplications(monitor), inventory, incident),
-  );
+  const work = readApplications(monitor, nowMs, applicationsOfIncident(listApplications(monitor), inventory, incident));
+  const applications = withoutWorkOfOthers(work, incident, knowledge.incidents.values());
   const lost = [...describeImpactForPage(scope, incident, nowMs), ...predicted];
   const short = workloadImpacts(monitor.inventory, signals)
     .slice(0, Math.max(1, impactsMax - 1 - lost.length))

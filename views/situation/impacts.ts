@@ -4,6 +4,7 @@ import { lastDecision } from '../../agent/knowledge/blocks.ts';
 import { inPlainWords } from '../../agent/knowledge/briefing/plain-words.ts';
 import {
   applicationsOfIncident,
+  withoutWorkOfOthers,
   workImpacts,
   workloadsBehind,
   workloadsOfIncident,
@@ -108,14 +109,15 @@ export function impactsOfIncident(sources: SituationSources, incident: Incident)
 }
 
 /** Tells an impact on an incident's own applications from one that is known to be elsewhere. */
-export function inApplicationOf({ status, inventory }: SituationSources, incident: Incident) {
+export function inApplicationOf({ status, inventory, knowledge }: SituationSources, incident: Incident) {
   const applications = status?.applications ?? [];
-  const own = applicationsOfIncident(applications, inventory, incident);
+  const work = applicationsOfIncident(applications, inventory, incident);
+  const own = withoutWorkOfOthers(work, incident, knowledge.incidents.values());
   // The cluster's own workloads are in no application.
   const homeOf = (id: string) => applications.find(({ workloadIds }) => workloadIds.includes(id)) ?? namespaceOf(id);
   const homes = new Set(workloadsOfIncident(inventory, incident).map(homeOf));
   return ({ entity, sliId }: SituationImpact): boolean => {
-    if (sliId !== undefined) return own.some(({ workloadIds }) => workloadIds.includes(entity.id));
+    if (sliId !== undefined) return own.some(({ slis }) => slis.some(({ id }) => id === sliId));
     const hurt = workloadsBehind(inventory, entity);
     return homes.size === 0 || hurt.length === 0 || hurt.some((id) => homes.has(homeOf(id)));
   };

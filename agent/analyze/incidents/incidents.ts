@@ -141,7 +141,12 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   updateHarm(registry, scope, unaccepted, input.isHarmByModel);
   for (const tracked of registry.cases.values())
     if ([tracked.incident.atMs, tracked.diagnosedAtMs, tracked.harmCheckedAtMs].includes(input.nowMs))
-      updateTitle(tracked, scope, unaccepted, input.blamedChangesOf?.(tracked.incident.id) ?? []);
+      updateTitle(
+        tracked,
+        { ...scope, cases: registry.cases },
+        unaccepted,
+        input.blamedChangesOf?.(tracked.incident.id) ?? [],
+      );
   const changed = [...registry.cases.values()]
     .map((one) => one.incident)
     .filter((i) => hasIncidentChanged(before.get(i.id), i));

@@ -3,18 +3,25 @@ import type { Incident } from '../../../model/incident.ts';
 import { inOwnNames, namePrefixOf } from '../../../model/incidents/own-names.ts';
 import type { Signal } from '../../../model/signal.ts';
 import type { Statement } from '../../../model/statement.ts';
-import { applicationsOfIncident, workImpacts, workloadsOfIncident } from '../../knowledge/briefing/work-impacts.ts';
+import {
+  applicationsOfIncident,
+  withoutWorkOfOthers,
+  workImpacts,
+  workloadsOfIncident,
+} from '../../knowledge/briefing/work-impacts.ts';
 import { workloadImpacts } from '../../knowledge/briefing/workload-impacts.ts';
 import { diagnosedTitle } from '../../knowledge/incident-title.ts';
 import { signalImpactTitle } from '../../knowledge/quorum-impact.ts';
 import { listApplications } from '../../monitor/slis/applications.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { readApplications } from '../slis/read-applications.ts';
-import type { TrackedIncident } from './incident-registry.ts';
+import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { quorumsLostThrough } from './symptoms.ts';
 
 /** The kinds of impact, the worst first. */
 const impactRanks = { quorumLost: 0, work: 1, slo: 2, outage: 3, quorumAtRisk: 4 } as const;
+
+type TitleScope = ServiceScope & Pick<IncidentRegistry, 'cases'>;
 
 interface Impact {
   readonly rank: number;
@@ -29,7 +36,7 @@ interface Impact {
  */
 export function updateTitle(
   tracked: TrackedIncident,
-  scope: ServiceScope,
+  scope: TitleScope,
   raised: readonly Signal[],
   blamed: readonly DescribedChange[],
 ): void {
@@ -60,7 +67,7 @@ function prefixOf(incident: Incident, { topology }: ServiceScope): string | unde
 }
 
 /** The worst present impact, if it is of a worse kind than the one in the title. */
-function worseImpactOf(tracked: TrackedIncident, scope: ServiceScope, raised: readonly Signal[]): Impact | undefined {
+function worseImpactOf(tracked: TrackedIncident, scope: TitleScope, raised: readonly Signal[]): Impact | undefined {
   const { incident, signals, harmSinceMs, impactRank } = tracked;
   const own = raised.filter(({ id }) => signals.has(id));
   const ofSignals = [...own, ...quorumsLostThrough(own, raised, scope.topology)].flatMap((signal) => {
@@ -73,10 +80,11 @@ function worseImpactOf(tracked: TrackedIncident, scope: ServiceScope, raised: re
   return [...ofSignals, ...ofHarm].filter(({ rank }) => rank < impactRank).sort((a, b) => a.rank - b.rank)[0];
 }
 
-function harmImpacts(incident: Incident, { monitor, nowMs }: ServiceScope, own: readonly Signal[]): Impact[] {
+function harmImpacts(incident: Incident, { monitor, nowMs, cases }: TitleScope, own: readonly Signal[]): Impact[] {
   const applications = applicationsOfIncident(listApplications(monitor), monitor.observedInventory, incident);
+  const open = cases.values().map((tracked) => tracked.incident);
   return [
-    ...workImpacts(readApplications(monitor, nowMs, applications))
+    ...workImpacts(withoutWorkOfOthers(readApplications(monitor, nowMs, applications), incident, open))
       .filter(({ sli }) => sli.reason !== 'catching-up')
       .map(({ title }) => ({ rank: impactRanks.work, title })),
     ...workloadImpacts(monitor.inventory, own)

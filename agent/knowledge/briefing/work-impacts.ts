@@ -37,6 +37,23 @@ export function applicationsOfIncident<Application extends Members>(
   return applications.filter(({ workloadIds }) => workloadIds.some((id) => own.has(id)));
 }
 
+/**
+ * Leaves out the bad SLIs of workloads that only another open incident is about, so that two faults of one application
+ * each show their own impact. An incident whose own workloads show no bad work keeps all.
+ */
+export function withoutWorkOfOthers(
+  applications: readonly ApplicationWork[],
+  { id, workloadIds: own = [] }: Incident,
+  incidents: Iterable<Incident>,
+): readonly ApplicationWork[] {
+  const isBadAt = (ids: readonly string[], sli: SliStatus) => sli.state === 'bad' && ids.includes(sli.workloadId);
+  if (!applications.some(({ slis }) => slis.some((sli) => isBadAt(own, sli)))) return applications;
+  const foreign = [...incidents]
+    .flatMap((other) => (other.id === id || other.resolvedAtMs !== null ? [] : (other.workloadIds ?? [])))
+    .filter((workloadId) => !own.includes(workloadId));
+  return applications.map((one) => ({ ...one, slis: one.slis.filter((sli) => !isBadAt(foreign, sli)) }));
+}
+
 /** One SLI for each kind of work, since a request is counted again by every service that it passes. */
 export const leadingSlis = (slis: readonly SliStatus[]): SliStatus[] =>
   [...Map.groupBy(slis, ({ unit }) => unit).values()].flatMap((alike) => alike.slice(0, 1));

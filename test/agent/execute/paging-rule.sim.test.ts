@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { Night, presetPolicy } from '../../fixtures/task-stack/night.ts';
 
 const uncounted = { countsWork: false, without: /./ };
@@ -157,4 +158,13 @@ describe('an average of errors that stays high', () => {
   test('keeps it open where nothing counts the work', () => {
     expect(openIncidentsOf(afterFailures({ countsWork: false }))).toContain(true);
   });
+});
+
+test('two faults of one application each have their own impact in the title', () => {
+  const night = new Night({ policy: presetPolicy('observe@2') });
+  for (const number of [1, 2, 3]) night.stack.deaf.add(`worker-${number}`);
+  night.run(360).stack.deploy('api', 'failing');
+  const { incidents } = night.run(150).watched.shell.agent.knowledge;
+  const impacts = [...incidents.values()].map(({ impactTitle }) => impactTitle && renderStatement(impactTitle));
+  expect(impacts).toEqual(['Jobs stall at worker', expect.stringMatching(/^Requests fail at/)]);
 });
