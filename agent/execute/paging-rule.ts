@@ -26,6 +26,10 @@ import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
 export const unattendedMsMax = 50 * secondMs;
 /** How long a new leader may take to receive the pages that were sent while the store was away. */
 const handOverMs = 20 * secondMs;
+/** How long the first page of a new incident waits for the rules to plan, so that it can hold their repair. */
+const planningMs = 3 * secondMs;
+/** How long an approved repair may run before its approver is paged again. */
+const approvedRepairMsMax = 5 * minuteMs;
 /** A backlog that needs longer than this to drain is worth a page. */
 const drainsWithinMs = 10 * minuteMs;
 
@@ -64,11 +68,12 @@ export function reasonToPage(
   const harmSinceMs = scope.analysis.incidents.cases.get(incident.id)?.harmSinceMs ?? null;
   const hasHarmLasted = harmSinceMs !== null && nowMs - harmSinceMs >= harmPagesAfterMs;
   const isTrialAwaited = () => awaitsTrial(scope, incident, harmSinceMs, nowMs);
-  if (hasHarmLasted && !isTrialAwaited()) return 'harm';
+  const decision = lastDecision(scope.knowledge, incident);
+  const isBeingPlanned = !decision?.verdict && Math.abs(nowMs - incident.openedAtMs) < planningMs;
+  if (hasHarmLasted && !isTrialAwaited() && !isBeingPlanned) return 'harm';
 
   if (unattendedMs < unattendedMsMax) return null;
   // Proving a cause takes longer than 50 s, so an agent that repairs on proof has the whole time of rule 2.
-  const decision = lastDecision(scope.knowledge, incident);
   const mayStartTrial = harmSinceMs !== null && raised.some(showsHarm) && !(decision && isDecisionBlocked(decision));
   return repairsOnProof(scope) && (mayStartTrial || isTrialAwaited()) ? null : 'unattended';
 }
@@ -89,6 +94,17 @@ export function leavesPageToRule(
   const outcome = unattendedTrialsOf(scope, incident).find(({ id }) => id === decisionId)?.outcome;
   const isHarmed = scope.analysis.incidents.cases.get(incident.id)?.harmSinceMs != null;
   return isHighSeverity(incident) && outcome?.result !== 'failed' && !(outcome?.undone === 'undone' && isHarmed);
+}
+
+/**
+ * Whether an approved repair is still being judged, or has just succeeded and its symptoms need time to clear. Whoever was
+ * paged and approved it learns nothing from another page until then.
+ */
+export function awaitsApprovedRepair({ knowledge }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
+  const { approval, outcome, intendedAtMs } = lastDecision(knowledge, incident) ?? {};
+  if (approval?.state !== 'approved' || intendedAtMs === undefined) return false;
+  if (outcome) return outcome.result === 'succeeded' && Math.abs(nowMs - outcome.atMs) < unattendedMsMax;
+  return Math.abs(nowMs - Math.min(...intendedAtMs.values())) < approvedRepairMsMax;
 }
 
 /** Whether an incident needs a person, whatever it does to work, while no plan is under way for it or for its cause. */

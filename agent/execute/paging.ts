@@ -25,11 +25,18 @@ import type { NotificationMessage, PagerAcknowledgement } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
 import { blindSpotNotice, isBlindSpotNotice } from './blind-spot-notice.ts';
 import { type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
+import { followUpNotice } from './follow-up-notice.ts';
 import { incidentNotification } from './incident-notification.ts';
-import { investigationNotice } from './investigation-news.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
-import { isUnattended, leavesPageToRule, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
+import {
+  awaitsApprovedRepair,
+  isUnattended,
+  leavesPageToRule,
+  type PagingRuleScope,
+  reasonToPage,
+  unattendedMsMax,
+} from './paging-rule.ts';
 
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
 const renewMs = 60_000;
@@ -42,7 +49,7 @@ const resolveWindowMs = 5 * 60_000;
 interface PagingStatus extends ExhaustionWatch {
   /** When the incident became unattended. Null while it is being handled or needs no operator. */
   aloneSinceMs: number | null;
-  /** The key of the last notice about its investigation. */
+  /** The key of the last notice about its investigation or its repair. */
   announced?: string | undefined;
   isBlindSpotTold?: boolean;
 }
@@ -72,7 +79,7 @@ export function pageOnCall(agent: PagingScope, log: StepLog, nowMs: number, inpu
   for (const input of inputs) if (input.type === 'taken') recordPagerAcknowledgement(agent, log, nowMs, input);
   for (const incident of openIncidents(agent.knowledge)) {
     if (!pageIfDue(agent, log, incident, nowMs)) reportExhaustion(agent, log, incident, nowMs);
-    reportInvestigation(agent, log, incident, nowMs);
+    reportNews(agent, log, incident, nowMs);
     reportBlindSpot(agent, log, incident, nowMs);
   }
   dropResolved(agent, log, nowMs);
@@ -177,6 +184,8 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
   if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unattendedMsMax))
     return false;
   if (dueEscalationLevel(knowledge, agent.guard.policy, incident, nowMs) === null) return false;
+  const isKnown = raisedPages(knowledge, incident.id).some(({ severity }) => severity <= incident.severity);
+  if (isKnown && awaitsApprovedRepair(agent, incident, nowMs)) return false;
   const urgency = urgentReasons[why];
   const [block = urgency ? null : noPlanRemediationBlock] = remediationBlocksOfIncident(knowledge, incident, nowMs);
   // A plan that will start by itself in a moment is not blocked.
@@ -192,10 +201,10 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
   return page !== null;
 }
 
-function reportInvestigation(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
+function reportNews(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
   const draft = agent.proposals?.drafting.get(incident.id);
   const isWorking = draft !== undefined && draft.checking?.waitsSinceMs === undefined;
-  const note = isWorking ? null : investigationNotice(agent.knowledge, incident);
+  const note = isWorking ? null : followUpNotice(agent.knowledge, incident);
   if (note === null || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
   const status = pagingStatusOf(agent, incident);
   if (status.announced !== note.key) log.requests.push({ type: 'notify', note });

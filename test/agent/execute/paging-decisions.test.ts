@@ -462,6 +462,53 @@ test('a new leader awaits the pages of an outage before it pages for a SEV1', ()
   expect(pagesAt(1, 20_000, 20_001)).toEqual([20_001]);
 });
 
+describe('after a page', () => {
+  const sent = (decisionId: 'D-1' | null): Notification => {
+    const note = { severity: 2, title: '', text: '', incidentId, decisionId, reason } as const;
+    return { type: 'notification', atMs: 1, id: 'N-1', kind: 'page', incidentId, raisedAtMs: 1, note, deliveries: [] };
+  };
+
+  test('a repair that the page did not describe is announced once, with its command', () => {
+    const { notes } = pagingAfter(sent(null), ...planned(), sample.approval);
+    const [notice, ...others] = notes(2_000);
+    expect([notice?.kind, notice?.decisionId, others, notes(3_000)]).toEqual(['notice', 'D-1', [], []]);
+    expect(linesOf(notice)).toContain(`homeostat approve ${incidentId}`);
+  });
+
+  test('a repair that it has described is no news', () => {
+    expect(pagingAfter(sent('D-1'), ...planned(), sample.approval).notes(2_000)).toEqual([]);
+  });
+
+  function approvedDuringHarm(...more: AgentRecord[]) {
+    const answers = sample.approved.answers.map((answer) => ({ ...answer, atMs: 10_000 }));
+    const paging = pagingAfter(
+      call(),
+      ...planned(),
+      { ...sample.approved, answers },
+      { ...sample.action, state: 'intended', ok: null },
+      ...more,
+    );
+    trackIncident(paging.agent.analysis.incidents, incident()).harmSinceMs = -90_000;
+    return paging;
+  }
+
+  test('its approver is not paged again while the repair is judged, for up to 5 min', () => {
+    expect(approvedDuringHarm().pagesAt(70_000, 299_000, 300_000)).toEqual([300_000]);
+  });
+
+  test('the symptoms have 50 s to clear after a success, and no time after a failure', () => {
+    const ended = (result: 'succeeded' | 'failed') => approvedDuringHarm({ ...sample.outcome, result, atMs: 70_000 });
+    expect(ended('succeeded').pagesAt(70_000, 119_000, 120_000)).toEqual([120_000]);
+    expect(ended('failed').pagesAt(70_000)).toEqual([70_000]);
+  });
+});
+
+test('harm that has lasted when its incident opens pages after the rules have had 3 s to plan', () => {
+  const { agent, pagesAt } = pagingAfter();
+  trackIncident(agent.analysis.incidents, incident()).harmSinceMs = -90_000;
+  expect(pagesAt(0, 2_999, 3_000)).toEqual([3_000]);
+});
+
 describe('a paged incident that is merged into another', () => {
   const other = incident({ id: 'INC-0002', mergedIds: [incidentId] });
   const merged = resolved({ resolution: 'merged', title: statement('part-of', { title: why, incident: other.id }) });
