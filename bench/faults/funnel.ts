@@ -22,6 +22,8 @@ export const funnelOf = (stack: string, truths: readonly Truth[], cases: readonl
   ...totals(cases, ...stages, 'falseIncidents', 'incidents'),
 });
 
+const pageDueMs = 150_000;
+
 /** One fault should open one incident and send at most one page, and a healthy run should page nobody. */
 function noiseTotals(truths: readonly Truth[], cases: readonly ReplayResult[]) {
   const withFaults = (count: number) =>
@@ -29,6 +31,7 @@ function noiseTotals(truths: readonly Truth[], cases: readonly ReplayResult[]) {
   return {
     singleFaults: withFaults(1).length,
     oneIncidentOnePage: withFaults(1).filter(({ opened, pages }) => opened === 1 && pages <= 1).length,
+    pagedInTime: cases.filter(({ pagedAfterHarmMs }) => (pagedAfterHarmMs ?? Infinity) <= pageDueMs).length,
     healthyPages: totals(withFaults(0), 'pages').pages,
     ...totals(cases, 'retitled'),
   };
@@ -100,6 +103,7 @@ export function funnelText(funnel: ReturnType<typeof replayFunnel | typeof liveF
     ...('singleFaults' in funnel
       ? [
           `${funnel.oneIncidentOnePage} of ${funnel.singleFaults} single faults opened one incident and sent at most one page; ` +
+            `${funnel.pagedInTime} faults paged within ${pageDueMs / 1_000} s of the harm; ` +
             `${funnel.retitled} titles changed after a confirmation; healthy runs sent ${funnel.healthyPages} pages`,
         ]
       : []),

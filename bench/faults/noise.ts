@@ -4,22 +4,34 @@ import type { IncidentId } from '../../model/entity.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { type AgentRecord, createControlRecord } from '../../model/record.ts';
 import { verbatimStatement } from '../../model/statement.ts';
+import { growth } from './account.ts';
 import { countMessages } from './journal.ts';
+import type { Recording } from './recording.ts';
 
 /** How much a case asks of the person on call. */
 export interface Noise {
   /** Every incident that was opened, also those that were merged into another. */
   readonly opened: number;
   readonly pages: number;
+  /** From when the load first saw harm to the first page. Null if there was no page, or no harm. */
+  readonly pagedAfterHarmMs: number | null;
   /** How often a title changed after its cause had been confirmed. */
   readonly retitled: number;
 }
 
-export const noiseOf = (journal: readonly AgentRecord[]): Noise => ({
+export const noiseOf = (journal: readonly AgentRecord[], recording: Recording): Noise => ({
   opened: new Set(journal.flatMap((record) => (record.type === 'incident' ? record.id : []))).size,
   pages: countMessages(journal, 'page'),
+  pagedAfterHarmMs: pageDelayMsOf(journal, recording),
   retitled: countTitleChanges(journal),
 });
+
+function pageDelayMsOf(journal: readonly AgentRecord[], { account, faultsAtMs }: Recording): number | null {
+  const [faultAtMs = Number.POSITIVE_INFINITY] = faultsAtMs;
+  const [harmAtMs] = account.find(([atMs]) => atMs > faultAtMs && growth(account, 'badMs', faultAtMs, atMs) > 0) ?? [];
+  const page = journal.find((one) => one.type === 'notification' && one.kind === 'page' && one.atMs >= faultAtMs);
+  return page && harmAtMs !== undefined ? page.atMs - harmAtMs : null;
+}
 
 /** Nothing is repaired in a replay, so an operator is taken to confirm the first cause that each incident names. */
 function countTitleChanges(journal: readonly AgentRecord[]): number {

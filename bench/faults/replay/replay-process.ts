@@ -37,7 +37,7 @@ serveJobs(async ({ stack, truth }: ReplayJob): Promise<ReplayResult> => {
   const score = scoreJournal(stack, truth, recording, journal);
   return {
     ...score,
-    ...noiseOf(journal),
+    ...noiseOf(journal, recording),
     ...scoreBaselines(stack, truth, recording),
     ranking: lastRanking(stack, recording, score),
   };
