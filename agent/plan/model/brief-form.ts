@@ -1,28 +1,20 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { BriefQuestion } from '../../../model/plans/brief.ts';
-import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
-import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { briefOf } from '../brief/brief.ts';
 import { workloadsOfBrief } from '../brief/workloads-of-brief.ts';
 import { menuOf } from '../menu/menu.ts';
-import { isForecast } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { DraftForm } from '../proposals/draft-form.ts';
 import { investigatedDraftForm } from '../proposals/investigated-draft.ts';
 import { proposalRefusal } from '../proposals/refusal.ts';
 import { situationOf } from '../situation.ts';
+import { isPredicted } from './news.ts';
 import { systemPromptOf } from './options.ts';
 import { briefReplySchema, briefReplyTokensMax, defaultPlanTimeoutMs, readBriefReply } from './reply.ts';
 import { readerOfTeams, teamsOfIncident } from './team-reader.ts';
-
-export const isPredicted = (signals: readonly Signal[]): boolean =>
-  signals.some(
-    (signal) =>
-      exhaustionOfSignal(signal) !== undefined || signal.condition?.dueAtMs !== undefined || isForecast(signal),
-  );
 
 /** The request that gives the model an incident's brief, and how its reply is read. Null until there is a diagnosis. */
 export function briefForm(agent: AgentStateForPlanner, incident: Incident, nowMs: number): DraftForm | null {

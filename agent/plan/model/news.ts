@@ -1,10 +1,13 @@
 import type { Incident } from '../../../model/incident.ts';
 import { lookSource } from '../../../model/investigation/look.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
 import { showsFault, showsHarm } from '../../analyze/signals/meaning.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
+import { isForecast } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 
 /** A fact that is worth a new request to the model. `key` stays the same while only its numbers change. */
@@ -12,6 +15,12 @@ export interface BriefedFact {
   readonly kind: 'result' | 'change' | 'finding' | 'symptom';
   readonly key: string;
 }
+
+export const isPredicted = (signals: readonly Signal[]): boolean =>
+  signals.some(
+    (signal) =>
+      exhaustionOfSignal(signal) !== undefined || signal.condition?.dueAtMs !== undefined || isForecast(signal),
+  );
 
 /** The application to which an incident belongs; its own id if it concerns no workload. */
 export function applicationOfIncident({ monitor }: AgentStateForPlanner, { id, entity }: Incident): string {
@@ -40,7 +49,15 @@ export function briefedFactsOf(agent: AgentStateForPlanner, incidents: readonly 
       const place = servicesBehind(topology, signal.entity).join() || signal.entity.id;
       return signal.condition?.source === lookSource
         ? { kind: 'finding', key: `${signal.condition.type} ${place}` }
-        : { kind: 'symptom', key: `${showsHarm(signal) ? 'harm' : 'symptom'} ${place}` };
+        : { kind: 'symptom', key: `${stageOf(signal)} ${place}` };
     });
   return [...results, ...changes, ...symptoms];
+}
+
+/** How far a workload's fault has come. Each stage is news, because other actions fit it and the guard permits others. */
+function stageOf(signal: Signal): string {
+  const { condition } = signal;
+  if (showsHarm(signal)) return 'harm';
+  if (isPredicted([signal])) return 'forecast';
+  return condition !== undefined && showsFault(signal) ? `condition ${condition.type}` : 'symptom';
 }

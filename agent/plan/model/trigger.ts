@@ -5,6 +5,7 @@ import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
 import { showsFault } from '../../analyze/signals/meaning.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
+import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { StepLog } from '../../step-log.ts';
 import { faultOf, moveScopeOf } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
@@ -20,8 +21,8 @@ import { situationOf } from '../situation.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { adviceOf } from './advice.ts';
-import { briefForm, isPredicted } from './brief-form.ts';
-import { applicationOfIncident, type BriefedFact, briefedFactsOf } from './news.ts';
+import { briefForm } from './brief-form.ts';
+import { applicationOfIncident, type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
 import { placeholderForm } from './placeholder-form.ts';
 import { defaultPlanTimeoutMs } from './reply.ts';
 import { leadingTurnSinceMs, needsDraft, unsureDecisionOf } from './rules-need-help.ts';
@@ -166,7 +167,10 @@ function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number)
   const wasRepaired = incident.decisionIds
     .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
     .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan));
-  return scope !== null && !wasRepaired && (incident.severity < 4 || isPredicted(scope.signals)) ? incident.id : null;
+  if (scope === null || wasRepaired) return null;
+  // The rules offer to undo a blamed change at any severity, and must not overtake the model with that.
+  const isBlamed = likelyChangesOf(agent.knowledge, incident.id).length > 0;
+  return incident.severity < 4 || isPredicted(scope.signals) || isBlamed ? incident.id : null;
 }
 
 /** The incident that has the offer keeps the lead, so that the application never has two. */

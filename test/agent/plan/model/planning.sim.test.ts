@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { startingPolicyText } from '../../../../cli/commands/init/starting-policy.ts';
+import type { RecordedChange } from '../../../../model/changes/recorded-change.ts';
 import type { Observation } from '../../../../model/observation.ts';
+import { watchActivity } from '../../../fixtures/task-stack/logged-activity.ts';
 import type { WatchedStack } from '../../../fixtures/task-stack/watch.ts';
 import { recordedChange } from '../../recorded-change.ts';
 import { breakApi, never, nobodyAnswers, offers, restartOf, start } from '../moves-fixture.ts';
@@ -136,6 +138,28 @@ describe('the trigger', () => {
     const { watched, requests } = startWithModel([null]);
     watched.run(600);
     expect(requests).toEqual([]);
+  });
+
+  test.each([
+    ['asks before the rules offer to undo a blamed change', true],
+    ['does not ask if no change is blamed', false],
+  ])('in a SEV4, %s', (_, isChanged) => {
+    const recordedChanges: RecordedChange[] = [];
+    const tamper = (source: string, sent: Observation[]) =>
+      sent.map((seen) =>
+        source === 'docker' && seen.kind === 'inventory'
+          ? { ...seen, part: { ...seen.part, recordedChanges: [...recordedChanges] } }
+          : seen,
+      );
+    const setup = { ...nobodyAnswers, tamper, accepts: ['change.revert'] as const, countsWork: false };
+    const { watched, requests } = startWithModel([{ choices: ['wait'] }], setup, {}, (all) =>
+      watchActivity({ policy: startingPolicyText('ask', 'stack', 'UTC'), ...all }).run(240),
+    );
+    if (isChanged) recordedChanges.push(recordedChange('worker', { atMs: watched.kernel.nowMs() }));
+    watched.stack.deaf.add('worker-2');
+    const { incidents } = watched.run(200).shell.agent.knowledge;
+    expect([...incidents.values()].map(({ severity }) => severity)).toEqual([4]);
+    expect([requests.length > 0, offered(watched)]).toEqual([isChanged, []]);
   });
 
   test('asks again after a wait, each time after twice as long', () => {
