@@ -9,6 +9,7 @@ import { dayMs, hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import type { SliReading } from '../../analyze/slis/read-sli.ts';
 import { mentionsMigration } from '../../monitor/activity.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
 import { ago, listed, nameOf, span } from './figures.ts';
 import type { BriefScope, Fact } from './scope.ts';
 import { workloadsConcernedBy } from './subjects.ts';
@@ -57,7 +58,13 @@ export function changesSection(scope: BriefScope): Fact[] {
 
 /** An object that is no workload belongs to the teams of the workloads that use it. */
 function isShown(scope: BriefScope, { entity, workloadIds }: RecordedChange): boolean {
-  if (!workloadIds.some((id) => scope.workloadIds.includes(id))) return scope.concerns(entity);
+  const { monitor, topology } = scope;
+  // A deleted workload is not among those of the brief, but it still belongs to its application.
+  const isDeletedPeer = (id: string) =>
+    !topology.workloads.has(id) &&
+    scope.workloadIds.some((own) => applicationOf(monitor, own) === applicationOf(monitor, id));
+  if (!workloadIds.some((id) => scope.workloadIds.includes(id)))
+    return scope.concerns(entity) || (workloadIds.some(isDeletedPeer) && scope.mayRead(entity));
   return scope.mayRead(entity) || workloadIds.every((id) => scope.mayRead(workloadRef(id)));
 }
 
@@ -137,6 +144,7 @@ const eventTexts: Partial<Record<EventName, string>> = {
   'instance.removed': 'removed',
   'instance.paused': 'paused',
   'instance.unpaused': 'unpaused',
+  'network.disconnected': 'disconnected from a network',
   'workload.deployed': 'deployed',
   'workload.scaled': 'scaled',
   'config.changed': 'configuration changed',

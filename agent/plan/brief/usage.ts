@@ -4,7 +4,7 @@ import { minuteMs, secondMs } from '../../../model/time.ts';
 import { type Meter, measure, periodAt } from '../../monitor/activity/meter.ts';
 import { seriesNamesWithVolumes } from '../../monitor/series-name.ts';
 import { findSeries } from '../../monitor/series-store.ts';
-import { type BeforeAndNow, figure, isMeasured, meanShift, seriesShift, shift, totalShift } from './figures.ts';
+import { ago, type BeforeAndNow, figure, isMeasured, meanShift, seriesShift, shift, totalShift } from './figures.ts';
 import type { Period } from './periods.ts';
 import type { BriefScope } from './scope.ts';
 
@@ -42,8 +42,17 @@ function millicoresOf(scope: BriefScope, replica: Instance): BeforeAndNow {
   return { before: before * limit, now: unlimited === undefined ? now * limit : 1_000 * unlimited };
 }
 
-/** What a workload uses, before the fault and now. */
+/** What a workload uses, before the fault and now. An overloaded engine measures late, so its last values stand in. */
 export function describeUsage(scope: BriefScope, workloadId: string, all: readonly Instance[]): string {
+  const { before, now } = scope;
+  const lastAtMs = scope.monitor.activity.of(workloadId)?.cpu.watchedMs.lastAtMs ?? 0;
+  const isLate = lastAtMs > before.toMs && lastAtMs < now.fromMs && all.some(({ state }) => state === 'running');
+  if (!isLate) return usageOf(scope, workloadId, all);
+  const then = { ...scope, nowMs: lastAtMs, now: { fromMs: lastAtMs - (now.toMs - now.fromMs), toMs: lastAtMs } };
+  return `last measured ${ago(scope, lastAtMs)}: ${usageOf(then, workloadId, all)}`;
+}
+
+function usageOf(scope: BriefScope, workloadId: string, all: readonly Instance[]): string {
   const replicas = all.slice(0, replicasMax);
   const activity = scope.monitor.activity.of(workloadId);
   const of = (metric: string) => replicas.map((replica) => replicaShift(scope, replica, metric));

@@ -10,6 +10,7 @@ import { consumersOf } from '../../monitor/topology.ts';
 import { conditionFacts, symptomFacts } from './conditions.ts';
 import { ago, inTurns, isMeasured, listed, nameOf, seriesShift, shift } from './figures.ts';
 import { forecastFacts } from './forecasts.ts';
+import { linkFacts } from './links.ts';
 import type { Period } from './periods.ts';
 import { pipelineFacts } from './pipeline.ts';
 import type { BriefScope, Fact } from './scope.ts';
@@ -25,6 +26,7 @@ export function workSection(scope: BriefScope): Fact[] {
     alertFacts(scope),
     conditionFacts(scope),
     symptomFacts(scope),
+    linkFacts(scope),
   ];
   return inTurns(kinds.map((texts, place) => texts.map((text) => ({ text, place }))));
 }

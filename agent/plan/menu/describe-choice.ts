@@ -24,6 +24,8 @@ export function describeChoice(
     case 'undo': {
       const changes = changesUndoneBy(situation, value);
       const ids = changes.map((change) => change.id).join(', ');
+      if (changes.length === 1 && changes[0]?.verb === 'deleted')
+        return templated(phrase('undo {0}: create the deleted {1} again'), ids, id);
       const paths = [...new Set(changes.flatMap(({ fields }) => fields.map(({ path }) => path)))];
       const what = paths.slice(0, namedMax).join(', ') || changes[0]?.verb;
       return what === undefined ? steps : templated(phrase('undo {0} on {1} ({2})'), ids, id, what);

@@ -15,6 +15,7 @@ export const modelMoveTexts = {
   'it changes nothing': '아무것도 바꾸지 않습니다',
   'the policy lets it run unattended': '정책상 무인으로 실행할 수 있습니다',
   'it needs an approval': '승인이 필요합니다',
+  'undo {0}: create the deleted {1} again': '{0} 되돌리기: 삭제된 {1} 다시 만들기',
   'undo {0} on {1} ({2})': '{1}의 {0} 되돌리기({2})',
   'start the stopped replicas of {0}': '{0}의 중지된 레플리카 시작',
   'restart only the replica {0}': '레플리카 {0}만 재시작',

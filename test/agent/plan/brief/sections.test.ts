@@ -22,6 +22,12 @@ const failing = (shop: Shop) =>
     logged(id, 'ERROR cannot reach the converter'),
     cpu(id, 0.9),
   ]);
+const used = ({ nowMs }: Shop, id: string, cpuCores: number): Seen => ({
+  kind: 'activity',
+  entity: instance(id),
+  logRead: { fromMs: nowMs - 5_000 },
+  cpuCores,
+});
 const afterHealthyTime = () => new Shop().run(600, healthy);
 
 describe('work and workloads', () => {
@@ -110,6 +116,42 @@ describe('work and workloads', () => {
   });
 });
 
+describe('calls between workloads', () => {
+  const withDb =
+    (value: number, ...lines: Seen[]) =>
+    (shop: Shop) => [...healthy(shop), used(shop, 'db-1', value), ...lines];
+  const linksAfter = (before: (shop: Shop) => Seen[], during: (shop: Shop) => Seen[]) =>
+    new Shop()
+      .run(600, before)
+      .open()
+      .run(60, during)
+      .section('WORK\n')
+      .match(/calls from \w+ to .*/g) ?? [];
+  const dial = (id: string, host = 'db:5432') => logged(id, `ERROR dial tcp ${host}: i/o timeout`);
+
+  test('one caller that cannot connect is shown beside the signs that the called workload runs', () => {
+    expect(linksAfter(withDb(0.1), withDb(0.1, dial('api-1')))).toEqual([
+      'calls from api to db: the caller logs that new connections get no answer, last 0 s ago. db itself: 1 of 1 ready; has used some CPU during the fault; no such failure is logged by billing, worker',
+    ]);
+  });
+
+  test('a called workload that has stopped shows in its CPU and at its other callers', () => {
+    const [link] = linksAfter(withDb(0.1), withDb(0, dial('api-1'), dial('billing-1')));
+    expect(link).toMatch(/has used NO CPU during the fault; calls from \w+ fail too/);
+  });
+
+  test('a failure that was there before, or that names another host, is left out', () => {
+    expect(linksAfter(withDb(0.1, dial('api-1')), withDb(0.1, dial('api-1')))).toEqual([]);
+    expect(linksAfter(withDb(0.1), withDb(0.1, dial('api-1', 'other-db:5432')))).toEqual([]);
+  });
+});
+
+test('usage that the engine reports late is shown with its age', () => {
+  const shop = new Shop().run(600, (one) => [used(one, 'api-1', 0.1)]).open();
+  shop.run(60, () => [used(shop, 'api-1', 0.4)]).run(60);
+  expect(shop.section('WORKLOADS')).toMatch(/api: .*last measured 1 min ago: cpu 100→400m/);
+});
+
 describe('changes', () => {
   const port = [{ path: 'env.DB_PORT', before: '"5432"', after: '"5433"' }];
 
@@ -118,6 +160,13 @@ describe('changes', () => {
     expect(shop.section('CHANGES')).toMatch(
       /worker updated by deployer \(change C-1\): env.DB_PORT "5432" → "5433".* 120 good and 0 failed jobs/,
     );
+  });
+
+  test('the deletion of a workload is shown to those who may read it', () => {
+    const entity = { kind: 'resource', id: 'Service/mailer' } as const;
+    const shop = afterHealthyTime().change('mailer', [], { verb: 'deleted', entity }).open().run(30);
+    expect(shop.section('CHANGES')).toContain('mailer deleted by deployer');
+    expect(shop.section('CHANGES', { mayRead: ({ kind }) => kind !== 'resource' })).not.toContain('mailer');
   });
 
   test('a change that was undone is still shown', () => {
