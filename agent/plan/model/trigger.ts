@@ -5,6 +5,7 @@ import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
 import { showsFault } from '../../analyze/signals/meaning.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
+import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { StepLog } from '../../step-log.ts';
 import { faultOf, moveScopeOf } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
@@ -20,8 +21,8 @@ import { situationOf } from '../situation.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { adviceOf } from './advice.ts';
-import { briefForm, isPredicted } from './brief-form.ts';
-import { applicationOfIncident, type BriefedFact, briefedFactsOf } from './news.ts';
+import { briefForm } from './brief-form.ts';
+import { applicationOfIncident, type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
 import { placeholderForm } from './placeholder-form.ts';
 import { defaultPlanTimeoutMs } from './reply.ts';
 import { leadingTurnSinceMs, needsDraft, unsureDecisionOf } from './rules-need-help.ts';
@@ -167,9 +168,10 @@ function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number)
     .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
     .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan));
   if (scope === null || wasRepaired) return null;
-  // The rules cannot tell whether output that has stopped is missed, so the model is asked although it is only a SEV4.
+  // Even a SEV4 needs the model if output has stopped, which the rules cannot judge, or if they would offer an undo first.
   const hasStopped = scope.signals.some(({ kind }) => kind === 'activity-stopped');
-  return incident.severity < 4 || hasStopped || isPredicted(scope.signals) ? incident.id : null;
+  const isBlamed = likelyChangesOf(agent.knowledge, incident.id).length > 0;
+  return incident.severity < 4 || isPredicted(scope.signals) || hasStopped || isBlamed ? incident.id : null;
 }
 
 /** The incident that has the offer keeps the lead, so that the application never has two. */
