@@ -13,11 +13,7 @@ export const entriesOf = ({ question }: LanguageModelRequest) =>
   question!.menu.map(({ action, target, value }) => [action, target?.id, value].filter(Boolean).join(' '));
 
 /** The stack with `llm.plans`. The model takes 5 s, and repeats its last reply. */
-<<<<<<< HEAD
-export function startWithModel(replies: Reply[], setup: StackSetup = {}, options: object = {}, begin = start) {
-=======
 export function startWithModel(replies: Reply[], setup: StackSetup = {}, options: object = {}, startStack = start) {
->>>>>>> brief
   const requests: (LanguageModelRequest & { atMs: number })[] = [];
   const textOf = (reply: Exclude<Reply, string | null>, request: LanguageModelRequest) => {
     const idOf = (entry: string) => request.question!.menu[entriesOf(request).indexOf(entry)]?.id ?? entry;
@@ -38,11 +34,7 @@ export function startWithModel(replies: Reply[], setup: StackSetup = {}, options
   };
   const limits = { timeoutMs: 9_000, sureConfidence: 1, tokensPerIncident: 8_000, tokensPerDay: 1e6 };
   const advice = { ...limits, plans: true, draft: 'auto', language: 'en', prompts: loadPrompts(), ...options } as const;
-<<<<<<< HEAD
-  const watched = begin({ countsWork: true, llm: { advice, model }, ...setup });
-=======
   const watched = startStack({ countsWork: true, llm: { advice, model }, ...setup });
->>>>>>> brief
   const openedAtMs = () => watched.records.find(({ type }) => type === 'incident')!.atMs;
   return { watched, requests, secondsAfterOpening: (atMs: number) => (atMs - openedAtMs()) / 1_000 };
 }
