@@ -4,7 +4,7 @@ import { type Meter, measure, periodAt, resolutions } from '../../monitor/activi
 import type { OutputMeter, WorkloadActivity } from '../../monitor/activity/workload-activity.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { startUpMs } from '../services/symptoms.ts';
-import { baselineOf, type StoppedOutput, stopOf, stoppedRatio, trendOf } from './stops.ts';
+import { baselineOf, type Stop, type StoppedOutput, shortfallOf, stopOf, stoppedRatio, trendOf } from './stops.ts';
 import { clientsOf, demandRatio, isRequestKind, steadyLinesOf } from './witnesses.ts';
 
 /** What a workload did steadily and no longer does. `usage` is the CPU and network use of one that logs no work. */
@@ -26,6 +26,9 @@ const shareOfLinesMin = 0.1;
 /** Without network use to confirm it, CPU use must have fallen to this share. Timers use the rest. */
 const cpuAloneRatio = 0.1;
 
+/** A line that had only become fewer is back at this share of its usual rate, over so many periods. */
+const backInFull = { ratio: 0.9, periods: 7 };
+
 /** The period up to which a log has been read well enough to show silence; null if it has not been read lately. */
 export function readUntil(watchedMs: Meter['watchedMs'], nowMs: number, share: number): number | null {
   const newest = periodAt(nowMs - deliveryMs);
@@ -40,11 +43,14 @@ function logReadUntil({ topology, nowMs }: ServiceScope, id: string, { loggedMs 
   return ready === 0 ? null : readUntil(loggedMs, nowMs, Math.min(ready, inTurns.replicas) / running.length);
 }
 
-/** The steady lines of a workload that have stopped, or its use of CPU and network if it has no such lines. */
+/** The steady lines of a workload that have stopped or given way to errors, or its use of CPU and network if it has no such lines. */
 export function stoppedActivityOf(scope: ServiceScope, id: string, activity: WorkloadActivity): StoppedActivity | null {
   const end = logReadUntil(scope, id, activity);
   if (end === null) return null;
-  const stopped = stoppedLinesOf(activity, end) ?? stoppedUsageOf(scope, id, activity, end);
+  const stopped =
+    stoppedLinesOf(activity, (meter) => stopOf(meter, end, activity.outages)) ??
+    failingLinesOf(activity, end) ??
+    stoppedUsageOf(scope, id, activity, end);
   if (stopped === null || isHousekeeping(scope, id, activity, stopped)) return null;
   return hasResumed(scope, id, activity, stopped) ? null : stopped;
 }
@@ -61,11 +67,14 @@ function isHousekeeping(
   return usage === null || usage.perS >= demandRatio.fallen * usage.usualPerS;
 }
 
-function stoppedLinesOf(activity: WorkloadActivity, end: number): StoppedActivity | null {
+function stoppedLinesOf(
+  activity: WorkloadActivity,
+  stopIn: (meter: OutputMeter) => Stop | null,
+): StoppedActivity | null {
   const { templates, output, errors, outages } = activity;
   const stopsOf = (meters: Iterable<OutputMeter>) =>
     [...meters].flatMap((meter) => {
-      const stop = stopOf(meter, end, outages);
+      const stop = stopIn(meter);
       const allLinesPerS = (stop && baselineOf(output, periodAt(stop.sinceMs), outages)?.perS) ?? 0;
       return stop && stop.usualPerS >= shareOfLinesMin * allLinesPerS ? { ...stop, meter, allLinesPerS } : [];
     });
@@ -79,6 +88,16 @@ function stoppedLinesOf(activity: WorkloadActivity, end: number): StoppedActivit
   const errorsPerS = baselineOf(errors, onset)?.perS ?? 0;
   const meters = [meter, ...ended];
   return { kind: meter.kind, sinceMs, usualPerS, meterPerS: usualPerS, meters, outages, allLinesPerS, errorsPerS };
+}
+
+/** Requests that fail are left to the SLI of the access log, which tells a client's errors from the server's. */
+function failingLinesOf(activity: WorkloadActivity, end: number): StoppedActivity | null {
+  const { templates, output, errors, outages } = activity;
+  const logsRequests = templates.values().some(({ kind }) => isRequestKind(kind));
+  const fewer = stoppedLinesOf(activity, (meter) =>
+    isRequestKind(meter.kind) || (meter === output && logsRequests) ? null : shortfallOf(meter, errors, end, outages),
+  );
+  return fewer && { ...fewer, isPartial: true };
 }
 
 /** What has clients may rest whenever they do, so only a workload that fetches its work is judged by its usage. */
@@ -112,20 +131,30 @@ function lately(meter: Meter, sinceMs: number, nowMs: number, periods = 4) {
   return measure(meter, Math.max(periodAt(sinceMs) + 2, end - periods), end);
 }
 
-/** Whether work is seen again: the output is back, or it only looks different now. */
+/**
+ * Whether work is seen again: the output is back, or it only looks different now.
+ * @param demandShare the share of the usual demand that was seen to go on. No more output than that can be expected.
+ */
 export function hasResumed(
   scope: ServiceScope,
   id: string,
   activity: WorkloadActivity,
   stopped: StoppedActivity,
+  demandShare = 1,
 ): boolean {
   const { nowMs } = scope;
   const { kind, meters, sinceMs, meterPerS, allLinesPerS, errorsPerS } = stopped;
-  const isBack = (meter: Meter | undefined, perS: number) => {
-    const now = meter && lately(meter, sinceMs, nowMs);
+  const isBack = (meter: Meter | undefined, perS: number, periods?: number) => {
+    const now = meter && lately(meter, sinceMs, nowMs, periods);
     return now !== undefined && now.amount >= 2 && now.perS >= perS;
   };
-  if (isBack(meters[0], demandRatio.fallen * meterPerS)) return true;
+  const duePerS = demandShare * meterPerS;
+  if (stopped.isPartial) {
+    const { ratio, periods } = backInFull;
+    const stillFails = isBack(activity.errors, 2 * errorsPerS + (1 - ratio) * duePerS, periods);
+    return stillFails ? isBack(meters[0], ratio * meterPerS, periods) : isBack(activity.output, 0);
+  }
+  if (isBack(meters[0], demandRatio.fallen * duePerS)) return true;
   if (kind === 'usage' || isBack(activity.errors, 2 * errorsPerS + stoppedRatio * meterPerS)) return false;
   return isBack(activity.output, allLinesPerS - meterPerS / 2) || worksWithoutLogging(scope, id, activity, sinceMs);
 }

@@ -89,6 +89,38 @@ export function stopOf(meter: Meter, end: number, outages: readonly Outage[], ra
   return stopAt(periodAt(lastAtMs) + 1) ?? stopAt(onsetOf(meter, end));
 }
 
+/** A line is clearly fewer at this ratio of its usual rate, over so many periods and by so many standard deviations. */
+const fewer = { ratio: 2 / 3, periodsMin: 6, deviations: 4 };
+
+/** The period from which on a meter shows about as much as it does now; null if it shows nothing now. */
+function riseOf(meter: Meter, end: number): number | null {
+  const now = measure(meter, end - fewer.periodsMin, end);
+  if (now.amount === 0) return null;
+  let [onset, excess, mostExcess] = [null as number | null, 0, 0];
+  for (let period = end - 1; period >= end - periods.stopMax; period -= 1) {
+    const { amount, watchedMs } = measure(meter, period, period + 1);
+    excess += amount - (now.perS * watchedMs) / secondMs / 2;
+    if (excess > mostExcess) [onset, mostExcess] = [period, excess];
+  }
+  return onset;
+}
+
+/** Finds that a steady line has become clearly fewer, and that new error lines make up at least half of what is missing. */
+export function shortfallOf(meter: Meter, errors: Meter, end: number, outages: readonly Outage[]): Stop | null {
+  const onset = riseOf(errors, end);
+  const usual = onset === null ? null : baselineOf(meter, onset, outages);
+  if (onset === null || usual === null) return null;
+  if (end - onset < Math.max(fewer.periodsMin, 2 * usual.longestPause + 1)) return null;
+  const since = measure(meter, onset, end);
+  const due = (usual.perS * since.watchedMs) / secondMs;
+  const isFewer =
+    since.perS <= fewer.ratio * usual.perS &&
+    due - since.amount >= Math.max(missedEventsMin, fewer.deviations * Math.sqrt(due));
+  const usualErrorsPerS = baselineOf(errors, onset)?.perS ?? 0;
+  const haveErrorsBegun = measure(errors, onset, end).perS - 2 * usualErrorsPerS >= (usual.perS - since.perS) / 2;
+  return isFewer && haveErrorsBegun ? { sinceMs: onset * widthMs, usualPerS: usual.perS } : null;
+}
+
 /** A meter since some time, beside what was usual before it. */
 export interface Trend {
   readonly usualPerS: number;
@@ -112,7 +144,16 @@ export function trendOf(meter: Meter, sinceMs: number, nowMs: number, outages?: 
 export interface StoppedOutput extends Stop {
   readonly meters: readonly Meter[];
   readonly outages: readonly Outage[];
+  /** The line has only become fewer, and error lines have taken the place of the missing ones. */
+  readonly isPartial?: true;
 }
+
+/** The share of its usual rate that a meter has kept; NaN if that is not known. */
+export const shareOf = (trend: Trend | null): number => (trend === null ? Number.NaN : trend.perS / trend.usualPerS);
+
+/** The share of its usual rate that is left of some output; NaN if that is not known. */
+export const remainingShareOf = ({ meters: [meter], sinceMs, outages }: StoppedOutput, nowMs: number): number =>
+  shareOf(meter ? trendOf(meter, sinceMs, nowMs, outages) : null);
 
 /** Periods are judged in groups that are long enough for so many events. */
 const eventsPerGroup = 6;
@@ -122,11 +163,12 @@ const eventsPerGroup = 6;
  * less. It is low for a nightly batch beside an API that serves all day. Without `other`, it is the share of the time.
  */
 export function accompaniedShareOf(output: StoppedOutput, nowMs: number, other?: Meter): number {
-  const { meters, sinceMs, usualPerS, outages } = output;
+  const { meters, sinceMs, usualPerS, outages, isPartial } = output;
   const rateOf = (...span: [from: number, to: number, resolution?: 'fine' | 'coarse']) =>
     Math.max(-1, ...meters.map((meter) => measure(meter, ...span).perS).filter(Number.isFinite));
   // A trickle that remains now may have been there all along, below a batch that has ended.
-  const trickle = Math.max(0, rateOf(periodAt(sinceMs) + 1, periodAt(nowMs) + 1));
+  // What remains beside errors is no trickle.
+  const trickle = isPartial ? 0 : Math.max(0, rateOf(periodAt(sinceMs) + 1, periodAt(nowMs) + 1));
   const shares = (['fine', 'coarse'] as const).map((resolution) => {
     const { widthMs, length } = resolutions[resolution];
     const step = Math.min(length, Math.max(1, Math.ceil((eventsPerGroup * secondMs) / (usualPerS || 1) / widthMs)));

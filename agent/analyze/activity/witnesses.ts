@@ -1,6 +1,7 @@
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
+import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { Meter } from '../../monitor/activity/meter.ts';
 import type { OutputMeter } from '../../monitor/activity/workload-activity.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
@@ -9,7 +10,16 @@ import { applicationOf } from '../../monitor/slis/applications.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { calleesOf, callersOf, exportedBy } from '../services/service-graph.ts';
-import { accompaniedShareOf, type StoppedOutput, stoppedRatio, type Trend, trendOf } from './stops.ts';
+import {
+  accompaniedShareOf,
+  missedEventsMin,
+  remainingShareOf,
+  type StoppedOutput,
+  shareOf,
+  stoppedRatio,
+  type Trend,
+  trendOf,
+} from './stops.ts';
 
 /* A witness is a workload whose own activity shows whether the demand for another has gone on. */
 
@@ -19,6 +29,8 @@ export interface Demand {
   readonly witnessId?: string;
   /** Only log lines show it. Anyone who can reach a service may add those. */
   readonly isFromText?: true;
+  /** The share of its usual rate that the witness has kept. It is set only if the witness has fallen. */
+  readonly share?: number;
 }
 
 export const unknownDemand: Demand = { state: 'unknown' };
@@ -70,15 +82,65 @@ export function neighboursOf(scope: ServiceScope, id: string): string[] {
   return others.length > witnessesMax ? [] : others;
 }
 
-/** One witness that has fallen outweighs all that go on, since those may have work of their own. */
+/**
+ * One witness that has fallen outweighs all that go on, since those may have work of their own. The exception is a dip of
+ * all traffic: one witness has fallen and still shows demand, and no other has fallen much further.
+ */
 export function weigh(demands: readonly Demand[]): Demand {
-  const continuing = demands.filter(({ state }) => state === 'continues');
-  return (
-    demands.find(({ state }) => state === 'ended') ??
-    continuing.find(({ isFromText }) => !isFromText) ??
-    continuing[0] ??
-    unknownDemand
+  const [ended] = demands.filter(({ state }) => state === 'ended').sort((a, b) => (a.share ?? 0) - (b.share ?? 0));
+  const continuing = demands.filter(
+    ({ state, share = Infinity }) =>
+      state === 'continues' && (ended === undefined || (ended.share ?? 0) >= demandRatio.fallen * share),
   );
+  const best = continuing.find(({ isFromText }) => !isFromText) ?? continuing[0];
+  return best ?? ended ?? unknownDemand;
+}
+
+/** Whether a witness that has kept this share of its rate has fallen: below half, or about as far as the output has. */
+export const hasFallen = ({ nowMs }: ServiceScope, output: StoppedOutput, share: number): boolean =>
+  share < Math.max(demandRatio.fallen, remainingShareOf(output, nowMs) / demandRatio.kept || 0);
+
+/** Two rates within these ratios of each other run one for one. */
+const oneForOne = { min: 0.8, max: 1.25 };
+const isOneForOne = (perS: number, { usualPerS }: StoppedOutput): boolean =>
+  perS >= oneForOne.min * usualPerS && perS <= oneForOne.max * usualPerS;
+
+/**
+ * Whether a witness that ran one for one with the output has fallen, and yet enough of its events have had no output.
+ * In a lull, the output keeps as much of its rate as the witness does.
+ */
+function leavesWorkUndone(scope: ServiceScope, output: StoppedOutput, witness: Trend, meter: Meter): boolean {
+  if (goesOn(witness) || !isOneForOne(witness.usualPerS, output)) return false;
+  // What the witness had beyond the output, such as health checks, may be all that is left of it.
+  const duePerS = witness.perS - Math.max(0, witness.usualPerS - output.usualPerS);
+  const undonePerS = duePerS - remainingShareOf(output, scope.nowMs) * output.usualPerS;
+  return (
+    duePerS >= stoppedRatio * output.usualPerS &&
+    undonePerS >= demandRatio.fallen * duePerS &&
+    (undonePerS * witness.expected) / witness.usualPerS >= missedEventsMin &&
+    isAccompaniedBy(scope, output, meter)
+  );
+}
+
+/** Counts arrive a scrape late, so those of the first minutes after a stop may be of work from before it. */
+const countsSettleMs = 2 * minuteMs;
+
+/** What the counted requests of a witness that has fallen show of the demand. Both rates are per second. */
+export function demandInFallenCounts(
+  scope: ServiceScope,
+  witnessId: string,
+  output: StoppedOutput,
+  { now, usual }: { readonly now: number; readonly usual: number },
+): Demand {
+  const { monitor, nowMs } = scope;
+  const meter = monitor.activity.counted.get(`workload/${witnessId}`);
+  if (meter !== undefined && nowMs - output.sinceMs >= countsSettleMs) {
+    // A rate may be an average of several minutes, and then falls later than the counts do.
+    const share = Math.min(now / usual, shareOf(trendOf(meter, output.sinceMs, nowMs)));
+    const lastMinute = { usualPerS: usual, perS: share * usual, expected: (usual * minuteMs) / secondMs };
+    if (leavesWorkUndone(scope, output, lastMinute, meter)) return { state: 'continues', witnessId, share };
+  }
+  return hasFallen(scope, output, now / usual) ? { state: 'ended', witnessId, share: now / usual } : unknownDemand;
 }
 
 export const isAccompaniedBy = ({ nowMs }: ServiceScope, output: StoppedOutput, witness: Meter | undefined): boolean =>
@@ -121,14 +183,21 @@ export function demandInLines(
   );
   // Work that is measured only by CPU and network use has no rate of events to compare with.
   const ratioOf = ({ usualPerS }: Trend) => usualPerS / output.usualPerS || (of === 'request' ? 1 : 0);
-  if (lines.some((line) => !goesOn(line, demandRatio.fallen) && ratioOf(line) >= linesPerOutput.request.min))
-    return { state: 'ended', witnessId };
   const { min, max } = linesPerOutput[of];
-  const continues = lines.some(
-    (line) =>
-      goesOn(line) && ratioOf(line) >= min && ratioOf(line) <= max && isAccompaniedBy(scope, output, line.meter),
-  );
-  return continues ? { state: 'continues', witnessId, isFromText: true } : unknownDemand;
+  const continues = { state: 'continues', witnessId, isFromText: true } as const;
+  const demandIn = (line: (typeof lines)[number]): Demand => {
+    const [ratio, share] = [ratioOf(line), shareOf(line)];
+    // Another stage that has slowed may only be working off its backlog, so only requests count when they have fallen.
+    if (of === 'request' && leavesWorkUndone(scope, output, line, line.meter)) return { ...continues, share };
+    if (hasFallen(scope, output, share) && ratio >= linesPerOutput.request.min)
+      return { state: 'ended', witnessId, share };
+    if (ratio < min || ratio > max) return unknownDemand;
+    // Where one route takes all requests, those that made the output may be just the ones that it has lost.
+    if (of === 'request' && lines.length === 1 && isOneForOne(line.usualPerS - line.perS, output))
+      return { state: 'ended', witnessId };
+    return goesOn(line) && isAccompaniedBy(scope, output, line.meter) ? continues : unknownDemand;
+  };
+  return weigh(lines.map(demandIn));
 }
 
 const listeningIdsOf = memoizeWeak((monitor: ServiceScope['monitor']) =>
@@ -159,7 +228,8 @@ export function demandInTraffic(scope: ServiceScope, witnessId: string, output: 
   const serves = clientsOf(topology, witnessId).length > 0 || listeningIdsOf(monitor)(topology).has(witnessId);
   const usage = serves && !topology.workloads.get(witnessId)?.isDataStore ? usageOf(scope, witnessId, output) : null;
   if (!usage?.fitsOutput) return unknownDemand;
-  if (!goesOn(usage.received, demandRatio.fallen)) return { state: 'ended', witnessId };
+  const share = shareOf(usage.received);
+  if (hasFallen(scope, output, share)) return { state: 'ended', witnessId, share };
   const continues =
     goesOn(usage.received) &&
     goesOn(usage.cpu, demandRatio.fallen) &&

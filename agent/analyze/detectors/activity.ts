@@ -61,6 +61,7 @@ const silentReplica = { forMs: 2 * minuteMs, missedMin: 30 };
 
 const texts = {
   lines: phrase('a line that it logged {0} times a minute has stopped'),
+  failing: phrase('a line that it logged {0} times a minute has partly given way to errors'),
   requests: phrase('requests that it answered {0} times a minute have stopped'),
   calls: phrase('its {0} requests a minute to {1} have stopped'),
   usage: phrase('it has stopped using CPU and network'),
@@ -117,7 +118,11 @@ function follow(context: AnalysisContext, { silences }: ActivityState, id: strin
   if (known && hasEnded(context, known, activity)) return void silences.delete(id);
   const found = known?.demand.state === 'continues' ? null : newSilence(context, id, activity);
   // Output that had only fallen may stop altogether later.
-  const silence = found && found.stopped.sinceMs > (known?.stopped.sinceMs ?? 0) + starvesWithinMs ? found : known;
+  const isNew =
+    found !== null &&
+    (found.stopped.sinceMs > (known?.stopped.sinceMs ?? 0) + starvesWithinMs ||
+      (known?.stopped.isPartial === true && !found.stopped.isPartial));
+  const silence = isNew ? found : known;
   if (silence === undefined) return;
   silences.set(id, silence);
   const { stopped, subjectId } = silence;
@@ -138,7 +143,7 @@ const hasEnded = (
   activity: WorkloadActivity,
 ): boolean =>
   context.nowMs - stopped.sinceMs > followedMs[demand.state === 'continues' ? 'withDemand' : 'without'] ||
-  hasResumed(context, seenInId, activity, stopped);
+  hasResumed(context, seenInId, activity, stopped, demand.state === 'continues' ? demand.share : 1);
 
 function newSilence(context: AnalysisContext, id: string, activity: WorkloadActivity): Silence | null {
   const stopped = stoppedActivityOf(context, id, activity);
@@ -209,7 +214,8 @@ function isReported(context: AnalysisContext, { stopped, seenInId, subjectId, de
     stopped.kind === 'write'
       ? !workloadHoldsData(context.topology.workloads.get(seenInId))
       : stopped.kind === 'read' || stopped.kind === 'usage';
-  if (mayBeChance || lacksReplicas(context, subjectId)) return false;
+  // Fewer lines say nothing without the demand, and the error lines have their own signals.
+  if (mayBeChance || stopped.isPartial || lacksReplicas(context, subjectId)) return false;
   return !isCounted(context, subjectId, demand) && accompaniedShareOf(stopped, context.nowMs) >= alwaysOnShare;
 }
 
@@ -229,8 +235,9 @@ function isStarved(context: AnalysisContext, { stopped, subjectId }: Silence, al
 
 const perMinute = (perS: number): number => Number((60 * perS).toPrecision(2));
 
-function describeStop({ stopped: { kind, usualPerS }, seenInId, subjectId }: Silence): Statement {
+function describeStop({ stopped: { kind, usualPerS, isPartial }, seenInId, subjectId }: Silence): Statement {
   if (kind === 'usage') return templated(texts.usage);
+  if (isPartial) return templated(texts.failing, perMinute(usualPerS));
   if (seenInId !== subjectId) return templated(texts.calls, perMinute(usualPerS), seenInId);
   return templated(isRequestKind(kind) ? texts.requests : texts.lines, perMinute(usualPerS));
 }

@@ -7,11 +7,13 @@ import { type StoppedOutput, stoppedRatio, trendOf } from '../activity/stops.ts'
 import {
   clientsOf,
   type Demand,
+  demandInFallenCounts,
   demandInLines,
   demandInOwnTraffic,
   demandInStoreTraffic,
   demandInTraffic,
   demandRatio,
+  hasFallen,
   isAccompaniedBy,
   isMonitoring,
   isRequestKind,
@@ -209,9 +211,9 @@ function demandAtEntry(scope: ServiceScope, witnessId: string, output: StoppedOu
   const inLines = demandInLines(scope, witnessId, output, 'request');
   if (arrivals === undefined) return weigh([inLines, demandInTraffic(scope, witnessId, output)]);
   const { now, usual } = arrivals;
-  if (now < demandRatio.fallen * usual) return { state: 'ended', witnessId };
+  if (now < demandRatio.kept * usual || hasFallen(scope, output, now / usual))
+    return weigh([inLines, demandInFallenCounts(scope, witnessId, output, arrivals)]);
   const continues =
-    now >= demandRatio.kept * usual &&
     output.usualPerS >= shareOfArrivalsMin * usual &&
     isAccompaniedBy(scope, output, monitor.activity.counted.get(`workload/${witnessId}`));
   return weigh([inLines, continues ? { state: 'continues', witnessId } : unknownDemand]);

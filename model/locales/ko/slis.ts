@@ -44,6 +44,8 @@ export const sliTexts = {
   'not measured (no scrape, or several processes answer in turn)':
     '측정되지 않음 (스크레이프가 없거나 여러 프로세스가 번갈아 응답함)',
   'a line that it logged {0} times a minute has stopped': '분당 {0}번 기록하던 로그 줄이 멈춤',
+  'a line that it logged {0} times a minute has partly given way to errors':
+    '분당 {0}번 기록하던 로그 줄의 일부가 오류로 바뀜',
   'requests that it answered {0} times a minute have stopped': '분당 {0}번 응답하던 요청이 멈춤',
   'its {0} requests a minute to {1} have stopped': '{1}에 보내던 분당 {0}건의 요청이 멈춤',
   'it has stopped using CPU and network': 'CPU와 네트워크 사용이 멈춤',
@@ -54,7 +56,7 @@ export const sliTexts = {
     '분당 {0}줄씩 기록하던 로그가 멈췄지만 다른 레플리카는 계속 기록함',
   'They are running; a scan does not measure their work.': '모두 실행 중이지만 스캔은 작업을 측정하지 않습니다.',
   '{0} is running; its work is not measured{1}.': '{0}은(는) 실행 중이지만 작업은 측정되지 않습니다{1}.',
-  'its output has stopped': '출력이 멈춤',
+  'its output has stopped or dropped': '출력이 멈추거나 줄어듦',
   '{0}: running; its work is not measured.': '{0}: 실행 중이지만 작업은 측정되지 않습니다.',
   '{0}: running; their work is not measured.': '{0}: 실행 중이지만 작업은 측정되지 않습니다.',
 };

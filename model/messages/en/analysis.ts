@@ -233,7 +233,7 @@ const symptomTexts: Readonly<Record<string, (metric: string) => string>> = {
   'slo-burn': () => t`an SLO is missed`,
   'slo-at-risk': () => t`an SLO is at risk`,
   multivariate: () => t`several metrics are abnormal`,
-  'activity-stopped': () => t`its output has stopped`,
+  'activity-stopped': () => t`its output has stopped or dropped`,
   'log-new': () => t`new lines in its log`,
   'log-burst': () => t`a burst of log lines`,
   'log-vanished': () => t`regular log lines have stopped`,

@@ -21,6 +21,8 @@ const stops = ({ records }: WatchedStack, sinceMs = 0) =>
       : [],
   );
 
+const pages = ({ records }: WatchedStack) => records.filter(({ type }) => type === 'call');
+
 function expectStall(watched: WatchedStack, hungAtMs: number): void {
   const stall = stops(watched, hungAtMs).find(({ harm }) => harm);
   expect(stall?.entity).toEqual({ kind: 'workload', id: 'worker' });
@@ -122,6 +124,72 @@ test('error lines in place of the usual ones are a stall', () => {
   expectStall(watched.run(70), failsAtMs);
 });
 
+describe.each<[string, ActivitySetup]>([
+  ['logs and traffic', {}],
+  ['logs alone', { hasNetwork: false }],
+  ['logs and counters', { counted: ['api', 'worker'] }],
+])('when traffic dips, with %s', (_, setup) => {
+  test.each([0.4, 0.6])('workers that hang at %s of it have stalled', (share) => {
+    const watched = start(setup);
+    hangWorkers(watched);
+    watched.stack.jobsPerS *= share;
+    expect(pages(watched.run(180))).toMatchObject([{ severity: 2 }]);
+  });
+
+  test.each([0.4, 0.2])('workers that keep up with %s of it are quiet', (share) => {
+    const watched = start(setup);
+    watched.stack.jobsPerS *= share;
+    expect(watched.run(400).summary().incidents).toEqual([]);
+  });
+});
+
+test('a stall in a dip ends when the output matches the traffic that is left', () => {
+  const watched = start();
+  hangWorkers(watched);
+  watched.stack.jobsPerS *= 0.35;
+  expect(watched.run(120).summary().incidents).toEqual(['open']);
+  watched.stack.depth = 0;
+  watched.stack.deaf.clear();
+  expect(watched.run(400).summary().incidents).toEqual(['recovered']);
+});
+
+test.each([0.5, 2, 2.5])('a route with %s other requests for each job shows that the jobs have ended', (others) => {
+  const watched = watchActivity({ policy, jobsPerS: 2, hasNetwork: false });
+  watched.more.otherWritesPerS = 2 * others;
+  watched.run(240).stack.jobsPerS = 0;
+  expect(watched.run(400).summary().incidents).toEqual([]);
+});
+
+describe('error lines beside the usual ones', () => {
+  const rendered = (job: number) => `INFO invoice ${job} rendered`;
+  const failed = (job: number) => `ERROR invoice ${job} could not be rendered`;
+
+  test.each([2, 3])('are harm if they replace %s in five, until the errors end', (failing) => {
+    const watched = start();
+    watched.more.jobLine = (job) => (job % 5 < failing ? failed(job) : rendered(job));
+    expect(pages(watched.run(180))).toMatchObject([{ severity: 2 }]);
+    expect(watched.run(600).summary()).toMatchObject({ incidents: ['open'], actions: [] });
+    watched.more.jobLine = rendered;
+    expect(watched.run(600).summary().incidents).toEqual(['recovered']);
+  });
+
+  test.each([1, 0.65, 0.4])('are no harm if they are only added, at %s of the traffic', (share) => {
+    const watched = start();
+    watched.stack.jobsPerS *= share;
+    watched.more.jobLine = (job) => `${rendered(job)}\n${failed(job)}`;
+    expect(stops(watched.run(400))).toEqual([]);
+  });
+});
+
+test('a failing share is found beside a line that every job still logs', () => {
+  const watched = watchActivity({ policy, hasNetwork: false, jobsPerS: 2 });
+  const logged = (end: (job: number) => string) => (job: number) => `INFO task ${job} received\n${end(job)}`;
+  watched.more.jobLine = logged((job) => `INFO task ${job} succeeded`);
+  watched.run(130);
+  watched.more.jobLine = logged((job) => (job % 5 < 3 ? `ERROR task ${job} raised` : `INFO task ${job} succeeded`));
+  expect(pages(watched.run(180))).toMatchObject([{ severity: 2 }]);
+});
+
 test('a log that cannot be read is not a silent one', () => {
   const watched = start();
   watched.more.isReadable = false;
@@ -139,12 +207,12 @@ test('one silent replica among working ones is a warning, and no harm', () => {
 test.each([
   [true, 1],
   [false, 0],
-])('output that stops while its demand is unknown pages only if the model reads it as harm: %s', (harmed, pages) => {
+])('output that stops while its demand is unknown pages only if the model reads it as harm: %s', (harmed, count) => {
   const { watched, requests } = startWithModel([{ choices: [], harmed }], {}, {}, ({ llm }) => start({ llm }));
   watched.stack.deaf.add('worker-2');
   expect(stops(watched.run(300)).map(({ harm }) => harm ?? false)).toEqual([false]);
   expect(requests.length).toBeGreaterThan(0);
-  expect(watched.records.filter(({ type }) => type === 'call')).toHaveLength(pages);
+  expect(pages(watched)).toHaveLength(count);
 });
 
 describe("a worker's SLI without a declared queue", () => {
@@ -163,6 +231,16 @@ describe("a worker's SLI without a declared queue", () => {
     const watched = start(counted);
     watched.stack.jobsPerS = 0;
     expect(reasonOf(watched.run(75))).toBe('idle');
+  });
+
+  test.each([
+    [true, 'stalled'],
+    [false, 'idle'],
+  ])('in a dip of that client, with hung workers (%s), is %s', (hangs, reason) => {
+    const watched = start(counted);
+    if (hangs) hangWorkers(watched);
+    watched.stack.jobsPerS *= hangs ? 0.4 : 0;
+    expect(reasonOf(watched.run(150))).toBe(reason);
   });
 
   test('is not made bad by log text, which only raises a signal that asks', () => {
