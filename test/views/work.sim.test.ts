@@ -62,6 +62,8 @@ function application(name: string, state: SliState, good: number, bad: number, i
 
 test.each([
   [application('shop', 'good', 61, 0), /^no failed or late work; shop\/web: 61 of 61/],
+  [{ ...application('shop', 'good', 61, 0), unmeasuredIds: ['shop/web'] }, /^not known, since the work of shop\/web/],
+  [{ ...application('shop', 'good', 61, 0), unmeasuredIds: ['shop/load'] }, /^no failed or late work/],
   [application('shop', 'good', 99, 1), /^shop\/web: 99 of 100/],
   [application('shop', 'unknown', 0, 2), /^not known yet; shop\/web: 0 of 2/],
   [application('shop', 'bad', 0, 44, false), /^Requests fail at shop\/web .* 0 of 44 requests good \(access log\)/],

@@ -12,7 +12,7 @@ import { causeHeadline } from '../incident-title.ts';
 import type { Knowledge } from '../knowledge.ts';
 import { manualRepairOf, manualRollbackLines, recentStops, whatChanged } from './changes.ts';
 import { inPlainWords, withoutRepeatedExitCode } from './plain-words.ts';
-import { describeUnharmedWork } from './work-impacts.ts';
+import { describeUnharmedWork, workloadsOfIncident } from './work-impacts.ts';
 
 /*
  * The five answers with which an incident begins, wherever it is shown. They are made in the core because pages are;
@@ -79,7 +79,8 @@ export function briefIncident(scope: Scope, incident: Incident, given: Given): A
   const lines: Record<BriefingQuestion, Statement[]> = {
     impact: or(
       [...impacts, ...hurt.map((signal) => signalText(scope, signal))],
-      incident.pendingRecovery ?? describeUnharmedWork(given.applications),
+      incident.pendingRecovery ??
+        describeUnharmedWork(given.applications, workloadsOfIncident(scope.inventory, incident)),
     ),
     where: whereLines(scope, incident, cause),
     changed: or(

@@ -111,8 +111,14 @@ export function describeBadWork(sli: SliStatus): Statement {
   return templated(source === 'access-log' ? phrase('{0} (access log)') : phrase('{0} (unverified)'), failed);
 }
 
-/** What can be said of an incident's impact if none is found. Only counted good work shows that there is none. */
-export function describeUnharmedWork(applications: readonly ApplicationWork[]): Statement {
+/**
+ * What can be said of an incident's impact if none is found. Only counted good work shows that there is none.
+ * @param faultyIds the workloads of the incident
+ */
+export function describeUnharmedWork(
+  applications: readonly ApplicationWork[],
+  faultyIds: readonly string[],
+): Statement {
   const slis = applications.flatMap((application) => application.slis);
   if (slis.length === 0) return templated(phrase('not known, since no work is counted'));
   const doubtful = slis.filter(
@@ -122,6 +128,9 @@ export function describeUnharmedWork(applications: readonly ApplicationWork[]): 
     statement('about', { what: sli.workloadId, why: describeSli(sli) }),
   );
   const counted = statement('each', { all });
+  const unmeasuredId = faultyIds.find((id) => applications.some(({ unmeasuredIds }) => unmeasuredIds?.includes(id)));
+  if (unmeasuredId !== undefined)
+    return templated(phrase('not known, since the work of {0} is not measured; {1}'), unmeasuredId, counted);
   if (applications.some(({ state }) => state === 'unknown')) return templated(phrase('not known yet; {0}'), counted);
   return doubtful.length > 0 ? counted : templated(phrase('no failed or late work; {0}'), counted);
 }

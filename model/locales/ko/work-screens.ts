@@ -22,6 +22,7 @@ export const workScreenTexts = {
   '{0} (unverified)': '{0} (미검증)',
   'not known, since no work is counted': '집계되는 작업이 없어 알 수 없음',
   'not known yet; {0}': '아직 알 수 없음; {0}',
+  'not known, since the work of {0} is not measured; {1}': '{0}의 작업이 측정되지 않아 알 수 없음; {1}',
   'no failed or late work; {0}': '실패하거나 지연된 작업 없음; {0}',
   Work: '작업',
   'Resources checked: {0}.': '확인한 리소스: {0}개.',
