@@ -266,6 +266,8 @@ export interface IntegrationContext {
   readonly profileFolders?: readonly string[] | undefined;
   /** The metrics that the configured SLOs read. */
   readonly sloMetrics?: readonly string[];
+  /** Whether a URL leads to a host port that the container behind this name does not hold now. */
+  readonly isUnboundAddress?: ((name: string, url: URL) => boolean) | undefined;
   readonly kept: IntegrationStateStore;
   /** An encrypted store for its change history, which may be large. Other replicas do not adopt it. */
   readonly changeStore?: IntegrationStateStore;

@@ -36,6 +36,7 @@ import { ModelSupervisor } from './models/supervisor.ts';
 import { createIncidentTeamLookup, notifiersOf } from './notifiers.ts';
 import { type IntegrationPorts, type OpenedIntegrations, openIntegrations } from './open-integrations.ts';
 import { SurroundingsWatcher } from './own-problems/surroundings.ts';
+import { isUnboundAddress } from './probes/unbound-ports.ts';
 import { withProbes } from './probes/with-probes.ts';
 import { createIntegrationQueryRunner } from './query-integrations.ts';
 import { type RereadConfig, reportReload } from './reload.ts';
@@ -117,7 +118,8 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const notifiers = incidentNotifiers(options, () => api);
   const calls = callBudget(config.ownLimits.callsPerMinute, time.clock);
   const onProblem = (source: string, problem: string) => logger.error({ source }, redactText(problem));
-  const integrated = await openIntegrations(options, { ...time, calls }, onProblem);
+  const isUnbound = (name: string, url: URL): boolean => isUnboundAddress(api.acting()?.monitor, name, url);
+  const integrated = await openIntegrations(options, { ...time, calls, isUnboundAddress: isUnbound }, onProblem);
   opened.defer(() => integrated.close());
   openStateDir(config);
   const names = openSecrets(options, opened);

@@ -66,6 +66,7 @@ export interface IntegrationPorts {
   readonly timer: Timer;
   readonly calls: ApiCallBudget;
   readonly past?: PastTime;
+  readonly isUnboundAddress?: IntegrationCheckContext['isUnboundAddress'];
 }
 
 /** Thrown if none of the configured integrations could be opened. */

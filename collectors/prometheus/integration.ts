@@ -214,7 +214,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
     );
   },
   async open(given, { clock, timer, past, calls, pathOf, memoryBytes, kept, profileFolders, ...measures }) {
-    const { sloMetrics, slos = [], metricSlis } = measures;
+    const { sloMetrics, slos = [], metricSlis, isUnboundAddress } = measures;
     const { loadProfiles } = await import('../../config/profile-files.ts');
     const loaded = loadProfiles(profileFolders);
     if (!loaded.ok) return loaded;
@@ -229,7 +229,17 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const pastAt = past && { ...past, clock };
     const reader =
       url === undefined
-        ? createDirectScrapeReader({ scrape, access, clock, calls, memoryBytes, profiles, metricSlis, findLimits })
+        ? createDirectScrapeReader({
+            scrape,
+            access,
+            clock,
+            calls,
+            memoryBytes,
+            profiles,
+            metricSlis,
+            findLimits,
+            isUnboundAddress,
+          })
         : createPrometheusServerReader({
             server: { url, ...access },
             only,

@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import type { IntegrationContext } from '../../agent/integration.ts';
 import type { ApiCallBudget, Clock } from '../../agent/ports.ts';
 import { t } from '../../model/messages/language.ts';
 import { fetchHttpText, type HttpAccess, type HttpFailure } from '../../net/fetch-text.ts';
@@ -43,6 +44,7 @@ export interface DirectScrapeSource extends Pick<PrometheusSource, 'profiles' | 
   readonly calls?: ApiCallBudget | undefined;
   /** Memory limit of the whole process. */
   readonly memoryBytes?: number | undefined;
+  readonly isUnboundAddress?: IntegrationContext['isUnboundAddress'];
 }
 
 const facts = new Set([
@@ -192,10 +194,19 @@ async function scrapeAll(
 }
 
 async function scrape(
-  { access, calls, clock }: DirectScrapeSource,
+  { access, calls, clock, isUnboundAddress }: DirectScrapeSource,
   target: ScrapeState,
   signal: AbortSignal,
 ): Promise<void> {
+  const url = new URL(target.url);
+  if (isUnboundAddress?.(target.labels.job ?? '', url)) {
+    target.failure = {
+      ok: false,
+      why: t`${url.host} is not scraped, because its container does not hold that port`,
+      fix: t`start the container, or correct its address in \`scrape\``,
+    };
+    return;
+  }
   if (calls?.take(1) === false) {
     target.failure = {
       ok: false,

@@ -2,6 +2,7 @@ import { instancesWithProfiles } from '../../agent/monitor/match-members.ts';
 import { parseAccessLine } from '../../model/logs/access-line.ts';
 import type { LogLine } from '../../model/observation.ts';
 import { isHealthPath, isOtherProtocolPort } from '../../model/telemetry/http-work.ts';
+import { lacksHostPort } from '../probes/unbound-ports.ts';
 import type { JoinedScans } from './join-scans.ts';
 import type { Stack, StackService } from './stack.ts';
 
@@ -10,6 +11,8 @@ export interface PublishedPort {
   /** Inside the container. */
   readonly port: number;
   readonly isDynamic: boolean;
+  /** No replica holds its host port, so whatever answers there is another program. */
+  readonly isUnbound: boolean;
   /** What its clients request most. Log text chose it, so it is never requested without the owner's word. */
   readonly commonPath: string | undefined;
 }
@@ -39,7 +42,13 @@ export function publishedPortsOf({ monitor, logs }: JoinedScans, { services }: S
       isOtherProtocolPort(port) ||
       own.some((outer) => !outer.isDynamic && isOtherProtocolPort(outer.port))
         ? []
-        : { service, port, isDynamic: own.some(({ isDynamic }) => isDynamic), commonPath },
+        : {
+            service,
+            port,
+            isDynamic: own.some(({ isDynamic }) => isDynamic),
+            isUnbound: lacksHostPort(monitor, service.id, port),
+            commonPath,
+          },
     );
   });
 }

@@ -29,6 +29,7 @@ export function probeTargets(
   return replicas
     .flatMap(({ instance, profile }): ProbeTarget | [] => {
       const published = profile.published.find(({ containerPort }) => containerPort === port);
+      if (published?.isUnbound) return [];
       const host = published ? (published.address ?? '127.0.0.1') : instance.networkAttached && profile.addresses[0];
       const address =
         host && URL.parse(`http://${host.includes(':') ? `[${host}]` : host}:${published?.port ?? port}${path}`);

@@ -8,6 +8,7 @@ import { t } from '../../model/messages/language.ts';
 import type { WorkObservation } from '../../model/observation.ts';
 import { type ProbeTarget, probeTargets } from './probe-targets.ts';
 import { type ProbeAnswer, type ProbeTime, sendProbe } from './send-probe.ts';
+import { lacksHostPort } from './unbound-ports.ts';
 
 export const probeSource = 'sli-probes';
 /** `status` shows a problem only while it is repeated. */
@@ -49,9 +50,10 @@ export class Prober {
     const targets = probeTargets(monitor, id, this.#probe);
     if (targets.length === 0) {
       const runs = instancesOfWorkload.get(id)?.some(({ state }) => state === 'running' || state === 'unknown');
+      const isUnknown = runs && !lacksHostPort(monitor, id, this.#probe.port);
       this.#count(
         { entity },
-        { result: runs ? 'unknown' : 'missing', says: t`no running replica has an address` },
+        { result: isUnknown ? 'unknown' : 'missing', says: t`no running replica has an address` },
         nowMs,
       );
     }

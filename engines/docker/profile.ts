@@ -81,9 +81,14 @@ type Bindings = Record<string, readonly { HostIp?: string; HostPort?: string }[]
  * The container's published TCP ports. Reads both the live and the requested bindings, because Docker lists the live
  * ones only while the container runs.
  */
-function publishedBy({ NetworkSettings, HostConfig }: ContainerInspectInfo): InstanceProfile['published'] {
+function publishedBy({ NetworkSettings, HostConfig, State }: ContainerInspectInfo): InstanceProfile['published'] {
   const requested: Bindings | null = HostConfig.PortBindings;
-  return [NetworkSettings.Ports, requested]
+  const live: Bindings | null = NetworkSettings.Ports;
+  // A container that has lost its network runs without its ports. With host networking, Docker lists none.
+  const holds = (inner: string) =>
+    ['running', 'paused'].includes(State.Status) &&
+    (!live || HostConfig.NetworkMode === 'host' || Boolean(live[inner]?.length));
+  return [live, requested]
     .flatMap((bindings: Bindings | null) => Object.entries(bindings ?? {}))
     .filter(([inner]) => !inner.endsWith('/udp'))
     .flatMap(([inner, bindings]) =>
@@ -92,6 +97,7 @@ function publishedBy({ NetworkSettings, HostConfig }: ContainerInspectInfo): Ins
         port: Number(HostPort),
         containerPort: Number.parseInt(inner, 10),
         ...(!requested?.[inner]?.some((binding) => binding.HostPort === HostPort) && { isDynamic: true as const }),
+        ...(!holds(inner) && { isUnbound: true as const }),
       })),
     )
     .filter(({ port }) => port > 0);

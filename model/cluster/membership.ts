@@ -44,6 +44,8 @@ export interface InstanceProfile {
     readonly containerPort?: number;
     /** The engine chose it, and chooses another at the next start. */
     readonly isDynamic?: true;
+    /** The instance asks for it but does not hold it now, so whatever answers there is another program. */
+    readonly isUnbound?: true;
   }[];
   /** The ports on which the instance is declared to listen. */
   readonly ports: readonly number[];

@@ -21,7 +21,10 @@ const metrics =
   '# TYPE http_requests_total counter\nhttp_requests_total{status="200"} 7\nhttp_requests_total{status="500"} 1\n';
 
 /** A project of one service, whose published port leads to a real server with these pages. */
-async function shopWith(pages: Record<string, string>, { command = 'app', port = 80, logged = 3 } = {}) {
+async function shopWith(
+  pages: Record<string, string>,
+  { command = 'app', port = 80, logged = 3, status = 'running' } = {},
+) {
   const requested: string[] = [];
   const server = createServer(({ url = '' }, response) => {
     requested.push(url);
@@ -29,7 +32,7 @@ async function shopWith(pages: Record<string, string>, { command = 'app', port =
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const PortBindings = { [`${port}/tcp`]: [{ HostPort: String((server.address() as AddressInfo).port) }] };
-  const containers = [composeContainer('web', { config: { Cmd: [command] }, hostConfig: { PortBindings } })];
+  const containers = [composeContainer('web', { status, config: { Cmd: [command] }, hostConfig: { PortBindings } })];
   const info = { name: 'host', cpuCores: 1, memoryBytes: 1e9, labels: {}, upSinceMs: null };
   const inventory = toDockerInventory({ info, containers }, containerHistory());
   const line = {
@@ -143,6 +146,29 @@ test.each([
   [{ policy: 'ask' }, null],
 ])('with %j and no terminal, the consent to probe is %s', async (options, consent) => {
   expect(await consentOf({ ...createTestIo('.', [], false), ask: null }, options, 'probe', '')).toBe(consent);
+});
+
+test.each([
+  ['created', false],
+  ['restarting', false],
+  ['running', true],
+])('the host port of a container that is %s gets requests: %s', async (status, holds) => {
+  const { init, requested, config } = await shopWith({ '/': '', '/metrics': metrics }, { status, logged: 0 });
+  const { stdout } = await init('--probe --scrape');
+  expect(stdout.includes('web:80: The container does not hold its host port')).toBe(!holds);
+  expect([requested.length, config().slis, config().integrations.length - 1].map(Boolean)).toEqual([
+    holds,
+    holds,
+    holds,
+  ]);
+});
+
+test.each([
+  ['jobs_processed_total', true],
+  ['jobs_succeeded_total', false],
+])('init says that %s is taken to include the failures: %s', async (name, isSaid) => {
+  const { init } = await shopWith({ '/metrics': `${name} 9\njobs_failed_total 0\n` }, { logged: 0 });
+  expect((await init('--scrape')).stdout.includes('add `failures: jobs_failed_total`')).toBe(isSaid);
 });
 
 test('init writes no counter that has never counted', async () => {

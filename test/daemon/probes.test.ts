@@ -5,10 +5,12 @@ import type { ContainerInspectInfo } from 'dockerode';
 import { expect, it, onTestFinished } from 'vitest';
 import { ingestObservations } from '../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../agent/monitor/monitor.ts';
+import { createDirectScrapeReader } from '../../collectors/prometheus/scrape-reader.ts';
 import { parseConfig } from '../../config/config.ts';
 import { probeSchema } from '../../config/sli.ts';
 import { Prober } from '../../daemon/probes/prober.ts';
 import { sendProbe } from '../../daemon/probes/send-probe.ts';
+import { isUnboundAddress } from '../../daemon/probes/unbound-ports.ts';
 import { containerHistory } from '../../engines/docker/history.ts';
 import { dockerIntegration } from '../../engines/docker/integration.ts';
 import { toDockerInventory } from '../../engines/docker/inventory.ts';
@@ -164,4 +166,29 @@ it.each([
     problems: [{ where: expect.stringContaining('homeostat.yaml:5'), hint: expect.any(String) }],
   });
   expect(JSON.stringify(parsed)).toContain(`slis[0]${field}`);
+});
+
+it('neither probes nor scrapes a host port while its container does not hold it', async () => {
+  const [{ container, paths, url }, { time, monitor, round }] = [await answering(200), probing()];
+  const reader = createDirectScrapeReader({
+    scrape: { web: [`${url}metrics`] },
+    access: { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null },
+    clock: time,
+    isUnboundAddress: (name, address) => isUnboundAddress(monitor, name, address),
+  });
+  async function observe(...containers: ContainerInspectInfo[]) {
+    const counted = await round(...containers);
+    await reader.readInventory(new AbortController().signal);
+    return [counted, paths.splice(0)];
+  }
+  const held = [['shop-web-1 good'], ['/orders', '/metrics']];
+  const lacking = [['shop-web bad'], []];
+  const disconnected = container();
+  disconnected.NetworkSettings.Ports = {};
+  const other = composeContainer('blog', { hostConfig: container().HostConfig });
+  expect(await observe(container())).toEqual(held);
+  expect(await observe(container({ status: 'restarting' }))).toEqual(lacking);
+  expect(await observe(container({ status: 'exited' }), other)).toEqual(lacking);
+  expect(await observe(disconnected)).toEqual(lacking);
+  expect(await observe(container(), container({ name: 'shop-web-2', status: 'exited' }))).toEqual(held);
 });

@@ -63,10 +63,15 @@ function namedPaths(options: CliOptions, ports: readonly PublishedPort[]): Map<s
 }
 
 export async function offerProbes(io: CliIo, options: CliOptions, { joined, ports: all }: Discovery): Promise<Offer> {
-  const ports = all.filter(({ service }) => !service.isInfrastructure).slice(0, probesMax);
-  const named = namedPaths(options, ports);
+  const published = all.filter(({ service }) => !service.isInfrastructure).slice(0, probesMax);
+  const named = namedPaths(options, published);
+  // A probe that the owner has named is kept. The agent sends it only while the container holds its port.
+  const ports = published.filter(({ service, isUnbound }) => !isUnbound || named.has(service.id));
   if (ports.length === 0)
-    return { ...noOffer, notes: options.probe ? [t`No HTTP port is published, so nothing is probed.`] : [] };
+    return {
+      ...noOffer,
+      notes: options.probe && published.length === 0 ? [t`No HTTP port is published, so nothing is probed.`] : [],
+    };
   const suggestionFor = (port: PublishedPort) => probeOf(port, named.get(port.service.id) ?? port.commonPath ?? '/');
   const suggested = ports.map(suggestionFor);
   const question = t`Probes confirm repairs. Send a GET every 2 s to ${addressesOf(suggested)}?`;

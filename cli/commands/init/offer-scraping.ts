@@ -20,11 +20,16 @@ export async function offerScraping(
   { scans, joined, ports: all }: Discovery,
 ): Promise<Offer> {
   const integration = io.integrations.find(({ scraping }) => scraping);
-  const ports = all.filter(({ service }) => !service.isInfrastructure || isExporter(service));
+  const ports = all.filter(
+    ({ service, isUnbound }) => !isUnbound && (!service.isInfrastructure || isExporter(service)),
+  );
   if (!integration?.scraping || ports.length === 0 || scans.some((scan) => scan.integration === integration))
     return {
       ...noOffer,
-      notes: options.scrape ? [t`Nothing is scraped: a server has the metrics, or no port is published.`] : [],
+      notes:
+        options.scrape && !all.some(({ isUnbound }) => isUnbound)
+          ? [t`Nothing is scraped: a server has the metrics, or no port is published.`]
+          : [],
     };
   const { kind, scraping } = integration;
   const guesses = ports.map((port) => ({ ...port, probe: probeOf(port, metricsPath) }));

@@ -9,7 +9,7 @@ import { shortList, stackCounts, stackJson, stackSections } from '../../stack-te
 import { suggestedSlos } from './discovered-config.ts';
 import { installationLines } from './installation.ts';
 import { serviceTable } from './service-table.ts';
-import { type DiscoveryWithSlis, sliParagraphs } from './set-up-slis.ts';
+import { type DiscoveryWithSlis, includedFailureNotes, sliParagraphs } from './set-up-slis.ts';
 
 type WrittenInstallation = Omit<Installation, 'text'> & { readonly file: string };
 
@@ -59,10 +59,17 @@ function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: 
   if (found === null) return [...llmNotes, paging];
   const { probes, scraping, survey } = found.slis;
   const lacking = shortList(survey.applicationsWithoutSli);
+  const unbound = shortList(
+    found.ports.flatMap(({ service, port, isUnbound }) => (isUnbound ? `${service.name}:${port}` : [])),
+  );
   return [
     found.notes,
     llmNotes,
+    unbound === ''
+      ? []
+      : t`${unbound}: The container does not hold its host port, so that port was neither probed nor scraped. Start the container, then add the port under \`slis\` or \`scrape\`.`,
     [probes, scraping].flatMap(({ notes, details = [] }) => (withDetails ? [...details, ...notes] : notes)),
+    includedFailureNotes(found),
     lacking === '' || withDetails
       ? []
       : t`${lacking}: No work is counted, so no repair can be confirmed. Add a probe under \`slis\`.`,

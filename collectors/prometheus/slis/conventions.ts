@@ -33,6 +33,8 @@ const jobNoun = anyWord(
 );
 const goodWord = anyWord('success(es|ful)?|succeeded|completed?|ok|done|delivered');
 const endedWord = anyWord('processed|finish(ed)?|handled|executed');
+/** Programs differ in whether a counter with such a name includes their failures. */
+export const mayExcludeFailures = (metric: string): boolean => endedWord.test(metric);
 /** A pipeline passes its work on, or loses it. */
 const sentWord = anyWord('sent|written|exported|forwarded');
 const lostWord = anyWord('dropped|discarded|lost');

@@ -34,7 +34,7 @@ export interface SliPoll {
 export interface SliReport extends Subject {
   readonly reporter: string;
   readonly measure: WorkMeasure;
-  readonly series: readonly (ResultSeries & { readonly labels: PrometheusLabels })[];
+  readonly series: readonly (ResultSeries & { readonly metric: string; readonly labels: PrometheusLabels })[];
   readonly periods: readonly CountedPeriod[];
 }
 
