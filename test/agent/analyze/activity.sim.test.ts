@@ -128,6 +128,7 @@ describe.each<[string, ActivitySetup]>([
   ['logs and traffic', {}],
   ['logs alone', { hasNetwork: false }],
   ['logs and counters', { counted: ['api', 'worker'] }],
+  ["logs and the worker's counter", { counted: ['worker'] }],
 ])('when traffic dips, with %s', (_, setup) => {
   test.each([0.4, 0.6])('workers that hang at %s of it have stalled', (share) => {
     const watched = start(setup);
