@@ -48,6 +48,8 @@ export interface CliIo {
   readonly color: boolean;
   /** The width of the terminal; undefined for a pipe. */
   readonly width?: number | undefined;
+  /** The height of the terminal; undefined for a pipe. */
+  readonly height?: number | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly workDir: string;
   /** Value of `--config`, or null if not given. */
@@ -93,6 +95,7 @@ export function printResult<Data>(io: CliIo, data: Data, render: (data: Data) =>
 export const textLayoutOf = (io: CliIo, nowMs = io.nowMs()) => ({
   nowMs,
   width: Math.max(40, Number(io.env.COLUMNS) || io.width || Number.POSITIVE_INFINITY),
+  height: io.height || undefined,
 });
 
 export function requiredOption(options: CliOptions, name: string): string {

@@ -30,7 +30,7 @@ export function withUsableCommands(io: CliIo): CliIo {
   const adapt = (text: string) =>
     text.replace(printedCommand, (printed: string, at: number) => {
       // On a terminal, `approve` shows the plan and asks, which `--confirm` would skip.
-      const command = io.ask === null ? printed : printed.replace(/ --confirm D-\d+/, '');
+      const command = io.ask === null ? printed : printed.replace(/ --confirm (D|INC)-\d+/, '');
       return /^[^\n;,]* --(config|state-dir) /.test(text.slice(at)) ? command : command + configOption(io);
     });
   return { ...io, out: (text) => io.out(adapt(text)), log: (text) => io.log(adapt(text)) };

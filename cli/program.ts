@@ -100,6 +100,7 @@ async function ioOf(host: CliHost, options: CliOptions, loadIntegrations: Integr
     columns: textOption(options, 'columns')?.split(','),
     color: host.stdout.isTTY === true && !host.env.NO_COLOR && host.env.TERM !== 'dumb',
     width: host.stdout.columns,
+    height: host.stdout.rows,
     env: host.env,
     workDir: host.cwd(),
     configFile: typeof options.config === 'string' ? options.config : null,

@@ -28,7 +28,7 @@ export function escapeKeepingNewlines(text: string): string {
 }
 
 /** Escapes one UTF-16 code unit as `\uXXXX`. */
-function escapedUnit(unit: string): string {
+export function escapedUnit(unit: string): string {
   return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 

@@ -1,5 +1,6 @@
 import { type BriefingQuestion, briefIncident, impactsMax } from '../agent/knowledge/briefing/briefing.ts';
 import { restartCaveatOf } from '../agent/knowledge/briefing/changes.ts';
+import { inOwnersNames } from '../agent/knowledge/briefing/summary.ts';
 import { applicationsOfIncident } from '../agent/knowledge/briefing/work-impacts.ts';
 import { titleCauseOf } from '../agent/knowledge/incident-title.ts';
 import { fixStatements } from '../model/conditions/condition-lines.ts';
@@ -14,6 +15,7 @@ import { causeText } from './short-descriptions.ts';
 import { causesOf, currentReasons, faultKey } from './situation/causes.ts';
 import { chartOf } from './situation/chart.ts';
 import { impactsOfIncident, inApplicationOf, raisedSignalsOf } from './situation/impacts.ts';
+import { sharedNamePrefix, withOwnNames } from './situation/own-names.ts';
 import type { SituationSources } from './situation/sources.ts';
 import { nextSteps, startByOthersText } from './situation/steps.ts';
 import { impactText } from './situation/text.ts';
@@ -74,14 +76,17 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
   });
   const others = causes.filter(({ kind, entity }) => cause && faultKey({ kind, entity }) !== faultKey(cause));
   const stepCommands = steps.flatMap(({ commands }) => commands.map(({ cli }) => cli));
+  const namePrefix = sharedNamePrefix(sources);
   const rows = answers.map(({ key, label, lines: statements }): BriefingRow => {
-    const lines = statements.map(lineOf).filter(({ kind, text }) => kind !== 'command' || !stepCommands.includes(text));
+    const lines = statements
+      .map((line) => lineOf(inOwnersNames(line, { namePrefix })))
+      .filter(({ kind, text }) => kind !== 'command' || !stepCommands.includes(text));
     if (key === 'where' && others.length > 0)
       lines.push({ kind: 'text', text: `${t`Also`}: ${someNames(others.map(({ title }) => title))}` });
     return {
       key,
       label: renderStatement(label),
-      lines: key === 'evidence' ? withQuote(lines, cause, logLines) : lines,
+      lines: key === 'evidence' ? withQuote(lines, cause, logLines, namePrefix) : lines,
     };
   });
   const chart = impacts.find((impact) => impact.chart)?.chart ?? (isOpen ? signalChart(sources, incident) : null);
@@ -139,17 +144,22 @@ function withQuote(
   evidence: BriefingRow['lines'],
   cause: RankedCause | undefined,
   logLines: readonly NewLogLine[],
+  namePrefix: string | undefined,
 ): BriefingRow['lines'] {
   // A finding begins with the title or the name that the row above gives.
-  const prefix = cause ? `${cause.condition?.program ? causeText(cause) : cause.entity.id}: ` : '';
-  const lines = evidence.map(({ kind, text }) => ({
-    kind,
-    text: text.startsWith(prefix) ? text.slice(prefix.length) : text,
-  }));
+  const prefix = cause
+    ? `${withOwnNames(cause.condition?.program ? causeText(cause) : cause.entity.id, namePrefix)}: `
+    : '';
+  const lines = evidence
+    .map(({ kind, text }) => ({
+      kind,
+      text: text.startsWith(prefix) ? text.slice(prefix.length) : text,
+    }))
+    .filter(({ text }, index, all) => all.findIndex((line) => line.text === text) === index);
   const ofCulprit = logLines.filter(({ entity }) => entity.includes(cause?.entity.id ?? ''));
   const best = [...ofCulprit, ...logLines].find(({ isError }) => isError) ?? ofCulprit[0];
   if (best === undefined || lines.some(({ text }) => text.includes(best.text.slice(-40)))) return lines;
-  return [...lines, { kind: 'quote', text: `${best.entity} > ${best.text}` }];
+  return [...lines, { kind: 'quote', text: `${withOwnNames(best.entity, namePrefix)} > ${best.text}` }];
 }
 
 /** Warns where the first offer only restarts a workload whose blamed change is still in effect. */

@@ -4,13 +4,14 @@ import type { ActionSpec, RiskClass } from '../model/actions.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
-import { isPageOnlyPlan } from '../model/plan.ts';
+import { isPageOnlyPlan, type Plan } from '../model/plan.ts';
 import { optionKeyOf, type PlanOption } from '../model/plans/moves.ts';
 import { proposalStepsMax } from '../model/plans/proposal.ts';
 import { shellQuote } from '../model/strings/shell-quote.ts';
 import { entityDisplayName } from '../model/text.ts';
 import { currentDecisions } from './current-decisions.ts';
 import { proposedStepText } from './proposal-steps.ts';
+import { sharedNamePrefix, withOwnNames } from './situation/own-names.ts';
 import type { SituationSources } from './situation/sources.ts';
 import { planTitle } from './situation/titles.ts';
 import type { NextStep } from './situation/types.ts';
@@ -76,10 +77,12 @@ export const optionText = ({ title, risk, why, droppedBecause }: OptionView): st
 
 /** What could be done instead of an incident's plan. If nothing can be done, what was dropped and why. */
 export function otherOptionsOf(
-  { knowledge, mayUse }: SituationSources,
+  sources: SituationSources,
   id: IncidentId,
 ): Pick<NextStep, 'otherOptions' | 'otherCommands'> {
-  const all = optionsOf(knowledge, id);
+  const { knowledge, mayUse } = sources;
+  const prefix = sharedNamePrefix(sources);
+  const all = optionsOf(knowledge, id).map((option) => ({ ...option, title: withOwnNames(option.title, prefix) }));
   const open = all.filter(({ droppedBecause }) => droppedBecause === null);
   const others = (open.length > 0 ? open : all).filter(({ decisionId }) => decisionId === null).slice(0, othersMax);
   if (others.length === 0) return {};
@@ -93,9 +96,18 @@ export function otherOptionsOf(
 /** Where a step cannot be typed exactly, the command lists what can be proposed. */
 function commandOf(id: IncidentId, { steps }: PlanOption): string {
   if (steps.some(({ action }) => action.name === 'change.revert')) return 'homeostat change ls';
+  return proposeCommandOf(id, steps) ?? `homeostat plan moves ${id}`;
+}
+
+/** The command that asks for a rejected plan again. Null if its steps cannot be typed exactly. */
+export function offerAgainCommand({ incidentId, steps, undoes }: Plan): string | null {
+  return undoes?.[0] ? `homeostat change undo ${shellQuote(undoes[0].setId)}` : proposeCommandOf(incidentId, steps);
+}
+
+function proposeCommandOf(id: IncidentId, steps: PlanOption['steps']): string | null {
   const typed = steps.flatMap(({ action }) => typedStep(action) ?? []);
   return typed.length < steps.length || typed.length > proposalStepsMax
-    ? `homeostat plan moves ${id}`
+    ? null
     : `homeostat plan propose ${shellQuote([id, ...typed.flatMap((step) => ['--step', step])])}`;
 }
 

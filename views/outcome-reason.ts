@@ -1,7 +1,7 @@
 import { translated } from '../model/messages/language.ts';
 import { outcomeLabelOf } from '../model/messages/outcome-label.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
-import { describeWorkComparison } from '../model/messages/work-counts.ts';
+import { describeOutcomeWork } from '../model/messages/work-counts.ts';
 import type { Outcome } from '../model/outcome.ts';
 import { reasonCodes } from '../model/plans/reason-codes.ts';
 import type { Statement } from '../model/statement.ts';
@@ -12,8 +12,9 @@ export function outcomeReason({ why }: { readonly why: Statement | string }): st
 }
 
 /** The counts before and after a plan; null if no work was counted. */
-export function workText({ work: [first] = [] }: Pick<Outcome, 'work'>): string | null {
-  return first === undefined ? null : renderStatement(describeWorkComparison(first));
+export function workText(outcome: Pick<Outcome, 'why' | 'work'>): string | null {
+  const counts = describeOutcomeWork(outcome);
+  return counts && renderStatement(counts);
 }
 
 export const outcomeLabel = (outcome: Pick<Outcome, 'result' | 'verifiedBy'> | null): string =>

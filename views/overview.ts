@@ -1,8 +1,10 @@
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { Action } from '../model/action.ts';
-import type { IncidentId } from '../model/entity.ts';
+import { type IncidentId, noIncident } from '../model/entity.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
+import { renderStatement } from '../model/messages/render-statement.ts';
 import type { Outcome } from '../model/outcome.ts';
+import { doneTitleOf } from '../model/plans/plan-title.ts';
 import type { SliStatus } from '../model/telemetry/application-work.ts';
 import { formatAction } from '../model/text.ts';
 import type { AgentApi, AgentStatus } from './agent-api.ts';
@@ -14,8 +16,10 @@ import type { EntityRow } from './entities/types.ts';
 import { type IncidentSummary, incidentsView } from './incident.ts';
 import { type AttentionItem, itemsNeedingOperator } from './needs-you.ts';
 import type { NewLogLine } from './new-log-lines.ts';
+import { workText } from './outcome-reason.ts';
 import { type OutstandingChangeView, outstandingView } from './outstanding.ts';
 import { currentRolloutView, type RolloutView } from './rollout.ts';
+import { sharedNamePrefix } from './situation/own-names.ts';
 import { buildSituation } from './situation/situation.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from './situation/sources.ts';
 import type { Situation } from './situation/types.ts';
@@ -27,12 +31,17 @@ const lastActionsMs = 24 * 3_600_000;
 export interface LastAction {
   readonly atMs: number;
   readonly decisionId: string;
+  readonly incidentId?: IncidentId;
   readonly does: string;
+  /** Plain words for an undo, whose action names only the id of a change. */
+  readonly title?: string;
   readonly result: Outcome['result'] | 'in-flight';
   /** Set if it undid a step. `result` is then that of the undo, not of the plan. */
   readonly isUndo?: true;
   readonly verifiedBy?: Outcome['verifiedBy'];
   readonly work?: NonNullable<Outcome['work']>;
+  /** The counts on which the result rests, such as `before: 0 of 77 requests good; after: 89 of 89`. */
+  readonly workText?: string;
 }
 
 /** The start screen of every front end: what needs an operator, open incidents and recent actions. */
@@ -42,6 +51,8 @@ export interface Overview {
   readonly slis: readonly SliStatus[];
   /** The workloads of the small applications, each with its work. Absent if there is none. */
   readonly workloads?: readonly EntityRow[];
+  /** What screens leave out at the start of names, such as a Compose project. Absent if they leave out nothing. */
+  readonly namePrefix?: string;
   /** Impact, causes and next steps. */
   readonly situation: Situation;
   /** Of the incident whose step helps most. Absent if none is open. */
@@ -99,8 +110,10 @@ export function buildOverview(
   const standing = [...knowledge.alerts.values()].filter(
     ({ isBackground, endedAtMs, severity }) => isBackground && endedAtMs === null && severity !== 'info',
   );
+  const namePrefix = sharedNamePrefix({ ...live, knowledge });
   return {
     ...shown,
+    ...(namePrefix && { namePrefix: renderForDisplay(namePrefix) }),
     slis: shown.status.applications?.flatMap(({ slis }) => slis) ?? [],
     situation: buildSituation({ ...live, knowledge, status, nowMs }),
     ...(rollout && { rollout }),
@@ -110,10 +123,12 @@ export function buildOverview(
 }
 
 export function lastActions(knowledge: Knowledge, sinceMs: number): LastAction[] {
-  return actionsSince(knowledge, sinceMs).map(({ action, decision: { id, outcome } }) => ({
+  return actionsSince(knowledge, sinceMs).map(({ action, decision: { id, plan, outcome } }) => ({
     atMs: action.atMs,
     decisionId: id,
+    ...(plan.incidentId !== noIncident && { incidentId: plan.incidentId }),
     does: formatAction(action.spec),
+    ...(plan.undoes && action.purpose === 'apply' && { title: renderStatement(doneTitleOf(plan, [action.spec])) }),
     result: resultOf(action, outcome),
     ...(action.purpose === 'undo' ? { isUndo: true as const } : proofOf(outcome)),
   }));
@@ -133,9 +148,10 @@ const standsByItself = ({ experiment, stepId }: Action, index: number, all: read
   experiment?.stage !== 'canary' ||
   !all.slice(index + 1).some((later) => later.stepId === stepId && later.purpose === 'apply');
 
-function proofOf(outcome: Outcome | null): Pick<LastAction, 'verifiedBy' | 'work'> {
+function proofOf(outcome: Outcome | null): Pick<LastAction, 'verifiedBy' | 'work' | 'workText'> {
   const { verifiedBy, work } = outcome ?? {};
-  return { ...(verifiedBy && { verifiedBy }), ...(work && { work }) };
+  const counts = outcome && workText(outcome);
+  return { ...(verifiedBy && { verifiedBy }), ...(work && { work }), ...(counts && { workText: counts }) };
 }
 
 function resultOf({ purpose, ok }: Action, outcome: Outcome | null): LastAction['result'] {

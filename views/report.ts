@@ -1,3 +1,4 @@
+import { incidentStartMs } from '../agent/knowledge/incident-start.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { confidenceLevelText } from '../model/incidents/confidence-level.ts';
@@ -20,6 +21,7 @@ import { type FaultLine, faultLines, faultLineText } from './reporting/faults.ts
 import { type ReportSheet, reportHeadlineMarkdown, reportSectionsMarkdown } from './reporting/sheet.ts';
 import { unattendedSections } from './reporting/unattended.ts';
 import { approveCommandLine } from './situation/offers.ts';
+import { withOwnNames } from './situation/own-names.ts';
 
 export interface IncidentReportScope {
   /** One incident, or null for all that were open since `fromMs`. */
@@ -65,7 +67,7 @@ export function buildIncidentReport(
   const todo = (quote: Quote) => incidents.flatMap((view) => todoOf(view, decisionsOf(knowledge, view), quote));
   const alerts = only === null ? alertHygiene(knowledge, Math.min(fromMs, nowMs - alertPeriodMinMs), nowMs) : null;
   const logins = only === null ? loginsSince(knowledge, fromMs) : null;
-  const sections = incidents.map((view) => incidentSection(view, decisionsOf(knowledge, view), nowMs));
+  const sections = incidents.map((view) => incidentSection(knowledge, view, nowMs));
   const unattended = only === null ? unattendedSections(knowledge, fromMs) : [];
   const faults =
     only === null
@@ -142,7 +144,8 @@ function todoOf(
   if (incident.resolvedAtMs !== null) return [];
   const waiting = decisions.filter(({ approval }) => approval?.state === 'requested');
   const answers = waiting.map(
-    ({ id, plan }) => t`Approve or reject ${id}: ${quote(plan.summary)} (${approveCommandLine(plan)})`,
+    ({ id, plan }) =>
+      t`Approve or reject ${id}: ${quote(withOwnNames(plan.summary, incident.namePrefix))} (${approveCommandLine(plan)})`,
   );
   if (answers.length > 0) return answers;
   const what = diagnosis?.abstained ?? diagnosis?.notSeen[0] ?? null;
@@ -159,17 +162,15 @@ function listed(title: string, texts: readonly string[]): string[] {
   return texts.length === 0 ? [] : [title, texts.map((text) => `- ${inCode(text)}`).join('\n')];
 }
 
-function incidentSection(
-  { incident, headline, diagnosis, timeline, changedBefore, suspectChanges = [], alerts, investigation }: IncidentView,
-  decisions: readonly DecisionView[],
-  nowMs: number,
-): string {
-  const duration = durationText((incident.resolvedAtMs ?? nowMs) - incident.openedAtMs);
+function incidentSection(knowledge: Knowledge, view: IncidentView, nowMs: number): string {
+  const { incident, headline, diagnosis, timeline, changedBefore, suspectChanges = [], alerts, investigation } = view;
+  const startMs = incidentStartMs(knowledge, knowledge.incidents.get(incident.id)!);
+  const duration = durationText((incident.resolvedAtMs ?? nowMs) - startMs);
   const causes = (diagnosis?.causes ?? []).map(
     (cause) =>
       t`- ${term(cause.kind)} of ${inCode(`${cause.entity.kind}/${cause.entity.id}`)}, ${confidenceLevelText(cause.confidence)}`,
   );
-  const expectations = decisions.flatMap(({ id, said: rows }) =>
+  const expectations = decisionsOf(knowledge, view).flatMap(({ id, said: rows }) =>
     rows.map(
       ({ said: before, was, hit }) =>
         t`- ${id} expected ${inCode(before)}, measured ${inCode(was)}${expectationMetSuffix(hit)}`,
@@ -177,7 +178,7 @@ function incidentSection(
   );
   return [
     `## ${incident.id}: ${inCode(headline)}`,
-    t`Severity ${incident.severity}, ${term(incident.state)}, ${duration} since ${dateTimeText(incident.openedAtMs)}.`,
+    t`Severity ${incident.severity}, ${term(incident.state)}, ${duration} since ${dateTimeText(startMs)}.`,
     ...(causes.length > 0 ? [t`Causes:`, causes.join('\n')] : []),
     ...(investigation ? listed(`${investigationHeading(investigation)}:`, investigationRows(investigation)) : []),
     ...listed(t`What changed:`, suspectChanges),

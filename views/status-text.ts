@@ -8,7 +8,6 @@ import { briefingLines } from './briefing-text.ts';
 import { stateAndWorkText } from './entities/columns.ts';
 import type { EntityRow } from './entities/types.ts';
 import { investigationCauseLines } from './investigation.ts';
-import { workText } from './outcome-reason.ts';
 import { changeEndingText } from './outstanding.ts';
 import type { LastAction, Overview } from './overview.ts';
 import { columnLines, hanging, padToWidth } from './plain-text.ts';
@@ -25,6 +24,7 @@ import {
   rolloutWaveText,
 } from './rollout-text.ts';
 import { roughDuration } from './situation/chart.ts';
+import { withOwnNames } from './situation/own-names.ts';
 import { isMinorProblem } from './situation/situation.ts';
 import { causeLines, idCells, impactText, otherOptionsOfStep, stepLines, type TextLayout } from './situation/text.ts';
 import type { NextStep } from './situation/types.ts';
@@ -51,7 +51,7 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
     investigation?.sharedWith ? [] : investigationCauseLines(investigation).map((line) => ({ id, line })),
   );
   const needs = steps.filter(({ needsYou }) => needsYou);
-  return [
+  const sections = [
     [...wrap([headLine(view, showsAll ? Infinity : width)]), ...refusalLines(view), ...problemLines(false)],
     situation.impacts.length + situation.causes.length === 0
       ? [situation.headline]
@@ -89,10 +89,29 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
     section(t`POLICY WARNINGS`, wrap(status.policyWarnings)),
     section(t`FORECASTS`, [...upcomingLines(view, width), ...wrap(status.warnings)]),
     ...changeSections(view, layout),
-  ]
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n');
+  ];
+  const lines = sections.flatMap((own) => (own.length === 0 ? [] : ['', ...own])).slice(1);
+  return (briefing && !showsAll ? firstScreen(lines, layout, needs.length) : lines).join('\n');
+}
+
+/** The shell's prompt takes a row, and a printed command can grow by `--config` and wrap. */
+const reservedRows = 2;
+/** On a lower terminal, a cut would take the next action away. */
+const heightMin = 16;
+
+/** Cuts the output so that its first lines, which name the incident, do not scroll off the terminal. */
+function firstScreen(lines: readonly string[], { width, height }: TextLayout, otherNeeds: number): readonly string[] {
+  if (height === undefined) return lines;
+  let free = Math.max(heightMin, height) - reservedRows;
+  const fitting = lines.filter((line) => {
+    free -= Math.max(1, Math.ceil(stringWidth(line) / width));
+    return free >= 0;
+  });
+  if (fitting.length === lines.length) return lines;
+  // A heading without its rows says nothing, and the last row is needed for the hint.
+  const shown = fitting.slice(0, fitting.slice(-3).includes('') ? fitting.lastIndexOf('') : -1);
+  const needs = otherNeeds > 0 ? `${t`ALSO NEEDS YOU (${otherNeeds})`}; ` : '';
+  return [...shown, needs + t`${lines.length - shown.length} more lines: homeostat ${'status --all'}`];
 }
 
 const section = (heading: string, lines: readonly string[]) => (lines.length === 0 ? [] : [heading, ...lines]);
@@ -108,11 +127,11 @@ function firstRows<Row>(
 }
 
 /** What is full or within its notice, unless it is among the impacts above. */
-function upcomingLines({ breaksNext = [], situation, briefing }: Overview, width: number): string[] {
+function upcomingLines({ breaksNext = [], situation, briefing, namePrefix }: Overview, width: number): string[] {
   const said = situation.impacts.slice(0, (briefing ? 2 : 1) * impactsMax);
   const rest = breaksNext.filter((row) =>
     row.source === 'resource'
-      ? !said.some(({ title }) => title.startsWith(row.title))
+      ? !said.some(({ title }) => title.startsWith(withOwnNames(row.title, namePrefix)))
       : !said.some(({ kind, entity }) => kind === 'forecast' && entity.id === row.entity.id),
   );
   return firstRows(rest, (row) => hanging('', upcomingFailureHeadline(row), width), 'forecast');
@@ -158,7 +177,11 @@ function stepsLines(view: Overview, steps: readonly NextStep[], width: number): 
   return firstRows([...shown, ...rest], linesOf, 'incident ls --open', shown.length);
 }
 
-function changeSections({ holds, outstanding, lastActions }: Overview, { nowMs, width }: TextLayout): string[][] {
+function changeSections(view: Overview, { nowMs, width }: TextLayout): string[][] {
+  const { holds, outstanding, lastActions, namePrefix } = view;
+  const named = (text: string) => withOwnNames(text, namePrefix);
+  const doesText = ({ decisionId, does }: Pick<LastAction, 'decisionId' | 'does'>) =>
+    named(lastActions.find((one) => one.decisionId === decisionId && one.does === does)?.title ?? does);
   const held = holds.flatMap(({ entity, untilMs, why }) =>
     hanging(`${entity}  `, `${t`${durationText(untilMs - nowMs)} left`}: ${why}`, width),
   );
@@ -166,14 +189,14 @@ function changeSections({ holds, outstanding, lastActions }: Overview, { nowMs, 
     outstanding,
     (one) => [
       ...hanging(
-        `${one.decisionId}  `,
-        `${t`${one.does} (for ${durationText(nowMs - one.sinceMs)})`}: ${one.reason}; ${changeEndingText(one)}`,
+        `${one.incidentId ?? one.decisionId}  `,
+        `${t`${doesText(one)} (for ${durationText(nowMs - one.sinceMs)})`}: ${named(one.reason)}; ${changeEndingText(one)}`,
         width,
       ),
       // A deploy that finds everything as declared replaces nothing, so the agent cannot see it.
       ...(one.endsBy === 'operator' && !one.canGiveBack
         ? [
-            `${' '.repeat(one.decisionId.length + 2)}${t`once that is done: homeostat ${`outstanding adopt ${safeShellArgument(one.id)}`}`}`,
+            `${' '.repeat((one.incidentId ?? one.decisionId).length + 2)}${t`once that is done: homeostat ${`outstanding adopt ${safeShellArgument(one.id)}`}`}`,
           ]
         : []),
     ],
@@ -181,10 +204,10 @@ function changeSections({ holds, outstanding, lastActions }: Overview, { nowMs, 
   );
   const actions = firstRows(
     lastActions,
-    ({ atMs, decisionId, does, isUndo, ...outcome }) =>
+    ({ atMs, decisionId, incidentId, does, title, isUndo, ...outcome }) =>
       hanging(
-        `${formatTimeOfDay(atMs)}  ${decisionId}  `,
-        `${isUndo ? t`undo ` : ''}${does}: ${resultText(outcome)}`,
+        `${formatTimeOfDay(atMs)}  ${incidentId ?? decisionId}  `,
+        `${isUndo ? t`undo ` : ''}${named(title ?? does)}: ${resultText(outcome)}`,
         width,
       ),
     'audit ls',
@@ -196,9 +219,9 @@ function changeSections({ holds, outstanding, lastActions }: Overview, { nowMs, 
   ];
 }
 
-function resultText(outcome: Pick<LastAction, 'result' | 'verifiedBy' | 'work'>): string {
+function resultText(outcome: Pick<LastAction, 'result' | 'verifiedBy' | 'workText'>): string {
   const result = outcome.verifiedBy === 'readiness' ? t`succeeded by readiness only` : term(outcome.result);
-  return [result, workText(outcome)].filter(Boolean).join('; ');
+  return [result, outcome.workText].filter(Boolean).join('; ');
 }
 
 /** Each workload of the small applications, and the SLIs of the others. */

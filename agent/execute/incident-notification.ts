@@ -1,8 +1,9 @@
 import type { Incident } from '../../model/incident.ts';
+import { inOwnNames } from '../../model/incidents/own-names.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { outcomeLabelOf } from '../../model/messages/outcome-label.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
-import { planTitleOf } from '../../model/plans/plan-title.ts';
+import { doneTitleOf, planTitleOf } from '../../model/plans/plan-title.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import type { AgentNotification } from '../core.ts';
 import { explainRemediationBlock } from '../knowledge/blocked-by.ts';
@@ -12,9 +13,12 @@ import {
   type RemediationBlock,
   remediationBlocksOfDecision,
 } from '../knowledge/blocks.ts';
+import { manualRepairOf } from '../knowledge/briefing/changes.ts';
 import { approvalLines, offeredRepairOf } from '../knowledge/briefing/offers.ts';
 import { exhaustionsOfIncident } from '../knowledge/exhaustions.ts';
+import { incidentStartMs } from '../knowledge/incident-start.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { changesMadeBy } from '../knowledge/unattended-changes.ts';
 import { describeExhaustions } from './exhaustion-paging.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
@@ -43,15 +47,40 @@ export function incidentNotification(
             show,
             command(phrase('To acknowledge this page: {0}'), 'ack'),
           ]
-        : [resolutionLine(incident), show],
+        : [...resolutionLines(knowledge, incident, incident.resolvedAtMs), show],
     incidentId: incident.id,
     decisionId: decision?.id ?? null,
     reason: block === null ? null : { rule: block.rule, code: block.code },
   };
 }
 
-function resolutionLine({ resolution = 'recovered' }: Incident): Statement {
-  return resolution === 'recovered' ? statement('incident-is-over') : statement('closed-unrecovered', { resolution });
+function resolutionLines(knowledge: Knowledge, incident: Incident, resolvedAtMs: number): Statement[] {
+  const { resolution = 'recovered', namePrefix } = incident;
+  if (resolution !== 'recovered') return [statement('closed-unrecovered', { resolution })];
+  const ms = 1_000 * Math.round((resolvedAtMs - incidentStartMs(knowledge, incident)) / 1_000);
+  const lasted = templated(phrase('It lasted {0}.'), statement('time-span', { ms }));
+  return [
+    templated('{0} {1}', statement('incident-is-over'), lasted),
+    inOwnNames(describeEnding(knowledge, incident), namePrefix),
+  ];
+}
+
+/** What repaired an incident. An incident can be resolved before its repair has been verified, and the text says so. */
+function describeEnding(knowledge: Knowledge, incident: Incident): Statement {
+  const manual = manualRepairOf(knowledge, incident);
+  if (manual) return templated(phrase('Last change by an operator: {0}'), manual.text);
+  const last = incident.decisionIds
+    .flatMap((id) => knowledge.decisions.get(id) ?? [])
+    .findLast((one) => one.plan.kind !== 'give-back' && !isPageOnlyPlan(one.plan) && changesMadeBy(one).length > 0);
+  if (last === undefined) return templated(phrase('The agent ran no repair for this incident.'));
+  const done = doneTitleOf(
+    last.plan,
+    changesMadeBy(last).map(({ spec }) => spec),
+  );
+  if (last.outcome === null) return templated(phrase('Repair, still being verified: {0}'), done);
+  return last.outcome.result === 'succeeded'
+    ? templated(phrase('Repair: {0}'), done)
+    : templated(phrase('Already tried: {0}. {1}'), done, templated(outcomeLabelOf(last.outcome)));
 }
 
 function describeOpenIncident(scope: PageScope, incident: Incident, block: RemediationBlock | null, nowMs: number) {

@@ -3,11 +3,13 @@ import { type ActionSpec, actionDoes, actionEntryOf, settingsOf } from '../../mo
 import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { findRecordedChange } from '../../model/changes/revertible-change.ts';
 import type { FieldChange } from '../../model/conditions/condition.ts';
+import { inOwnNames } from '../../model/incidents/own-names.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { outcomeLabelOf } from '../../model/messages/outcome-label.ts';
-import { describeWorkComparison } from '../../model/messages/work-counts.ts';
+import { describeOutcomeWork } from '../../model/messages/work-counts.ts';
 import type { Outcome } from '../../model/outcome.ts';
+import { doneTitleOf } from '../../model/plans/plan-title.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import type { CoreRequest } from '../core.ts';
@@ -54,6 +56,7 @@ export function unattendedNotices(knowledge: Knowledge, { decisionId, incidentId
   const incident = knowledge.incidents.get(incidentId);
   const text = [
     ...(incident ? [statement('about', { what: incident.id, why: incidentHeadline(knowledge, incident) })] : []),
+    templated(phrase('The agent did this unattended, as your policy allows.')),
     ...diff,
     result,
     takeBack,
@@ -61,7 +64,8 @@ export function unattendedNotices(knowledge: Knowledge, { decisionId, incidentId
     ...atSource.map((why) => templated(phrase('Still to fix: {0}'), why)),
     templated(phrase('Details: {0}'), `homeostat why ${decisionId}`),
   ];
-  const title = templated(phrase('{0} ran unattended: {1}'), decisionId, does);
+  const hasHelped = decision.outcome?.result === 'succeeded';
+  const title = hasHelped ? does : templated('{0} ({1})', does, templated(outcomeLabelOf(decision.outcome)));
   const about = {
     incidentId: incident?.id ?? null,
     decisionId,
@@ -73,15 +77,23 @@ export function unattendedNotices(knowledge: Knowledge, { decisionId, incidentId
 
 export function describeUnattendedChange(knowledge: Knowledge, decision: Decision): UnattendedChange {
   const changes = changesMadeBy(decision);
+  const prefix = knowledge.incidents.get(decision.plan.incidentId)?.namePrefix;
+  const nameOf = (id: string) => (prefix && id.startsWith(prefix) ? id.slice(prefix.length) : id);
   const fields = changes.flatMap((action) =>
     writtenFieldsOf(action).map((field) => ({
       ...withByteUnits(field),
-      path: fieldLabel(action.spec.target.id, field.path),
+      path: fieldLabel(nameOf(action.spec.target.id), field.path),
     })),
   );
   const inForce = outstandingChanges(knowledge).filter(({ decisionIds }) => decisionIds.includes(decision.id));
   return {
-    does: statement('each', { all: changes.map(({ spec }) => statement('action', { spec })) }),
+    does: inOwnNames(
+      doneTitleOf(
+        decision.plan,
+        changes.map(({ spec }) => spec),
+      ),
+      prefix,
+    ),
     diff: [
       ...fields.slice(0, fieldsMax).map((field) => statement('field-change', field)),
       ...(fields.length > fieldsMax ? [statement('lines-left-out', { count: fields.length - fieldsMax })] : []),
@@ -143,7 +155,7 @@ function resultOf(decision: Decision): Statement {
     return statement('each', {
       all: [...downtimeOf(decision), templated(succeedsAgain[work.unit], Math.round(work.after.good))],
     });
-  const counts = work ? describeWorkComparison(work) : why;
+  const counts = describeOutcomeWork(outcome) ?? why;
   // The reason of a failure begins with the counts.
   return statement('about', { what: templated(outcomeLabelOf(outcome)), why: result === 'succeeded' ? counts : why });
 }

@@ -31,8 +31,9 @@ export function rememberIncidentHistory(knowledge: Knowledge, record: AgentRecor
     const first = { openedAs: incident.title, diagnoses: [], verdicts: [] };
     knowledge.histories.set(incident.id, change(knowledge.histories.get(incident.id) ?? first, incident));
   };
-  if (record.type === 'incident') update(record.id, (history) => history);
-  else if (record.type === 'diagnosis') update(record.incidentId, (history) => withDiagnosis(history, record));
+  if (record.type === 'incident') update(record.id, (history) => withFirstSymptom(knowledge, history, record));
+  else if (record.type === 'diagnosis')
+    update(record.incidentId, (history) => withExit(knowledge, withDiagnosis(history, record), record));
   else if (record.type === 'verdict') update(record.incidentId, (history) => withVerdict(history, record));
   else if (record.type === 'action' && record.state === 'intended') {
     const plan = knowledge.decisions.get(record.decisionId)?.plan;
@@ -43,6 +44,22 @@ export function rememberIncidentHistory(knowledge: Knowledge, record: AgentRecor
     );
   else if (record.type === 'control' && record.event === 'feedback')
     update(record.incidentId, (history, incident) => withFeedback(knowledge, history, incident, record.feedback?.says));
+}
+
+function withFirstSymptom({ signals }: Knowledge, history: IncidentHistory, incident: Incident): IncidentHistory {
+  const firstSymptomAtMs = incident.signalIds
+    .flatMap((id) => signals.get(id) ?? [])
+    .filter(({ kind }) => kind !== 'changed')
+    .reduce((first, { sinceMs }) => Math.min(first, sinceMs), history.firstSymptomAtMs ?? incident.openedAtMs);
+  return { ...history, firstSymptomAtMs };
+}
+
+function withExit({ signals }: Knowledge, history: IncidentHistory, { causes: [first] }: Diagnosis): IncidentHistory {
+  if (history.exitAtMs !== undefined || first?.kind !== 'instance-crash') return history;
+  const exit = first.evidenceFor
+    .map(({ signalId }) => signals.get(signalId ?? ''))
+    .find((signal) => signal?.kind === 'missing');
+  return exit ? { ...history, exitAtMs: exit.sinceMs } : history;
 }
 
 function withDiagnosis(history: IncidentHistory, { atMs, causes: [first], abstained }: Diagnosis): IncidentHistory {

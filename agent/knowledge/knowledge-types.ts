@@ -124,6 +124,10 @@ export interface NamedCause {
 export interface IncidentHistory {
   /** The incident's first title. */
   readonly openedAs: Statement;
+  /** When its earliest symptom began. The signals themselves are forgotten once they have cleared. */
+  readonly firstSymptomAtMs?: number;
+  /** Since when the first instance that was diagnosed as crashed or stopped has been down. */
+  readonly exitAtMs?: number;
   /** Each change of the leading cause, oldest first. */
   readonly diagnoses: readonly (Pick<Diagnosis, 'atMs' | 'abstained'> & {
     readonly causes: readonly Pick<RankedCause, 'kind' | 'entity' | 'confidence'>[];

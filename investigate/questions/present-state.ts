@@ -16,6 +16,7 @@ import { stateAndWorkText } from '../../views/entities/columns.ts';
 import { nextStepsForOpenIncident } from '../../views/query/next-steps.ts';
 import type { QueryContext } from '../../views/query/query-context.ts';
 import { sanitizeText } from '../../views/query/sanitize.ts';
+import { withOwnNames } from '../../views/situation/own-names.ts';
 import { buildSituation } from '../../views/situation/situation.ts';
 import type { SituationSources } from '../../views/situation/sources.ts';
 import { incidentTitle } from '../../views/situation/titles.ts';
@@ -93,7 +94,7 @@ function duringIncident(
     ruled.answer
       .split(/[;:.] /)[0]!
       .split(/[ ,]/)
-      .includes(focus.entity.id);
+      .includes(withOwnNames(focus.entity.id, incident.namePrefix));
   const before = leadsWithSubject ? null : subjectStateText(focus.entity!, live);
   return { summary, ...(before && { before }) };
 }

@@ -1,5 +1,8 @@
+import { recentStops } from '../../agent/knowledge/briefing/changes.ts';
 import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
+import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import { defaultSkipLlmConfidence } from '../../agent/plan/model/options.ts';
 import { type Condition, formatEngineObjectRef } from '../../model/conditions/condition.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -19,10 +22,11 @@ import type { QuestionFocus } from '../../views/answers/investigator.ts';
 import type { ToolCall } from '../../views/answers/tool-call.ts';
 import { conditionFixSteps, nextStepsForOpenIncident } from '../../views/query/next-steps.ts';
 import type { QueryContext } from '../../views/query/query-context.ts';
-import { incidentCauseText, incidentStartMs, relatedIncidents } from '../../views/query/related-incidents.ts';
+import { incidentCauseText, relatedIncidents } from '../../views/query/related-incidents.ts';
 import { sanitizeText } from '../../views/query/sanitize.ts';
 import { incidentCause, incidentLocationKey } from '../../views/query/similar-incidents.ts';
 import { proximityToQueriedEntity } from '../../views/query/tool-scope.ts';
+import { withOwnNames } from '../../views/situation/own-names.ts';
 import { engineProblemsWithoutSignal } from '../tools/record-tools.ts';
 import { hasQuotedText, unknownNameText } from '../tools/run-tool.ts';
 import { mentionsErrorOrWarning } from '../tools/text-tools.ts';
@@ -141,9 +145,7 @@ function answerOf(
     understood: focus.unclear === null,
     answer: sanitizeText((isFresh ? '' : words.notReporting()) + headline(context, focus, toolResults)),
     claims: claimsOf(focus, toolResults, condition ? 'incidents' : early && 'anomalies'),
-    foundNothing: (['changes', 'similar'] as const).filter(
-      (name) => incident !== null && toolResults.some(({ tool, facts }) => tool === name && facts.length === 0),
-    ),
+    foundNothing: incident === null ? [] : emptyHistoriesOf(context, incident, toolResults),
     causes,
     sure: certaintyOf(confidence, focus, incident === null || affectsSubject(context, focus, incident)),
     wouldSettle: notSeen.slice(0, 3).map((what) => sanitizeText(renderStatement(what))),
@@ -158,6 +160,17 @@ function answerOf(
     tokens: 0,
     cost: 0,
   };
+}
+
+/** The stop of an instance is a change for the reader, although the history of changes does not list it. */
+function emptyHistoriesOf(
+  context: QueryContext,
+  incident: Incident,
+  toolResults: readonly InvestigationToolCall[],
+): ToolName[] {
+  const stops = recentStops(context, incident, titleCauseOf(context.knowledge, incident), []);
+  const names: ToolName[] = stops.length > 0 ? ['similar'] : ['changes', 'similar'];
+  return names.filter((name) => toolResults.some(({ tool, facts }) => tool === name && facts.length === 0));
 }
 
 /** The confidence is in a diagnosis, which may not be what the question is about. */
@@ -261,7 +274,8 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
     const allHealthyText = words.noOpenIncident(entity?.id ?? focus.namespace ?? null, openIncidents(knowledge).length);
     return hasErrors(focus, toolResults) ? `${allHealthyText} ${words.errorsQuoted()}` : allHealthyText;
   }
-  const cause = incidentCauseText({ knowledge }, incident);
+  const causeOf = (one: Incident) => withOwnNames(incidentCauseText({ knowledge }, one), one.namePrefix);
+  const cause = causeOf(incident);
   const doubt = focus.unmatched ? `${t`I cannot tell whether this concerns ${focus.unmatched}:`} ` : '';
   const culprit = incidentCause(knowledge, incident)?.entity;
   const isBystander = entity?.kind === 'instance' && culprit?.kind === 'instance' && culprit.id !== entity.id;
@@ -271,9 +285,7 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
   if (incident.resolvedAtMs !== null) return lead + words.resolved(cause, nowMs - incident.resolvedAtMs);
   // The headline goes to the model, so it names only incidents that the incidents tool lists too.
   const related = entity === null && focus.namespace === undefined ? relatedIncidents({ ...context, entity }) : [];
-  const others = (related[0] === incident ? related : [])
-    .map((one) => incidentCauseText({ knowledge }, one))
-    .filter((one) => one !== cause);
+  const others = (related[0] === incident ? related : []).map(causeOf).filter((one) => one !== cause);
   const also = others.length === 0 ? '' : ` ${t`Other open incidents: ${listText(others, '; ', 3)}.`}`;
   return lead + words.ongoing(cause, nowMs - incidentStartMs(knowledge, incident)) + also;
 }

@@ -1,5 +1,6 @@
 import { datedDiagnosis, datedSignal } from '../../agent/knowledge/dated-figures.ts';
 import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
+import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { isSameRelease } from '../../model/changes/versions.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
@@ -16,12 +17,7 @@ import { whatBreaksNext } from '../../views/breaks-next/breaks-next.ts';
 import { upcomingFailureFactId, upcomingFailureSentence } from '../../views/breaks-next/text.ts';
 import { decisionState } from '../../views/decision.ts';
 import { alertDetailLines, relatedAlertOf, relatedAlertText } from '../../views/incident-background.ts';
-import {
-  decisionStepsText,
-  incidentCauseText,
-  incidentStartMs,
-  relatedIncidents,
-} from '../../views/query/related-incidents.ts';
+import { decisionStepsText, incidentCauseText, relatedIncidents } from '../../views/query/related-incidents.ts';
 import { incidentDecisions } from '../../views/query/similar-incidents.ts';
 import { filterNearQueriedEntity, proximityToQueriedEntity, type ToolScope } from '../../views/query/tool-scope.ts';
 

@@ -23,6 +23,8 @@ export function causeTitle(
 
 /** The title template of a built-in cause. An exit code of a graceful shutdown is not called a crash. */
 export function causeTemplate(kind: BuiltInCause, evidenceAgainst: EvidenceTexts = []): string {
-  const isGraceful = evidenceAgainst.some(({ text }) => typeof text !== 'string' && text.code === 'polite-exit');
-  return isGraceful ? phrase('* exited') : causeTraits[kind].title;
+  return isGracefulExit(evidenceAgainst) ? phrase('* exited') : causeTraits[kind].title;
 }
+
+export const isGracefulExit = (evidenceAgainst: EvidenceTexts): boolean =>
+  evidenceAgainst.some(({ text }) => typeof text !== 'string' && text.code === 'polite-exit');

@@ -1,4 +1,4 @@
-import { type ActionName, type ActionSpec, actionEntryOf } from '../actions.ts';
+import { type ActionName, type ActionSpec, actionEntryOf, isCustomAction } from '../actions.ts';
 import { changedSettingsOf } from '../changes/change-lines.ts';
 import type { DescribedChange } from '../changes/recorded-change.ts';
 import { isSameRelease } from '../changes/versions.ts';
@@ -65,7 +65,7 @@ export function someNamesOf(names: readonly string[]): Statement {
 
 /** Such as `Roll back worker v2 → v1`. Steps in a row that differ only in their target are named together. */
 export function planTitleOf({ steps, undoes }: Pick<PlanOption, 'steps'> & Pick<Plan, 'undoes'>): Statement {
-  if (undoes !== undefined) return undoTitleOf(undoes);
+  if (undoes !== undefined) return undoTitleOf(undoes, undoTitles);
   const runs: { readonly template: string; readonly detail: string; readonly ids: string[] }[] = [];
   for (const { action, undo } of steps) {
     const wording = wordingOf(action, undo);
@@ -82,12 +82,45 @@ export function planTitleOf({ steps, undoes }: Pick<PlanOption, 'steps'> & Pick<
   return statement('in-turn', { all: parts });
 }
 
+/** What a plan has done, such as `Restarted worker-3` or `Undid the change of REDIS_URL in web`. */
+export function doneTitleOf({ undoes }: Pick<Plan, 'undoes'>, done: readonly ActionSpec[]): Statement {
+  if (undoes !== undefined) return undoTitleOf(undoes, undoneTitles);
+  const parts = done.slice(0, namesMax).map((spec, index) => {
+    const targets = someNamesOf([spec.target.id]);
+    if (isCustomAction(spec)) return templated(phrase('Ran {0} on {1}'), spec.name, targets);
+    const setting = spec.name === 'workload.scale' ? ` → ${spec.params.to}` : '';
+    return statement('action-title', {
+      template: actionEntryOf(spec).done,
+      detail: setting,
+      targets,
+      isFirst: index === 0,
+    });
+  });
+  if (done.length > namesMax) parts.push(templated(phrase('{0} more steps'), done.length - namesMax));
+  return statement('in-turn', { all: parts });
+}
+
+const undoTitles = {
+  deleted: phrase('Undo the deletion of {0}'),
+  created: phrase('Undo the creation of {0}'),
+  changed: phrase('Undo the change of {0} in {1}'),
+};
+
+const undoneTitles = {
+  deleted: phrase('Undid the deletion of {0}'),
+  created: phrase('Undid the creation of {0}'),
+  changed: phrase('Undid the change of {0} in {1}'),
+};
+
 /** Such as `Undo the change of MAILER_URL in worker`. */
-function undoTitleOf(changes: readonly DescribedChange[]): Statement {
+function undoTitleOf(
+  changes: readonly DescribedChange[],
+  titles: Readonly<Record<'deleted' | 'created' | 'changed', string>>,
+): Statement {
   const targets = someNamesOf([...new Set(changes.map(({ entity }) => entity.id))]);
-  if (changes.every(({ verb }) => verb === 'deleted')) return templated(phrase('Undo the deletion of {0}'), targets);
-  if (changes.every(({ verb }) => verb === 'created')) return templated(phrase('Undo the creation of {0}'), targets);
-  return templated(phrase('Undo the change of {0} in {1}'), someNamesOf(changedSettingsOf(changes)), targets);
+  if (changes.every(({ verb }) => verb === 'deleted')) return templated(titles.deleted, targets);
+  if (changes.every(({ verb }) => verb === 'created')) return templated(titles.created, targets);
+  return templated(titles.changed, someNamesOf(changedSettingsOf(changes)), targets);
 }
 
 function wordingOf(action: ActionSpec, undo: ActionSpec | null): { template: string; detail: string } {

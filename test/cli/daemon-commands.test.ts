@@ -213,7 +213,7 @@ test('status shows the overview, and map --impact shows the blast radius', async
   expect(status.stdout).toContain('| dropped from otlp: 12 too-late |');
   expect(status.stdout).not.toContain('dropped from prometheus');
   expect(status.stdout).toContain('NEEDS YOU (1)');
-  expect(status.stdout).toMatch(/Restart worker-3.*homeostat approve D-1 --plan 9c1e44/s);
+  expect(status.stdout).toMatch(/Restart worker-3.*homeostat approve INC-0001 --plan 9c1e44/s);
   expect((await bench.run('map')).stdout).toContain('group orders: leader broker-1, 3 of 3 in sync, quorum 2');
   const impact = await bench.run('map --impact node-1');
   expect(impact.stdout).toBe(`IF node/node-1 STOPPED
@@ -275,7 +275,7 @@ test('status explains that a rejected policy lowered the mode, with file and lin
 test('approvals shows the card, and only why --all unfolds the checks that passed', async () => {
   await bench.serve();
   const { name } = verdict.checks.find(({ ok }) => ok)!;
-  expect((await bench.run('approvals')).stdout).toMatch(/^D-1 {2}Restart worker-3.*approve D-1 --plan/s);
+  expect((await bench.run('approvals')).stdout).toMatch(/^INC-0001 {2}Restart worker-3.*D-1.*approve INC-0001 --plan/s);
   expect((await bench.run('why D-1')).stdout).not.toContain(`${name}:`);
   expect((await bench.run('why D-1 --all')).stdout).toContain(`${name}:`);
 });

@@ -27,5 +27,6 @@ test('JSON stays as it is, and so does a command that finds the configuration by
 
 test('on a terminal, the printed approval does not skip the question', () => {
   const line = 'homeostat approve D-1 --plan 9c1e44';
-  expect(printed(`${line} --confirm D-1`, { configFile: null, ask: async () => '' })).toBe(line);
+  for (const id of ['D-1', 'INC-0001'])
+    expect(printed(`${line} --confirm ${id}`, { configFile: null, ask: async () => '' })).toBe(line);
 });

@@ -189,7 +189,7 @@ describe.runIf(canRun('chromium'))('the web UI in Chromium', { timeout: 300_000 
     expect([page.url(), await page.evaluate('document.cookie')]).toEqual([`${site.url}/`, '']);
     await press(page, 'o', 'Tab', 'Enter');
     await waitForElement(page, '#notice', 'INC-0001');
-    await waitForElement(page, '.ask', 'token:local is on it.');
+    await waitForElement(page, '.ask', 'Acknowledged with the API token');
     await press(page, 'r', 'Shift+Tab', ...'wait');
     site.pass(20_000);
     await waitForElement(page, '.ask', '9 min left');

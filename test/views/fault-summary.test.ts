@@ -1,6 +1,6 @@
 import { assert, describe, expect, test } from 'vitest';
 import { describeUnattendedChange } from '../../agent/execute/unattended-notice.ts';
-import { offeredRepairOf } from '../../agent/knowledge/briefing/offers.ts';
+import { approvalLines, offeredRepairOf } from '../../agent/knowledge/briefing/offers.ts';
 import { type FaultSummary, summarizeFault } from '../../agent/knowledge/briefing/summary.ts';
 import { summaryLines, summaryRows } from '../../agent/knowledge/briefing/summary-rows.ts';
 import type { SummarySubject } from '../../agent/knowledge/briefing/summary-subject.ts';
@@ -11,11 +11,14 @@ import { incidentCard } from '../../chatops/incident-card.ts';
 import { messagePlainText } from '../../chatops/message.ts';
 import { withIncidentLinks } from '../../daemon/incident-links.ts';
 import type { SuspectChange } from '../../model/changes/recorded-change.ts';
+import { inOwnNames } from '../../model/incidents/own-names.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { plainLogLine } from '../../model/logs/plain-line.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
+import { describeWorkComparison } from '../../model/messages/work-counts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { migrationWarning } from '../../model/plans/plan-evidence.ts';
+import { doneTitleOf } from '../../model/plans/plan-title.ts';
 import { keepsVersionOnData } from '../../model/plans/state-after.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
@@ -23,7 +26,12 @@ import type { ApplicationWork, SliStatus } from '../../model/telemetry/applicati
 import type { GuardCheck, Verdict } from '../../model/verdict.ts';
 import { buildApprovalCard } from '../../views/approval-card/approval-card.ts';
 import { approvalCardLines, cardCommandLines } from '../../views/approval-card/text.ts';
+import { leadingBriefing } from '../../views/briefing.ts';
+import { workText } from '../../views/outcome-reason.ts';
+import { buildOverview } from '../../views/overview.ts';
+import { shownStartMs } from '../../views/situation/text.ts';
 import { planTitle } from '../../views/situation/titles.ts';
+import { statusText } from '../../views/status-text.ts';
 import { approvalDetails } from '../../web/screens/approval.ts';
 import { fakeAgent } from '../api/fixture.ts';
 import { createCliTestBench } from '../cli/fixture.ts';
@@ -185,7 +193,7 @@ describe('a summary', () => {
       },
     ];
     expect(linesOf(summaryOf(offering(), { logLines }))).toEqual([
-      'Impact: 21 of 42 requests to web fail (for 1 min 30 s, since 10:00:00 UTC)',
+      'Impact: 21 of 42 requests to web fail (for 1 min 29 s, since 10:00:01 UTC)',
       'Cause: docker compose changed DATABASE_URL of web, 12 s before the incident',
       'Log: db-1 > FATAL: database "shop_prod" does not exist',
       'Repair: Undo the change of DATABASE_URL in web',
@@ -198,6 +206,7 @@ describe('a summary', () => {
   test.each<[Partial<SliStatus>, string]>([
     [{ unit: 'jobs' }, '21 of 42 jobs of web fail'],
     [{ unit: 'jobs', reason: 'stalled', counts: { good: 0, bad: 0 } }, 'no jobs are getting done at web'],
+    [{ unit: 'jobs', reason: 'stalled', counts: { good: 3, bad: 0 } }, 'almost no jobs are getting done at web'],
     [{ reason: 'late', counts: { good: 9, bad: 0 } }, 'Requests are late at web'],
     [{ source: 'access-log', isTrusted: false }, '21 of 42 requests to web fail (access log)'],
   ])('names the kind of work for %o', (sli, expected) => {
@@ -247,19 +256,20 @@ describe('a summary', () => {
 describe('an approval card', () => {
   const migration = templated(migrationWarning, templated('{0} may run a migration', 'db-migrate'));
 
-  test('gives one reason, and folds the others, the risk class and the confidence', () => {
+  test('gives one reason and the high risk, and folds the other reasons and the confidence', () => {
     const { card, texts } = cardsOf(offering());
     for (const text of texts) {
       expect(text).toMatch(/DATABASE_URL/);
+      expect(text).toMatch(/risk high|Risk: high/);
       expect(text).toMatch(/has one replica.*your policy requires it/s);
       expect(text).not.toMatch(
-        /Danger|risk high|Risk: high|confidence|pushed telemetry|the limit is|intended|not rehearsed|operator approves/,
+        /Danger|confidence|pushed telemetry|the limit is|intended|not rehearsed|operator approves/,
       );
     }
     expect(card.folded.notes?.join('\n')).toMatch(
       /the limit is 50 %.*earlier settings.*pushed.*intended.*confidence.*not rehearsed/s,
     );
-    expect(cardCommandLines(card)[0]).toBe('  $ homeostat approve D-1 --plan 9c1e44aa --confirm D-1');
+    expect(cardCommandLines(card)[0]).toBe('  $ homeostat approve INC-0001 --plan 9c1e44aa --confirm INC-0001');
   });
 
   test('begins with every danger, a migration first, and a check that it does not know counts as one', () => {
@@ -304,6 +314,105 @@ describe('an approval card', () => {
       await bench.remove();
     }
   });
+});
+
+describe('the page and the screens of one fault', () => {
+  const pageOf = (records: readonly AgentRecord[]) => {
+    const knowledge = knowledgeOf(records);
+    return renderForDisplay(approvalLines(knowledge, knowledge.decisions.get('D-1')!)).join('\n');
+  };
+  const overviewOf = (records: readonly AgentRecord[], applications = working()) => {
+    const [knowledge, status] = [knowledgeOf(records), { ...fakeAgent([]).status(), applications }];
+    const overview = buildOverview(knowledge, status, nowMs, { inventory });
+    return { ...overview, briefing: leadingBriefing({ knowledge, status, nowMs, inventory }, overview.situation)! };
+  };
+
+  test('give the same command for a repair of high risk, and it needs no terminal', async () => {
+    const command = 'homeostat approve INC-0001 --plan 9c1e44aa --confirm INC-0001';
+    const bench = createCliTestBench();
+    try {
+      const agent = await bench.serve(fakeAgent(offering()));
+      const { exitCode, stderr } = await bench.run('approve INC-0001');
+      expect(exitCode).toBe(2);
+      for (const text of [pageOf(offering()), stderr, (await bench.run('approvals')).stdout]) {
+        expect(text).toMatch(/high risk|risk high/);
+        expect(text).toContain(command);
+      }
+      await bench.run(command.replace('homeostat ', ''));
+      expect(agent.submitted).toMatchObject([{ command: { decisionId: 'D-1', answer: 'approve' } }]);
+    } finally {
+      await bench.remove();
+    }
+  });
+
+  test('use the owner’s names, and begin with the impact that the title names', () => {
+    const stalled = working({ id: 'jobs', unit: 'jobs', reason: 'stalled', workloadId: 'shop-redis' });
+    const applications = [{ ...stalled[0]!, slis: [...stalled[0]!.slis, ...working()[0]!.slis] }];
+    const titled = { ...incident, namePrefix: 'shop-', impactTitle: templated('Requests fail at {0}', 'web') };
+    const overview = overviewOf([...offering(), titled], applications);
+    expect(overview.situation.headline).toBe('Requests fail at web');
+    expect(statusText(overview, { nowMs, width: 80 })).not.toContain('shop-web ');
+    expect(linesOf(summaryOf([...offering(), titled], { applications }))[0]).toContain('requests to web fail');
+  });
+
+  test('never date the fault before the change that caused it', () => {
+    const early = { ...base.signal, sinceMs: change.atMs - 9_000 };
+    const records = [
+      early,
+      ...offering().map((one) => (one === incident ? { ...incident, signalIds: [early.id] } : one)),
+    ];
+    expect(summaryOf(records).sinceMs).toBe(change.atMs);
+    const { impacts, causes } = overviewOf(records, working({ sinceMs: early.sinceMs })).situation;
+    expect([impacts[0]!, causes[0]!].map(shownStartMs)).toEqual([change.atMs, change.atMs]);
+  });
+
+  test('`status` keeps the incident and its next action on a small terminal, and --all shows the rest', () => {
+    const holds = Array.from({ length: 20 }, (_, index) => ({ entity: `node-${index}`, untilMs: nowMs, why: 'work' }));
+    const [overview, layout] = [
+      { ...overviewOf(offering()), holds },
+      { nowMs, width: 80, height: 24 },
+    ];
+    const text = statusText(overview, layout);
+    expect(text.split('\n').length).toBeLessThan(24);
+    expect(text).toMatch(/INC-0001 {2}SEV.*approve INC-0001.*more lines: homeostat status --all$/s);
+    expect(statusText(overview, layout, true)).toContain('node-19');
+  });
+
+  test('after a rejection, `approve` gives one error with the command that offers the repair again', async () => {
+    const bench = createCliTestBench();
+    try {
+      const refusal = { ...asks('approval', 'APPROVAL_CLOSED', verbatimStatement('rejected by maria')), effect: 'deny' } as const;
+      const denied = offering({ effect: 'deny', rule: 'approval', checks: [refusal, ...routineChecks] });
+      await bench.serve(fakeAgent([...denied, { ...base.approval, state: 'rejected' }]));
+      const { exitCode, stderr } = await bench.run('approve INC-0001');
+      expect(exitCode).toBe(5);
+      expect(stderr.trim().split('\n')).toEqual([
+        expect.stringContaining('rejected by maria'),
+        expect.stringContaining('homeostat change undo C-1'),
+      ]);
+    } finally {
+      await bench.remove();
+    }
+  });
+
+  test('say in plain words what an undo has done', () => {
+    expect(renderForDisplay(inOwnNames(doneTitleOf(undo, []), 'shop-'))).toBe(
+      'Undid the change of DATABASE_URL in web',
+    );
+  });
+});
+
+test('the counts of an outcome are those of the SLI that decided it, and never read "0 of 0"', () => {
+  const sli = { id: 'probe', unit: 'probes', isTrusted: true } as const;
+  const other = { ...sli, before: { good: 14, bad: 0 }, after: { good: 7, bad: 7 } };
+  const own = describeWorkComparison({
+    ...sli,
+    unit: 'jobs',
+    before: { good: 0, bad: 0 },
+    after: { good: 71, bad: 0 },
+  });
+  const why = statement('each', { all: [templated('{0} ({1})', own, 'worker')] });
+  expect(workText({ why, work: [other] })).toBe('before: no jobs finished; after: 71 of 71');
 });
 
 test('a rollback that only returns to earlier settings names no version, since no image has it', () => {

@@ -21,6 +21,12 @@ test.each([
   expect(JSON.parse(shown)).toBe(value);
 });
 
+test('printable text stays text, and what only looks like a sign cannot begin a line', () => {
+  const shown = (after: string) => diffLines([{ field: 'a', before: null, after }])[1];
+  for (const text of ['"€URO"', '"Währung 결제 실패 💥"', '"да"']) expect(shown(text)).toBe(`+ ${text}`);
+  expect(shown('\u2212 1\u00a0\u3164')).toBe('+ \u2212\\u00201\\u00a0\\u3164');
+});
+
 test('a crowded Discord message keeps the whole diff', () => {
   const diff = diffLines([{ field: 'data.a', before: null, after: `"${'x'.repeat(1_000)}"` }]);
   const { description } = renderDiscordMessage({ ...textChatMessage('t', Array(40).fill('y'.repeat(700))), diff })

@@ -132,7 +132,7 @@ function lastActionsPanel({ lastActions }: Overview, { knowledge, rows }: UiSnap
     rows: lastActions.map((action, index) => ({
       id: `${action.decisionId} ${action.does} ${lastActions.length - index}`,
       copyText: action.decisionId,
-      detail: [workText(action) ?? []].flat(),
+      detail: action.workText ? [action.workText] : [],
       opens: { screen: 'audit', id: newestRow(rows, action.decisionId) },
       cells: [
         tableCell(formatTimeOfDay(action.atMs), 'plain', action.atMs),

@@ -5,7 +5,7 @@ import { thinned } from '../../views/entities/sources.ts';
 import { proposalView } from '../../views/proposal.ts';
 import { roughDuration } from '../../views/situation/chart.ts';
 import { buildSituation } from '../../views/situation/situation.ts';
-import { blockLines } from '../../views/situation/text.ts';
+import { blockLines, shownStartMs } from '../../views/situation/text.ts';
 import type { NextStep, Situation, SituationImpact } from '../../views/situation/types.ts';
 import { compactDuration, incidentNumber, severityCell } from './format.ts';
 import { sparkline, type TuiDisplayOptions } from './glyphs.ts';
@@ -56,11 +56,9 @@ export function situationLines(snapshot: UiSnapshot, view: TuiDisplayOptions): S
   ];
 }
 
-function impactLines(
-  { level, title, detail, sinceMs, chart }: SituationImpact,
-  nowMs: number,
-  view: TuiDisplayOptions,
-) {
+function impactLines(impact: SituationImpact, nowMs: number, view: TuiDisplayOptions) {
+  const { level, title, detail, chart } = impact;
+  const sinceMs = shownStartMs(impact);
   const head = marked(level, sinceMs === null ? title : t`${title} (for ${roughDuration(nowMs - sinceMs)})`);
   const values = view.isPlain ? [] : thinned(chart?.measured ?? [], 15).map(([, value]) => value);
   const trend = sparkline(values, view.glyphs, Math.max(chart?.limit ?? 0, ...values) || 1);

@@ -15,6 +15,7 @@ import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Plan } from '../../model/plan.ts';
+import { needsConfirmation } from '../../model/plans/confirmation.ts';
 import { returnOf } from '../../model/plans/experiment.ts';
 import { goesBack } from '../../model/plans/moves.ts';
 import { planTitleOf, someNamesOf } from '../../model/plans/plan-title.ts';
@@ -65,7 +66,7 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
     title: isRollout ? title : renderStatement(inOwnersNames(planTitleOf(plan), summary)),
     helps,
     risk: plan.risk,
-    showsRisk: summary.dangers.length > 0 || !goesBack(plan),
+    showsRisk: needsConfirmation(plan.risk) || summary.dangers.length > 0 || !goesBack(plan),
     expiresAtMs: state === 'approval' ? untilMs : null,
     rows: rowsOf(sources, { ...decision, plan }, summary, isAhead),
     unverified: proposalReasonLines(proposalView(plan)),

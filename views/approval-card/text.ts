@@ -1,6 +1,8 @@
 import { t, term } from '../../model/messages/language.ts';
+import { approvalSubjectId } from '../approval-confirmation.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
 import { amountText, roughDuration } from '../situation/chart.ts';
+import { commandByIncident } from '../situation/offers.ts';
 import { blockLines, type TextLayout } from '../situation/text.ts';
 import type { SituationChart } from '../situation/types.ts';
 import type { ApprovalCard } from './types.ts';
@@ -14,12 +16,13 @@ export const riskTexts = ({ risk, showsRisk = true }: ApprovalCard): string[] =>
 
 /** The card for a terminal, without its commands. */
 export function approvalCardLines(card: ApprovalCard, { nowMs, width }: TextLayout): string[] {
-  const { id, title, expiresAtMs, rows, diff, chart, blocks } = card;
+  const { id, incidentId, title, expiresAtMs, rows, diff, chart, blocks } = card;
   const left = expiresAtMs === null ? [] : [t`${roughDuration(expiresAtMs - nowMs)} left`];
-  const notes = [...riskTexts(card), ...left];
+  const subjectId = approvalSubjectId(incidentId, id);
+  const notes = [...riskTexts(card), ...left, ...(subjectId === id ? [] : [id])];
   const chartAfter = rows.findLast(({ key }) => key === 'waiting' || key === 'impact');
   return [
-    ...hanging(`${id}  `, notes.length === 0 ? title : `${title} (${notes.join(', ')})`, width),
+    ...hanging(`${subjectId}  `, notes.length === 0 ? title : `${title} (${notes.join(', ')})`, width),
     ...rows.flatMap(({ key, label, lines }) => [
       ...lines.flatMap((line, index) =>
         hanging(index === 0 ? padToWidth(`  ${label}`, margin.length) : margin, line, width),
@@ -32,8 +35,8 @@ export function approvalCardLines(card: ApprovalCard, { nowMs, width }: TextLayo
 }
 
 /** The commands that answer a card, exactly as every other screen prints them. */
-export const cardCommandLines = ({ commands }: ApprovalCard): string[] =>
-  commands.filter(({ kind }) => kind !== 'show').map(({ cli }) => `  $ ${cli}`);
+export const cardCommandLines = ({ commands, incidentId }: ApprovalCard): string[] =>
+  commands.filter(({ kind }) => kind !== 'show').map((command) => `  $ ${commandByIncident(command, incidentId)}`);
 
 export function sparkline({ title, measured, unit, limit }: SituationChart): string {
   const values = measured.filter((_, index) => (measured.length - 1 - index) % 3 === 0).map(([, value]) => value);

@@ -13,6 +13,8 @@ const stateTexts = new Map<string, string>([
   ['stale', phrase('no recent data')],
   ['anomalous', phrase('anomalous')],
   ['trend-to-limit', phrase('nearing its limit')],
+  ['bad-work', phrase('unhealthy')],
+  ['bad-deploy', phrase('bad deploy')],
   ['degraded', phrase('degraded')],
   ['down', phrase('none ready')],
   ['healthy', phrase('healthy')],

@@ -72,7 +72,7 @@ export function incidentTimeline(knowledge: Knowledge, view: IncidentView): Inci
         .map(({ id }) => decisionView(knowledge, id)!)
         // A plan that only waited until it was due is told by the one that replaced it.
         .filter(({ plan, state }, index) => !(plan.waits && state === 'planned' && index < decisions.length - 1))
-        .flatMap(decisionEvents),
+        .flatMap((decision) => decisionEvents(knowledge, decision)),
     ].toSorted((a, b) => a.atMs - b.atMs),
   };
 }
@@ -104,7 +104,7 @@ function detectionEvents({ incident, diagnosis }: IncidentView, openedAs: Statem
   return [seen, { atMs: diagnosis.atMs, tone: 'seen', what: t`Diagnosed`, text }];
 }
 
-function decisionEvents(decision: DecisionView): TimelineEvent[] {
+function decisionEvents({ decisions }: Knowledge, decision: DecisionView): TimelineEvent[] {
   const { id, plan, actions, outcome, state, verdict } = decision;
   const rule = verdict === null ? null : html`${t`by the rule`} <code>${verdict.rule}</code>: ${verdict.why}`;
   const done = actions.filter(({ purpose }) => purpose === 'apply');
@@ -123,11 +123,13 @@ function decisionEvents(decision: DecisionView): TimelineEvent[] {
     text: html`${rule} ${rehearsedText(plan.rehearsal)} ${source}`,
   };
   if (outcome === null) return [acted];
+  const recorded = decisions.get(id)?.outcome;
+  const counts = recorded ? workText(recorded) : null;
   const held: TimelineEvent = {
     atMs: outcome.atMs,
     tone: outcome.result === 'succeeded' ? 'held' : 'missed',
     what: outcomeLabel(outcome),
-    text: html`${outcome.result === 'succeeded' && outcome.saidWas.length > 0 ? workText(outcome) : outcomeReason(outcome)}`,
+    text: html`${outcome.result === 'succeeded' && outcome.saidWas.length > 0 ? counts : outcomeReason(outcome)}`,
     claims: outcome.saidWas,
   };
   return [acted, held];

@@ -1,3 +1,4 @@
+import { isSameCause } from '../../agent/knowledge/feedback-history.ts';
 import { conditionEntitiesOf } from '../../agent/knowledge/incident-entities.ts';
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
@@ -66,15 +67,13 @@ export function incidentCauseText({ knowledge }: Pick<ToolScope, 'knowledge'>, i
   const cause = incidentCause(knowledge, incident);
   if (cause === null) return words.unexplained(incident.entity.id);
   const { kind, entity, condition } = cause;
+  const diagnosed = knowledge.diagnoses.get(incident.id)?.causes.find((one) => isSameCause(one, cause));
   if (kind === 'disk-fill' && condition === undefined) return causeText(cause);
   // If the diagnosed cause is only a symptom, show the underlying problem that the engine reported instead.
   const isSymptom = causeTraits[kind]?.symptomOn !== undefined && condition !== undefined && !condition.suspected;
-  return isSymptom ? renderStatement(conditionTitle(condition)) : words.cause(kind, entity.id, condition);
-}
-
-/** When the incident began: its opening time or the start of its earliest signal. */
-export function incidentStartMs({ signals }: Knowledge, { openedAtMs, signalIds }: Incident): number {
-  return Math.min(openedAtMs, ...signalIds.flatMap((id) => signals.get(id)?.sinceMs ?? []));
+  return isSymptom
+    ? renderStatement(conditionTitle(condition))
+    : words.cause(kind, entity.id, condition, diagnosed?.evidenceAgainst);
 }
 
 export function decisionStepsText({ plan }: Decision): string {

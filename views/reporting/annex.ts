@@ -1,5 +1,6 @@
 import { isAlertIncident } from '../../agent/analyze/signals/trust.ts';
 import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
+import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import type { FiredAlert } from '../../model/alerts/alert.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -8,7 +9,6 @@ import type { InvestigationAnswer, InvestigationToolCall, ToolFact } from '../..
 import { forecastBand } from '../html/forecast-band.ts';
 import type { ChartPoint, ForecastBandPoint } from '../html/line-chart.ts';
 import type { QueryContext } from '../query/query-context.ts';
-import { incidentStartMs } from '../query/related-incidents.ts';
 import { proximityToQueriedEntity } from '../query/tool-scope.ts';
 
 /** The most informative series of an incident, with its baseline and forecast at detection time. */

@@ -1,4 +1,5 @@
 import { isRequestIncident } from '../../agent/knowledge/incident-queries.ts';
+import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -7,6 +8,7 @@ import { isPageOnlyPlan } from '../../model/plan.ts';
 import { durationText } from '../../model/text.ts';
 import { appendIncidentResolution } from '../incident.ts';
 import { outcomeLabel } from '../outcome-reason.ts';
+import { withOwnNames } from '../situation/own-names.ts';
 import { incidentTitle, planTitle } from '../situation/titles.ts';
 import { dayAndTimeText } from './sheet.ts';
 
@@ -15,6 +17,8 @@ export interface FaultLine {
   /** The fault's own incident, then those that were only its consequences. */
   readonly incidentIds: readonly IncidentId[];
   readonly openedAtMs: number;
+  /** When the fault began, which is a little before the agent opened the incident. */
+  readonly startMs: number;
   readonly severity: Incident['severity'];
   readonly title: string;
   /** Such as `resolved after 4 min`. */
@@ -41,26 +45,28 @@ export function faultLines(knowledge: Knowledge, ids: readonly IncidentId[], now
 
 function lineOf(knowledge: Knowledge, root: Incident, all: readonly Incident[], nowMs: number): FaultLine {
   const { openedAtMs, resolvedAtMs } = root;
-  const lasted = durationText((resolvedAtMs ?? nowMs) - openedAtMs);
+  const startMs = incidentStartMs(knowledge, root);
+  const lasted = durationText((resolvedAtMs ?? nowMs) - startMs);
   const last = root.decisionIds
     .flatMap((id) => knowledge.decisions.get(id) ?? [])
     .findLast(({ plan, actions }) => actions.size > 0 && plan.kind !== 'give-back' && !isPageOnlyPlan(plan));
   return {
     incidentIds: [...new Set([root, ...all].map(({ id }) => id))],
     openedAtMs,
+    startMs,
     severity: Math.min(root.severity, ...all.map(({ severity }) => severity)) as Incident['severity'],
     title: incidentTitle(knowledge, root),
     end:
       resolvedAtMs === null
         ? t`open for ${lasted} (${term(root.state)})`
         : appendIncidentResolution(t`resolved after ${lasted}`, root),
-    repair: last ? `${planTitle(last.plan)}: ${outcomeLabel(last.outcome)}` : null,
+    repair: last ? `${withOwnNames(planTitle(last.plan), root.namePrefix)}: ${outcomeLabel(last.outcome)}` : null,
   };
 }
 
 /** @param quote marks text that comes from the cluster */
 export function faultLineText(fault: FaultLine, quote = (text: string) => text): string {
-  const { incidentIds, openedAtMs, severity, title, end, repair } = fault;
-  const start = `${dayAndTimeText(openedAtMs)}, ${incidentIds.join(', ')}, SEV${severity}`;
+  const { incidentIds, startMs, severity, title, end, repair } = fault;
+  const start = `${dayAndTimeText(startMs)}, ${incidentIds.join(', ')}, SEV${severity}`;
   return `${start}: ${quote(title)}; ${end}.${repair === null ? '' : ` ${quote(repair)}.`}`;
 }

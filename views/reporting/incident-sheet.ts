@@ -1,4 +1,5 @@
 import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
+import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { conditionLinesWithoutFix, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -21,6 +22,7 @@ import { incidentCauseText, similarIncidentsTool } from '../query/related-incide
 import { incidentDecisions, similarIncidents } from '../query/similar-incidents.ts';
 import { incidentPages } from '../sent-pages.ts';
 import { completedActionText } from '../short-descriptions.ts';
+import { withOwnNames } from '../situation/own-names.ts';
 import type { IncidentAnnex, IncidentChart } from './annex.ts';
 import { longTermRecommendations } from './recommendations.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet, reportSectionHtml, reportSheetHtml } from './sheet.ts';
@@ -38,7 +40,7 @@ const draftHeading = () => t`First draft, by a language model`;
 /** The summary of one incident, for a reader without prior context. Each output format adds the timeline itself. */
 export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
   const { knowledge, incident, clusterId, nowMs, draft } = input;
-  const { id, openedAtMs, resolvedAtMs } = incident;
+  const { id, resolvedAtMs } = incident;
   const ran = incidentDecisions(knowledge, incident).filter(
     ({ actions, plan }) => actions.size > 0 && !isPageOnlyPlan(plan),
   );
@@ -53,8 +55,8 @@ export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
   );
   const earlier = similarIncidentsTool({ ...input, inventory: null, entity: null }).slice(0, 3);
   return renderForDisplay({
-    crumbs: [clusterId, id, `${dayAndTimeText(openedAtMs)} ${timeZone()}`],
-    answer: `${incidentCauseText({ knowledge }, incident)}. ${endingOf(input, ran)}`,
+    crumbs: [clusterId, id, `${dayAndTimeText(incidentStartMs(knowledge, incident))} ${timeZone()}`],
+    answer: withOwnNames(`${incidentCauseText({ knowledge }, incident)}. ${endingOf(input, ran)}`, incident.namePrefix),
     figures: figuresOf(input, ran),
     parts: nonEmptySections({
       [phrase('Explanation')]: diagnosisConditions(knowledge.diagnoses.get(id))
@@ -68,8 +70,8 @@ export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
 }
 
 function endingOf({ knowledge, incident, chart, nowMs }: IncidentSheetInput, ran: readonly Decision[]): string {
-  const { openedAtMs, resolvedAtMs } = incident;
-  const duration = durationText((resolvedAtMs ?? nowMs) - openedAtMs);
+  const { resolvedAtMs } = incident;
+  const duration = durationText((resolvedAtMs ?? nowMs) - incidentStartMs(knowledge, incident));
   if (resolvedAtMs === null) return t`Still unresolved after ${duration}.`;
   const helped = ran.findLast(({ outcome }) => outcome?.result === 'succeeded');
   const repair = helped ? null : manualRepairOf(knowledge, incident);

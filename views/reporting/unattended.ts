@@ -7,6 +7,7 @@ import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { formatAction } from '../../model/text.ts';
 import type { AnswerPart, AnswerRow } from '../answers/answer-parts.ts';
+import { sharedNamePrefix, withOwnNames } from '../situation/own-names.ts';
 import { dayAndTimeText, nonEmptySections } from './sheet.ts';
 
 export const unattendedSince = ({ decisions }: Knowledge, fromMs: number): Decision[] =>
@@ -16,10 +17,11 @@ export const unattendedSince = ({ decisions }: Knowledge, fromMs: number): Decis
 
 /** How a report begins: what the agent changed with nobody's approval, and what the next deploy would break again. */
 export function unattendedSections(knowledge: Knowledge, fromMs: number): AnswerPart[] {
+  const prefix = sharedNamePrefix({ knowledge });
   const toFix = outstandingChanges(knowledge).flatMap((change) =>
     sourceFixOf(change).map(
       (why): AnswerRow => ({
-        lead: `${change.spec.target.id}:`,
+        lead: `${withOwnNames(change.spec.target.id, prefix)}:`,
         text: `${renderStatement(why)}.`,
         evidence: change.decisionIds,
       }),
@@ -50,12 +52,15 @@ function changeRow(knowledge: Knowledge, decision: Decision): AnswerRow {
 }
 
 /** Only the first plan of each incident, because the later ones might not have been needed. */
-function wouldRunAloneRows({ decisions }: Knowledge, fromMs: number): AnswerRow[] {
+function wouldRunAloneRows({ decisions, incidents }: Knowledge, fromMs: number): AnswerRow[] {
   const rows = new Map<string, AnswerRow>();
   for (const { id, plan, verdict } of decisions.values()) {
     const alone = verdict?.wouldRunAlone;
     if (alone === undefined || alone.atMs < fromMs || rows.has(plan.incidentId)) continue;
-    const does = plan.steps.map(({ action }) => formatAction(action)).join(', ');
+    const does = withOwnNames(
+      plan.steps.map(({ action }) => formatAction(action)).join(', '),
+      incidents.get(plan.incidentId)?.namePrefix,
+    );
     rows.set(plan.incidentId, {
       lead: `${dayAndTimeText(alone.atMs)}, ${id}:`,
       text: t`${alone.preset} would have done this alone: ${does}`,

@@ -1,15 +1,18 @@
 import { inPlainWords, withoutRepeatedExitCode } from '../../agent/knowledge/briefing/plain-words.ts';
 import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { dated, datedEvidence } from '../../agent/knowledge/dated-figures.ts';
+import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import { causeHeadline, titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
+import { inOwnNames } from '../../model/incidents/own-names.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { upcomingFailureOf } from '../breaks-next/breaks-next.ts';
 import { causeText } from '../short-descriptions.ts';
 import { raisedSignalsOf } from './impacts.ts';
+import { sharedNamePrefix, withOwnNames } from './own-names.ts';
 import type { SituationSources } from './sources.ts';
 import type { SituationCause } from './types.ts';
 
@@ -26,11 +29,18 @@ export function causesOf(sources: SituationSources, incidents: readonly Incident
     .flatMap((one) => [...furtherCauses(sources, one), ...earlierCauses(sources, one)])
     .filter((one) => !named.has(faultKey(one)));
   return [...Map.groupBy([...leading, ...further], (one) => `${faultKey(one)} ${one.title}`).values()]
-    .map((same) => ({
-      ...same[0]!,
-      incidentIds: [...new Set(same.map(({ incidentId }) => incidentId))],
-      sinceMs: Math.min(...same.map(({ sinceMs }) => sinceMs)),
-    }))
+    .map((same) => {
+      const sinceMs = Math.min(...same.map((one) => one.sinceMs));
+      const opened = incidents.find(
+        ({ id, openedAtMs }) => openedAtMs === sinceMs && same.some((one) => one.incidentId === id),
+      );
+      return {
+        ...same[0]!,
+        incidentIds: [...new Set(same.map(({ incidentId }) => incidentId))],
+        sinceMs,
+        ...(opened && !same[0]!.isPrediction && { incidentStartMs: incidentStartMs(sources.knowledge, opened) }),
+      };
+    })
     .sort((a, b) => a.severity - b.severity || +burns(b) - +burns(a) || a.sinceMs - b.sinceMs);
 }
 
@@ -103,7 +113,14 @@ function furtherCauses(sources: SituationSources, incident: Incident): Situation
     for (const { id } of own) explained.add(id);
     const sinceMs = Math.min(...own.map((signal) => signal.sinceMs));
     const detail = evidenceLines(sources, cause, incident.id)[0] ?? '';
-    return { ...leadingCause(sources, incident), kind, entity, title: causeText(cause), detail, sinceMs };
+    return {
+      ...leadingCause(sources, incident),
+      kind,
+      entity,
+      title: withOwnNames(causeText(cause), sharedNamePrefix(sources)),
+      detail,
+      sinceMs,
+    };
   });
 }
 
@@ -131,18 +148,19 @@ export function evidenceLines(sources: SituationSources, cause: RankedCause, id:
   const diagnosedAtMs = sources.knowledge.diagnoses.get(id)?.atMs ?? sources.nowMs;
   const { condition, evidenceFor, entity } = cause;
   // A profile's summary begins with the title, which is shown above these lines.
-  const prefix = `${condition?.program ? causeText(cause) : entity.id}: `;
+  const namePrefix = sharedNamePrefix(sources);
+  const prefix = `${withOwnNames(condition?.program ? causeText(cause) : entity.id, namePrefix)}: `;
   const quoted = condition
     ? [{ signalId: evidenceFor[0]?.signalId ?? null, text: condition.summary }]
     : withoutRepeatedExitCode(evidenceFor);
   const short = (text: string) => (text.startsWith(prefix) ? text.slice(prefix.length) : text);
-  const facts = quoted.map(({ text }) => short(renderStatement(text)));
+  const facts = quoted.map(({ text }) => short(renderStatement(inOwnNames(text, namePrefix))));
   const lines = quoted
     .filter((_, index) => facts.indexOf(facts[index] ?? '') === index)
     .flatMap(
       (evidence) =>
         (condition ? null : currentReasons(sources, evidence.signalId)) ??
-        renderStatement(inPlainWords(datedEvidence(sources, evidence, diagnosedAtMs))),
+        renderStatement(inOwnNames(inPlainWords(datedEvidence(sources, evidence, diagnosedAtMs)), namePrefix)),
     );
   return [...new Set(lines.map(short))];
 }

@@ -11,6 +11,7 @@ import {
 import { workloadImpacts } from '../../agent/knowledge/briefing/workload-impacts.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
 import { dated } from '../../agent/knowledge/dated-figures.ts';
+import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import { quorumImpactTitle } from '../../agent/knowledge/quorum-impact.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -26,17 +27,20 @@ import type { UpcomingFailure } from '../breaks-next/types.ts';
 import { metricLabel, seriesLabel } from '../metric-label.ts';
 import { sparedMsOf } from './benefit.ts';
 import { amountText, chartOf, chartOfUpcomingFailure, limitReachedAtMs, roughDuration } from './chart.ts';
+import { sharedNamePrefix, withOwnNames } from './own-names.ts';
 import type { SituationSources } from './sources.ts';
 import type { SituationImpact } from './types.ts';
 
 type Draft = Pick<SituationImpact, 'kind' | 'entity' | 'title' | 'detail' | 'sinceMs'> &
-  Partial<Pick<SituationImpact, 'sloId' | 'sliId' | 'budgetRatio' | 'chart'>> & {
+  Partial<Pick<SituationImpact, 'sloId' | 'sliId' | 'incidentStartMs' | 'budgetRatio' | 'chart'>> & {
     readonly metric?: string;
     readonly limit?: number;
   };
 
 const worstFirst = ['writes-rejected', 'bad-work', 'slo-missed', 'unavailable', 'forecast', 'degraded'] as const;
 const chartsMax = 3;
+/** The SLIs of one fault turn bad a few scrapes apart. */
+const sameOnsetMs = 60_000;
 
 export const raisedSignalsOf = ({ knowledge }: SituationSources, { signalIds }: Incident): Signal[] =>
   signalIds.flatMap((id) => knowledge.signals.get(id) ?? []);
@@ -56,7 +60,7 @@ export function impactsOf(
 ): SituationImpact[] {
   const signals = [...new Set([...incidents.flatMap((one) => raisedSignalsOf(sources, one)), ...others])];
   const drafts = [
-    ...badWork(sources),
+    ...badWork(sources, incidents),
     ...missedSlos(sources),
     ...signals.flatMap((signal) => impactOfSignal(sources, signal) ?? []),
     ...workloadImpacts(sources.inventory, signals).map(
@@ -78,12 +82,14 @@ export function impactsOf(
     distinct,
     ({ entity, metric, sloId, sliId }) => sliId ?? sloId ?? `${entityKey(entity)} ${metric}`,
   );
+  const prefix = sharedNamePrefix(sources);
   return [...bySubject.values()].map(([worst], index) => {
     const { metric, limit = null, chart, ...draft } = worst!;
     return {
       sloId: null,
       budgetRatio: null,
       ...draft,
+      title: withOwnNames(draft.title, prefix),
       level: draft.kind === 'forecast' || draft.kind === 'degraded' ? 'warning' : 'critical',
       chart: metric && index < chartsMax ? (chart ?? chartOf(sources, { entity: draft.entity, metric, limit })) : null,
     };
@@ -122,13 +128,19 @@ export function inApplicationOf({ status, inventory }: SituationSources, inciden
 }
 
 /** Weak counts show at once too, but only as a warning. */
-function badWork({ status }: SituationSources): Draft[] {
-  return workImpacts(status?.applications ?? []).map(({ sli, title, detail }) => ({
+function badWork({ status, knowledge }: SituationSources, incidents: readonly Incident[]): Draft[] {
+  const starts = incidents.map((incident) => incidentStartMs(knowledge, incident));
+  const startNear = (sinceMs: number) => {
+    const startMs = starts.find((atMs) => Math.abs(atMs - sinceMs) <= sameOnsetMs);
+    return startMs === undefined ? {} : { incidentStartMs: startMs };
+  };
+  return workImpacts(status?.applications ?? [], incidents[0]).map(({ sli, title, detail }) => ({
     kind: sli.isTrusted && sli.reason !== 'catching-up' ? 'bad-work' : 'degraded',
     entity: workloadRef(sli.workloadId),
     title: renderStatement(title),
     detail: renderStatement(detail),
     sinceMs: sli.sinceMs,
+    ...startNear(sli.sinceMs),
     sliId: sli.id,
   }));
 }

@@ -5,9 +5,12 @@ import {
   remediationBlocksOfDecision,
 } from '../../agent/knowledge/blocks.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import type { Plan } from '../../model/plan.ts';
+import { needsConfirmation } from '../../model/plans/confirmation.ts';
+import { offerAgainCommand } from '../options.ts';
 import type { SituationSources } from './sources.ts';
 import type { OfferedCommand, StepBlock } from './types.ts';
 
@@ -56,8 +59,18 @@ export function approveCommandLine({
   planHash,
   risk,
 }: Pick<Plan, 'decisionId' | 'planHash' | 'risk'>): string {
-  const confirm = risk === 'high' || risk === 'severe' ? ` --confirm ${id}` : '';
+  const confirm = needsConfirmation(risk) ? ` --confirm ${id}` : '';
   return `homeostat approve ${id} --plan ${planHash.slice(0, 12)}${confirm}`;
+}
+
+/**
+ * A command for a terminal, which names the incident as its page does. The plan's hash still binds the answer to the
+ * plan that is shown.
+ */
+export function commandByIncident({ cli, planHash }: OfferedCommand, incidentId: IncidentId): string {
+  if (planHash === undefined || incidentId === noIncident) return cli;
+  const named = cli.replaceAll(/\bD-\d+/g, incidentId);
+  return named.includes(' --plan ') ? named : `${named} --plan ${planHash.slice(0, 12)}`;
 }
 
 export const usableCommands = ({ mayUse }: SituationSources, commands: readonly OfferedCommand[]): OfferedCommand[] =>
@@ -91,6 +104,8 @@ export function commandsFor(
     commands.push({ kind: 'override', label: t`Override for 30 min`, cli });
   }
   if (knowledge.paused !== null) commands.push(resumeCommand());
+  const again = isRefused(decision) && offerAgainCommand(plan);
+  if (again) commands.push({ kind: 'shell', label: t`Offer it again`, cli: again });
   // The list gives the guard's present verdict on each move, the rejected one included.
   if (isRefused(decision))
     commands.push({ kind: 'propose', label: t`Propose a plan`, cli: `homeostat plan moves ${plan.incidentId}` });

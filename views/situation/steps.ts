@@ -15,6 +15,7 @@ import { likelyChangesOf } from '../../agent/knowledge/undo-queries.ts';
 import { manualRollbackOf } from '../../model/changes/deploys.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
+import { inOwnNames } from '../../model/incidents/own-names.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
@@ -41,6 +42,7 @@ import {
   stepBlock,
   usableCommands,
 } from './offers.ts';
+import { sharedNamePrefix, withOwnNames } from './own-names.ts';
 import type { SituationSources } from './sources.ts';
 import { incidentTitle, planTitle } from './titles.ts';
 import type { NextStep, SituationCause, SituationImpact, StepBlock } from './types.ts';
@@ -126,6 +128,7 @@ export function stepOfDecision(sources: SituationSources, decision: Decision): N
   const blocks = denialsOf(sources, decision);
   const progress = progressOf(decision, blocks, sources);
   const rollout = rolloutOfApproval(sources.knowledge, id);
+  const prefix = sharedNamePrefix(sources);
   const isStuck = progress.state === 'blocked' && incident !== undefined;
   return {
     id,
@@ -137,8 +140,10 @@ export function stepOfDecision(sources: SituationSources, decision: Decision): N
       (progress.state === 'approval' && !awaitsProof(decision.verdict, sources.nowMs - plan.atMs)) ||
       (isStuck &&
         needsPerson(sources, incident, sparedMsOf(plan) > 0 || blocks.some(({ ruleToAdd }) => ruleToAdd !== null))),
-    title: rollout ? rolloutApprovalSummary(rollout) : planTitle(plan),
-    helps: plan.move ? renderStatement(plan.move.why) : helpsText(sources, withoutOutdatedRehearsal(sources, decision)),
+    title: rollout ? rolloutApprovalSummary(rollout) : withOwnNames(planTitle(plan), prefix),
+    helps: plan.move
+      ? renderStatement(inOwnNames(plan.move.why, prefix))
+      : withOwnNames(helpsText(sources, withoutOutdatedRehearsal(sources, decision)), prefix),
     blocks,
     commands: [...usableCommands(sources, commandsFor(sources, decision, blocks)), showCommand(`homeostat why ${id}`)],
   };
@@ -258,17 +263,17 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
 }
 
 /** Engines do not report who started a stopped instance, so that is not among a person's changes. */
-export function startByOthersText(
-  { knowledge, inventory, nowMs }: SituationSources,
-  incident: Incident,
-): string | null {
+export function startByOthersText(sources: SituationSources, incident: Incident): string | null {
+  const { knowledge, inventory, nowMs } = sources;
   const cause = titleCauseOf(knowledge, incident);
   if (cause?.kind !== 'instance-crash' || trialsOf(knowledge, incident).length > 0) return null;
   const instance = inventory?.instances.find(({ id }) => id === cause.entity.id);
   const startedAtMs = instance && isInstanceReady(instance) ? (instance.startedAtMs ?? 0) : 0;
   const { openedAtMs, resolvedAtMs } = incident;
   const counts = resolvedAtMs === null ? nowMs - startedAtMs <= measuredAfterMs : startedAtMs <= resolvedAtMs;
-  return counts && startedAtMs > openedAtMs ? t`Already done: ${cause.entity.id} was started again` : null;
+  return counts && startedAtMs > openedAtMs
+    ? t`Already done: ${withOwnNames(cause.entity.id, sharedNamePrefix(sources))} was started again`
+    : null;
 }
 
 /** Null unless a person's repair is recent, and either took a change back or is followed by signs of recovery. */

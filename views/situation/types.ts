@@ -29,6 +29,8 @@ export interface SituationImpact {
   readonly detail: string;
   /** Null if it is a forecast, or its start is unknown. */
   readonly sinceMs: number | null;
+  /** The start of the incident, if the impact began with it. Screens show this in place of `sinceMs`. */
+  readonly incidentStartMs?: number;
   readonly sloId: string | null;
   /** Set if it is counted by an SLI. */
   readonly sliId?: string;
@@ -69,6 +71,8 @@ export interface SituationCause {
   /** The main evidence, in one sentence; may be empty. */
   readonly detail: string;
   readonly sinceMs: number;
+  /** The start of the incident, unless this fault joined it later. Screens show this in place of `sinceMs`. */
+  readonly incidentStartMs?: number;
   /** The title is in the future tense, so its age must not read like the time left. */
   readonly isPrediction?: true;
 }

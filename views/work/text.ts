@@ -17,8 +17,7 @@ interface WorkStatus {
 export function sliCountsText(sli: SliStatus): string {
   const counts = renderStatement(describeSli(sli));
   // Otherwise a bad SLI would show nothing but good work.
-  if (sli.reason === 'late' || sli.reason === 'catching-up') return t`${counts}, but late`;
-  return sli.reason === 'stalled' && sli.counts.good > 0 ? t`${counts}, but far fewer than usual` : counts;
+  return sli.reason === 'late' || sli.reason === 'catching-up' ? t`${counts}, but late` : counts;
 }
 
 export const sliText = (sli: SliStatus): string => `${sli.workloadId}: ${sliCountsText(sli)}`;

@@ -21,7 +21,7 @@ export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
   const expiry =
     card.expiresAtMs &&
     t`If nobody answers by ${(change ? rolloutTimeText : formatTimeOfDay)(card.expiresAtMs)}, this plan does not run.`;
-  return html`<div class="${card.chart ? 'choice' : ''}"><div>${rowsHtml(card, card.rows, change)}${listHtml(card.unverified)}<p><small>${riskSentence(card)} ${expiry}</small></p></div>${card.chart && html`<div>${situationChartHtml(card.chart)}</div>`}</div>
+  return html`<div class="${card.chart ? 'choice' : 'plan-rows'}"><div>${rowsHtml(card, card.rows, change)}${listHtml(card.unverified)}<p><small>${riskSentence(card)} ${expiry}</small></p></div>${card.chart && html`<div>${situationChartHtml(card.chart)}</div>`}</div>
 <details id="checks-${card.id}"><summary>${summary}</summary>${listHtml(folded)}</details>`;
 }
 

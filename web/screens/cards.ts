@@ -3,6 +3,7 @@ import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
+import { approvalSubjectId } from '../../views/approval-confirmation.ts';
 import { rolloutOfApproval } from '../../views/approvals.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { withModelsReason } from '../../views/investigation.ts';
@@ -33,7 +34,7 @@ export function stepCards(props: WebScreenProps, steps: readonly NextStep[]): Ht
       state === 'acting' ? stopButton(id) : null,
       ...(isLeading ? [ownButton(incidentId, key('O')), props.about === incidentId ? null : evidence] : []),
     ].filter((one) => one !== null);
-    return html`<article class="ask" id="need-${id}"><header><div><h3>${title} <small>${id}</small></h3><p>${helps}</p></div><span class="state ${needsYou ? 'other' : 'acted'}">${stateText}</span></header>
+    return html`<article class="ask" id="need-${id}"><header><div><h3>${title} <small>${approvalSubjectId(incidentId, id)}</small></h3><p>${helps}</p></div><span class="state ${needsYou ? 'other' : 'acted'}">${stateText}</span></header>
 ${step.blocks.map((block) => blockHtml(block, state))}<div class="buttons">${buttons}</div>${isLeading ? ownerHtml(props, incidentId) : null}${card && approvalDetails(card, change)}</article>`;
   });
 }
@@ -83,10 +84,16 @@ export function ownerHtml({ knowledge, names }: WebScreenProps, id: IncidentId):
   const owner = knowledge.controls.findLast(({ event, incidentId }) => event === 'owned' && incidentId === id)?.person
     ?.id;
   const text = owner
-    ? t`${names.get(owner) ?? owner} is on it.`
+    ? ownerText(names.get(owner) ?? owner)
     : page && t`${page.person} was paged at ${formatTimeOfDay(page.atMs)}.`;
   return text ? html`<p><small>${text}</small></p>` : null;
 }
+
+/** The id of a token names no person. */
+const ownerText = (name: string): string =>
+  name.startsWith('token:')
+    ? t`Acknowledged with the API token "${name.slice('token:'.length)}".`
+    : t`${name} is on it.`;
 
 export function ownButton(id: IncidentId, key: string): Html {
   return dialogButton({

@@ -11,6 +11,7 @@ import { actionsSince } from '../../views/overview.ts';
 import { currentRolloutView } from '../../views/rollout.ts';
 import { completedActionText } from '../../views/short-descriptions.ts';
 import { isMinorProblem } from '../../views/situation/situation.ts';
+import { shownStartMs } from '../../views/situation/text.ts';
 import { workPanels } from '../../views/work/panels.ts';
 import { isAllWorkGood, missingSliText, unmeasuredText } from '../../views/work/text.ts';
 import { overviewWorkloads } from '../../views/work/workloads.ts';
@@ -70,8 +71,11 @@ ${sectionHtml(t`Service objectives`, objectives(props))}${holdsSection(holds, no
 
 function summaryHeadline({ agent, situation, status }: WebScreenProps, isWarned: boolean): Html {
   if (situation.level === 'critical' || situation.level === 'warning') {
-    const { detail, sinceMs = null } = situation.impacts.find(({ title }) => title === situation.headline) ?? {};
-    const extent = [detail, sinceMs !== null && t`since ${formatTimeOfDay(sinceMs).slice(0, 5)}`].filter(Boolean);
+    const impact = situation.impacts.find(({ title }) => title === situation.headline);
+    const sinceMs = impact ? shownStartMs(impact) : null;
+    const extent = [impact?.detail, sinceMs !== null && t`since ${formatTimeOfDay(sinceMs).slice(0, 5)}`].filter(
+      Boolean,
+    );
     return html`<h1 class="tight">${situation.headline}</h1>${extent.length === 0 ? null : html`<p class="lead">${extent.join(', ')}</p>`}`;
   }
   if (hasNoRecentData(status)) return headlineHtml(t`The cluster is not reporting.`);

@@ -87,7 +87,7 @@ function impactHtml(impact: SituationImpact): Html {
 
 function causeHtml(props: WebScreenProps, cause: SituationCause): Html {
   const { incidentId, severity, title, detail, sinceMs, isPrediction } = cause;
-  const age = coarseDurationText(props.nowMs - sinceMs);
+  const age = coarseDurationText(props.nowMs - (cause.incidentStartMs ?? sinceMs));
   const hasCard = props.situation.steps.some((step) => step.incidentId === incidentId);
   return html`<span class="severity ${severity <= 2 ? 'missed' : 'seen'}" role="img" aria-label="${t`severity ${severity}`}">SEV${severity}</span><div><a href="/stories/${incidentId}"><b>${title}</b></a> <small>${isPrediction ? t`predicted ${age} ago` : age}</small><small class="evidence">${detail}</small>${hasCard ? null : ownerHtml(props, incidentId)}</div>`;
 }

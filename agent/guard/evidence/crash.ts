@@ -13,7 +13,7 @@ const lostWithHostCode = 255;
 export const hasCrashed = ofEachInstance((instance, given) => {
   const { id, stoppedBy, startedAtMs, exits } = instance;
   const exit = exits.at(-1);
-  const wasStopped = unmet(phrase('{0} was asked to stop, or ended in good order'), id);
+  const wasStopped = unmet(phrase('{0} did not crash: it was stopped or exited normally'), id);
   if (stoppedBy === 'operator') return wasStopped;
   if (exit === undefined)
     return startedAtMs === null && stoppedBy === undefined

@@ -7,6 +7,7 @@ import { isSameRelease } from '../../../model/changes/versions.ts';
 import { type FieldChange, formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
+import { isGracefulExit } from '../../../model/incidents/cause-title.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan } from '../../../model/plan.ts';
@@ -147,12 +148,14 @@ export function recentStops(
 ): Statement[] {
   const culpritId = (cause ?? incident).entity.id;
   const own = inventory?.instances.filter(({ id, workloadId }) => id === culpritId || workloadId === culpritId) ?? [];
-  if (own.length > 0 && own.every(({ state }) => state !== 'running'))
-    return own.slice(0, changesMax).flatMap(({ id, stoppedBy, exits }) => {
-      const exit = exits.at(-1);
-      const wasAsked = exit !== undefined && (stoppedBy === 'operator' || exit.wasRequested);
-      return wasAsked ? timed(templated(phrase('{0} was stopped on request'), id), exit.atMs, incident) : [];
-    });
+  const isDown = own.length > 0 && own.every(({ state }) => state !== 'running');
+  const requested = (isDown ? own : []).slice(0, changesMax).flatMap(({ id, stoppedBy, exits }) => {
+    const exit = exits.at(-1);
+    const wasAsked = exit !== undefined && (stoppedBy === 'operator' || exit.wasRequested);
+    return wasAsked ? timed(templated(phrase('{0} was stopped on request'), id), exit.atMs, incident) : [];
+  });
+  const ownStops = requested.length > 0 ? requested : gracefulExitOf(knowledge, incident, cause);
+  if (isDown || ownStops.length > 0) return ownStops;
   const near = new Set(applications.flatMap(({ workloadIds }) => workloadIds));
   const stops = (inventory?.instances ?? []).flatMap(({ id, workloadId, state, exits }) => {
     if (state !== 'running' || !near.has(workloadId) || id === incident.entity.id) return [];
@@ -183,6 +186,13 @@ export function recentStops(
       templated(phrase('{0}, and was started again'), timed(templated(phrase('{0} stopped'), id), atMs, incident)),
     ],
   );
+}
+
+/** An engine forgets who stopped an instance once it runs again. The journal still shows that it did not crash. */
+function gracefulExitOf({ histories }: Knowledge, incident: Incident, cause: RankedCause | undefined): Statement[] {
+  const exitAtMs = histories.get(incident.id)?.exitAtMs;
+  if (exitAtMs === undefined || cause === undefined || !isGracefulExit(cause.evidenceAgainst)) return [];
+  return [timed(templated(phrase('{0} was stopped or exited normally'), cause.entity.id), exitAtMs, incident)];
 }
 
 type TimedChange = Pick<DescribedChange, 'entity' | 'atMs'> & { readonly kind?: string };

@@ -7,6 +7,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { hasTemplate, isStatement, type Statement, statement, templated } from '../../../model/statement.ts';
 import { isRequestIncident } from '../incident-queries.ts';
+import { incidentStartMs } from '../incident-start.ts';
 import { likelyChangesOf } from '../undo-queries.ts';
 import { briefIncident, causeStatement, impactsMax, noSymptomLeft } from './briefing.ts';
 import { blamedChangeLines, headingOf, recentStops, unblamedChangeLines } from './changes.ts';
@@ -57,7 +58,7 @@ const [evidenceMax, moreEvidenceMax] = [2, 6];
 export function explainFault(scope: SummaryScope, subject: SummarySubject): FaultExplanation {
   const { incident, decision, cause, applications = [] } = subject;
   if (incident === undefined || isRequestIncident(incident)) return unexplained;
-  const work = workImpacts(applications).map(({ sli }) => sli);
+  const work = workImpacts(applications, incident).map(({ sli }) => sli);
   const measured = [...work.map(describeBadWork), ...(subject.impacts ?? [])];
   const answers = briefIncident(scope, incident, {
     impacts: measured,
@@ -77,7 +78,6 @@ export function explainFault(scope: SummaryScope, subject: SummarySubject): Faul
     .filter((line) => !isSaid(line) && isTelling(line, showsChange))
     .map((line) => withoutSubject(namesOnlySymptom(cause) ? withoutSuspicion(line) : line, cause));
   const signals = incident.signalIds.flatMap((id) => scope.knowledge.signals.get(id) ?? []);
-  const starts = work.length > 0 ? work : signals.filter(({ kind }) => kind !== 'changed');
   // After its summary, a condition lists what its object consists of. Only an error among that belongs at the top.
   const leading = evidence
     .filter((line, index) => index === 0 || !cause?.condition || namesFailure.test(JSON.stringify(line)))
@@ -90,7 +90,7 @@ export function explainFault(scope: SummaryScope, subject: SummarySubject): Faul
   return {
     impact,
     isHarmKnown: measured.length > 0 || impact[0]?.code === 'about',
-    sinceMs: impact.length === 0 ? null : Math.min(incident.openedAtMs, ...starts.map(({ sinceMs }) => sinceMs)),
+    sinceMs: impact.length === 0 ? null : incidentStartMs(scope.knowledge, incident),
     cause: causeLines,
     changed,
     evidence: shown,

@@ -2,6 +2,7 @@ import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { confirmedApprovalCommand, needsConfirmation } from '../../../model/plans/confirmation.ts';
 import { planTitleOf } from '../../../model/plans/plan-title.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { lastDecision } from '../blocks.ts';
@@ -29,9 +30,19 @@ export function approvalLines(knowledge: Knowledge, { id, plan }: Decision): Sta
   const others = requestsOf(knowledge, plan.incidentId).filter((other) => other.id !== id);
   // The hash binds the approval to the diff that the reader has seen.
   const hash = patchReviewOf(plan) === null ? '' : ` --plan ${plan.planHash.slice(0, 12)}`;
+  const name = others.length === 0 ? plan.incidentId : id;
+  const confirmation = [
+    templated(
+      plan.risk === 'severe'
+        ? phrase('This repair has severe risk, so you must confirm it. Without a terminal, run:')
+        : phrase('This repair has high risk, so you must confirm it. Without a terminal, run:'),
+    ),
+    statement('command', { command: confirmedApprovalCommand(name, plan.planHash) }),
+  ];
   return [
     templated(phrase('If you agree with this repair, run:')),
-    statement('command', { command: `homeostat approve ${others.length === 0 ? plan.incidentId : id}${hash}` }),
+    statement('command', { command: `homeostat approve ${name}${hash}` }),
+    ...(needsConfirmation(plan.risk) ? confirmation : []),
     ...others
       .slice(0, othersMax)
       .map((other) =>

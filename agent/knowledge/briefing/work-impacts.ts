@@ -1,6 +1,7 @@
 import { isMetricsRelay } from '../../../model/cluster/entity-alias.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
+import { inOwnNames } from '../../../model/incidents/own-names.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
@@ -41,15 +42,30 @@ export function applicationsOfIncident<Application extends Members>(
 export const leadingSlis = (slis: readonly SliStatus[]): SliStatus[] =>
   [...Map.groupBy(slis, ({ unit }) => unit).values()].flatMap((alike) => alike.slice(0, 1));
 
+const noneDone = {
+  requests: [phrase('no requests are getting done'), phrase('almost no requests are getting done')],
+  jobs: [phrase('no jobs are getting done'), phrase('almost no jobs are getting done')],
+} as const;
+
+/** The little work that ends during a stall mostly ends well, so its counts would read as if nothing were wrong. */
+function describeCounts({ unit, counts, reason }: SliStatus): Statement {
+  if (reason === 'stalled' && Math.round(counts.bad) === 0)
+    return templated(noneDone[unit === 'jobs' ? 'jobs' : 'requests'][Math.round(counts.good) === 0 ? 0 : 1]);
+  return totalWork(counts) === 0
+    ? templated(phrase('{0} recently'), describeWork(unit, counts))
+    : describeWork(unit, counts);
+}
+
 /** The counts, and where they come from if anybody may have written them. */
-export function describeSli({ unit, counts, source, isTrusted, reason }: SliStatus): Statement {
+export function describeSli(sli: SliStatus): Statement {
+  const { source, isTrusted, reason } = sli;
   if (reason === 'unmeasured')
     return templated(
       source === 'metric'
         ? phrase('not measured (no scrape, or several processes answer in turn)')
         : phrase('not measured'),
     );
-  const work = totalWork(counts) === 0 ? templated(phrase('no work has ended lately')) : describeWork(unit, counts);
+  const work = describeCounts(sli);
   if (isTrusted) return work;
   return templated(source === 'access-log' ? phrase('{0} (access log)') : phrase('{0} (unverified)'), work);
 }
@@ -78,10 +94,14 @@ const harmOf = ({ reason }: SliStatus): Harm =>
 const titleOf = (sli: SliStatus): Statement =>
   templated(titles[sli.unit === 'jobs' ? 'jobs' : 'requests'][harmOf(sli)], sli.workloadId);
 
-export function workImpacts(applications: readonly ApplicationWork[]) {
+/** @param titled the impact in this incident's title comes first, so that pages and screens begin as the title does */
+export function workImpacts(applications: readonly ApplicationWork[], titled?: Incident) {
+  const isInTitle = ({ title }: { readonly title: Statement }) =>
+    JSON.stringify(inOwnNames(title, titled?.namePrefix)) === JSON.stringify(titled?.impactTitle);
   return applications
     .flatMap(({ slis }) => leadingSlis(slis.filter(({ state }) => state === 'bad')))
-    .map((sli) => ({ sli, title: titleOf(sli), detail: describeSli(sli) }));
+    .map((sli) => ({ sli, title: titleOf(sli), detail: describeSli(sli) }))
+    .sort((a, b) => Number(isInTitle(b)) - Number(isInTitle(a)));
 }
 
 const failedOfAll = {
@@ -103,8 +123,15 @@ export function describeBadWork(sli: SliStatus): Statement {
           : phrase('no requests are getting done at {0}'),
       workloadId,
     );
+  if (harmOf(sli) === 'stalled' && bad === 0)
+    return templated(
+      unit === 'jobs'
+        ? phrase('almost no jobs are getting done at {0}')
+        : phrase('almost no requests are getting done at {0}'),
+      workloadId,
+    );
   // Late work still ends well, so its counts would seem to contradict the title.
-  if (bad === 0 && harmOf(sli) !== 'stalled') return titleOf(sli);
+  if (bad === 0) return titleOf(sli);
   if (harmOf(sli) !== 'failing') return statement('about', { what: titleOf(sli), why: describeSli(sli) });
   const failed = templated(failedOfAll[unit], bad, total, workloadId);
   if (isTrusted) return failed;

@@ -1,6 +1,7 @@
 import type { Config } from '../../../config/config.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import { t, term } from '../../../model/messages/language.ts';
+import { confirmedApprovalCommand, needsConfirmation } from '../../../model/plans/confirmation.ts';
 import { approvalCardLines, cardCommandLines, foldedLines } from '../../../views/approval-card/text.ts';
 import { approvalSubjectId, confirmsSubject } from '../../../views/approval-confirmation.ts';
 import type { ApprovalView } from '../../../views/approvals.ts';
@@ -111,9 +112,21 @@ async function pendingApproval(config: Config, id: DecisionId): Promise<Approval
 async function refusalOf(config: Config, id: DecisionId, open: string): Promise<CliError | null> {
   const read = await getFromDaemon(config, `/v1/decisions/${id}`);
   if (read === null || read.status === 404) return null;
-  const { approval, blockedBy } = responseBodyOrThrow(read) as DecisionView;
+  const { approval, blockedBy, card } = responseBodyOrThrow(read) as DecisionView;
   // Report no error for a decision that is already approved. It only waits for the guard's checks to pass.
   if (approval?.state === 'approved') return null;
+  const rejection = approval?.state === 'rejected' && blockedBy.find(({ rule }) => rule === 'approval');
+  if (rejection) {
+    const [again, moves] = ['shell', 'propose'].map(
+      (wanted) => card?.commands.find(({ kind }) => kind === wanted)?.cli,
+    );
+    return new CliError(exitCodes.denied, {
+      code: 'APPROVAL_REFUSED',
+      message: t`the repair no longer waits for an answer, because it was ${rejection.why}`,
+      where: id,
+      hint: again ? t`to offer it again: ${again}` : t`next: ${moves ?? `homeostat why ${id}`}`,
+    });
+  }
   const problems = blockedBy.map(({ rule, why, freedBy }) => ({
     code: 'APPROVAL_REFUSED',
     message: t`denied by rule ${rule}: ${why}`,
@@ -140,25 +153,22 @@ function checkPlan(request: ApprovalView, plan: string | null): void {
  */
 async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): Promise<void> {
   const confirmed = textOption(options, 'confirm');
-  const risky = request.risk === 'high' || request.risk === 'severe';
   const subjectId = approvalSubjectId(request.incidentId, request.id);
   if (confirmed !== null && !confirmsSubject(confirmed, subjectId) && parsePlanIdArgument(confirmed) !== request.id) {
     throw usageError('--confirm', t`--confirm ${confirmed} is not ${subjectId}`);
   }
-  if (risky && confirmed === null && io.ask === null) {
+  if (
+    needsConfirmation(request.risk) &&
+    io.ask === null &&
+    (confirmed === null || textOption(options, 'plan') === null)
+  ) {
     // The hint hands out the plan's hash, so show the change that it stands for.
-    if (request.patchLines || !io.json) io.log(approvalRequestText(io, request, options.all === true));
+    if (confirmed === null && (request.patchLines || !io.json))
+      io.log(approvalRequestText(io, request, options.all === true));
     throw usageError(
-      '--confirm',
-      t`this plan has ${term(request.risk)} risk`,
-      t`add --confirm ${subjectId} --plan ${request.planHash.slice(0, 12)}`,
-    );
-  }
-  if (risky && io.ask === null && textOption(options, 'plan') === null) {
-    throw usageError(
-      '--plan',
-      t`this plan has ${term(request.risk)} risk`,
-      t`add --plan ${request.planHash.slice(0, 12)}`,
+      confirmed === null ? '--confirm' : '--plan',
+      t`this repair has ${term(request.risk)} risk, so you must confirm it; nothing was sent`,
+      t`to confirm it, run: ${confirmedApprovalCommand(subjectId, request.planHash)}`,
     );
   }
   if (confirmed !== null || io.ask === null) return;

@@ -28,7 +28,7 @@ export function instanceDetails(instances: readonly Instance[]): NonNullable<Dir
     .map((one) => ({
       from: 'inventory',
       id: `inventory:instance/${one.id}`,
-      text: `${one.id}: ${[instanceStateText(one), one.nodeId, one.version].filter(Boolean).join(', ')}`,
+      text: `${one.id}: ${[instanceStateText(one), one.nodeId && t`on host ${one.nodeId}`, one.version && t`version ${one.version}`].filter(Boolean).join(', ')}`,
     }));
 }
 

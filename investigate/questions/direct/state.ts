@@ -1,5 +1,6 @@
 import { datedSignal } from '../../../agent/knowledge/dated-figures.ts';
 import { openIncidents } from '../../../agent/knowledge/incident-queries.ts';
+import { incidentStartMs } from '../../../agent/knowledge/incident-start.ts';
 import { isInInventory } from '../../../agent/monitor/inventory-index.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { investigatorTexts as words } from '../../../model/messages/en/answers.ts';
@@ -13,6 +14,8 @@ import { seriesLabel } from '../../../views/metric-label.ts';
 import { incidentCauseText, relatedIncidents } from '../../../views/query/related-incidents.ts';
 import { proximityToQueriedEntity } from '../../../views/query/tool-scope.ts';
 import { roughDuration } from '../../../views/situation/chart.ts';
+import { isRefused } from '../../../views/situation/offers.ts';
+import { shownStartMs } from '../../../views/situation/text.ts';
 import type { NextStep, SituationCause, SituationImpact } from '../../../views/situation/types.ts';
 import { sliCountsText, unmeasuredIdsOf, unmeasuredText } from '../../../views/work/text.ts';
 import { engineProblemsWithoutSignal } from '../../tools/record-tools.ts';
@@ -144,7 +147,17 @@ function withSteps(answer: string, steps: readonly NextStep[]): DirectAnswer {
 export function answerNextStep(query: LiveQuery): DirectAnswer {
   const steps = askedSteps(query);
   const needed = steps.filter(({ needsYou }) => needsYou);
-  if (needed.length > 0) return withSteps(`${needed.slice(0, 2).map(stepText).join(t`, then `)}.`, steps);
+  const { open = [], rejected = [] } = Object.groupBy(needed, ({ decisionId }) => {
+    const decision = decisionId && query.knowledge.decisions.get(decisionId);
+    return decision && isRefused(decision) ? 'rejected' : 'open';
+  });
+  if (open.length > 0)
+    return withSteps(`${open.slice(0, 2).map(stepText).join(t`, then `)}.`, [...new Set([...open, ...steps])]);
+  if (rejected[0]) {
+    const { incidentId, title } = rejected[0];
+    const answer = t`Repair ${incidentId} yourself, or propose a repair: the agent's plan "${title}" was rejected and will not run.`;
+    return withSteps(answer, steps);
+  }
   const { headline, agentProblems } = query.situation();
   const problem = agentProblems.find(({ kind }) => kind !== 'window');
   if (problem !== undefined) return withSteps(t`See to the agent itself: ${problem.text}.`, steps);
@@ -188,11 +201,14 @@ export function answerSince(query: LiveQuery): DirectAnswer {
   const { impacts, causes } = query.situation();
   const named = query.reference && findIncidentByReference(query, query.reference);
   const found = named
-    ? [{ title: named.id, sinceMs: named.openedAtMs }]
+    ? [{ title: named.id, sinceMs: incidentStartMs(query.knowledge, named) }]
     : [...impacts.filter(isMoreThanItsCause), ...causes].filter(isOwnOf(query));
-  const lines = found.flatMap(({ title, sinceMs }) =>
-    sinceMs === null ? [] : t`since ${formatTimeOfDay(sinceMs)} (${roughDuration(query.nowMs - sinceMs)}): ${title}`,
-  );
+  const lines = [...Map.groupBy(found, (one) => shownStartMs(one))].flatMap(([startMs, same]) => {
+    const titles = listText([...new Set(same.map(({ title }) => title))], '; ', 4);
+    return startMs === null
+      ? []
+      : t`since ${formatTimeOfDay(startMs)} (${roughDuration(query.nowMs - startMs)}): ${titles}`;
+  });
   return lines.length === 0 ? answerHealth(query) : { answer: `${listText(lines, '; ', 3)}.` };
 }
 

@@ -1,6 +1,7 @@
 /** Proven evidence, and what a policy does unattended. */
 export const autonomyTexts = {
-  '{0} was asked to stop, or ended in good order': '{0}은(는) 중지 요청을 받았거나 정상 종료했습니다',
+  '{0} did not crash: it was stopped or exited normally':
+    '{0}은(는) 비정상 종료가 아니라 중지되었거나 정상 종료했습니다',
   '{0} ended before the agent began to watch, so somebody may have stopped it':
     '{0}: 에이전트가 감시를 시작하기 전에 종료되어, 누군가 중지했을 수 있습니다',
   '{0} has never run': '{0}은(는) 실행된 적이 없습니다',

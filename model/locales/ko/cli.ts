@@ -352,8 +352,6 @@ export const cliTexts = {
   'review it again: homeostat why {0}': '다시 확인하세요: homeostat why {0}',
   '--confirm {0} is not {1}': '--confirm 값은 {1}이어야 합니다(입력값 {0})',
   'this plan has {0} risk': '이 계획의 위험도: {0}',
-  'add --confirm {0} --plan {1}': '--confirm {0} --plan {1} 옵션을 추가하세요',
-  'add --plan {0}': '--plan {0} 옵션을 추가하세요',
   'Type {0} to approve, or anything else to cancel: ': '승인하려면 {0} 입력, 그 외에는 취소: ',
   'not approved': '승인하지 않았습니다',
   'nothing was sent': '아무것도 보내지 않았습니다',

@@ -37,7 +37,7 @@ test('a service that was asked to stop is not also said to have been stopped by 
   const night = new Night();
   night.exit('api-1', { code: 0, wasRequested: true });
   const texts = renderForDisplay(['crashed', 'untouched'].map((name) => conditionsIn(night.run(20), name).at(-1)?.why));
-  expect(texts).toEqual([expect.stringContaining('asked to stop'), expect.stringMatching(/^the journal holds no /)]);
+  expect(texts).toEqual([expect.stringContaining('did not crash'), expect.stringMatching(/^the journal holds no /)]);
 });
 
 test('the logs of a service are not listed as unseen while the agent reads them', () => {

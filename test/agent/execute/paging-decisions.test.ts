@@ -282,7 +282,10 @@ describe('the alert of a paged incident', () => {
     paging.record(resolved());
     expect(paging.alerts(9_000)[0]).toMatchObject({
       endedAtMs: 9_000,
-      note: { text: [statement('incident-is-over'), show], reason: null },
+      note: {
+        text: [templated('{0} {1}', statement('incident-is-over'), expect.anything()), expect.anything(), show],
+        reason: null,
+      },
     });
     expect([309_000, 309_001].map((ms) => pagingAfter(call(), resolved()).alerts(ms).length)).toEqual([1, 0]);
   });

@@ -28,7 +28,7 @@ test('an unattended rollback pages nobody, sends one notice, and leads the repor
   Object.assign(watched.stack.workloads.get('api') ?? {}, declared);
   expect(sentBy(watched.run(400), 'page')).toEqual([]);
   const notices = sentBy(watched, 'notice');
-  expect(notices).toMatchObject([{ severity: 4, title: 'D-1 ran unattended: workload.rollback api' }]);
+  expect(notices).toMatchObject([{ severity: 4, title: 'Rolled api back' }]);
   expect(notices[0]?.text).toMatch(/api image: failing -> v1\n.+\ndeploy api\nStill to fix: .*api\.image/s);
   const { agent, status, tui, web } = screensOf(watched);
   const timeline = JSON.stringify(incidentView(agent.knowledge(), 'INC-0001', watched.kernel.nowMs())?.timeline);

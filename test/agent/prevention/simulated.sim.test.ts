@@ -38,7 +38,7 @@ test('the only gateway is renewed behind a second one, and no SLO time is lost',
     killed: [],
     notes: [
       { kind: 'notice' },
-      { kind: 'notice', title: expect.stringContaining('ran unattended') },
+      { kind: 'notice', title: expect.stringMatching(/^Scaled gateway/) },
       { kind: 'resolve' },
     ],
     lostMs: 0,
