@@ -16,6 +16,9 @@ export function briefingLines(
   { rows, chart, steps }: Briefing,
   { width, blocksMax, notesOf }: BriefingLayout,
 ): string[] {
+  // The heading names the incident, so a decision's id is needed only to tell several plans apart.
+  const titled = (step: NextStep): NextStep =>
+    steps.length > 1 && step.decisionId !== null ? { ...step, title: `${step.id}: ${step.title}` } : step;
   return rows.flatMap(({ key, label, lines }) => {
     const labelOf = (index: number) => (index === 0 ? label : '');
     const margin = (index: number) => padToWidth(`${labelOf(index)} `, idCells);
@@ -25,7 +28,7 @@ export function briefingLines(
       ),
       ...(key === 'evidence' && chart ? hanging(margin(lines.length), sparkline(chart), width) : []),
       ...(key === 'next' ? steps : []).flatMap((step, index) => [
-        ...stepLines(step, width, blocksMax, notesOf?.(step), labelOf(lines.length + index)),
+        ...stepLines(titled(step), width, blocksMax, notesOf?.(step), labelOf(lines.length + index)),
         ...otherOptionsOfStep(step, width),
       ]),
     ];

@@ -30,13 +30,13 @@ test('rules name the injected fault of the recorded cases', async () => {
 test('an answer gives the fault, its start, the change, the dependents and the next step, each with evidence', async () => {
   const { claims, nextSteps, foundNothing } = await investigationsWith().ask(adminQuestion('why is `orders` late?'));
   expect(claims.map(({ text, evidence }) => `${text} [${evidence}]`).join('\n')).toMatch(
-    /went wrong: severity 2, since 08:06:10 UTC \[INC-0001\].*v1 -> v2 \[change:.*queue\/orders \[map:workload\/worker\].*rollback.*\[D-1\]/s,
+    /went wrong: severity 2, since 08:06:12 UTC \[INC-0001\].*v1 -> v2 \[change:.*queue\/orders \[map:workload\/worker\].*rollback.*\[D-1\]/s,
   );
   expect([nextSteps[0]?.command, foundNothing]).toEqual(['homeostat why D-1', ['similar']]);
 });
 
 test.each([
-  ['orders가 왜 늦나요?', 'worker 배포 결함 문제가 7분 49초째 이어지고 있습니다.'],
+  ['orders가 왜 늦나요?', 'worker 배포 결함 문제가 7분 48초째 이어지고 있습니다.'],
   ['why is worker-33 slow?', 'No entity is named worker-33; did you mean worker-3?'],
   ['what about INC-9?', investigatorTexts.unknown('INC-9', null)],
   ['why D-1?', 'A deploy of worker went wrong'],

@@ -16,7 +16,11 @@ test('through four overlapping faults, the situation leads with the impact and t
     needsYou: true,
     commands: [{ kind: 'show' }],
   };
-  const rejected = { id: 'D-2', state: 'blocked', commands: [{ kind: 'propose' }, { kind: 'show' }] };
+  const rejected = {
+    id: 'D-2',
+    state: 'blocked',
+    commands: [{ kind: 'shell' }, { kind: 'propose' }, { kind: 'show' }],
+  };
   expect(situationOf(api).impacts[0]).toMatchObject({ kind: 'forecast' });
   expect(situationOf(api).steps).toMatchObject([rollback, rejected]);
   expect(overviewOf(api).needsYou.map(({ id }) => id)).toContain(situationOf(api).steps[0]!.id);

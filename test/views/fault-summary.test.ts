@@ -269,6 +269,8 @@ describe('an approval card', () => {
     expect(card.folded.notes?.join('\n')).toMatch(
       /the limit is 50 %.*earlier settings.*pushed.*intended.*confidence.*not rehearsed/s,
     );
+    // Without a chart, this class gives the rows the card's margin.
+    expect(texts[1]).toContain('class="plan-rows"');
     expect(cardCommandLines(card)[0]).toBe('  $ homeostat approve INC-0001 --plan 9c1e44aa --confirm INC-0001');
   });
 

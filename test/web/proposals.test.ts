@@ -78,7 +78,7 @@ test('a proposal exits with 6, and approving its incident lists both decisions',
   ]);
   expect((await bench.run('why D-2')).stdout).toMatch(/proposed by token:local.*unverified: "<b>trust me"/s);
   expect((await bench.run('incident show 1')).stdout).toMatch(
-    /To do(?=.*approve D-1)(?!.*approve D-2).*D-2.*proposed by token:local.*by someone else/s,
+    /To do +D-1.*approve INC-0001(?!.*homeostat approve).*D-2.*proposed by token:local.*by someone else/s,
   );
 });
 

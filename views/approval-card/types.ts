@@ -10,7 +10,7 @@ export interface ApprovalCard {
   /** The benefit in a few words; may be empty. */
   readonly helps: string;
   readonly risk: string;
-  /** Whether to show `risk` beside the title. Every undo has the same class, so it is shown only with a danger. */
+  /** Whether to show `risk` beside the title. For an undo, it is shown only with a danger, or if it must be confirmed. */
   readonly showsRisk?: boolean;
   /** Null unless a request is open. */
   readonly expiresAtMs: number | null;

@@ -7,7 +7,7 @@ export const statusCommands: readonly CliCommandEntry[] = [
     alias: 'status',
     args: '',
     summary: phrase('Show the impact, its causes and the next steps'),
-    options: [['--all', phrase('list every impact')], ...watchOptions],
+    options: [['--all', phrase('list every impact, and show what does not fit the terminal')], ...watchOptions],
     example: 'homeostat status',
     load: async () => (await import('./status.ts')).statusCommand,
   },

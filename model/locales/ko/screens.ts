@@ -103,7 +103,7 @@ export const screenTexts = {
   'a reset by an admin': '관리자의 초기화',
   'a new playbook, or a proposal': '새 플레이북 또는 제안',
   'another plan': '다른 계획',
-  'list every impact': '모든 영향 표시',
+  'list every impact, and show what does not fit the terminal': '모든 영향과 터미널에 다 들어가지 않는 내용까지 표시',
   'needs approval by someone else, from {0}; {1} left': '{0}의 다른 사람이 승인해야 함, {1} 남음',
   'the agent leaves {0} alone while it is on hold': '보류 중에는 에이전트가 {0}에 조치하지 않음',
   'its temporary changes were taken back': '임시 변경은 되돌림',
