@@ -383,7 +383,10 @@ describe('the page and the screens of one fault', () => {
   test('after a rejection, `approve` gives one error with the command that offers the repair again', async () => {
     const bench = createCliTestBench();
     try {
-      const refusal = { ...asks('approval', 'APPROVAL_CLOSED', verbatimStatement('rejected by maria')), effect: 'deny' } as const;
+      const refusal = {
+        ...asks('approval', 'APPROVAL_CLOSED', verbatimStatement('rejected by maria')),
+        effect: 'deny',
+      } as const;
       const denied = offering({ effect: 'deny', rule: 'approval', checks: [refusal, ...routineChecks] });
       await bench.serve(fakeAgent([...denied, { ...base.approval, state: 'rejected' }]));
       const { exitCode, stderr } = await bench.run('approve INC-0001');

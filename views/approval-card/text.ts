@@ -1,8 +1,7 @@
 import { t, term } from '../../model/messages/language.ts';
-import { approvalSubjectId } from '../approval-confirmation.ts';
+import { approvalSubjectId, commandByIncident } from '../approval-confirmation.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
 import { amountText, roughDuration } from '../situation/chart.ts';
-import { commandByIncident } from '../situation/offers.ts';
 import { blockLines, type TextLayout } from '../situation/text.ts';
 import type { SituationChart } from '../situation/types.ts';
 import type { ApprovalCard } from './types.ts';

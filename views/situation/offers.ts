@@ -5,7 +5,6 @@ import {
   remediationBlocksOfDecision,
 } from '../../agent/knowledge/blocks.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
-import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -61,16 +60,6 @@ export function approveCommandLine({
 }: Pick<Plan, 'decisionId' | 'planHash' | 'risk'>): string {
   const confirm = needsConfirmation(risk) ? ` --confirm ${id}` : '';
   return `homeostat approve ${id} --plan ${planHash.slice(0, 12)}${confirm}`;
-}
-
-/**
- * A command for a terminal, which names the incident as its page does. The plan's hash still binds the answer to the
- * plan that is shown.
- */
-export function commandByIncident({ cli, planHash }: OfferedCommand, incidentId: IncidentId): string {
-  if (planHash === undefined || incidentId === noIncident) return cli;
-  const named = cli.replaceAll(/\bD-\d+/g, incidentId);
-  return named.includes(' --plan ') ? named : `${named} --plan ${planHash.slice(0, 12)}`;
 }
 
 export const usableCommands = ({ mayUse }: SituationSources, commands: readonly OfferedCommand[]): OfferedCommand[] =>

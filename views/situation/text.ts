@@ -1,9 +1,8 @@
 import { t } from '../../model/messages/language.ts';
 import { formatTimeWithZone, percentText } from '../../model/text.ts';
-import { approvalSubjectId } from '../approval-confirmation.ts';
+import { approvalSubjectId, commandByIncident } from '../approval-confirmation.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
 import { roughDuration } from './chart.ts';
-import { commandByIncident } from './offers.ts';
 import type { NextStep, SituationCause, SituationImpact, StepBlock } from './types.ts';
 
 /** How to lay out text for a terminal. */
