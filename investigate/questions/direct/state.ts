@@ -200,10 +200,10 @@ export function answerSince(query: LiveQuery): DirectAnswer {
     return answerSlos(query);
   const { impacts, causes } = query.situation();
   const named = query.reference && findIncidentByReference(query, query.reference);
-  const found = named
+  const found: readonly Pick<SituationImpact, 'title' | 'sinceMs' | 'incidentStartMs'>[] = named
     ? [{ title: named.id, sinceMs: incidentStartMs(query.knowledge, named) }]
     : [...impacts.filter(isMoreThanItsCause), ...causes].filter(isOwnOf(query));
-  const lines = [...Map.groupBy(found, (one) => shownStartMs(one))].flatMap(([startMs, same]) => {
+  const lines = [...Map.groupBy(found, shownStartMs)].flatMap(([startMs, same]) => {
     const titles = listText([...new Set(same.map(({ title }) => title))], '; ', 4);
     return startMs === null
       ? []
