@@ -2,6 +2,7 @@ import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { inLanguage } from '../../model/messages/language.ts';
 import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
+import { commandByIncident } from '../../views/approval-confirmation.ts';
 import { overviewOf } from '../../views/overview.ts';
 import { situationOf } from '../../views/situation/situation.ts';
 import { statusText } from '../../views/status-text.ts';
@@ -66,7 +67,7 @@ test('through four overlapping faults, the situation leads with the impact and t
   expect(page!.note.title).toBe(`${card.incidentId}: ${headline}; broker-1 hung`);
   for (const language of ['en', 'ko'] as const) {
     const lines = inLanguage(language, () => statusText(overviewOf(api), { nowMs: nowMs(), width: 80 })).split('\n');
-    expect(lines.slice(0, 23).join()).toContain(card.commands[0]!.cli);
+    expect(lines.slice(0, 23).join()).toContain(commandByIncident(card.commands[0]!, card.incidentId));
     expect(lines.filter((line) => stringWidth(line) > 80 && !line.includes('effect: ask'))).toEqual([]);
   }
 
