@@ -8,6 +8,8 @@ import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import type { Plan } from '../../model/plan.ts';
+import { needsConfirmation } from '../../model/plans/confirmation.ts';
+import { offerAgainCommand } from '../options.ts';
 import type { SituationSources } from './sources.ts';
 import type { OfferedCommand, StepBlock } from './types.ts';
 
@@ -56,7 +58,7 @@ export function approveCommandLine({
   planHash,
   risk,
 }: Pick<Plan, 'decisionId' | 'planHash' | 'risk'>): string {
-  const confirm = risk === 'high' || risk === 'severe' ? ` --confirm ${id}` : '';
+  const confirm = needsConfirmation(risk) ? ` --confirm ${id}` : '';
   return `homeostat approve ${id} --plan ${planHash.slice(0, 12)}${confirm}`;
 }
 
@@ -91,6 +93,8 @@ export function commandsFor(
     commands.push({ kind: 'override', label: t`Override for 30 min`, cli });
   }
   if (knowledge.paused !== null) commands.push(resumeCommand());
+  const again = isRefused(decision) && offerAgainCommand(plan);
+  if (again) commands.push({ kind: 'shell', label: t`Offer it again`, cli: again });
   // The list gives the guard's present verdict on each move, the rejected one included.
   if (isRefused(decision))
     commands.push({ kind: 'propose', label: t`Propose a plan`, cli: `homeostat plan moves ${plan.incidentId}` });
