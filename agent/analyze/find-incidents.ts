@@ -12,7 +12,7 @@ import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { replicasOf } from '../monitor/topology.ts';
-import { adviceOf } from '../plan/model/advice.ts';
+import { adviceOf } from '../knowledge/model-advice.ts';
 import type { StepLog } from '../step-log.ts';
 import type { AnalysisState } from './analysis-state.ts';
 import type { CurrentCondition } from './detectors/conditions.ts';

@@ -1,5 +1,5 @@
 import type { Incident } from '../../../model/incident.ts';
-import { describeWorkComparison } from '../../../model/messages/work-counts.ts';
+import { describeOutcomeWork } from '../../../model/messages/work-counts.ts';
 import { isPageOnlyPlan, type Plan } from '../../../model/plan.ts';
 import { summaryOfRepair } from '../../../model/plans/moves.ts';
 import { formatAction } from '../../../model/text.ts';
@@ -50,9 +50,10 @@ function describeAttempt(scope: BriefScope, decision: Decision): string | null {
   if (!hasActed) return null;
   const tried = `Tried ${ago(scope, changes[0]?.atMs ?? plan.atMs)}: ${stepsOf(plan)}`;
   if (outcome === null) return `${tried}. Its result is not known yet`;
+  const work = describeOutcomeWork(outcome);
   const parts = [
     `${tried}. Result: ${outcome.result.toUpperCase()}, ${scope.quote(outcome.why, 180)}`,
-    outcome.work?.[0] && scope.quote(describeWorkComparison(outcome.work[0]), 120),
+    work && scope.quote(work, 120),
     outcome.undone === 'undone' && 'It was taken back',
     outcome.undone === 'undo-failed' && 'It could not be taken back',
     relapsed && 'The fault came back',

@@ -1,28 +1,13 @@
-import type { EntityRef, IncidentId } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { secondMs } from '../../../model/time.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
-
-export interface StandingAdvice extends ModelAdvice {
-  readonly atMs: number;
-  readonly culprit: EntityRef | undefined;
-  /** The plans for these choices need an approval, whatever `modelMayChoose` says. */
-  readonly alwaysAsks?: boolean;
-  /** A plan of the rules that could run comes before these choices. */
-  readonly yieldsToRules?: boolean;
-}
+import type { StandingAdvice } from '../../knowledge/model-advice.ts';
 
 /** A model that has seen only placeholders keeps its choice ahead of the rules' plan for at most this long. */
 export const choiceLeadsMs = 150 * secondMs;
-
-/** The model's last valid reply to a brief of this incident. A later request that fails leaves it in force. */
-export function adviceOf({ drafts }: Knowledge, id: IncidentId): StandingAdvice | null {
-  const record = drafts.get(id)?.findLast(({ draft }) => draft?.advice !== undefined);
-  return record?.draft?.advice ? { ...record.draft.advice, atMs: record.atMs, culprit: record.draft.culprit } : null;
-}
 
 /**
  * What the model has last chosen from a brief of placeholders. It rules nothing out. A preference among the rules' plans

@@ -20,7 +20,7 @@ import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from '../pro
 import { situationOf } from '../situation.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
-import { adviceOf } from './advice.ts';
+import { adviceOf } from '../../knowledge/model-advice.ts';
 import { briefForm } from './brief-form.ts';
 import { applicationOfIncident, type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
 import { placeholderForm } from './placeholder-form.ts';

@@ -5,7 +5,7 @@ import { restsOnTiming } from '../../analyze/diagnose/rank-changes.ts';
 import { isModelsProposal } from '../../knowledge/model-decisions.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { Candidate, Veto } from '../candidate.ts';
-import { adviceOf } from '../model/advice.ts';
+import { adviceOf } from '../../knowledge/model-advice.ts';
 import { explainsWhy } from '../moves/workload-facts.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
 import { openProposalsOf } from '../proposals/state.ts';

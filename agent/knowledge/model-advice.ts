@@ -1,0 +1,18 @@
+import type { EntityRef, IncidentId } from '../../model/entity.ts';
+import type { ModelAdvice } from '../../model/plans/brief.ts';
+import type { Knowledge } from './knowledge-types.ts';
+
+export interface StandingAdvice extends ModelAdvice {
+  readonly atMs: number;
+  readonly culprit: EntityRef | undefined;
+  /** The plans for these choices need an approval, whatever `modelMayChoose` says. */
+  readonly alwaysAsks?: boolean;
+  /** A plan of the rules that could run comes before these choices. */
+  readonly yieldsToRules?: boolean;
+}
+
+/** The model's last valid reply to a brief of this incident. A later request that fails leaves it in force. */
+export function adviceOf({ drafts }: Knowledge, id: IncidentId): StandingAdvice | null {
+  const record = drafts.get(id)?.findLast(({ draft }) => draft?.advice !== undefined);
+  return record?.draft?.advice ? { ...record.draft.advice, atMs: record.atMs, culprit: record.draft.culprit } : null;
+}
