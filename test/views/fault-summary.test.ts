@@ -237,6 +237,12 @@ describe('a summary', () => {
     );
   });
 
+  test('gives the change that the repair undoes as the cause, if the diagnosis is only a suspicion', () => {
+    const suspicion = { kind: 'instance-hang', entity: web, confidence: 0.5, suspected: true } as const;
+    const cause = { ...suspicion, evidenceFor: [], evidenceAgainst: [] };
+    expect(linesOf(summaryOf(offering(), { cause }))[1]).toMatch(/^Cause: probably this change: .*DATABASE_URL/);
+  });
+
   test('names the stop of the culprit, and not an earlier restart of another service', () => {
     const exited = (agoMs: number, wasRequested: boolean) => [
       { atMs: startMs - agoMs, code: 0, reason: 'exited' as const, ...(wasRequested && { wasRequested }) },

@@ -1,5 +1,7 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
+import { logLevelOf } from '../../../model/logs/error-lines.ts';
+import { minuteMs } from '../../../model/time.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
@@ -33,7 +35,7 @@ export function logLinesOfIncident(
   const linesOf = (service: EntityRef) => {
     const examples = examplesOf(service);
     const isExplained = incident.resolvedAtMs !== null || examples.some(({ isError }) => isError);
-    const last = isExplained ? null : lineBeforeExit(monitor, service);
+    const last = isExplained ? null : (lineBeforeExit(monitor, service) ?? recentErrorOf(monitor, service, incident));
     return last ? [last, ...examples.filter(({ text }) => !text.startsWith(last.text))] : examples;
   };
   return servicesOf(incident, sources)
@@ -60,6 +62,28 @@ function lineBeforeExit({ observedInventory, logs }: Monitor, service: EntityRef
     if (text) return { entity, atMs: exit.atMs, isError: true, text: redactText(text).trim() };
   }
   return null;
+}
+
+/** An error that began this long before an incident opened may still be its first sign. */
+const leadsIncidentMs = 2 * minuteMs;
+
+/**
+ * The latest error that a service has begun to log around the start of an incident, and has logged since it opened. A log
+ * that has been read for only a few minutes has no baseline, so none of its lines counts as new.
+ */
+function recentErrorOf(
+  { logHistory }: Monitor,
+  service: EntityRef,
+  { openedAtMs }: Incident,
+): Omit<LogExample, 'handle'> | null {
+  const log = logHistory.workloads.get(entityKey(service));
+  const [latest] = [...(log?.recurring.values() ?? [])]
+    .filter(({ counts }) => counts.firstAtMs >= openedAtMs - leadsIncidentMs && counts.lastAtMs >= openedAtMs)
+    .filter(({ sample }) => logLevelOf(sample) === 'error')
+    .sort((a, b) => b.counts.lastAtMs - a.counts.lastAtMs);
+  return latest
+    ? { entity: service, atMs: latest.counts.firstAtMs, isError: true, text: redactText(latest.sample) }
+    : null;
 }
 
 /** The culprit comes first. An instance stands for its workload, whose instances share one log stream. */

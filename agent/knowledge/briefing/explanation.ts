@@ -132,7 +132,7 @@ function describeCause(
   const [heading, ...rest] = blamed;
   if (heading && (cause?.kind === 'bad-deploy' || cause?.kind === 'config-error'))
     return { cause: blamed, changed: [] };
-  if (heading && namesOnlySymptom(cause))
+  if (heading && (namesOnlySymptom(cause) || (undone.length > 0 && isDoubtful(subject))))
     return { cause: [templated(phrase('probably this change: {0}'), heading), ...rest], changed: [] };
   const deeper = deeperCauseOf(scope, subject);
   if (deeper && cause)

@@ -5,6 +5,7 @@ import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
 import { showsFault } from '../../analyze/signals/meaning.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
+import { adviceOf } from '../../knowledge/model-advice.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { StepLog } from '../../step-log.ts';
 import { faultOf, moveScopeOf } from '../moves/fault.ts';
@@ -20,7 +21,6 @@ import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from '../pro
 import { situationOf } from '../situation.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
-import { adviceOf } from '../../knowledge/model-advice.ts';
 import { briefForm } from './brief-form.ts';
 import { applicationOfIncident, type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
 import { placeholderForm } from './placeholder-form.ts';

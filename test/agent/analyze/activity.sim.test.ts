@@ -219,7 +219,9 @@ test.each([
   [true, 1],
   [false, 0],
 ])('output that stops while its demand is unknown pages only if the model reads it as harm: %s', (harmed, count) => {
-  const { watched, requests } = startWithModel([{ choices: [], harmed }], {}, {}, (setup) => start(setup?.llm && { llm: setup.llm }));
+  const { watched, requests } = startWithModel([{ choices: [], harmed }], {}, {}, (setup) =>
+    start(setup?.llm && { llm: setup.llm }),
+  );
   watched.stack.deaf.add('worker-2');
   expect(stops(watched.run(300)).map(({ harm }) => harm ?? false)).toEqual([false]);
   expect(requests.length).toBeGreaterThan(0);

@@ -45,7 +45,11 @@ test('an incident is attended if an operator owns it, its blocking incident was 
 });
 
 test('the page of a merged incident counts, unless the remaining one opened over 2 min after it', () => {
-  const absorbs = (openedS: number) => ({ ...incident, openedAtMs: openedS * secondMs, mergedIds: ['INC-0007' as const] });
+  const absorbs = (openedS: number) => ({
+    ...incident,
+    openedAtMs: openedS * secondMs,
+    mergedIds: ['INC-0007' as const],
+  });
   expect(unattended(900, at(30, page('INC-0007')), at(40, absorbs(0)))).toEqual([]);
   const openedAt = (seconds: number) =>
     unattendedIncidents([at(0, signal), at(0, page('INC-0007')), at(seconds, absorbs(seconds))], 0, 900 * secondMs);
