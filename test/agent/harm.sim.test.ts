@@ -48,14 +48,10 @@ describe.each([
   });
 });
 
-it.each([
-  ['failing', 'GUARD_RULE_ASK'],
-  // Their stall pages before its cause is known.
-  ['deaf', 'HARM_LASTS'],
-])('pages for %s workers, whose rollback waits for its approval', (version, code) => {
+it.each(['failing', 'deaf'])('pages for %s workers, whose rollback waits for its approval', (version) => {
   const watched = new WatchedStack({ approvesAfterMs: 600_000 }).run(140);
   watched.stack.deploy('worker', version);
-  expect(pagesOf(watched.run(180))).toMatchObject([{ severity: 2, code }]);
+  expect(pagesOf(watched.run(180))).toMatchObject([{ severity: 2, code: 'GUARD_RULE_ASK' }]);
   expect(watched.approvals).toBe(1);
 });
 

@@ -118,7 +118,7 @@ test('a SEV1 that the agent fixes alone pages, is resolved once, and sends one n
   expect(about(pager)).toMatchObject([
     { kind: 'page', severity: 1 },
     { kind: 'resolve' },
-    { kind: 'notice', severity: 4, title: expect.stringContaining('instance.restart broker-1') },
+    { kind: 'notice', severity: 4, title: expect.stringContaining('Restarted broker-1') },
   ]);
   expect(view().called).toHaveLength(1);
 });

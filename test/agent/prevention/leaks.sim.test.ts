@@ -100,7 +100,8 @@ describe('a restart', () => {
     expect(cluster.notes[0]).toMatchObject({ severity: 2, text: expect.stringContaining('homeostat approve') });
     expect(cluster.notes[0]?.used).toBeLessThan(0.75);
     expect(cluster.did().sort()).toEqual(restarts);
-    expect(cluster.sent()).toEqual(['page SEV2']);
+    // The restarts of the other two replicas need approvals of their own, which the page could not yet show.
+    expect(cluster.sent()).toEqual(['page SEV2', 'notice SEV4', 'notice SEV4']);
   });
 
   test('for a slow leak takes the quiet hour', () => {

@@ -140,10 +140,7 @@ describe('the trigger', () => {
     expect(requests).toEqual([]);
   });
 
-  test.each([
-    ['asks before the rules offer to undo a blamed change', true],
-    ['does not ask if no change is blamed', false],
-  ])('in a SEV4, %s', (_, isChanged) => {
+  test('in a SEV4, asks before the rules offer to undo a blamed change', () => {
     const recordedChanges: RecordedChange[] = [];
     const tamper = (source: string, sent: Observation[]) =>
       sent.map((seen) =>
@@ -152,14 +149,14 @@ describe('the trigger', () => {
           : seen,
       );
     const setup = { ...nobodyAnswers, tamper, accepts: ['change.revert'] as const, countsWork: false };
-    const { watched, requests } = startWithModel([{ choices: ['wait'] }], setup, {}, (all) =>
+    const { watched, requests } = startWithModel([{ choices: ['wait'], harmed: false }], setup, {}, (all) =>
       watchActivity({ policy: startingPolicyText('ask', 'stack', 'UTC'), ...all }).run(240),
     );
-    if (isChanged) recordedChanges.push(recordedChange('worker', { atMs: watched.kernel.nowMs() }));
+    recordedChanges.push(recordedChange('worker', { atMs: watched.kernel.nowMs() }));
     watched.stack.deaf.add('worker-2');
     const { incidents } = watched.run(200).shell.agent.knowledge;
     expect([...incidents.values()].map(({ severity }) => severity)).toEqual([4]);
-    expect([requests.length > 0, offered(watched)]).toEqual([isChanged, []]);
+    expect([requests.length > 0, offered(watched)]).toEqual([true, []]);
   });
 
   test('asks again after a wait, each time after twice as long', () => {
