@@ -47,6 +47,9 @@ async function startProxy() {
   };
 }
 
+/** The page about a source that is down, or the notice about one that is only silent. */
+const isAboutLostTelemetry = (call: string) => /Cause: example stopped reporting|may go unnoticed/.test(call);
+
 type Proxy = Awaited<ReturnType<typeof startProxy>>;
 
 /** Expects a notice or a page about stale data that resolves with the outage, and no other incident or action. */
@@ -57,8 +60,8 @@ async function expectOnlyStaleData(agent: KubernetesTestAgent, recover: (() => u
   await until(
     'a call',
     180_000,
-    () => agent.calls.some((call) => /telemetry-lost of|may go unnoticed/.test(call)),
-    agent.timeline,
+    () => agent.calls.some(isAboutLostTelemetry),
+    () => [agent.timeline(), ...agent.calls].join('\n'),
     1_000,
   ).finally(() => {
     duringOutage = found();
@@ -107,7 +110,7 @@ export function apiConnectionFaultTests(): void {
       proxy.fault.delayMs = 8_000;
       await space.kubectl('exec deployment/app -- rm /ready');
       await agent.untilRecord('signal', 180_000, ({ kind }) => kind === 'not-ready');
-      expect(agent.calls.filter((call) => call.includes('telemetry-lost of'))).toEqual([]);
+      expect(agent.calls.filter((call) => call.includes('Cause: example stopped reporting'))).toEqual([]);
     });
 
     test('after 410 Gone it is heard again; behind a silent watch a pod that has recovered is not evicted', async () => {

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { ActionName } from '../../../model/actions.ts';
+import { causeTitle } from '../../../model/incidents/cause-title.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { startFakeGitHost } from '../../servers/fake-git-host.ts';
 import { type AgentProcess, openSite, startAgent } from '../fixture/agent.ts';
@@ -26,11 +27,7 @@ function seen<Found>(
   deadlineMs = withinMs,
 ): Promise<Found> {
   const timeline = () =>
-    agent
-      .timeline()
-      .split('\n')
-      .filter((line) => line.includes(about))
-      .join('\n');
+    [...agent.timeline().split('\n'), ...agent.calls].filter((line) => line.includes(about)).join('\n');
   return until(`${what}: ${agent.stateDir} ${about}`, deadlineMs, () => probe() ?? null, timeline, 1_000);
 }
 
@@ -107,9 +104,11 @@ function rowTests(): void {
       await using space = await TestNamespace.create({ team: 'payments', pager: 'payments' });
       await fault(space);
       // The page of a prediction says what will happen, and names no cause.
-      const subject =
-        cause === 'disk-fill' ? `${space.name}/app-1 will run out of disk space` : `${cause} of ${space.name}`;
-      const call = await seen('a call', space.name, () => agent.calls.find((one) => one.includes(subject)), deadlineMs);
+      const name = `${space.name}/[\\w-]+`;
+      const subject = new RegExp(
+        cause === 'disk-fill' ? `${name} will run out of disk space` : causeTitle(cause, name),
+      );
+      const call = await seen('a call', space.name, () => agent.calls.find((one) => subject.test(one)), deadlineMs);
       expect(call).toMatch(pageText);
       expect(call).toMatch(/^\/payments /);
       expect(agent.changes(space.name)).toEqual([]);
