@@ -4,8 +4,19 @@ import { fitting } from './figures.ts';
 import { oneLine } from './quote.ts';
 import type { BriefScope } from './scope.ts';
 
-const charsMax = { entries: 5_000, reasons: 1_100 };
+const charsMax = { entries: 4_500, reasons: 1_100 };
 const verdicts = { auto: 'runs unattended', ask: 'asks', deny: 'refused' } as const;
+
+/** What each kind of action changes and what it leaves, on any program. A reader cannot tell that from its name. */
+const effects: readonly (readonly [actions: readonly MenuEntry['action'][], text: string])[] = [
+  [['undo'], 'An undo writes the earlier values back. Data that was written since the change stays.'],
+  [
+    ['restart'],
+    'A restart gives a replica new processes and connections, and a container a new network stack. Its memory and its work in progress are lost. Settings and volumes stay.',
+  ],
+  [['scale'], 'Scaling adds replicas, and interrupts none of the running ones.'],
+  [['memory', 'cpu'], 'A higher limit may restart the replicas.'],
+];
 
 export const menuHeading =
   'MENU (each with what the guard would do: it runs unattended, asks for approval, or is refused; R1 and so on say why)';
@@ -36,6 +47,7 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
       ...lines,
       ...reasons.map((reason, index) => `R${index + 1} ${reason}`),
       ...(leftOut > 0 ? [`(${leftOut} entries are left out)`] : []),
+      ...effects.flatMap(([actions, text]) => (shown.some(({ entry }) => actions.includes(entry.action)) ? text : [])),
     ].map(oneLine),
     menu: shown.map(({ entry: { id, action, target, value, verdict }, why }) => ({
       id,

@@ -267,6 +267,9 @@ test('menu entries share their reason, and the data of the brief lists them', ()
     .open()
     .brief({ menu: [restart('api', 1), restart('db', 2)] });
   expect(text).toContain('\nM1 restart api: refused R1\nM2 restart db: refused R1\nR1 the target is on hold\n');
+  // Only the kinds of action that are on the menu are explained.
+  expect(text).toContain('\nA restart gives a replica new processes');
+  expect(text).not.toContain('Scaling adds replicas');
   expect(menu[1]).toEqual({
     id: 'M2',
     action: 'restart',
