@@ -8,6 +8,7 @@ import type { IncidentRegistry } from '../analyze/incidents/incident-registry.ts
 import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
 import { showsHarm } from '../analyze/signals/meaning.ts';
 import type { AgentNotification } from '../core.ts';
+import { raisedPages } from '../guard/escalation.ts';
 import type { Guard } from '../guard/guard.ts';
 import { awaitsTrial, unattendedTrialsOf } from '../guard/unattended-trials.ts';
 import {
@@ -53,6 +54,7 @@ interface PagingClocks {
  * 1. A break-in and a SEV1 page at once. So does an action that made things worse, through `pageAfterAction`.
  * 2. Harm pages after 90 s. An unattended trial may put that off until 5 min after the harm began.
  * 3. What else needs a person pages after 50 s in which nobody has worked on it.
+ * 4. Nobody is paged again while a repair that they have approved is being judged.
  */
 export function reasonToPage(
   scope: PagingRuleScope,
@@ -60,6 +62,7 @@ export function reasonToPage(
   { nowMs, ledMs, unattendedMs }: PagingClocks,
 ): 'intrusion' | 'harm' | 'unattended' | null {
   if (!isIncidentStillUnhealthy(scope.knowledge, incident) || isBacklogDraining(scope, incident, nowMs)) return null;
+  if (awaitsApprovedRepair(scope, incident, nowMs)) return null;
   const raised = incident.signalIds.flatMap((id) => scope.knowledge.signals.get(id) ?? []);
   if (raised.some(({ condition }) => condition?.type === 'login-after-guessing' && !condition.suspected))
     return 'intrusion';
@@ -100,9 +103,10 @@ export function leavesPageToRule(
  * Whether an approved repair is still being judged, or has just succeeded and its symptoms need time to clear. Whoever was
  * paged and approved it learns nothing from another page until then.
  */
-export function awaitsApprovedRepair({ knowledge }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
+function awaitsApprovedRepair({ knowledge }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
   const { approval, outcome, intendedAtMs } = lastDecision(knowledge, incident) ?? {};
   if (approval?.state !== 'approved' || intendedAtMs === undefined) return false;
+  if (!raisedPages(knowledge, incident.id).some(({ severity }) => severity <= incident.severity)) return false;
   if (outcome) return outcome.result === 'succeeded' && Math.abs(nowMs - outcome.atMs) < unattendedMsMax;
   return Math.abs(nowMs - Math.min(...intendedAtMs.values())) < approvedRepairMsMax;
 }

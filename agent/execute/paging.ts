@@ -29,14 +29,7 @@ import { followUpNotice } from './follow-up-notice.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
-import {
-  awaitsApprovedRepair,
-  isUnattended,
-  leavesPageToRule,
-  type PagingRuleScope,
-  reasonToPage,
-  unattendedMsMax,
-} from './paging-rule.ts';
+import { isUnattended, leavesPageToRule, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
 
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
 const renewMs = 60_000;
@@ -184,8 +177,6 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
   if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unattendedMsMax))
     return false;
   if (dueEscalationLevel(knowledge, agent.guard.policy, incident, nowMs) === null) return false;
-  const isKnown = raisedPages(knowledge, incident.id).some(({ severity }) => severity <= incident.severity);
-  if (isKnown && awaitsApprovedRepair(agent, incident, nowMs)) return false;
   const urgency = urgentReasons[why];
   const [block = urgency ? null : noPlanRemediationBlock] = remediationBlocksOfIncident(knowledge, incident, nowMs);
   // A plan that will start by itself in a moment is not blocked.

@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { type Account, isHealthy } from '../../../bench/faults/account.ts';
 import { robustZScore } from '../../../bench/faults/baselines.ts';
 import { scoreAttempts } from '../../../bench/faults/live-score.ts';
+import { noiseOf } from '../../../bench/faults/noise.ts';
 import { lossesOf } from '../../../bench/faults/passed.ts';
-import type { Truth } from '../../../bench/faults/recording.ts';
+import type { Recording, Truth } from '../../../bench/faults/recording.ts';
 import { judge } from '../../../bench/faults/score.ts';
 
 /** Ten minutes of a load that finishes nothing in one period. */
@@ -16,6 +17,28 @@ function badBetween(fromS: number, toS: number): Account {
     ];
   });
 }
+
+describe('the delay of a page', () => {
+  const delayOf = (account: Account, ...sent: [kind: string, atS: number][]) => {
+    const journal = sent.map(([kind, atS]) => ({
+      type: 'notification',
+      kind,
+      id: `${atS}`,
+      atMs: atS * 1_000,
+      note: {},
+    }));
+    return noiseOf(journal as never, { account, faultsAtMs: [100_000] } as unknown as Recording).pagedAfterHarmMs;
+  };
+
+  it('runs from the first bad second of the load, and not from the fault', () => {
+    expect(delayOf(badBetween(130, 600), ['page', 231], ['page', 400])).toBe(100_000);
+  });
+
+  it('is unknown after only a notice, only a page from before the fault, or no harm', () => {
+    expect(delayOf(badBetween(130, 600), ['page', 50], ['notice', 231])).toBeNull();
+    expect(delayOf(badBetween(0, 0), ['page', 231])).toBeNull();
+  });
+});
 
 describe('a live score', () => {
   const attempt = { atMs: 200_000, succeededAtMs: 230_000 };
