@@ -85,7 +85,9 @@ describe.runIf(canRun('docker', 'example-image'))('the guard on a real cluster',
 
     const answered = join(site.stateDir, 'answer.json');
     await until('the call of the first agent ends', 60_000, () => existsSync(answered), site.timeline);
-    expect(JSON.parse(readFileSync(answered, 'utf8'))).toMatchObject({ status: 'refused' });
+    // A call to a slow engine has more time. It then still reads the container, and finds that nothing is left to do.
+    const { status, detail } = JSON.parse(readFileSync(answered, 'utf8'));
+    expect(`${status}: ${detail}`).toMatch(/^refused: |^ok: \S+ already has been running/);
     await until('the first agent stands by', 30_000, async () => !(await first.ready()));
     expect(cluster.starts(victim, killedAtMs)).toBe(1);
     expect(await site.cli('audit', 'verify')).toMatchObject({ code: 0 });
