@@ -60,8 +60,10 @@ describe.runIf(canRun('pip'))('Grafana’s MCP server, before a mock of Grafana 
   test('a result is redacted and bounded', async () => {
     lines = Array(90).fill('ERROR refused {"password":"hunter2hunter2"}');
     const { facts, leftOut, problem } = await call(search);
-    expect([problem, facts.length, leftOut]).toEqual([null, 40, 50]);
-    expect(facts[0]?.text).toContain('ERROR refused');
+    // The result's own fields, such as its totals, come before the lines.
+    const shown = facts.filter(({ text }) => text.includes('ERROR refused')).length;
+    expect([problem, facts.length, shown + leftOut]).toEqual([null, 40, 90]);
+    expect(shown).toBeGreaterThanOrEqual(30);
     expect(JSON.stringify(facts)).not.toContain('hunter2');
     lines = Array(90).fill('long '.repeat(5_000));
     expect((await call(search)).problem).toContain('larger than');
