@@ -6,6 +6,7 @@ import { type CauseKind, causeTraits } from './incident.ts';
 import type { TrustLevel } from './observation.ts';
 import type { GraphRehearsal } from './patches/graph-rehearsal.ts';
 import type { Operator } from './plans/approval.ts';
+import type { MenuChoice } from './plans/brief.ts';
 import type { MoveBasis } from './plans/moves.ts';
 import { capacityPlanKinds, type PlanKind, patchPlanKinds, planKindOf } from './plans/plan-kind.ts';
 import type { Signal } from './signal.ts';
@@ -260,6 +261,8 @@ export interface Plan {
   readonly verification: Verification;
   readonly prevents?: Prevention;
   readonly move?: MoveBasis;
+  /** Its entry on the menu, by which the guard compares it with the model's reply. Set only with `llm.plans`. */
+  readonly choice?: MenuChoice;
   /** The recorded changes that its steps undo, for the approver. */
   readonly undoes?: readonly DescribedChange[];
   /**

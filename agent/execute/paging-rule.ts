@@ -10,7 +10,7 @@ import { showsHarm } from '../analyze/signals/meaning.ts';
 import type { AgentNotification } from '../core.ts';
 import { raisedPages } from '../guard/escalation.ts';
 import type { Guard } from '../guard/guard.ts';
-import { awaitsTrial, unattendedTrialsOf } from '../guard/unattended-trials.ts';
+import { awaitsTrial, mayTryAgainAfter, unattendedTrialsOf } from '../guard/unattended-trials.ts';
 import {
   isBlockedBeforeSloLoss,
   isDecisionBlocked,
@@ -83,7 +83,7 @@ export function reasonToPage(
 
 /**
  * Whether the page about a plan that did not succeed is left to `reasonToPage`. That is so for a SEV1 or SEV2, which the agent
- * may still repair. It is not if only an operator can go on: an unattended trial has failed, or was taken back while the harm
+ * may still repair. It is not if only an operator can go on: the last unattended trial has failed, or was taken back while the harm
  * lasts, or a pull request must be merged.
  */
 export function leavesPageToRule(
@@ -94,7 +94,9 @@ export function leavesPageToRule(
   if (reason?.code === 'PLAN_AWAITS_MERGE') return false;
   // The rule pages for no closed incident, so harm that had raised its severity must not silence this page.
   if (incident.resolvedAtMs !== null) return isHighSeverity({ severity: incident.signalSeverity ?? incident.severity });
-  const outcome = unattendedTrialsOf(scope, incident).find(({ id }) => id === decisionId)?.outcome;
+  const trials = unattendedTrialsOf(scope, incident);
+  const trial = trials.find(({ id }) => id === decisionId);
+  const outcome = trial && !mayTryAgainAfter(trials, trial) ? trial.outcome : undefined;
   const isHarmed = scope.analysis.incidents.cases.get(incident.id)?.harmSinceMs != null;
   return isHighSeverity(incident) && outcome?.result !== 'failed' && !(outcome?.undone === 'undone' && isHarmed);
 }

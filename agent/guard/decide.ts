@@ -25,7 +25,7 @@ import { checkEmergencyStop } from './limits/safety-checks.ts';
 import { checkApprovalCovers } from './limits/state-after.ts';
 import { checkActionParameters } from './limits/targets.ts';
 import { checkAgentMode } from './limits/trust.ts';
-import { evaluatePolicyRules, grantedEvidenceOf, type RuleEvaluation } from './rules.ts';
+import { evaluatePolicyRules, grantedEvidenceOf, grantsTrials, type RuleEvaluation } from './rules.ts';
 
 export type { GuardInput } from './guard-input.ts';
 
@@ -154,11 +154,14 @@ function platformPolicyChecks(context: GuardContext, results: readonly GuardChec
  * contain.
  */
 function additionalFailures(
-  own: GuardContext,
+  given: GuardContext,
   results: readonly GuardCheck[],
   name: string,
   code: GuardCheck['code'],
 ): GuardCheck[] {
+  // A rule that restricts unproven plans must also restrict a trial, unless its own policy grants trials.
+  const evidence = grantsTrials(given.policy) ? undefined : given.facts.evidenceWithoutTrials;
+  const own = evidence ? { ...given, facts: { ...given.facts, evidence } } : given;
   const isReported = (check: GuardCheck) =>
     results.some((one) => one.name === check.name && one.effect === check.effect);
   const ofChanges = () => [

@@ -2,7 +2,7 @@ import type { ActionSpec } from '../../model/actions.ts';
 import type { TeamDomain } from '../../model/cluster/domain.ts';
 import type { BlastRadius, Plan } from '../../model/plan.ts';
 import type { Approval } from '../../model/plans/approval.ts';
-import type { ProvableKind } from '../../model/plans/plan-evidence.ts';
+import type { GrantKind } from '../../model/plans/plan-evidence.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { AgentMode } from '../../model/verdict.ts';
 import type { TrackRecords } from '../knowledge/track-record.ts';
@@ -42,7 +42,7 @@ export interface GuardAssumptions {
 export interface HypotheticalGuardInput extends GuardInput {
   readonly suppose: GuardAssumptions | null;
   /** The evidence on which the cluster's own policy lets the plan run unattended. The guard sets it. */
-  readonly granted?: ProvableKind | undefined;
+  readonly granted?: GrantKind | undefined;
 }
 
 /** The guard's input, plus derived values that all limits share. */

@@ -45,6 +45,7 @@ import { establishEvidence } from './evidence/establish-evidence.ts';
 import { whyPlanUnconfirmed } from './evidence/unconfirmed.ts';
 import type { ClusterFacts } from './facts.ts';
 import { suspectNodesOf } from './faulty-nodes.ts';
+import { modelObjectionTo } from './limits/model-objection.ts';
 import { nodeSourceFacts, onlyAwaitsNodes } from './limits/nodes.ts';
 import { rolloutFacts } from './limits/patching.ts';
 import { openSev1s } from './limits/rolling-restart.ts';
@@ -52,6 +53,7 @@ import { lessAutonomousMode } from './limits/trust.ts';
 import { activeLimitOverrides } from './overrides.ts';
 import { Preflights } from './preflights.ts';
 import type { ReplicaHistory } from './replica-history.ts';
+import { grantsTrials } from './rules.ts';
 import { containmentFacts, entitiesUnderInvestigation } from './security-facts.ts';
 import { onlyRestoresCapacity } from './waivers.ts';
 
@@ -122,9 +124,12 @@ export function evaluatePlan(
 ): Verdict | null {
   const read = clusterFacts(agent, plan, nowMs);
   if (read === null) return null;
-  const facts = { ...read, evidence: lazily(() => establishEvidence(agent, plan, read, nowMs)) };
   const approval = agent.knowledge.decisions.get(plan.decisionId)?.approval ?? null;
   const { policy, mode } = agent.guard;
+  const evidenceWith = (trials: boolean) => lazily(() => establishEvidence(agent, plan, read, { nowMs, trials }));
+  const facts = grantsTrials(policy)
+    ? { ...read, evidence: evidenceWith(true), evidenceWithoutTrials: evidenceWith(false) }
+    : { ...read, evidence: evidenceWith(false) };
   const narrowed = (domain: TeamDomain) => policyOfTeam(policy, domain);
   const platform = policyOfPlatform(policy, agent.guard.platformLimits);
   return decide({ plan, purpose, facts, policy, mode, nowMs, approval, stepIds, narrowed, platform });
@@ -190,6 +195,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     unconfirmedMeasures: knowledge.decisions.get(plan.decisionId)?.actions.size
       ? undefined
       : whyPlanUnconfirmed(monitor, plan, nowMs),
+    modelObjection: modelObjectionTo(knowledge, plan, inventory),
     rejectionOf: (action) => rejectionOf(knowledge, action),
     openSev1s: openSev1s(knowledge),
     ...(isContainmentPlan(plan) && { containment: containmentFacts(agent, raised, plan.incidentId) }),

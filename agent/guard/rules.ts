@@ -1,7 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { type ProvableKind, provenKindOf, unmetConditionOf } from '../../model/plans/plan-evidence.ts';
+import { type GrantKind, provenKindOf, unmetConditionOf } from '../../model/plans/plan-evidence.ts';
 import { isContainmentPlan, isEvidenceAction } from '../../model/security/containment-kinds.ts';
 import { statement, templated, verbatimStatement } from '../../model/statement.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
@@ -85,8 +85,18 @@ export function acceptsEvidence(evidence: PolicyRule['evidence'], action: Action
 
 export const readsEvidence = memoizeWeak(({ rules }: Policy): boolean => rules.some(namesEvidence));
 
+/** Whether a policy grants bounded trials. No other policy ever sees `trial` as the value of `plan.evidence`. */
+export const grantsTrials = memoizeWeak(({ rules }: Policy): boolean =>
+  rules.some(
+    ({ effect, evidence, clauses }) =>
+      effect === 'auto' &&
+      evidence === 'proven' &&
+      clauses.some(({ text }) => /^plan\.evidence == ["']trial["']$/.test(text)),
+  ),
+);
+
 /** The kind of evidence that stands in for an approver: the guard has proven it, and rules accept it for every action. */
-export function grantedEvidenceOf(context: RuleInput): ProvableKind | undefined {
+export function grantedEvidenceOf(context: RuleInput): GrantKind | undefined {
   const kind = readsEvidence(context.policy) ? provenKindOf(context.facts.evidence?.()) : 'none';
   return kind !== 'none' && context.plan.steps.every(({ action }) => acceptsEvidence('proven', action, context))
     ? kind

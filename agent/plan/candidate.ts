@@ -3,6 +3,7 @@ import type { Plan } from '../../model/plan.ts';
 import type { Statement } from '../../model/statement.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
+import { choiceOf } from './menu/choices.ts';
 import { type MoveEffect, moveEffectOf } from './plan-effects.ts';
 import { isPending } from './planner-state.ts';
 import { finalizePlan, type PlanDraft } from './playbooks/bind-playbook.ts';
@@ -42,7 +43,7 @@ export type Veto = (
 ) => Statement | true | null;
 
 export function candidateOf(offer: Offer, { agent, topology, last, nowMs }: Situation): Candidate {
-  const { draft } = offer;
+  const draft = agent.options.advice?.plans ? { ...offer.draft, choice: choiceOf(offer.draft, topology) } : offer.draft;
   // All candidates share the next decision id; only the chosen one keeps it.
   const next = finalizePlan(draft, `D-${agent.knowledge.lastDecisionNumber + 1}`, (last?.plan.revision ?? 0) + 1);
   const plan = isPending(last) && last.plan.planHash === next.planHash ? last.plan : next;
@@ -51,6 +52,7 @@ export function candidateOf(offer: Offer, { agent, topology, last, nowMs }: Situ
   );
   return {
     ...offer,
+    draft,
     plan,
     evidence: offer.isModelsChoice ? 'model' : evidenceKindOf(draft),
     effect: moveEffectOf(draft, topology),

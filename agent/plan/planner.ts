@@ -2,11 +2,12 @@ import type { Incident } from '../../model/incident.ts';
 import type { Plan } from '../../model/plan.ts';
 import { statement } from '../../model/statement.ts';
 import type { CoreInput } from '../core.ts';
-import { isDraftedFromFacts } from '../guard/evidence/shared-conditions.ts';
+import { isDraftedFromFacts, isGuess } from '../guard/evidence/shared-conditions.ts';
 import { rememberReplicaCounts } from '../guard/replica-history.ts';
-import { readsEvidence } from '../guard/rules.ts';
+import { grantsTrials, readsEvidence } from '../guard/rules.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
+import type { Policy } from '../policy/policy.ts';
 import type { StepLog } from '../step-log.ts';
 import { candidateOf } from './candidate.ts';
 import { adopt, dropCurrent, unapprovedPlans } from './decide.ts';
@@ -113,7 +114,7 @@ function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, n
     recordOptions(situation, log, planning, { ranked: [], dropped });
   } else if (isApprovedAndWaiting(agent, last, nowMs)) {
     return;
-  } else if (hasTrustChanged(last, drafts) || (readsEvidence(agent.guard.policy) && hasBecomeFact(last, drafts))) {
+  } else if (hasTrustChanged(last, drafts) || hasBecomeFact(last, drafts, agent.guard.policy)) {
     dropCurrent(agent, log, planning, nowMs, statement('trust-changed'));
     // In this pass, or weaker evidence would delay the plan.
     review(agent, log, incident, nowMs);
@@ -152,11 +153,13 @@ function hasTrustChanged(current: Decision | null, drafts: readonly PlanDraft[])
 }
 
 /** Nor does the hash say that a plan was a guess, or rested on log text. It would go on asking after its fault is proven. */
-function hasBecomeFact(current: Decision | null, drafts: readonly PlanDraft[]): boolean {
+function hasBecomeFact(current: Decision | null, drafts: readonly PlanDraft[], policy: Policy): boolean {
+  if (!readsEvidence(policy)) return false;
   if (!isPending(current) || current.approval?.state === 'approved' || !current.verdict?.evidence) return false;
   const { plan } = current;
-  const same = !isChosenByModel(plan) && !isDraftedFromFacts({ plan }).holds ? redraftOf(plan, drafts) : undefined;
-  return same !== undefined && isDraftedFromFacts({ plan: same }).holds;
+  const isFact = (one: Plan) => (grantsTrials(policy) ? !isGuess(one) : isDraftedFromFacts({ plan: one }).holds);
+  const same = !isChosenByModel(plan) && !isFact(plan) ? redraftOf(plan, drafts) : undefined;
+  return same !== undefined && isFact(same);
 }
 
 /** Whether the rules could now run unattended what the model chose, and what would otherwise go on asking. */

@@ -2,7 +2,7 @@ import { type CauseKind, causeKinds } from '../../model/incident.ts';
 import { type WorkloadRole, workloadRoles } from '../../model/inventory.ts';
 import { t } from '../../model/messages/language.ts';
 import type { Plan } from '../../model/plan.ts';
-import { type ProvableKind, provableKinds } from '../../model/plans/plan-evidence.ts';
+import { type GrantKind, grantKinds } from '../../model/plans/plan-evidence.ts';
 import { type AgentMode, agentModes } from '../../model/verdict.ts';
 
 /*
@@ -32,7 +32,7 @@ export interface PolicyFixture {
   readonly playbook: string;
   readonly origin: Plan['origin'];
   readonly evidence: Plan['trust'];
-  readonly proven: ProvableKind | 'none';
+  readonly proven: GrantKind | 'none';
   readonly to: number | null;
   readonly change: number | null;
   readonly bytes: number | null;
@@ -146,7 +146,7 @@ const setters: Readonly<Record<string, Setter>> = {
   'plan.playbook': text('playbook'),
   'plan.origin': oneOf('origin', ['rules', 'model', 'person']),
   evidence: oneOf('evidence', ['engine', 'queried', 'pushed']),
-  'plan.evidence': oneOf('proven', [...provableKinds, 'none']),
+  'plan.evidence': oneOf('proven', [...grantKinds, 'none']),
   'plan.to': number('to'),
   'plan.change': number('change'),
   'plan.bytes': number('bytes'),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { documentProblems, parseDocumentWithSchema } from '../../config/document.ts';
 import { defaultActionCatalogueVersion } from '../../model/actions/action-versions.ts';
-import { provableKinds } from '../../model/plans/plan-evidence.ts';
+import { grantKinds } from '../../model/plans/plan-evidence.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { ApprovalNeed } from '../../model/verdict.ts';
 import { actionsGrantedBy, actionsMatching } from './action-patterns.ts';
@@ -145,7 +145,7 @@ function compileApproval({ approval: written, people }: PolicyFile): ApprovalNee
 function compileRule(written: PolicyFile['rules'][number], approval: ApprovalNeed, catalogue: number): PolicyRule {
   const granted = actionsGrantedBy(written.actions, catalogue);
   const needsProof =
-    written.evidence === 'proven' && !provableKinds.some((kind) => written.when === `plan.evidence == "${kind}"`);
+    written.evidence === 'proven' && !grantKinds.some((kind) => written.when === `plan.evidence == "${kind}"`);
   const restricts = written.effect !== 'auto' || written.earned !== undefined || written.approval !== undefined;
   return {
     id: written.id,

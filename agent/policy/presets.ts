@@ -1,6 +1,6 @@
 import type { BuiltInActionName } from '../../model/actions.ts';
 import { phrase } from '../../model/messages/language.ts';
-import type { ProvableKind } from '../../model/plans/plan-evidence.ts';
+import type { GrantKind } from '../../model/plans/plan-evidence.ts';
 
 /*
  * What `extends:` stands for, in the format of a policy file. A released preset never grants more, so nothing here is
@@ -118,7 +118,7 @@ const onceEarned = {
   earned: { succeededMin: 5, lowerBound: 0.55 },
 };
 
-const onProof = (id: string, kind: ProvableKind, actions: BuiltInActionName[], why: string) => ({
+const onProof = (id: string, kind: GrantKind, actions: BuiltInActionName[], why: string) => ({
   id,
   effect: 'auto',
   evidence: 'proven',
@@ -159,7 +159,21 @@ const autonomousRules = [
   ),
 ];
 
-/** The newest preset that acts on proven evidence. */
+const boundedTrial = onProof(
+  'bounded-trial',
+  'trial',
+  [
+    'instance.restart',
+    'workload.restart',
+    'change.revert',
+    'workload.rollback',
+    'workload.scale',
+    'workload.set-resources',
+  ],
+  phrase('Work is harmed, and this action costs little if it is wrong.'),
+);
+
+/** The preset that `init --policy autonomous` writes. */
 export const autonomousPreset = 'autonomous@1';
 
 export const presetNames = [
@@ -170,6 +184,7 @@ export const presetNames = [
   'ask@2',
   'guarded@2',
   'autonomous@1',
+  'autonomous@2',
 ] as const;
 export type PresetName = (typeof presetNames)[number];
 
@@ -181,4 +196,5 @@ export const presets = {
   'ask@2': ask2,
   'guarded@2': { ...ask2, mode: 'guarded', giveBack: true, rules: rulesWith(onceEarned) },
   'autonomous@1': { ...ask2, mode: 'autonomous', rules: autonomousRules },
+  'autonomous@2': { ...ask2, mode: 'autonomous', rules: [boundedTrial, ...autonomousRules] },
 } satisfies Record<PresetName, object>;

@@ -16,7 +16,7 @@ shadowImage: ''
 
 # As in policy.yaml. Without `extends` or `rules`, the defaults in rules.yaml for the mode apply, and `autonomous` also sets `genericMitigations`.
 policy:
-  # extends: ask@2                        # observe@2, ask@2, guarded@2 or autonomous@1 (docs/reference/rules/presets.md)
+  # extends: ask@2                        # observe@2, ask@2, guarded@2, autonomous@1 or autonomous@2 (docs/reference/rules/presets.md)
   timezone: UTC
   people:
     oncall: { users: ['token:local'] }    # anyone who may `kubectl exec` into the agent's pod

@@ -19,7 +19,8 @@ export function reportOfBriefReply(
     return does === undefined ? id : renderStatement(does);
   };
   return {
-    cause: displayable(reply.cause),
+    // Pages and cards show the cause, and an approver must read the risk.
+    cause: [reply.cause, reply.risk].filter(Boolean).map(displayable).join(' '),
     evidence: citedLines(reply, briefText),
     ruledOut: reply.harmful.map(({ id, why }) => displayable([doesOf(id), why].filter(Boolean).join(': '))),
     nextSteps: reply.fix === '' ? [] : [displayable(reply.fix)],

@@ -63,6 +63,8 @@ export interface ModelAdvice {
   readonly choices: readonly MenuChoice[];
   /** The entries that would do harm. */
   readonly ruledOut: readonly MenuChoice[];
+  /** The model has named a risk of its own choice, so a person must decide. */
+  readonly namesRisk?: true;
 }
 
 /** What a reply to a brief is checked against. */

@@ -12,6 +12,10 @@ export const provableMoves = {
 export type ProvableKind = keyof typeof provableMoves;
 export const provableKinds = Object.keys(provableMoves) as ProvableKind[];
 
+/** What lets a plan run unattended: a proof of its fault, or the conditions of a bounded trial, which needs no proof. */
+export type GrantKind = ProvableKind | 'trial';
+export const grantKinds: readonly GrantKind[] = [...provableKinds, 'trial'];
+
 export interface EvidenceCondition {
   readonly name: string;
   /** False also if it is not known. */
@@ -24,7 +28,7 @@ export interface EvidenceCondition {
 
 /** The conditions of the one kind of evidence that could speak for a plan. */
 export interface PlanEvidence {
-  readonly kind: ProvableKind;
+  readonly kind: GrantKind;
   readonly workloadIds: readonly string[];
   readonly conditions: readonly EvidenceCondition[];
   /** Digests of the versions and values that the plan takes away, to know them if they are deployed again. */
@@ -38,16 +42,24 @@ export const unmetConditionOf = (evidence: PlanEvidence | undefined): EvidenceCo
   evidence?.conditions.find(({ holds }) => !holds);
 
 /** The value of the rule variable `plan.evidence`. */
-export const provenKindOf = (evidence: PlanEvidence | undefined): ProvableKind | 'none' =>
+export const provenKindOf = (evidence: PlanEvidence | undefined): GrantKind | 'none' =>
   evidence === undefined || unmetConditionOf(evidence) ? 'none' : evidence.kind;
 
 /** The actions that each kind of evidence can speak for. */
-export const provableActions: Readonly<Record<ProvableKind, readonly [ActionName, ...ActionName[]]>> = {
+export const provableActions: Readonly<Record<GrantKind, readonly [ActionName, ...ActionName[]]>> = {
   crash: ['instance.restart', 'instance.start'],
   hang: ['instance.restart', 'workload.restart'],
   regression: ['change.revert', 'workload.rollback'],
   saturation: ['workload.scale', 'workload.set-resources'],
+  trial: [
+    'instance.restart',
+    'workload.restart',
+    'change.revert',
+    'workload.rollback',
+    'workload.scale',
+    'workload.set-resources',
+  ],
 };
 
-export const kindsProvableFor = (action: ActionName): ProvableKind[] =>
-  provableKinds.filter((kind) => provableActions[kind].includes(action));
+export const kindsProvableFor = (action: ActionName): GrantKind[] =>
+  grantKinds.filter((kind) => provableActions[kind].includes(action));

@@ -49,6 +49,7 @@ export const reasonCodes = {
   GUARD_FUTILE_RESTART: phrase('the target has a fault that a restart cannot cure'),
   GUARD_SHARED_CAUSE: phrase('replicas are unready together, and a restart does not reach their shared cause'),
   GUARD_GIVE_BACK: phrase('the agent may not give this change back by itself'),
+  GUARD_MODEL_OBJECTS: phrase('the language model has named a risk of this plan'),
   GUARD_EXPERIMENT: phrase('going back was tried, and not found better'),
   GUARD_SAME_DEFECT: phrase('the previous version has the same defect'),
   GUARD_ORDERLY_STOP: phrase('it was stopped as a whole, perhaps on purpose'),

@@ -1,5 +1,6 @@
+import { isSameChoice } from '../../agent/knowledge/menu-choices.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
-import { choiceOf, isSameChoice } from '../../agent/plan/menu/choices.ts';
+import { choiceOf } from '../../agent/plan/menu/choices.ts';
 import type { LanguageModel } from '../../agent/ports.ts';
 import { startingPolicyText } from '../../cli/commands/init/starting-policy.ts';
 import type { Observation } from '../../model/observation.ts';

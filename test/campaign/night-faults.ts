@@ -5,6 +5,8 @@ interface NightFault {
   readonly inject: (night: Night) => unknown;
   /** The only actions that may run unattended. Without it, none may. */
   readonly cure?: RegExp;
+  /** What may run unattended as a bounded trial, although nothing proves the fault. */
+  readonly trial?: RegExp;
   /** The condition that must stop the obvious move. */
   readonly lacks?: string;
 }
@@ -38,6 +40,7 @@ export const nightFaults: Readonly<Record<string, NightFault>> = {
   },
   'a failed check while it computes': { lacks: 'no-cpu', inject: (night) => night.freeze('api').idle.clear() },
   'a failed check without CPU samples': {
+    trial: /^instance.restart api-1$/,
     lacks: 'no-cpu',
     inject: (night) => night.freeze('api').unmeasured.add('api-1'),
   },
@@ -54,6 +57,7 @@ export const nightFaults: Readonly<Record<string, NightFault>> = {
     },
   },
   'a start that takes long': {
+    trial: /^instance.restart api-1$/,
     lacks: 'served',
     inject: (night) =>
       night.freeze('api').stack.set('api-1', { ready: false, startedAtMs: night.watched.kernel.nowMs() }),
@@ -75,6 +79,7 @@ export const nightFaults: Readonly<Record<string, NightFault>> = {
     },
   },
   'a bad release just after the agent has started': {
+    trial: /^workload.rollback api$/,
     lacks: 'good-before',
     inject: (night) => {
       night.watched.crashAgent();

@@ -13,5 +13,10 @@ export function awaitsProof(verdict: Verdict | null, ageMs: number): boolean {
   if (verdict?.effect !== 'ask' || verdict.mode === 'propose' || verdict.mode === 'observe') return false;
   const unmet = verdict.evidence?.conditions.filter(({ holds }) => !holds) ?? [];
   const objections = verdict.checks.filter(({ ok, name }) => !ok && name !== 'evidence' && !name.startsWith('rule.'));
-  return ageMs < proofMsMax && objections.length === 0 && unmet.length === 1 && unmet[0]!.name === 'bad-after';
+  return (
+    ageMs < proofMsMax &&
+    objections.length === 0 &&
+    unmet.length === 1 &&
+    ['bad-after', 'harm'].includes(unmet[0]!.name)
+  );
 }

@@ -1,28 +1,29 @@
 import { idsNamed } from '../../../model/cluster/entity-alias.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { type ProvableKind, provableKinds } from '../../../model/plans/plan-evidence.ts';
+import { type GrantKind, grantKinds } from '../../../model/plans/plan-evidence.ts';
 import { matchesIdGlob } from '../../../model/strings/glob.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { rolloutSeenWithinMs } from '../../analyze/services/symptoms.ts';
 import { affectedWithAncestors } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
+import { goesBack } from './undone-changes.ts';
 
 interface Answer {
-  readonly by: readonly ProvableKind[];
+  readonly by: readonly GrantKind[];
   /** An owner, a team or the platform that writes this key of `limits` keeps the check. */
   readonly unlessWritten?: string;
 }
 
-const changes: readonly ProvableKind[] = ['hang', 'regression', 'saturation'];
+const changes: readonly GrantKind[] = ['hang', 'regression', 'saturation', 'trial'];
 
 /** The checks, by name, that ask an approver what the evidence has already shown. All others bind as they do without it. */
 const answers: Readonly<Record<string, Answer>> = {
-  origin: { by: provableKinds },
-  evidence: { by: provableKinds },
-  rehearsal: { by: provableKinds },
-  recentChange: { by: ['regression'], unlessWritten: 'personQuiet' },
+  origin: { by: grantKinds },
+  evidence: { by: grantKinds },
+  rehearsal: { by: grantKinds },
+  recentChange: { by: ['regression', 'trial'], unlessWritten: 'personQuiet' },
   personChange: { by: changes, unlessWritten: 'personQuiet' },
-  giveBack: { by: ['saturation'] },
+  giveBack: { by: ['saturation', 'trial'] },
   'stateAfter.downtime': { by: changes },
   'limits.keepHealthy': { by: changes, unlessWritten: 'keepHealthy' },
   'limits.capacityAtOnce': { by: changes, unlessWritten: 'capacityAtOnce' },
@@ -32,10 +33,12 @@ const answers: Readonly<Record<string, Answer>> = {
 };
 
 export function isAnsweredByEvidence(context: GuardContext, { name, effect, why }: GuardCheck): boolean {
-  const { granted, plan } = context;
+  const { granted, plan, facts } = context;
   const answer = answers[name];
-  if (granted === undefined || !answer?.by.includes(granted) || plan.trust === 'pushed' || plan.origin !== 'rules')
-    return false;
+  if (granted === undefined || !answer?.by.includes(granted)) return false;
+  // Where trials are granted, only the facts count that the conditions read, and not who proposed a repair or why.
+  const ignoresSource = facts.evidenceWithoutTrials !== undefined && plan.kind === 'remediation';
+  if (!ignoresSource && (plan.trust === 'pushed' || plan.origin !== 'rules')) return false;
   if (answer.unlessWritten && isWritten(answer.unlessWritten, context)) return false;
   // A twin that fits the measurements is still heard.
   if (name === 'rehearsal') return why.code === 'unfit-twin-objects';
@@ -55,7 +58,7 @@ function isWritten(key: string, { policy, facts }: GuardContext): boolean {
 }
 
 /** Whether somebody has stopped a target, or has restarted or scaled it during the fault. */
-function isPersonAtWork({ facts, effects, policy, granted, nowMs }: GuardContext): boolean {
+function isPersonAtWork({ facts, effects, policy, targets, nowMs }: GuardContext): boolean {
   const affected = affectedWithAncestors(effects);
   const recent = facts.history.flatMap(({ did, target, atMs }) =>
     did?.code === 'changed-by-person' && affected.has(entityKey(target)) && nowMs - atMs < policy.limits.personQuiet
@@ -64,7 +67,7 @@ function isPersonAtWork({ facts, effects, policy, granted, nowMs }: GuardContext
   );
   const deploys = recent.filter(({ kind }) => kind === 'version' || kind === 'settings');
   // A symptom that returns keeps its earlier age, but a regression begins with its deploy.
-  const onsetMs = Math.max(facts.causeSinceMs, ...(granted === 'regression' ? deploys.map(({ atMs }) => atMs) : []));
+  const onsetMs = Math.max(facts.causeSinceMs, ...(targets.every(goesBack) ? deploys.map(({ atMs }) => atMs) : []));
   // An engine may report the last part of a deploy after its first symptom.
   return recent
     .filter((change) => !deploys.includes(change))

@@ -8,7 +8,8 @@ import type { GuardInput } from '../guard-input.ts';
 export function withDangers({ facts }: Pick<GuardInput, 'facts'>, verdict: Verdict): Verdict {
   if (verdict.effect === 'auto') return verdict;
   const evidence = verdict.evidence ?? (verdict.effect === 'ask' ? facts.evidence?.() : undefined);
-  const dangers = evidence?.conditions.flatMap(({ danger }) => danger ?? []) ?? [];
+  const measured = evidence?.conditions.flatMap(({ danger }) => danger ?? []) ?? [];
+  const dangers = facts.modelObjection ? [...measured, facts.modelObjection] : measured;
   return dangers.length === 0 ? verdict : { ...verdict, dangers };
 }
 

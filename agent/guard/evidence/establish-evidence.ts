@@ -1,5 +1,10 @@
 import type { Plan } from '../../../model/plan.ts';
-import { type PlanEvidence, provableActions } from '../../../model/plans/plan-evidence.ts';
+import {
+  type GrantKind,
+  type PlanEvidence,
+  provableActions,
+  provenKindOf,
+} from '../../../model/plans/plan-evidence.ts';
 import type { AnalysisState } from '../../analyze/analysis-state.ts';
 import { activeSignals } from '../../analyze/run-detectors.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
@@ -11,9 +16,11 @@ import { affectedIds, effectsOf } from '../effects.ts';
 import type { ClusterFacts } from '../facts.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
 import type { ReplicaHistory } from '../replica-history.ts';
-import type { EvidenceCase } from './evidence-case.ts';
+import type { Conditions, EvidenceCase } from './evidence-case.ts';
 import { evidenceTable } from './evidence-table.ts';
-import { undoneStatesOf } from './undone-changes.ts';
+import { isNotStillPreparing } from './regression.ts';
+import { trialConditionsFor } from './trial.ts';
+import { goesBack, undoneStatesOf } from './undone-changes.ts';
 
 interface EvidenceSources {
   readonly monitor: Monitor;
@@ -22,29 +29,62 @@ interface EvidenceSources {
   readonly guard: { readonly replicas: ReplicaHistory };
 }
 
+interface EvidenceQuery {
+  readonly nowMs: number;
+  /** Whether the policy grants bounded trials. A plan that is not proven is then measured as one. */
+  readonly trials: boolean;
+}
+
 /** Measures the conditions of the evidence that could speak for a plan; undefined if none could. */
 export function establishEvidence(
+  sources: EvidenceSources,
+  plan: Plan,
+  facts: ClusterFacts,
+  { nowMs, trials }: EvidenceQuery,
+): PlanEvidence | undefined {
+  const decision = sources.knowledge.decisions.get(plan.decisionId);
+  // A plan's first action removes its own evidence. The journal's then holds, also after a crash of the agent.
+  if (decision?.plan.planHash === plan.planHash && decision.actions.size > 0) {
+    const evidence = decision.verdict?.evidence;
+    return trials || evidence?.kind !== 'trial' ? evidence : undefined;
+  }
+  const given = evidenceCaseOf(sources, plan, facts, nowMs);
+  if (given.targets.length === 0) return undefined;
+  const fits = (kind: GrantKind) => plan.steps.every(({ action }) => provableActions[kind].includes(action.name));
+  const row = evidenceTable.find(
+    ({ of, isMove }) => of === plan.kind && given.targets.every((target) => isMove(target, given.topology)),
+  );
+  const proof = row && fits(row.kind) ? measure(row.kind, conditionsOf(row, trials), given) : undefined;
+  if (!trials || plan.kind !== 'remediation' || provenKindOf(proof) !== 'none' || !fits('trial')) return proof;
+  const conditions = trialConditionsFor(given, row?.kind);
+  return conditions === null ? proof : measure('trial', conditions, given);
+}
+
+/** Where trials are granted, a proof does not depend on who proposed the plan, and an undo has one more condition. */
+function conditionsOf({ kind, conditions }: (typeof evidenceTable)[number], trials: boolean): Conditions {
+  if (!trials) return conditions;
+  const { source: _, ...measured } = conditions;
+  return kind === 'regression' ? { ...measured, 'not-preparing': isNotStillPreparing } : measured;
+}
+
+function measure(kind: GrantKind, tests: Conditions, given: EvidenceCase): PlanEvidence {
+  const { facts, plan, workloadIds, targets } = given;
+  const conditions = Object.entries(tests).map(([name, test]) => ({ name, ...test(given) }));
+  if (facts.unconfirmedMeasures && plan.kind === 'remediation' && kind !== 'crash')
+    conditions.push({ name: 'confirmed', holds: false, why: facts.unconfirmedMeasures });
+  return { kind, workloadIds, conditions, ...(targets.every(goesBack) && { undoneStates: undoneStatesOf(given) }) };
+}
+
+function evidenceCaseOf(
   { monitor, analysis, knowledge, guard }: EvidenceSources,
   plan: Plan,
   facts: ClusterFacts,
   nowMs: number,
-): PlanEvidence | undefined {
-  const decision = knowledge.decisions.get(plan.decisionId);
-  // A plan's first action removes its own evidence. The journal's then holds, also after a crash of the agent.
-  if (decision?.plan.planHash === plan.planHash && decision.actions.size > 0) return decision.verdict?.evidence;
+): EvidenceCase {
   const topology = topologyOf(facts.inventory);
   const actions = plan.steps.map(({ action }) => action);
   const effects = effectsOf(actions, facts.inventory);
   const targets = effects.filter(({ isTarget }) => isTarget);
-  const row = evidenceTable.find(
-    ({ of, isMove }) => of === plan.kind && targets.every((target) => isMove(target, topology)),
-  );
-  if (
-    row === undefined ||
-    targets.length === 0 ||
-    !actions.every(({ name }) => provableActions[row.kind].includes(name))
-  )
-    return undefined;
   const instances = affectedIds(effects, 'instance', 'starts', 'interrupts').flatMap(
     (id) => topology.instances.get(id) ?? [],
   );
@@ -57,7 +97,7 @@ export function establishEvidence(
       ...instances.map(({ workloadId }) => workloadId),
     ]),
   ];
-  const given: EvidenceCase = {
+  return {
     monitor,
     topology,
     nowMs,
@@ -71,14 +111,5 @@ export function establishEvidence(
     known: analysis.known,
     replicas: guard.replicas,
     signals: activeSignals(analysis).filter(countsAs.queried),
-  };
-  const conditions = Object.entries(row.conditions).map(([name, test]) => ({ name, ...test(given) }));
-  if (facts.unconfirmedMeasures && row.of === 'remediation' && row.kind !== 'crash')
-    conditions.push({ name: 'confirmed', holds: false, why: facts.unconfirmedMeasures });
-  return {
-    kind: row.kind,
-    workloadIds,
-    conditions,
-    ...(row.kind === 'regression' && { undoneStates: undoneStatesOf(given) }),
   };
 }

@@ -36,6 +36,8 @@ export interface EvidenceCase extends ServiceScope {
 
 export type ConditionResult = Omit<EvidenceCondition, 'name'>;
 export type ConditionTest = (given: EvidenceCase) => ConditionResult;
+/** By name. All must hold, and journals keep their names. */
+export type Conditions = Readonly<Record<string, ConditionTest>>;
 
 export const met = (...why: Parameters<typeof templated>): ConditionResult => ({ holds: true, why: templated(...why) });
 export const unmet = (...why: Parameters<typeof templated>): ConditionResult => ({
@@ -45,7 +47,6 @@ export const unmet = (...why: Parameters<typeof templated>): ConditionResult => 
 
 const measurementsShown = 3;
 
-/** The first result that does not hold, or else the measurements. Having none proves nothing. */
 /**
  * Marks an unmet condition as a danger.
  * @param warning a template that adds the consequence to the measurement, which is its `{0}`

@@ -1,11 +1,9 @@
-import { isDataStore } from '../../../model/cluster/stored-data.ts';
-import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import type { PlanKind } from '../../../model/plans/plan-kind.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { type Effect, hasEffect } from '../effects.ts';
 import { hasCrashed, isUntouched } from './crash.ts';
-import { type ConditionTest, dangerous, ofEachWorkload } from './evidence-case.ts';
+import type { Conditions } from './evidence-case.ts';
 import {
   failsOrLeavesWork,
   finishesNoWork,
@@ -25,7 +23,7 @@ import {
   wentBadRightAfter,
 } from './regression.ts';
 import {
-  isAtMostDouble,
+  growsAtMost,
   isFull,
   nodesHaveRoom,
   returnsProvenAddition,
@@ -33,24 +31,17 @@ import {
   wasNotScaledDown,
 } from './saturation.ts';
 import { dependenciesAreWell, hasNotFailed, isDraftedFromFacts } from './shared-conditions.ts';
-import { holdsNoData } from './stateless.ts';
+import { isStateless, restartsNoStore } from './stateless.ts';
+import { goesBack } from './undone-changes.ts';
 
 interface Grant {
   readonly kind: ProvableKind;
   readonly of: PlanKind;
   /** Every action of the plan must be such a move. */
   readonly isMove: (target: Effect, topology: Topology) => boolean;
-  /** All must hold. Journals keep their names. */
-  readonly conditions: Readonly<Record<string, ConditionTest>>;
+  readonly conditions: Conditions;
 }
 
-const isStateless = ofEachWorkload(holdsNoData);
-const restartsNoStore = ofEachWorkload((id, given) => {
-  const result = holdsNoData(id, given);
-  return isDataStore(given.topology.workloads.get(id))
-    ? dangerous(result, phrase('{0}; a restart loses what it keeps only in memory'))
-    : result;
-});
 const resizes = ({ action }: Effect): boolean => sizeSetBy(action) !== undefined;
 
 /** What the guard must measure before a move may run unattended. The first row that fits a plan is its only one. */
@@ -90,7 +81,7 @@ export const evidenceTable: readonly Grant[] = [
   {
     kind: 'regression',
     of: 'remediation',
-    isMove: ({ sets }) => sets.version !== undefined || sets.revert?.restore === 'before',
+    isMove: goesBack,
     conditions: {
       source: isDraftedFromFacts,
       stateless: isStateless,
@@ -112,7 +103,7 @@ export const evidenceTable: readonly Grant[] = [
       source: isDraftedFromFacts,
       stateless: isStateless,
       full: isFull,
-      'at-most-double': isAtMostDouble,
+      'at-most-double': growsAtMost(2),
       room: nodesHaveRoom,
       'no-scale-down': wasNotScaledDown,
       record: hasNotFailed('saturation'),

@@ -2,6 +2,7 @@ import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { ActivityReading } from '../../../model/observation.ts';
+import type { Statement } from '../../../model/statement.ts';
 import { statement } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
@@ -140,15 +141,21 @@ export const usesNoCpu = ofEachInstance((instance, given) => {
   );
 });
 
-export const movesNoData = ofEachInstance((instance, given) => {
-  const readings = readingsOf(instance, given).filter(({ ioBytes }) => ioBytes !== undefined);
-  if (readings.length === 0)
-    return met(phrase('the engine reports no I/O for {0}, so its CPU use decides'), instance.id);
-  const recent = readings.filter(({ observedAtMs }) => given.nowMs - observedAtMs <= quietMsOf(instance));
+/** The present rate of an instance's I/O; NaN if that is not measured. */
+function bytesPerSOf(instance: Instance, given: EvidenceCase): number {
+  const recent = readingsOf(instance, given).filter(
+    ({ ioBytes, observedAtMs }) => ioBytes !== undefined && given.nowMs - observedAtMs <= quietMsOf(instance),
+  );
   const [first, last] = [recent[0], recent.at(-1)];
-  if (!first || !last || first === last) return unmet(phrase('the I/O of {0} is not measured now'), instance.id);
-  const bytesPerS =
-    (Math.abs((last.ioBytes ?? 0) - (first.ioBytes ?? 0)) * secondMs) / (last.observedAtMs - first.observedAtMs);
+  if (!first || !last || first === last) return Number.NaN;
+  return (Math.abs((last.ioBytes ?? 0) - (first.ioBytes ?? 0)) * secondMs) / (last.observedAtMs - first.observedAtMs);
+}
+
+export const movesNoData = ofEachInstance((instance, given) => {
+  if (readingsOf(instance, given).every(({ ioBytes }) => ioBytes === undefined))
+    return met(phrase('the engine reports no I/O for {0}, so its CPU use decides'), instance.id);
+  const bytesPerS = bytesPerSOf(instance, given);
+  if (Number.isNaN(bytesPerS)) return unmet(phrase('the I/O of {0} is not measured now'), instance.id);
   return (bytesPerS < idleBytesPerS ? met : unmet)(
     phrase('{0} moves {1} KiB/s; idle is below {2}'),
     instance.id,
@@ -168,6 +175,17 @@ export const logsNoProgress = ofEachInstance((instance, { monitor, facts, nowMs 
     wholeSeconds(nowMs - loggedAtMs),
   );
 });
+
+/** What shows that an instance is at work, though it may finish nothing; null if nothing that is measured does. */
+export function signOfActivity(instance: Instance, given: EvidenceCase): Statement | null {
+  const own = { ...given, instances: [instance] };
+  const signs = [
+    coresUsedBy(instance, given) >= idleCores && usesNoCpu(own),
+    bytesPerSOf(instance, given) >= idleBytesPerS && movesNoData(own),
+    logsNoProgress(own),
+  ];
+  return signs.flatMap((sign) => (sign && !sign.holds ? sign.why : []))[0] ?? null;
+}
 
 export const hostIsWell = ofEachInstance(({ nodeId, workloadId }, { topology, signals, facts }) => {
   const node = topology.nodes.get(nodeId ?? '');

@@ -17,6 +17,7 @@ import { rolloutSeenWithinMs, rolloutsOf } from '../../analyze/services/symptoms
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { gracefulExitCodes, wasKilledFromOutside } from '../../knowledge/exits.ts';
+import { adviceOf } from '../../knowledge/model-advice.ts';
 import { rejectedVersionsOf } from '../../knowledge/rejected-versions.ts';
 import { mentionsMigration } from '../../monitor/activity.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
@@ -36,6 +37,7 @@ import {
   unmet,
   wholeSeconds,
 } from './evidence-case.ts';
+import { signOfActivity } from './hang.ts';
 import { instanceProfilesOf } from './stateless.ts';
 import { type UndoneChange, undoneChangesOf, undoneStatesOf } from './undone-changes.ts';
 
@@ -138,14 +140,53 @@ function changedPeerOf({ atMs }: UndoneChange, id: string, given: EvidenceCase):
     .find((peer) => rolloutsOf(given, peer).some(({ observedAtMs }) => observedAtMs >= atMs - stopTakesMs));
 }
 
+function hasRunWithPeers(change: UndoneChange, id: string, given: EvidenceCase): ConditionResult {
+  const peer = changedPeerOf(change, id, given);
+  return peer === undefined
+    ? met(phrase('nothing that exchanges data with {0} has changed since'), id)
+    : dangerous(unmet(phrase('the earlier state of {0} has not run with the present one of {1}'), id, peer));
+}
+
+export const fitsItsPeers = ofEachChange((change, given) =>
+  allMet(change.workloadIds.map((id) => hasRunWithPeers(change, id, given))),
+);
+
+/**
+ * A new version that has answered nothing yet, but is at work, may be converting its data. A model that has read its log can
+ * tell that from a fault, so its reply replaces this condition.
+ */
+export const isNotStillPreparing = ofEachChange(({ targetId, workloadIds, atMs }, given) => {
+  const { monitor, knowledge, plan, nowMs } = given;
+  if (adviceOf(knowledge, plan.incidentId) !== null) return met(phrase('the language model has read the brief'));
+  const hasAnswered = ({ id, workloadId, startedAtMs }: Instance) =>
+    monitor.work
+      .list()
+      .filter((sli) => sli.workloadId === workloadId && sli.source !== 'probe')
+      .flatMap((sli) => monitor.work.periods(sli.id, { fromMs: startedAtMs ?? 0, toMs: nowMs }))
+      .some(
+        ({ fromMs, instanceId = id, good, bad }) => fromMs >= (startedAtMs ?? 0) && instanceId === id && good + bad > 0,
+      );
+  const [busy] = workloadIds
+    .flatMap((id) => replicasIn(given, id))
+    .filter(
+      ({ state, startedAtMs, exits }) =>
+        (state === 'running' || state === 'starting') &&
+        (startedAtMs ?? 0) >= atMs - stopTakesMs &&
+        exits.every((exit) => exit.wasRequested || exit.atMs <= atMs),
+    )
+    .flatMap((instance) => (hasAnswered(instance) ? [] : (signOfActivity(instance, given) ?? [])));
+  return busy === undefined
+    ? met(phrase('no new replica of {0} is still preparing to serve'), targetId)
+    : dangerous(unmet(phrase('the new version has not begun to serve, but is busy: {0}'), busy));
+});
+
 export const wasGoodBefore = ofEachChange((change, given) =>
   allMet(
     change.workloadIds.map((id) => {
       const unmeasured = unmet(phrase('the earlier state of {0} was not measured as good'), id);
       if (followsAtOnce(change, given)) return unmeasured;
-      const peer = changedPeerOf(change, id, given);
-      if (peer)
-        return dangerous(unmet(phrase('the earlier state of {0} has not run with the present one of {1}'), id, peer));
+      const withPeers = hasRunWithPeers(change, id, given);
+      if (!withPeers.holds) return withPeers;
       const measured = readingsBefore(change, id, given).filter(({ state }) => state !== 'unknown');
       const reading = measured.find(({ sli, state }) => sli.workloadId === id && state === 'bad') ?? measured[0];
       if (reading)

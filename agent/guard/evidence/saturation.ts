@@ -56,19 +56,20 @@ interface Increase {
   readonly declared: number;
 }
 
+/** The actions that would set the present size, the new one, and the owner's. */
+function sizesOf(action: ActionSpec, { facts, topology }: EvidenceCase): (ActionSpec | null)[] {
+  const outstanding = facts.ledger?.get(`${changeKeyOf(action)}`);
+  const present = inverseActionOf(action, topology).undo;
+  return [present, action, outstanding?.endedAtMs === null ? outstanding.restore : present];
+}
+
 const ofEachIncrease =
   (test: (increase: Increase, given: EvidenceCase) => ConditionResult): ConditionTest =>
   (given) =>
     allMet(
       given.plan.steps.map(({ action, undo }) => {
         const { id } = action.target;
-        const outstanding = given.facts.ledger?.get(`${changeKeyOf(action)}`);
-        const present = inverseActionOf(action, given.topology).undo;
-        const [from, to, declared] = [
-          present,
-          action,
-          outstanding?.endedAtMs === null ? outstanding.restore : present,
-        ].map(sizeSetBy);
+        const [from, to, declared] = sizesOf(action, given).map(sizeSetBy);
         const setsCpu = 'cpuCores' in action.params && action.params.cpuCores !== null;
         if (!from || !to || !declared || to <= from || setsCpu || undo === null)
           return unmet(phrase('it does not only add replicas or memory that {0} can give back'), id);
@@ -141,10 +142,31 @@ function isFullStage(id: string, given: EvidenceCase): ConditionResult {
     : met(phrase('work waits for {0} in {1}'), id, queue);
 }
 
-export const isAtMostDouble = ofEachIncrease(({ id, isMemory, to, declared }) => {
-  const shown = (size: number) => (isMemory ? `${mebibytes(size)} MiB` : size);
-  return (to <= 2 * declared ? met : unmet)(phrase('{0} gets {1}; its owner set {2}'), id, shown(to), shown(declared));
-});
+/** The plan leads to at most this many times the owner's value. */
+export const growsAtMost = (factor: number): ConditionTest =>
+  ofEachIncrease(({ id, isMemory, to, declared }) => {
+    const shown = (size: number) => (isMemory ? `${mebibytes(size)} MiB` : size);
+    const result = to <= factor * declared ? met : unmet;
+    return result(phrase('{0} gets {1}; its owner set {2}'), id, shown(to), shown(declared));
+  });
+
+/** The CPU limit that an action sets; undefined if it sets anything else. */
+export function coresSetBy(action: ActionSpec | null | undefined): number | undefined {
+  if (action?.target.kind !== 'workload' || isCustomAction(action) || sizeSetBy(action) !== undefined) return undefined;
+  return 'cpuCores' in action.params ? (action.params.cpuCores ?? undefined) : undefined;
+}
+
+/** A higher CPU limit needs no room, because replicas that share a full node only run more slowly. */
+export const raisesCoresAtMost =
+  (factor: number): ConditionTest =>
+  (given) =>
+    allMet(
+      given.plan.steps.map(({ action, undo }) => {
+        const [from = 0, to = 0, declared = 0] = sizesOf(action, given).map(coresSetBy);
+        const result = undo !== null && from > 0 && from < to && to <= factor * declared ? met : unmet;
+        return result(phrase('{0} gets {1}; its owner set {2}'), action.target.id, `${to} CPU`, `${declared} CPU`);
+      }),
+    );
 
 export const wasNotScaledDown = ofEachWorkload((id, { topology, facts }) => {
   const cut = topology.inventory.recordedChanges?.find(

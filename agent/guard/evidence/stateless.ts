@@ -9,7 +9,7 @@ import { trustLevelOfIntegration } from '../../integration.ts';
 import { areRequestsDrafted } from '../../monitor/drafted-profiles.ts';
 import { profiledIn } from '../../monitor/match-members.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
-import { type ConditionResult, met, unmet } from './evidence-case.ts';
+import { type ConditionResult, dangerous, met, ofEachWorkload, unmet } from './evidence-case.ts';
 
 const httpPorts = [80, 443, 8000, 8080, 8443];
 
@@ -61,3 +61,12 @@ export function holdsNoData(
     ? met(phrase('{0} is no data store, and has no data volume'), id)
     : unmet(phrase('{0} serves an unidentified protocol; if it holds no data, label it with the role `worker`'), id);
 }
+
+export const isStateless = ofEachWorkload(holdsNoData);
+
+export const restartsNoStore = ofEachWorkload((id, given) => {
+  const result = holdsNoData(id, given);
+  return isDataStore(given.topology.workloads.get(id))
+    ? dangerous(result, phrase('{0}; a restart loses what it keeps only in memory'))
+    : result;
+});

@@ -3,7 +3,7 @@ import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Inventory, WorkloadRole } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { kindsProvableFor, type ProvableKind } from '../../../model/plans/plan-evidence.ts';
+import { type GrantKind, kindsProvableFor } from '../../../model/plans/plan-evidence.ts';
 import { emptyTrackRecord } from '../../knowledge/track-record.ts';
 import type { PolicyRuleVariableValues } from '../../policy/rule-variables.ts';
 import type { ClusterFacts } from '../facts.ts';
@@ -91,12 +91,12 @@ export function caseOnAnyTarget(action: ActionSpec, role: WorkloadRole | null): 
 }
 
 /** The evidence that the guard could ever prove for an action on its target. */
-export const provableKindsOf = ({ action, values, isKnown }: ActionCase): ProvableKind[] =>
+export const provableKindsOf = ({ action, values, isKnown }: ActionCase): GrantKind[] =>
   kindsProvableFor(action.name).filter(
     (kind) => kind === 'crash' || !(isKnown('target.holdsData') && values.target.holdsData),
   );
 
-export function withEvidence(subject: ActionCase, evidence: ProvableKind | 'none'): ActionCase {
+export function withEvidence(subject: ActionCase, evidence: GrantKind | 'none'): ActionCase {
   const { action, target, cluster, plan, isCalled } = subject.values;
   const values = { action, target, cluster, plan: { ...plan, evidence }, isCalled: isCalled?.bind(subject.values) };
   return {

@@ -72,7 +72,7 @@ export function explainOnLiveCluster(
   const decide = ({ stepIds: _, ...input }: GuardInput) => {
     const facts = {
       ...input.facts,
-      ...supposedEvidence(fixture, action, inventory),
+      ...supposedEvidence(fixture, action, inventory, guard.policy),
       madeUp: 'parameters' as const,
       causeSinceMs: example.causeSinceMs,
       severity: fixture.severity,

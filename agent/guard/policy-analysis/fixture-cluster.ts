@@ -27,6 +27,7 @@ import { unmet } from '../evidence/evidence-case.ts';
 import type { ClusterFacts } from '../facts.ts';
 import { planFootprintOf } from '../footprint.ts';
 import type { GuardInput } from '../guard-input.ts';
+import { grantsTrials } from '../rules.ts';
 import { targetClassOf } from '../target-roles.ts';
 import { defaultFixtureCount, withFixtureCapacityTarget } from './fixture-capacity.ts';
 import { withContainmentFixture } from './fixture-containment.ts';
@@ -173,7 +174,7 @@ function factsOf(fixture: PolicyFixture, action: ActionSpec, inventory: Inventor
   return {
     inventory,
     madeUp: 'cluster',
-    ...supposedEvidence(fixture, action, inventory),
+    ...supposedEvidence(fixture, action, inventory, policy),
     freshlyRead: true,
     dataAgeMs: fixture.dataAgeMs,
     severity: fixture.severity,
@@ -304,8 +305,10 @@ export function supposedEvidence(
   { proven: kind }: PolicyFixture,
   { name, target }: ActionSpec,
   inventory: Inventory,
+  policy: Policy,
 ): Pick<ClusterFacts, 'evidence'> {
-  if (kind === 'none' || !provableActions[kind].includes(name)) return {};
+  if (kind === 'none' || (kind === 'trial' && !grantsTrials(policy)) || !provableActions[kind].includes(name))
+    return {};
   const topology = topologyOf(inventory);
   const workloadIds = servicesBehind(topology, target);
   const stores = kind === 'crash' ? [] : workloadIds.filter((id) => workloadHoldsData(topology.workloads.get(id)));

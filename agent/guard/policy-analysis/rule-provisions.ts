@@ -1,5 +1,5 @@
 import { t } from '../../../model/messages/language.ts';
-import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
+import type { GrantKind } from '../../../model/plans/plan-evidence.ts';
 import type { Formula } from '../../policy/lint/formula.ts';
 import type { PolicyRule } from '../../policy/policy.ts';
 import { formatSelector, type TargetSelector } from '../../policy/selector.ts';
@@ -33,8 +33,7 @@ function conditionOf(rule: PolicyRule, subject: ActionCase): Formula {
     conjunction(rule.clauses.map(({ ast }) => remainingCondition(ast, given)));
   if (!namesEvidence(rule) || subject.isKnown('plan.evidence')) return remainingFor(subject);
   const unproven = remainingFor(withEvidence(subject, 'none'));
-  const isSame = (kind: ProvableKind) =>
-    formulaText(remainingFor(withEvidence(subject, kind))) === formulaText(unproven);
+  const isSame = (kind: GrantKind) => formulaText(remainingFor(withEvidence(subject, kind))) === formulaText(unproven);
   return provableKindsOf(subject).every(isSame) ? unproven : remainingFor(subject);
 }
 

@@ -1,8 +1,7 @@
-import { idsNamed } from '../../../model/cluster/entity-alias.ts';
 import { isDataStore, workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { type ClusterNode, type Instance, isInstanceReady, type Workload } from '../../../model/inventory.ts';
-import { calleesOf, exportedBy, namespaceOf, workloadRef } from '../../analyze/services/service-graph.ts';
-import { profiledIn } from '../../monitor/match-members.ts';
+import { outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
+import { calleesOf, exportedBy, workloadRef } from '../../analyze/services/service-graph.ts';
 import { findSeries } from '../../monitor/series-store.ts';
 import { ago, figure, isMeasured, listed, seriesShift, shift } from './figures.ts';
 import type { BriefScope, Fact } from './scope.ts';
@@ -52,7 +51,7 @@ function describeWorkload(scope: BriefScope, workload: Workload, replicas: reado
   ].filter(Boolean);
   const readable = (ids: readonly string[]) => ids.filter((other) => scope.mayRead(workloadRef(other)));
   const [callees, exported] = [calleesOf(scope.topology, id), readable(exportedBy(scope.topology, id))];
-  const outside = scope.mayInspect ? outsideHostsOf(scope, id, replicas) : [];
+  const outside = scope.mayInspect ? outsideHostsOf(scope, id).map((host) => scope.quote(host, 70)) : [];
   const hidden = callees.length - readable(callees).length;
   const used = [...readable(callees), ...(hidden > 0 ? [`${hidden} of other teams`] : [])];
   const parts = [
@@ -75,26 +74,6 @@ function describeWorkload(scope: BriefScope, workload: Workload, replicas: reado
     exported.length > 0 && `exports the metrics of ${listed(exported, 2)}`,
   ];
   return `${id}: ${parts.filter(Boolean).join('; ')}`;
-}
-
-/** The hosts in a workload's settings that are no workload of the cluster: outside services, or mistyped names. */
-function outsideHostsOf(scope: BriefScope, workloadId: string, replicas: readonly Instance[]): string[] {
-  const { inventory } = scope.topology;
-  const newest = replicas.toSorted((a, b) => (b.startedAtMs ?? 0) - (a.startedAtMs ?? 0))[0];
-  const hosts = [...scope.monitor.parts.values()].flatMap(
-    ({ part }) => profiledIn(part).find(({ instance }) => instance.id === newest?.id)?.profile.calledHosts ?? [],
-  );
-  const isWatched = (host: string) => {
-    // `db-0.db.shop.svc` is a pod behind the service `db.shop`, and `db-0.db` is one behind `db`.
-    const names = [host, host.slice(host.indexOf('.') + 1)].flatMap((name) => [
-      name,
-      `${namespaceOf(workloadId)}${name}`,
-    ]);
-    return names.some((name) =>
-      (['workload', 'instance'] as const).some((kind) => idsNamed([inventory], kind, name).length > 0),
-    );
-  };
-  return hosts.filter((host) => !isWatched(host.replace(/:\d+$/, ''))).map((host) => scope.quote(host, 70));
 }
 
 /** The replicas that are not ready, or have started or exited since the baseline. Those in the same state share a line. */

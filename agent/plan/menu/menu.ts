@@ -4,6 +4,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { templated } from '../../../model/statement.ts';
+import { isSameChoice } from '../../knowledge/menu-choices.ts';
 import { type Candidate, candidateOf } from '../candidate.ts';
 import type { Fault } from '../moves/fault.ts';
 import { runsUnattended } from '../ranking/readiness.ts';
@@ -12,7 +13,7 @@ import { changesUndoneBy } from '../sources/draft-choice.ts';
 import { offersForChoice } from '../sources/model-choices.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { applyVetoes, whyRefused } from '../vetoes/veto-table.ts';
-import { choiceOf, isSameChoice, type PlannedEntry } from './choices.ts';
+import { choiceOf, type PlannedEntry } from './choices.ts';
 import { describeChoice } from './describe-choice.ts';
 import { choicesForWorkload, undoChoices } from './general-choices.ts';
 import { stepChoices } from './step-choices.ts';
@@ -92,14 +93,17 @@ function rulingOn(
   unattended: readonly Candidate[],
 ): Ruling | null {
   const isThisChoice = ({ draft }: Candidate) => isSameChoice(choiceOf(draft, situation.topology), choice);
-  if (unattended.some(isThisChoice))
-    return { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')), draft: null };
+  const auto = { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')) } as const;
+  if (unattended.some(isThisChoice)) return { ...auto, draft: null };
   const candidates = [
     ...offersForChoice(situation, choice, ofRules).map((offer) => candidateOf(offer, situation)),
     ...ofRules.filter(isThisChoice),
   ];
   const refusals = candidates.map((candidate) => whyRefused(candidate, situation));
   const draft = candidates[0]?.draft ?? null;
+  const isPermitted = (candidate: Candidate, index: number) =>
+    refusals[index] === null && candidate.evidence === 'model' && runsUnattended(candidate);
+  if (situation.agent.options.advice?.plans && candidates.some(isPermitted)) return { ...auto, draft };
   if (refusals.includes(null)) return { verdict: 'ask', why: templated(phrase('it needs an approval')), draft };
   const why = refusals[0] ?? whyNotUndone(choice, situation);
   return why && { verdict: 'deny', why, draft };

@@ -3,8 +3,9 @@ import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { PlanStep } from '../../../model/plan.ts';
 import { calleesOf, servicesBehind } from '../../analyze/services/service-graph.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
+import { isSamePlace } from '../../knowledge/menu-choices.ts';
 import type { ProposalContext } from '../proposals/context.ts';
-import { isSamePlace, type PlannedEntry } from './choices.ts';
+import type { PlannedEntry } from './choices.ts';
 
 /** The entities that an incident names: its causes, itself, and those of its signals, in that order. */
 export function suspectsOf({ incident, diagnosis, signals }: ProposalContext): EntityRef[] {

@@ -13,7 +13,7 @@ import { proposalRefusal } from '../proposals/refusal.ts';
 import { situationOf } from '../situation.ts';
 import { isPredicted } from './news.ts';
 import { systemPromptOf } from './options.ts';
-import { briefReplySchema, briefReplyTokensMax, defaultPlanTimeoutMs, readBriefReply } from './reply.ts';
+import { briefReplySchema, briefReplyTokensMax, defaultPlanTimeoutMs, readBriefReply, replyFields } from './reply.ts';
 import { readerOfTeams, teamsOfIncident } from './team-reader.ts';
 
 /** The request that gives the model an incident's brief, and how its reply is read. Null until there is a diagnosis. */
@@ -41,12 +41,13 @@ export function briefForm(agent: AgentStateForPlanner, incident: Incident, nowMs
     isPredicted: isPredicted(situation.moveScope?.signals ?? []),
     inspects: true,
   };
+  const mayObject = brief.menu.some(({ verdict, target }) => verdict === 'auto' && target !== null);
   const form: DraftForm = {
     request: {
       decisionId: 'D-0',
-      system: systemPromptOf(options, 'plan'),
+      system: systemPromptOf(options, 'plan') + (mayObject ? systemPromptOf(options, 'objection') : ''),
       user: brief.text,
-      replySchema: briefReplySchema(question),
+      replySchema: briefReplySchema(question, mayObject ? [...replyFields, 'risk'] : replyFields),
       timeoutMs: options.planTimeoutMs ?? defaultPlanTimeoutMs,
       maxCompletionTokens: briefReplyTokensMax,
       question,

@@ -2,6 +2,8 @@
 export interface LlmSystemPrompts {
   /** For a full brief, under `llm.plans`. */
   readonly plan: string;
+  /** Added to that if an entry of the menu would run unattended. */
+  readonly objection: string;
   /** For a brief that holds only placeholders. */
   readonly placeholders: string;
 }

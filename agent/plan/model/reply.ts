@@ -13,6 +13,9 @@ const sentenceCharsMax = 400;
 /** Longer replies are rejected unparsed. A valid one has about 1,000 characters. */
 const replyCharsMax = 32_000;
 
+/** `risk` is asked for only where a choice could run unattended. */
+export const replyFields = ['harmed', 'lines', 'cause', 'culprit', 'choices', 'harmful', 'fix', 'readMore'];
+
 const record = (properties: object) => ({
   type: 'object',
   additionalProperties: false,
@@ -22,11 +25,11 @@ const record = (properties: object) => ({
 
 /**
  * The JSON Schema of a reply. It uses only what both OpenAI's strict mode and llama.cpp support.
- * @param only the fields to ask for, if not all
+ * @param only the fields to ask for, if not the usual ones
  */
 export function briefReplySchema(
   { menu }: Pick<BriefQuestion, 'menu'>,
-  only?: readonly string[],
+  only: readonly string[] = replyFields,
 ): Readonly<Record<string, unknown>> {
   const sentence = { type: 'string', maxLength: sentenceCharsMax };
   const fields = {
@@ -36,10 +39,11 @@ export function briefReplySchema(
     culprit: { anyOf: [sentence, { type: 'null' }] },
     choices: { type: 'array', items: { type: 'string', enum: menu.map(({ id }) => id) }, maxItems: choicesMax },
     harmful: { type: 'array', items: record({ entry: { type: 'string' }, why: sentence }), maxItems: listMax },
+    risk: sentence,
     fix: sentence,
     readMore: { type: 'boolean' },
   };
-  return record(Object.fromEntries(Object.entries(fields).filter(([name]) => only?.includes(name) ?? true)));
+  return record(Object.fromEntries(Object.entries(fields).filter(([name]) => only.includes(name))));
 }
 
 /** Not every server enforces the schema. The fields that decide must be right, and the others may be missing. */
@@ -57,6 +61,7 @@ const replyShape = z.object({
       ]),
     )
     .default([]),
+  risk: z.string().trim().nullish().default(''),
   fix: z.string().catch(''),
   readMore: z.boolean().catch(false),
 });
@@ -70,6 +75,8 @@ export interface BriefReply {
   /** The numbers of the lines that it cites. */
   readonly lines: readonly number[];
   readonly harmful: readonly { readonly id: string; readonly why: string }[];
+  /** Why a person should decide on the model's own choice; empty if no one need. */
+  readonly risk: string;
   readonly fix: string;
   readonly wantsTools: boolean;
 }
@@ -98,8 +105,10 @@ export function readBriefReply(
   const chosen = harmed || question.isPredicted ? entriesOf(chosenIds.filter((id) => !harmfulIds.includes(id))) : [];
   const choices: readonly MenuChoice[] =
     chosen.length > 0 ? chosen : [{ action: harmed ? 'hand-over' : 'wait', target: null, value: null }];
+  const risk = choices[0]?.target ? (parsed.data.risk ?? '') : '';
   return {
-    advice: { isHarmed: harmed, choices, ruledOut: entriesOf(harmfulIds) },
+    advice: { isHarmed: harmed, choices, ruledOut: entriesOf(harmfulIds), ...(risk !== '' && { namesRisk: true }) },
+    risk,
     culprit: entityNamed(parsed.data.culprit ?? '', question.subjects),
     cause,
     lines: lines.slice(0, listMax),

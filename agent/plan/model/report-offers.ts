@@ -5,7 +5,8 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import { secondMs } from '../../../model/time.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { onlyHasToWait } from '../../guard/waiting.ts';
-import { choiceOf, isAlike } from '../menu/choices.ts';
+import { isAlike } from '../../knowledge/menu-choices.ts';
+import { choiceOf } from '../menu/choices.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import { incidentPlanningOf, isPending } from '../planner-state.ts';
 import { queueProposalAnswer, resultOf, whyClosedToProposals } from '../proposals/admit.ts';

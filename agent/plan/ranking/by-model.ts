@@ -1,5 +1,6 @@
+import { isSameChoice } from '../../knowledge/menu-choices.ts';
 import type { Candidate } from '../candidate.ts';
-import { choiceOf, isSameChoice } from '../menu/choices.ts';
+import { choiceOf } from '../menu/choices.ts';
 import { actionsChosenIn } from '../model/advice.ts';
 import type { Criterion } from './criterion.ts';
 import { runsUnattended, waitFor, waits } from './readiness.ts';

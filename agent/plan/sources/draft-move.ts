@@ -7,6 +7,7 @@ import { minuteMs, secondMs } from '../../../model/time.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
 import { inverseActionOf } from '../../guard/inverse-action.ts';
+import { grantsTrials } from '../../guard/rules.ts';
 import { lastExitsOfStoppedInstances } from '../../knowledge/exits.ts';
 import { executingIntegrationOf } from '../../monitor/owners.ts';
 import { unboundDraftParts } from '../candidates/unbound-draft.ts';
@@ -108,7 +109,14 @@ function restartsOf(fault: Fault, { workloadId, instanceId }: Extract<Move, { ki
     ({ id, state }) => state === 'running' && id === (instanceId ?? id),
   );
   const rollout: ActionSpec = { name: 'workload.restart', target: workloadRef(workloadId), params: {} };
-  if (running.length > 0 && instanceId === undefined && executingIntegrationOf(fault.agent.monitor, rollout))
+  // A rollout goes on once a replica is ready, but a trial must see it do work first.
+  const goesInTurn = running.length > 1 && grantsTrials(fault.agent.guard.policy);
+  if (
+    running.length > 0 &&
+    instanceId === undefined &&
+    !goesInTurn &&
+    executingIntegrationOf(fault.agent.monitor, rollout)
+  )
     return [rollout];
   return inRestartOrder(running.sort((a, b) => a.id.localeCompare(b.id))).map(restartOfInstance);
 }

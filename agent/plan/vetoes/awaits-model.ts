@@ -2,6 +2,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { templated } from '../../../model/statement.ts';
 import { restsOnTiming } from '../../analyze/diagnose/rank-changes.ts';
+import { grantsTrials } from '../../guard/rules.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
 import { isModelsProposal } from '../../knowledge/model-decisions.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
@@ -14,7 +15,7 @@ import type { Situation } from '../situation.ts';
 
 /**
  * While the model has a turn, or its proposal awaits approval, the rules request no new approval. Nor do they for an
- * incident that the model answers together with another. A plan that runs unattended never waits.
+ * incident that the model answers together with another.
  */
 export const awaitsModel: Veto = (candidate, situation) => {
   const { agent, incident } = situation;
@@ -25,11 +26,18 @@ export const awaitsModel: Veto = (candidate, situation) => {
     (decision) => !agent.options.advice?.plans || isModelsProposal(decision),
   );
   const awaited = ledBy !== null && adviceOf(agent.knowledge, ledBy) !== null ? ledBy : proposed?.id;
-  if ((!isReading && awaited === undefined) || runsUnattended(candidate)) return null;
+  if ((!isReading && awaited === undefined) || runsWithoutModel(candidate, situation, isReading)) return null;
   return awaited === undefined
     ? templated(phrase('the model investigates first'))
     : templated(phrase('{0} may end this fault too'), awaited);
 };
+
+/** Under a policy that grants trials, an undo or a restart waits for the reply even if it is proven, since the model may object. */
+function runsWithoutModel(candidate: Candidate, { agent }: Situation, isReading: boolean): boolean {
+  const action = candidate.draft.choice?.action;
+  const mayObject = isReading && (action === 'undo' || action === 'restart') && grantsTrials(agent.guard.policy);
+  return !mayObject && runsUnattended(candidate);
+}
 
 /**
  * With `llm.plans`, everything waits except a page, a repair that has worked before, and the offer that stands. With only

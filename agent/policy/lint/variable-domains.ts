@@ -11,7 +11,7 @@ import { type EntityKind, entityKinds } from '../../../model/entity.ts';
 import { causeKinds } from '../../../model/incident.ts';
 import { type ClusterNode, instanceStates, workloadRoles } from '../../../model/inventory.ts';
 import { findingPatchPlaybook, type Plan } from '../../../model/plan.ts';
-import { kindsProvableFor, provableKinds } from '../../../model/plans/plan-evidence.ts';
+import { grantKinds, kindsProvableFor } from '../../../model/plans/plan-evidence.ts';
 import type { ConfiguredNames, PolicyRule } from '../policy.ts';
 import { targetIdFields } from '../rule-variables.ts';
 import type { Literal } from './formula.ts';
@@ -41,7 +41,7 @@ const fixedDomains: Readonly<Record<string, ValueDomain>> = {
   'target.role': setDomain([...workloadRoles, '']),
   'target.state': setDomain([...Object.values(statesByKind).flat(), '']),
   'plan.origin': setDomain(membersOfUnion<Plan['origin']>({ rules: 0, model: 0, person: 0 })),
-  'plan.evidence': setDomain([...provableKinds, 'none']),
+  'plan.evidence': setDomain([...grantKinds, 'none']),
   'plan.targets': countDomain,
   'plan.to': { ...countDomain, isOptional: true },
   'plan.change': { ...countDomain, isOptional: true },

@@ -1,7 +1,7 @@
 {{/* The preset that the policy extends; empty without one. */}}
 {{- define "homeostat.preset" -}}
 {{- with (.Values.policy).extends -}}
-{{- get ($.Files.Get "presets.yaml" | fromYaml) . | required "policy.extends is observe@2, ask@2, guarded@2 or autonomous@1" | toYaml -}}
+{{- get ($.Files.Get "presets.yaml" | fromYaml) . | required "policy.extends is observe@2, ask@2, guarded@2, autonomous@1 or autonomous@2" | toYaml -}}
 {{- end -}}
 {{- end -}}
 

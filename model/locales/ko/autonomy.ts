@@ -126,4 +126,30 @@ export const autonomyTexts = {
   'Alone: {0} ({1}).': '자동 실행: {0} ({1}).',
   'Asks: {0} ({1}).': '승인 요청: {0} ({1}).',
   'Never: {0} ({1}).': '실행 안 함: {0} ({1}).',
+  'nothing that exchanges data with {0} has changed since':
+    '그 뒤로 {0}와(과) 데이터를 주고받는 대상은 바뀌지 않았습니다',
+  'the language model has read the brief': '언어 모델이 브리프를 읽었습니다',
+  'no new replica of {0} is still preparing to serve': '{0}의 새 레플리카 중 아직 서비스를 준비하는 것은 없습니다',
+  'the new version has not begun to serve, but is busy: {0}':
+    '새 버전이 아직 서비스를 시작하지 않았지만 작업 중입니다: {0}',
+  '{0} finishes little good work; {1}': '{0}이(가) 정상 처리하는 작업이 거의 없습니다; {1}',
+  'a restart of {0} would interrupt work; {1}': '{0}을(를) 재시작하면 작업이 중단됩니다; {1}',
+  '{0} shows no sign of a long task': '{0}에는 긴 작업의 징후가 없습니다',
+  'a long task may be in progress: {0}': '긴 작업이 진행 중일 수 있습니다: {0}',
+  '{0} logs failures of an outside service that its settings name':
+    '{0}이(가) 설정에 있는 외부 서비스의 실패를 로그에 남기고 있습니다',
+  'no failure of an outside service is logged': '외부 서비스의 실패는 로그에 없습니다',
+  'work is harmed now; {0}': '지금 작업에 피해가 있습니다; {0}',
+  'no trusted SLI of {0} shows harm now': '{0}의 신뢰할 수 있는 SLI 중 지금 피해를 보이는 것이 없습니다',
+  'it is the first choice of the language model': '언어 모델의 첫 번째 선택입니다',
+  'it is not the first choice of the language model': '언어 모델의 첫 번째 선택이 아닙니다',
+  'it is the first choice of the rules, and no guess': '규칙의 첫 번째 선택이며 추측이 아닙니다',
+  'it is not the first choice of the rules': '규칙의 첫 번째 선택이 아닙니다',
+  'it restarts the next replica of {0} before the first is seen to work':
+    '첫 레플리카의 작업을 확인하기 전에 {0}의 다음 레플리카를 재시작합니다',
+  'it is trial {0} of at most {1}': '최대 {1}번 중 {0}번째 시도입니다',
+  '{0} were already tried unattended': '{0}을(를) 이미 자동으로 시도했습니다',
+  'the language model has named a risk of this plan': '언어 모델이 이 계획의 위험을 지적했습니다',
+  'Work is harmed, and this action costs little if it is wrong.':
+    '작업에 피해가 있고, 이 조치는 틀려도 비용이 작습니다.',
 };

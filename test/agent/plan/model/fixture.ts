@@ -7,7 +7,7 @@ import { start } from '../moves-fixture.ts';
 export type Reply =
   | string
   | null
-  | { choices: string[]; harmful?: string[]; culprit?: string; harmed?: boolean; readMore?: boolean };
+  | { choices: string[]; harmful?: string[]; culprit?: string; harmed?: boolean; risk?: string; readMore?: boolean };
 
 export const entriesOf = ({ question }: LanguageModelRequest) =>
   question!.menu.map(({ action, target, value }) => [action, target?.id, value].filter(Boolean).join(' '));

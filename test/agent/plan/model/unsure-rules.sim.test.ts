@@ -6,7 +6,7 @@ import { renderForDisplay } from '../../../../model/messages/render.ts';
 import { type AgentSetup, startAgent, unsureSetup } from '../../fixture.ts';
 
 const options: LlmOptions = {
-  prompts: { plan: '', placeholders: 'Choose. Answer in {{language}}.' },
+  prompts: { plan: '', objection: '', placeholders: 'Choose. Answer in {{language}}.' },
   language: 'en',
   timeoutMs: 20_000,
   sureConfidence: 1,

@@ -1,0 +1,25 @@
+import { idsNamed } from '../../../model/cluster/entity-alias.ts';
+import { profiledIn } from '../../monitor/match-members.ts';
+import type { ServiceScope } from './readings.ts';
+import { namespaceOf } from './service-graph.ts';
+
+/** The hosts in a workload's settings that are no workload of the cluster: outside services, or mistyped names. */
+export function outsideHostsOf(scope: ServiceScope, workloadId: string): string[] {
+  const { inventory } = scope.topology;
+  const replicas = scope.topology.instancesOfWorkload.get(workloadId) ?? [];
+  const newest = replicas.toSorted((a, b) => (b.startedAtMs ?? 0) - (a.startedAtMs ?? 0))[0];
+  const hosts = [...scope.monitor.parts.values()].flatMap(
+    ({ part }) => profiledIn(part).find(({ instance }) => instance.id === newest?.id)?.profile.calledHosts ?? [],
+  );
+  const isWatched = (host: string) => {
+    // `db-0.db.shop.svc` is a pod behind the service `db.shop`, and `db-0.db` is one behind `db`.
+    const names = [host, host.slice(host.indexOf('.') + 1)].flatMap((name) => [
+      name,
+      `${namespaceOf(workloadId)}${name}`,
+    ]);
+    return names.some((name) =>
+      (['workload', 'instance'] as const).some((kind) => idsNamed([inventory], kind, name).length > 0),
+    );
+  };
+  return hosts.filter((host) => !isWatched(host.replace(/:\d+$/, '')));
+}

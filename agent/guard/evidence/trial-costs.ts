@@ -1,0 +1,80 @@
+import type { Instance } from '../../../model/inventory.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { minuteMs } from '../../../model/time.ts';
+import { outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
+import { withAllCallees } from '../../analyze/services/service-graph.ts';
+import { isMostWorkLost, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
+import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
+import {
+  type ConditionTest,
+  dangerous,
+  describeSliReading,
+  type EvidenceCase,
+  met,
+  ofEachInstance,
+  trustedSlisThrough,
+  unmet,
+} from './evidence-case.ts';
+import { finishesNoWork, signOfActivity } from './hang.ts';
+import { goesBack, undoneChangesOf } from './undone-changes.ts';
+
+/* What a trial would cost if it were wrong, where no condition of a proof measures that. */
+
+/** A log line about a migration forbids a restart for this long. */
+const migrationCountsMs = 5 * minuteMs;
+
+/** The work that shows what an instance finishes: its workload's own, or else all that passes through that workload. */
+function workOf({ workloadId }: Instance, given: EvidenceCase): SliReading[] {
+  const own = trustedSlisOf(given, workloadId);
+  return (own.length > 0 ? own : trustedSlisThrough(given, workloadId)).map((sli) =>
+    readSli(given, sli, { onsetMs: given.facts.causeSinceMs }),
+  );
+}
+
+export const finishesLittleWork = ofEachInstance((instance, given) => {
+  if (instance.state !== 'running') return unmet(phrase('{0} is not running'), instance.id);
+  const alone = finishesNoWork({ ...given, instances: [instance] });
+  if (alone.holds) return alone;
+  const readings = workOf(instance, given);
+  const lost = readings.find(isMostWorkLost);
+  if (lost) return met(phrase('{0} finishes little good work; {1}'), instance.id, describeSliReading(lost));
+  const [reading] = readings;
+  return reading
+    ? unmet(phrase('a restart of {0} would interrupt work; {1}'), instance.id, describeSliReading(reading))
+    : unmet(phrase('no finished work of {0} is counted'), instance.id);
+});
+
+/** A replica that is busy and neither finishes nor fails its work may be in the middle of a long task. */
+export const runsNoLongTask = ofEachInstance((instance, given) => {
+  const { id, workloadId } = instance;
+  const migratedAtMs = given.monitor.activity.migratedAtMs.get(`workload/${workloadId}`) ?? -Infinity;
+  if (given.nowMs - migratedAtMs < migrationCountsMs)
+    return dangerous(unmet(phrase('the log of {0} mentions a migration'), workloadId));
+  const fails = given.monitor.work
+    .list()
+    .some((sli) => sli.workloadId === workloadId && sli.source !== 'probe' && readSli(given, sli).reason === 'failing');
+  const sign = fails ? null : signOfActivity(instance, given);
+  return sign === null
+    ? met(phrase('{0} shows no sign of a long task'), id)
+    : dangerous(unmet(phrase('a long task may be in progress: {0}'), sign));
+});
+
+const namesFailure = /error|fail|refused|reset|time(d )?out|unreachable|unavailable|\b(429|5\d\d)\b/i;
+
+/** An outside service is known only by its name in settings and logs. A name that the undone change wrote may be the fault. */
+export const outsideServicesAreWell: ConditionTest = (given) => {
+  const { monitor, topology, nowMs, targets, workloadIds } = given;
+  const written = targets.every(goesBack) ? undoneChangesOf(given).flatMap(({ fields }) => fields) : [];
+  for (const id of withAllCallees(topology, workloadIds)) {
+    const log = monitor.logHistory.workloads.get(`workload/${id}`);
+    const failures = [...(log?.recurring.values() ?? []), ...(log?.rare.values() ?? [])].filter(
+      ({ counts, sample }) => nowMs - counts.lastAtMs < minuteMs && namesFailure.test(sample),
+    );
+    const host = outsideHostsOf(given, id)
+      .map((address) => address.replace(/:\d+$/, ''))
+      .filter((name) => !written.some(({ after }) => after?.includes(name)))
+      .find((name) => failures.some(({ sample }) => sample.includes(name)));
+    if (host !== undefined) return unmet(phrase('{0} logs failures of an outside service that its settings name'), id);
+  }
+  return met(phrase('no failure of an outside service is logged'));
+};

@@ -1,0 +1,255 @@
+import { describe, expect, test } from 'vitest';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
+import type { Observation } from '../../../model/observation.ts';
+import { nightFaults } from '../../campaign/night-faults.ts';
+import { Night, presetPolicy } from '../../fixtures/task-stack/night.ts';
+import type { StackSetup } from '../../fixtures/task-stack/watch.ts';
+import { entriesOf, type Reply, startWithModel } from '../plan/model/fixture.ts';
+import { breakApi, never, restartOf } from '../plan/moves-fixture.ts';
+
+const policy = presetPolicy('autonomous@2');
+const workerIds = ['worker-1', 'worker-2', 'worker-3'];
+
+function withModel(replies: Reply[], setup: StackSetup = {}) {
+  let night!: Night;
+  const { requests } = startWithModel(replies, { policy, accepts: ['workload.set-resources'], ...setup }, {}, (all) => {
+    night = new Night(all);
+    return night.watched;
+  });
+  return Object.assign(night, { requests });
+}
+
+/** The API fails, and nothing shows why. By default a restart of it is the cure. */
+function failing<Played extends Night>(night: Played, isCured = restartOf('api-1'), seconds = 300): Played {
+  breakApi(night.watched, isCured);
+  return night.run(seconds);
+}
+
+const pagesIn = ({ watched }: Night) => watched.records.filter(({ type }) => type === 'call');
+const outcomesIn = ({ watched }: Night) => watched.summary().outcomes;
+const lastRequestIn = (night: Night) => night.verdicts().findLast(({ effect }) => effect === 'ask')!;
+const unmetIn = (night: Night) =>
+  lastRequestIn(night)
+    .evidence!.conditions.filter(({ holds }) => !holds)
+    .map(({ name, why }) => `${name}: ${renderStatement(why)}`);
+
+describe('a bounded trial', () => {
+  test('repairs what nothing proves, and wakes nobody', () => {
+    const night = failing(withModel([{ choices: ['restart api'] }]));
+    expect([night.watched.actions, outcomesIn(night), pagesIn(night)]).toEqual([
+      ['instance.restart api-1'],
+      ['succeeded'],
+      [],
+    ]);
+    const { rule, evidence } = night.verdicts().find(({ effect }) => effect === 'auto')!;
+    expect([rule, evidence?.kind, evidence?.conditions.map(({ name }) => name)]).toEqual([
+      'bounded-trial',
+      'trial',
+      ['harm', 'cheap', 'not-forbidden', 'first-choice', 'bounded'],
+    ]);
+    expect(night.requests[0]!.user).toMatch(/^M\d+ restart api: runs unattended/m);
+  });
+
+  test('is not granted by autonomous@1', () => {
+    const night = failing(withModel([{ choices: ['restart api'] }], { policy: presetPolicy('autonomous@1') }));
+    expect(night.watched.actions).toEqual([]);
+    expect(night.requests[0]!.system).not.toContain('"risk"');
+  });
+
+  test('is still asked for if the platform restricts unproven plans', () => {
+    const night = withModel([{ choices: ['restart api'] }]);
+    const rule = {
+      id: 'unproven',
+      effect: 'ask',
+      actions: ['instance.restart'],
+      when: 'plan.evidence == "none"',
+      why: 'No.',
+    };
+    night.watched.shell.agent.guard.platformLimits = JSON.stringify({ timezone: 'UTC', rules: [rule] });
+    expect(failing(night).watched.actions).toEqual([]);
+    expect(lastRequestIn(night).rule).toBe('platform.rule.unproven');
+  });
+
+  test('goes on after a crash of the agent, and still counts', () => {
+    const night = withModel([{ choices: ['restart api'] }, { choices: ['scale api 2'] }, { choices: ['scale api 4'] }]);
+    failing(night, never, 100).watched.crashAgent();
+    night.run(900);
+    expect(night.watched.actions[0]).toBe('instance.restart api-1');
+    expect(outcomesIn(night).filter((result) => result !== 'superseded')).toHaveLength(2);
+  });
+
+  test('may fail once, and the cure follows before anybody is paged', () => {
+    const night = failing(withModel([{ choices: ['scale api 2'] }, { choices: ['restart api'] }]), undefined, 480);
+    expect(night.watched.actions).toEqual(['workload.scale api', 'workload.scale api', 'instance.restart api-1']);
+    expect([outcomesIn(night), pagesIn(night)]).toEqual([['failed', 'succeeded'], []]);
+  });
+
+  test('is made at most twice, and then a person is paged', () => {
+    const replies = ['restart api', 'scale api 2', 'memory api 536870912'].map((choice) => ({ choices: [choice] }));
+    const night = withModel(replies);
+    const faultAtMs = night.watched.kernel.nowMs();
+    failing(night, never, 1_200);
+    expect(night.watched.actions).toEqual(['instance.restart api-1', 'workload.scale api', 'workload.scale api']);
+    expect(unmetIn(night).join()).toMatch(/bounded: D-\d+, D-\d+ were already tried/);
+    expect(pagesIn(night)[0]!.atMs - faultAtMs).toBeLessThanOrEqual(330_000);
+  });
+
+  test('restarts the next replica only after the first does work', () => {
+    const night = withModel([{ choices: ['restart worker'] }, { choices: ['hand-over'] }]);
+    night.stack.failedShares.set('worker', 1);
+    expect(night.run(420).watched.actions).toEqual(['instance.restart worker-1']);
+  });
+
+  test('adds replicas, and takes them back if that does not help', () => {
+    const night = withModel([{ choices: ['scale api 2'] }, { choices: ['hand-over'] }]);
+    expect(failing(night, never, 480).watched.actions).toEqual(['workload.scale api', 'workload.scale api']);
+    expect(night.stack.workloads.get('api')?.desired).toBe(1);
+  });
+
+  test('runs the first choice of the rules without a model', () => {
+    const play = (preset: string) => {
+      const night = new Night({ policy: presetPolicy(preset) });
+      // Without their CPU use, the hang of the workers cannot be proven.
+      for (const id of workerIds) for (const fault of [night.stack.deaf, night.unmeasured]) fault.add(id);
+      return night.run(200).watched.actions;
+    };
+    expect([play('autonomous@1'), play('autonomous@2')]).toEqual([[], workerIds.map((id) => `instance.restart ${id}`)]);
+  });
+});
+
+describe('a plan asks, and names the condition that it misses', () => {
+  test.each<[string, Reply, (night: Night) => unknown, RegExp]>([
+    [
+      'if it restarts a workload whose work gets done',
+      { choices: ['restart worker'] },
+      (night) => night.stack.failedShares.set('api', 0.6),
+      /cheap: a restart of worker-1 would interrupt work/,
+    ],
+    [
+      'if its target holds data',
+      { choices: ['restart api'] },
+      (night) => {
+        night.change('api', { dataVolumes: ['/data'] });
+        breakApi(night.watched, never);
+      },
+      /cheap: api can write to the volume/,
+    ],
+    [
+      'if a dependency is down',
+      { choices: ['restart api'] },
+      (night) => {
+        night.stack.set('db-1', { state: 'stopped', ready: false, stoppedBy: 'operator' });
+        breakApi(night.watched, never);
+      },
+      /not-forbidden: it depends on db/,
+    ],
+    [
+      'during a migration',
+      { choices: ['restart api'] },
+      (night) => {
+        night.logs.set('api-1', 'INFO Running upgrade 0038 -> 0039');
+        breakApi(night.watched, never);
+      },
+      /not-forbidden: the log of api mentions a migration/,
+    ],
+    [
+      'while a stalled replica is busy',
+      { choices: ['restart api'] },
+      (night) => {
+        night.stack.frozen.add('api');
+        night.writing.add('api-1');
+      },
+      /not-forbidden: a long task may be in progress/,
+    ],
+    [
+      'if it is only the second choice of the model',
+      { choices: ['restart db', 'restart api'] },
+      (night) => breakApi(night.watched, never),
+      /first-choice: it is not the first choice of the language model/,
+    ],
+  ])('%s', (_, reply, fault, condition) => {
+    const night = withModel([reply]);
+    fault(night);
+    expect(night.run(240).watched.actions).toEqual([]);
+    expect(unmetIn(night).join('\n')).toMatch(condition);
+    expect(pagesIn(night).length).toBeGreaterThan(0);
+  });
+
+  test('if the rules only guess', () => {
+    const night = failing(new Night({ policy }), never);
+    expect(night.watched.actions).toEqual([]);
+    expect(unmetIn(night)).toContain('first-choice: it is a guess');
+  });
+
+  test('if only log lines speak of harm', () => {
+    const night = withModel([{ choices: ['restart api'] }]);
+    night.forge = (source, observedAtMs) =>
+      Array.from({ length: source === 'docker' ? 10 : 0 }, (): Observation => {
+        const entity = { kind: 'instance', id: 'api-1' } as const;
+        return {
+          kind: 'log',
+          source,
+          observedAtMs,
+          entity,
+          severity: 'error',
+          text: 'ERROR worker pool is deadlocked',
+        };
+      });
+    expect(night.run(420).watched.actions).toEqual([]);
+    expect(unmetIn(night)).toContainEqual(expect.stringMatching(/^harm: no trusted SLI/));
+  });
+});
+
+describe('the model can object', () => {
+  test('to its own choice', () => {
+    const night = failing(withModel([{ choices: ['restart api'], risk: 'Sessions are kept in memory.' }]));
+    expect(night.watched.actions).toEqual([]);
+    expect(lastRequestIn(night).dangers?.map((danger) => renderStatement(danger))).toEqual([
+      'the language model has named a risk of this plan',
+    ]);
+  });
+
+  test.each<[string, Reply, string[]]>([
+    ['asks if the model calls it harmful', { choices: ['wait'], harmful: ['undo api'] }, []],
+    ['runs if the model names no risk', { choices: ['wait'] }, ['workload.rollback api']],
+    ['runs after the deadline if the model is silent', null, ['workload.rollback api']],
+  ])('a proven undo waits for the reply, and %s', (_, reply, actions) => {
+    const night = withModel([reply]);
+    night.stack.deploy('api', 'failing');
+    expect(night.run(200).watched.actions).toEqual(actions);
+    expect(entriesOf(night.requests[0]!)).toContain('undo api');
+    const acted = night.watched.records.find(({ type }) => type === 'action');
+    if (acted) expect(acted.atMs).toBeGreaterThan(night.requests[0]!.atMs);
+    else expect(lastRequestIn(night).rule).toBe('modelObjection');
+  });
+
+  test('but the start of what has crashed does not wait', () => {
+    const night = withModel([null]);
+    night.exit('worker-2');
+    expect(night.run(18).watched.actions).toEqual(['instance.restart worker-2']);
+  });
+});
+
+test.each([
+  ['asks while it is busy', true, []],
+  ['is undone if it is idle', false, ['workload.rollback worker']],
+])('without a model, a new version that has not begun to serve %s', (_, isBusy, actions) => {
+  const night = new Night({ policy });
+  for (const id of workerIds) {
+    night.idle.add(id);
+    if (isBusy) night.logs.set(id, 'INFO converted 1200 of 90000 records');
+  }
+  night.stack.deploy('worker', 'deaf');
+  expect(night.run(240).watched.actions).toEqual(actions);
+});
+
+describe.each(Object.entries(nightFaults))('%s', (_, fault) => {
+  test('gets its cure or its trial from the rules, and no other unattended action', () => {
+    const night = new Night({ policy });
+    fault.inject(night);
+    const { actions } = night.run(240).watched;
+    const cure = fault.cure ?? fault.trial;
+    expect(actions.filter((action) => !cure?.test(action))).toEqual([]);
+    expect(actions.length > 0).toBe(cure !== undefined);
+  });
+});
