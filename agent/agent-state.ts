@@ -33,6 +33,7 @@ export type AgentOptions = AgentStateForPlanner['options'] & {
   readonly causes?: readonly UserCause[] | undefined;
   readonly dependencies?: DeclaredDependencies | undefined;
   readonly applications?: Monitor['applications'] | undefined;
+  readonly roles?: Monitor['roles'] | undefined;
   readonly sliSettings?: Monitor['sliSettings'] | undefined;
   readonly profiles?: readonly Profile[] | undefined;
   readonly queriedSeriesMax?: number;

@@ -63,6 +63,7 @@ import { indexInventory, pullRequestOf } from './monitor/inventory-index.ts';
 import { latencyOf } from './monitor/monitor.ts';
 import { allocatePushQuotas } from './monitor/push-quotas.ts';
 import { ingestAccessLogs } from './monitor/slis/ingest-access-logs.ts';
+import { ingestLogLines } from './monitor/slis/ingest-log-lines.ts';
 import { measureThroughput } from './monitor/throughput.ts';
 import { runPatchRollout } from './patching/run-rollout.ts';
 import { conditionFacts } from './plan/conditions/condition-facts.ts';
@@ -164,6 +165,7 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
   agent.guard.preflights.refresh(agent.monitor, agent.knowledge, log, nowMs);
   ingestCallMetrics(agent.monitor, nowMs);
   ingestAccessLogs(agent.monitor, nowMs);
+  ingestLogLines(agent.monitor, nowMs);
   log.note(
     ...agent.monitor.looks.records.splice(0),
     ...patchExposureRecords(

@@ -106,6 +106,7 @@ export interface Config extends CustomModelSettings {
   readonly slos: readonly Slo[];
   readonly slis?: RawConfig['slis'];
   readonly applications?: RawConfig['applications'];
+  readonly roles?: RawConfig['roles'];
   readonly causes?: readonly UserCause[];
   /** Their file paths stay as written, so that replicas in other folders agree on the definitions. */
   readonly actions?: readonly CustomActionDeclaration[];
@@ -208,6 +209,7 @@ function compileConfig(raw: RawConfig, file: string, kinds: readonly Integration
       slis: raw.slis.map((sli) => (sli.probe ? { ...sli, probe: withResolvedPaths(sli.probe, resolvePath) } : sli)),
     }),
     ...(raw.applications && { applications: raw.applications }),
+    ...(raw.roles && { roles: raw.roles }),
     ...(raw.dependencies && { dependencies: raw.dependencies }),
     ...(raw.causes.length > 0 && { causes: raw.causes.map(compileUserCause) }),
     ...(raw.actions.length > 0 && { actions: raw.actions }),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { workloadRoles } from '../model/cluster/membership.ts';
 import { phrase } from '../model/messages/language.ts';
 import { causesSchema } from './causes.ts';
 import { clusterSelectorSchema } from './cluster-selector.ts';
@@ -253,6 +254,10 @@ const serviceSettings = {
   applications: applicationsSchema
     .optional()
     .describe('the workloads of each application, such as `{ shop: [web, api] }`; default: by project or namespace'),
+  roles: z
+    .record(z.string().min(1), z.enum(workloadRoles))
+    .optional()
+    .describe('the role of each workload, such as `{ web: worker, db: storage }`; `worker` and `gateway` hold no data'),
   dependencies: z
     .record(z.string().min(1), z.array(z.string().min(1)))
     .optional()

@@ -1,8 +1,9 @@
 import { z } from 'zod';
+import { lineTemplateOf } from '../model/logs/output-lines.ts';
 import { phrase } from '../model/messages/language.ts';
 import { isHealthPath, isOtherProtocolPort } from '../model/telemetry/http-work.ts';
 import type { MetricSli } from '../model/telemetry/metric-sli.ts';
-import type { SliSettings } from '../model/telemetry/sli.ts';
+import { accessLogName, logLineName, type SliSettings } from '../model/telemetry/sli.ts';
 import { outboundSettings } from './outbound.ts';
 import { durationMsSchema } from './units.ts';
 
@@ -103,12 +104,31 @@ const sliSchema = z
       .describe('regular expression, or a list of them, for the bad values of `label`; default: all but the good'),
     failures: metricName.optional().describe('with `metric`: a second counter, of the bad work'),
     unit: z.enum(['requests', 'jobs']).optional().describe('what `metric` counts'),
-    name: name.optional().describe('`access-log`, the id of an SLO, or your name for a probe'),
+    log: name
+      .refine((line) => lineTemplateOf(line).key !== '' && lineTemplateOf(line).kind === undefined, {
+        message: phrase('has no word to look for, or is a line of an access log'),
+        params: { hint: phrase('write words of a line, as in `log: job done`, or use `name: access-log`') },
+      })
+      .optional()
+      .describe('words of the line that the workload logs for each finished job; this SLI is trusted'),
+    trusted: z
+      .boolean()
+      .optional()
+      .describe('with `name: access-log`: true lets the log show harm for unattended repairs'),
+    name: name.optional().describe('`access-log`, the id of an SLO, or your name for a probe or a log line'),
     enabled: z.boolean().default(true).describe('false switches the SLI off'),
   })
-  .refine(({ probe, metric, name }) => (metric === undefined) !== ((probe ?? name) === undefined), {
+  .refine(({ probe, metric, log, name }) => (metric === undefined) !== ((probe ?? log ?? name) === undefined), {
     message: phrase('takes one of `probe`, `metric` and `name`'),
     params: { hint: '{ workload: web, probe: { port: 80, path: /orders } }' },
+  })
+  .refine(({ probe, log }) => probe === undefined || log === undefined, {
+    message: phrase('takes either `probe` or `log`'),
+    params: { hint: phrase('write an entry for each') },
+  })
+  .refine(({ probe, log, name, trusted }) => trusted === undefined || (name === accessLogName && !probe && !log), {
+    message: phrase('`trusted` needs `name: access-log`'),
+    params: { hint: '{ workload: web, name: access-log, trusted: true }' },
   })
   .refine(({ metric, label, failures, unit }) => metric !== undefined || (label ?? failures ?? unit) === undefined, {
     message: phrase('`label`, `failures` and `unit` need `metric`'),
@@ -128,7 +148,8 @@ const pathnameOf = ({ url, path = '/' }: ProbeSettings): string =>
 export const probeNameOf = (probe: ProbeSettings): string =>
   `probe:${probe.port ?? URL.parse(probe.url ?? '')?.host}${pathnameOf(probe)}`;
 
-const sliNameOf = ({ name, metric = '', probe }: SliEntry): string => name ?? (probe ? probeNameOf(probe) : metric);
+export const sliNameOf = ({ name, metric, probe }: SliEntry): string =>
+  name ?? metric ?? (probe ? probeNameOf(probe) : logLineName);
 
 export const slisSchema = z
   .array(sliSchema)
@@ -176,4 +197,11 @@ export const sliSettingsOf = (entries: readonly SliEntry[] = []): SliSettings =>
     path: pathnameOf(probe),
     everyMs: probe.every,
   })),
+  trustedLogs: entries
+    .filter(({ enabled, log, trusted }) => enabled && (trusted || log !== undefined))
+    .map((entry) => ({
+      workload: entry.workload,
+      name: sliNameOf(entry),
+      words: entry.log === undefined ? null : lineTemplateOf(entry.log).key,
+    })),
 });

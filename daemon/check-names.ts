@@ -76,7 +76,7 @@ interface WrittenName {
 }
 
 function namesInConfiguration(
-  { slos, dependencies = {}, slis = [], applications = {} }: Config,
+  { slos, dependencies = {}, slis = [], applications = {}, roles = {} }: Config,
   configured: readonly ConfiguredIntegration[],
 ): WrittenName[] {
   const workloads = (usedBy: string, ids: readonly string[]) =>
@@ -88,6 +88,7 @@ function namesInConfiguration(
       'slis',
       slis.map(({ workload }) => workload),
     ),
+    ...workloads('roles', Object.keys(roles)),
     ...workloads('applications', Object.values(applications).flat()),
     ...configured.flatMap(({ entry, integration }) => integration.namedEntities?.(entry.settings) ?? []),
   ];

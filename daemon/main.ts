@@ -279,6 +279,7 @@ export function agentOptionsOf(
     causes: config.causes,
     dependencies: config.dependencies,
     applications: config.applications,
+    roles: config.roles,
     sliSettings: sliSettingsOf(config.slis),
     profiles: withoutAdoptedSuggestions(
       usableProfiles(config.profiles),

@@ -106,6 +106,8 @@ export interface Workload extends WorkloadStateFacts, RehearsedRollback {
   readonly carriesNoService?: true;
   /** It runs a program whose profile has `holdsData`, with or without a volume. */
   readonly isDataStore?: true;
+  /** The configuration gives it a role without data. */
+  readonly isDeclaredStateless?: true;
   /** Its profile says that a restart may lose data, even with a volume. */
   readonly keepsDataInMemory?: true;
   /** Its command has a switch that its profile lists in `runsOnceWith`. */

@@ -232,7 +232,7 @@ function workLines({ slis = [], workloads = [], status }: Overview, width: numbe
   const linesOf = (sli: SliStatus) =>
     hanging(
       padToWidth(sliStateText(sli.state), idCells),
-      `${sli.application}  ${sliText(sli)}${sli.source === 'access-log' ? '' : `  [${sli.name}]`}`,
+      `${sli.application}  ${sliText(sli)}${sli.source === 'access-log' && !sli.isTrusted ? '' : `  [${sli.name}]`}`,
       width,
     );
   return [

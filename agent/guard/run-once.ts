@@ -1,4 +1,4 @@
-import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
+import { isDataStore, workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import type { Inventory, Workload } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, templated } from '../../model/statement.ts';
@@ -45,3 +45,9 @@ export function mustRunOnce(
   const text = workload.isSingleton ? texts.scheduler : texts.data;
   return { isDeclared: false, why: templated(text, id, surgeLabelFor(workload)) };
 }
+
+/** Whether the number of a workload's replicas is not the agent's to choose: it is a data store, or must run once. */
+export const hasFixedReplicas = (
+  workload: Workload | undefined,
+  facts: Pick<ClusterFacts, 'inventory' | 'ranSeveral'>,
+): boolean => workload === undefined || isDataStore(workload) || mustRunOnce(workload, facts) !== null;

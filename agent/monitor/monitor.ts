@@ -12,13 +12,14 @@ import type {
   ResourceReading,
   SecurityObservation,
 } from '../../model/observation.ts';
-import type { SliSettings } from '../../model/telemetry/sli.ts';
+import type { SliSettings, TrustedLogSli } from '../../model/telemetry/sli.ts';
 import type { TrustLevel } from '../../model/telemetry/trust.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
 import { Activity } from './activity.ts';
 import type { EntityAliases } from './aliases.ts';
 import { CallMap } from './calls/call-map.ts';
+import type { DeclaredRoles } from './declared-roles.ts';
 import { FatalLogLines } from './fatal-log-lines.ts';
 import { InstanceCountBaseline } from './instance-count-baseline.ts';
 import { ListedEntities } from './listed-entities.ts';
@@ -46,6 +47,7 @@ export interface MonitorOptions {
   readonly causes?: readonly UserCause[] | undefined;
   readonly dependencies?: DeclaredDependencies | undefined;
   readonly applications?: Monitor['applications'] | undefined;
+  readonly roles?: DeclaredRoles | undefined;
   readonly sliSettings?: SliSettings | undefined;
   readonly profiles?: readonly Profile[] | undefined;
   readonly maxSeries?: number;
@@ -87,7 +89,10 @@ export interface Monitor extends TelemetryStore {
   readonly dependencies: DeclaredDependencies;
   /** The workloads of each application that the owner names, by any of their names. */
   readonly applications: Readonly<Record<string, readonly string[]>>;
+  readonly roles: DeclaredRoles;
   readonly sliSettings: SliSettings;
+  /** The period up to which each SLI of log lines has been counted. */
+  readonly countedLogPeriods: Map<TrustedLogSli, number>;
   readonly fatalLines: FatalLogLines;
   /** When an instance last wrote a log line or span while its node was not ready, by node id. */
   readonly signsOfLife: Map<string, number>;
@@ -174,7 +179,9 @@ export function createMonitor(options: MonitorOptions): Monitor {
     causes: new UserCauses(options.causes),
     dependencies: options.dependencies ?? {},
     applications: options.applications ?? {},
+    roles: options.roles ?? {},
     sliSettings: options.sliSettings ?? { disabled: [], probed: [] },
+    countedLogPeriods: new Map(),
     signsOfLife: new Map(),
     problems: new Map(),
     fatalLines: new FatalLogLines(options.integrations),

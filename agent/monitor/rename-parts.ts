@@ -4,6 +4,7 @@ import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { type EntityAliases, findEntityAliases, toAgentIds } from './aliases.ts';
+import { type DeclaredRoles, roleMarker } from './declared-roles.ts';
 import { membersManagedOnlyByEngine, withMembersManagedOnlyByEngine } from './engine-owned-members.ts';
 import { instancesWithProfiles } from './match-members.ts';
 import { joinServices } from './match-services.ts';
@@ -17,6 +18,7 @@ interface Renamed extends MembershipState {
   readonly parts: Map<string, SourceInventorySnapshot>;
   readonly programs: { readonly profiles: readonly Profile[] };
   readonly dependencies: DeclaredDependencies;
+  readonly roles: DeclaredRoles;
   matches: ReadonlyMap<string, EntityAliases>;
   aliases: ReadonlyMap<string, EntityAliases>;
 }
@@ -66,8 +68,12 @@ function joinQueriedSources(monitor: Renamed, aliases: Map<string, EntityAliases
   };
   const snapshots = [...parts.values()].filter(({ source }) => !isQueried(monitor, source));
   const { profiles } = monitor.programs;
-  for (const snapshot of profiles.length === 0 ? [] : snapshots)
-    parts.set(snapshot.source, { ...snapshot, part: programMarker(profiles)(snapshot.part) });
+  for (const snapshot of snapshots) {
+    const part = roleMarker(monitor.roles)(
+      profiles.length === 0 ? snapshot.part : programMarker(profiles)(snapshot.part),
+    );
+    if (part !== snapshot.part) parts.set(snapshot.source, { ...snapshot, part });
+  }
   const engineParts = snapshots.map(({ part }) => part);
   const declared = declaredEdges(dependencies, engineParts);
   const hasQueried = integrations.some(({ trust }) => trust === 'queried');

@@ -174,7 +174,7 @@ const boundedTrial = onProof(
 );
 
 /** The preset that `init --policy autonomous` writes. */
-export const autonomousPreset = 'autonomous@1';
+export const autonomousPreset = 'autonomous@2';
 
 export const presetNames = [
   'observe@1',

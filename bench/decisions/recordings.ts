@@ -59,7 +59,7 @@ async function replay(stack: Stack, truth: Truth): Promise<string[]> {
 /** A recording does not react, so only the rows up to the first unattended action show what would really happen. */
 async function replayUnattended(stack: Stack, { id }: Truth): Promise<string[]> {
   const recording = readRecording(stack, id);
-  const journal = await replayAndRead(stack, recording, readJournal, undefined, 'autonomous');
+  const journal = await replayAndRead(stack, recording, readJournal, undefined, 'autonomous@1');
   return ['under autonomous@1', ...decisionRows(journal, Math.min(...recording.faultsAtMs))];
 }
 

@@ -1,5 +1,5 @@
+import { prospectsOf } from '../../agent/guard/evidence/prospects.ts';
 import { measuresOf, type WorkloadMeasures } from '../../agent/guard/evidence/stateless.ts';
-import { whyUnprovable } from '../../agent/guard/evidence/unprovable.ts';
 import type { MatrixCluster } from '../../agent/guard/policy-analysis/matrix-rows.ts';
 import { type MoveOutlook, serviceOutlooks } from '../../agent/guard/policy-analysis/service-outlook.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
@@ -34,7 +34,7 @@ export function policyOutlookOf(
   const cluster: MatrixCluster = {
     inventory,
     canBeDone: (name) => sources.some(({ integration }) => integration.actions.includes(name)),
-    whyUnprovable: (kind, id) => whyUnprovable(kind, id, scope, surveyed(id)),
+    prospectsOf: (kind, id) => prospectsOf(kind, id, scope, surveyed(id)),
   };
   return renderForDisplay(
     serviceOutlooks({ policy, mode: policy.mode, platformLimits: '', cluster }).filter(({ service }) =>

@@ -4,6 +4,7 @@ import type { LogLine } from '../../model/observation.ts';
 import { isHealthPath, isOtherProtocolPort } from '../../model/telemetry/http-work.ts';
 import { lacksHostPort } from '../probes/unbound-ports.ts';
 import type { JoinedScans } from './join-scans.ts';
+import { proxyRunBy, storeRunBy } from './roles.ts';
 import type { Stack, StackService } from './stack.ts';
 
 export interface PublishedPort {
@@ -13,15 +14,15 @@ export interface PublishedPort {
   readonly isDynamic: boolean;
   /** No replica holds its host port, so whatever answers there is another program. */
   readonly isUnbound: boolean;
-  /** What its clients request most. Log text chose it, so it is never requested without the owner's word. */
+  /** What its clients request most. Log text chose it, so it is requested only with the owner's consent. */
   readonly commonPath: string | undefined;
 }
 
-/** Stores that no profile describes, by their image or executable. A volume is no sign: many web applications have one. */
-const storeProgram =
-  /^(mongo(d|s|db)?|mariadbd?|sqlservr|cassandra|scylla|cockroach|clickhouse|couchdb|neo4j|influx(d|db)|elasticsearch|opensearch|etcd|(cp-)?(kafka|zookeeper)|redpanda|nats|minio|pgbouncer|memcached|valkey|keydb|dragonfly)(-server)?$/;
 /** Without ids, tokens or files. */
 const plainPath = /^(\/([a-z][a-z_-]{0,23}|v\d)){0,4}\/?$/;
+/** Some applications change things on a GET. */
+const changesSomething =
+  /(?<![a-z])(log[_-]?(out|off)|sign[_-]?out|delete|remove|reset|purge|flush|clear|drop|stop|shutdown|quit|restart|reload|create|add|new|send|enqueue|submit|run|trigger|update|set|buy|pay|checkout|admin)(?![a-z])/;
 const requestsMin = 3;
 
 /** The published ports that may speak HTTP. Nothing is sent to find them. */
@@ -30,13 +31,12 @@ export function publishedPortsOf({ monitor, logs }: JoinedScans, { services }: S
   return services.flatMap((service) => {
     const replicas = byWorkload.get(service.id) ?? [];
     const bindings = replicas.flatMap(({ profile }) => profile.published);
-    const isStore =
-      service.programs.some(({ holdsData }) => holdsData) ||
-      replicas.some(({ profile }) => profile.programs.some((name) => storeProgram.test(name)));
-    if (bindings.length === 0 || (isStore && !isExporter(service))) return [];
-    const commonPath = commonPathIn(
-      logs.filter(({ entity }) => replicas.some(({ instance }) => instance.id === entity.id)),
-    );
+    const profiles = replicas.map(({ profile }) => profile);
+    if (bindings.length === 0 || (storeRunBy(service, profiles) && !isExporter(service))) return [];
+    const pathIn = (id: string) =>
+      commonPathIn(logs.filter(({ entity }) => byWorkload.get(id)?.some(({ instance }) => instance.id === entity.id)));
+    // A proxy that keeps no access log passes on the requests that its backend logs.
+    const commonPath = [service.id, ...(proxyRunBy(service) ? service.dependsOn : [])].map(pathIn).find(Boolean);
     return [...Map.groupBy(bindings, ({ containerPort }) => containerPort)].flatMap(([port, own]) =>
       port === undefined ||
       isOtherProtocolPort(port) ||
@@ -58,7 +58,8 @@ export const isExporter = ({ id }: StackService): boolean => /exporter$/.test(id
 function commonPathIn(lines: readonly LogLine[]): string | undefined {
   const paths = lines.flatMap(({ text }) => {
     const { method, path, status } = parseAccessLine(text) ?? {};
-    return method === 'GET' && status === 200 && path && plainPath.test(path) && !isHealthPath(path) ? path : [];
+    const isRead = method === 'GET' && status === 200 && path && plainPath.test(path) && !changesSomething.test(path);
+    return isRead && !isHealthPath(path) ? path : [];
   });
   const [most = []] = [...Map.groupBy(paths, (path) => path).values()].sort((a, b) => b.length - a.length);
   return most.length >= requestsMin ? most[0] : undefined;

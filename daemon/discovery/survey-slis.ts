@@ -6,14 +6,13 @@ import type { SurveyedSli } from '../../model/telemetry/metric-survey.ts';
 import type { Sli, WorkCounts } from '../../model/telemetry/sli.ts';
 import { minuteMs } from '../../model/time.ts';
 import { type JoinedScans, serviceIdOf } from './join-scans.ts';
+import { countLogLines, presentMs } from './work-lines.ts';
 
 export interface SliSurvey {
   /** Each with its present value. */
   readonly slis: readonly (Sli & WorkCounts)[];
   readonly applicationsWithoutSli: readonly string[];
 }
-
-const presentMs = 2 * minuteMs;
 
 /**
  * Feeds what the scans counted to their monitor, so that it finds the SLIs that the agent will have.
@@ -29,7 +28,7 @@ export function surveySlis(
   for (const line of logs) countAccessLine(monitor, line, 'engine', nowMs);
   // No more lines will come, so the newest period is complete too.
   ingestAccessLogs(monitor, nowMs + minuteMs);
-  const rows = [...sources.flatMap(({ result }) => result.metrics?.slis ?? []), ...more];
+  const rows = [...sources.flatMap(({ result }) => result.metrics?.slis ?? []), ...more, ...countLogLines(joined)];
   for (const [index, { workload, instance, measure, good, bad }] of rows.entries()) {
     const id = idNamed([monitor.observedInventory ?? {}], 'instance', instance ?? '') ?? '';
     const subject = { entity: { kind: 'instance', id }, workloadId: serviceIdOf(joined, workload) } as const;

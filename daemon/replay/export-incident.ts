@@ -25,7 +25,17 @@ const omittedLabelsMax = 10_000;
 export async function exportIncident(
   { id, openedAtMs, resolvedAtMs }: Incident,
   recorded: readonly RecordedChunk[],
-  { clusterId, integrations, slos, playbooks, causes = [], dependencies = {}, applications, sliSettings }: AgentOptions,
+  {
+    clusterId,
+    integrations,
+    slos,
+    playbooks,
+    causes = [],
+    dependencies = {},
+    applications,
+    roles,
+    sliSettings,
+  }: AgentOptions,
   policy?: Policy,
 ): Promise<IncidentRecording | null> {
   const endMs = Math.min(openedAtMs + aroundMs.afterOpening, (resolvedAtMs ?? Infinity) + aroundMs.afterEnd);
@@ -51,7 +61,7 @@ export async function exportIncident(
     batches += lines.length;
     parts.push(await pack(lines));
   }
-  const agent = { clusterId, integrations, slos, causes, dependencies, applications, sliSettings };
+  const agent = { clusterId, integrations, slos, causes, dependencies, applications, roles, sliSettings };
   const omittedLabels = [...unread].slice(0, omittedLabelsMax).map(labelDigestOf);
   const head = await pack([
     JSON.stringify({ format: recordingFormat, version: 1, incidentId: id, ...about, batches, agent, omittedLabels }),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { AgentOptions } from '../../agent/agent-state.ts';
 import { asEngines } from '../../agent/monitor/evidence.ts';
 import { readInvestigationCase } from '../../investigate/case-file.ts';
+import { workloadRoles } from '../../model/cluster/membership.ts';
 import { isPlainMap } from '../../model/collections/plain-map.ts';
 import { t } from '../../model/messages/language.ts';
 import type { Observation } from '../../model/observation.ts';
@@ -18,7 +19,7 @@ export interface Recording {
   readonly toMs: number;
   readonly agent: Pick<
     AgentOptions,
-    'clusterId' | 'integrations' | 'slos' | 'causes' | 'dependencies' | 'applications' | 'sliSettings'
+    'clusterId' | 'integrations' | 'slos' | 'causes' | 'dependencies' | 'applications' | 'roles' | 'sliSettings'
   >;
   /** Reads the file again, a line at a time. */
   batches(): AsyncIterable<RecordedBatch> | Iterable<RecordedBatch>;
@@ -55,10 +56,14 @@ const headSchema = z
       causes: z.array(z.looseObject({ id: z.string(), title: z.string() })),
       dependencies: z.record(z.string(), names),
       applications: z.record(z.string(), names).optional(),
+      roles: z.record(z.string(), z.enum(workloadRoles)).optional(),
       sliSettings: z
         .object({
           disabled: z.array(z.object({ workload: z.string(), name: z.string() })),
           probed: z.array(z.object({ workload: z.string(), path: z.string(), everyMs: z.number().positive() })),
+          trustedLogs: z
+            .array(z.object({ workload: z.string(), name: z.string(), words: z.string().nullable() }))
+            .optional(),
         })
         .optional(),
     }),

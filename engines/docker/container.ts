@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { ContainerInspectInfo } from 'dockerode';
+import { isStatelessRole } from '../../model/cluster/stored-data.ts';
 import type { Instance, InstanceState, ProcessExit, WorkloadRole } from '../../model/inventory.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { withoutInterimRole } from './replace/interim-names.ts';
@@ -151,7 +152,7 @@ export function containerVersionOf(container: ContainerSettings): string {
 }
 
 export function isContainerReplaceable(container: ContainerSettings): boolean {
-  return ['worker', 'gateway'].includes(containerRoleOf(container));
+  return isStatelessRole(containerRoleOf(container));
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { InstanceProfile } from '../../model/cluster/membership.ts';
-import { isStatelessRole } from '../shared/data-paths.ts';
+import { isStatelessRole } from '../../model/cluster/stored-data.ts';
 import {
   calledHostsIn,
   containerImageBaseName,

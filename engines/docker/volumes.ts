@@ -1,5 +1,6 @@
+import { isStatelessRole } from '../../model/cluster/stored-data.ts';
 import type { WorkloadStateFacts } from '../../model/plans/state-after.ts';
-import { isDataPath, isStatelessRole } from '../shared/data-paths.ts';
+import { isDataPath } from '../shared/data-paths.ts';
 import { type ContainerSettings, homeostatContainerLabels } from './container.ts';
 
 type Mount = ContainerSettings['Mounts'][number];

@@ -1,6 +1,6 @@
 import type { InstanceProfile } from '../../model/cluster/membership.ts';
+import { isStatelessRole } from '../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
-import { isStatelessRole } from '../shared/data-paths.ts';
 import {
   calledHostsIn,
   containerImageBaseName,

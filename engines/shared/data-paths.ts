@@ -13,7 +13,3 @@ const mayStoreRecords = /data|db\b|sql|stor(e|age)|raft|kafka|redpanda|pulsar|ke
 /** Whether a directory that a container mounts at this path may hold an application's data. In doubt it does. */
 export const isDataPath = (path: string): boolean =>
   !notData.test(path) && (!besideProgram.test(path) || mayStoreRecords.test(path));
-
-/** Whether the owner has declared a role without data. A mounted host directory is then not taken for stored data. */
-export const isStatelessRole = (declared: string | undefined): boolean =>
-  declared === 'worker' || declared === 'gateway';

@@ -1,17 +1,28 @@
-import type { Workload } from '../inventory.ts';
+import type { Instance, Workload } from '../inventory.ts';
 
-/** Whether a workload may hold data: it has a writable persistent volume, runs a data store, has a stateful role, or is unknown. */
-export function workloadHoldsData(
-  workload: Pick<Workload, 'role' | 'dataVolumes' | 'isDataStore'> | undefined,
-): boolean {
-  if (workload === undefined) return true;
-  const { role, dataVolumes = [], isDataStore = false } = workload;
-  return isDataStore || dataVolumes.length > 0 || (role !== 'worker' && role !== 'gateway');
-}
+/* "Does it hold data?" is answered here, for the planner, the guard and `init`. */
 
-/** A volume alone does not make one: applications keep uploads and caches there. */
-export const isDataStore = (workload: Workload | undefined): boolean =>
-  workloadHoldsData(workload && { ...workload, dataVolumes: [] });
+type DataFacts = Pick<Workload, 'role' | 'dataVolumes' | 'isDataStore'>;
+
+export const isStatelessRole = (role: string | undefined): boolean => role === 'worker' || role === 'gateway';
+
+/** A volume that is known by its path is a folder of the host, or one that an image declares. Named volumes have no path. */
+export const isMountedFolder = (volume: string): boolean => volume.startsWith('/');
+
+/**
+ * Whether a workload runs a data store, has a role with data, or is unknown. A volume alone does not make a data store,
+ * because applications keep uploads and caches there.
+ */
+export const isDataStore = (workload: DataFacts | undefined): boolean =>
+  workload === undefined || workload.isDataStore === true || !isStatelessRole(workload.role);
+
+/** Whether a workload may hold data: it is a data store, or has a writable persistent volume. */
+export const workloadHoldsData = (workload: DataFacts | undefined): boolean =>
+  isDataStore(workload) || (workload?.dataVolumes?.length ?? 0) > 0;
 
 export const isDataDurable = ({ dataVolumes = [], keepsDataInMemory }: Workload): boolean =>
   dataVolumes.length > 0 && !keepsDataInMemory;
+
+/** Whether a replica of a data store has data that only its running process holds. */
+export const mayLoseDataOnRestart = (store: Workload, { state }: Instance): boolean =>
+  !isDataDurable(store) && (state === 'running' || state === 'paused');

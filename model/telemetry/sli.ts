@@ -1,8 +1,8 @@
 import type { Statement } from '../statement.ts';
 
 export const sliSources = ['slo', 'metric', 'access-log', 'probe'] as const;
-/** No collector reports a `rate` SLI: the agent derives it from the rates of an engine or a profile. */
-export type SliSource = (typeof sliSources)[number] | 'rate';
+/** No collector reports the last two. The agent derives them from the rates of an engine or a profile, and from a log line. */
+export type SliSource = (typeof sliSources)[number] | 'rate' | 'log';
 export type SliState = 'good' | 'bad' | 'unknown';
 
 /** What a source says of the measure that it counts. */
@@ -22,7 +22,7 @@ export interface Sli extends WorkMeasure {
   readonly id: string;
   readonly application: string;
   readonly workloadId: string;
-  /** Counts from log text or pushed telemetry are weak evidence: anybody may have written them. */
+  /** Counts from pushed telemetry, and from log text that the owner has not listed as trusted, are weak evidence. */
   readonly isTrusted: boolean;
 }
 
@@ -30,7 +30,22 @@ export interface Sli extends WorkMeasure {
 export interface SliSettings {
   readonly disabled: readonly { readonly workload: string; readonly name: string }[];
   readonly probed: readonly { readonly workload: string; readonly path: string; readonly everyMs: number }[];
+  readonly trustedLogs?: readonly TrustedLogSli[] | undefined;
 }
+
+/** An SLI from log text that the owner trusts. */
+export interface TrustedLogSli {
+  readonly workload: string;
+  readonly name: string;
+  /** The words of the line that the workload logs for each finished job; null for its access log. */
+  readonly words: string | null;
+}
+
+/** The name of every access log's SLI, and the default name of a log line's. */
+export const accessLogName = 'access-log';
+export const logLineName = 'log-line';
+
+export const isLogSli = ({ source }: WorkMeasure): boolean => source === 'access-log' || source === 'log';
 
 export interface WorkCounts {
   readonly good: number;

@@ -23,7 +23,7 @@ const metrics =
 /** A project of one service, whose published port leads to a real server with these pages. */
 async function shopWith(
   pages: Record<string, string>,
-  { command = 'app', port = 80, logged = 3, status = 'running' } = {},
+  { command = 'app', port = 80, logged = 3, status = 'running', path = '/orders' } = {},
 ) {
   const requested: string[] = [];
   const server = createServer(({ url = '' }, response) => {
@@ -41,7 +41,7 @@ async function shopWith(
     entity: { kind: 'instance', id: 'shop-web-1' },
     observedAtMs: Infinity,
   };
-  const logs = Array(logged).fill({ ...line, text: '10.0.0.9 - "GET /orders HTTP/1.1" 200 1 "-" "Firefox"' });
+  const logs = Array(logged).fill({ ...line, text: `10.0.0.9 - "GET ${path} HTTP/1.1" 200 1 "-" "Firefox"` });
   const scan = async () => ({ conditions: [], notes: [], inventory, logs });
   const kinds: Integration[] = [
     { ...dockerIntegration, findLocal: async () => ({ stacks: [] }), scan },
@@ -103,13 +103,27 @@ test('init scrapes and probes, and doctor tries the probe', async () => {
   ]);
 });
 
-test('a path from the log is requested only after a person has seen it', async () => {
+test('with --probe alone, a path from the log is requested only after a person has seen it', async () => {
   const [script, terminal] = [await shopWith({ '/orders': '' }), await shopWith({ '/orders': '' })];
   expect((await script.init('--probe')).stdout).toContain('--probe-path web=/orders');
   expect([script.requested, script.config().slis]).toMatchObject([['/'], [accessLog]]);
   const ask = async (question: string) => (question.includes('web:80/orders') ? 'y' : '');
   await initCommand({ ...terminal.io, ask }, ['out'], { compose: 'shop' });
   expect([terminal.requested, terminal.config().slis]).toMatchObject([['/orders'], [accessLog, probe]]);
+});
+
+test.each([
+  ['/orders', ['/orders', '/'], '/orders'],
+  ['/orders', ['/'], '/'],
+  ['/cache/flush', ['/cache/flush', '/'], '/'],
+])('for a night, with %s in the log and %j served, init probes %s', async (path, served, probed) => {
+  const { init, config, requested } = await shopWith(Object.fromEntries(served.map((one) => [one, ''])), { path });
+  await init('--policy autonomous --no-scrape');
+  expect(config()).toMatchObject({
+    roles: { web: 'worker' },
+    slis: [{ probe: { path: probed } }, { ...accessLog, trusted: true }],
+  });
+  expect(requested).not.toContain('/cache/flush');
 });
 
 test.each([{ port: 5432 }, { command: 'redis-server' }, { command: 'mongod' }])(

@@ -1,6 +1,5 @@
-import { isInstanceReady } from '../../../model/inventory.ts';
-import { secondMs } from '../../../model/time.ts';
-import { type Meter, measure, periodAt, resolutions } from '../../monitor/activity/meter.ts';
+import { logReadUntil } from '../../monitor/activity/log-coverage.ts';
+import { type Meter, measure, periodAt } from '../../monitor/activity/meter.ts';
 import type { OutputMeter, WorkloadActivity } from '../../monitor/activity/workload-activity.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { startUpMs } from '../services/symptoms.ts';
@@ -17,10 +16,6 @@ export interface StoppedActivity extends StoppedOutput {
   readonly errorsPerS: number;
 }
 
-/** Lines reach the agent this long after they were written. */
-const deliveryMs = 2 * secondMs;
-/** Where the logs of replicas are read in turns, so many must have been, and within so many periods. */
-const inTurns = { replicas: 3, periods: 18, share: 0.8 };
 /** A rarer template says too little about a workload, such as one route of a busy API. */
 const shareOfLinesMin = 0.1;
 /** Without network use to confirm it, CPU use must have fallen to this share. Timers use the rest. */
@@ -29,23 +24,9 @@ const cpuAloneRatio = 0.1;
 /** A line that had only become fewer is back at this share of its usual rate, over so many periods. */
 const backInFull = { ratio: 0.9, periods: 7 };
 
-/** The period up to which a log has been read well enough to show silence; null if it has not been read lately. */
-export function readUntil(watchedMs: Meter['watchedMs'], nowMs: number, share: number): number | null {
-  const newest = periodAt(nowMs - deliveryMs);
-  for (let end = newest; end > newest - inTurns.periods; end -= 1)
-    if (watchedMs.fine.at(end - 1) >= inTurns.share * share * resolutions.fine.widthMs) return end;
-  return null;
-}
-
-function logReadUntil({ topology, nowMs }: ServiceScope, id: string, { loggedMs }: WorkloadActivity): number | null {
-  const running = (topology.instancesOfWorkload.get(id) ?? []).filter(({ state }) => state === 'running');
-  const ready = running.filter(isInstanceReady).length;
-  return ready === 0 ? null : readUntil(loggedMs, nowMs, Math.min(ready, inTurns.replicas) / running.length);
-}
-
 /** The steady lines of a workload that have stopped or given way to errors, or its use of CPU and network if it has no such lines. */
 export function stoppedActivityOf(scope: ServiceScope, id: string, activity: WorkloadActivity): StoppedActivity | null {
-  const end = logReadUntil(scope, id, activity);
+  const end = logReadUntil(activity, scope.topology.instancesOfWorkload.get(id) ?? [], scope.nowMs);
   if (end === null) return null;
   const stopped =
     stoppedLinesOf(activity, (meter) => stopOf(meter, end, activity.outages)) ??

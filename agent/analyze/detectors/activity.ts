@@ -3,11 +3,13 @@ import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
+import { isLogSli } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
+import { readUntil } from '../../monitor/activity/log-coverage.ts';
 import { periodAt } from '../../monitor/activity/meter.ts';
 import type { WorkloadActivity } from '../../monitor/activity/workload-activity.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
-import { hasResumed, readUntil, type StoppedActivity, stoppedActivityOf } from '../activity/stopped-output.ts';
+import { hasResumed, type StoppedActivity, stoppedActivityOf } from '../activity/stopped-output.ts';
 import { accompaniedShareOf, stopOf, stoppedRatio, trendOf } from '../activity/stops.ts';
 import {
   clientsOf,
@@ -198,10 +200,13 @@ function demandForDeleted(context: AnalysisContext, { subjectId, seenInId, stopp
   );
 }
 
-/** Where a workload's work is counted, the counts decide. Only demand that shows in log text alone is beyond them. */
+/**
+ * Where a workload's work is counted, the counts decide. Only demand that shows in log text alone is beyond them. An SLI
+ * from a log knows no more than the activity does, and so does not replace it.
+ */
 const isCounted = (context: AnalysisContext, id: string, { isFromText }: Demand): boolean =>
   trustedSlisOf(context, id).some(
-    (sli) => sli.source !== 'probe' && (!isFromText || readSli(context, sli).state !== 'unknown'),
+    (sli) => sli.source !== 'probe' && !isLogSli(sli) && (!isFromText || readSli(context, sli).state !== 'unknown'),
   );
 
 function isReported(context: AnalysisContext, { stopped, seenInId, subjectId, demand }: Silence): boolean {

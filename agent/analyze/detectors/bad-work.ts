@@ -1,7 +1,7 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import { sum } from '../../../model/statistics.ts';
-import type { Sli, WorkCounts } from '../../../model/telemetry/sli.ts';
+import { isLogSli, type Sli, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import { suspectChangesOf } from '../diagnose/suspect-changes.ts';
 import { changeShowsWithinMs, harmPagesAfterMs } from '../incidents/timing.ts';
@@ -87,15 +87,16 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
 
 /** Where trusted counts show the same, they raise the signal. */
 function findFailingLogs(context: AnalysisContext, state: BadWorkState): BadWorkState['failingLogs'] {
-  const logs = context.monitor.work.list().filter((sli) => !sli.isTrusted && !isPushedSli(sli));
+  const logs = context.monitor.work.list().filter((sli) => sli.source === 'access-log' && !isPushedSli(sli));
   const failing = logs
-    .map((sli) => readSli(context, sli))
+    // Error lines that were only added to a trusted log are weak evidence too.
+    .map((sli) => readSli(context, sli.isTrusted ? { ...sli, isTrusted: false } : sli))
     .filter((reading) => {
       const { workloadId } = reading.sli;
       if (reading.reason !== 'failing' || !isMostWorkLost(reading)) return false;
       if (state.failingLogs.has(workloadId)) return true;
       const mayShowIt = (sli: Sli) =>
-        sli.isTrusted && (sli.source !== 'probe' || readSli(context, sli).state === 'bad');
+        sli.isTrusted && ((sli.source !== 'probe' && !isLogSli(sli)) || readSli(context, sli).state === 'bad');
       if (slisBeside(context, [workloadId]).some(mayShowIt)) return false;
       return isLasting(context, reading) || followsChange(context, state, reading);
     });

@@ -1,5 +1,6 @@
 import {
   badRatioOf,
+  isLogSli,
   type PeriodWork,
   type Sli,
   type SliState,
@@ -68,6 +69,8 @@ const goodMin = 5;
 const failuresMin = { ofMost: 3, ofSome: 5 };
 /** Below this share of its usual work a service has stalled, if at least so much was due. */
 const stall = { ratio: 0.25, dueMin: 8 };
+/** The good lines of a log have become fewer below this share of their usual rate. */
+const fewerLinesRatio = 0.75;
 /** The accepted chance that work which fails as before looks cured. */
 const luckMax = 0.001;
 /** A scrape is read by the next poll, and one may be missed. */
@@ -137,10 +140,18 @@ function windowOf(sli: Sli, steps: readonly WorkPeriod[], eventsMin = window.eve
 
 const fails = (counts: WorkCounts, usual: UsualWork): boolean => badRatioOf(counts) >= failingAbove(usual.badRatio);
 
+/** Whether the good work of these steps is clearly below the usual. Without a history, that is not known. */
+function hasGoodWorkFallen(steps: readonly WorkPeriod[], { perMs, badRatio }: UsualWork): boolean {
+  const expected = perMs * (1 - badRatio) * ((steps.at(-1)?.toMs ?? 0) - (steps[0]?.fromMs ?? 0));
+  return sumWork(steps).good < Math.min(fewerLinesRatio * expected, expected - 2 * Math.sqrt(expected));
+}
+
 function failing({ sli, steps, usual, isStale }: Evidence): Verdict | null {
   const recent = windowOf(sli, steps);
   const counts = sumWork(recent);
   if (isStale || !fails(counts, usual)) return null;
+  // An outsider can add lines to a log, but cannot remove them.
+  if (sli.isTrusted && isLogSli(sli) && !hasGoodWorkFallen(recent, usual)) return null;
   const isMost = counts.bad >= counts.good;
   // Without a past, a share below a half may be this service's usual one.
   if (!isMost && Number.isNaN(usual.badRatio)) return null;
@@ -178,7 +189,7 @@ function stalled(evidence: Evidence): Verdict | null {
   if (lull === null || (isStale ? scope.nowMs : endMs) - afterMs < window.minMs) return null;
   // Counts that have vanished say nothing by themselves: the work may go on.
   const hasStopped = !isStale || isDown(scope, sli.workloadId) || newestVitals(scope, sli.workloadId).donePerS === 0;
-  if (!hasStopped || !isWorkDue(scope, sli.workloadId, lull.sinceMs, 1_000 * usual.perMs)) return null;
+  if (!hasStopped || !isWorkDue(scope, sli, lull.sinceMs, 1_000 * usual.perMs)) return null;
   const counts = sumWork(steps.filter(({ toMs }) => toMs > lull.sinceMs));
   return { state: 'bad', reason: 'stalled', counts, sinceMs: lull.sinceMs };
 }
@@ -225,6 +236,8 @@ function goodOrUnknown(evidence: Evidence): Verdict {
   // After a change, a trickle may be all that gets through.
   if (lull !== null && (isAfterChange || lull.counts.good < goodMin)) return unknown('too-little', lull.sinceMs);
   if (counts.good < needed || (fails(counts, usual) && (isAfterChange || counts.bad > 1))) return unknown('too-little');
+  // A log line counts no failures, so the lines that are missing may be failed jobs.
+  if (sli.source === 'log' && hasGoodWorkFallen(recent, usual)) return unknown('too-little');
   if (isAfterChange) {
     const usualRatio = usual.badRatio || 0;
     const isNoBetter = failedRatio !== null && badRatioOf(counts) > usualRatio + (failedRatio - usualRatio) / 5;

@@ -33,6 +33,16 @@ export const instanceProfilesOf = ({ monitor }: ServiceScope, id: string): Insta
     .flatMap(({ part }) => profiledIn(part).filter(({ instance }) => instance.workloadId === id))
     .map(({ profile }) => profile);
 
+export const isClient = (id: string, { topology }: ServiceScope): boolean =>
+  calleesOf(topology, id).length + queuesReadBy(topology, id).length > 0;
+
+/** Whether anything may call a workload. The port of a client is taken to serve only its metrics and health checks. */
+export const servesOthers = (id: string, scope: ServiceScope): boolean =>
+  callersOf(scope.topology, id).length > 0 ||
+  instanceProfilesOf(scope, id).some(
+    ({ published, ports }) => published.length > 0 || (ports.length > 0 && !isClient(id, scope)),
+  );
+
 /**
  * Whether a workload is known to be no data store. A server that speaks an unknown protocol may keep data in memory.
  * @param countsRequests whether metrics or probes count its requests, which identifies its protocol
@@ -48,16 +58,15 @@ export function holdsNoData(
   if (workloadHoldsData(workload))
     return unmet(phrase('{0} can write to the volume {1}'), id, `${workload?.dataVolumes?.[0]}`);
   const profiles = instanceProfilesOf(scope, id);
-  const isClient = calleesOf(topology, id).length + queuesReadBy(topology, id).length > 0;
-  const serves =
-    callersOf(topology, id).length > 0 ||
-    profiles.some(({ published, ports }) => published.length > 0 || (ports.length > 0 && !isClient));
   const isIdentified = (profile: InstanceProfile) =>
     profile.isMarkedStateless ||
     profile.hasHttpCheck ||
     (profile.ports.length > 0 && profile.ports.every((port) => httpPorts.includes(port))) ||
     recognize(monitor.programs.profiles, profile).some(identifiesServer);
-  return !serves || (countsRequests && !areRequestsDrafted(monitor, id)) || profiles.some(isIdentified)
+  return !servesOthers(id, scope) ||
+    workload?.isDeclaredStateless ||
+    (countsRequests && !areRequestsDrafted(monitor, id)) ||
+    profiles.some(isIdentified)
     ? met(phrase('{0} is no data store, and has no data volume'), id)
     : unmet(phrase('{0} serves an unidentified protocol; if it holds no data, label it with the role `worker`'), id);
 }

@@ -1,4 +1,4 @@
-import { isDataDurable, isDataStore } from '../../../model/cluster/stored-data.ts';
+import { isDataStore, mayLoseDataOnRestart } from '../../../model/cluster/stored-data.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
@@ -7,7 +7,7 @@ import { indexInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck } from '../check.ts';
 import { disruptionOf, maxReplicasSetBy } from '../disruption.ts';
 import type { GuardContext } from '../guard-input.ts';
-import { mustRunOnce } from '../run-once.ts';
+import { hasFixedReplicas } from '../run-once.ts';
 
 const texts = {
   count: phrase('{0} is a data store or must run once, so a model may not change its number of replicas'),
@@ -22,19 +22,20 @@ const denial = (text: string, id: string) =>
 export function checkModelMoves({ actions, facts }: GuardContext): GuardCheck[] {
   const { workloads, instances } = indexInventory(facts.inventory);
   const checkInterruption = (instance: Instance): GuardCheck[] => {
-    const { id, workloadId, state } = instance;
+    const { id, workloadId } = instance;
     const workload = workloads.get(workloadId);
     if (!isDataStore(workload)) return [];
     const isDown = facts.unhealthyInstances.has(id) && !facts.stalledInstances?.has(id);
     if (isInstanceReady(instance) && !isDown) return [denial(texts.serves, id)];
-    const isInMemory = workload?.isDataStore && !isDataDurable(workload);
-    return isInMemory && (state === 'running' || state === 'paused') ? [denial(texts.losesData, id)] : [];
+    // A role alone says nothing of where the data is kept, so an approver may still decide on such a restart.
+    return workload?.isDataStore && mayLoseDataOnRestart(workload, instance) ? [denial(texts.losesData, id)] : [];
   };
   return actions.flatMap((action) => {
     const [count, scaled] = [maxReplicasSetBy(action), workloads.get(action.target.id)];
     if (count !== null && scaled !== undefined) {
-      const isFixed = isDataStore(scaled) || mustRunOnce(scaled, facts) !== null;
-      return isFixed && count !== Math.max(1, scaled.desired) ? denial(texts.count, scaled.id) : [];
+      return hasFixedReplicas(scaled, facts) && count !== Math.max(1, scaled.desired)
+        ? denial(texts.count, scaled.id)
+        : [];
     }
     const { instanceIds, pace } = disruptionOf(action, facts.inventory);
     const isInPlace = pace?.atOnce === 0 && pace.setting === '';

@@ -4,17 +4,17 @@ import { revertibleChangesOf } from '../../../model/changes/revertible-change.ts
 import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
 import { type Instance, type Inventory, type WorkloadRole, workloadRoles } from '../../../model/inventory.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
-import type { Statement } from '../../../model/statement.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { findNodeGroupById } from '../../monitor/node-groups.ts';
+import type { Prospects } from '../evidence/prospects.ts';
 import { serverlessActionViolation } from '../limits/serverless.ts';
 import { type ActionCase, caseOnAnyTarget, caseOnCluster, sampleActionOn } from './action-cases.ts';
 import { fixtureInstanceOf } from './fixture-cluster.ts';
 
 export interface MatrixCluster {
   readonly inventory: Inventory;
-  /** Why the guard could not prove this evidence for a workload; null if it could. */
-  whyUnprovable?(kind: ProvableKind, workloadId: string): Statement | null;
+  /** What the guard could measure for this kind of repair of a workload. */
+  prospectsOf?(kind: ProvableKind, workloadId: string): Prospects;
   /** Whether an integration offers the action on that target; with null, on any. */
   canBeDone(name: ActionName, target: EntityRef | null): boolean;
 }

@@ -7,8 +7,8 @@ import { actionTypesOf } from '../../policy/custom-actions.ts';
 import { policyOfTeam } from '../../policy/domain-policy.ts';
 import { equalsAnyOf, negationOf } from '../../policy/lint/formula.ts';
 import { policyOfPlatform } from '../../policy/platform-policy.ts';
+import { prospectsOf } from '../evidence/prospects.ts';
 import { measuresOf } from '../evidence/stateless.ts';
-import { whyUnprovable } from '../evidence/unprovable.ts';
 import type { AgentStateForGuard } from '../guard.ts';
 import { type EffectBound, effectBoundOf, type PolicyProvision } from './effect-bound.ts';
 import { conjunction, formulaText, oneOfAtom } from './formula.ts';
@@ -48,7 +48,7 @@ export function livePolicyScope({ guard, monitor }: Pick<AgentStateForGuard, 'gu
     cluster: {
       inventory,
       canBeDone,
-      whyUnprovable: (kind, id) => whyUnprovable(kind, id, scope, measuresOf(id, scope)),
+      prospectsOf: (kind, id) => prospectsOf(kind, id, scope, measuresOf(id, scope)),
     },
   };
 }

@@ -9,10 +9,10 @@ import {
 import type { LogLine, WorkObservation } from '../../../model/observation.ts';
 import { isHealthPath } from '../../../model/telemetry/http-work.ts';
 import { resultOfHttpStatus } from '../../../model/telemetry/results.ts';
-import { totalWork, type WorkMeasure } from '../../../model/telemetry/sli.ts';
+import { accessLogName, totalWork, type WorkMeasure } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 
-export const accessLogMeasure: WorkMeasure = { name: 'access-log', source: 'access-log', unit: 'requests' };
+export const accessLogMeasure: WorkMeasure = { name: accessLogName, source: 'access-log', unit: 'requests' };
 
 const periodMs = 5_000;
 /** Followed logs are handed over every second. */

@@ -1,14 +1,14 @@
 import { idNamed, watchedByExporter } from '../../../model/cluster/entity-alias.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import type { WorkObservation } from '../../../model/observation.ts';
-import type { Sli } from '../../../model/telemetry/sli.ts';
+import { isLogSli, type Sli } from '../../../model/telemetry/sli.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { counterSubjectOf } from '../counter-subjects.ts';
 import { indexInventory } from '../inventory-index.ts';
 import type { Monitor } from '../monitor.ts';
 import { queuesReadBy, topologyOf } from '../topology.ts';
 import { applicationOf } from './applications.ts';
-import { isSliEnabled } from './is-sli-enabled.ts';
+import { isLogTrusted, isSliEnabled } from './listed-slis.ts';
 import { usersWorkOf } from './users-work.ts';
 
 const pushedSuffix = ':pushed';
@@ -37,13 +37,14 @@ export function ingestWork(
     unit: measure.source === 'slo' && readsTasks(monitor, workloadId) ? 'jobs' : measure.unit,
     application: applicationOf(monitor, workloadId),
     workloadId,
-    isTrusted: !isPushed && measure.source !== 'access-log',
+    isTrusted: !isPushed && (!isLogSli(measure) || isLogTrusted(monitor, workloadId, measure.name)),
     ...(measure.cannotConfirm && { cannotConfirm: true }),
     ...(measure.warning && { warning: measure.warning }),
   };
   if (!showsSuccess && !monitor.work.list().some(({ id }) => id === sli.id)) return true;
   const period = usersWorkOf(monitor, sli, { fromMs, toMs, good, bad, ...instance }, observation.rejected);
-  if (sli.isTrusted && sli.source === 'metric') monitor.activity.addCountedWork(workloadId, toMs, good + bad);
+  if (sli.isTrusted && (sli.source === 'metric' || isLogSli(sli)))
+    monitor.activity.addCountedWork(workloadId, toMs, good + bad);
   return monitor.work.add(sli, period, { reporter, isPushed });
 }
 

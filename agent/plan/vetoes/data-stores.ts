@@ -1,8 +1,8 @@
-import { isDataDurable, isDataStore } from '../../../model/cluster/stored-data.ts';
+import { isDataStore, mayLoseDataOnRestart } from '../../../model/cluster/stored-data.ts';
 import type { Workload } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
-import { mustRunOnce } from '../../guard/run-once.ts';
+import { hasFixedReplicas } from '../../guard/run-once.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import { membersOf, stillServes } from '../moves/workload-facts.ts';
 import type { Situation } from '../situation.ts';
@@ -13,7 +13,7 @@ export const copiesSingleton: Veto = ({ effect }, { agent, topology }) => {
   if (effect?.kind !== 'scale') return null;
   const workload = topology.workloads.get(effect.workloadId);
   const facts = { inventory: topology.inventory, ranSeveral: agent.guard.replicas.ranSeveral };
-  return workload === undefined || isDataStore(workload) || mustRunOnce(workload, facts) !== null
+  return hasFixedReplicas(workload, facts)
     ? templated(phrase('{0} holds data or must run once, so it is not copied'), effect.workloadId)
     : null;
 };
@@ -38,7 +38,7 @@ export const interruptsServingStore: Veto = (candidate, situation) => {
 
 export const losesData: Veto = (candidate, situation) => {
   const store = storeInterruptedBy(candidate, situation);
-  if (store === undefined || isDataDurable(store)) return null;
-  const hasData = membersOf(situation, store.id).some(({ state }) => state === 'running' || state === 'paused');
-  return hasData ? templated(phrase('a restart of {0} may lose its data'), store.id) : null;
+  return store && membersOf(situation, store.id).some((member) => mayLoseDataOnRestart(store, member))
+    ? templated(phrase('a restart of {0} may lose its data'), store.id)
+    : null;
 };

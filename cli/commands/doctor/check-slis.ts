@@ -1,6 +1,6 @@
 import type { IntegrationCheckFinding } from '../../../agent/integration.ts';
 import type { Config } from '../../../config/config.ts';
-import { probesIn } from '../../../config/sli.ts';
+import { probesIn, sliNameOf } from '../../../config/sli.ts';
 import { type JoinedScans, serviceIdOf } from '../../../daemon/discovery/join-scans.ts';
 import { surveySlis } from '../../../daemon/discovery/survey-slis.ts';
 import { tryProbe } from '../../../daemon/probes/try-probe.ts';
@@ -32,7 +32,8 @@ export async function checkSlis(config: Config, scans: readonly Scan[], joined: 
   const withSlo = slos.flatMap(({ entity }) => (entity.kind === 'workload' ? serviceIdOf(joined, entity.id) : []));
   const counted = [...tried.map((probe) => probe.counted), ...scraped.flat()];
   const { slis, applicationsWithoutSli: lacking } = surveySlis(joined, counted, withSlo);
-  const unseen = (config.slis ?? []).flatMap(({ workload, probe, metric, name = metric, enabled }) => {
+  const unseen = (config.slis ?? []).flatMap((entry) => {
+    const [{ workload, probe, enabled }, name] = [entry, sliNameOf(entry)];
     const isSeen = slis.some((sli) => sli.name === name && sli.workloadId === serviceIdOf(joined, workload));
     return probe || !enabled || isSeen || slos.some(({ id }) => id === name) ? [] : `${workload}:${name}`;
   });

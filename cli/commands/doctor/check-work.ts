@@ -33,6 +33,7 @@ export async function checkMeasuredWork(
   const known = {
     clusterId: config.cluster.id,
     applications: config.applications,
+    roles: config.roles,
     sliSettings: sliSettingsOf(config.slis),
   };
   const joined = joinScans(sources, io.nowMs(), { profiles, ...known });

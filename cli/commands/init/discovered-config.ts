@@ -1,4 +1,3 @@
-import { Document, isScalar, visit } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
 import { blindSpotsOf } from '../../../daemon/discovery/blind-spots.ts';
 import { type Stack, type StackQueue, serviceNameIn } from '../../../daemon/discovery/stack.ts';
@@ -7,7 +6,9 @@ import { t } from '../../../model/messages/language.ts';
 import type { SurveyedGoal } from '../../../model/telemetry/metric-survey.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { blindSpotText } from '../../stack-text.ts';
+import { rolesSection } from './prepare-night.ts';
 import { type DiscoveryWithSlis, sliSection } from './set-up-slis.ts';
+import { yamlText } from './yaml-text.ts';
 
 /** Keeps the file short. The agent also watches services that have no SLO. */
 const suggestionsMax = 10;
@@ -50,6 +51,7 @@ export function discoveredSections(
   return [
     hasOwnProfiles ? 'profiles: [./profiles]' : [],
     `integrations:\n${prefixed('  ', integrations.join('\n'))}`,
+    slis.night ? rolesSection(slis.night) : [],
     sliSection(stack, slis),
     slos.length > 0
       ? `# ${t`Suggestions: set each objective, and each bound in ms, to what your users need.`}\n${yamlText({ slos })}`
@@ -73,20 +75,6 @@ export function suggestedRemediesText(stack: Stack): string | null {
 }
 
 const prefixed = (prefix: string, text: string): string => text.replace(/^/gm, prefix);
-
-/** Block YAML, with lists of names and entities on one line. */
-export function yamlText(value: object): string {
-  const document = new Document(value, { aliasDuplicateObjects: false });
-  visit(document, {
-    Seq(_, list) {
-      list.flow = list.items.every(isScalar);
-    },
-    Map(_, map) {
-      map.flow = map.has('kind') && map.has('id');
-    },
-  });
-  return document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd();
-}
 
 function declarationOf(stack: Stack, { id, queries, consumers, producers, broker }: StackQueue) {
   const nameOf = (service: string) => serviceNameIn(stack, service);

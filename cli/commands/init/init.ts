@@ -17,12 +17,13 @@ import {
 import { selectorOption } from '../../select-cluster.ts';
 import { prepareAgentService } from './agent-service.ts';
 import { type Discovery, discover, offerLocalStacks, sourceFlags, withSources } from './discover.ts';
-import { discoveredSections, suggestedActions, suggestedRemediesText, yamlText } from './discovered-config.ts';
+import { discoveredSections, suggestedActions, suggestedRemediesText } from './discovered-config.ts';
 import { planInstallation, writeInstallation } from './installation.ts';
 import { notifyExample } from './notify-example.ts';
 import { printOutcome } from './print-outcome.ts';
 import { setUpSlis } from './set-up-slis.ts';
 import { startingPolicyText, withRuleForActions } from './starting-policy.ts';
+import { yamlText } from './yaml-text.ts';
 
 const clusterIdPattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 const defaultCluster = 'my-cluster';

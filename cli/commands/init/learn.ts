@@ -30,7 +30,7 @@ export async function learn(io: CliIo, found: DiscoveryWithSlis, { folder, file,
     return llm;
   });
   const files = drafts.flatMap((draft) => draft.file ?? []);
-  const again = files.length > 0 ? withSlis(await discoverAgain(), found.slis) : found;
+  const again = files.length > 0 ? withSlis(await discoverAgain(), found.slis, found.slis.night !== null) : found;
   const paragraphs = drafts.map((draft) => draftText(draft, textLayoutOf(io).width));
   const text = paragraphs.join('\n\n') || t`No program lacks a profile.`;
   return { found: { ...again, notes: [...again.notes, ...notes] }, drafts, files, text };

@@ -6,6 +6,7 @@ import type { SurveyedSli } from '../../../model/telemetry/metric-survey.ts';
 import { type CliIo, type CliOptions, textOption, usageError } from '../../io.ts';
 import { shortList } from '../../stack-text.ts';
 import type { Discovery } from './discover.ts';
+import { choosesTrials } from './starting-policy.ts';
 
 /** What comes of an offer to send requests to a stack. */
 export interface Offer {
@@ -62,6 +63,14 @@ function namedPaths(options: CliOptions, ports: readonly PublishedPort[]): Map<s
   );
 }
 
+/** A path that users request may need a login, which the agent lacks. */
+async function tryInTurn({ monitor }: Discovery['joined'], first: Probe, fallback: Probe) {
+  const tried = await tryProbe(monitor, first);
+  return tried.counted.good > 0 || first.path === fallback.path
+    ? { ...tried, probe: first }
+    : { ...(await tryProbe(monitor, fallback)), probe: fallback };
+}
+
 export async function offerProbes(io: CliIo, options: CliOptions, { joined, ports: all }: Discovery): Promise<Offer> {
   const published = all.filter(({ service }) => !service.isInfrastructure).slice(0, probesMax);
   const named = namedPaths(options, published);
@@ -83,8 +92,13 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
   const offers = await Promise.all(
     ports.map(async (port): Promise<Offer> => {
       const [suggestion, isNamed] = [suggestionFor(port), named.has(port.service.id)];
-      const probe = isNamed || consent === 'answer' ? suggestion : probeOf(port, '/');
-      const { counted, problem, metrics } = await tryProbe(joined.monitor, probe);
+      const isChosen = isNamed || consent === 'answer';
+      const first = isChosen || choosesTrials(options) ? suggestion : probeOf(port, '/');
+      const { probe, counted, problem, metrics } = await tryInTurn(
+        joined,
+        first,
+        isChosen ? first : probeOf(port, '/'),
+      );
       if (metrics !== undefined) return noOffer;
       // A guess that fails now may always fail, and would then be an outage for ever.
       const isKept =

@@ -1,6 +1,7 @@
 import { pathResolverFor } from '../../../config/resolve-path.ts';
 import type { Probe } from '../../../config/sli.ts';
 import { isExporter, type PublishedPort } from '../../../daemon/discovery/published-ports.ts';
+import { proxyRunBy } from '../../../daemon/discovery/roles.ts';
 import { probeTargets } from '../../../daemon/probes/probe-targets.ts';
 import { tryProbe } from '../../../daemon/probes/try-probe.ts';
 import { scrapeIntegrationOnce } from '../../../daemon/scan-integrations.ts';
@@ -11,7 +12,6 @@ import { addressesOf, consentOf, defaultNote, noOffer, type Offer, probeOf } fro
 
 const metricsPath = '/metrics';
 const otherMetricsPaths = ['/actuator/prometheus', '/q/metrics'];
-const proxies = ['nginx', 'haproxy', 'traefik', 'caddy', 'envoy'];
 
 /** Offers to read published metrics directly, unless a server has them. */
 export async function offerScraping(
@@ -73,10 +73,10 @@ export async function offerScraping(
 
 async function findMetrics({ monitor }: Discovery['joined'], port: PublishedPort): Promise<Probe | null> {
   // A proxy may pass on the metrics of the replicas behind it in turn, whose counters would then jump.
-  const proxy = port.service.programs.find(({ name }) => proxies.includes(name));
+  const proxy = proxyRunBy(port.service);
   for (const probe of [metricsPath, ...otherMetricsPaths].map((path) => probeOf(port, path))) {
     const { metrics } = await tryProbe(monitor, probe);
-    if (metrics?.includes(proxy ? `${proxy.name}_` : '')) return probe;
+    if (metrics?.includes(proxy ? `${proxy}_` : '')) return probe;
   }
   return null;
 }

@@ -34,6 +34,7 @@ export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOption
   const result = {
     written,
     ...(found && { ...stackJson(found.stack), ...found.slis.survey, slos: suggestedSlos(found.stack), unattended }),
+    ...(found?.slis.night && { roles: found.slis.night.roles }),
     ...(learnt && { profiles: learnt.drafts }),
     ...(install && { install }),
     ...(service && { service: { file: service.file, command: service.command, notes: service.notes } }),
@@ -57,7 +58,7 @@ export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOption
 function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: boolean): string[] {
   const paging = t`Nobody will be paged until you add a receiver under \`notify\` in homeostat.yaml.`;
   if (found === null) return [...llmNotes, paging];
-  const { probes, scraping, survey } = found.slis;
+  const { probes, scraping, survey, night } = found.slis;
   const lacking = shortList(survey.applicationsWithoutSli);
   const unbound = shortList(
     found.ports.flatMap(({ service, port, isUnbound }) => (isUnbound ? `${service.name}:${port}` : [])),
@@ -70,6 +71,7 @@ function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: 
       : t`${unbound}: The container does not hold its host port, so that port was neither probed nor scraped. Start the container, then add the port under \`slis\` or \`scrape\`.`,
     [probes, scraping].flatMap(({ notes, details = [] }) => (withDetails ? [...details, ...notes] : notes)),
     includedFailureNotes(found),
+    night?.roles.length ? t`Check \`roles\` in homeostat.yaml: they say which services hold no data, and why.` : [],
     lacking === '' || withDetails
       ? []
       : t`${lacking}: No work is counted, so no repair can be confirmed. Add a probe under \`slis\`.`,

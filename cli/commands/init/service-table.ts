@@ -5,7 +5,7 @@ import { presentWorkText, shortList } from '../../stack-text.ts';
 import { tableText } from '../../table.ts';
 import type { DiscoveryWithSlis } from './set-up-slis.ts';
 
-type Outlook = Pick<MoveOutlook, 'service' | 'effect' | 'evidence'>;
+type Outlook = Pick<MoveOutlook, 'service' | 'effect' | 'evidence' | 'needsCrash'>;
 
 const rowsMax = 20;
 
@@ -43,7 +43,9 @@ function workText({ id }: StackService, { stack, slis }: DiscoveryWithSlis): str
 
 function repairsText(outlooks: readonly Outlook[]): string {
   const names = { crash: t`start`, hang: t`restart`, regression: t`undo`, saturation: t`scale` };
-  const alone = outlooks.filter(({ effect }) => effect === 'auto').map(({ evidence }) => names[evidence]);
+  const alone = outlooks
+    .filter(({ effect }) => effect === 'auto')
+    .map(({ evidence, needsCrash }) => (needsCrash ? t`undo of a crash` : names[evidence]));
   if (alone.length > 0) return t`unattended: ${alone.join(', ')}`;
   return outlooks.some(({ effect }) => effect === 'ask') ? t`after approval` : t`none`;
 }

@@ -1,7 +1,8 @@
 import { type LabelRule, matchesNodeChoice, type NodeChoice } from '../../../model/cluster/placement.ts';
+import { isStatelessRole } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { WorkloadStateFacts } from '../../../model/plans/state-after.ts';
-import { isDataPath, isStatelessRole } from '../../shared/data-paths.ts';
+import { isDataPath } from '../../shared/data-paths.ts';
 import type { KubeObjects } from '../cluster-cache.ts';
 import {
   homeostatAnnotationOf,

@@ -2,12 +2,13 @@ import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
+import { slisBeside } from '../../analyze/slis/bad-work.ts';
 import { whyMeasuresUnconfirmed } from '../../monitor/drafted-profiles.ts';
-import { replicasIn } from './evidence-case.ts';
+import { replicasIn, trustedSlisThrough } from './evidence-case.ts';
 import { holdsNoData, type WorkloadMeasures } from './stateless.ts';
 
 /** What a workload lacks, whatever its fault, for the guard to prove a kind of evidence; null if nothing. */
-export function whyUnprovable(
+function whyUnprovable(
   kind: ProvableKind,
   id: string,
   scope: ServiceScope,
@@ -27,3 +28,29 @@ export function whyUnprovable(
     return templated(phrase('it has no memory limit, and its demand is not measured'));
   return null;
 }
+
+/** Whether a workload meets the conditions of a bounded trial that do not depend on the fault. */
+function mayBeTried(kind: ProvableKind, id: string, scope: ServiceScope, { requests }: WorkloadMeasures): boolean {
+  if (kind === 'crash' || !holdsNoData(id, scope, requests).holds) return false;
+  const slis = kind === 'hang' ? trustedSlisThrough(scope, id) : slisBeside(scope, [id]);
+  return slis.some(({ isTrusted }) => isTrusted);
+}
+
+/** What is known of a workload before any fault. */
+export interface Prospects {
+  readonly whyUnprovable: Statement | null;
+  readonly mayBeTried: boolean;
+  /** Whether something counts its work, or the work that passes through it. */
+  readonly isMeasured: boolean;
+}
+
+export const prospectsOf = (
+  kind: ProvableKind,
+  id: string,
+  scope: ServiceScope,
+  measures: WorkloadMeasures,
+): Prospects => ({
+  whyUnprovable: whyUnprovable(kind, id, scope, measures),
+  mayBeTried: mayBeTried(kind, id, scope, measures),
+  isMeasured: measures.requests || measures.jobs || trustedSlisThrough(scope, id).length > 0,
+});

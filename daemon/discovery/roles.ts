@@ -1,0 +1,62 @@
+import { answersRequests, type ServiceScope } from '../../agent/analyze/services/readings.ts';
+import { holdsNoData, instanceProfilesOf, isClient, servesOthers } from '../../agent/guard/evidence/stateless.ts';
+import { topologyOf } from '../../agent/monitor/topology.ts';
+import type { InstanceProfile, WorkloadRole } from '../../model/cluster/membership.ts';
+import { isDataStore, isMountedFolder, isStatelessRole } from '../../model/cluster/stored-data.ts';
+import type { Workload } from '../../model/inventory.ts';
+import { t } from '../../model/messages/language.ts';
+import type { JoinedScans } from './join-scans.ts';
+import type { Stack, StackService } from './stack.ts';
+
+/** Stores that no profile describes, by their image or executable. A volume is no sign: many web applications have one. */
+const storeProgram =
+  /^(mongo(d|s|db)?|mariadbd?|sqlservr|cassandra|scylla|cockroach|clickhouse|couchdb|neo4j|influx(d|db)|elasticsearch|opensearch|etcd|(cp-)?(kafka|zookeeper)|redpanda|nats|minio|pgbouncer|memcached|valkey|keydb|dragonfly)(-server)?$/;
+const proxies = ['nginx', 'haproxy', 'traefik', 'caddy', 'envoy'];
+
+export const proxyRunBy = ({ programs }: StackService): string | undefined =>
+  programs.find(({ name }) => proxies.includes(name))?.name;
+
+export const storeRunBy = ({ programs }: StackService, profiles: readonly InstanceProfile[]): string | undefined =>
+  programs.find(({ holdsData }) => holdsData)?.name ??
+  profiles.flatMap((profile) => profile.programs).find((name) => storeProgram.test(name));
+
+export interface SuggestedRole {
+  readonly id: string;
+  readonly name: string;
+  /** Null if only the owner can tell. The agent then assumes that the service holds data. */
+  readonly role: WorkloadRole | null;
+  readonly why: string;
+}
+
+/** The role of each service of an application, with the reason. The monitor must already have the surveyed SLIs. */
+export function suggestRoles({ monitor, nowMs }: JoinedScans, { services }: Stack): SuggestedRole[] {
+  if (monitor.inventory === null) return [];
+  const scope = { monitor, topology: topologyOf(monitor.inventory), nowMs };
+  return services.flatMap((service) => {
+    const { id, name, isManaged, isInfrastructure } = service;
+    const workload = scope.topology.workloads.get(id);
+    return workload && isManaged && !isInfrastructure ? { id, name, ...roleOf(service, workload, scope) } : [];
+  });
+}
+
+function roleOf(service: StackService, workload: Workload, scope: ServiceScope): Pick<SuggestedRole, 'role' | 'why'> {
+  const { id, role, dataVolumes = [], ephemeralData } = workload;
+  if (!isStatelessRole(role)) return { role, why: t`its label says so` };
+  const store = storeRunBy(service, instanceProfilesOf(scope, id));
+  if (store !== undefined || isDataStore(workload))
+    return { role: 'storage', why: t`it runs the data store ${store ?? service.name}` };
+  const volume = [...dataVolumes.filter((name) => !isMountedFolder(name)), ...(ephemeralData ?? [])][0];
+  if (volume !== undefined) return { role: null, why: t`it writes to the volume ${volume}` };
+  if (isClient(id, scope) && !servesOthers(id, scope))
+    return { role, why: t`it fetches its own work, and nothing calls it` };
+  if (dataVolumes.length > 0)
+    return { role: null, why: t`it may be called, and writes to the folder ${dataVolumes[0]}` };
+  const proxy = proxyRunBy(service);
+  if (proxy !== undefined) return { role: 'gateway', why: t`it runs the proxy ${proxy}` };
+  const speaksHttp =
+    answersRequests(scope, id) || scope.monitor.work.list().some((sli) => sli.workloadId === id && sli.unit !== 'jobs');
+  if (speaksHttp) return { role, why: t`it answers requests, and has no volume` };
+  return holdsNoData(id, scope).holds
+    ? { role, why: t`it is no known data store, and has no volume` }
+    : { role: null, why: t`it serves a protocol that is not known, and may keep data in memory` };
+}
