@@ -6,6 +6,7 @@ import { isPageOnlyPlan } from '../../model/plan.ts';
 import { doneTitleOf, planTitleOf } from '../../model/plans/plan-title.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import type { AgentNotification } from '../core.ts';
+import { changesMadeBy } from '../knowledge/attempts.ts';
 import { explainRemediationBlock } from '../knowledge/blocked-by.ts';
 import {
   isDecisionBlocked,
@@ -18,7 +19,6 @@ import { approvalLines, offeredRepairOf } from '../knowledge/briefing/offers.ts'
 import { exhaustionsOfIncident } from '../knowledge/exhaustions.ts';
 import { incidentStartMs } from '../knowledge/incident-start.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
-import { changesMadeBy } from '../knowledge/unattended-changes.ts';
 import { describeExhaustions } from './exhaustion-paging.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';

@@ -14,11 +14,11 @@ import { type Statement, statement, templated } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import type { CoreRequest } from '../core.ts';
 import { describeFieldSource } from '../guard/state-after/sources.ts';
+import { changesMadeBy, isUnattendedChange } from '../knowledge/attempts.ts';
 import { withByteUnits } from '../knowledge/briefing/plain-words.ts';
 import { incidentHeadline } from '../knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
 import { outstandingChanges } from '../knowledge/outstanding.ts';
-import { changesMadeBy, isUnattendedChange } from '../knowledge/unattended-changes.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 
 const fieldsMax = 10;

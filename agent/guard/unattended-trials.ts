@@ -1,10 +1,9 @@
 import type { Incident } from '../../model/incident.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import { withAllCallees } from '../analyze/services/service-graph.ts';
+import { endingOf, unattendedRepairsOf } from '../knowledge/attempts.ts';
 import { lastDecision } from '../knowledge/blocks.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
-import { trialOf } from '../knowledge/plan-trials.ts';
-import { isUnattendedChange } from '../knowledge/unattended-changes.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { topologyOf } from '../monitor/topology.ts';
 
@@ -31,7 +30,7 @@ export function awaitsTrial(scope: Scope, incident: Incident, harmSinceMs: numbe
   if (Math.abs(nowMs - sinceMs) >= waitMsMax || haveTrialsEnded(trials)) return false;
   const next = lastDecision(scope.knowledge, incident);
   const mayBeFollowed = (trial: Decision) =>
-    hasFailed(trial) &&
+    endingOf(trial) === 'failed' &&
     mayTryAgainAfter(trials, trial) &&
     Math.abs(nowMs - (trial.outcome?.atMs ?? 0)) < nextTrialWithinMs;
   if (next?.verdict?.effect !== 'ask' && trials.some(mayBeFollowed)) return true;
@@ -49,19 +48,13 @@ export const isBoundedTrial = ({ verdict }: Decision): boolean => verdict?.evide
 
 /** Whether the next step is an operator's. A bounded trial may be wrong, so another may follow it; a proven repair may not. */
 function haveTrialsEnded(trials: readonly Decision[]): boolean {
-  const failed = trials.filter(hasFailed);
+  const failed = trials.filter((trial) => endingOf(trial) === 'failed');
   return failed.length >= boundedTrialsMax || !failed.every(isBoundedTrial);
 }
 
 /** Whether a decision is a bounded trial that another may still follow. */
 export const mayTryAgainAfter = (trials: readonly Decision[], decision: Decision): boolean =>
   isBoundedTrial(decision) && trials.length < boundedTrialsMax;
-
-/** A plan that helped too little, or whose verification was cut short, is followed by the next. */
-function hasFailed(decision: Decision): boolean {
-  const { result, wasTooSmall, wasInterrupted } = trialOf(decision);
-  return result !== null && result !== 'succeeded' && !wasTooSmall && !wasInterrupted;
-}
 
 /** The unattended repairs of an incident and of what it depends on, since one fault can open several incidents. */
 export function unattendedTrialsOf(
@@ -71,12 +64,7 @@ export function unattendedTrialsOf(
   const { id, waitsFor, openedAtMs, workloadIds = [] } = incident;
   const isNeeded = (workloadId: string) =>
     observedInventory !== null && withAllCallees(topologyOf(observedInventory), workloadIds).has(workloadId);
-  return [
-    ...knowledge.decisions.values().filter((decision) => {
-      const { plan, outcome } = decision;
-      if (plan.kind !== 'remediation' || (outcome?.atMs ?? openedAtMs) < openedAtMs || !isUnattendedChange(decision))
-        return false;
-      return plan.incidentId === id || plan.incidentId === waitsFor || plan.blastRadius.workloads.some(isNeeded);
-    }),
-  ];
+  return unattendedRepairsOf(knowledge, (endedAtMs) => endedAtMs >= openedAtMs).filter(
+    ({ plan }) => plan.incidentId === id || plan.incidentId === waitsFor || plan.blastRadius.workloads.some(isNeeded),
+  );
 }

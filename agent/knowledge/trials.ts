@@ -3,8 +3,8 @@ import { type DecisionId, type EntityRef, isSameEntity } from '../../model/entit
 import type { Incident } from '../../model/incident.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';
 import { minuteMs } from '../../model/time.ts';
+import { type PlanTrial, trialOf } from './attempts.ts';
 import type { Knowledge } from './knowledge-types.ts';
-import { type PlanTrial, trialOf } from './plan-trials.ts';
 
 /** One change that was made for an incident, and what followed. Trials are derived from the journal, and not stored. */
 export interface Trial {

@@ -1,7 +1,7 @@
 import { describeUnattendedChange, sourceFixOf } from '../../agent/execute/unattended-notice.ts';
+import { isUnattendedChange } from '../../agent/knowledge/attempts.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge-types.ts';
 import { outstandingChanges } from '../../agent/knowledge/outstanding.ts';
-import { isUnattendedChange } from '../../agent/knowledge/unattended-changes.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';

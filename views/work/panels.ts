@@ -1,5 +1,5 @@
+import { trialOf } from '../../agent/knowledge/attempts.ts';
 import { workloadsBehind } from '../../agent/knowledge/briefing/work-impacts.ts';
-import { trialOf } from '../../agent/knowledge/plan-trials.ts';
 import { formatEngineObjectRef } from '../../model/conditions/condition.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import { phrase, term, translated } from '../../model/messages/language.ts';

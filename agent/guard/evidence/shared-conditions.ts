@@ -7,7 +7,7 @@ import { readReplicas } from '../../analyze/health/replicas.ts';
 import { workHealthOf } from '../../analyze/health/work.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isUnreachedByExporter } from '../../analyze/services/unanswered.ts';
-import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
+import { actionsBefore } from '../../knowledge/attempts.ts';
 import {
   type ConditionResult,
   type ConditionTest,
@@ -29,25 +29,22 @@ export const isDraftedFromFacts = ({ plan }: Pick<EvidenceCase, 'plan'>): Condit
     : met(phrase('it follows from engine-reported or queried facts'));
 };
 
-/** The agent's earlier actions on these workloads, with this kind of evidence, since their rule's record was reset. */
-const earlierTrials = ({ facts, plan, workloadIds }: EvidenceCase, kind: ProvableKind): ActionHistoryEntry[] =>
-  facts.history.filter(
-    ({ evidence, decisionId, rule, atMs }) =>
-      evidence?.kind === kind &&
-      decisionId !== plan.decisionId &&
-      evidence.workloadIds.some((id) => workloadIds.includes(id)) &&
-      atMs >= (facts.recordResetsAtMs?.get(rule ?? '') ?? 0),
-  );
-
-/** An outcome of `error`, such as an engine's timeout, says nothing about the move. */
+/**
+ * A proven repair that has failed on a workload counts until its rule's record is reset. An outcome of `error`, such as an
+ * engine's timeout, says nothing about the move.
+ */
 export const hasNotFailed =
   (kind: ProvableKind): ConditionTest =>
-  (given) => {
-    const failure = earlierTrials(given, kind).findLast(
-      ({ evidence, outcome, planKind }) => evidence?.isProven && outcome === 'failed' && planKind === 'remediation',
+  ({ facts, plan, workloadIds }) => {
+    const failure = actionsBefore(plan, facts.history, { planKind: 'remediation', outcome: 'failed' }).findLast(
+      ({ evidence, rule, atMs }) =>
+        evidence?.kind === kind &&
+        evidence.isProven &&
+        evidence.workloadIds.some((id) => workloadIds.includes(id)) &&
+        atMs >= (facts.recordResetsAtMs?.get(rule ?? '') ?? 0),
     );
     return failure === undefined
-      ? met(phrase('this move has not failed on {0}'), given.workloadIds.join(', '))
+      ? met(phrase('this move has not failed on {0}'), workloadIds.join(', '))
       : dangerous(
           unmet(
             phrase('this move failed in {0}; `homeostat record reset {1}` grants it again'),

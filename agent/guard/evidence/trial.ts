@@ -2,9 +2,9 @@ import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
+import { endingOf, unattendedRepairsOf } from '../../knowledge/attempts.ts';
 import { isSameChoice } from '../../knowledge/menu-choices.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
-import { isUnattendedChange } from '../../knowledge/unattended-changes.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { boundedTrialsMax, isBoundedTrial, unattendedTrialsOf } from '../unattended-trials.ts';
 import {
@@ -146,16 +146,12 @@ function earlierTrialsOf(given: EvidenceCase): string[] {
   const { knowledge, plan, nowMs } = given;
   const incident = knowledge.incidents.get(plan.incidentId);
   const applications = applicationsOf(given, given.workloadIds);
-  const recent = knowledge.decisions.values().filter((decision) => {
-    const { outcome, verdict } = decision;
-    return (
-      isBoundedTrial(decision) &&
-      outcome?.result !== 'succeeded' &&
-      nowMs - (outcome?.atMs ?? nowMs) < failedTrialCountsMs &&
-      isUnattendedChange(decision) &&
-      !applicationsOf(given, verdict?.evidence?.workloadIds ?? []).isDisjointFrom(applications)
-    );
-  });
+  const recent = unattendedRepairsOf(knowledge, (endedAtMs) => nowMs - endedAtMs < failedTrialCountsMs).filter(
+    (trial) =>
+      isBoundedTrial(trial) &&
+      endingOf(trial) !== 'succeeded' &&
+      !applicationsOf(given, trial.verdict?.evidence?.workloadIds ?? []).isDisjointFrom(applications),
+  );
   const own = incident ? unattendedTrialsOf(given, incident) : [];
   const counted = [...own, ...recent].filter(
     ({ id, verdict }) => id !== plan.decisionId && verdict?.evidence?.kind !== 'crash',

@@ -5,6 +5,7 @@ import { isCapacityPlan } from '../../../model/plan.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
+import { actionsBefore } from '../../knowledge/attempts.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { type CapacityPolicy, capacitySettingsFor } from '../../policy/capacity-schema.ts';
 import { nodeGroupSettings } from '../../policy/node-settings.ts';
@@ -51,13 +52,8 @@ function capacityViolation(
   if (group !== undefined && plan.kind !== 'node-scale-in') return null;
   if (counts.length === 0 ? capacityEffectOf(action, facts.inventory) === 'gives' : counts[0]! >= before[0]!)
     return null;
-  const recent = facts.history.filter(
-    (one) =>
-      one.cause === plan.cause.kind &&
-      one.atMs > nowMs - hourMs &&
-      one.decisionId !== plan.decisionId &&
-      entityKey(one.target) === entityKey(target),
-  );
+  const match = { target: entityKey(target), cause: plan.cause.kind, afterMs: nowMs - hourMs };
+  const recent = actionsBefore(plan, facts.history, match);
   return recent.length < capacity.changesPerHour ? null : statement('planned-too-often', { changes: recent.length });
 }
 

@@ -4,6 +4,7 @@ import { isCustomAction } from '../../../model/actions.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
+import { actionsBefore } from '../../knowledge/attempts.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck, passedCheck } from '../check.ts';
@@ -42,7 +43,7 @@ function violationOf({ name, definition, target, params }: CustomActionSpec, con
  */
 export function checkUnknownResults({ actions, facts, plan }: GuardContext): GuardCheck[] {
   return actions.filter(isCustomAction).flatMap(({ name }) => {
-    const last = facts.history.findLast((entry) => entry.name === name && entry.decisionId !== plan.decisionId);
+    const last = actionsBefore(plan, facts.history, { name }).at(-1);
     if (!last?.isUnanswered) return [];
     const effect = last.incidentId === plan.incidentId && plan.origin !== 'person' ? 'deny' : 'ask';
     const why = templated(phrase('{0} may already have run in {1}; check that first'), name, last.decisionId ?? '');

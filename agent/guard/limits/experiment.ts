@@ -1,9 +1,8 @@
-import { isSameEntity } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { canaryWorkloadOf, isExperiment, wasChangedSince } from '../../../model/plans/experiment.ts';
+import { canaryWorkloadOf, isExperiment } from '../../../model/plans/experiment.ts';
 import { templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
-import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
+import { returnBefore } from '../../knowledge/attempts.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
 
@@ -16,27 +15,15 @@ const texts = {
 };
 
 /** Tells the approver how an undo is tried. Once one has returned, the next asks until the target is changed again. */
-export function checkExperiment(context: GuardContext): GuardCheck[] {
-  const { plan, facts } = context;
+export function checkExperiment({ plan, facts }: GuardContext): GuardCheck[] {
   if (!isExperiment(plan, facts.inventory)) return [];
   const canaryId = canaryWorkloadOf(plan, facts.inventory);
   const how = passedCheck(
     'stateAfter.experiment',
     canaryId ? templated(texts.canary, canaryId) : templated(texts.whole),
   );
-  const returnedId = returnBefore(context)?.decisionId;
+  const returnedId = returnBefore(plan, facts)?.decisionId;
   return returnedId
     ? [how, failedCheck('experiment', 'ask', 'GUARD_EXPERIMENT', templated(texts.tried, returnedId))]
     : [how];
-}
-
-/** The return of the experiment that this plan repeats. */
-export function returnBefore({ plan, facts: { inventory, history } }: GuardContext): ActionHistoryEntry | undefined {
-  if (!isExperiment(plan, inventory)) return undefined;
-  return history.findLast(
-    ({ stage, target, atMs }) =>
-      stage === 'return' &&
-      plan.steps.some(({ action }) => isSameEntity(action.target, target)) &&
-      !wasChangedSince(target, atMs, inventory),
-  );
 }

@@ -1,6 +1,6 @@
 import { type ActionName, type ActionSpec, actionEntryOf, actionSets, isPagingAction } from '../../../model/actions.ts';
 import { exponentialBackoffMs } from '../../../model/backoff.ts';
-import { entityKey } from '../../../model/entity.ts';
+import { type EntityKey, entityKey } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isCapacityPlan, isPatchPlan } from '../../../model/plan.ts';
 import { capacityPlanKinds, patchPlanKinds } from '../../../model/plans/plan-kind.ts';
@@ -11,6 +11,7 @@ import {
 } from '../../../model/security/containment-kinds.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
+import { actionsBefore, agentsAttempts, onePerDecision, returnBefore } from '../../knowledge/attempts.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import { limitAppliesToRecovery, recoveryWaivesAllButKeepList } from '../../policy/recovery-limits.ts';
 import { limitValuesFor } from '../../policy/workload-limits.ts';
@@ -18,7 +19,6 @@ import { failedCheck, passedCheck } from '../check.ts';
 import { hasEffect } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { onlyRestoresCapacity } from '../waivers.ts';
-import { returnBefore } from './experiment.ts';
 
 interface Rate {
   readonly count: number;
@@ -90,20 +90,16 @@ function isCharged(name: ActionName | null): boolean {
 function changesBefore(context: GuardContext, name: string, rate: Rate): ActionHistoryEntry[] {
   const { facts, plan, policy, nowMs } = context;
   // An undo that returned in order to ask, and its approved repeat, are one change.
-  const returned = returnBefore(context);
+  const returned = returnBefore(plan, facts);
   const askedForId = returned?.outcome === 'inconclusive' ? returned.decisionId : undefined;
   const chargesStarts = limitAppliesToRecovery(policy, name) || recoveryWaivesAllButKeepList(policy.writtenLimits);
-  return facts.history.filter(
+  return actionsBefore(plan, facts.history, { ...agentsAttempts, afterMs: nowMs - rate.windowMs }).filter(
     (entry) =>
-      entry.by === 'agent' &&
-      entry.purpose === 'apply' &&
       isCharged(entry.name) &&
       countsAgainst(entry, plan) &&
       !patchPlanKinds.some((kind) => kind === entry.planKind) &&
       (chargesStarts || !entry.wasStopped) &&
-      entry.atMs > nowMs - rate.windowMs &&
-      entry.decisionId !== askedForId &&
-      entry.decisionId !== plan.decisionId,
+      entry.decisionId !== askedForId,
   );
 }
 
@@ -146,12 +142,13 @@ function overBudget(times: readonly number[], inFlight: number, planned: number,
  * the wait starts short and doubles up to the playbook's cooldown.
  */
 export function checkCooldown(context: GuardContext): GuardCheck {
-  const { actions, nowMs, plan, policy } = context;
+  const { actions, facts, nowMs, plan, policy } = context;
   // Actions that lift a containment skip the cooldown, so that a mistaken containment can be reversed at once.
   const paced = actions.filter(({ name }) => containmentKindLiftedBy(name) === undefined);
   for (const key of new Set(paced.map(({ target }) => entityKey(target)))) {
     const attempts = attemptsOn(key, context);
-    const refusedAtMs = lastRefusedAtMs(key, context);
+    const refusals = actionsBefore(plan, facts.refusals ?? [], { target: key });
+    const refusedAtMs = Math.max(...refusals.map(({ atMs }) => atMs));
     const lastAtMs = Math.max(refusedAtMs, ...attempts.map(({ atMs }) => atMs));
     // Even a single refusal by the engine causes a short back-off, for any incident.
     const untilMs = Math.max(
@@ -167,13 +164,6 @@ export function checkCooldown(context: GuardContext): GuardCheck {
   return passedCheck('cooldown', statement('cooled-down', { cooldownMs: plan.cooldownMs }));
 }
 
-function lastRefusedAtMs(key: string, { facts: { refusals = [] }, plan }: GuardContext): number {
-  const others = refusals.filter(
-    ({ decisionId, target }) => decisionId !== plan.decisionId && entityKey(target) === key,
-  );
-  return Math.max(...others.map(({ atMs }) => atMs));
-}
-
 /**
  * Number of times that the engine must refuse an action before the full cooldown applies. A single refusal may only be
  * a lost request.
@@ -184,20 +174,17 @@ const refusalsBeforeCooldown = 2;
  * The agent's earlier attempts on a target, oldest first and one per decision. Includes this playbook's actions if the
  * engine refused them repeatedly.
  */
-function attemptsOn(key: string, { facts, plan, nowMs }: GuardContext): readonly ActionHistoryEntry[] {
+function attemptsOn(target: EntityKey, { facts, plan, nowMs }: GuardContext): readonly ActionHistoryEntry[] {
   // Ignore pages about other entities. All pages have the cluster as their target, so they would otherwise delay each
   // other.
   const isUnrelatedPage = ({ name, causeOf }: ActionHistoryEntry) =>
     isPagingAction(name) && causeOf !== undefined && entityKey(causeOf) !== entityKey(plan.cause.entity);
-  const isOnTarget = (entry: ActionHistoryEntry) =>
-    entry.decisionId !== plan.decisionId && entityKey(entry.target) === key && !isUnrelatedPage(entry);
-  const own = facts.history.filter((entry) => entry.by === 'agent' && entry.purpose === 'apply' && isOnTarget(entry));
-  const refusals = (facts.refusals ?? []).filter(
-    (entry) => entry.playbook === plan.playbook && nowMs - entry.atMs < 2 * plan.cooldownMs && isOnTarget(entry),
+  const own = actionsBefore(plan, facts.history, { ...agentsAttempts, target });
+  const refusals = actionsBefore(plan, facts.refusals ?? [], { target }).filter(
+    (entry) => entry.playbook === plan.playbook && nowMs - entry.atMs < 2 * plan.cooldownMs && !isUnrelatedPage(entry),
   );
   const tried = [...own, ...(refusals.length < refusalsBeforeCooldown ? [] : refusals)];
-  const byDecision = new Map(tried.map((entry) => [entry.decisionId ?? `${entry.atMs}`, entry]));
-  return [...byDecision.values()].sort((a, b) => a.atMs - b.atMs);
+  return onePerDecision(tried.filter((entry) => !isUnrelatedPage(entry))).sort((a, b) => a.atMs - b.atMs);
 }
 
 /** End of a target's cooldown, given the earlier attempts on it. */

@@ -4,6 +4,7 @@ import { mayAllBeScaledToZero } from '../../../model/capacity/serverless.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';
+import { actionsBefore } from '../../knowledge/attempts.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { type CapacityPolicy, warmUpSettingsFor } from '../../policy/capacity-schema.ts';
 import type { GuardContext } from '../guard-input.ts';
@@ -39,10 +40,8 @@ export function warmUpViolation(
   if (!wanted) return statement('warm-up-not-planned');
   if (!wanted.acts) return statement('only-recommends');
   if (to > wanted.ceiling) return statement('above-ceiling', { to, ceiling: wanted.ceiling });
-  const { length: changes } = facts.history.filter(
-    ({ name, target, atMs, decisionId }) =>
-      name === action.name && target.id === action.target.id && atMs > nowMs - hourMs && decisionId !== plan.decisionId,
-  );
+  const recent = actionsBefore(plan, facts.history, { name: action.name, afterMs: nowMs - hourMs });
+  const { length: changes } = recent.filter(({ target }) => target.id === action.target.id);
   return changes < capacity.changesPerHour ? null : statement('warmed-too-often', { changes });
 }
 

@@ -2,6 +2,7 @@ import { actionDoes } from '../../../model/actions.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
+import { actionsBefore } from '../../knowledge/attempts.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import {
   concurrentRestartsMax,
@@ -112,11 +113,10 @@ function lastRestartBatch(
   { instances }: Topology,
   { facts, plan }: GuardContext,
 ): ActionHistoryEntry[] {
-  const tried = facts.history.filter((entry) => {
+  const tried = actionsBefore(plan, facts.history, { by: 'agent', cause: plan.cause.kind }).filter((entry) => {
     const instance = instances.get(entry.target.id);
     const isRestart = entry.target.kind === 'instance' && actionDoes(entry.name, 'instance', 'interrupts');
-    if (entry.by !== 'agent' || !isRestart || instance?.workloadId !== workloadId) return false;
-    if (entry.decisionId === plan.decisionId || entry.cause !== plan.cause.kind) return false;
+    if (!isRestart || instance?.workloadId !== workloadId) return false;
     // Count a successful restart only if it happened after the current cause began.
     if (entry.outcome === 'succeeded') return entry.atMs >= facts.causeSinceMs;
     // Skip a restart that never happened because its plan was aborted.

@@ -7,7 +7,7 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import { isSloNamed } from '../../../model/telemetry/slo.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { type AgentMode, agentModes, type GuardCheck } from '../../../model/verdict.ts';
-import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
+import { actionsBefore, agentsAttempts, onePerDecision } from '../../knowledge/attempts.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck, passCheckIfPageOnly, passedCheck } from '../check.ts';
 import { type Effect, hasEffect } from '../effects.ts';
@@ -223,24 +223,15 @@ export function checkCircuitBreaker({ plan, facts, policy, actions, nowMs }: Gua
       const why = statement('breaker-open', { target: key, why: latched });
       return failedCheck('limits.breaker', effect, 'GUARD_BREAKER', why);
     }
-    const sinceMs = Math.max(nowMs - within, facts.breakerResetsAtMs?.get(key) ?? Number.NEGATIVE_INFINITY);
-    const attempts = facts.history.filter(
-      (one) =>
-        one.by === 'agent' &&
-        one.purpose === 'apply' &&
-        one.atMs > sinceMs &&
-        one.decisionId !== plan.decisionId &&
-        one.cause === plan.cause.kind &&
-        entityKey(one.target) === key,
-    );
-    const failures = countDecisions(
-      attempts,
-      (one) => (one.outcome === 'failed' && !one.background) || one.outcome === 'error',
+    const afterMs = Math.max(nowMs - within, facts.breakerResetsAtMs?.get(key) ?? Number.NEGATIVE_INFINITY);
+    const match = { ...agentsAttempts, target: key, cause: plan.cause.kind, afterMs };
+    const attempts = actionsBefore(plan, facts.history, match);
+    const { length: failures } = onePerDecision(
+      attempts.filter((one) => (one.outcome === 'failed' && !one.background) || one.outcome === 'error'),
     );
     // An instance may exit again during verification or just after it, which is the same fault.
-    const useless = countDecisions(
-      attempts,
-      ({ ineffective, hadEffect = false, outcome }) => ineffective || (hadEffect && outcome === 'failed'),
+    const { length: useless } = onePerDecision(
+      attempts.filter((one) => one.ineffective || (one.hadEffect && one.outcome === 'failed')),
     );
     if (failures < failed && useless < ineffective) continue;
     const counts = { failed: failures, failedMax: failed, useless, uselessMax: ineffective };
@@ -252,11 +243,4 @@ export function checkCircuitBreaker({ plan, facts, policy, actions, nowMs }: Gua
     );
   }
   return passedCheck('limits.breaker', statement('breaker-closed'));
-}
-
-function countDecisions(
-  attempts: readonly ActionHistoryEntry[],
-  matches: (one: ActionHistoryEntry) => boolean,
-): number {
-  return new Set(attempts.filter(matches).map((one) => one.decisionId ?? `${one.atMs}`)).size;
 }

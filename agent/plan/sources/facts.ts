@@ -14,7 +14,7 @@ import { readSliOfSignal } from '../../analyze/slis/bad-work.ts';
 import { decideVerdictWithoutHints } from '../../guard/decide.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { readsEvidence } from '../../guard/rules.ts';
-import type { PlanTrial } from '../../knowledge/plan-trials.ts';
+import type { PlanTrial } from '../../knowledge/attempts.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import type { Offer } from '../candidate.ts';
 import { scaleOutCeiling } from '../conditions/needed-instances.ts';

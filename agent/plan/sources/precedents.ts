@@ -6,7 +6,7 @@ import type { Plan } from '../../../model/plan.ts';
 import type { ManualRepair, UndoMove } from '../../../model/plans/moves.ts';
 import { causesByElimination } from '../../analyze/services/repair-aftermath.ts';
 import { showsFault } from '../../analyze/signals/meaning.ts';
-import type { PlanTrial } from '../../knowledge/plan-trials.ts';
+import type { PlanTrial } from '../../knowledge/attempts.ts';
 import { knowledgeRetentionMs } from '../../knowledge/summaries.ts';
 import type { Fault } from '../moves/fault.ts';
 import { explainsWhy, workloadsBehind } from '../moves/workload-facts.ts';

@@ -1,7 +1,7 @@
 import type { Incident } from '../../../model/incident.ts';
 import { patchRequestOf } from '../../../model/patches/patch-review.ts';
 import { minuteMs } from '../../../model/time.ts';
-import type { PlanTrial } from '../../knowledge/plan-trials.ts';
+import type { PlanTrial } from '../../knowledge/attempts.ts';
 import type { StepLog } from '../../step-log.ts';
 import { mayAct } from '../model/rules-need-help.ts';
 import { submitProposal, whyClosedToProposals } from '../proposals/admit.ts';

@@ -8,8 +8,8 @@ import { isUnproven } from '../../../model/plans/experiment-state.ts';
 import { onlyRestarts } from '../../../model/plans/moves.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
+import type { PlanTrial } from '../../knowledge/attempts.ts';
 import { canonicalJson } from '../../knowledge/hash-chain.ts';
-import type { PlanTrial } from '../../knowledge/plan-trials.ts';
 import { hasRelapsedOn } from '../../knowledge/relapse.ts';
 import { capacitySetBy, measureThroughput, type ThroughputQuery } from '../../monitor/throughput.ts';
 import type { Candidate, Veto } from '../candidate.ts';
@@ -43,7 +43,7 @@ export const alreadyTried: Veto = (candidate, situation) => {
 };
 
 export const operatorTakesOver: Veto = (_candidate, situation) => {
-  const { length } = ownTrialsOf(situation).filter((trial) => isSpent(trial) && trial.result !== 'succeeded');
+  const { length } = ownTrialsOf(situation).filter((trial) => isSpent(trial) && trial.ending !== 'succeeded');
   return length < failuresMax
     ? null
     : templated(phrase('{0} plans have failed or were rejected, so an operator takes over'), length);
@@ -64,12 +64,12 @@ const sameAttempt: Weight = (trial, { draft, evidence }, situation) => {
   if (trial.plan.incidentId !== draft.incidentId) return 0;
   if (!testableEvidence.includes(evidence)) {
     if (!covers(trial.plan, draft)) return 0;
-    if (isSpent(trial) && !trial.wasTooSmall) return shares.all;
+    if (isSpent(trial) && trial.ending !== 'too-small') return shares.all;
   }
   if (!hasFailedAt(trial, draft) || hasRoomSince(trial, situation) || isLeftToBreaker(trial, draft, situation))
     return 0;
   if (!trial.hasActed) return shares.unstarted;
-  const wasWrong = evidence === 'slo' && trial.result !== 'succeeded' && !trial.wasTooSmall;
+  const wasWrong = evidence === 'slo' && trial.ending !== 'succeeded' && trial.ending !== 'too-small';
   return wasWrong ? shares.all : shares.try;
 };
 
@@ -153,10 +153,10 @@ function valuesSetBy({ steps }: PlanDraft): string {
 
 /** Whether a trial of the same incident was this attempt, and did not end the fault. */
 function hasFailedAt(trial: PlanTrial, draft: PlanDraft): boolean {
-  const { plan, result, relapsed, wasInterrupted } = trial;
+  const { plan, ending, relapsed } = trial;
   // Each successful restart in a rolling restart is progress.
-  const hasHelped = result === 'succeeded' && (!relapsed || plan.cause.kind === 'planned-restart');
-  if (result === null || wasInterrupted || hasHelped) return false;
+  const hasHelped = ending === 'succeeded' && (!relapsed || plan.cause.kind === 'planned-restart');
+  if (ending === 'open' || ending === 'interrupted' || hasHelped) return false;
   // A restart is the same whoever chose it. Other plans differ in their values.
   if (plan.playbook !== draft.playbook)
     return trial.hasActed && onlyRestarts(draft) && ![plan, draft].some(startsStopped) && covers(plan, draft);

@@ -1,6 +1,6 @@
 import { harmPagesAfterMs } from '../../../agent/analyze/incidents/timing.ts';
+import { isUnattendedChange } from '../../../agent/knowledge/attempts.ts';
 import { externalSilenceOf } from '../../../agent/knowledge/incident-queries.ts';
-import { isUnattendedChange } from '../../../agent/knowledge/unattended-changes.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { t } from '../../../model/messages/language.ts';
 import { durationText, formatTimeOfDay } from '../../../model/text.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { planTrialsOf } from '../../../agent/knowledge/attempts.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledge/knowledge.ts';
-import { planTrialsOf } from '../../../agent/knowledge/plan-trials.ts';
 import { capacitySetBy } from '../../../agent/monitor/throughput.ts';
 import { meetsSameLimit } from '../../../agent/plan/vetoes/already-tried.ts';
 import type { Throughput } from '../../../model/capacity/throughput.ts';

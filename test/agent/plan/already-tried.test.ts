@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { trialOf } from '../../../agent/knowledge/attempts.ts';
 import type { Decision } from '../../../agent/knowledge/knowledge-types.ts';
-import { trialOf } from '../../../agent/knowledge/plan-trials.ts';
 import { alreadyTried } from '../../../agent/plan/vetoes/already-tried.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';

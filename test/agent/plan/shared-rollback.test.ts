@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { planTrialsOf } from '../../../agent/knowledge/attempts.ts';
 import type { Knowledge } from '../../../agent/knowledge/knowledge-types.ts';
-import { planTrialsOf } from '../../../agent/knowledge/plan-trials.ts';
 import { rollbackIsRunning } from '../../../agent/plan/vetoes/rollbacks.ts';
 import { actionOn, planFor, testCluster } from '../guard/fixture.ts';
 import { keptBy } from './veto-fixture.ts';

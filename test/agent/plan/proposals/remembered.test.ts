@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { planTrialsOf } from '../../../../agent/knowledge/attempts.ts';
 import { openIncidents } from '../../../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../../../agent/knowledge/knowledge-types.ts';
-import { planTrialsOf } from '../../../../agent/knowledge/plan-trials.ts';
 import { precedentsIn } from '../../../../agent/plan/sources/precedents.ts';
 import { noIncident } from '../../../../model/entity.ts';
 import { parseScenario } from '../../../../sim/scenario.ts';

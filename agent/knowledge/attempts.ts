@@ -1,0 +1,157 @@
+import type { Action } from '../../model/action.ts';
+import { actionDoes, isPagingAction } from '../../model/actions.ts';
+import { type DecisionId, type EntityKey, entityKey, isSameEntity } from '../../model/entity.ts';
+import type { Inventory } from '../../model/inventory.ts';
+import { type OutcomeResult, wasNotEnough } from '../../model/outcome.ts';
+import { isCapacityPlan, isPageOnlyPlan, isPatchPlan, type Plan } from '../../model/plan.ts';
+import type { Approval } from '../../model/plans/approval.ts';
+import { isExperiment, wasChangedSince } from '../../model/plans/experiment.ts';
+import type { ExperimentResult } from '../../model/plans/experiment-state.ts';
+import { wasVerificationInterrupted } from './exits.ts';
+import type { Decision, Knowledge } from './knowledge-types.ts';
+import type { ActionHistoryEntry } from './track-record.ts';
+
+/**
+ * How an attempt ended. It is `interrupted` if its verification was cut short, which says nothing about the plan, and
+ * `too-small` if it helped but more of the same is needed. Every other end without a success is `failed`.
+ */
+type Ending = 'open' | 'succeeded' | 'interrupted' | 'too-small' | 'failed';
+
+export function endingOf({ outcome }: Pick<Decision, 'outcome'>): Ending {
+  if (!outcome) return 'open';
+  if (wasVerificationInterrupted(outcome)) return 'interrupted';
+  if (wasNotEnough(outcome)) return 'too-small';
+  return outcome.result === 'succeeded' ? 'succeeded' : 'failed';
+}
+
+/** What a decision says about its plan. It is derived from the journal; the planner and the screens read the same record. */
+export interface PlanTrial {
+  readonly id: DecisionId;
+  readonly plan: Plan;
+  /** The last record of each step that reached an engine and was not refused. */
+  readonly changes: readonly Action[];
+  /** An action was sent, whatever the engine answered. */
+  readonly hasActed: boolean;
+  readonly answer: Approval['state'] | null;
+  /** Both are null until it has ended. */
+  readonly result: OutcomeResult | null;
+  readonly endedAtMs: number | null;
+  readonly ending: Ending;
+  readonly hadEffect: boolean;
+  readonly wasUndone: boolean;
+  readonly experiment?: ExperimentResult | undefined;
+  /** A drain that could not move everything. */
+  readonly foundNoRoom: boolean;
+  /** A scale-out that did not raise the throughput. */
+  readonly gainless: Action | undefined;
+  readonly relapsed: boolean;
+  readonly relapsedOn?: readonly string[];
+}
+
+export function trialOf(decision: Decision): PlanTrial {
+  const { id, plan, approval, outcome, relapsed, relapsedOn } = decision;
+  const actions = [...decision.actions.values()];
+  const made = actions.filter(
+    ({ purpose, state, spec }) => purpose === 'apply' && state !== 'refused' && !isPagingAction(spec.name),
+  );
+  return {
+    id,
+    plan,
+    changes: [...new Map(made.map((action) => [action.stepId, action])).values()],
+    hasActed: actions.length > 0,
+    answer: approval?.state ?? null,
+    result: outcome?.result ?? null,
+    endedAtMs: outcome?.atMs ?? null,
+    ending: endingOf(decision),
+    hadEffect: outcome?.hadEffect === true,
+    wasUndone: outcome?.undone === 'undone',
+    experiment: outcome?.experiment,
+    foundNoRoom: actions.some(
+      ({ spec, state, ok }) => spec.name === 'node.drain' && state === 'answered' && ok === false,
+    ),
+    gainless: uselessScaleOutOf(decision),
+    relapsed,
+    ...(relapsedOn && { relapsedOn }),
+  };
+}
+
+/** The action of a decision that added capacity without raising throughput. */
+function uselessScaleOutOf({ outcome, actions }: Pick<Decision, 'outcome' | 'actions'>): Action | undefined {
+  if (outcome?.result !== 'failed') return undefined;
+  // An agent that restarted during the undo no longer knows why it began.
+  const isUseless = ['scale-out-did-not-help', 'taken-up-while-undone'].includes(outcome.why.code);
+  return isUseless || outcome.undone === 'undo-failed'
+    ? actions.values().find(({ throughput }) => throughput !== undefined)
+    : undefined;
+}
+
+/** The trials of all retained decisions, oldest first. A page is none. */
+export const planTrialsOf = ({ decisions }: Pick<Knowledge, 'decisions'>): PlanTrial[] =>
+  [...decisions.values()].filter(({ plan }) => !isPageOnlyPlan(plan)).map(trialOf);
+
+/** The steps of a plan that changed something, or may have. */
+export const changesMadeBy = (decision: Decision): Action[] =>
+  trialOf(decision)
+    .changes.filter(({ spec }) => !actionDoes(spec, spec.target.kind, 'reads', 'prepares'))
+    // Only a step's first call knows the state before it.
+    .map((last) => decision.actions.values().find(({ stepId }) => stepId === last.stepId) ?? last);
+
+/** Whether the agent changed something that nobody approved. Capacity plans and patch rollouts have their own reports. */
+export function isUnattendedChange(decision: Decision): boolean {
+  const { plan, approval, actions } = decision;
+  if (actions.size === 0 || isCapacityPlan(plan) || isPatchPlan(plan)) return false;
+  return !approval?.answers.some(({ answer }) => answer === 'approve') && changesMadeBy(decision).length > 0;
+}
+
+/** The unattended repairs that are still open, or whose time of ending `isRecent` accepts. */
+export const unattendedRepairsOf = ({ decisions }: Knowledge, isRecent: (endedAtMs: number) => boolean): Decision[] =>
+  [...decisions.values()].filter(
+    (one) => one.plan.kind === 'remediation' && (!one.outcome || isRecent(one.outcome.atMs)) && isUnattendedChange(one),
+  );
+
+type History = readonly ActionHistoryEntry[];
+type MatchedField = 'by' | 'purpose' | 'name' | 'cause' | 'planKind' | 'outcome';
+
+/** An action matches if it has every field that is given here. */
+interface ActionMatch extends Partial<Pick<ActionHistoryEntry, MatchedField>> {
+  readonly target?: EntityKey;
+  readonly afterMs?: number;
+}
+
+/** An attempt is an action that the agent applied, so neither an undo nor an operator's change is one. */
+export const agentsAttempts: ActionMatch = { by: 'agent', purpose: 'apply' };
+
+/** The matching actions of a history, oldest first. A plan's own actions never count as earlier ones. */
+export function actionsBefore(
+  { decisionId }: Pick<Plan, 'decisionId'>,
+  history: History,
+  { target, afterMs = -Infinity, ...fields }: ActionMatch = {},
+): ActionHistoryEntry[] {
+  const keys = Object.keys(fields) as MatchedField[];
+  return history.filter(
+    (one) =>
+      one.decisionId !== decisionId &&
+      one.atMs > afterMs &&
+      keys.every((key) => one[key] === fields[key]) &&
+      (target === undefined || entityKey(one.target) === target),
+  );
+}
+
+/** A decision is one attempt however many actions it had, and its last action stands for it. */
+export const onePerDecision = (actions: History): ActionHistoryEntry[] => [
+  ...new Map(actions.map((one) => [one.decisionId ?? one.atMs, one])).values(),
+];
+
+/** Finds the action that took back an earlier try of the same undo, unless the target has changed since. */
+export function returnBefore(
+  plan: Plan,
+  { inventory, history }: { readonly inventory: Inventory; readonly history: History },
+): ActionHistoryEntry | undefined {
+  if (!isExperiment(plan, inventory)) return undefined;
+  return history.findLast(
+    ({ stage, target, atMs }) =>
+      stage === 'return' &&
+      plan.steps.some(({ action }) => isSameEntity(action.target, target)) &&
+      !wasChangedSince(target, atMs, inventory),
+  );
+}
