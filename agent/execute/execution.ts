@@ -6,6 +6,7 @@ import type { ActionId, DecisionId, EntityRef } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import { isPreparationStep, type Plan, type PlanStep, type PredictedEffect } from '../../model/plan.ts';
+import { chooserOf } from '../../model/plans/chooser.ts';
 import { returnOf } from '../../model/plans/experiment.ts';
 import type { ExperimentState } from '../../model/plans/experiment-state.ts';
 import type { ReasonCode } from '../../model/plans/reason-codes.ts';
@@ -312,4 +313,4 @@ export function callResultDetail({ detail }: ActionCallResult): Statement {
 
 /** Whether a plan runs without an operator's approval or order. */
 export const isUnattended = ({ execution: { plan }, context }: ExecutionTransitionContext): boolean =>
-  context.approvedUntilMs === undefined && plan.origin !== 'person';
+  context.approvedUntilMs === undefined && chooserOf(plan) !== 'person';

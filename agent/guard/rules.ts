@@ -1,6 +1,7 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { phrase } from '../../model/messages/language.ts';
+import { chooserOf } from '../../model/plans/chooser.ts';
 import { type GrantKind, provenKindOf, unmetConditionOf } from '../../model/plans/plan-evidence.ts';
 import { isContainmentPlan, isEvidenceAction } from '../../model/security/containment-kinds.ts';
 import { statement, templated, verbatimStatement } from '../../model/statement.ts';
@@ -66,7 +67,7 @@ function restrictingByAlias(action: ActionSpec, context: RuleInput): PolicyRule[
  */
 function restrictingAsProposal(action: ActionSpec, context: RuleInput): PolicyRule[] {
   const { plan } = context;
-  if (plan.origin !== 'model' || plan.move === undefined) return [];
+  if (chooserOf(plan) !== 'model-move') return [];
   return matchRules(action, { ...context, plan: { ...plan, playbook: 'proposal' } }).filter(
     (rule) => rule.restricts && selects(rule, 'restricts', action, context),
   );

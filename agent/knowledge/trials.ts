@@ -2,6 +2,7 @@ import type { ChangeRecord } from '../../model/changes/change.ts';
 import { type DecisionId, type EntityRef, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';
+import { chooserOf } from '../../model/plans/chooser.ts';
 import { minuteMs } from '../../model/time.ts';
 import { type PlanTrial, trialOf } from './attempts.ts';
 import type { Knowledge } from './knowledge-types.ts';
@@ -58,7 +59,7 @@ function stepsOfTrial({ id, plan, changes, result }: PlanTrial): Trial[] {
     atMs,
     action: spec.name,
     target: spec.target,
-    by: plan.origin === 'person' && !plan.proposal?.remembered ? 'person' : 'agent',
+    by: chooserOf(plan) === 'person' && !plan.proposal?.remembered ? 'person' : 'agent',
     decisionId: id,
     result,
   }));

@@ -1,5 +1,6 @@
 import { isHighSeverity } from '../../model/incident.ts';
 import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../model/plan.ts';
+import { isChosenByModel } from '../../model/plans/chooser.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { supersedeApproval } from '../guard/approvals.ts';
 import { awaitPreflight, engineRefusalOf } from '../guard/asking.ts';
@@ -18,7 +19,6 @@ import { isRehearsedMove } from './rehearsal/model-moves.ts';
 import { discardUnreliableRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { askTwin, isAbandoned, twinAnswerTo } from './rehearsal/twin-requests.ts';
 import { isTestable } from './sources/evidence.ts';
-import { isChosenByModel } from './sources/model-choices.ts';
 import { canPlanPage } from './vetoes/should-page.ts';
 
 /** Maximum number of candidate plans that the twin rehearses for one decision. One paging plan may be added. */

@@ -1,8 +1,9 @@
 import type { Incident } from '../../model/incident.ts';
 import type { Plan } from '../../model/plan.ts';
+import { isChosenByModel, isGuess } from '../../model/plans/chooser.ts';
 import { statement } from '../../model/statement.ts';
 import type { CoreInput } from '../core.ts';
-import { isDraftedFromFacts, isGuess } from '../guard/evidence/shared-conditions.ts';
+import { isDraftedFromFacts } from '../guard/evidence/shared-conditions.ts';
 import { rememberReplicaCounts } from '../guard/replica-history.ts';
 import { grantsTrials, readsEvidence } from '../guard/rules.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
@@ -28,7 +29,6 @@ import { isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
 import { type Situation, situationOf } from './situation.ts';
 import { countedRepairOf } from './sources/counted-repairs.ts';
 import { awaitPatchPreview, storePatchPreviews } from './sources/finding-patches.ts';
-import { isChosenByModel } from './sources/model-choices.ts';
 import { repairToLearn, watchForRepair } from './sources/repair-watch.ts';
 import { proposeCandidates } from './sources/source-table.ts';
 import { isStopgapInsufficient } from './stopgap.ts';

@@ -3,6 +3,7 @@ import { findRevertibleChange } from '../changes/revertible-change.ts';
 import { type EntityRef, isSameEntity } from '../entity.ts';
 import type { Inventory } from '../inventory.ts';
 import type { Plan, PlanStep } from '../plan.ts';
+import { chooserOf } from './chooser.ts';
 
 type UndoPlan = Pick<Plan, 'steps' | 'undoes'>;
 
@@ -50,5 +51,5 @@ export const wasChangedSince = (target: EntityRef, sinceMs: number, { recordedCh
 export const namesLogin = ({ path }: { readonly path: string }): boolean =>
   /(user(_?name)?|client_?id|key_?id)(\]\.value|\])?$/i.test(path);
 
-export const restoresLogin = ({ origin, undoes = [] }: Plan): boolean =>
-  origin !== 'person' && undoes.some(({ fields }) => fields.some(namesLogin));
+export const restoresLogin = (plan: Plan): boolean =>
+  chooserOf(plan) !== 'person' && (plan.undoes ?? []).some(({ fields }) => fields.some(namesLogin));

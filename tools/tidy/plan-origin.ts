@@ -3,10 +3,16 @@ import type { RuleViolation } from './failure.ts';
 import type { ParsedSourceFile } from './source-file.ts';
 
 const planner = /^agent\/plan\/(?!sources\/)/;
-/** These are the sources of what people and the model propose, and the reader of playbook files. */
-const ownSources = /^agent\/plan\/(proposals\/|model\/replay\.ts|playbooks\/playbook\.ts)/;
+/** These are the sources of what people and the model propose, the veto that waits for them, and the reader of playbook files. */
+const ownSources = /^agent\/plan\/(proposals\/|model\/replay\.ts|vetoes\/awaits-model\.ts|playbooks\/playbook\.ts)/;
 const originFields = new Set(['move', 'origin', 'proposal']);
-const originNames = new Set(['isGenericMitigation', 'findingPatchPlaybook', 'undoPlaybook']);
+const originNames = new Set([
+  'chooserOf',
+  'isChosenByRules',
+  'isGenericMitigation',
+  'findingPatchPlaybook',
+  'undoPlaybook',
+]);
 
 const why = 'a rule that tests where a plan comes from does not bind the other sources';
 const instead = 'test its `effect` and `evidence` (agent/plan/candidate.ts), or move the code to agent/plan/sources/';

@@ -1,6 +1,7 @@
 import { bringsInstanceUp, isCustomAction, leavesInService, settingsOf } from '../../../model/actions.ts';
 import type { Instance, Inventory } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { withAllCallees, withAllCallers, withAllConnected } from '../../analyze/services/service-graph.ts';
 import { disruptionOf } from '../../guard/disruption.ts';
@@ -50,10 +51,10 @@ export function readRegression(
  * The targets of a person's rollback and their direct neighbors; null for any other plan. Its undo would deploy the
  * rejected release again, which a fault elsewhere does not justify.
  */
-function workloadsNearOrderedRollback({ proposal, steps }: Plan, inventory: Inventory): Set<string> | null {
-  if (proposal?.source !== 'person' || steps.some(({ action }) => !isRollback(action))) return null;
+function workloadsNearOrderedRollback(plan: Plan, inventory: Inventory): Set<string> | null {
+  if (chooserOf(plan) !== 'person' || plan.steps.some(({ action }) => !isRollback(action))) return null;
   const { instances } = indexInventory(inventory);
-  const targets = steps.map(({ action }) => action.target.id);
+  const targets = plan.steps.map(({ action }) => action.target.id);
   const links = inventory.edges.map(({ from, to }) =>
     [from, to].map(({ kind, id }) => (kind === 'instance' ? (instances.get(id)?.workloadId ?? id) : id)),
   );

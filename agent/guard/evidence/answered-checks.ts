@@ -1,5 +1,6 @@
 import { idsNamed } from '../../../model/cluster/entity-alias.ts';
 import { entityKey } from '../../../model/entity.ts';
+import { isChosenByRules } from '../../../model/plans/chooser.ts';
 import { type GrantKind, grantKinds } from '../../../model/plans/plan-evidence.ts';
 import { matchesIdGlob } from '../../../model/strings/glob.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
@@ -38,7 +39,7 @@ export function isAnsweredByEvidence(context: GuardContext, { name, effect, why 
   if (granted === undefined || !answer?.by.includes(granted)) return false;
   // Where trials are granted, only the facts count that the conditions read, and not who proposed a repair or why.
   const ignoresSource = facts.evidenceWithoutTrials !== undefined && plan.kind === 'remediation';
-  if (!ignoresSource && (plan.trust === 'pushed' || plan.origin !== 'rules')) return false;
+  if (!ignoresSource && (plan.trust === 'pushed' || !isChosenByRules(plan))) return false;
   if (answer.unlessWritten && isWritten(answer.unlessWritten, context)) return false;
   // A twin that fits the measurements is still heard.
   if (name === 'rehearsal') return why.code === 'unfit-twin-objects';

@@ -1,5 +1,5 @@
 import { phrase } from '../../../model/messages/language.ts';
-import { isGenericMitigation, type Plan } from '../../../model/plan.ts';
+import { chooserOf, isChosenByRules, isGuess } from '../../../model/plans/chooser.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
@@ -18,11 +18,9 @@ import {
   unmet,
 } from './evidence-case.ts';
 
-export const isGuess = (plan: Plan): boolean => plan.move?.source === 'guess' || isGenericMitigation(plan);
-
 export const isDraftedFromFacts = ({ plan }: Pick<EvidenceCase, 'plan'>): ConditionResult => {
-  if (plan.origin !== 'rules') return unmet(phrase('a model or a person chose it'));
-  if (plan.move?.source === 'operator') return unmet(phrase('it was learnt from an operator'));
+  if (!isChosenByRules(plan)) return unmet(phrase('a model or a person chose it'));
+  if (chooserOf(plan) !== 'rules') return unmet(phrase('it was learnt from an operator'));
   if (isGuess(plan)) return unmet(phrase('it is a guess'));
   return plan.trust === 'pushed'
     ? unmet(phrase('it rests on log text or pushed telemetry'))

@@ -1,4 +1,5 @@
 import { phrase } from '../../../model/messages/language.ts';
+import { chooserOf, isChosenByModel, isChosenByRules, isGuess } from '../../../model/plans/chooser.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
@@ -28,7 +29,7 @@ import {
   undoesAnEdit,
 } from './regression.ts';
 import { coresSetBy, growsAtMost, nodesHaveRoom, raisesCoresAtMost, wasNotScaledDown } from './saturation.ts';
-import { dependenciesAreWell, hasNotFailed, isGuess } from './shared-conditions.ts';
+import { dependenciesAreWell, hasNotFailed } from './shared-conditions.ts';
 import { isStateless, restartsNoStore } from './stateless.ts';
 import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './trial-costs.ts';
 
@@ -115,12 +116,12 @@ const isHarmMeasured: ConditionTest = (given) => {
 const isFirstChoice: ConditionTest = ({ plan, knowledge }) => {
   const isDecided = knowledge.decisions.get(plan.decisionId)?.plan.planHash === plan.planHash;
   const [first] = adviceOf(knowledge, plan.incidentId)?.choices ?? [];
-  const { choice, origin, move } = plan;
-  const isModelsFirst = isDecided ? first && choice && isSameChoice(first, choice) : choice && origin === 'model';
+  const { choice } = plan;
+  const isModelsFirst = isDecided ? first && choice && isSameChoice(first, choice) : choice && isChosenByModel(plan);
   if (isModelsFirst) return met(phrase('it is the first choice of the language model'));
-  if (first !== undefined || origin !== 'rules')
+  if (first !== undefined || !isChosenByRules(plan))
     return unmet(phrase('it is not the first choice of the language model'));
-  if (isGuess(plan) || (move?.source === 'operator' && !move.isConfirmed)) return unmet(phrase('it is a guess'));
+  if (isGuess(plan) || chooserOf(plan) === 'sighting') return unmet(phrase('it is a guess'));
   return isDecided
     ? met(phrase('it is the first choice of the rules, and no guess'))
     : unmet(phrase('it is not the first choice of the rules'));

@@ -4,6 +4,7 @@ import { settingsOf } from '../../../model/actions.ts';
 import { entityKey, isSameEntity } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import { addressBlockExemptionOf, privateNetworks } from '../../../model/security/address.ts';
 import {
@@ -33,7 +34,7 @@ const deny = (name: string, code: ReasonCode, why: Statement | null): GuardCheck
 export function checkContainment(context: GuardContext): GuardCheck[] {
   const { plan, facts, policy } = context;
   return context.actions.flatMap((action) => {
-    const isAutomated = plan.proposal !== undefined && plan.proposal.source !== 'person';
+    const isAutomated = ['model-proposal', 'mcp'].includes(chooserOf(plan));
     if (containmentKindLiftedBy(action.name) !== undefined && isAutomated)
       return deny('proposal', 'GUARD_UNVOUCHED', templated(phrase('only an operator may propose {0}'), action.name));
     if (containmentKindAppliedBy(action.name) === undefined) return [];

@@ -2,6 +2,7 @@ import { isInDeclaredScope } from '../../../model/actions/custom-action-scope.ts
 import type { CustomActionSpec } from '../../../model/actions.ts';
 import { isCustomAction } from '../../../model/actions.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { actionsBefore } from '../../knowledge/attempts.ts';
@@ -45,7 +46,7 @@ export function checkUnknownResults({ actions, facts, plan }: GuardContext): Gua
   return actions.filter(isCustomAction).flatMap(({ name }) => {
     const last = actionsBefore(plan, facts.history, { name }).at(-1);
     if (!last?.isUnanswered) return [];
-    const effect = last.incidentId === plan.incidentId && plan.origin !== 'person' ? 'deny' : 'ask';
+    const effect = last.incidentId === plan.incidentId && chooserOf(plan) !== 'person' ? 'deny' : 'ask';
     const why = templated(phrase('{0} may already have run in {1}; check that first'), name, last.decisionId ?? '');
     return failedCheck('unknownResult', effect, 'GUARD_UNKNOWN_RESULT', why);
   });
@@ -55,7 +56,7 @@ export function checkUnknownResults({ actions, facts, plan }: GuardContext): Gua
 export function checkCustomProposal({ actions, plan, policy }: GuardContext): GuardCheck[] {
   const own = actions.find(isCustomAction);
   // A playbook that the model has only preferred is still the owner's own use of the action.
-  const isOfModel = plan.origin === 'model' && (plan.kind === 'proposal' || plan.move !== undefined);
+  const isOfModel = ['model-move', 'model-proposal', 'mcp'].includes(chooserOf(plan));
   if (own === undefined || !isOfModel || policy.limits.widerRepairs?.includes('custom-actions')) return [];
   const why = templated(phrase('a model may propose {0} only with `limits.widerRepairs: [custom-actions]`'), own.name);
   return [failedCheck('proposal.customActions', 'deny', 'GUARD_PROPOSAL_RISK', why)];

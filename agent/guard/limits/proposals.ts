@@ -1,5 +1,6 @@
 import { actionEntryOf, settingsOf } from '../../../model/actions.ts';
 import { describeGraphRehearsal, passesGraphRehearsal } from '../../../model/patches/graph-rehearsal.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { failedCheck, passedCheck } from '../check.ts';
@@ -14,10 +15,10 @@ import { isReversible } from './trust.ts';
  */
 
 export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
-  const { proposal, move, steps, rehearsal, graphRehearsal } = context.plan;
+  const { move, steps, rehearsal, graphRehearsal } = context.plan;
   // A general move that the model chose from the menu has the bounds of a move that it proposes.
-  const source = move?.source === 'model' ? move.source : proposal?.source;
-  if (source === undefined || source === 'person') return [];
+  const isModels = move?.source === 'model' || chooserOf(context.plan) === 'model-proposal';
+  if (!isModels && chooserOf(context.plan) !== 'mcp') return [];
   const riskOf = ({ action }: (typeof steps)[number]) => actionEntryOf(action).risk;
   const severe = steps.find((step) => riskOf(step) === 'severe');
   if (severe !== undefined)
@@ -29,7 +30,7 @@ export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
         statement('machine-severe', { action: severe.action.name }),
       ),
     ];
-  const namesMoves = source === 'model' && context.policy.modelMoves;
+  const namesMoves = isModels && context.policy.modelMoves;
   const harms = namesMoves ? checkModelMoves(context) : [];
   if (harms.length > 0) return harms;
   if (isWorseThanDoingNothing(rehearsal))
@@ -58,11 +59,12 @@ export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
  * Denies a change that leaves the fault, or causes another, on the integration's reference graph. An operator may know
  * more than the graph, such as a node that is about to join, so their approver is told instead.
  */
-export function checkGraphRehearsal({ plan: { graphRehearsal, origin } }: GuardContext): GuardCheck[] {
+export function checkGraphRehearsal({ plan }: GuardContext): GuardCheck[] {
+  const { graphRehearsal } = plan;
   if (graphRehearsal === undefined) return [];
   const [name, why] = ['stateAfter.findings', describeGraphRehearsal(graphRehearsal)];
   if (graphRehearsal.verdict === 'unknown' || passesGraphRehearsal(graphRehearsal)) return [passedCheck(name, why)];
-  return [failedCheck(name, origin === 'person' ? 'ask' : 'deny', 'GUARD_GRAPH_REHEARSAL', why)];
+  return [failedCheck(name, chooserOf(plan) === 'person' ? 'ask' : 'deny', 'GUARD_GRAPH_REHEARSAL', why)];
 }
 
 /** Typical time for an approver to answer. */

@@ -3,6 +3,7 @@ import { type ActionRef, actionEntryOf } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isCapacityPlan } from '../../../model/plan.ts';
+import { isChosenByModel } from '../../../model/plans/chooser.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { isSloNamed } from '../../../model/telemetry/slo.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
@@ -71,7 +72,7 @@ export function checkPlanOrigin({ plan, policy }: GuardContext): GuardCheck {
       'GUARD_PROPOSAL',
       templated(phrase('a move that no playbook made asks, unless the policy grants its evidence')),
     );
-  if (origin !== 'model') return passedCheck('origin', statement('plan-origin', { origin }));
+  if (!isChosenByModel(plan)) return passedCheck('origin', statement('plan-origin', { origin }));
   if (policy.modelMayChoose.has(playbook)) return passedCheck('origin', statement('model-may-choose', { playbook }));
   return failedCheck('origin', 'ask', 'GUARD_RULE_ASK', statement('model-may-not-choose', { playbook }));
 }

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { DecisionId } from '../../../model/entity.ts';
 import { extractJsonFromLlmReply } from '../../../model/investigation/reply-json.ts';
+import { isChosenByModel } from '../../../model/plans/chooser.ts';
 import type { LlmRanking } from '../../../model/record.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
-import { isChosenByModel } from '../sources/model-choices.ts';
 import { readPlaceholderReply } from './placeholder-reply.ts';
 
 /** The result of a recorded LLM reply under the current code, next to its recorded result. */

@@ -1,5 +1,6 @@
 import { causeTraits, type Incident, type RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { isChosenByModel } from '../../../model/plans/chooser.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { symptomCauses } from '../../analyze/programs/signals.ts';
 import { lastDecision } from '../../knowledge/blocks.ts';
@@ -10,7 +11,6 @@ import { currentDecision, incidentPlanningOf } from '../planner-state.ts';
 import { whyClosedToProposals } from '../proposals/admit.ts';
 import { openProposalsOf } from '../proposals/state.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
-import { isChosenByModel } from '../sources/model-choices.ts';
 
 /* Without `llm.plans`, the rules plan alone. These are the situations in which the trigger then turns to the model. */
 

@@ -2,6 +2,7 @@ import type { CommandResult } from '../../../model/command.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
 import { patchRequestOf, patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import { isLeftOutCheck } from '../../../model/plans/state-after.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
@@ -208,7 +209,7 @@ function whyTooManyOrRejected(agent: AgentStateForProposals, plan: Plan): Propos
     const message = statement('too-many-proposals', { decisions: own.map(({ id }) => id), max: openMax });
     return proposalRefusal('PROPOSAL_TOO_MANY', message, statement('await-approver'));
   }
-  if (plan.proposal?.source === 'person') return null;
+  if (chooserOf(plan) === 'person') return null;
   const rejected = knowledge.decisions
     .values()
     .find(

@@ -1,5 +1,4 @@
 import { phrase } from '../../../model/messages/language.ts';
-import type { Plan } from '../../../model/plan.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import type { MoveBasis } from '../../../model/plans/moves.ts';
 import { templated } from '../../../model/statement.ts';
@@ -12,9 +11,6 @@ import type { Situation } from '../situation.ts';
 import { draftChoice } from './draft-choice.ts';
 
 const basis: MoveBasis = { source: 'model', why: templated(phrase('the language model chose it')) };
-
-export const isChosenByModel = ({ origin, proposal }: Pick<Plan, 'origin' | 'proposal'>): boolean =>
-  origin === 'model' && proposal === undefined;
 
 /** The plans for the entries that the model has chosen, in its order. */
 export function modelChoices(situation: Situation, ofRules: readonly Offer[]): Offer[] {

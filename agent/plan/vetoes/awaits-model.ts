@@ -1,10 +1,10 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import { templated } from '../../../model/statement.ts';
 import { restsOnTiming } from '../../analyze/diagnose/rank-changes.ts';
 import { grantsTrials } from '../../guard/rules.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
-import { isModelsProposal } from '../../knowledge/model-decisions.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import { explainsWhy } from '../moves/workload-facts.ts';
@@ -23,7 +23,7 @@ export const awaitsModel: Veto = (candidate, situation) => {
   const { ledBy } = incidentPlanningOf(agent.planner, incident.id).turns;
   const isReading = incidentPlanningOf(agent.planner, ledBy ?? incident.id).turns.current?.holdsRules === true;
   const proposed = openProposalsOf(agent.proposals, agent.knowledge, incident.id).find(
-    (decision) => !agent.options.advice?.plans || isModelsProposal(decision),
+    ({ plan }) => !agent.options.advice?.plans || chooserOf(plan) === 'model-proposal',
   );
   const awaited = ledBy !== null && adviceOf(agent.knowledge, ledBy) !== null ? ledBy : proposed?.id;
   if ((!isReading && awaited === undefined) || runsWithoutModel(candidate, situation, isReading)) return null;
