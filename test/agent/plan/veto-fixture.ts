@@ -7,7 +7,7 @@ import { testCluster } from '../guard/fixture.ts';
 
 /** The plans that one veto keeps. The last two arguments hold what it reads of the situation and of the agent. */
 export function keptBy(veto: Veto, plans: readonly Plan[], known: object = {}, ofAgent: object = {}): Plan[] {
-  const agent = { knowledge: createKnowledge(), monitor: { events: [] }, ...ofAgent };
+  const agent = { knowledge: createKnowledge(), monitor: { events: [] }, options: {}, ...ofAgent };
   const empty = {
     last: null,
     fault: null,
