@@ -1,5 +1,5 @@
 import { phrase } from '../../../model/messages/language.ts';
-import { isGenericMitigation, type Plan } from '../../../model/plan.ts';
+import { chooserOf, isChosenByRules, isGuess } from '../../../model/plans/chooser.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
@@ -7,7 +7,7 @@ import { readReplicas } from '../../analyze/health/replicas.ts';
 import { workHealthOf } from '../../analyze/health/work.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isUnreachedByExporter } from '../../analyze/services/unanswered.ts';
-import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
+import { actionsBefore } from '../../knowledge/attempts.ts';
 import {
   type ConditionResult,
   type ConditionTest,
@@ -18,36 +18,31 @@ import {
   unmet,
 } from './evidence-case.ts';
 
-export const isGuess = (plan: Plan): boolean => plan.move?.source === 'guess' || isGenericMitigation(plan);
-
 export const isDraftedFromFacts = ({ plan }: Pick<EvidenceCase, 'plan'>): ConditionResult => {
-  if (plan.origin !== 'rules') return unmet(phrase('a model or a person chose it'));
-  if (plan.move?.source === 'operator') return unmet(phrase('it was learnt from an operator'));
+  if (!isChosenByRules(plan)) return unmet(phrase('a model or a person chose it'));
+  if (chooserOf(plan) !== 'rules') return unmet(phrase('it was learnt from an operator'));
   if (isGuess(plan)) return unmet(phrase('it is a guess'));
   return plan.trust === 'pushed'
     ? unmet(phrase('it rests on log text or pushed telemetry'))
     : met(phrase('it follows from engine-reported or queried facts'));
 };
 
-/** The agent's earlier actions on these workloads, with this kind of evidence, since their rule's record was reset. */
-const earlierTrials = ({ facts, plan, workloadIds }: EvidenceCase, kind: ProvableKind): ActionHistoryEntry[] =>
-  facts.history.filter(
-    ({ evidence, decisionId, rule, atMs }) =>
-      evidence?.kind === kind &&
-      decisionId !== plan.decisionId &&
-      evidence.workloadIds.some((id) => workloadIds.includes(id)) &&
-      atMs >= (facts.recordResetsAtMs?.get(rule ?? '') ?? 0),
-  );
-
-/** An outcome of `error`, such as an engine's timeout, says nothing about the move. */
+/**
+ * A proven repair that has failed on a workload counts until its rule's record is reset. An outcome of `error`, such as an
+ * engine's timeout, says nothing about the move.
+ */
 export const hasNotFailed =
   (kind: ProvableKind): ConditionTest =>
-  (given) => {
-    const failure = earlierTrials(given, kind).findLast(
-      ({ evidence, outcome, planKind }) => evidence?.isProven && outcome === 'failed' && planKind === 'remediation',
+  ({ facts, plan, workloadIds }) => {
+    const failure = actionsBefore(plan, facts.history, { planKind: 'remediation', outcome: 'failed' }).findLast(
+      ({ evidence, rule, atMs }) =>
+        evidence?.kind === kind &&
+        evidence.isProven &&
+        evidence.workloadIds.some((id) => workloadIds.includes(id)) &&
+        atMs >= (facts.recordResetsAtMs?.get(rule ?? '') ?? 0),
     );
     return failure === undefined
-      ? met(phrase('this move has not failed on {0}'), given.workloadIds.join(', '))
+      ? met(phrase('this move has not failed on {0}'), workloadIds.join(', '))
       : dangerous(
           unmet(
             phrase('this move failed in {0}; `homeostat record reset {1}` grants it again'),

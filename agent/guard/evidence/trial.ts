@@ -1,10 +1,11 @@
 import { phrase } from '../../../model/messages/language.ts';
+import { chooserOf, isChosenByModel, isChosenByRules, isGuess } from '../../../model/plans/chooser.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
+import { endingOf, unattendedRepairsOf } from '../../knowledge/attempts.ts';
 import { isSameChoice } from '../../knowledge/menu-choices.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
-import { isUnattendedChange } from '../../knowledge/unattended-changes.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { boundedTrialsMax, isBoundedTrial, unattendedTrialsOf } from '../unattended-trials.ts';
 import {
@@ -28,7 +29,7 @@ import {
   undoesAnEdit,
 } from './regression.ts';
 import { coresSetBy, growsAtMost, nodesHaveRoom, raisesCoresAtMost, wasNotScaledDown } from './saturation.ts';
-import { dependenciesAreWell, hasNotFailed, isGuess } from './shared-conditions.ts';
+import { dependenciesAreWell, hasNotFailed } from './shared-conditions.ts';
 import { isStateless, restartsNoStore } from './stateless.ts';
 import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './trial-costs.ts';
 
@@ -115,12 +116,12 @@ const isHarmMeasured: ConditionTest = (given) => {
 const isFirstChoice: ConditionTest = ({ plan, knowledge }) => {
   const isDecided = knowledge.decisions.get(plan.decisionId)?.plan.planHash === plan.planHash;
   const [first] = adviceOf(knowledge, plan.incidentId)?.choices ?? [];
-  const { choice, origin, move } = plan;
-  const isModelsFirst = isDecided ? first && choice && isSameChoice(first, choice) : choice && origin === 'model';
+  const { choice } = plan;
+  const isModelsFirst = isDecided ? first && choice && isSameChoice(first, choice) : choice && isChosenByModel(plan);
   if (isModelsFirst) return met(phrase('it is the first choice of the language model'));
-  if (first !== undefined || origin !== 'rules')
+  if (first !== undefined || !isChosenByRules(plan))
     return unmet(phrase('it is not the first choice of the language model'));
-  if (isGuess(plan) || (move?.source === 'operator' && !move.isConfirmed)) return unmet(phrase('it is a guess'));
+  if (isGuess(plan) || chooserOf(plan) === 'sighting') return unmet(phrase('it is a guess'));
   return isDecided
     ? met(phrase('it is the first choice of the rules, and no guess'))
     : unmet(phrase('it is not the first choice of the rules'));
@@ -146,16 +147,12 @@ function earlierTrialsOf(given: EvidenceCase): string[] {
   const { knowledge, plan, nowMs } = given;
   const incident = knowledge.incidents.get(plan.incidentId);
   const applications = applicationsOf(given, given.workloadIds);
-  const recent = knowledge.decisions.values().filter((decision) => {
-    const { outcome, verdict } = decision;
-    return (
-      isBoundedTrial(decision) &&
-      outcome?.result !== 'succeeded' &&
-      nowMs - (outcome?.atMs ?? nowMs) < failedTrialCountsMs &&
-      isUnattendedChange(decision) &&
-      !applicationsOf(given, verdict?.evidence?.workloadIds ?? []).isDisjointFrom(applications)
-    );
-  });
+  const recent = unattendedRepairsOf(knowledge, (endedAtMs) => nowMs - endedAtMs < failedTrialCountsMs).filter(
+    (trial) =>
+      isBoundedTrial(trial) &&
+      endingOf(trial) !== 'succeeded' &&
+      !applicationsOf(given, trial.verdict?.evidence?.workloadIds ?? []).isDisjointFrom(applications),
+  );
   const own = incident ? unattendedTrialsOf(given, incident) : [];
   const counted = [...own, ...recent].filter(
     ({ id, verdict }) => id !== plan.decisionId && verdict?.evidence?.kind !== 'crash',
