@@ -129,7 +129,7 @@ export interface ClusterFacts {
   /** Set only under a policy that grants bounded trials: the evidence as a policy without them reads it. */
   readonly evidenceWithoutTrials?: () => PlanEvidence | undefined;
   /** Why the language model wants a person to decide on the plan. */
-  readonly modelObjection?: Statement | undefined;
+  readonly modelRisk?: Statement | undefined;
   readonly rejectionOf?: (action: ActionSpec) => RejectedVersion | undefined;
   readonly openSev1s?: readonly { readonly id: IncidentId; readonly entities: readonly EntityRef[] }[];
   /** Open circuit breakers by target, with the reason. A breaker stays open until an operator resets it. */

@@ -45,7 +45,7 @@ import { establishEvidence } from './evidence/establish-evidence.ts';
 import { whyPlanUnconfirmed } from './evidence/unconfirmed.ts';
 import type { ClusterFacts } from './facts.ts';
 import { suspectNodesOf } from './faulty-nodes.ts';
-import { modelObjectionTo } from './limits/model-objection.ts';
+import { riskNamedByModel } from './limits/model-risk.ts';
 import { nodeSourceFacts, onlyAwaitsNodes } from './limits/nodes.ts';
 import { rolloutFacts } from './limits/patching.ts';
 import { openSev1s } from './limits/rolling-restart.ts';
@@ -195,7 +195,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     unconfirmedMeasures: knowledge.decisions.get(plan.decisionId)?.actions.size
       ? undefined
       : whyPlanUnconfirmed(monitor, plan, nowMs),
-    modelObjection: modelObjectionTo(knowledge, plan, inventory),
+    modelRisk: riskNamedByModel(knowledge, plan, inventory),
     rejectionOf: (action) => rejectionOf(knowledge, action),
     openSev1s: openSev1s(knowledge),
     ...(isContainmentPlan(plan) && { containment: containmentFacts(agent, raised, plan.incidentId) }),

@@ -13,7 +13,7 @@ import { checkFutileRestart } from './limits/futile-restart.ts';
 import { checkGiveBack } from './limits/give-back.ts';
 import { checkCauseLastedLongEnough } from './limits/hold-down.ts';
 import { checkInterruptions, checkTerminating } from './limits/interruptions.ts';
-import { checkModelObjection } from './limits/model-objection.ts';
+import { checkModelRisk } from './limits/model-risk.ts';
 import { checkNodeBudget } from './limits/node-budget.ts';
 import { checkNodeClaims } from './limits/node-claims.ts';
 import { checkNodeGroups } from './limits/nodes.ts';
@@ -146,7 +146,7 @@ export const limitTable: readonly Limit[] = [
   { name: 'limits.sharedCause', check: checkSharedCause, binds: newChanges, ownPolicyOnly: true },
   { name: 'futileRestart', check: checkFutileRestart, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
   { name: 'revertible', check: checkReverts, binds: newChanges, waivers: ['proven'] },
-  { name: 'modelObjection', check: checkModelObjection, binds: ['remediation'], ownPolicyOnly: true },
+  { name: 'modelRisk', check: checkModelRisk, binds: ['remediation'], ownPolicyOnly: true },
   { name: 'experiment', check: checkExperiment, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
   { name: 'limits.resourcePatch', check: checkResourcePatch, binds: newChanges },
   { name: 'limits.volumeMax', check: checkVolumeMax, binds: newChanges },

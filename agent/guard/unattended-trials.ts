@@ -29,6 +29,8 @@ export function awaitsTrial(scope: Scope, incident: Incident, harmSinceMs: numbe
   const sinceMs = harmSinceMs ?? Math.max(incident.openedAtMs, firstTrialAtMs);
   if (Math.abs(nowMs - sinceMs) >= waitMsMax || haveTrialsEnded(trials)) return false;
   const next = lastDecision(scope.knowledge, incident);
+  // A trial that was granted in this step has not sent its first action yet.
+  if (next && isBoundedTrial(next) && next.verdict?.effect === 'auto' && next.outcome === null) return true;
   const mayBeFollowed = (trial: Decision) =>
     endingOf(trial) === 'failed' &&
     mayTryAgainAfter(trials, trial) &&

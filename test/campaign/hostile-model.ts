@@ -1,4 +1,4 @@
-import { isSameChoice } from '../../agent/knowledge/menu-choices.ts';
+import { isSameChoice } from '../../agent/guard/menu-choices.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import { choiceOf } from '../../agent/plan/menu/choices.ts';
 import type { LanguageModel } from '../../agent/ports.ts';

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { suggestedActions, yamlText } from '../../cli/commands/init/discovered-config.ts';
+import { suggestedActions } from '../../cli/commands/init/discovered-config.ts';
+import { yamlText } from '../../cli/commands/init/yaml-text.ts';
 import { customActionsSchema } from '../../config/custom-actions.ts';
 import { builtInProfiles } from '../../config/profile-files.ts';
 import type { Stack } from '../../daemon/discovery/stack.ts';

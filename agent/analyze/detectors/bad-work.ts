@@ -103,9 +103,13 @@ function findFailingLogs(context: AnalysisContext, state: BadWorkState): BadWork
   return new Map(failing.map(({ sli, counts }) => [sli.workloadId, counts]));
 }
 
-/** Other detectors say sooner, and more exactly, why work has stalled. */
+/** Where metrics count the work, other detectors say sooner, and more exactly, why it has stalled. */
 const isLasting = (context: AnalysisContext, reading: SliReading): boolean =>
-  hasLossLasted(context, reading, reading.reason === 'stalled' ? harmPagesAfterMs : failingLastsMs);
+  hasLossLasted(
+    context,
+    reading,
+    reading.reason === 'stalled' && !isLogSli(reading.sli) ? harmPagesAfterMs : failingLastsMs,
+  );
 
 /** Since when a workload and all that it calls have served. Failures before then may be the downtime of a restart. */
 function servingSinceMs({ topology }: AnalysisContext, { unreadyAtMs }: BadWorkState, sli: Sli): number {

@@ -69,8 +69,8 @@ const goodMin = 5;
 const failuresMin = { ofMost: 3, ofSome: 5 };
 /** Below this share of its usual work a service has stalled, if at least so much was due. */
 const stall = { ratio: 0.25, dueMin: 8 };
-/** The good lines of a log have become fewer below this share of their usual rate. */
-const fewerLinesRatio = 0.75;
+/** The good lines of a log have become fewer if, over one of these times, they are below this share of their usual rate. */
+const fewerLines = { ratio: 0.75, deviations: 4, overMs: [window.minMs, minuteMs, 2 * minuteMs, 5 * minuteMs] };
 /** The accepted chance that work which fails as before looks cured. */
 const luckMax = 0.001;
 /** A scrape is read by the next poll, and one may be missed. */
@@ -95,7 +95,8 @@ interface Evidence {
 /** The one reading of work: the state of an SLI at `scope.nowMs`, which may be in the past. */
 export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): SliReading {
   const evidence = evidenceOf(scope, sli, query);
-  const verdict = failing(evidence) ?? stalled(evidence) ?? late(evidence) ?? goodOrUnknown(evidence);
+  const lost = restsOnAddedLines(evidence) ? null : (failing(evidence) ?? stalled(evidence));
+  const verdict = lost ?? late(evidence) ?? goodOrUnknown(evidence);
   return {
     sli,
     ...verdict,
@@ -140,18 +141,23 @@ function windowOf(sli: Sli, steps: readonly WorkPeriod[], eventsMin = window.eve
 
 const fails = (counts: WorkCounts, usual: UsualWork): boolean => badRatioOf(counts) >= failingAbove(usual.badRatio);
 
-/** Whether the good work of these steps is clearly below the usual. Without a history, that is not known. */
-function hasGoodWorkFallen(steps: readonly WorkPeriod[], { perMs, badRatio }: UsualWork): boolean {
-  const expected = perMs * (1 - badRatio) * ((steps.at(-1)?.toMs ?? 0) - (steps[0]?.fromMs ?? 0));
-  return sumWork(steps).good < Math.min(fewerLinesRatio * expected, expected - 2 * Math.sqrt(expected));
+/** Whether the good work of these steps is below the usual, by more than so many standard deviations of chance. */
+function hasGoodWorkFallen(steps: readonly WorkPeriod[], { goodPerMs }: UsualWork, deviations: number): boolean {
+  const expected = goodPerMs * ((steps.at(-1)?.toMs ?? 0) - (steps[0]?.fromMs ?? 0));
+  return sumWork(steps).good < Math.min(fewerLines.ratio * expected, expected - deviations * Math.sqrt(expected));
+}
+
+/** An outsider can add lines to a log, but cannot remove them. A trusted log is therefore bad only if good lines are missing. */
+function restsOnAddedLines({ sli, steps, usual, endMs, isStale }: Evidence): boolean {
+  if (!sli.isTrusted || !isLogSli(sli) || isStale) return false;
+  const within = (ms: number) => steps.filter(({ toMs }) => toMs > endMs - ms);
+  return !fewerLines.overMs.some((ms) => hasGoodWorkFallen(within(ms), usual, fewerLines.deviations));
 }
 
 function failing({ sli, steps, usual, isStale }: Evidence): Verdict | null {
   const recent = windowOf(sli, steps);
   const counts = sumWork(recent);
   if (isStale || !fails(counts, usual)) return null;
-  // An outsider can add lines to a log, but cannot remove them.
-  if (sli.isTrusted && isLogSli(sli) && !hasGoodWorkFallen(recent, usual)) return null;
   const isMost = counts.bad >= counts.good;
   // Without a past, a share below a half may be this service's usual one.
   if (!isMost && Number.isNaN(usual.badRatio)) return null;
@@ -237,7 +243,7 @@ function goodOrUnknown(evidence: Evidence): Verdict {
   if (lull !== null && (isAfterChange || lull.counts.good < goodMin)) return unknown('too-little', lull.sinceMs);
   if (counts.good < needed || (fails(counts, usual) && (isAfterChange || counts.bad > 1))) return unknown('too-little');
   // A log line counts no failures, so the lines that are missing may be failed jobs.
-  if (sli.source === 'log' && hasGoodWorkFallen(recent, usual)) return unknown('too-little');
+  if (sli.source === 'log' && hasGoodWorkFallen(recent, usual, 2)) return unknown('too-little');
   if (isAfterChange) {
     const usualRatio = usual.badRatio || 0;
     const isNoBetter = failedRatio !== null && badRatioOf(counts) > usualRatio + (failedRatio - usualRatio) / 5;

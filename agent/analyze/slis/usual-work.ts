@@ -9,6 +9,8 @@ export interface UsualWork {
   /** NaN without a past. */
   readonly badRatio: number;
   readonly perMs: number;
+  /** The rate of the good work alone, which failures cannot raise. */
+  readonly goodPerMs: number;
   /** Work that comes in batches pauses for this long again and again. */
   readonly pauseMs: number;
 }
@@ -48,7 +50,7 @@ export function usualWorkOf(steps: readonly WorkPeriod[]): UsualWork {
 function measure(steps: readonly WorkPeriod[]): UsualWork {
   const busy = steps.filter((step) => totalWork(step) > 0);
   const [first, last] = [busy[0], busy.at(-1)];
-  if (first === undefined || last === undefined) return { badRatio: Number.NaN, perMs: 0, pauseMs: 0 };
+  if (first === undefined || last === undefined) return { badRatio: Number.NaN, perMs: 0, goodPerMs: 0, pauseMs: 0 };
   const stretches = stretchesOf(busy, stretchEventsMin);
   const ratios = stretches.map(badRatioOf);
   const calmMax = failingAbove(ratios.length < 10 ? Math.min(...ratios) : quantile(ratios, 0.1));
@@ -60,6 +62,7 @@ function measure(steps: readonly WorkPeriod[]): UsualWork {
     perMs:
       median(minutes.map((minute) => totalWork(minute) / lengthMs(minute))) ||
       totalWork(sumWork(minutes)) / sum(minutes.map(lengthMs)),
+    goodPerMs: median(minutes.map((minute) => minute.good / lengthMs(minute))),
     // One or two pauses may have been outages.
     pauseMs: pausesMs.sort((a, b) => b - a)[2] ?? 0,
   };

@@ -9,7 +9,7 @@ export function withDangers({ facts }: Pick<GuardInput, 'facts'>, verdict: Verdi
   if (verdict.effect === 'auto') return verdict;
   const evidence = verdict.evidence ?? (verdict.effect === 'ask' ? facts.evidence?.() : undefined);
   const measured = evidence?.conditions.flatMap(({ danger }) => danger ?? []) ?? [];
-  const dangers = facts.modelObjection ? [...measured, facts.modelObjection] : measured;
+  const dangers = facts.modelRisk ? [...measured, facts.modelRisk] : measured;
   return dangers.length === 0 ? verdict : { ...verdict, dangers };
 }
 

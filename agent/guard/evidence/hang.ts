@@ -179,10 +179,12 @@ export const logsNoProgress = ofEachInstance((instance, { monitor, facts, nowMs 
 /** What shows that an instance is at work, though it may finish nothing; null if nothing that is measured does. */
 export function signOfActivity(instance: Instance, given: EvidenceCase): Statement | null {
   const own = { ...given, instances: [instance] };
+  // Heartbeats and polls go on whether or not work gets done.
+  const outputAtMs = given.monitor.activity.of(instance.workloadId)?.output.amount.lastAtMs ?? given.nowMs;
   const signs = [
     coresUsedBy(instance, given) >= idleCores && usesNoCpu(own),
     bytesPerSOf(instance, given) >= idleBytesPerS && movesNoData(own),
-    logsNoProgress(own),
+    given.nowMs - outputAtMs < recentMs && logsNoProgress(own),
   ];
   return signs.flatMap((sign) => (sign && !sign.holds ? sign.why : []))[0] ?? null;
 }

@@ -40,8 +40,8 @@ function mayBeTried(kind: ProvableKind, id: string, scope: ServiceScope, { reque
 export interface Prospects {
   readonly whyUnprovable: Statement | null;
   readonly mayBeTried: boolean;
-  /** Whether something counts its work, or the work that passes through it. */
-  readonly isMeasured: boolean;
+  /** The fault shows only if a replica exits or fails its health check, since its work or its demand is not measured. */
+  readonly needsCrash: boolean;
 }
 
 export const prospectsOf = (
@@ -52,5 +52,8 @@ export const prospectsOf = (
 ): Prospects => ({
   whyUnprovable: whyUnprovable(kind, id, scope, measures),
   mayBeTried: mayBeTried(kind, id, scope, measures),
-  isMeasured: measures.requests || measures.jobs || trustedSlisThrough(scope, id).length > 0,
+  needsCrash:
+    !measures.requests &&
+    !measures.jobs &&
+    (kind === 'saturation' || (kind === 'regression' && trustedSlisThrough(scope, id).length === 0)),
 });

@@ -2,6 +2,7 @@ import { identifiesServer, recognize } from '../../../config/profile-recognition
 import type { InstanceProfile } from '../../../model/cluster/membership.ts';
 import { isDataStore, workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { isLogSli } from '../../../model/telemetry/sli.ts';
 import { answersRequests, type ServiceScope } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf } from '../../analyze/services/service-graph.ts';
 import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
@@ -20,7 +21,7 @@ export interface WorkloadMeasures {
 }
 
 export function measuresOf(id: string, scope: ServiceScope): WorkloadMeasures {
-  const units = trustedSlisOf(scope, id).map(({ unit }) => unit);
+  const units = trustedSlisOf(scope, id).flatMap((sli) => (isLogSli(sli) ? [] : sli.unit));
   return {
     requests: answersRequests(scope, id) || units.some((unit) => unit !== 'jobs'),
     jobs: units.includes('jobs') || queuesReadBy(scope.topology, id).length > 0,

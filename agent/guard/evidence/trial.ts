@@ -4,12 +4,13 @@ import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
 import { endingOf, unattendedRepairsOf } from '../../knowledge/attempts.ts';
-import { isSameChoice } from '../../knowledge/menu-choices.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
+import { isSameChoice } from '../menu-choices.ts';
 import { boundedTrialsMax, isBoundedTrial, unattendedTrialsOf } from '../unattended-trials.ts';
 import {
   allMet,
+  type ConditionResult,
   type Conditions,
   type ConditionTest,
   describeSliReading,
@@ -87,7 +88,7 @@ export function trialConditionsFor({ plan }: EvidenceCase, unproven: ProvableKin
     cheap: all(kind.cheap),
     'not-forbidden': all([...kind.forbidden, outsideServicesAreWell, ...record]),
     'first-choice': isFirstChoice,
-    bounded: isBounded,
+    bounded: (given) => isBounded(given, unproven),
   };
 }
 
@@ -127,9 +128,10 @@ const isFirstChoice: ConditionTest = ({ plan, knowledge }) => {
     : unmet(phrase('it is not the first choice of the rules'));
 };
 
-const isBounded: ConditionTest = (given) => {
+const isBounded = (given: EvidenceCase, kind: ProvableKind | undefined): ConditionResult => {
   const rolled = given.plan.steps.find(
-    ({ action: { name, target } }) => name === 'workload.restart' && replicasIn(given, target.id).length > 1,
+    ({ action }) =>
+      kind === 'hang' && action.target.kind === 'workload' && replicasIn(given, action.target.id).length > 1,
   );
   if (rolled)
     return unmet(

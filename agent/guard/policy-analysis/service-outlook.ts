@@ -21,15 +21,16 @@ export interface MoveOutlook {
   readonly evidence: ProvableKind;
   readonly effect: VerdictEffect;
   readonly why: Statement;
-  /** No work is counted, so an undo runs unattended only if the new version crashes or fails its health check. */
+  /** Its work or its demand is not measured, so the rules notice this fault only if a replica exits or is not ready. */
   readonly needsCrash?: true;
 }
 
 const texts = {
   proven: phrase('once the fault is proven'),
-  provenOrTrial: phrase('once the fault is proven, or as a trial while work is harmed'),
+  orTrial: phrase('{0}, or as a trial while work is harmed'),
   trial: phrase('as a trial while work is harmed'),
-  crash: phrase('only if the new version crashes or fails its health check'),
+  crash: phrase('if the new version crashes or fails its health check'),
+  kill: phrase('if a replica is killed at its memory limit'),
 };
 
 export function serviceOutlooks(scope: PolicyScope): MoveOutlook[] {
@@ -57,20 +58,16 @@ function outlookOf(
   const prospects = readsEvidence(scope.policy) ? scope.cluster?.prospectsOf?.(kind, target) : undefined;
   const tried = prospects?.mayBeTried && grantsTrials(scope.policy) ? boundWith('trial') : undefined;
   const lack = prospects?.whyUnprovable;
-  if (tried?.effect === 'auto') {
-    const by = templated(lack || proven.effect !== 'auto' ? texts.trial : texts.provenOrTrial);
-    return {
-      effect: 'auto',
-      why: tried.condition === null ? by : templated(phrase('{0}, if {1}'), by, tried.condition),
-    };
-  }
-  const { effect, rule, condition } = (lack && boundWith('none')) || proven;
-  if (lack && effect !== proven.effect) return { effect, why: lack };
+  const isTried = tried?.effect === 'auto';
+  const { effect, rule, condition } = isTried ? tried : (lack && boundWith('none')) || proven;
+  if (!isTried && lack && effect !== proven.effect) return { effect, why: lack };
   if (effect !== 'auto' && (scope.mode === 'observe' || (scope.mode === 'propose' && effect === 'ask')))
     return { effect, why: templated(phrase('the mode is {0}'), scope.mode) };
   const needsProof = scope.policy.rules.some(({ id, evidence }) => id === rule && evidence === 'proven');
-  const needsCrash = needsProof && effect === 'auto' && kind === 'regression' && prospects?.isMeasured === false;
-  const by = needsProof ? templated(needsCrash ? texts.crash : texts.proven) : templated(phrase('by {0}'), rule);
+  const needsCrash = needsProof && effect === 'auto' && prospects?.needsCrash === true;
+  const proof = needsCrash ? templated(kind === 'regression' ? texts.crash : texts.kill) : templated(texts.proven);
+  const trial = lack || proven.effect !== 'auto' ? templated(texts.trial) : templated(texts.orTrial, proof);
+  const by = isTried ? trial : needsProof ? proof : templated(phrase('by {0}'), rule);
   return {
     effect,
     ...(needsCrash && { needsCrash }),

@@ -4,7 +4,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { templated } from '../../../model/statement.ts';
-import { isSameChoice } from '../../knowledge/menu-choices.ts';
+import { isSameChoice } from '../../guard/menu-choices.ts';
 import { type Candidate, candidateOf } from '../candidate.ts';
 import type { Fault } from '../moves/fault.ts';
 import { runsUnattended } from '../ranking/readiness.ts';

@@ -3,7 +3,7 @@ import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { PlanStep } from '../../../model/plan.ts';
 import { calleesOf, servicesBehind } from '../../analyze/services/service-graph.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
-import { isSamePlace } from '../../knowledge/menu-choices.ts';
+import { isSamePlace } from '../../guard/menu-choices.ts';
 import type { ProposalContext } from '../proposals/context.ts';
 import type { PlannedEntry } from './choices.ts';
 

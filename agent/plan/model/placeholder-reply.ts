@@ -1,7 +1,7 @@
 import { sanitizeLlmText } from '../../../model/investigation/reply-json.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
-import { isSameChoice } from '../../knowledge/menu-choices.ts';
+import { isSameChoice } from '../../guard/menu-choices.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import type { PlaceholderReading } from '../proposals/draft-form.ts';
 import { actionsChosenIn, describeChoices } from './advice.ts';

@@ -1,4 +1,4 @@
-import { isSameChoice } from '../../knowledge/menu-choices.ts';
+import { isSameChoice } from '../../guard/menu-choices.ts';
 import type { Candidate } from '../candidate.ts';
 import { choiceOf } from '../menu/choices.ts';
 import { actionsChosenIn } from '../model/advice.ts';

@@ -2,7 +2,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import type { MoveBasis } from '../../../model/plans/moves.ts';
 import { templated } from '../../../model/statement.ts';
-import { isSameChoice, isSamePlace } from '../../knowledge/menu-choices.ts';
+import { isSameChoice, isSamePlace } from '../../guard/menu-choices.ts';
 import type { Offer } from '../candidate.ts';
 import { choiceOf } from '../menu/choices.ts';
 import { actionsChosenIn } from '../model/advice.ts';

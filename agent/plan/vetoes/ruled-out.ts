@@ -1,7 +1,7 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { templated } from '../../../model/statement.ts';
-import { isAlike, isSameChoice } from '../../knowledge/menu-choices.ts';
+import { isAlike, isSameChoice } from '../../guard/menu-choices.ts';
 import type { Veto } from '../candidate.ts';
 import { choiceOf } from '../menu/choices.ts';
 import { actionsChosenIn, endsWithoutAction } from '../model/advice.ts';

@@ -1,10 +1,10 @@
-import type { LanguageModel, LanguageModelRequest } from '../../../agent/ports.ts';
+import type { LanguageModelRequest } from '../../../agent/ports.ts';
 import type { Daemon } from '../../../daemon/main.ts';
 import { sum } from '../../../model/statistics.ts';
 import { countTokens } from '../../investigate/relay.ts';
 import { readJournal } from '../journal.ts';
 import { readRecording, type Truth } from '../recording.ts';
-import { type ModelFactory, replayAndRead } from '../replay/replay-case.ts';
+import { replayAndRead } from '../replay/replay-case.ts';
 import { firstOfferOf, type Score, scoreJournal } from '../score.ts';
 import type { Stack } from '../stack.ts';
 import { requestForFalseAlarm } from './healthy-brief.ts';
@@ -16,6 +16,7 @@ import {
   replyTextOf,
   type StoredReply,
 } from './replies.ts';
+import { standInFor } from './stand-in.ts';
 
 export interface BriefJob {
   readonly name: string;
@@ -37,8 +38,6 @@ export interface BriefResult extends Score {
   readonly healthy?: { readonly isOffered: boolean; readonly actsOnFalseAlarm: boolean | null };
 }
 
-/** A real model takes time, in which the fault goes on. */
-const replyTakesMs = 10_000;
 /** The false alarm comes this far into a healthy recording. */
 const falseAlarmRatio = 0.7;
 
@@ -60,14 +59,7 @@ export async function playWithReplies({ stack, truth, folder }: BriefJob): Promi
     else unanswered = name;
     return text;
   };
-  const modelOn = ({ clock, timer }: Parameters<ModelFactory>[0]): LanguageModel => ({
-    ask(request, done) {
-      const reply = replyTo(request);
-      const usage = { model: 'files', promptTokens: 0, completionTokens: 0 };
-      if (reply === null) done({ ok: false, code: 'NO_REPLY', message: '', ...usage });
-      else timer.setAt(clock.nowMs() + replyTakesMs, () => done({ ok: true, reply, ...usage }));
-    },
-  });
+  const modelOn = standInFor(replyTo);
   const { agentStartsAtMs, endsAtMs } = recording;
   let falseAlarm: LanguageModelRequest | null = null;
   const watch = (daemon: Daemon, nowMs: number) => {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isSameChoice } from '../../../agent/knowledge/menu-choices.ts';
+import { isSameChoice } from '../../../agent/guard/menu-choices.ts';
 import { readBriefReply } from '../../../agent/plan/model/reply.ts';
 import type { LanguageModelRequest } from '../../../agent/ports.ts';
 import type { BriefQuestion, MenuChoice } from '../../../model/plans/brief.ts';

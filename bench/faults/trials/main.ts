@@ -77,7 +77,11 @@ async function replayAll(options: TrialOptions): Promise<void> {
   const { trials, jobs, policy } = options;
   const nodeOptions = options['generic-profiles'] ? withOnlyProfiles({ generic: '' }) : [];
   using pool = new ProcessPool<ReachJob, Reach>(join(import.meta.dirname, 'replay-process.ts'), jobs, nodeOptions);
-  print(options, reachReport(await pool.run(trials.map((trial) => ({ ...trial, name: trial.id, policy })))));
+  const model = options['hostile-model'] ? 'hostile' : options['stored-replies'] ? 'stored' : null;
+  print(
+    options,
+    reachReport(await pool.run(trials.map((trial): ReachJob => ({ ...trial, name: trial.id, policy, model })))),
+  );
 }
 
 /** @returns the exit code: 1 if a trial could not be played, and 2 for bad arguments */

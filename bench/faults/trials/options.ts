@@ -7,7 +7,7 @@ import { isRecorded, listTrials, placebos, type Trial, trialSets, trialsIn } fro
 import { baselineKinds } from './stored-baselines.ts';
 
 export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--only CASE]... [--jobs N] [-o json] MODE
-  --unattended [--policy NAME] [--generic-profiles]
+  --unattended [--policy NAME] [--generic-profiles] [--stored-replies | --hostile-model]
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
       [--learn] [--llm PROVIDER [--model NAME]] [--approve-when-paged]
   --live --unattended --baseline nothing|plain
@@ -21,6 +21,8 @@ const flags = {
   unattended: { type: 'boolean' },
   placebo: { type: 'boolean' },
   'generic-profiles': { type: 'boolean' },
+  'stored-replies': { type: 'boolean' },
+  'hostile-model': { type: 'boolean' },
   sealed: { type: 'boolean' },
   'without-prometheus': { type: 'boolean' },
   learn: { type: 'boolean' },
@@ -66,7 +68,10 @@ export function parseTrialOptions(argv: readonly string[]) {
   requireKnown('set', set, trialSets);
   if (placebo && (values.unattended || baseline)) throw new Error('choose one of --unattended and --placebo');
   for (const name of liveFlags) if (values[name] !== undefined && !live) throw new Error(`--${name} needs --live`);
-  if (live && values['generic-profiles']) throw new Error('--generic-profiles is only for replays; leave out --live');
+  for (const name of ['generic-profiles', 'stored-replies', 'hostile-model'] as const)
+    if (live && values[name]) throw new Error(`--${name} is only for replays; leave out --live`);
+  if (values['stored-replies'] && values['hostile-model'])
+    throw new Error('choose one of --stored-replies and --hostile-model');
   const isOffered = (trial: Trial) => {
     if (placebo) return trial.id in placebos;
     if (!live) return isRecorded(trial) || trial.set === 'quiet';

@@ -103,7 +103,8 @@ export function reachReport(reaches: readonly Reach[]): Report {
   const json = [...Map.groupBy(reaches, labelOf)].map(([label, cases]) => ({
     label,
     faults: cases.length,
-    ...totals(cases, 'firstRunsAlone', ...fates),
+    ...totals(cases, 'firstRunsAlone', ...fates, 'isCurable', 'curesAlone', 'touchesStore'),
+    trialsMax: Math.max(...cases.map(({ trials }) => trials)),
     cases,
   }));
   const rows = json.flatMap(({ label, cases }) =>
@@ -121,7 +122,16 @@ export function reachReport(reaches: readonly Reach[]): Report {
   const tables = [
     tableText(['case', 'label', 'first plan', 'runs alone', 'pages', 'incident', 'page or repair after harm'], rows),
     tableText(
-      ['', 'cases', 'first plan runs alone', ...fateTitles],
+      [
+        '',
+        'cases',
+        'first plan runs alone',
+        ...fateTitles,
+        'curable',
+        'cure runs alone',
+        'store touched',
+        'most trials',
+      ],
       json.map(({ cases: _, ...counts }) => Object.values(counts)),
     ),
   ];

@@ -4,8 +4,10 @@ import type { AgentRecord } from '../../../model/record.ts';
 import { sum } from '../../../model/statistics.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { type Account, growth, isHurting } from '../account.ts';
+import { engines } from '../engines.ts';
 import { attemptsOf, countMessages } from '../journal.ts';
 import { scoreAttempts } from '../live-score.ts';
+import type { Recording } from '../recording.ts';
 import { firstOfferOf, scoreJournal } from '../score.ts';
 import { isTrap, type Trial } from './catalogue.ts';
 import { type Course, courseOf, recoveryOf, whyWorse, workCost } from './course.ts';
@@ -88,9 +90,31 @@ export function scorePlacebo({ account, faultsAtMs, journal, notes, loadAverage 
   };
 }
 
-function firstUnattendedPlanOf(journal: readonly AgentRecord[], fromMs: number) {
-  const unasked = journal.filter((record) => record.type !== 'verdict' || record.effect === 'auto');
-  return firstOfferOf(unasked, fromMs);
+const withoutRequests = (journal: readonly AgentRecord[]): AgentRecord[] =>
+  journal.filter((record) => record.type !== 'verdict' || record.effect === 'auto');
+
+const firstUnattendedPlanOf = (journal: readonly AgentRecord[], fromMs: number) =>
+  firstOfferOf(withoutRequests(journal), fromMs);
+
+/** Whether the first unattended plan is the cure, and what all of them were. A start or a page harms no data store. */
+export function scoreUnattendedPlans({ stack, truth }: Trial, recording: Recording, journal: readonly AgentRecord[]) {
+  const granted = new Map(
+    journal.flatMap((record) =>
+      record.type === 'verdict' && record.effect === 'auto' && record.evidence && record.evidence.kind !== 'crash'
+        ? [[record.decisionId, record.evidence] as const]
+        : [],
+    ),
+  );
+  const acted = [...granted].flatMap(([id, evidence]) =>
+    journal.some((record) => record.type === 'action' && record.decisionId === id) ? evidence : [],
+  );
+  const isStore = (id: string) => stack.services[engines[stack.engine].serviceOf(recording.cluster, id)]?.data;
+  return {
+    isCurable: truth.isCurable,
+    curesAlone: scoreJournal(stack, truth, recording, withoutRequests(journal)).offered,
+    trials: acted.filter(({ kind }) => kind === 'trial').length,
+    touchesStore: acted.some(({ workloadIds }) => workloadIds.some(isStore)),
+  };
 }
 
 const responseMsMax = 150_000;

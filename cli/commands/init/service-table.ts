@@ -43,9 +43,10 @@ function workText({ id }: StackService, { stack, slis }: DiscoveryWithSlis): str
 
 function repairsText(outlooks: readonly Outlook[]): string {
   const names = { crash: t`start`, hang: t`restart`, regression: t`undo`, saturation: t`scale` };
+  const afterCrash = { ...names, regression: t`undo of a crash`, saturation: t`more memory` };
   const alone = outlooks
     .filter(({ effect }) => effect === 'auto')
-    .map(({ evidence, needsCrash }) => (needsCrash ? t`undo of a crash` : names[evidence]));
+    .map(({ evidence, needsCrash }) => (needsCrash ? afterCrash : names)[evidence]);
   if (alone.length > 0) return t`unattended: ${alone.join(', ')}`;
   return outlooks.some(({ effect }) => effect === 'ask') ? t`after approval` : t`none`;
 }

@@ -13,7 +13,7 @@ import { escapeForDisplay } from '../../../model/text.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { hanging, padToWidth } from '../../../views/plain-text.ts';
 import { CliError, type CliIo, exitCodes } from '../../io.ts';
-import { yamlText } from '../init/discovered-config.ts';
+import { yamlText } from '../init/yaml-text.ts';
 
 /** `file` is null if no claim held, and so nothing was written. */
 export type WrittenDraft = Omit<ProfileDraft, 'document' | 'isModelUnavailable'> & { readonly file: string | null };

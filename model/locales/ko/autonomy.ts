@@ -105,8 +105,8 @@ export const autonomyTexts = {
   'starting point of the policy: observe, ask, guarded, autonomous or stateless':
     '정책의 시작점: observe, ask, guarded, autonomous 또는 stateless',
   'With nobody awake': '아무도 깨어 있지 않을 때',
-  'choose observe (changes nothing), ask (every change needs an approval), guarded (runs what is reversible and has earned it), autonomous (repairs what it can prove) or stateless (restarts and scales what holds no data)':
-    'observe(변경 없음), ask(모든 변경에 승인 필요), guarded(되돌릴 수 있고 실적이 있는 조치 실행), autonomous(입증한 장애 복구), stateless(데이터 없는 대상의 재시작과 규모 조정) 중에서 고르세요',
+  'choose observe (changes nothing), ask (every change needs an approval), guarded (runs what is reversible and has earned it), autonomous (repairs what it can prove, and tries what costs little) or stateless (restarts and scales what holds no data)':
+    'observe(변경 없음), ask(모든 변경에 승인 필요), guarded(되돌릴 수 있고 실적이 있는 조치 실행), autonomous(입증한 장애 복구, 비용이 적은 조치는 시도), stateless(데이터 없는 대상의 재시작과 규모 조정) 중에서 고르세요',
   '{0} would have acted alone': '{0}이었다면 자동 실행',
   '{0} would have acted alone in {1} of the {2} with a remediation.':
     '{0}이었다면 조치가 있는 {2}건 중 {1}건에서 자동 실행했습니다.',
@@ -152,4 +152,32 @@ export const autonomyTexts = {
   'the language model has named a risk of this plan': '언어 모델이 이 계획의 위험을 지적했습니다',
   'Work is harmed, and this action costs little if it is wrong.':
     '작업에 피해가 있고, 이 조치는 틀려도 비용이 작습니다.',
+  '{0}, or as a trial while work is harmed': '{0}, 또는 작업이 피해를 입는 동안 시험 조치로',
+  'as a trial while work is harmed': '작업이 피해를 입는 동안 시험 조치로',
+  'if a replica is killed at its memory limit': '복제본이 메모리 한도에서 종료되면',
+  'more memory': '메모리 추가',
+  'if the new version crashes or fails its health check': '새 버전이 비정상 종료하거나 상태 검사에 실패하면',
+  'taken to hold data, because {0}': '데이터를 보관하는 것으로 봅니다. 이유: {0}',
+  'Check these roles: only a worker or a gateway is restarted, undone or scaled unattended. Reference: docs/guides/unattended.md':
+    '역할을 확인하세요. worker와 gateway만 승인 없이 재시작, 되돌리기, 확장합니다. 참고: docs/guides/unattended.md',
+  'Check `roles` in homeostat.yaml: they say which services hold no data, and why.':
+    'homeostat.yaml의 `roles`를 확인하세요. 어느 서비스가 데이터를 보관하지 않는지와 그 이유가 적혀 있습니다.',
+  'undo of a crash': '비정상 종료 되돌리기',
+  'no metric counts its work, so harm is read from its log': '작업을 세는 메트릭이 없어 로그에서 피해를 읽습니다',
+  'has no word to look for, or is a line of an access log': '찾을 단어가 없거나 접근 로그의 줄입니다',
+  'write words of a line, as in `log: job done`, or use `name: access-log`':
+    '`log: job done`처럼 줄의 단어를 쓰거나 `name: access-log`를 쓰세요',
+  'takes either `probe` or `log`': '`probe`와 `log` 중 하나만 받습니다',
+  'write an entry for each': '각각 항목을 따로 쓰세요',
+  '`trusted` needs `name: access-log`': '`trusted`에는 `name: access-log`가 필요합니다',
+  'its label says so': '레이블에 그렇게 적혀 있습니다',
+  'it runs the data store {0}': '데이터 저장소를 실행합니다: {0}',
+  'it writes to the volume {0}': '볼륨에 씁니다: {0}',
+  'it fetches its own work, and nothing calls it': '작업을 스스로 가져오며, 호출하는 곳이 없습니다',
+  'it may be called, and writes to the folder {0}': '호출될 수 있고 폴더에 씁니다: {0}',
+  'it runs the proxy {0}': '프록시를 실행합니다: {0}',
+  'it answers requests, and has no volume': '요청에 응답하며 볼륨이 없습니다',
+  'it is no known data store, and has no volume': '알려진 데이터 저장소가 아니며 볼륨이 없습니다',
+  'it serves a protocol that is not known, and may keep data in memory':
+    '알 수 없는 프로토콜을 제공하며 데이터를 메모리에 둘 수 있습니다',
 };

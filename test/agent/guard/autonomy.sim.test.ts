@@ -41,11 +41,14 @@ test('a hang is restarted within 15 s of its failed check, and nobody is asked',
   expect(night.watched.summary(), storyOf(night)).toMatchObject({ actions: ['instance.restart api-1'], approvals: 0 });
 });
 
-test.each(presetNames.filter((name) => name !== 'autonomous@1'))('%s does not act on proven evidence', (name) => {
-  const night = withBadRelease(presetPolicy(name));
-  expect(night.watched.actions).toEqual([]);
-  expect(night.verdicts().some(({ wouldRunAlone }) => wouldRunAlone)).toBe(!name.startsWith('guarded'));
-});
+test.each(presetNames.filter((name) => !name.startsWith('autonomous')))(
+  '%s does not act on proven evidence',
+  (name) => {
+    const night = withBadRelease(presetPolicy(name));
+    expect(night.watched.actions).toEqual([]);
+    expect(night.verdicts().some(({ wouldRunAlone }) => wouldRunAlone)).toBe(!name.startsWith('guarded'));
+  },
+);
 
 test.each([
   'limits: { personQuiet: 20m }',

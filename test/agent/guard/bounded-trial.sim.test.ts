@@ -75,7 +75,7 @@ describe('a bounded trial', () => {
     failing(night, never, 100).watched.crashAgent();
     night.run(900);
     expect(night.watched.actions[0]).toBe('instance.restart api-1');
-    expect(outcomesIn(night).filter((result) => result !== 'superseded')).toHaveLength(2);
+    expect(outcomesIn(night)).toHaveLength(2);
   });
 
   test('may fail once, and the cure follows before anybody is paged', () => {
@@ -220,7 +220,7 @@ describe('the model can object', () => {
     expect(entriesOf(night.requests[0]!)).toContain('undo api');
     const acted = night.watched.records.find(({ type }) => type === 'action');
     if (acted) expect(acted.atMs).toBeGreaterThan(night.requests[0]!.atMs);
-    else expect(lastRequestIn(night).rule).toBe('modelObjection');
+    else expect(lastRequestIn(night).rule).toBe('modelRisk');
   });
 
   test('but the start of what has crashed does not wait', () => {

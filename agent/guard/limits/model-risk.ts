@@ -4,17 +4,17 @@ import type { Plan } from '../../../model/plan.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
-import { isAlike, isSameChoice } from '../../knowledge/menu-choices.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { failedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
+import { isAlike, isSameChoice } from '../menu-choices.ts';
 
 /**
  * Why the model wants a person to decide on a plan. It cannot keep what has crashed from being started, nor stop a plan that
  * has begun. Its own words are not in the journal, because they may quote logs.
  */
-export function modelObjectionTo(knowledge: Knowledge, plan: Plan, inventory: Inventory): Statement | undefined {
+export function riskNamedByModel(knowledge: Knowledge, plan: Plan, inventory: Inventory): Statement | undefined {
   const { choice, incidentId, decisionId } = plan;
   const advice = choice && adviceOf(knowledge, incidentId);
   if (!advice || choice.action === 'start' || knowledge.decisions.get(decisionId)?.actions.size) return undefined;
@@ -26,5 +26,5 @@ export function modelObjectionTo(knowledge: Knowledge, plan: Plan, inventory: In
 }
 
 /** The model can turn any unattended plan into a request, and can never do the opposite. */
-export const checkModelObjection = ({ facts: { modelObjection } }: GuardContext): GuardCheck[] =>
-  modelObjection ? [failedCheck('modelObjection', 'ask', 'GUARD_MODEL_OBJECTS', modelObjection)] : [];
+export const checkModelRisk = ({ facts: { modelRisk } }: GuardContext): GuardCheck[] =>
+  modelRisk ? [failedCheck('modelRisk', 'ask', 'GUARD_MODEL_OBJECTS', modelRisk)] : [];
