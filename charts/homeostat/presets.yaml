@@ -206,7 +206,8 @@ autonomous@1:
   approval: *a2
   limits: *a10
   rules:
-    - id: start-crashed
+    - &a12
+      id: start-crashed
       effect: auto
       evidence: proven
       actions:
@@ -214,7 +215,8 @@ autonomous@1:
         - instance.start
       when: plan.evidence == "crash"
       why: It crashed, and nobody stopped or changed it.
-    - id: restart-hung
+    - &a13
+      id: restart-hung
       effect: auto
       evidence: proven
       actions:
@@ -222,7 +224,8 @@ autonomous@1:
         - workload.restart
       when: plan.evidence == "hang"
       why: It has served, and is measured to make no progress.
-    - id: undo-regression
+    - &a14
+      id: undo-regression
       effect: auto
       evidence: proven
       actions:
@@ -230,7 +233,8 @@ autonomous@1:
         - workload.rollback
       when: plan.evidence == "regression"
       why: It was good before the change, and went bad right after it.
-    - id: add-capacity
+    - &a15
+      id: add-capacity
       effect: auto
       evidence: proven
       actions:
@@ -238,27 +242,58 @@ autonomous@1:
         - workload.set-resources
       when: plan.evidence == "saturation"
       why: What is full gets at most double, and gives it back later.
-    - id: routine
+    - &a16
+      id: routine
       effect: ask
       why: An operator approves this change.
       actions: *a1
       when: plan.evidence == "none" && !target.holdsData && (action.name !=
         "workload.scale" || plan.to >= 1 && plan.to <= 20) && (action.name !=
         "workload.set-resources" || plan.bytes <= 4294967296.0)
-    - id: beyond-routine
+    - &a17
+      id: beyond-routine
       effect: ask
       why: An operator approves this change.
       actions: *a1
       when: plan.evidence == "none" && !(!target.holdsData && (action.name !=
         "workload.scale" || plan.to >= 1 && plan.to <= 20) && (action.name !=
         "workload.set-resources" || plan.bytes <= 4294967296.0))
-    - id: ask-first
+    - &a18
+      id: ask-first
       effect: ask
       why: An operator approves this change.
       actions: *a5
       when: plan.evidence == "none"
-    - id: page
+    - &a19
+      id: page
       effect: auto
       why: A page changes nothing in the cluster.
       actions:
         - person.page
+autonomous@2:
+  mode: autonomous
+  generalMoves: true
+  modelMoves: true
+  approval: *a2
+  limits: *a10
+  rules:
+    - id: bounded-trial
+      effect: auto
+      evidence: proven
+      actions:
+        - instance.restart
+        - workload.restart
+        - change.revert
+        - workload.rollback
+        - workload.scale
+        - workload.set-resources
+      when: plan.evidence == "trial"
+      why: Work is harmed, and this action costs little if it is wrong.
+    - *a12
+    - *a13
+    - *a14
+    - *a15
+    - *a16
+    - *a17
+    - *a18
+    - *a19
