@@ -11,7 +11,7 @@ import { topologyOf } from '../monitor/topology.ts';
 const waitMsMax = 5 * minuteMs;
 /** Time for the symptoms to clear after a trial that did not fail, or for the next trial to begin. */
 const settlingMs = 50 * secondMs;
-/** After a bounded trial has failed, the model needs this long to choose the next. */
+/** After a bounded trial has failed or helped too little, the model needs this long to choose the next. */
 const nextTrialWithinMs = 90 * secondMs;
 
 interface Scope {
@@ -32,7 +32,7 @@ export function awaitsTrial(scope: Scope, incident: Incident, harmSinceMs: numbe
   // A trial that was granted in this step has not sent its first action yet.
   if (next && isBoundedTrial(next) && next.verdict?.effect === 'auto' && next.outcome === null) return true;
   const mayBeFollowed = (trial: Decision) =>
-    endingOf(trial) === 'failed' &&
+    ['failed', 'too-small'].includes(endingOf(trial)) &&
     mayTryAgainAfter(trials, trial) &&
     Math.abs(nowMs - (trial.outcome?.atMs ?? 0)) < nextTrialWithinMs;
   if (next?.verdict?.effect !== 'ask' && trials.some(mayBeFollowed)) return true;

@@ -41,7 +41,7 @@ export function suggestRoles({ monitor, nowMs }: JoinedScans, { services }: Stac
 
 function roleOf(service: StackService, workload: Workload, scope: ServiceScope): Pick<SuggestedRole, 'role' | 'why'> {
   const { id, role, dataVolumes = [], ephemeralData } = workload;
-  if (!isStatelessRole(role)) return { role, why: t`its label says so` };
+  if (!isStatelessRole(role)) return { role, why: t`the engine reports this role` };
   const store = storeRunBy(service, instanceProfilesOf(scope, id));
   if (store !== undefined || isDataStore(workload))
     return { role: 'storage', why: t`it runs the data store ${store ?? service.name}` };

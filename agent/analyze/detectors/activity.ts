@@ -136,7 +136,9 @@ function follow(context: AnalysisContext, { silences }: ActivityState, id: strin
       : demandFor(context, subjectId, stopped, kind);
     if (demand.state !== 'unknown') silence.demand = demand;
   }
-  if (silence.demand.state === 'continues') activity.noteOutage(stopped.sinceMs, context.nowMs);
+  if (silence.demand.state !== 'continues') return;
+  activity.noteOutage(stopped.sinceMs, context.nowMs);
+  activity.stall = { fromMs: stopped.sinceMs, toMs: context.nowMs };
 }
 
 const hasEnded = (

@@ -1,6 +1,6 @@
 import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
-import { isLogSli, type Sli, sumWork } from '../../../model/telemetry/sli.ts';
+import { sumWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { OutputMeter } from '../../monitor/activity/workload-activity.ts';
 import { type StoppedOutput, stoppedRatio, trendOf } from '../activity/stops.ts';
@@ -103,10 +103,9 @@ const shareOfArrivalsMin = 0.5;
 
 /**
  * Whether work is still due, although a workload has ended hardly any since `sinceMs`. Log text can only deny it, since
- * the answer decides whether a trusted SLI is bad. The exception is a trusted log SLI whose witness has a trusted SLI too.
+ * the answer decides whether a trusted SLI is bad.
  */
-export function isWorkDue(scope: ServiceScope, stopped: Sli, sinceMs: number, usualPerS: number): boolean {
-  const { workloadId } = stopped;
+export function isWorkDue(scope: ServiceScope, workloadId: string, sinceMs: number, usualPerS: number): boolean {
   const { activity, work } = scope.monitor;
   const counted = activity.counted.get(`workload/${workloadId}`);
   const output = {
@@ -116,10 +115,8 @@ export function isWorkDue(scope: ServiceScope, stopped: Sli, sinceMs: number, us
     outages: activity.of(workloadId)?.outages ?? [],
   };
   const doesJobs = work.list().some((sli) => sli.workloadId === workloadId && sli.unit === 'jobs');
-  const { state, isFromText, witnessId } = demandFor(scope, workloadId, output, doesJobs ? 'progress' : 'read');
-  const isTrustedWitness = (sli: Sli) => sli.workloadId === witnessId && sli.isTrusted && sli.source !== 'probe';
-  const trustsText = stopped.isTrusted && isLogSli(stopped) && work.list().some(isTrustedWitness);
-  return state === 'continues' && (!isFromText || trustsText);
+  const { state, isFromText } = demandFor(scope, workloadId, output, doesJobs ? 'progress' : 'read');
+  return state === 'continues' && !isFromText;
 }
 
 /**

@@ -71,6 +71,8 @@ const failuresMin = { ofMost: 3, ofSome: 5 };
 const stall = { ratio: 0.25, dueMin: 8 };
 /** The good lines of a log have become fewer if, over one of these times, they are below this share of their usual rate. */
 const fewerLines = { ratio: 0.75, deviations: 4, overMs: [window.minMs, minuteMs, 2 * minuteMs, 5 * minuteMs] };
+/** The detector of activity renews a stall every 10 s while it lasts. */
+const stallRenewedMs = 12_000;
 /** The accepted chance that work which fails as before looks cured. */
 const luckMax = 0.001;
 /** A scrape is read by the next poll, and one may be missed. */
@@ -95,7 +97,7 @@ interface Evidence {
 /** The one reading of work: the state of an SLI at `scope.nowMs`, which may be in the past. */
 export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): SliReading {
   const evidence = evidenceOf(scope, sli, query);
-  const lost = restsOnAddedLines(evidence) ? null : (failing(evidence) ?? stalled(evidence));
+  const lost = restsOnAddedLines(evidence) ? null : (failing(evidence) ?? stalled(evidence) ?? stalledLog(evidence));
   const verdict = lost ?? late(evidence) ?? goodOrUnknown(evidence);
   return {
     sli,
@@ -195,9 +197,18 @@ function stalled(evidence: Evidence): Verdict | null {
   if (lull === null || (isStale ? scope.nowMs : endMs) - afterMs < window.minMs) return null;
   // Counts that have vanished say nothing by themselves: the work may go on.
   const hasStopped = !isStale || isDown(scope, sli.workloadId) || newestVitals(scope, sli.workloadId).donePerS === 0;
-  if (!hasStopped || !isWorkDue(scope, sli, lull.sinceMs, 1_000 * usual.perMs)) return null;
+  if (!hasStopped || !isWorkDue(scope, sli.workloadId, lull.sinceMs, 1_000 * usual.perMs)) return null;
   const counts = sumWork(steps.filter(({ toMs }) => toMs > lull.sinceMs));
   return { state: 'bad', reason: 'stalled', counts, sinceMs: lull.sinceMs };
+}
+
+/** A trusted log has also stalled if one of its steady lines has stopped while demand goes on, such as its writes. */
+function stalledLog({ scope, sli, steps, afterMs }: Evidence): Verdict | null {
+  const stall = sli.isTrusted && isLogSli(sli) ? scope.monitor.activity.of(sli.workloadId)?.stall : undefined;
+  if (stall === undefined || scope.nowMs > stall.toMs + stallRenewedMs) return null;
+  if (scope.nowMs - Math.max(afterMs, stall.fromMs) < window.minMs) return null;
+  const counts = sumWork(steps.filter(({ fromMs }) => fromMs >= stall.fromMs));
+  return { state: 'bad', reason: 'stalled', counts, sinceMs: stall.fromMs };
 }
 
 function late(evidence: Evidence): Verdict | null {

@@ -4,7 +4,7 @@ import { type Statement, templated } from '../../../model/statement.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { slisBeside } from '../../analyze/slis/bad-work.ts';
 import { whyMeasuresUnconfirmed } from '../../monitor/drafted-profiles.ts';
-import { replicasIn, trustedSlisThrough } from './evidence-case.ts';
+import { replicasIn } from './evidence-case.ts';
 import { holdsNoData, type WorkloadMeasures } from './stateless.ts';
 
 /** What a workload lacks, whatever its fault, for the guard to prove a kind of evidence; null if nothing. */
@@ -32,8 +32,7 @@ function whyUnprovable(
 /** Whether a workload meets the conditions of a bounded trial that do not depend on the fault. */
 function mayBeTried(kind: ProvableKind, id: string, scope: ServiceScope, { requests }: WorkloadMeasures): boolean {
   if (kind === 'crash' || !holdsNoData(id, scope, requests).holds) return false;
-  const slis = kind === 'hang' ? trustedSlisThrough(scope, id) : slisBeside(scope, [id]);
-  return slis.some(({ isTrusted }) => isTrusted);
+  return slisBeside(scope, [id]).some(({ isTrusted }) => isTrusted);
 }
 
 /** What is known of a workload before any fault. */
@@ -55,5 +54,5 @@ export const prospectsOf = (
   needsCrash:
     !measures.requests &&
     !measures.jobs &&
-    (kind === 'saturation' || (kind === 'regression' && trustedSlisThrough(scope, id).length === 0)),
+    (kind === 'saturation' || (kind === 'regression' && !slisBeside(scope, [id]).some(({ isTrusted }) => isTrusted))),
 });

@@ -3,7 +3,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
-import { isMostWorkLost, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
+import { slisBeside, isMostWorkLost, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import {
   type ConditionTest,
@@ -31,12 +31,20 @@ function workOf({ workloadId }: Instance, given: EvidenceCase): SliReading[] {
   );
 }
 
+/** A workload that nothing counts finishes little good work if its whole application does. */
+function lossOfAllWork({ workloadId }: Instance, given: EvidenceCase): SliReading | undefined {
+  const readings = slisBeside(given, [workloadId])
+    .filter(({ isTrusted }) => isTrusted)
+    .map((sli) => readSli(given, sli, { onsetMs: given.facts.causeSinceMs }));
+  return readings.every(isMostWorkLost) ? readings[0] : undefined;
+}
+
 export const finishesLittleWork = ofEachInstance((instance, given) => {
   if (instance.state !== 'running') return unmet(phrase('{0} is not running'), instance.id);
   const alone = finishesNoWork({ ...given, instances: [instance] });
   if (alone.holds) return alone;
   const readings = workOf(instance, given);
-  const lost = readings.find(isMostWorkLost);
+  const lost = readings.length > 0 ? readings.find(isMostWorkLost) : lossOfAllWork(instance, given);
   if (lost) return met(phrase('{0} finishes little good work; {1}'), instance.id, describeSliReading(lost));
   const [reading] = readings;
   return reading

@@ -40,6 +40,8 @@ export class WorkloadActivity {
   readonly replicas = new Map<string, Meter>();
   /** The newest times in which it could not work, oldest first. They say nothing of what is usual. */
   readonly outages: Outage[] = [];
+  /** The newest time in which its steady lines had stopped while demand went on. */
+  stall: Outage | undefined;
   /** The templates that have no meter: their kind, and when their first lines were written. */
   readonly #recent = new Map<string, { readonly kind: LineKind; readonly atMs: number[] }>();
 

@@ -170,7 +170,7 @@ export const autonomyTexts = {
   'takes either `probe` or `log`': '`probe`와 `log` 중 하나만 받습니다',
   'write an entry for each': '각각 항목을 따로 쓰세요',
   '`trusted` needs `name: access-log`': '`trusted`에는 `name: access-log`가 필요합니다',
-  'its label says so': '레이블에 그렇게 적혀 있습니다',
+  'the engine reports this role': '엔진이 이 역할을 보고합니다',
   'it runs the data store {0}': '데이터 저장소를 실행합니다: {0}',
   'it writes to the volume {0}': '볼륨에 씁니다: {0}',
   'it fetches its own work, and nothing calls it': '작업을 스스로 가져오며, 호출하는 곳이 없습니다',

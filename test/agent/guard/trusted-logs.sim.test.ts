@@ -49,11 +49,8 @@ describe('a trusted log line', () => {
     expect(watched.records.filter(({ type }) => type === 'call')).toEqual([]);
   });
 
-  test.each([
-    ['is not listed', []],
-    ['has only an untrusted log as the witness of its demand', [jobLine]],
-  ])('allows nothing unattended if it %s', (_, entries) => {
-    const watched = watch(entries, { hasNetwork: false });
+  test('allows nothing unattended if it is not listed', () => {
+    const watched = watch([]);
     hangWorkers(watched);
     expect(watched.run(300).actions).toEqual([]);
     expect(watched.records.some(({ type }) => type === 'call')).toBe(true);
@@ -63,6 +60,13 @@ describe('a trusted log line', () => {
     const watched = watch();
     watched.stack.jobsPerS = 0;
     expect([watched.run(400).stateOf('worker:log-line'), watched.summary().incidents]).toEqual(['unknown', []]);
+  });
+
+  test('is not made bad in a lull by requests that are only logged, where the engine reports traffic', () => {
+    const watched = watch();
+    watched.stack.jobsPerS = 0;
+    watched.added.lines = times(5, 'api-1', request(200));
+    expect([watched.run(400).stateOf('worker:log-line'), watched.actions]).toEqual(['unknown', []]);
   });
 
   test('is not good while half of its lines are missing', () => {
