@@ -213,7 +213,7 @@ function servesQueue(state: SimClusterState, workloadId: string, queue: EntityRe
   return queue.kind === 'queue' && (spec?.consumes === queue.id || spec?.produces === queue.id);
 }
 
-/** Instances that are healthy now and that the action takes down. */
+/** Instances that are healthy now and that the action takes down. One whose stuck pool fails most of its work is not. */
 function healthyTaken(state: SimClusterState, spec: ActionSpec): string[] {
   const all = [...state.instances.values()];
   const hit = () => {
@@ -238,5 +238,6 @@ function healthyTaken(state: SimClusterState, spec: ActionSpec): string[] {
   };
   return hit()
     .filter((instance) => isSimInstanceHealthy(state, instance))
+    .filter(({ id }) => state.effects.sum('instance', id, 'stuckRatio') <= 0.5)
     .map((instance) => instance.id);
 }

@@ -1,6 +1,7 @@
 import type { SimConsumer, SimInstance } from './instance.ts';
 import { instancesConnected, packetLossRatioBetween } from './network.ts';
 import type { SimClusterState, SimQueue } from './state.ts';
+import { ownErrorRatioOf } from './work.ts';
 
 /** Consumption of a queue by its workers in one tick. */
 
@@ -82,7 +83,7 @@ function finish(
   worker: SimInstance,
   { p, items }: { readonly p: number; readonly items: number },
 ): number {
-  const errorRatio = worker.workload.traits.get(worker.version)?.errorRatio ?? 0;
+  const errorRatio = ownErrorRatioOf(state, worker);
   const failed =
     errorRatio === 0 ? 0 : Math.min(items, state.streams.of(`errors/${worker.id}`).poisson(items * errorRatio));
   worker.errors += failed;

@@ -7,6 +7,7 @@ import { entityKey } from '../../model/entity.ts';
  */
 const effectScopes = {
   hang: 'process',
+  stuckRatio: 'process',
   leakBytesPerMs: 'process',
   flaky: 'process',
   slowdown: 'outside',

@@ -145,3 +145,10 @@ export function estimateInFlightMessages(queue: SimQueue, workers: readonly SimI
   queue.transitMs = Math.round(durationSumMs / working / (1 - busy));
   queue.inTransit = Math.round((queue.done / dtMs) * queue.transitMs);
 }
+
+/** The share of its items that an instance fails by itself, because of a bad version or a stuck connection pool. */
+export function ownErrorRatioOf({ effects }: SimClusterState, { id, workload, version }: SimInstance): number {
+  const ofVersion = workload.traits.size === 0 ? 0 : (workload.traits.get(version)?.errorRatio ?? 0);
+  const stuck = effects.inUse.stuckRatio ? effects.sum('instance', id, 'stuckRatio') : 0;
+  return Math.min(1, ofVersion + stuck);
+}

@@ -1,4 +1,5 @@
 import { phrase } from '../../model/messages/language.ts';
+import type { EffectName } from '../cluster/effects.ts';
 import { isSimInstanceHealthy, terminateProcess } from '../cluster/instances.ts';
 import type { SimClusterState } from '../cluster/state.ts';
 import { type Fault, type FaultKind, faultNumberParam } from './fault.ts';
@@ -32,16 +33,30 @@ export const instanceCrashFault: FaultKind = {
   isLive: stillUnhealthy,
 };
 
+const hangEffectOf = (fault: Fault): EffectName => (faultNumberParam(fault, 'errorRatio') > 0 ? 'stuckRatio' : 'hang');
+
 export const instanceHangFault: FaultKind = {
   kind: 'instance-hang',
   means: phrase('the process runs but does nothing and does not answer its health check'),
   targets: ['instance'],
   onset: 'sudden',
-  params: {},
+  params: {
+    errorRatio: {
+      unit: 'ratio',
+      range: [0, 1],
+      fallback: 0,
+      means: phrase('if above 0, only a connection pool hangs: the health check passes, and this share of items fails'),
+    },
+  },
   addressedBy: ['instance.restart', 'workload.scale'],
-  begin: (state, fault) => state.effects.set(fault.target, 'hang', fault.id, 1),
-  end: (state, fault) => state.effects.clear(fault.target, 'hang', fault.id),
-  isLive: (state, fault) => state.effects.holds(fault.target, 'hang', fault.id) || stillUnhealthy(state, fault),
+  begin(state, fault) {
+    state.effects.set(fault.target, hangEffectOf(fault), fault.id, faultNumberParam(fault, 'errorRatio') || 1);
+    if (hangEffectOf(fault) === 'stuckRatio')
+      state.emitter.log(fault.target, 'error', 'timed out waiting for a free connection in the pool');
+  },
+  end: (state, fault) => state.effects.clear(fault.target, hangEffectOf(fault), fault.id),
+  isLive: (state, fault) =>
+    state.effects.holds(fault.target, hangEffectOf(fault), fault.id) || stillUnhealthy(state, fault),
 };
 
 export const memoryLeakFault: FaultKind = {

@@ -3,7 +3,7 @@ import { hasLiveProcess, isRunningAndNotHung } from '../cluster/instances.ts';
 import { controlPlaneReaches, nodePacketLossRatio } from '../cluster/network.ts';
 import type { WorkloadSpec } from '../cluster/spec.ts';
 import type { SimClusterState } from '../cluster/state.ts';
-import { addedWaitMs, serviceTimeMultiplierOf } from '../cluster/work.ts';
+import { addedWaitMs, ownErrorRatioOf, serviceTimeMultiplierOf } from '../cluster/work.ts';
 import type { CallTotals } from './calls.ts';
 import type { SimServer, SimService } from './state.ts';
 
@@ -29,7 +29,7 @@ export function updateServers(state: SimClusterState, service: SimService, calls
     const deliveredRatio = effects.inUse.loss ? Math.max(0.01, 1 - nodePacketLossRatio(state, instance.nodeId)) : 1;
     server.cpuMs = cpuMs * factor * serviceTimeMultiplierOf(state, instance);
     server.holdMs = (server.cpuMs + waitsMs * factor + calls.meanMs) / (deliveredRatio * deliveredRatio);
-    server.errorRatio = 1 - calls.okRatio * (1 - (version?.errorRatio ?? 0));
+    server.errorRatio = 1 - calls.okRatio * (1 - ownErrorRatioOf(state, instance));
     const cores = instance.cpuLimitCores - instance.jobCoreMs / dtMs;
     server.capacity =
       cores > 0 && canWork(state, instance)

@@ -1,5 +1,6 @@
 import { sum } from '../../model/statistics.ts';
 import type { SimClusterState } from '../cluster/state.ts';
+import { ownErrorRatioOf } from '../cluster/work.ts';
 import { attemptRequest, type CallTotals, totalOfCalls } from './calls.ts';
 import { noLatency, overflowRatio, smoothRate, steadyWait } from './latency.ts';
 import { countItems, updateServers } from './servers.ts';
@@ -24,7 +25,7 @@ export function admitRequests(state: SimClusterState, service: SimService, loadF
   service.recentlyServed = smoothRate(service.recentlyServed, service.served);
   service.backlog = Math.min(waiting, room);
   service.rejectedRatio = waiting > room ? Math.min(1, (waiting - room) / arrived) : 0;
-  const forwarded = service.served * (1 - ownErrorRatio(service));
+  const forwarded = service.served * (1 - ownErrorRatio(state, service));
   for (const { callee, perItem, attempts, closesCycle } of service.calls) {
     if (closesCycle) continue;
     callee.wanted += service.wanted * perItem;
@@ -111,9 +112,8 @@ function slotsForCalls({ servers, served, consumed, workload: { spec } }: SimSer
   return Math.max(0, servers.size * spec.concurrency - (served + consumed) * spec.serviceMs);
 }
 
-/** The share of requests that a bad version fails. They reach no callee. */
-function ownErrorRatio(service: SimService): number {
-  const { traits } = service.workload;
-  const routed = traits.size === 0 ? [] : routedServers(service);
-  return sum(routed.map(({ instance }) => traits.get(instance.version)?.errorRatio ?? 0)) / Math.max(1, routed.length);
+/** The share of requests that a bad version or a stuck pool fails. They reach no callee. */
+function ownErrorRatio(state: SimClusterState, service: SimService): number {
+  const routed = service.workload.traits.size > 0 || state.effects.inUse.stuckRatio ? routedServers(service) : [];
+  return sum(routed.map(({ instance }) => ownErrorRatioOf(state, instance))) / Math.max(1, routed.length);
 }
