@@ -11,8 +11,12 @@ export interface DemoHighlight extends DemoStage {
   readonly caption: string;
 }
 
-/** The screen at which the demo stops for a record: a preventive plan, an unattended undo, or a declined move. */
+/** The screen at which the demo stops for a record: a preventive plan, a brief, a trial, an undo, or a declined move. */
 export function demoHighlightOf(record: AgentRecord, knowledge: Knowledge): DemoHighlight | null {
+  if (record.type === 'advice' && record.draft?.advice?.isHarmed) {
+    const caption = t`The brief, as the planner got it. It ends with the menu. Space waits.`;
+    return { name: 'brief', incidentId: record.incidentId, decisionId: null, caption };
+  }
   if (record.type === 'call') {
     const { incidentId } = record;
     const declined = declinedMoveOf(knowledge.options.get(incidentId));
@@ -30,6 +34,11 @@ export function demoHighlightOf(record: AgentRecord, knowledge: Knowledge): Demo
     return stop('approval', t`Dangerous plan refused: ${renderStatement(record.why)}`);
   if (record.type === 'outcome' && !approval?.answers.length && verdict?.evidence?.kind === 'regression')
     return stop('verification', t`Done alone: ${planTitle(plan)}. ${outcomeLabel(record)}.`);
+  if (record.type === 'outcome' && verdict?.evidence?.kind === 'trial') {
+    const result = `${outcomeLabel(record)}.`;
+    const caption = t`Bounded trial: ${result}`;
+    return stop('verification', record.undone === 'undone' ? `${caption} ${t`It was taken back.`}` : caption);
+  }
   const isInTime = rehearsal.status === 'rehearsed' && rehearsal.withPlan[1] === 0;
   return record.type === 'plan' && plan.kind === 'remediation' && plan.cause.kind === 'load-surge' && isInTime
     ? stop('evidence', t`Nothing has failed yet. The agent sees it coming, and has a plan ready.`)

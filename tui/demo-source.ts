@@ -7,7 +7,7 @@ import type { AgentApi } from '../views/agent-api.ts';
 import { situationOf } from '../views/situation/situation.ts';
 import { DemoWalk } from './demo-walk.ts';
 import { localViews } from './local-views.ts';
-import type { TuiDataSource } from './source.ts';
+import type { TuiDataSource, ViewReader } from './source.ts';
 import type { UiSnapshot } from './view-model/ui-snapshot.ts';
 
 /** The simulation behind the demo. The terminal UI controls how fast its clock advances. */
@@ -19,6 +19,15 @@ export interface SimulatedDay {
   /** Advances to the given virtual time. */
   advanceTo(toMs: number): void;
   isOver(): boolean;
+}
+
+/** The language model, or its stand-in, that answers the demo's briefs. */
+export interface DemoPlannerView {
+  readonly label: string;
+  /** Why the clock cannot advance now; null if it can. */
+  whyStopped(): string | null;
+  /** The text that was last sent about an incident. */
+  lastBriefOf(incidentId: string): string | undefined;
 }
 
 /** The user who approves plans in the demo. The demo's policy lists this user as on call. */
@@ -43,18 +52,24 @@ const rowsMax = 5_000;
  * Creates the terminal UI's data source for the demo. It runs the simulation in short time slices, so that key presses
  * and redraws wait for at most one slice.
  */
-export function createDemoSource(day: SimulatedDay, webUrl?: string, preset?: string): TuiDataSource {
-  return new DemoSource(day, webUrl, preset);
+export function createDemoSource(
+  day: SimulatedDay,
+  webUrl?: string,
+  preset?: string,
+  planner?: DemoPlannerView,
+): TuiDataSource {
+  return new DemoSource(day, webUrl, preset, planner);
 }
 
 class DemoSource implements TuiDataSource {
-  readonly views;
+  readonly views: ViewReader;
   readonly #day: SimulatedDay;
   readonly #listeners = new Set<() => void>();
   readonly #rows: JournalRow[] = [];
   readonly #walk = new DemoWalk(() => this.#day.api.knowledge());
   readonly #webUrl: string | undefined;
   readonly #preset: string | undefined;
+  readonly #planner: DemoPlannerView | undefined;
   #timer: NodeJS.Timeout;
   #factor = 1;
   #isPaused = false;
@@ -63,10 +78,19 @@ class DemoSource implements TuiDataSource {
   #lastMs = performance.now();
   #paintedMs = 0;
 
-  constructor(day: SimulatedDay, webUrl?: string, preset?: string) {
+  constructor(day: SimulatedDay, webUrl?: string, preset?: string, planner?: DemoPlannerView) {
+    this.#planner = planner;
     this.#preset = preset;
     this.#day = day;
-    this.views = localViews(day.api);
+    const views = localViews(day.api);
+    this.views = {
+      ...views,
+      // The walk stops when the choice is already being carried out, so it shows the brief from which it was made.
+      brief: async (id) => {
+        const text = this.#walk.current()?.name === 'brief' ? planner?.lastBriefOf(id) : undefined;
+        return text === undefined ? ((await views.brief?.(id)) ?? null) : { text, menu: [] };
+      },
+    };
     this.#webUrl = webUrl;
     day.api.onRow((row) => {
       this.#walk.see(row.record);
@@ -92,7 +116,8 @@ class DemoSource implements TuiDataSource {
         ratio: Math.min(1, (nowMs - startMs) / (endMs - startMs)),
         speed: this.#speed < 10 ? 1 : Math.round(this.#speed / 10) * 10,
         stage,
-        caption: stage?.caption ?? this.#caption(),
+        caption: this.#planner?.whyStopped() ?? stage?.caption ?? this.#caption(),
+        planner: this.#planner?.label,
         isHeld: this.#isPaused,
         isOver: this.#day.isOver(),
       },
@@ -150,7 +175,7 @@ class DemoSource implements TuiDataSource {
     const beganMs = performance.now();
     const passedMs = beganMs - this.#lastMs;
     this.#lastMs = beganMs;
-    if (!this.#isPaused && !this.#day.isOver()) this.#advance(passedMs, beganMs);
+    if (!this.#isPaused && !this.#day.isOver() && !this.#planner?.whyStopped()) this.#advance(passedMs, beganMs);
     if (beganMs - this.#paintedMs >= repaintMs) this.#paint();
     this.#timer = setTimeout(() => this.#slice(), restMs);
   }
@@ -169,7 +194,7 @@ class DemoSource implements TuiDataSource {
     const targetMs = this.#day.nowMs() + Math.ceil(Math.min(passedMs, 200) * this.#speed);
     while (this.#day.nowMs() < targetMs && performance.now() - beganMs < sliceMs && !this.#day.isOver()) {
       this.#day.advanceTo(Math.min(targetMs, this.#day.nowMs() + (isBusy ? 1_000 : stepMs)));
-      if (this.#awaitsUser() || this.#walk.current()?.speed === 0) break;
+      if (this.#awaitsUser() || this.#walk.current()?.speed === 0 || this.#planner?.whyStopped()) break;
     }
   }
 

@@ -14,6 +14,7 @@ interface Stage {
 }
 
 const readingMs = 3_000;
+const briefReadingMs = 5_000;
 const isAnswered = ({ approval }: Decision) => approval !== null && approval.state !== 'requested';
 const isReadOrAnswered: Stage['isOver'] = (decision, shownMs) => shownMs >= readingMs || isAnswered(decision);
 
@@ -80,7 +81,8 @@ export class DemoWalk {
   advance(passedMs: number): void {
     if (this.#highlight !== null) {
       this.#shownMs += passedMs;
-      if (this.#shownMs >= readingMs) [this.#highlight, this.#shownMs] = [null, 0];
+      const isRead = this.#shownMs >= (this.#highlight.name === 'brief' ? briefReadingMs : readingMs);
+      if (isRead) [this.#highlight, this.#shownMs] = [null, 0];
       return;
     }
     const [stage, decision] = [stages[this.#index], this.#decision()];

@@ -137,4 +137,5 @@ test('the demo opens the screen of each stage, but not for a user who looks else
   const first = at('evidence', pressKeys([], day, small));
   const shown = [first, at('approval', first), at(null, first), at('approval', pressKeys(['5'], day, small, first))];
   expect(shown.map((ui) => currentRoute(ui).screen)).toEqual(['incident', 'plan', 'overview', 'audit']);
+  expect(currentRoute(at('brief', first))).toEqual({ screen: 'brief', id: 'INC-0004' });
 });

@@ -7,6 +7,7 @@ import { visibleScrolledLines } from './blocks.ts';
 import { briefScreenLines } from './brief-screen.ts';
 import { candidateActionPanels, candidateScreenLines } from './candidates-screen.ts';
 import { commandCompletions } from './command-line.ts';
+import { demoHeadTexts } from './demo-stage.ts';
 import { dialogLines } from './dialog.ts';
 import { liveListPanel } from './entity-list.ts';
 import { entityPanels, entityScreenLines } from './entity-screen.ts';
@@ -89,7 +90,7 @@ export function renderTuiFrame(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
   const head = folded([
     tuiHeaderLine(snapshot, ui, view),
     ...breadcrumbLines(ui, snapshot, view),
-    ...(snapshot.day?.caption ? wrapScreenLine([styledSpan(` ${snapshot.day.caption}`, 'acting')], view.columns) : []),
+    ...demoHeadTexts(snapshot).flatMap((text) => wrapScreenLine([styledSpan(` ${text}`, 'acting')], view.columns)),
     headerSeparatorLine(view),
   ]);
   const foot = footLines(panels, snapshot, ui, view);

@@ -1,3 +1,4 @@
+import { demoHeadTexts } from './demo-stage.ts';
 import { currentPanels, fullTextScreenLines } from './frame.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import type { FilteredSortedPanel } from './panel-lines.ts';
@@ -40,7 +41,7 @@ export function moveCursor(
   if (panel === undefined) {
     const scrollMax =
       fullTextScreenLines(snapshot, ui, view).length -
-      (view.isPlain ? 1 : view.rows - barRows - coveredRows - (snapshot.day?.caption ? 1 : 0));
+      (view.isPlain ? 1 : view.rows - barRows - coveredRows - demoHeadTexts(snapshot).length);
     return { ...ui, scroll: Math.max(0, Math.min(scrollMax, ui.scroll + by)) };
   }
   const at = panel.rows.findIndex((row) => row.id === panel.selected);

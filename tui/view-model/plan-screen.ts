@@ -9,6 +9,7 @@ import { decisionState, decisionView } from '../../views/decision.ts';
 import { incidentView } from '../../views/incident.ts';
 import { blockLines } from '../../views/situation/text.ts';
 import { type DetailBlock, detailBlockLines, detailBlockRow, labelledRow, rowLines } from './blocks.ts';
+import { demoHeadTexts } from './demo-stage.ts';
 import { shortDuration } from './format.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { outcomeBlock } from './incident-plan.ts';
@@ -59,7 +60,7 @@ export function planScreenLines(snapshot: UiSnapshot, ui: UiState, view: TuiDisp
     ...(outcome ? [...detailBlockLines(outcome, view.columns, view), []] : []),
     ...rowLines(rows, view.columns),
   ];
-  const spareRows = view.rows - text.length - (snapshot.day?.caption ? 6 : 5);
+  const spareRows = view.rows - text.length - 5 - demoHeadTexts(snapshot).length;
   return [
     ...text,
     ...(spareRows > 8 ? [[]] : []),

@@ -26,6 +26,8 @@ export interface DemoProgress {
   readonly isHeld: boolean;
   /** One line for the viewer, shown on every screen. */
   readonly caption?: string | undefined;
+  /** Who answers the briefs. It has a line of its own below the caption. */
+  readonly planner?: string | undefined;
   readonly stage?: DemoStage | null;
   readonly isOver: boolean;
 }
@@ -49,7 +51,7 @@ export interface UiSnapshot {
 
 /** What the demo wants on the screen. */
 export interface DemoStage {
-  readonly name: 'evidence' | 'rehearsal' | 'approval' | 'verification';
+  readonly name: 'evidence' | 'brief' | 'rehearsal' | 'approval' | 'verification';
   readonly incidentId: IncidentId;
   readonly decisionId: DecisionId | null;
 }
