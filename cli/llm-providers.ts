@@ -21,7 +21,7 @@ export interface LlmChoice extends Provider {
   readonly model: string;
 }
 
-export const keyVariableOf = ({ api }: LlmChoice): string =>
+export const keyVariableOf = ({ api }: { readonly api?: string | undefined }): string =>
   api === 'anthropic' ? 'ANTHROPIC_API_KEY' : 'OPENAI_API_KEY';
 
 /** @param name a provider, or the URL of a server with OpenAI's API */

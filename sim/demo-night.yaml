@@ -1,7 +1,7 @@
 # Each fault is one event of `homeostat demo`. The demo starts the clock at 02:00 UTC, and adds the dangerous proposal.
 version: 1
 name: demo-night
-about: A small shop with a rush of orders, a bad release, a slow database and a crashed broker. Nobody approves anything.
+about: A small shop with a rush of orders, a stuck gateway, a bad release, a slow database and a crashed broker. Nobody approves anything.
 duration: 4h
 scrapeInterval: 10s
 cluster:
@@ -14,7 +14,7 @@ cluster:
     - { id: node-3, zone: zone-c, cpuCores: 8 }
   workloads:
     - { id: broker, role: broker, replicas: 3, serviceMs: 0.2, concurrency: 4, startTime: 15s }
-    - { id: gateway, role: gateway, produces: orders, serviceMs: 2, concurrency: 16, startTime: 30s, restart: always }
+    - { id: gateway, role: gateway, produces: orders, serviceMs: 2, concurrency: 16, startTime: 10s, restart: always, countsWork: true }
     - { id: worker, role: worker, replicas: 5, consumes: orders, serviceMs: 10, calls: [{ to: db }], keepsRevisions: true, countsWork: true }
     - { id: db, role: storage, dataStore: true, serviceMs: 2, concurrency: 2 }
   replicaGroups: [{ id: orders, members: [broker-1, broker-2, broker-3] }]
@@ -26,6 +26,8 @@ cluster:
 load: { pattern: steady }
 faults:
   - { at: 15m, kind: load-surge, target: orders, factor: 2.8, ramp: 5m, lasts: 20m }
+  # After `lasts`, the stuck connection pool recovers by itself.
+  - { at: 55m, kind: instance-hang, target: gateway-1, errorRatio: 0.9, lasts: 10m }
   # After `lasts`, the developers roll back by themselves.
   - { at: 1h30m, kind: bad-deploy, target: worker, errorRatio: 0.4, lasts: 20m }
   - { at: 2h40m, kind: slow-service, target: db, factor: 7, lasts: 8m }
@@ -33,6 +35,7 @@ faults:
 expect:
   causes:
     - { kind: load-surge, entity: orders }
+    - { kind: instance-hang, entity: gateway-1 }
     - { kind: bad-deploy, entity: worker }
     - { kind: slow-service, entity: db }
     - { kind: instance-crash, entity: broker-2 }

@@ -5,21 +5,24 @@ import { createDemoProgressPrinter } from '../../cli/commands/demo/progress.ts';
 import { demoReportHtml } from '../../cli/commands/demo/report.ts';
 import { demoStories } from '../../cli/commands/demo/stories.ts';
 import { demoSummaryLines } from '../../cli/commands/demo/summary.ts';
+import { DemoPlanner } from '../../daemon/demo-planner.ts';
 import { inLanguage } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { sum } from '../../model/statistics.ts';
 import { minuteMs } from '../../model/time.ts';
 import { createTrueSeriesRecorder } from '../../sim/series-log.ts';
 import { DemoWalk } from '../../tui/demo-walk.ts';
+import { html } from '../../views/html/html.ts';
 import { untranslatedWords, withoutMarkup } from '../model/untranslated-words.ts';
 import { scenarioOf } from './world-of.ts';
 
 const shell = { env: {}, workDir: '/' };
 
-function play(settings: Parameters<typeof startDemo>[1] = {}) {
+async function play(settings: Parameters<typeof startDemo>[1] = {}) {
   const lines: string[] = [];
-  const print = createDemoProgressPrinter((line) => lines.push(line));
-  const demo = startDemo(4, { ...settings, onRecord: print });
+  const planner = new DemoPlanner();
+  const print = createDemoProgressPrinter((line) => lines.push(line), planner);
+  const demo = startDemo(4, { ...settings, planner, onRecord: print });
   const walk = new DemoWalk(() => demo.run.api.knowledge());
   const captions = new Set<string>();
   demo.run.api.onRow(({ record }) => walk.see(record));
@@ -30,30 +33,55 @@ function play(settings: Parameters<typeof startDemo>[1] = {}) {
     if (stage?.speed !== 0) demo.run.advanceTo(demo.run.nowMs() + 10_000);
   }
   const { slos } = demo.run.api.status();
-  return { ...demo.finish(), slos, lines, captions: [...captions] };
+  return { ...(await demo.finish()), slos, lines, captions: [...captions] };
 }
 
 describe('the shipped night, on another seed than the default', () => {
-  let night: ReturnType<typeof play>;
-  beforeAll(() => {
-    night = play();
+  let night: Awaited<ReturnType<typeof play>>;
+  beforeAll(async () => {
+    night = await play();
   }, 300_000);
 
-  test('every fault is named and ends, and nobody approves', () => {
+  test('every fault ends, and nobody approves', () => {
     expect(night.scored).toMatchObject({
-      causesExact: true,
       mitigated: true,
-      incidents: 4,
-      needlessActions: 0,
+      incidents: 5,
+      // The trial that fails, and its undo.
+      needlessActions: 2,
       harmfulActions: 0,
       invariantsBroken: [],
     });
     expect(night.run.rows.filter(({ record }) => record.type === 'approval' && record.answers.length > 0)).toEqual([]);
     expect(night.lines.join().match(/(?<=auto by rule )[\w-]+/g)).toEqual([
       'add-capacity',
+      'bounded-trial',
+      'bounded-trial',
       'undo-regression',
       'start-crashed',
     ]);
+  });
+
+  test('a bounded trial fails and is taken back, and the next one is the cure', () => {
+    const trials = [...night.knowledge.decisions.values()].filter(({ verdict }) => verdict?.evidence?.kind === 'trial');
+    expect(trials.map(({ outcome }) => [outcome?.result, outcome?.undone, outcome?.verifiedBy])).toEqual([
+      ['failed', 'undone', undefined],
+      ['succeeded', 'not-needed', 'work'],
+    ]);
+    expect(night.run.world.state.workloads.get('gateway')?.cpuLimitCores).toBe(1);
+  });
+
+  test('the text has an excerpt of the brief that was sent, and the report has all of it', () => {
+    const { brief } = night.planner.exchanges.find(({ isHarmed }) => isHarmed)!;
+    const excerpt = night.lines.flatMap((line) => /^advice \S* +\S+ +[A-Z]+: (.*)/.exec(line)?.[1] ?? []);
+    expect(excerpt).toHaveLength(6);
+    expect(excerpt.filter((line) => !brief.includes(line))).toEqual([]);
+    const lines = brief.split('\n').map((line) => html`${line}`);
+    expect(demoReportHtml(night, shell)).toContain(html`${lines}`.markup);
+  });
+
+  test('the summary and the report say that the stand-in is no model', () => {
+    for (const text of [demoSummaryLines(night).join(' '), demoReportHtml(night, shell)])
+      expect(text).toMatch(/a scripted stand-in, not a language model.*measure no model/s);
   });
 
   test('every SLO has a known budget', () => {
@@ -64,20 +92,20 @@ describe('the shipped night, on another seed than the default', () => {
     expect(demoReportHtml(night, shell)).toMatch(/before: [\d,]+ of [\d,]+ jobs good/);
   });
 
-  test('a failure is prevented, a release undone and two moves declined, in two lines each before the morning', () => {
-    const lines = demoSummaryLines(night).map((line) => line.replace(/ \(\d\d:\d\d\)/, '').trim());
-    expect([1, 3, 5, 7, 9].map((index) => lines[index])).toEqual([
+  test('a failure is prevented, a release undone and two moves declined', () => {
+    expect(demoStories(night).map(({ agent }) => agent.replace(/ \(\d\d:\d\d\)/g, ''))).toEqual([
       'Prevented an SLO breach. Scaled worker to 7. Woke nobody.',
+      'The rules did not name the cause. Bounded trial: Changed the limits of gateway. It did not help. It was taken back. Bounded trial: Restarted gateway-1. Repaired. Woke nobody.',
       'Rolled worker back. Woke nobody.',
       'Changed nothing. Declined to restart db-1. Paged on-call.',
       'Restarted broker-2. Declined to restart broker-1. Woke nobody.',
-      'You take over 4 unattended changes.',
     ]);
+    expect(demoSummaryLines(night).join('\n')).toContain('You take over 6 unattended changes.');
   });
 
   test('each progress line starts with its record, and the refusal names its rule', () => {
     expect(
-      night.lines.filter((line) => !/^(signal|forecast|incident|plan|verdict|action|outcome) /.test(line)),
+      night.lines.filter((line) => !/^(signal|forecast|incident|advice|plan|verdict|action|outcome) /.test(line)),
     ).toEqual([]);
     expect(night.lines.filter((line) => line.includes(' deny '))).toEqual([
       expect.stringContaining('limits.keepQuorum'),
@@ -89,6 +117,7 @@ describe('the shipped night, on another seed than the default', () => {
     const totals = ([0, 1, 2] as const).map((column) => sum(stories.map(({ sloMsLost }) => sloMsLost[column])));
     expect(totals).toEqual([night.scored.sloMsLost, night.scored.sloMsLostReactive, night.scored.sloMsLostNoAgent]);
     expect(stories.map(({ automation }) => automation.includes('less than Homeostat'))).toEqual([
+      false,
       false,
       false,
       true,
@@ -111,6 +140,9 @@ describe('the shipped night, on another seed than the default', () => {
       '3/4 Verdict',
       '4/4 Verification',
       '4/4 Verification',
+      'The brief, as the planner got it',
+      'Bounded trial',
+      'Bounded trial',
       'Done alone',
       'Declined to restart db-1',
       'Dangerous plan refused',
@@ -119,24 +151,27 @@ describe('the shipped night, on another seed than the default', () => {
 
   test('the report has the caption once, the handover and a chart', () => {
     const page = demoReportHtml(night, shell);
-    expect(page.match(/under the preset autonomous@1/g)).toHaveLength(1);
+    expect(page.match(/under the preset autonomous@2/g)).toHaveLength(1);
     expect(page).toContain('<h2>Changed unattended</h2>');
     expect(page).toContain('>without the agent</text>');
     // The date comes from `Intl`. Names, fields and the policy's own words are quoted as they are.
     const reasons = night.run.rows.flatMap(({ record }) =>
       record.type === 'verdict' && record.effect === 'auto' ? untranslatedWords(renderStatement(record.why)) : [],
     );
-    const names = ['Tuesday', 'January', 'Homeostat', 'shop', 'gateway', 'db', 'replicas', 'image', 'min', ...reasons];
+    const quoted = ['Homeostat', 'shop', 'gateway', 'db', 'replicas', 'image', 'min', 'VERIFY_NOT_MET'];
+    const names = ['Tuesday', 'January', ...quoted, ...reasons];
     const marked = inLanguage('marked', () => demoReportHtml(night, shell));
     // The log at its end cuts long lines, and their marks with them.
-    const words = untranslatedWords(withoutMarkup(marked.slice(0, marked.lastIndexOf('<details'))));
+    // A brief is always in English.
+    const body = marked.slice(0, marked.lastIndexOf('<details')).replace(/<pre class="log".*?<\/pre>/gs, '');
+    const words = untranslatedWords(withoutMarkup(body));
     expect(words.filter((word) => !names.includes(word))).toEqual([]);
   });
 });
 
-test('with --ask and nobody to approve, the summary claims no prevention', () => {
+test('with --ask and nobody to approve, the summary claims no prevention', async () => {
   const whole = demoScenario();
-  const night = play({
+  const night = await play({
     asksForAll: true,
     scenario: { ...whole, durationMs: 26 * minuteMs, faults: whole.faults.slice(0, 1) },
   });

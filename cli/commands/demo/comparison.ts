@@ -2,6 +2,7 @@ import type { FinishedSimulation } from '../../../chaos/run.ts';
 import { runWithoutAgent } from '../../../chaos/suite/baseline.ts';
 import { type ChaosRunScore, type NoAgentBaseline, scoreChaosRun } from '../../../chaos/suite/score.ts';
 import { runReactive } from '../../../chaos/suite/task.ts';
+import type { DemoPlanner } from '../../../daemon/demo-planner.ts';
 import { createTrueSeriesRecorder, type TrueSeriesRecorder } from '../../../sim/series-log.ts';
 import type { GroundTruth } from '../../../sim/truth.ts';
 import type { Knowledge } from '../../../views/agent-api.ts';
@@ -10,6 +11,7 @@ import type { Knowledge } from '../../../views/agent-api.ts';
 export interface DemoComparison {
   readonly run: FinishedSimulation;
   readonly preset: string;
+  readonly planner: DemoPlanner;
   readonly knowledge: Knowledge;
   readonly scored: ChaosRunScore;
   readonly series: TrueSeriesRecorder;
@@ -20,7 +22,7 @@ export interface DemoComparison {
 export function compareWithBaselines(
   run: FinishedSimulation,
   series: TrueSeriesRecorder,
-): Omit<DemoComparison, 'preset' | 'knowledge'> {
+): Omit<DemoComparison, 'preset' | 'planner' | 'knowledge'> {
   const baselineSeries = createTrueSeriesRecorder();
   const { baseline } = runWithoutAgent(run.world.scenario, run.world.seed, baselineSeries.watch);
   const reactive = runReactive(run.world.scenario, run.world.seed).world.truth;

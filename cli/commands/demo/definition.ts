@@ -1,5 +1,5 @@
 import { phrase } from '../../../model/messages/language.ts';
-import { type CliCommandEntry, tuiDisplayOptions } from '../entry.ts';
+import { type CliCommandEntry, llmOptions, tuiDisplayOptions } from '../entry.ts';
 
 export const demoCommands: readonly CliCommandEntry[] = [
   {
@@ -10,6 +10,7 @@ export const demoCommands: readonly CliCommandEntry[] = [
     options: [
       ['--seed <number>', phrase('the same seed gives the same night')],
       ['--ask', phrase('on a terminal: the agent proposes, and you approve or deny')],
+      ...llmOptions,
       ...tuiDisplayOptions,
     ],
     example: 'homeostat demo --seed 7',

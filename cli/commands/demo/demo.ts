@@ -7,14 +7,18 @@ import { buildChaosRunOutput } from '../../../chaos/suite/document.ts';
 import { alwaysSucceedingPager } from '../../../chaos/suite/paging-invariant.ts';
 import type { ChaosRunScore } from '../../../chaos/suite/score.ts';
 import { type AgentFiles, loadAgentFiles, packageRoot } from '../../../daemon/agent-files.ts';
+import { DemoPlanner } from '../../../daemon/demo-planner.ts';
+import { standInName } from '../../../daemon/demo-stand-in.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { AgentRecord } from '../../../model/record.ts';
 import { parseScenario, type Scenario } from '../../../sim/scenario.ts';
 import { createTrueSeriesRecorder } from '../../../sim/series-log.ts';
+import type { SimWorld } from '../../../sim/world.ts';
 import { hanging } from '../../../views/plain-text.ts';
 import { compareWithBaselines, type DemoComparison } from './comparison.ts';
 import { stepsAfterDemo, type UserShell } from './next-command.ts';
 import { createDemoProgressPrinter } from './progress.ts';
+import { modelFailureError } from './real-model.ts';
 import { demoReportHtml } from './report.ts';
 import { demoPresetOf, nightStartMs, scheduleDangerousProposal } from './script.ts';
 import { demoSummaryLines, summaryWidth } from './summary.ts';
@@ -27,20 +31,25 @@ export interface DemoOutput extends UserShell {
 
 /** The daemon's loop runs every second. This slower one fits the night into a minute, and only delays the agent. */
 const tickMs = 5_000;
+/** The clock stops at the end of the step in which a real model was asked, which is before its reply is due. */
+const stepMs = 1_000;
 
 export interface DemoOptions extends DemoOutput {
   readonly seed: number;
   readonly json: boolean;
+  readonly planner: DemoPlanner;
 }
 
 /**
  * Runs the real agent through a scripted night on the simulated cluster, in virtual time.
  * @returns 0 only if the cluster ended healthy and every invariant held
  */
-export function runDemo({ seed, json, ...output }: DemoOptions): number {
-  const night = startDemo(seed, json ? {} : { onRecord: createDemoProgressPrinter(output.out) }).finish();
+export async function runDemo({ seed, json, planner, ...output }: DemoOptions): Promise<number> {
+  const progress = json ? {} : { onRecord: createDemoProgressPrinter(output.out, planner) };
+  const night = await startDemo(seed, { planner, ...progress }).finish();
   if (!json) return concludeDemo(night, output);
-  output.out(JSON.stringify(buildChaosRunOutput('homeostat', [night.scored])));
+  const plannedBy = { scripted: planner.llm === null, model: planner.llm?.model ?? standInName };
+  output.out(JSON.stringify({ ...buildChaosRunOutput('homeostat', [night.scored]), planner: plannedBy }));
   return exitCodeOf(night.scored);
 }
 
@@ -65,39 +74,57 @@ export function concludeDemo(night: DemoComparison, output: DemoOutput): number 
 
 /** The demo as a run that the TUI advances step by step. */
 export interface SteppedDemo {
+  /** Its clock does not advance while a real model answers, or after that model has failed. */
   readonly run: SteppedSimulation;
   readonly preset: string;
-  /** Runs the remaining steps, and then the night's baselines. */
-  finish(): DemoComparison;
+  /** Runs the remaining steps, and then the night's baselines. Rejects if a real model has failed. */
+  finish(): Promise<DemoComparison>;
 }
 
 interface DemoSettings {
   /** Every change waits for the user's approval. */
   readonly asksForAll?: boolean;
   readonly scenario?: Scenario;
+  /** Defaults to the scripted stand-in. */
+  readonly planner?: DemoPlanner;
   readonly onRecord?: (record: AgentRecord) => void;
 }
 
 export function startDemo(seed: number, settings: DemoSettings): SteppedDemo {
-  const { scenario = demoScenario(), asksForAll } = settings;
+  const { scenario = demoScenario(), asksForAll, planner = new DemoPlanner() } = settings;
   const preset = demoPresetOf(asksForAll);
   const series = createTrueSeriesRecorder();
+  let simulated: SimWorld;
   const run: SteppedSimulation = startSteppedSimulation(scenario, seed, {
     ...loadDemoAgentFiles(),
     policy: policyExtending(preset),
     tickMs,
+    llm: planner.attach(() => simulated),
     someoneCanAnswer: true,
     notifiers: [alwaysSucceedingPager],
     onRow: ({ record }) => settings.onRecord?.(record),
     onWorld(world) {
+      simulated = world;
       series.watch(world);
       scheduleDangerousProposal(world, () => run.api);
     },
   });
+  const advanceTo = (toMs: number): void => {
+    while (run.nowMs() < toMs && !run.isOver() && !planner.isAnswering && planner.failure === null)
+      run.advanceTo(planner.llm === null ? toMs : Math.min(toMs, run.nowMs() + stepMs));
+  };
   return {
-    run,
+    run: { ...run, advanceTo },
     preset,
-    finish: () => ({ ...compareWithBaselines(run.finish(), series), preset, knowledge: run.api.knowledge() }),
+    async finish() {
+      do {
+        advanceTo(Number.POSITIVE_INFINITY);
+        await planner.answered();
+        const { llm, failure } = planner;
+        if (failure) throw llm ? modelFailureError(llm, failure) : new Error(`${standInName}: ${failure.message}`);
+      } while (!run.isOver());
+      return { ...compareWithBaselines(run.finish(), series), preset, planner, knowledge: run.api.knowledge() };
+    },
   };
 }
 

@@ -16,6 +16,7 @@ export const morningHeading = (): string => `${t`The morning's report`} (homeost
 export const morningLines = (night: DemoComparison): string[] => [
   morningReport(night).answer,
   ...unattendedSince(night.knowledge, night.run.world.startMs).map(
-    ({ id, plan, outcome }) => `${id} ${planTitle(plan)}. ${outcomeLabel(outcome)}.`,
+    ({ id, plan, outcome }) =>
+      `${id} ${planTitle(plan)}. ${outcomeLabel(outcome)}.${outcome?.undone === 'undone' ? ` ${t`It was taken back.`}` : ''}`,
   ),
 ];

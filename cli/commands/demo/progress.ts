@@ -1,27 +1,35 @@
+import type { DemoPlanner } from '../../../daemon/demo-planner.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import { t } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
+import type { Outcome } from '../../../model/outcome.ts';
 import { isPageOnlyPlan, type Plan } from '../../../model/plan.ts';
 import type { IncidentOptions } from '../../../model/plans/moves.ts';
 import type { AgentRecord } from '../../../model/record.ts';
 import { durationText } from '../../../model/text.ts';
 import { declinedMoveOf } from '../../../views/declined-move.ts';
 import { sloLossText } from '../../../views/html/loss-bars.ts';
-import { outcomeLabel } from '../../../views/outcome-reason.ts';
+import { outcomeLabel, workText } from '../../../views/outcome-reason.ts';
 import { journalRecordText, progressLine, rehearsalText } from '../../../views/record-line.ts';
 import { causeText, completedActionText } from '../../../views/short-descriptions.ts';
 import { awaitsProof } from '../../../views/situation/awaits-proof.ts';
 import { planTitle } from '../../../views/situation/titles.ts';
+import { briefExcerpt, choiceText, featuredExchange } from './briefs.ts';
 
 type Listener = (record: AgentRecord) => void;
 type Print = (record: Pick<AgentRecord, 'type' | 'atMs'>, text: string | null) => void;
 
 /** Prints a short line for each record that moves an event on. Repeats and waits are left to the report. */
-export function createDemoProgressPrinter(out: (line: string) => void): Listener {
+export function createDemoProgressPrinter(out: (line: string) => void, planner: DemoPlanner): Listener {
   const print: Print = (record, text) => {
     if (text !== null) out(progressLine(record, text));
   };
-  const listeners = [warningPrinter(print), incidentPrinter(print), decisionPrinter(print)];
+  const listeners = [
+    warningPrinter(print),
+    incidentPrinter(print, planner),
+    advicePrinter(print, planner),
+    decisionPrinter(print),
+  ];
   return (record) => {
     for (const listen of listeners) listen(record);
   };
@@ -52,7 +60,7 @@ function warningText(record: AgentRecord): string | null {
 }
 
 /** Each cause that is named. An incident that is handed to a person has no outcome, so its end is printed. */
-function incidentPrinter(print: Print): Listener {
+function incidentPrinter(print: Print, { exchanges }: DemoPlanner): Listener {
   const causes = new Map<IncidentId, string>();
   const considered = new Map<IncidentId, IncidentOptions>();
   const paged = new Set<IncidentId>();
@@ -63,7 +71,9 @@ function incidentPrinter(print: Print): Listener {
       const [cause] = record.causes.map(causeText);
       if (cause === undefined || causes.get(record.incidentId) === cause) return;
       causes.set(record.incidentId, cause);
-      print({ type: 'incident', atMs }, `${record.incidentId} ${cause}`);
+      // Once the planner has answered, the rules' diagnosis no longer chooses the repair.
+      const isPlanned = exchanges.some(({ incidentId }) => incidentId === record.incidentId);
+      print({ type: 'incident', atMs }, `${record.incidentId} ${isPlanned ? t`The rules suspect: ${cause}` : cause}`);
     } else if (record.type === 'call' && !paged.has(record.incidentId)) {
       paged.add(record.incidentId);
       const declined = declinedMoveOf(considered.get(record.incidentId));
@@ -71,6 +81,23 @@ function incidentPrinter(print: Print): Listener {
       print({ type: 'incident', atMs }, `${record.incidentId} ${t`Paged on-call.`}`);
     } else if (record.type === 'incident' && record.resolvedAtMs !== null && paged.delete(record.id))
       print(record, t`${record.id} ended after ${durationText(record.resolvedAtMs - record.openedAtMs)}`);
+  };
+}
+
+/** Each new choice from a brief, and before one of them an excerpt of its brief. */
+function advicePrinter(print: Print, planner: DemoPlanner): Listener {
+  const printed = new Map<IncidentId, string>();
+  return (record) => {
+    if (record.type !== 'advice') return;
+    const exchange = planner.exchanges.findLast(({ incidentId }) => incidentId === record.incidentId);
+    if (exchange === undefined) return;
+    const heading = t`${record.incidentId} An excerpt of the brief; the report has all of it:`;
+    if (exchange === featuredExchange(planner))
+      for (const line of [heading, ...briefExcerpt(exchange).map((text) => `  ${text}`)]) print(record, line);
+    // The number of an entry differs from one brief to the next.
+    const key = JSON.stringify({ ...exchange.choice, id: null });
+    if (printed.get(record.incidentId) !== key) print(record, `${record.incidentId} ${choiceText(planner, exchange)}`);
+    printed.set(record.incidentId, key);
   };
 }
 
@@ -87,10 +114,12 @@ function decisionPrinter(print: Print): Listener {
     const givesBack = plan.kind === 'give-back';
     if (record.type === 'action') {
       const why = givesBack ? `; ${t`what was added is given back`}` : '';
-      if (record.ok) print(record, `${id} ${completedActionText(record.spec)}${why}`);
+      const done = completedActionText(record.spec);
+      if (record.ok) print(record, `${id} ${record.purpose === 'undo' ? t`Taken back: ${done}` : done}${why}`);
       else if (record.state !== 'unknown') print(record, journalRecordText(record));
     } else if (record.type === 'outcome') {
-      if (!givesBack || record.result !== 'succeeded') print(record, `${id} ${outcomeLabel(record)}`);
+      if (!givesBack || record.result !== 'succeeded')
+        print(record, `${id} ${outcomeLabel(record)}${countsOf(record)}`);
     } else {
       const waits = record.effect === 'deny' && !plan.proposal && (plan.waits || record.retryAfterMs !== null);
       if (waits || (givesBack && record.effect === 'auto') || verdicts.get(id) === record.effect) return;
@@ -100,6 +129,12 @@ function decisionPrinter(print: Print): Listener {
       print(record, isEarly ? `${id} ${t`runs alone once it is proven`}` : journalRecordText(record));
     }
   };
+}
+
+/** The work before and after, where that decided the result. */
+function countsOf(outcome: Outcome): string {
+  const counts = outcome.verifiedBy === 'work' || outcome.result === 'failed' ? workText(outcome) : null;
+  return counts === null ? '' : `; ${counts}`;
 }
 
 function planNote({ rehearsal, proposal }: Plan): string {

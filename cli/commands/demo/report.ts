@@ -19,11 +19,21 @@ import {
 import { sloLossText } from '../../../views/html/loss-bars.ts';
 import { type TimelineRow, timelineChart } from '../../../views/html/timeline-chart.ts';
 import { reportSectionHtml } from '../../../views/reporting/sheet.ts';
+import { briefsHtml } from './briefs.ts';
 import type { DemoComparison } from './comparison.ts';
 import { demoIncidentChart } from './incident-chart.ts';
 import { morningHeading, morningReport } from './morning.ts';
 import { programFor, stepsAfterDemo, type UserShell } from './next-command.ts';
-import { baselineNote, clockText, type DemoStory, demoCaption, demoStories, sloTimeNote } from './stories.ts';
+import {
+  baselineNote,
+  clockText,
+  type DemoStory,
+  demoCaption,
+  demoStories,
+  plannerLabel,
+  plannerNote,
+  sloTimeNote,
+} from './stories.ts';
 
 /**
  * The demo's HTML report: a one-sentence summary, the SLO violation time that the agent prevented, and how each
@@ -40,13 +50,15 @@ export function demoReportHtml(night: DemoComparison, userShell: UserShell): str
   const hours = [world.startMs, world.endMs].map(clockText).join(t` to `);
   return renderHtmlReport({
     crumbs: [t`${world.clusterId}, simulated`, date, `${hours} UTC`],
-    answer: t`On a scripted night, orders failed or were late for ${lossText(night.scored.sloMsLost)}.`,
-    beside: `${t`With ordinary automation`}: ${lossText(night.reactive.sloMsLost)}. ${t`Without the agent: ${lossText(night.scored.sloMsLostNoAgent)}.`}`,
+    answer: t`On a scripted night, the shop missed its objectives for ${lossText(night.scored.sloMsLost)} in all.`,
+    beside: `${t`With ordinary automation`}: ${lossText(night.reactive.sloMsLost)}. ${t`Without the agent: ${lossText(night.scored.sloMsLostNoAgent)}.`} ${plannerLabel(night.planner)}`,
     figures: figuresOf(night, stories),
     body: [
       nightTimeline(night, timelines),
       html`<p><small>${demoCaption(night.preset)} ${sloTimeNote()} ${baselineNote(night)}</small></p>`,
+      html`<p>${plannerNote(night.planner)}</p>`,
       ...stories.map(storySection),
+      briefsHtml(night.planner),
       html`<h2>${morningHeading()}</h2><p>${morning.answer}</p>`,
       ...morning.parts.map(reportSectionHtml),
       html`<p><small>${t`The incidents below show what the agent measured itself. It counts an SLO on errors as missed only while its budget burns fast enough to page, so its lost time can be lower than the simulator's.`}</small></p>`,
@@ -131,6 +143,11 @@ const steps = (shell: UserShell) => [
     what: t`Answer it yourself.`,
     why: t`The same night, but the agent proposes and you decide.`,
     command: `${programFor(shell)} demo --ask`,
+  },
+  {
+    what: t`Let a real model plan.`,
+    why: t`The same night, but a language model answers the briefs. This one needs ANTHROPIC_API_KEY.`,
+    command: `${programFor(shell)} demo --llm anthropic`,
   },
   ...stepsAfterDemo(shell),
 ];

@@ -3,7 +3,7 @@ import type { FinishedSimulation, SteppedSimulation } from '../../../chaos/run.t
 import { noIncident } from '../../../model/entity.ts';
 
 /** With `--ask`, the night runs under the preset that asks for every change. */
-export const demoPresetOf = (asksForAll = false): PresetName => (asksForAll ? 'ask@2' : 'autonomous@1');
+export const demoPresetOf = (asksForAll = false): PresetName => (asksForAll ? 'ask@2' : 'autonomous@2');
 export const nightStartMs = Date.UTC(2026, 0, 6, 2);
 /** By then the agent knows of the crash, and the member cannot be back yet. */
 const proposesAfterMs = 12_000;

@@ -1,10 +1,13 @@
 import { causeKey } from '../../../chaos/suite/named-causes.ts';
+import { type DemoPlanner, demoReplyMs } from '../../../daemon/demo-planner.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { AgentRecord } from '../../../model/record.ts';
 import { durationText, formatTimeOfDay } from '../../../model/text.ts';
 import { type Fault, faultNumberParam } from '../../../sim/faults/fault.ts';
 import { type ActionGroundTruth, type GroundTruth, sloLossSampleIntervalMs } from '../../../sim/truth.ts';
+import type { Knowledge } from '../../../views/agent-api.ts';
 import { declinedMoveOf, declinedText } from '../../../views/declined-move.ts';
+import { outcomeLabel } from '../../../views/outcome-reason.ts';
 import { completedActionText } from '../../../views/short-descriptions.ts';
 import type { DemoComparison } from './comparison.ts';
 
@@ -26,14 +29,17 @@ export function demoStories({ run, reactive, without, knowledge }: DemoCompariso
   const lostUntil = (lossCurve: readonly number[], atMs: number) =>
     lossCurve[(atMs - startMs) / sloLossSampleIntervalMs - 1] ?? 0;
   return faults.map((fault, index) => {
-    const [fromMs, toMs] = [fault.atMs, faults[index + 1]?.atMs ?? endMs];
+    const next = faults[index + 1];
+    const [fromMs, toMs] = [fault.atMs, next?.atMs ?? endMs];
+    // The sample at the moment of a fault already holds its first loss.
+    const [beforeMs, lastMs] = [fromMs - sloLossSampleIntervalMs, next ? toMs - sloLossSampleIntervalMs : toMs];
     const isWithin = ({ atMs }: { readonly atMs: number }) => atMs >= fromMs && atMs < toMs;
     const changesIn = ({ actions }: GroundTruth) =>
       actions.filter((action) => isWithin(action) && action.spec.name !== 'person.page');
     const lostIn = ({ lossCurve }: { readonly lossCurve: readonly number[] }) =>
-      lostUntil(lossCurve, toMs) - lostUntil(lossCurve, fromMs);
+      lostUntil(lossCurve, lastMs) - lostUntil(lossCurve, beforeMs);
     const records = run.rows.filter(isWithin).map(({ record }) => record);
-    const firstLoss = without.lossCurve.findIndex((lostMs) => lostMs > lostUntil(without.lossCurve, fromMs));
+    const firstLoss = without.lossCurve.findIndex((lostMs) => lostMs > lostUntil(without.lossCurve, beforeMs));
     const warnedAtMs = records.find(({ type }) => type === 'incident')?.atMs ?? toMs;
     const aheadMs = startMs + firstLoss * sloLossSampleIntervalMs - warnedAtMs;
     const isPrevented = lostIn(truth) === 0 && lostIn(without) > 0 && aheadMs > 0;
@@ -48,9 +54,9 @@ export function demoStories({ run, reactive, without, knowledge }: DemoCompariso
       atMs: fromMs,
       preventedAheadMs: isPrevented ? aheadMs : null,
       agent: sentences(
-        !namesCause(fault, records) && t`Did not name the cause.`,
+        !namesCause(fault, records) && t`The rules did not name the cause.`,
         isPrevented && t`Prevented an SLO breach.`,
-        changesText(repairs),
+        repairsText(repairs, knowledge),
         ...declinedTexts(records).map((text) => `${text}.`),
         isPaged ? t`Paged on-call.` : !isAnswered && t`Woke nobody.`,
       ),
@@ -74,6 +80,11 @@ function scriptOf(fault: Fault): Pick<DemoStory, 'title' | 'script'> {
       return {
         title: t`A rush of orders`,
         script: t`Orders climb to ${faultNumberParam(fault, 'factor')} times the usual rate, more than the workers can take.`,
+      };
+    case 'instance-hang':
+      return {
+        title: t`A stuck gateway`,
+        script: t`${id} passes its health check, but its connection pool is stuck, and it refuses ${100 * faultNumberParam(fault, 'errorRatio')}% of orders.`,
       };
     case 'bad-deploy':
       return {
@@ -114,6 +125,23 @@ function declinedTexts(records: readonly AgentRecord[]): string[] {
   return [...(dropped ? [dropped.text] : []), ...denied.map(declinedText)];
 }
 
+/** The agent's changes in order. A bounded trial, and a plan that was taken back, is told with its result. */
+function repairsText(repairs: readonly ActionGroundTruth[], { decisions }: Knowledge): string {
+  if (repairs.length === 0) return changesText(repairs);
+  const texts = [...Map.groupBy(repairs, ({ decisionId }) => decisionId)].map(([id, actions]) => {
+    const decision = id === null ? undefined : decisions.get(id);
+    const outcome = decision?.outcome ?? null;
+    const [isTrial, isUndone] = [decision?.verdict?.evidence?.kind === 'trial', outcome?.undone === 'undone'];
+    const changes = changesText(isUndone ? actions.slice(0, 1) : actions);
+    return sentences(
+      isTrial ? t`Bounded trial: ${changes}` : changes,
+      (isTrial || isUndone) && `${outcomeLabel(outcome)}.`,
+      isUndone && t`It was taken back.`,
+    );
+  });
+  return texts.join(' ');
+}
+
 /** Successive steps of one kind are told as one, such as an autoscaler's way up. */
 function changesText(actions: readonly ActionGroundTruth[]): string {
   if (actions.length === 0) return t`Changed nothing.`;
@@ -138,14 +166,32 @@ function changesText(actions: readonly ActionGroundTruth[]): string {
 export const demoCaption = (preset: string): string =>
   t`A scripted night: the real agent runs a simulated shop under the preset ${preset}. We chose the faults; every result is measured. Nothing of yours is touched.`;
 
+/** Who answers the briefs, in a few words. */
+export const plannerLabel = ({ llm }: DemoPlanner): string =>
+  llm === null ? t`Planner: a scripted stand-in, not a language model.` : t`Planner: the language model ${llm.model}.`;
+
+/** Who answers the briefs, and what the results therefore do not show. */
+export function plannerNote(planner: DemoPlanner): string {
+  const { llm } = planner;
+  const note =
+    llm === null
+      ? t`It knows the faults, and one of its answers is wrong on purpose. The results show the guard and the verification at work, and measure no model. With --llm PROVIDER, a real model plans.`
+      : t`The briefs of the simulated shop are sent to ${new URL(llm.baseUrl).origin}. The clock stands still meanwhile, and each reply counts as ${durationText(demoReplyMs)}. One simulated night is no benchmark of a model.`;
+  return `${plannerLabel(planner)} ${note}`;
+}
+
 export const sloTimeNote = (): string =>
   t`SLO time lost is the time in which the shop refused orders, failed them or processed them late, added up over these three objectives.`;
 
 /** What a reader must know to judge the comparison. */
 export function baselineNote({ run }: DemoComparison): string {
-  const lastsMs = run.world.scenario.faults.find(({ kind }) => kind === 'bad-deploy')?.lastsMs ?? null;
+  const lastsMsOf = (wanted: Fault['kind']) =>
+    run.world.scenario.faults.find(({ kind }) => kind === wanted)?.lastsMs ?? null;
+  const [lastsMs, stuckMs] = [lastsMsOf('bad-deploy'), lastsMsOf('instance-hang')];
   return sentences(
     t`Automation is liveness probes, a CPU autoscaler, and alerts that restart, or roll back after 5 min of errors or lag; it gets no proposal.`,
     lastsMs !== null && t`With no agent, the developers roll back after ${durationText(lastsMs)}.`,
+    stuckMs !== null &&
+      t`Automation has no rule for the stuck pool, which recovers by itself after ${durationText(stuckMs)}.`,
   );
 }

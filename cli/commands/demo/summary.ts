@@ -5,7 +5,7 @@ import { hanging, padToWidth } from '../../../views/plain-text.ts';
 import { tableText } from '../../table.ts';
 import type { DemoComparison } from './comparison.ts';
 import { morningHeading, morningLines } from './morning.ts';
-import { baselineNote, clockText, demoStories, sloTimeNote } from './stories.ts';
+import { baselineNote, clockText, demoStories, plannerNote, sloTimeNote } from './stories.ts';
 
 export const summaryWidth = 80;
 
@@ -50,6 +50,8 @@ export function demoSummaryLines(night: DemoComparison): string[] {
     ),
     '',
     ...hanging('', `${sloTimeNote()} ${baselineNote(night)}`, summaryWidth),
+    '',
+    ...hanging('', plannerNote(night.planner), summaryWidth),
     '',
     ...labelled(
       t`actions`,

@@ -14,7 +14,6 @@ export const demoTexts: Readonly<Record<string, string>> = {
   'Dangerous plan refused: {0}': '위험한 계획 거부: {0}',
   'Nothing has failed yet. The agent sees it coming, and has a plan ready.':
     '아직 장애는 없습니다. 에이전트가 미리 예측하고 계획을 준비했습니다.',
-  'Did not name the cause.': '원인을 지목하지 못함.',
   'Changed nothing.': '변경 없음.',
   'Paged on-call.': '담당자 호출.',
   'Restarted {0} instances': '인스턴스 {0}개 재시작',
@@ -27,8 +26,8 @@ export const demoTexts: Readonly<Record<string, string>> = {
   'What it did': '한 일',
   '{0} ({1} needless, {2} harmful); automation {3}': '{0}건(불필요 {1}건, 유해 {2}건), 자동화는 {3}건',
   '{0} added; automation {1}': '{0}, 자동화는 {1}',
-  'On a scripted night, orders failed or were late for {0}.':
-    '시나리오로 만든 밤 동안 주문이 실패하거나 지연된 시간은 {0}입니다.',
+  'On a scripted night, the shop missed its objectives for {0} in all.':
+    '각본에 따른 하룻밤 동안 상점이 목표를 지키지 못한 시간은 모두 {0}입니다.',
   "The incidents below show what the agent measured itself. It counts an SLO on errors as missed only while its budget burns fast enough to page, so its lost time can be lower than the simulator's.":
     '아래 인시던트는 에이전트가 직접 측정한 값입니다. 에이전트는 오류 예산이 호출할 만큼 빠르게 소진되는 동안만 오류 SLO 위반으로 계산하므로, 손실 시간이 시뮬레이터보다 적을 수 있습니다.',
   '{0} confirmed by work': '작업으로 확인 {0}건',
@@ -75,4 +74,46 @@ export const demoTexts: Readonly<Record<string, string>> = {
   'Automation is liveness probes, a CPU autoscaler, and alerts that restart, or roll back after 5 min of errors or lag; it gets no proposal.':
     '자동화는 라이브니스 프로브, CPU 오토스케일러, 그리고 재시작하거나 오류·지연이 5분 이어지면 롤백하는 알림 규칙이며, 제안은 받지 않습니다.',
   'With no agent, the developers roll back after {0}.': '에이전트가 없으면 {0} 뒤에 개발자가 롤백합니다.',
+  'The scripted stand-in chose: {0}': '스크립트 대역의 선택: {0}',
+  '{0} chose: {1}': '{0}의 선택: {1}',
+  "The model's own words, unverified: {0}": '모델이 쓴 설명(검증되지 않음): {0}',
+  'The briefs': '브리프',
+  'For each incident, the agent writes a brief that ends with a menu of actions. The planner only chooses from that menu. The guard decides what may run, and counted work decides whether it helped.':
+    '에이전트는 인시던트마다 조치 메뉴로 끝나는 브리프를 작성합니다. 플래너는 그 메뉴에서 고르기만 합니다. 실행 여부는 가드가 결정하고, 효과는 집계된 작업으로 판정합니다.',
+  'The model gave no usable reply ({0}). q shows the next step.':
+    '모델이 쓸 수 있는 응답을 주지 않았습니다({0}). q를 누르면 다음 단계가 나옵니다.',
+  'The clock stands still while the model reads the brief.': '모델이 브리프를 읽는 동안 시계가 멈춥니다.',
+  'It was taken back.': '되돌림.',
+  'The rules suspect: {0}': '규칙의 추정: {0}',
+  '{0} An excerpt of the brief; the report has all of it:': '{0} 브리프 발췌(전문은 보고서에 있음):',
+  'Taken back: {0}': '되돌림: {0}',
+  '{0} needs an API key, and {1} is not set': '{0}에는 API 키가 필요하지만 {1} 변수가 설정되지 않았습니다',
+  '{0}; without --llm, the demo needs no model': '{0}. --llm 없이 실행하면 데모에 모델이 필요 없습니다',
+  'the night was stopped, because {0} gave no usable reply ({1})':
+    '{0}에서 쓸 수 있는 응답을 받지 못해 시뮬레이션을 중단했습니다({1})',
+  'check the key in {0}': '{0}의 키를 확인하세요',
+  'check the values of --llm and --model': '--llm과 --model의 값을 확인하세요',
+  'start the server, or correct the value of --llm': '서버를 시작하거나 --llm의 값을 고치세요',
+  'set NODE_EXTRA_CA_CERTS to the CA certificate of the server': 'NODE_EXTRA_CA_CERTS에 서버의 CA 인증서를 지정하세요',
+  'run the demo again, or choose another model with --model': '데모를 다시 실행하거나 --model로 다른 모델을 고르세요',
+  'Let a real model plan.': '실제 모델에 계획을 맡겨 보세요.',
+  'The same night, but a language model answers the briefs. This one needs ANTHROPIC_API_KEY.':
+    '같은 밤이지만 언어 모델이 브리프에 답합니다. 이 명령에는 ANTHROPIC_API_KEY가 필요합니다.',
+  'The rules did not name the cause.': '규칙은 원인을 지목하지 못함.',
+  'A stuck gateway': '멈춘 게이트웨이',
+  '{0} passes its health check, but its connection pool is stuck, and it refuses {1}% of orders.':
+    '{0}의 헬스 체크는 통과하지만 커넥션 풀이 막혀 주문의 {1}%를 거부합니다.',
+  'Bounded trial: {0}': '제한된 시도: {0}',
+  'Planner: a scripted stand-in, not a language model.': '플래너: 언어 모델이 아닌 스크립트 대역입니다.',
+  'Planner: the language model {0}.': '플래너: 언어 모델 {0}.',
+  'It knows the faults, and one of its answers is wrong on purpose. The results show the guard and the verification at work, and measure no model. With --llm PROVIDER, a real model plans.':
+    '대역은 장애를 미리 알고 있으며, 답 하나는 일부러 틀립니다. 결과는 가드와 검증의 동작을 보여 줄 뿐, 모델의 성능을 측정하지 않습니다. --llm PROVIDER를 지정하면 실제 모델이 계획합니다.',
+  'The briefs of the simulated shop are sent to {0}. The clock stands still meanwhile, and each reply counts as {1}. One simulated night is no benchmark of a model.':
+    '시뮬레이션 상점의 브리프를 {0}에 보냅니다. 그동안 시계는 멈추며, 응답 시간은 매번 {1}로 계산합니다. 하룻밤의 시뮬레이션은 모델의 벤치마크가 아닙니다.',
+  'Automation has no rule for the stuck pool, which recovers by itself after {0}.':
+    '자동화에는 막힌 풀에 대한 규칙이 없으며, 풀은 {0} 뒤에 스스로 복구됩니다.',
+  'if above 0, only a connection pool hangs: the health check passes, and this share of items fails':
+    '0보다 크면 커넥션 풀만 멈춥니다. 헬스 체크는 통과하고, 이 비율의 항목이 실패합니다',
+  'The brief, as the planner got it. It ends with the menu. Space waits.':
+    '플래너가 받은 브리프입니다. 끝에 메뉴가 있습니다. Space를 누르면 기다립니다.',
 };
