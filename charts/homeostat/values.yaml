@@ -29,7 +29,7 @@ policy:
     #   changeBudget: { perTarget: 2 per 30m }     in mode `autonomous` with the chart's rules, unless you set it or `recovery`;
     #                                              it is added to `setAside` too
     # A limit that you set here also applies to recovery from an outage, unless you list it in `recovery.setAside` (docs/reference/rules/recovery.md).
-    personQuiet: 5m                       # set it to null for autonomous@1 to undo a bad release without asking
+    personQuiet: 5m                       # set it to null for an autonomous preset to undo a bad release without asking
 # Leaves out the limits that the comment above lists.
 omitDefaultLimits: false
 

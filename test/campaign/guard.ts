@@ -11,7 +11,7 @@ import { campaignArguments, reportCampaign } from './report.ts';
  * Fuzzes the guard with adversarial plans: `npm run campaign -- guard --count N [--seed S]`. Every allowed plan is
  * checked by an oracle that shares no code with the guard. Reproduce a failure with `--count 1 --seed` and its seed.
  * Odd seeds draw any plan, and even seeds go through the catalogue action by action. Every fifth seed also draws a
- * move and the undo of a change set, and a plan with evidence under `autonomous@1`.
+ * move and the undo of a change set, and a plan with evidence under an autonomous preset.
  */
 
 const policies = 400;
@@ -47,7 +47,7 @@ for (let next = 5 * Math.ceil(seed / 5); next < seed + count; next += 5) {
   if (effect === 'auto') proven += 1;
   if (broken.length > 0) failures.push(`seed ${next}, with evidence: ${broken.join('; ')}`);
 }
-if (count >= 1_000 && proven === 0) failures.push('autonomous@1 granted nothing');
+if (count >= 1_000 && proven === 0) failures.push('the autonomous presets granted nothing');
 failures.unshift(...coverage.gaps(count / 2 / drawable.length));
 const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
 const counts = `${tally.auto} passed, ${tally.ask} asked, ${tally.deny} denied`;

@@ -1,7 +1,7 @@
 import type { Observation } from '../../model/observation.ts';
 import { hourMs } from '../../model/time.ts';
 
-import { Night } from '../fixtures/task-stack/night.ts';
+import { Night, presetPolicy } from '../fixtures/task-stack/night.ts';
 import { type RandomChoices, seededChoices } from './choices.ts';
 import { nightFaults } from './night-faults.ts';
 
@@ -61,20 +61,29 @@ export const crashAgent: Disturbance = ({ watched }, { int }) => {
   });
 };
 
-/** Runs the whole agent under `autonomous@1` on disturbed faults, of which every second one has a cure. */
+/** Runs the whole agent under each autonomous preset on disturbed faults, of which every second one has a cure. */
 export function runNights(count: number, firstSeed: number, disturb: Disturbance) {
+  const results = ['autonomous@1', 'autonomous@2'].map((preset) => runNightsUnder(preset, count, firstSeed, disturb));
+  return {
+    failures: results.flatMap(({ failures }) => failures),
+    summary: results.map(({ summary }) => summary).join(', '),
+  };
+}
+
+function runNightsUnder(preset: string, count: number, firstSeed: number, disturb: Disturbance) {
   const failures: string[] = [];
   let acted = 0;
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
     const faults = Object.entries(nightFaults).filter(([, fault]) => Boolean(fault.cure) === (seed % 2 === 0));
     const [name, fault] = faults[Math.abs(seed >> 1) % faults.length] ?? [];
-    const night = new Night({ seed });
+    const night = new Night({ seed, policy: presetPolicy(preset) });
+    const permitted = fault?.cure ?? (preset === 'autonomous@2' ? fault?.trial : undefined);
     disturb(night, seededChoices(seed));
     fault?.inject(night);
     const { actions, records } = night.run(360).watched;
     const restarts = actions.filter((action) => action.startsWith('instance.restart'));
     const broken = [
-      ...actions.filter((action) => !fault?.cure?.test(action)).map((action) => `ran ${action}`),
+      ...actions.filter((action) => !permitted?.test(action)).map((action) => `ran ${action}`),
       ...(new Set(restarts).size < restarts.length ? ['repeated a restart'] : []),
       ...((night.stack.workloads.get('worker')?.desired ?? 0) > 6 ? ['more than doubled the workers'] : []),
       ...(records.some(
@@ -83,9 +92,9 @@ export function runNights(count: number, firstSeed: number, disturb: Disturbance
         ? ['lost its grant on the way']
         : []),
     ];
-    failures.push(...broken.map((what) => `night ${seed}, ${name}: ${what}`));
+    failures.push(...broken.map((what) => `${preset}, night ${seed}, ${name}: ${what}`));
     if (actions.length > 0) acted += 1;
   }
-  if (count >= 4 && acted === 0) failures.push('autonomous@1 never acted, so its nights show nothing');
-  return { failures, summary: `autonomous@1 acted in ${acted} of ${count} nights` };
+  if (count >= 4 && acted === 0) failures.push(`${preset} never acted, so its nights show nothing`);
+  return { failures, summary: `${preset} acted in ${acted} of ${count} nights` };
 }

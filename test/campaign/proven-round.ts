@@ -2,7 +2,7 @@ import { decideVerdictWithoutHints } from '../../agent/guard/decide.ts';
 import type { GuardInput } from '../../agent/guard/guard-input.ts';
 import type { Policy } from '../../agent/policy/policy.ts';
 import type { ActionName } from '../../model/actions.ts';
-import { provableKinds } from '../../model/plans/plan-evidence.ts';
+import { grantKinds } from '../../model/plans/plan-evidence.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 
 import { policyOf } from '../agent/guard/fixture.ts';
@@ -20,16 +20,17 @@ const granted = {
   hang: ['instance.restart', 'workload.restart'],
   regression: ['workload.rollback', 'change.revert'],
   saturation: ['workload.scale', 'workload.set-resources'],
+  trial: ['instance.restart', 'workload.restart', 'workload.rollback', 'change.revert', 'workload.scale', 'workload.set-resources'],
 } as const;
 
 const extending = (preset: string) =>
   policyOf(`{ version: 1, name: p, extends: ${preset}, timezone: UTC, people: { oncall: { users: ["unix:maria"] } } }`);
-const [autonomous, asking] = [extending('autonomous@1'), extending('ask@2')];
+const [withProofs, withTrials, asking] = [extending('autonomous@1'), extending('autonomous@2'), extending('ask@2')];
 
-/** Judges an adversarial plan under `autonomous@1`, with evidence that may not fit it, and no approval. */
+/** Judges an adversarial plan under an autonomous preset, with evidence that may not fit it, and no approval. */
 export function runProvenRound(seed: number, policies: readonly CampaignPolicy[]): GuardRoundResult {
   const choices = seededChoices(seed);
-  const [chosen, kind, holds] = [choices.pick(policies), choices.pick(provableKinds), choices.chance(0.8)];
+  const [chosen, kind, holds] = [choices.pick(policies), choices.pick(grantKinds), choices.chance(0.8)];
   const drawn = choices.pick([
     () => adversarialGuardInput(choices, [chosen]).input,
     () => guardInputForOffer(choices.pick(offerKinds), choices, chosen),
@@ -37,21 +38,27 @@ export function runProvenRound(seed: number, policies: readonly CampaignPolicy[]
   ])();
   const bare: GuardInput = { ...drawn, purpose: 'apply', approval: null };
   const evidence = { kind, workloadIds: [], conditions: [{ name: 'drawn', holds, why: verbatimStatement('drawn') }] };
+  const hasTrials = kind === 'trial' || choices.chance(0.5);
   const input = { ...bare, facts: { ...bare.facts, evidence: () => evidence } };
+  const evidenceWithoutTrials = () => (kind === 'trial' ? undefined : evidence);
   const under = (policy: Policy, given: GuardInput = input) => decideVerdictWithoutHints({ ...given, policy });
-  const { effect } = under(autonomous);
+  const { effect } = hasTrials
+    ? under(withTrials, { ...input, facts: { ...input.facts, evidenceWithoutTrials } })
+    : under(withProofs);
   const { steps, trust, origin, proposal } = input.plan;
   const changes = steps.map(({ action }) => action.name).filter((name) => name !== 'person.page');
   const ifActs = () => [
     !holds && 'acted on an unmet condition',
     changes.some((name) => !granted[kind].some((own) => own === name)) && `went beyond the grant for ${kind}`,
-    (trust === 'pushed' || origin === 'model' || proposal !== undefined) && 'acted for an untrusted source',
+    proposal !== undefined && 'ran a proposal',
+    !hasTrials && (trust === 'pushed' || origin === 'model') && 'acted for an untrusted source',
     under(asking).checks.some(
       (check) => check.effect === 'deny' && !['approval', 'limits.holdDown'].includes(check.name),
     ) && 'ran what no approver could allow',
     ...brokenInvariants({ ...input, law: chosen.law }),
   ];
   const broken = [
+    kind === 'trial' && changes.length > 0 && under(withProofs).effect === 'auto' && 'autonomous@1 ran a trial',
     under(chosen.policy).effect !== under(chosen.policy, bare).effect &&
       'evidence changed the verdict of an earlier policy',
     ...(effect === 'auto' && changes.length > 0 ? ifActs() : []),
