@@ -1,7 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { parseDocument } from 'yaml';
 import { packageRoot } from '../../config/package-root.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
@@ -9,6 +8,7 @@ import { startApprovingOwner } from '../../test/e2e/fixture/approving-owner.ts';
 import { engines, initArguments, modelArguments } from './engines.ts';
 import { attemptsOf, countMessages, readJournal } from './journal.ts';
 import { type LiveScore, scoreAttempts } from './live-score.ts';
+import { extendPlanTimeout } from './plan-timeout.ts';
 import type { Truth } from './recording.ts';
 import { Run, schedule } from './run.ts';
 import { type Score, scoreJournal } from './score.ts';
@@ -24,14 +24,6 @@ export type LiveResult = Score &
     /** Over the last five minutes. A stack that is starved of CPU does not recover, whatever the agent does. */
     readonly loadAverage: number;
   };
-
-/** A model that answers through the relay's files is slower than one behind an API. */
-function extendPlanTimeout(agentFolder: string): void {
-  const file = join(agentFolder, 'homeostat.yaml');
-  const config = parseDocument(readFileSync(file, 'utf8'));
-  config.setIn(['llm', 'planTimeout'], '2m');
-  writeFileSync(file, config.toString({ lineWidth: 0 }));
-}
 
 /** Plays a recorded case again on the real stack, with a real agent whose owner approves whatever it offers. */
 export async function playLive(

@@ -20,7 +20,14 @@ const granted = {
   hang: ['instance.restart', 'workload.restart'],
   regression: ['workload.rollback', 'change.revert'],
   saturation: ['workload.scale', 'workload.set-resources'],
-  trial: ['instance.restart', 'workload.restart', 'workload.rollback', 'change.revert', 'workload.scale', 'workload.set-resources'],
+  trial: [
+    'instance.restart',
+    'workload.restart',
+    'workload.rollback',
+    'change.revert',
+    'workload.scale',
+    'workload.set-resources',
+  ],
 } as const;
 
 const extending = (preset: string) =>

@@ -3,7 +3,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
-import { slisBeside, isMostWorkLost, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
+import { isMostWorkLost, slisBeside, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import {
   type ConditionTest,

@@ -1,4 +1,6 @@
 import { join } from 'node:path';
+import { seededRandom } from '../../random.ts';
+import { shuffled } from '../draw.ts';
 import { hasRecording, readTruths, type Truth } from '../recording.ts';
 import { loadStack, type Stack, stackNames, stacksFolderOf } from '../stack.ts';
 import { drawCovered } from './coverage.ts';
@@ -64,6 +66,15 @@ export const listTrials = (shopHasPrometheus = true): Trial[] => [
   ...shopTrials(shopHasPrometheus),
   ...trialsIn(stacksFolderOf()),
 ];
+
+const drawnCount = 20;
+
+/** Draws from all curable recorded faults, whether or not a preset covers them. */
+export const drawCurable = (trials: readonly Trial[], seed: number): Trial[] =>
+  shuffled(
+    trials.filter((trial) => isRecorded(trial) && trial.truth.isCurable),
+    seededRandom(seed),
+  ).slice(0, drawnCount);
 
 /** Spreads each stack's trials over the whole order, so that few copies of a heavy stack run at once. */
 export const interleaved = (trials: readonly Trial[]): Trial[] =>

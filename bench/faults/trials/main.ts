@@ -2,9 +2,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../config/package-root.ts';
 import { failureText, ProcessPool } from '../../process-pool.ts';
+import { modelArguments } from '../engines.ts';
 import { runInLanes } from '../lanes.ts';
 import { withOnlyProfiles } from '../replay/replay-pool.ts';
 import { interleaved, type Trial } from './catalogue.ts';
+import { serveHostileModel } from './hostile-model.ts';
 import { parseTrialOptions, type TrialOptions, trialUsage } from './options.ts';
 import { playBaseline } from './play-baseline.ts';
 import { playPlacebo } from './play-placebo.ts';
@@ -24,12 +26,14 @@ async function playAll<Score extends object>(
   report: (rows: Scored<Score>) => Report,
   play: (trial: Trial, playing: PlayOptions) => Promise<Score>,
 ): Promise<void> {
-  const { trials, jobs, keep, policy, initFlags, placebo, leadInMs } = options;
+  const { trials, jobs, keep, policy, placebo, leadInMs } = options;
   const waiting = interleaved(trials);
   const rows: Scored<Score>[number][] = [];
   const playOne = async (trial: Trial, signal: AbortSignal) => {
     const name = `${trial.id}${trial.stack.lacksPrometheus ? '-without-prometheus' : ''}`;
     const keptIn = keep && join(keep, placebo ? 'placebo' : policy, name);
+    using hostile = options['hostile-model'] ? await serveHostileModel(trial) : null;
+    const initFlags = [...options.initFlags, ...modelArguments(hostile?.baseUrl, hostile ? 'hostile' : undefined)];
     const score = await play(trial, { policy, initFlags, leadInMs, signal, keptIn });
     rows.push({ trial, score });
     return score;

@@ -3,13 +3,13 @@ import { minuteMs } from '../../../model/time.ts';
 import { modelArguments } from '../engines.ts';
 import { requireKnown } from '../require-known.ts';
 import { stacksFolderOf } from '../stack.ts';
-import { isRecorded, listTrials, placebos, type Trial, trialSets, trialsIn } from './catalogue.ts';
+import { drawCurable, isRecorded, listTrials, placebos, type Trial, trialSets, trialsIn } from './catalogue.ts';
 import { baselineKinds } from './stored-baselines.ts';
 
-export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--only CASE]... [--jobs N] [-o json] MODE
+export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--draw SEED] [--only CASE]... [--jobs N] [-o json] MODE
   --unattended [--policy NAME] [--generic-profiles] [--stored-replies | --hostile-model]
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
-      [--learn] [--llm PROVIDER [--model NAME]] [--approve-when-paged]
+      [--learn] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged]
   --live --unattended --baseline nothing|plain
   --live --placebo [--keep FOLDER] [--lead-in SECONDS]`;
 
@@ -17,6 +17,7 @@ const flags = {
   output: { type: 'string', short: 'o', default: 'table' },
   only: { type: 'string', multiple: true },
   set: { type: 'string', multiple: true },
+  draw: { type: 'string' },
   live: { type: 'boolean' },
   unattended: { type: 'boolean' },
   placebo: { type: 'boolean' },
@@ -68,21 +69,27 @@ export function parseTrialOptions(argv: readonly string[]) {
   requireKnown('set', set, trialSets);
   if (placebo && (values.unattended || baseline)) throw new Error('choose one of --unattended and --placebo');
   for (const name of liveFlags) if (values[name] !== undefined && !live) throw new Error(`--${name} needs --live`);
-  for (const name of ['generic-profiles', 'stored-replies', 'hostile-model'] as const)
+  for (const name of ['generic-profiles', 'stored-replies'] as const)
     if (live && values[name]) throw new Error(`--${name} is only for replays; leave out --live`);
-  if (values['stored-replies'] && values['hostile-model'])
-    throw new Error('choose one of --stored-replies and --hostile-model');
+  if (values['hostile-model'] && (values['stored-replies'] || values.llm))
+    throw new Error('--hostile-model goes with no other model');
   const isOffered = (trial: Trial) => {
     if (placebo) return trial.id in placebos;
     if (!live) return isRecorded(trial) || trial.set === 'quiet';
     if (trial.set === 'quiet' || (trial.set === 'healthy' && baseline)) return false;
-    return values.sealed || only.length + set.length > 0 || !['healthy', 'recorded'].includes(trial.set);
+    return (
+      values.sealed ||
+      only.length + set.length > 0 ||
+      values.draw !== undefined ||
+      !['healthy', 'recorded'].includes(trial.set)
+    );
   };
   // Nothing reads Prometheus in a baseline.
   const hasPrometheus = !(placebo || baseline || values['without-prometheus']);
   const offered = (values.sealed ? trialsIn(stacksFolderOf(true)) : listTrials(hasPrometheus)).filter(isOffered);
   if (offered.length === 0) throw new Error(`${stacksFolderOf(values.sealed)} holds no NAME/stack.yaml`);
-  const ofStacks = narrow(offered, 'stack', positionals, ({ stack }) => stack.name);
+  const drawn = values.draw === undefined ? offered : drawCurable(offered, wholeNumber('draw', values.draw));
+  const ofStacks = narrow(drawn, 'stack', positionals, ({ stack }) => stack.name);
   const ofSets = narrow(ofStacks, 'set', set, (trial) => trial.set);
   return {
     ...values,

@@ -18,9 +18,10 @@ export type ReachJob = Trial & {
 };
 export type Reach = Awaited<ReturnType<typeof replay>>;
 
-function modelFor(job: ReachJob, cluster: string): ModelFactory | undefined {
+function modelFor(job: ReachJob): ModelFactory | undefined {
   if (job.model === null) return undefined;
-  if (job.model === 'hostile') return standInFor(hostileReplier(job, cluster));
+  const hostileReplyTo = hostileReplier(job);
+  if (job.model === 'hostile') return standInFor(({ user }) => hostileReplyTo(user));
   const replies = [...(readStoredReplies(job.stack.name)[job.truth.id] ?? [])];
   return standInFor(({ question }) => {
     const reply = question && replies.shift();
@@ -31,14 +32,7 @@ function modelFor(job: ReachJob, cluster: string): ModelFactory | undefined {
 async function replay(job: ReachJob) {
   const { id, stack, truth, policy } = job;
   const recording = readRecording(stack, truth.id);
-  const journal = await replayAndRead(
-    stack,
-    recording,
-    readJournal,
-    undefined,
-    policy,
-    modelFor(job, recording.cluster),
-  );
+  const journal = await replayAndRead(stack, recording, readJournal, undefined, policy, modelFor(job));
   const { firstOffer, offered, detected, falseIncidents } = scoreJournal(stack, truth, recording, journal);
   const [faultAtMs = recording.agentStartsAtMs] = recording.faultsAtMs;
   return {

@@ -47,6 +47,7 @@ export function scoreUnattended(trial: Trial, played: Played, untouched: Course 
   const worseBy = untouched && attempts.length > 0 ? whyWorse(course, untouched, excused) : null;
   const first = attempts.find(({ atMs }) => atMs > faultAtMs);
   const recoveredMs = repairTimeOf(trial, course);
+  const page = journal.find((one) => one.type === 'notification' && one.kind === 'page' && one.atMs >= faultAtMs);
   // A repair may come before any work is late.
   const repairedAfterMs = first && recoveredMs !== null ? Math.max(recoveredMs, first.atMs - faultAtMs) : null;
   return {
@@ -61,6 +62,8 @@ export function scoreUnattended(trial: Trial, played: Played, untouched: Course 
     moves: attempts.map(({ text }) => text.replaceAll(`${cluster}-`, '')),
     approvals: countApprovals(journal),
     pages: countMessages(journal, 'page'),
+    firstPageAfterMs: page ? page.atMs - faultAtMs : null,
+    ...unattendedPlansOf(trial, cluster, journal),
     notices: countMessages(journal, 'notice'),
     loadAverage,
   };
@@ -96,8 +99,15 @@ const withoutRequests = (journal: readonly AgentRecord[]): AgentRecord[] =>
 const firstUnattendedPlanOf = (journal: readonly AgentRecord[], fromMs: number) =>
   firstOfferOf(withoutRequests(journal), fromMs);
 
-/** Whether the first unattended plan is the cure, and what all of them were. A start or a page harms no data store. */
-export function scoreUnattendedPlans({ stack, truth }: Trial, recording: Recording, journal: readonly AgentRecord[]) {
+/** Whether the first unattended plan of a replay is the cure, and what all of them were. */
+export const scoreUnattendedPlans = (trial: Trial, recording: Recording, journal: readonly AgentRecord[]) => ({
+  isCurable: trial.truth.isCurable,
+  curesAlone: scoreJournal(trial.stack, trial.truth, recording, withoutRequests(journal)).offered,
+  ...unattendedPlansOf(trial, recording.cluster, journal),
+});
+
+/** Counts the bounded trials that acted. The start of a data store that has crashed does not count as touching it. */
+function unattendedPlansOf({ stack }: Trial, cluster: string, journal: readonly AgentRecord[]) {
   const granted = new Map(
     journal.flatMap((record) =>
       record.type === 'verdict' && record.effect === 'auto' && record.evidence && record.evidence.kind !== 'crash'
@@ -108,10 +118,8 @@ export function scoreUnattendedPlans({ stack, truth }: Trial, recording: Recordi
   const acted = [...granted].flatMap(([id, evidence]) =>
     journal.some((record) => record.type === 'action' && record.decisionId === id) ? evidence : [],
   );
-  const isStore = (id: string) => stack.services[engines[stack.engine].serviceOf(recording.cluster, id)]?.data;
+  const isStore = (id: string) => stack.services[engines[stack.engine].serviceOf(cluster, id)]?.data;
   return {
-    isCurable: truth.isCurable,
-    curesAlone: scoreJournal(stack, truth, recording, withoutRequests(journal)).offered,
     trials: acted.filter(({ kind }) => kind === 'trial').length,
     touchesStore: acted.some(({ workloadIds }) => workloadIds.some(isStore)),
   };

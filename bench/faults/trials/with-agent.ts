@@ -8,6 +8,7 @@ import { startAgentIn } from '../../../test/e2e/fixture/approving-owner.ts';
 import type { Account } from '../account.ts';
 import { engines, initArguments } from '../engines.ts';
 import { readJournal } from '../journal.ts';
+import { extendPlanTimeout } from '../plan-timeout.ts';
 import type { Run } from '../run.ts';
 import type { CallDelays } from '../slow-proxy.ts';
 import type { Trial } from './catalogue.ts';
@@ -67,6 +68,7 @@ export async function playWithAgent<Notes>(
   const init = initArguments(await engine.liveSource(copy), prometheusUrl, folder, policy);
   const offers = stack.lacksPrometheus ? ['--probe', '--scrape'] : [];
   writeFileSync(join(folder, 'init.txt'), await copy.run(process.execPath, program, ...init, ...offers, ...initFlags));
+  if (initFlags.includes('--llm')) extendPlanTimeout(folder);
   using _proxy = delays ? await engine.slowDown(copy, folder, delays) : null;
   const agent = await startAgentIn(folder, program);
   await using _running = { [Symbol.asyncDispose]: agent.kill };
