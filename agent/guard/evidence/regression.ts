@@ -15,6 +15,7 @@ import { recentMs } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf, namespaceOf, withAllConnected } from '../../analyze/services/service-graph.ts';
 import { rolloutSeenWithinMs, rolloutsOf } from '../../analyze/services/symptoms.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
+import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { gracefulExitCodes, wasKilledFromOutside } from '../../knowledge/exits.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
@@ -159,9 +160,8 @@ export const isNotStillPreparing = ofEachChange(({ targetId, workloadIds, atMs }
   const { monitor, knowledge, plan, nowMs } = given;
   if (adviceOf(knowledge, plan.incidentId) !== null) return met(phrase('the language model has read the brief'));
   const hasAnswered = ({ id, workloadId, startedAtMs }: Instance) =>
-    monitor.work
-      .list()
-      .filter((sli) => sli.workloadId === workloadId && sli.source !== 'probe')
+    trustedSlisOf(given, workloadId)
+      .filter(({ source }) => source !== 'probe')
       .flatMap((sli) => monitor.work.periods(sli.id, { fromMs: startedAtMs ?? 0, toMs: nowMs }))
       .some(
         ({ fromMs, instanceId = id, good, bad }) => fromMs >= (startedAtMs ?? 0) && instanceId === id && good + bad > 0,

@@ -58,9 +58,9 @@ export const runsNoLongTask = ofEachInstance((instance, given) => {
   const migratedAtMs = given.monitor.activity.migratedAtMs.get(`workload/${workloadId}`) ?? -Infinity;
   if (given.nowMs - migratedAtMs < migrationCountsMs)
     return dangerous(unmet(phrase('the log of {0} mentions a migration'), workloadId));
-  const fails = given.monitor.work
-    .list()
-    .some((sli) => sli.workloadId === workloadId && sli.source !== 'probe' && readSli(given, sli).reason === 'failing');
+  const fails = trustedSlisOf(given, workloadId).some(
+    (sli) => sli.source !== 'probe' && readSli(given, sli).reason === 'failing',
+  );
   const sign = fails ? null : signOfActivity(instance, given);
   return sign === null
     ? met(phrase('{0} shows no sign of a long task'), id)
