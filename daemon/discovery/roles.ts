@@ -47,14 +47,14 @@ function roleOf(service: StackService, workload: Workload, scope: ServiceScope):
     return { role: 'storage', why: t`it runs the data store ${store ?? service.name}` };
   const volume = [...dataVolumes.filter((name) => !isMountedFolder(name)), ...(ephemeralData ?? [])][0];
   if (volume !== undefined) return { role: null, why: t`it writes to the volume ${volume}` };
-  if (isClient(id, scope) && !servesOthers(id, scope))
+  const speaksHttp =
+    answersRequests(scope, id) || scope.monitor.work.list().some((sli) => sli.workloadId === id && sli.unit !== 'jobs');
+  if (isClient(id, scope) && !servesOthers(id, scope) && !speaksHttp)
     return { role, why: t`it fetches its own work, and nothing calls it` };
   if (dataVolumes.length > 0)
     return { role: null, why: t`it may be called, and writes to the folder ${dataVolumes[0]}` };
   const proxy = proxyRunBy(service);
   if (proxy !== undefined) return { role: 'gateway', why: t`it runs the proxy ${proxy}` };
-  const speaksHttp =
-    answersRequests(scope, id) || scope.monitor.work.list().some((sli) => sli.workloadId === id && sli.unit !== 'jobs');
   if (speaksHttp) return { role, why: t`it answers requests, and has no volume` };
   return holdsNoData(id, scope).holds
     ? { role, why: t`it is no known data store, and has no volume` }

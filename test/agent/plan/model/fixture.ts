@@ -13,7 +13,12 @@ export const entriesOf = ({ question }: LanguageModelRequest) =>
   question!.menu.map(({ action, target, value }) => [action, target?.id, value].filter(Boolean).join(' '));
 
 /** The stack with `llm.plans`. The model takes 5 s, and repeats its last reply. */
-export function startWithModel(replies: Reply[], setup: StackSetup = {}, options: object = {}, startStack = start) {
+export function startWithModel(
+  replies: (Reply | ((request: LanguageModelRequest) => Reply))[],
+  setup: StackSetup = {},
+  options: object = {},
+  startStack = start,
+) {
   const requests: (LanguageModelRequest & { atMs: number })[] = [];
   const textOf = (reply: Exclude<Reply, string | null>, request: LanguageModelRequest) => {
     const idOf = (entry: string) => request.question!.menu[entriesOf(request).indexOf(entry)]?.id ?? entry;
@@ -23,7 +28,8 @@ export function startWithModel(replies: Reply[], setup: StackSetup = {}, options
   };
   const model: LanguageModel = {
     ask(request, done) {
-      const reply = request.question ? (replies[Math.min(requests.length, replies.length - 1)] ?? null) : null;
+      const next = request.question ? (replies[Math.min(requests.length, replies.length - 1)] ?? null) : null;
+      const reply = typeof next === 'function' ? next(request) : next;
       requests.push({ ...request, atMs: watched.kernel.nowMs() });
       if (reply === null) return;
       const text = typeof reply === 'string' ? reply : textOf(reply, request);
