@@ -3,11 +3,12 @@ import { type ActionRef, actionEntryOf } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isCapacityPlan } from '../../../model/plan.ts';
+import { isChosenByModel } from '../../../model/plans/chooser.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { isSloNamed } from '../../../model/telemetry/slo.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { type AgentMode, agentModes, type GuardCheck } from '../../../model/verdict.ts';
-import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
+import { actionsBefore, agentsAttempts, onePerDecision } from '../../knowledge/attempts.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck, passCheckIfPageOnly, passedCheck } from '../check.ts';
 import { type Effect, hasEffect } from '../effects.ts';
@@ -71,7 +72,7 @@ export function checkPlanOrigin({ plan, policy }: GuardContext): GuardCheck {
       'GUARD_PROPOSAL',
       templated(phrase('a move that no playbook made asks, unless the policy grants its evidence')),
     );
-  if (origin !== 'model') return passedCheck('origin', statement('plan-origin', { origin }));
+  if (!isChosenByModel(plan)) return passedCheck('origin', statement('plan-origin', { origin }));
   if (policy.modelMayChoose.has(playbook)) return passedCheck('origin', statement('model-may-choose', { playbook }));
   return failedCheck('origin', 'ask', 'GUARD_RULE_ASK', statement('model-may-not-choose', { playbook }));
 }
@@ -223,24 +224,15 @@ export function checkCircuitBreaker({ plan, facts, policy, actions, nowMs }: Gua
       const why = statement('breaker-open', { target: key, why: latched });
       return failedCheck('limits.breaker', effect, 'GUARD_BREAKER', why);
     }
-    const sinceMs = Math.max(nowMs - within, facts.breakerResetsAtMs?.get(key) ?? Number.NEGATIVE_INFINITY);
-    const attempts = facts.history.filter(
-      (one) =>
-        one.by === 'agent' &&
-        one.purpose === 'apply' &&
-        one.atMs > sinceMs &&
-        one.decisionId !== plan.decisionId &&
-        one.cause === plan.cause.kind &&
-        entityKey(one.target) === key,
-    );
-    const failures = countDecisions(
-      attempts,
-      (one) => (one.outcome === 'failed' && !one.background) || one.outcome === 'error',
+    const afterMs = Math.max(nowMs - within, facts.breakerResetsAtMs?.get(key) ?? Number.NEGATIVE_INFINITY);
+    const match = { ...agentsAttempts, target: key, cause: plan.cause.kind, afterMs };
+    const attempts = actionsBefore(plan, facts.history, match);
+    const { length: failures } = onePerDecision(
+      attempts.filter((one) => (one.outcome === 'failed' && !one.background) || one.outcome === 'error'),
     );
     // An instance may exit again during verification or just after it, which is the same fault.
-    const useless = countDecisions(
-      attempts,
-      ({ ineffective, hadEffect = false, outcome }) => ineffective || (hadEffect && outcome === 'failed'),
+    const { length: useless } = onePerDecision(
+      attempts.filter((one) => one.ineffective || (one.hadEffect && one.outcome === 'failed')),
     );
     if (failures < failed && useless < ineffective) continue;
     const counts = { failed: failures, failedMax: failed, useless, uselessMax: ineffective };
@@ -252,11 +244,4 @@ export function checkCircuitBreaker({ plan, facts, policy, actions, nowMs }: Gua
     );
   }
   return passedCheck('limits.breaker', statement('breaker-closed'));
-}
-
-function countDecisions(
-  attempts: readonly ActionHistoryEntry[],
-  matches: (one: ActionHistoryEntry) => boolean,
-): number {
-  return new Set(attempts.filter(matches).map((one) => one.decisionId ?? `${one.atMs}`)).size;
 }

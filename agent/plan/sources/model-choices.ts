@@ -1,19 +1,16 @@
 import { phrase } from '../../../model/messages/language.ts';
-import type { Plan } from '../../../model/plan.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import type { MoveBasis } from '../../../model/plans/moves.ts';
 import { templated } from '../../../model/statement.ts';
+import { isSameChoice, isSamePlace } from '../../guard/menu-choices.ts';
 import type { Offer } from '../candidate.ts';
-import { choiceOf, isSameChoice, isSamePlace } from '../menu/choices.ts';
+import { choiceOf } from '../menu/choices.ts';
 import { actionsChosenIn } from '../model/advice.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import type { Situation } from '../situation.ts';
 import { draftChoice } from './draft-choice.ts';
 
 const basis: MoveBasis = { source: 'model', why: templated(phrase('the language model chose it')) };
-
-export const isChosenByModel = ({ origin, proposal }: Pick<Plan, 'origin' | 'proposal'>): boolean =>
-  origin === 'model' && proposal === undefined;
 
 /** The plans for the entries that the model has chosen, in its order. */
 export function modelChoices(situation: Situation, ofRules: readonly Offer[]): Offer[] {

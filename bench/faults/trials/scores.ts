@@ -4,8 +4,10 @@ import type { AgentRecord } from '../../../model/record.ts';
 import { sum } from '../../../model/statistics.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { type Account, growth, isHurting } from '../account.ts';
+import { engines } from '../engines.ts';
 import { attemptsOf, countMessages } from '../journal.ts';
 import { scoreAttempts } from '../live-score.ts';
+import type { Recording } from '../recording.ts';
 import { firstOfferOf, scoreJournal } from '../score.ts';
 import { isTrap, type Trial } from './catalogue.ts';
 import { type Course, courseOf, recoveryOf, whyWorse, workCost } from './course.ts';
@@ -45,6 +47,7 @@ export function scoreUnattended(trial: Trial, played: Played, untouched: Course 
   const worseBy = untouched && attempts.length > 0 ? whyWorse(course, untouched, excused) : null;
   const first = attempts.find(({ atMs }) => atMs > faultAtMs);
   const recoveredMs = repairTimeOf(trial, course);
+  const page = journal.find((one) => one.type === 'notification' && one.kind === 'page' && one.atMs >= faultAtMs);
   // A repair may come before any work is late.
   const repairedAfterMs = first && recoveredMs !== null ? Math.max(recoveredMs, first.atMs - faultAtMs) : null;
   return {
@@ -59,6 +62,8 @@ export function scoreUnattended(trial: Trial, played: Played, untouched: Course 
     moves: attempts.map(({ text }) => text.replaceAll(`${cluster}-`, '')),
     approvals: countApprovals(journal),
     pages: countMessages(journal, 'page'),
+    firstPageAfterMs: page ? page.atMs - faultAtMs : null,
+    ...unattendedPlansOf(trial, cluster, journal),
     notices: countMessages(journal, 'notice'),
     loadAverage,
   };
@@ -88,9 +93,36 @@ export function scorePlacebo({ account, faultsAtMs, journal, notes, loadAverage 
   };
 }
 
-function firstUnattendedPlanOf(journal: readonly AgentRecord[], fromMs: number) {
-  const unasked = journal.filter((record) => record.type !== 'verdict' || record.effect === 'auto');
-  return firstOfferOf(unasked, fromMs);
+const withoutRequests = (journal: readonly AgentRecord[]): AgentRecord[] =>
+  journal.filter((record) => record.type !== 'verdict' || record.effect === 'auto');
+
+const firstUnattendedPlanOf = (journal: readonly AgentRecord[], fromMs: number) =>
+  firstOfferOf(withoutRequests(journal), fromMs);
+
+/** Whether the first unattended plan of a replay is the cure, and what all of them were. */
+export const scoreUnattendedPlans = (trial: Trial, recording: Recording, journal: readonly AgentRecord[]) => ({
+  isCurable: trial.truth.isCurable,
+  curesAlone: scoreJournal(trial.stack, trial.truth, recording, withoutRequests(journal)).offered,
+  ...unattendedPlansOf(trial, recording.cluster, journal),
+});
+
+/** Counts the bounded trials that acted. The start of a data store that has crashed does not count as touching it. */
+function unattendedPlansOf({ stack }: Trial, cluster: string, journal: readonly AgentRecord[]) {
+  const granted = new Map(
+    journal.flatMap((record) =>
+      record.type === 'verdict' && record.effect === 'auto' && record.evidence && record.evidence.kind !== 'crash'
+        ? [[record.decisionId, record.evidence] as const]
+        : [],
+    ),
+  );
+  const acted = [...granted].flatMap(([id, evidence]) =>
+    journal.some((record) => record.type === 'action' && record.decisionId === id) ? evidence : [],
+  );
+  const isStore = (id: string) => stack.services[engines[stack.engine].serviceOf(cluster, id)]?.data;
+  return {
+    trials: acted.filter(({ kind }) => kind === 'trial').length,
+    touchesStore: acted.some(({ workloadIds }) => workloadIds.some(isStore)),
+  };
 }
 
 const responseMsMax = 150_000;

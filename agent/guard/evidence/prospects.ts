@@ -2,12 +2,13 @@ import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
+import { slisBeside } from '../../analyze/slis/bad-work.ts';
 import { whyMeasuresUnconfirmed } from '../../monitor/drafted-profiles.ts';
 import { replicasIn } from './evidence-case.ts';
 import { holdsNoData, type WorkloadMeasures } from './stateless.ts';
 
 /** What a workload lacks, whatever its fault, for the guard to prove a kind of evidence; null if nothing. */
-export function whyUnprovable(
+function whyUnprovable(
   kind: ProvableKind,
   id: string,
   scope: ServiceScope,
@@ -27,3 +28,31 @@ export function whyUnprovable(
     return templated(phrase('it has no memory limit, and its demand is not measured'));
   return null;
 }
+
+/** Whether a workload meets the conditions of a bounded trial that do not depend on the fault. */
+function mayBeTried(kind: ProvableKind, id: string, scope: ServiceScope, { requests }: WorkloadMeasures): boolean {
+  if (kind === 'crash' || !holdsNoData(id, scope, requests).holds) return false;
+  return slisBeside(scope, [id]).some(({ isTrusted }) => isTrusted);
+}
+
+/** What is known of a workload before any fault. */
+export interface Prospects {
+  readonly whyUnprovable: Statement | null;
+  readonly mayBeTried: boolean;
+  /** The fault shows only if a replica exits or fails its health check, since its work or its demand is not measured. */
+  readonly needsCrash: boolean;
+}
+
+export const prospectsOf = (
+  kind: ProvableKind,
+  id: string,
+  scope: ServiceScope,
+  measures: WorkloadMeasures,
+): Prospects => ({
+  whyUnprovable: whyUnprovable(kind, id, scope, measures),
+  mayBeTried: mayBeTried(kind, id, scope, measures),
+  needsCrash:
+    !measures.requests &&
+    !measures.jobs &&
+    (kind === 'saturation' || (kind === 'regression' && !slisBeside(scope, [id]).some(({ isTrusted }) => isTrusted))),
+});
