@@ -9,7 +9,7 @@ const neutral = /^(model|agent|views|config|net|daemon|investigate|collectors|ap
  * lists of engine metrics.
  */
 const exempt =
-  /^(daemon\/(integrations|demo-web-ui)|config\/reserved-causes|cli\/commands\/(chaos\/chaos|demo\/demo)|collectors\/prometheus\/(consumers\/exporters|inventory-queries|replicated|rules))\.ts$/;
+  /^(daemon\/(integrations|demo-(web-ui|planner))|config\/reserved-causes|cli\/commands\/(chaos\/chaos|demo\/(demo|real-model))|collectors\/prometheus\/(consumers\/exporters|inventory-queries|replicated|rules))\.ts$/;
 /** The Korean catalogue, which includes the integrations' messages. */
 const translations = /^model\/locales\//;
 /**
