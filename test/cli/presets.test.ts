@@ -23,6 +23,7 @@ test('a released preset never changes: add a version instead', () => {
     'ask@2 c42ece9457a7e3a0',
     'guarded@2 60b8009ea751fe4d',
     'autonomous@1 cd4bab1cdefac5fb',
+    'autonomous@2 7e0a77e428315cb0',
   ]);
 });
 
