@@ -10,6 +10,7 @@ import { showsHarm } from '../analyze/signals/meaning.ts';
 import type { AgentNotification } from '../core.ts';
 import { raisedPages } from '../guard/escalation.ts';
 import type { Guard } from '../guard/guard.ts';
+import { grantsTrials } from '../guard/rules.ts';
 import { awaitsTrial, mayTryAgainAfter, unattendedTrialsOf } from '../guard/unattended-trials.ts';
 import {
   isBlockedBeforeSloLoss,
@@ -19,7 +20,9 @@ import {
 } from '../knowledge/blocks.ts';
 import { isIncidentStillUnhealthy } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
+import { adviceOf } from '../knowledge/model-advice.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
+import { isModelReading, type Planner } from '../plan/planner-state.ts';
 import type { Policy } from '../policy/policy.ts';
 import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
 
@@ -29,6 +32,8 @@ export const unattendedMsMax = 50 * secondMs;
 const handOverMs = 20 * secondMs;
 /** How long the first page of a new incident waits for the rules to plan, so that it can hold their repair. */
 const planningMs = 3 * secondMs;
+/** Until this long after harm began, its page waits for a model that may still choose a trial. */
+const modelMayChooseMs = 150 * secondMs;
 /** How long an approved repair may run before its approver is paged again. */
 const approvedRepairMsMax = 5 * minuteMs;
 /** A backlog that needs longer than this to drain is worth a page. */
@@ -37,6 +42,7 @@ const drainsWithinMs = 10 * minuteMs;
 export interface PagingRuleScope {
   readonly knowledge: Knowledge;
   readonly monitor: Monitor;
+  readonly planner: Pick<Planner, 'byIncident'>;
   readonly analysis: { readonly incidents: Pick<IncidentRegistry, 'cases'> };
   readonly guard: { readonly policy: Pick<Policy, 'mode' | 'rules'> } & Partial<Pick<Guard, 'mode' | 'stop'>>;
 }
@@ -52,7 +58,7 @@ interface PagingClocks {
 /**
  * The rule that pages: why an incident calls for a person now, or null if it does not.
  * 1. A break-in and a SEV1 page at once. So does an action that made things worse, through `pageAfterAction`.
- * 2. Harm pages after 90 s. An unattended trial may put that off until 5 min after the harm began.
+ * 2. Harm pages after 90 s. A model that may choose a trial can put that off to 150 s, and an unattended trial to 5 min.
  * 3. What else needs a person pages after 50 s in which nobody has worked on it.
  * 4. Nobody is paged again while a repair that they have approved is being judged.
  */
@@ -72,8 +78,10 @@ export function reasonToPage(
   const hasHarmLasted = harmSinceMs !== null && nowMs - harmSinceMs >= harmPagesAfterMs;
   const isTrialAwaited = () => awaitsTrial(scope, incident, harmSinceMs, nowMs);
   const decision = lastDecision(scope.knowledge, incident);
-  const isBeingPlanned = !decision?.verdict && Math.abs(nowMs - incident.openedAtMs) < planningMs;
-  if (hasHarmLasted && !isTrialAwaited() && !isBeingPlanned) return 'harm';
+  const isBeingPlanned = () =>
+    !decision?.verdict &&
+    (Math.abs(nowMs - incident.openedAtMs) < planningMs || mayChooseTrial(scope, incident, harmSinceMs ?? 0, nowMs));
+  if (hasHarmLasted && !isTrialAwaited() && !isBeingPlanned()) return 'harm';
 
   if (unattendedMs < unattendedMsMax) return null;
   // Proving a cause takes longer than 50 s, so an agent that repairs on proof has the whole time of rule 2.
@@ -144,6 +152,16 @@ function isRefusedForGood(knowledge: Knowledge, incident: Incident, nowMs: numbe
     ({ code, found }) =>
       lastingDenials.includes(code) || (found?.code === 'objection' && isWorkProtectionVeto(found.values.objection)),
   );
+}
+
+/**
+ * Under a policy that grants trials, a restart or an undo waits for the model. A page would be needless until the model has
+ * replied and the guard has judged its choice.
+ */
+function mayChooseTrial(scope: PagingRuleScope, { id }: Incident, harmSinceMs: number, nowMs: number): boolean {
+  if (nowMs - harmSinceMs >= modelMayChooseMs || !grantsTrials(scope.guard.policy)) return false;
+  const hasJustReplied = Math.abs(nowMs - (adviceOf(scope.knowledge, id)?.atMs ?? -Infinity)) < planningMs;
+  return (hasJustReplied || isModelReading(scope.planner, id)) && repairsOnProof(scope);
 }
 
 function repairsOnProof({ knowledge, guard: { policy, mode = policy.mode, stop } }: PagingRuleScope): boolean {

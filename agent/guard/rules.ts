@@ -87,7 +87,7 @@ export function acceptsEvidence(evidence: PolicyRule['evidence'], action: Action
 export const readsEvidence = memoizeWeak(({ rules }: Policy): boolean => rules.some(namesEvidence));
 
 /** Whether a policy grants bounded trials. No other policy ever sees `trial` as the value of `plan.evidence`. */
-export const grantsTrials = memoizeWeak(({ rules }: Policy): boolean =>
+export const grantsTrials = memoizeWeak(({ rules }: Pick<Policy, 'rules'>): boolean =>
   rules.some(
     ({ effect, evidence, clauses }) =>
       effect === 'auto' &&

@@ -1,4 +1,5 @@
 import type { Incident } from '../../model/incident.ts';
+import { provenKindOf } from '../../model/plans/plan-evidence.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import { withAllCallees } from '../analyze/services/service-graph.ts';
 import { endingOf, unattendedRepairsOf } from '../knowledge/attempts.ts';
@@ -30,7 +31,8 @@ export function awaitsTrial(scope: Scope, incident: Incident, harmSinceMs: numbe
   if (Math.abs(nowMs - sinceMs) >= waitMsMax || haveTrialsEnded(trials)) return false;
   const next = lastDecision(scope.knowledge, incident);
   // A trial that was granted in this step has not sent its first action yet.
-  if (next && isBoundedTrial(next) && next.verdict?.effect === 'auto' && next.outcome === null) return true;
+  if (next?.verdict?.effect === 'auto' && provenKindOf(next.verdict.evidence) !== 'none' && next.outcome === null)
+    return true;
   const mayBeFollowed = (trial: Decision) =>
     ['failed', 'too-small'].includes(endingOf(trial)) &&
     mayTryAgainAfter(trials, trial) &&

@@ -165,3 +165,9 @@ export function isPending(decision: Decision | null): decision is Decision {
   const { state, why } = decision.approval ?? {};
   return state !== 'expired' && why?.code !== 'new-consequence' && why?.code !== 'approval-unused';
 }
+
+/** Whether the rules wait for the model's reply about an incident, or about the incident that is answered for it. */
+export function isModelReading({ byIncident }: Pick<Planner, 'byIncident'>, incidentId: IncidentId): boolean {
+  const askedId = byIncident.get(incidentId)?.turns.ledBy ?? incidentId;
+  return byIncident.get(askedId)?.turns.current?.holdsRules === true;
+}

@@ -8,7 +8,7 @@ import { adviceOf } from '../../knowledge/model-advice.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import { explainsWhy } from '../moves/workload-facts.ts';
-import { incidentPlanningOf } from '../planner-state.ts';
+import { incidentPlanningOf, isModelReading } from '../planner-state.ts';
 import { openProposalsOf } from '../proposals/state.ts';
 import { runsUnattended } from '../ranking/readiness.ts';
 import type { Situation } from '../situation.ts';
@@ -21,7 +21,7 @@ export const awaitsModel: Veto = (candidate, situation) => {
   const { agent, incident } = situation;
   if (!mustWait(candidate, situation)) return null;
   const { ledBy } = incidentPlanningOf(agent.planner, incident.id).turns;
-  const isReading = incidentPlanningOf(agent.planner, ledBy ?? incident.id).turns.current?.holdsRules === true;
+  const isReading = isModelReading(agent.planner, incident.id);
   const proposed = openProposalsOf(agent.proposals, agent.knowledge, incident.id).find(
     ({ plan }) => !agent.options.advice?.plans || chooserOf(plan) === 'model-proposal',
   );

@@ -85,6 +85,7 @@ function pagingAfter(...records: AgentRecord[]) {
     knowledge: createKnowledge(),
     analysis: { incidents: createIncidentRegistry() },
     guard: { policy },
+    planner: { byIncident: new Map() },
     monitor: createMonitor({ clusterId: 'test' }),
   };
   const record = (...more: AgentRecord[]) => new StepLog(agent.knowledge).note(...more);

@@ -12,11 +12,11 @@ export type Reply =
 export const entriesOf = ({ question }: LanguageModelRequest) =>
   question!.menu.map(({ action, target, value }) => [action, target?.id, value].filter(Boolean).join(' '));
 
-/** The stack with `llm.plans`. The model takes 5 s, and repeats its last reply. */
+/** The stack with `llm.plans`. The model takes 5 s by default, and repeats its last reply. */
 export function startWithModel(
   replies: (Reply | ((request: LanguageModelRequest) => Reply))[],
   setup: StackSetup = {},
-  options: object = {},
+  { replyMs = 5_000, ...options }: { replyMs?: number; [option: string]: unknown } = {},
   startStack = start,
 ) {
   const requests: (LanguageModelRequest & { atMs: number })[] = [];
@@ -33,7 +33,7 @@ export function startWithModel(
       requests.push({ ...request, atMs: watched.kernel.nowMs() });
       if (reply === null) return;
       const text = typeof reply === 'string' ? reply : textOf(reply, request);
-      watched.kernel.after(5_000, () =>
+      watched.kernel.after(replyMs, () =>
         done({ ok: true, reply: text, model: 'm', promptTokens: 1, completionTokens: 1 }),
       );
     },
