@@ -8,6 +8,11 @@ export function isSameChoice(a: MenuChoice, b: MenuChoice): boolean {
   return a.action === b.action && a.value === b.value && hasSameTarget;
 }
 
+/** Whether an entry is the chosen one, or its first step: a workload is restarted one replica at a time. */
+export const carriesOut = (entry: MenuChoice, chosen: MenuChoice, topology: Topology): boolean =>
+  isSameChoice(entry, chosen) ||
+  (chosen.action === 'restart' && chosen.target?.kind === 'workload' && isAlike(entry, chosen, topology));
+
 /** Whether an entry's value says what it does, and is no size. */
 const isNamedByValue = ({ action }: MenuChoice): boolean => ['playbook', 'step', 'custom'].includes(action);
 

@@ -52,7 +52,20 @@ export const hasNotFailed =
         );
   };
 
-export const dependenciesAreWell = ofEachWorkload((id, given) => {
+export const dependenciesAreWell = ofEachWorkload((id, given) => judgeDependencies(id, given, isUnreachedByExporter));
+
+/**
+ * As `dependenciesAreWell`, but a dependency's own health check outweighs its exporter. A server that passes the check and
+ * turns its exporter away may have run out of connections, which a restart of its caller gives back.
+ */
+export const dependenciesAreUp = ofEachWorkload((id, given) => judgeDependencies(id, given, isSilentAndUnchecked));
+
+const isSilentAndUnchecked = (given: EvidenceCase, id: string): boolean =>
+  isUnreachedByExporter(given, id) && !given.topology.instancesOfWorkload.get(id)?.every(({ ready }) => ready === true);
+
+type SilenceTest = (given: EvidenceCase, workloadId: string) => boolean;
+
+function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTest): ConditionResult {
   const reached = withAllCallees(given.topology, [id]);
   const lost = given.replicas.lostCalls.find(
     ({ callerId, calleeId }) =>
@@ -61,18 +74,18 @@ export const dependenciesAreWell = ofEachWorkload((id, given) => {
   if (lost) return unmet(phrase('it depended on {0}, which is gone'), lost.calleeId);
   const [faulty] = faultyDependencies(given.topology, [id], {
     signals: given.signals,
-    measure: (needed) => faultOfDependency(needed, given),
+    measure: (needed) => faultOfDependency(needed, given, isSilent),
   });
   return faulty === undefined
     ? met(phrase('no dependency of {0} is down, failing or slow ({1} known)'), id, reached.size - 1)
     : unmet(phrase('it depends on {0}: {1}'), faulty.id, faulty.measured ?? faulty.signal?.explanation ?? '');
-});
+}
 
 /** Getting no work is no fault: its caller may be the one that hangs. */
-function faultOfDependency(id: string, given: EvidenceCase): Statement | null {
+function faultOfDependency(id: string, given: EvidenceCase, isSilent: SilenceTest): Statement | null {
   const replicas = readReplicas(given, id, false);
   if (replicas.state !== 'good') return replicas.why;
-  if (isUnreachedByExporter(given, id)) return statement('exporter-unanswered', { service: id });
+  if (isSilent(given, id)) return statement('exporter-unanswered', { service: id });
   const work = workHealthOf(given, id, 0, given.facts.causeSinceMs);
   if (work?.state === 'bad') return work.why;
   const reported = given.signals.find(

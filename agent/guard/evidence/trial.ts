@@ -6,7 +6,7 @@ import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
 import { endingOf, unattendedRepairsOf } from '../../knowledge/attempts.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
-import { isSameChoice } from '../menu-choices.ts';
+import { carriesOut } from '../menu-choices.ts';
 import { boundedTrialsMax, isBoundedTrial, unattendedTrialsOf } from '../unattended-trials.ts';
 import {
   allMet,
@@ -30,7 +30,7 @@ import {
   undoesAnEdit,
 } from './regression.ts';
 import { coresSetBy, growsAtMost, nodesHaveRoom, raisesCoresAtMost, wasNotScaledDown } from './saturation.ts';
-import { dependenciesAreWell, hasNotFailed } from './shared-conditions.ts';
+import { dependenciesAreUp, dependenciesAreWell, hasNotFailed } from './shared-conditions.ts';
 import { isStateless, restartsNoStore } from './stateless.ts';
 import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './trial-costs.ts';
 
@@ -53,7 +53,7 @@ const ofIncrease = [wasNotScaledDown, dependenciesAreWell];
 
 /** By the proof that the plan lacks. A start has no row, since only a crash shows that nobody meant the stop. */
 const trialKinds: Readonly<Partial<Record<ProvableKind | 'cpu', TrialKind>>> = {
-  hang: { cheap: [restartsNoStore, finishesLittleWork], forbidden: [runsNoLongTask, dependenciesAreWell, hostIsWell] },
+  hang: { cheap: [restartsNoStore, finishesLittleWork], forbidden: [runsNoLongTask, dependenciesAreUp, hostIsWell] },
   regression: {
     cheap: [isStateless, canReturn],
     forbidden: [
@@ -114,11 +114,13 @@ const isHarmMeasured: ConditionTest = (given) => {
  * none counts as a trial, so that being cheap never moves a plan ahead of a likelier cure. An entry of the menu is judged
  * as if the model had chosen it.
  */
-const isFirstChoice: ConditionTest = ({ plan, knowledge }) => {
+const isFirstChoice: ConditionTest = ({ plan, knowledge, topology }) => {
   const isDecided = knowledge.decisions.get(plan.decisionId)?.plan.planHash === plan.planHash;
   const [first] = adviceOf(knowledge, plan.incidentId)?.choices ?? [];
   const { choice } = plan;
-  const isModelsFirst = isDecided ? first && choice && isSameChoice(first, choice) : choice && isChosenByModel(plan);
+  const isModelsFirst = isDecided
+    ? first && choice && carriesOut(choice, first, topology)
+    : choice && isChosenByModel(plan);
   if (isModelsFirst) return met(phrase('it is the first choice of the language model'));
   if (first !== undefined || !isChosenByRules(plan))
     return unmet(phrase('it is not the first choice of the language model'));

@@ -8,7 +8,7 @@ import { adviceOf } from '../../knowledge/model-advice.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { failedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
-import { isAlike, isSameChoice } from '../menu-choices.ts';
+import { carriesOut, isAlike } from '../menu-choices.ts';
 
 /**
  * Why the model wants a person to decide on a plan. It cannot keep what has crashed from being started, nor stop a plan that
@@ -18,9 +18,10 @@ export function riskNamedByModel(knowledge: Knowledge, plan: Plan, inventory: In
   const { choice, incidentId, decisionId } = plan;
   const advice = choice && adviceOf(knowledge, incidentId);
   if (!advice || choice.action === 'start' || knowledge.decisions.get(decisionId)?.actions.size) return undefined;
-  if (advice.choices.some((chosen) => isSameChoice(chosen, choice)))
+  const topology = topologyOf(inventory);
+  if (advice.choices.some((chosen) => carriesOut(choice, chosen, topology)))
     return advice.namesRisk && templated(phrase('the language model has named a risk of this plan'));
-  return advice.ruledOut.some((harmful) => isAlike(harmful, choice, topologyOf(inventory)))
+  return advice.ruledOut.some((harmful) => isAlike(harmful, choice, topology))
     ? templated(phrase('the language model expects it to do harm'))
     : undefined;
 }

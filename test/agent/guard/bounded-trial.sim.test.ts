@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { carriesOut } from '../../../agent/guard/menu-choices.ts';
+import { topologyOf } from '../../../agent/monitor/topology.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import type { Observation } from '../../../model/observation.ts';
 import { nightFaults } from '../../campaign/night-faults.ts';
@@ -10,12 +12,17 @@ import { breakApi, never, restartOf } from '../plan/moves-fixture.ts';
 const policy = presetPolicy('autonomous@2');
 const workerIds = ['worker-1', 'worker-2', 'worker-3'];
 
-function withModel(replies: Parameters<typeof startWithModel>[0], setup: StackSetup = {}) {
+function withModel(replies: Parameters<typeof startWithModel>[0], setup: StackSetup = {}, options = {}) {
   let night!: Night;
-  const { requests } = startWithModel(replies, { policy, accepts: ['workload.set-resources'], ...setup }, {}, (all) => {
-    night = new Night(all);
-    return night.watched;
-  });
+  const { requests } = startWithModel(
+    replies,
+    { policy, accepts: ['workload.set-resources'], ...setup },
+    options,
+    (all) => {
+      night = new Night(all);
+      return night.watched;
+    },
+  );
   return Object.assign(night, { requests });
 }
 
@@ -98,6 +105,48 @@ describe('a bounded trial', () => {
     const night = withModel([{ choices: ['restart worker'] }, { choices: ['hand-over'] }]);
     night.stack.failedShares.set('worker', 1);
     expect(night.run(420).watched.actions).toEqual(['instance.restart worker-1']);
+  });
+
+  test('may restart one replica of the workload that the model chose to restart', () => {
+    const topology = topologyOf(new Night({ policy }).watched.shell.agent.monitor.observedInventory!);
+    const restart = (kind: 'instance' | 'workload', id: string) =>
+      ({ action: 'restart', target: { kind, id }, value: null }) as const;
+    const [first, second, all] = [
+      restart('instance', 'worker-1'),
+      restart('instance', 'worker-2'),
+      restart('workload', 'worker'),
+    ];
+    expect(carriesOut(first, all, topology)).toBe(true);
+    expect(carriesOut(all, first, topology)).toBe(false);
+    expect(carriesOut(second, first, topology)).toBe(false);
+    expect(carriesOut(restart('instance', 'api-1'), all, topology)).toBe(false);
+  });
+
+  test.each([
+    [true, ['instance.restart api-1']],
+    [null, []],
+  ])('weighs a dependency that turns its exporter away by its health check: %s', (ready, actions) => {
+    const tamper: StackSetup['tamper'] = (_, sent) =>
+      sent.map((seen) =>
+        isBroken && seen.kind === 'metric' && seen.name === 'scrape.up' && seen.entity.id === 'redis'
+          ? { ...seen, value: 0 }
+          : seen,
+      );
+    let isBroken = false;
+    const night = withModel([{ choices: ['restart api'] }], { tamper });
+    night.stack.set('redis-1', { ready });
+    isBroken = true;
+    expect(failing(night).watched.actions).toEqual(actions);
+  });
+
+  test.each([
+    ['is chosen', { choices: ['restart api'] }, 0],
+    ['is never chosen', null, 1],
+  ])('holds the page back while the model reads, for 150 s at most, if it %s', (_, reply, pages) => {
+    const night = withModel([reply], {}, { planTimeoutMs: 240_000, replyMs: 80_000 });
+    const faultAtMs = night.watched.kernel.nowMs();
+    failing(night, undefined, 240);
+    expect(pagesIn(night).map(({ atMs }) => atMs - faultAtMs < 170_000)).toEqual(Array(pages).fill(true));
   });
 
   test('adds replicas, and takes them back if that does not help', () => {
