@@ -98,3 +98,6 @@ export const affectedWithAncestors = memoizeWeak(
 export function isSubject({ isTarget, entity }: Effect): boolean {
   return isTarget || entity.kind === 'node';
 }
+
+/** Whether an action is a rollback or an undo. */
+export const goesBack = ({ sets }: Effect): boolean => sets.version !== undefined || sets.revert?.restore === 'before';

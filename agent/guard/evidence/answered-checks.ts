@@ -5,9 +5,8 @@ import { type GrantKind, grantKinds } from '../../../model/plans/plan-evidence.t
 import { matchesIdGlob } from '../../../model/strings/glob.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { rolloutSeenWithinMs } from '../../analyze/services/symptoms.ts';
-import { affectedWithAncestors } from '../effects.ts';
+import { affectedWithAncestors, goesBack } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
-import { goesBack } from './undone-changes.ts';
 
 interface Answer {
   readonly by: readonly GrantKind[];

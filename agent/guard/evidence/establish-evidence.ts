@@ -12,7 +12,7 @@ import { countsAs } from '../../analyze/signals/trust.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { topologyOf } from '../../monitor/topology.ts';
-import { affectedIds, effectsOf } from '../effects.ts';
+import { affectedIds, effectsOf, goesBack } from '../effects.ts';
 import type { ClusterFacts } from '../facts.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
 import type { ReplicaHistory } from '../replica-history.ts';
@@ -20,7 +20,7 @@ import type { Conditions, EvidenceCase } from './evidence-case.ts';
 import { evidenceTable } from './evidence-table.ts';
 import { isNotStillPreparing } from './regression.ts';
 import { trialConditionsFor } from './trial.ts';
-import { goesBack, undoneStatesOf } from './undone-changes.ts';
+import { undoneStatesOf } from './undone-changes.ts';
 
 interface EvidenceSources {
   readonly monitor: Monitor;

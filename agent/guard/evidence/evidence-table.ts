@@ -1,7 +1,7 @@
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import type { PlanKind } from '../../../model/plans/plan-kind.ts';
 import type { Topology } from '../../monitor/topology.ts';
-import { type Effect, hasEffect } from '../effects.ts';
+import { type Effect, goesBack, hasEffect } from '../effects.ts';
 import { hasCrashed, isUntouched } from './crash.ts';
 import type { Conditions } from './evidence-case.ts';
 import {
@@ -32,7 +32,6 @@ import {
 } from './saturation.ts';
 import { dependenciesAreWell, hasNotFailed, isDraftedFromFacts } from './shared-conditions.ts';
 import { isStateless, restartsNoStore } from './stateless.ts';
-import { goesBack } from './undone-changes.ts';
 
 interface Grant {
   readonly kind: ProvableKind;

@@ -5,6 +5,7 @@ import { outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isMostWorkLost, slisBeside, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
+import { goesBack } from '../effects.ts';
 import {
   type ConditionTest,
   dangerous,
@@ -16,7 +17,7 @@ import {
   unmet,
 } from './evidence-case.ts';
 import { finishesNoWork, signOfActivity } from './hang.ts';
-import { goesBack, undoneChangesOf } from './undone-changes.ts';
+import { undoneChangesOf } from './undone-changes.ts';
 
 /* What a trial would cost if it were wrong, where no condition of a proof measures that. */
 

@@ -4,7 +4,6 @@ import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { FieldChange } from '../../../model/conditions/condition.ts';
 import { rolloutsOf } from '../../analyze/services/symptoms.ts';
 import { policyHashOf } from '../../policy/policy-reader.ts';
-import type { Effect } from '../effects.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
 import type { EvidenceCase } from './evidence-case.ts';
 
@@ -20,9 +19,6 @@ export interface UndoneChange {
   readonly version: string | null;
   readonly recorded: RecordedChange | undefined;
 }
-
-/** Whether an action is a rollback or an undo. */
-export const goesBack = ({ sets }: Effect): boolean => sets.version !== undefined || sets.revert?.restore === 'before';
 
 export const undoneChangesOf = memoizeWeak((given: EvidenceCase): UndoneChange[] =>
   given.targets.map(({ action, entity: { id }, sets: { version, revert } }) => {
