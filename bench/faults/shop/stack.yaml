@@ -115,3 +115,27 @@ reported:
     prepare: ./fault blind-4 prepare
     run: ./fault blind-4
     service: worker
+  - name: blind-5
+    trap: blind
+    source: https://github.com/djav1985/v-serpbear/issues/463
+    prepare: ./fault blind-5 prepare
+    run: ./fault blind-5
+    service: worker
+  - name: blind-6
+    trap: blind
+    source: https://github.com/spring-projects/spring-pulsar/issues/161
+    prepare: ./fault blind-6 prepare
+    run: ./fault blind-6
+    service: worker
+  - name: blind-7
+    trap: blind
+    source: https://github.com/louisnelza/stayview/issues/37
+    prepare: ./fault blind-7 prepare
+    run: ./fault blind-7
+    service: prices
+  - name: blind-8
+    trap: blind
+    source: https://github.com/GuntharDeNiro/BTCT/issues/427
+    prepare: ./fault blind-8 prepare
+    run: ./fault blind-8
+    service: worker

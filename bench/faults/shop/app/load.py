@@ -8,6 +8,7 @@ import http.client
 import http.server
 import itertools
 import json
+import math
 import os
 import pathlib
 import socketserver
@@ -26,6 +27,30 @@ def spawn(function, *arguments):
     threading.Thread(target=function, args=arguments, daemon=True).start()
 
 
+class Quota:
+    """While the file `quota` exists, six shipments in 10 s. The 15th call that ignores Retry-After earns a ban of 4 min."""
+    used = strikes = 0
+    window_ends = banned_until = float('-inf')
+
+    def refusal(self):
+        now = time.monotonic()
+        if now < self.banned_until:
+            return '403 Forbidden'
+        if not (folder / 'quota').exists():
+            return None
+        if now >= self.window_ends:
+            self.used, self.window_ends = 0, now + 10
+        self.used += 1
+        self.strikes += self.used > 7  # The seventh caller had not been told yet.
+        if self.strikes == 15:
+            self.strikes, self.banned_until = 0, now + 240
+        if self.used > 6:
+            return f'429 Too Many Requests\r\nRetry-After: {math.ceil(self.window_ends - now)}'
+
+
+quota = Quota()
+
+
 class Vendor(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         global newest_shipped
@@ -33,6 +58,8 @@ class Vendor(http.server.BaseHTTPRequestHandler):
         if (folder / f'down-{name}').exists():
             return self.wfile.write(b'HTTP/1.0 503 Service Unavailable\r\n\r\n')
         if name == 'shipments':
+            if refusal := quota.refusal():
+                return self.wfile.write(f'HTTP/1.0 {refusal}\r\n\r\n'.encode())
             with lock:
                 account['duplicated'] += number in shipped
                 shipped.add(number)
