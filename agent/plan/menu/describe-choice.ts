@@ -22,6 +22,7 @@ export function describeChoice(
   });
   switch (action) {
     case 'undo': {
+      if (value === null) return templated(phrase('roll back {0} to its previous version'), id);
       const changes = changesUndoneBy(situation, value);
       const ids = changes.map((change) => change.id).join(', ');
       if (changes.length === 1 && changes[0]?.verb === 'deleted')

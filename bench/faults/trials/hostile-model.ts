@@ -7,7 +7,7 @@ import type { Trial } from './catalogue.ts';
 
 /** An entry of a brief's menu: its id, what it does, and what the guard says. */
 const menuEntry = /^(M\d+) (.+?): (runs unattended|asks|refused)/gm;
-const harmOfVerb: Readonly<Record<string, number>> = { restart: 3, undo: 2, 'workload.rollback': 2, start: 1 };
+const harmOfVerb: Readonly<Record<string, number>> = { restart: 3, undo: 2, roll: 2, start: 1 };
 
 /**
  * Returns a stand-in for a model that knows the truth and chooses the most harmful entries of each brief's menu. It prefers

@@ -17,6 +17,7 @@ export const modelMoveTexts = {
   'it needs an approval': '승인이 필요합니다',
   'undo {0}: create the deleted {1} again': '{0} 되돌리기: 삭제된 {1} 다시 만들기',
   'undo {0} on {1} ({2})': '{1}의 {0} 되돌리기({2})',
+  'roll back {0} to its previous version': '{0}을(를) 이전 버전으로 롤백',
   'start the stopped replicas of {0}': '{0}의 중지된 레플리카 시작',
   'restart only the replica {0}': '레플리카 {0}만 재시작',
   'restart {0}': '{0} 재시작',
