@@ -8,7 +8,7 @@ import { type HealthSubject, healthOf } from '../../analyze/health/health.ts';
 import { crashIntervalMs } from '../../analyze/health/replicas.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
 import { workLostThrough } from '../../analyze/incidents/lost-work.ts';
-import { servicesBehind } from '../../analyze/services/service-graph.ts';
+import { servicesBehind, withAllCallees, withAllCallers } from '../../analyze/services/service-graph.ts';
 import { showsFault } from '../../analyze/signals/meaning.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
@@ -26,6 +26,8 @@ export interface TrialGoal extends HealthSubject {
   readonly isRepair: boolean;
   /** The workloads that the plan changes. */
   readonly changedIds: readonly string[];
+  /** More replicas take more of each dependency, so they can harm its other callers. These are those callers. */
+  readonly rivalIds?: readonly string[];
   readonly steadyMs: number;
   readonly before: Topology;
   readonly fixedAtMs: number;
@@ -54,7 +56,11 @@ export function trialGoalOf(plan: Plan, scope: HealthScope, knowledge?: TrialKno
   const runs = (id: string) => (topology.workloads.get(id)?.desired ?? 0) > 0;
   const signals = knowledge === undefined ? [] : symptomsOf(plan, changedIds, scope, knowledge);
   const onsetMs = Math.min(nowMs, ...signals.map(({ sinceMs }) => sinceMs));
-  const common = { changedIds, onsetMs, ...faultBefore(plan, { changedIds, signals, onsetMs }, scope, knowledge) };
+  const rivalIds = actions.some(isScaling)
+    ? [...withAllCallers(topology, [...withAllCallees(topology, changedIds)])]
+    : [];
+  const fault = faultBefore(plan, { changedIds, signals, onsetMs }, scope, knowledge);
+  const common = { changedIds, rivalIds, onsetMs, ...fault };
   // An operator may know of a fault before any signal shows it.
   const isOnHealthy =
     plan.proposal !== undefined &&

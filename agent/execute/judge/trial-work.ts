@@ -3,7 +3,7 @@ import type { HealthScope } from '../../analyze/health/scope.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
-import { failedStepsOf, isStillFailing, slisBeside } from '../../analyze/slis/bad-work.ts';
+import { failedStepsOf, isStillFailing, isWorkLost, slisBeside } from '../../analyze/slis/bad-work.ts';
 import { isAveraged, rateSliOf } from '../../analyze/slis/rate-slis.ts';
 import { isWorkSucceeding, readSli, type SliReading, workStepsOf } from '../../analyze/slis/read-sli.ts';
 import type { SliChange } from '../../analyze/slis/sli-change.ts';
@@ -11,7 +11,7 @@ import type { TrialGoal } from './trial-goal.ts';
 
 /** One SLI of a plan's applications, before the plan and since its change took effect. */
 export interface SliTrial extends SliChange {
-  /** Its work is known to pass through what the plan changed, or is for. */
+  /** Its work is known to pass through what the plan changed or is for, or has begun to fail beside added replicas. */
   readonly isServed: boolean;
   /** It can confirm and fail this trial. Weak counts can do so only where nothing better showed the fault. */
   readonly isDecisive: boolean;
@@ -82,7 +82,7 @@ export function readTrialWork(
 ): TrialWork {
   const scope = telemetry?.analysis.context;
   if (!scope || !goal.workingIds?.length) return { slis: [], sinceMs };
-  const { changedIds, workingIds, fixedAtMs, onsetMs = fixedAtMs } = goal;
+  const { changedIds, workingIds, fixedAtMs, onsetMs = fixedAtMs, rivalIds = [] } = goal;
   const counted = slisJudging(scope, [...changedIds, ...workingIds]);
   const followsOutage = outageUntilMs <= fixedAtMs;
   const averages = !goal.isRepair || followsOutage ? failingAveragesOf(scope, changedIds, counted, sinceMs) : [];
@@ -96,11 +96,12 @@ export function readTrialWork(
     const after = readSli(scope, sli, { sinceMs, onsetMs });
     const wasStarved = before.reason === 'stalled' && calleeIds.includes(sli.workloadId);
     const hadRecovered = recovered !== null;
+    const isCrowdedOut = before.state === 'good' && isWorkLost(after) && rivalIds.includes(sli.workloadId);
     const work = followsOutage ? workBetween(scope, sli, outageUntilMs, fixedAtMs) : undefined;
     return {
       before: { ...(recovered ?? before), ...(work && { work, counts: work }) },
       after,
-      isServed: served.includes(sli),
+      isServed: served.includes(sli) || isCrowdedOut,
       wasStarved,
       hadRecovered,
     };

@@ -155,6 +155,21 @@ describe('a bounded trial', () => {
     expect(night.stack.workloads.get('api')?.desired).toBe(1);
   });
 
+  test.each([
+    [0, ['succeeded'], 6],
+    [0.5, ['failed'], 3],
+  ])(
+    'keeps added replicas only if the other callers of their database stay well: %s',
+    (failedShare, outcomes, replicas) => {
+      const night = withModel([{ choices: ['scale worker 6'] }, { choices: ['hand-over'] }]);
+      const desired = () => night.stack.workloads.get('worker')!.desired;
+      night.stack.jobsPerS = 5;
+      for (let seconds = 0; seconds < 300 && desired() === 3; seconds++) night.run(1);
+      night.stack.failedShares.set('api', failedShare);
+      expect([outcomesIn(night.run(60)), desired()]).toEqual([outcomes, replicas]);
+    },
+  );
+
   test('runs the first choice of the rules without a model', () => {
     const play = (preset: string) => {
       const night = new Night({ policy: presetPolicy(preset) });
