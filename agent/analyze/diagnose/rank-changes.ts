@@ -44,7 +44,7 @@ const showsWithinMs = 15 * minuteMs;
 /** Errors are reported only once they have lasted, so a symptom that is dated this much later may have begun at once. */
 const reportedWithinMs = 3 * minuteMs;
 /** An onset is only as exact as a scrape. */
-const onsetSlackMs = 20_000;
+export const onsetSlackMs = 20_000;
 /** A change that has ended keeps its rank this long, so that the symptoms that it leaves are not blamed on the next one. */
 export const aftermathMs = 5 * minuteMs;
 
@@ -295,15 +295,19 @@ function isBeforeLull(change: RecordedChange, timing: number, fault: Fault): boo
 
 /** Whether it overwrote a change that had already done harm, and its own instances have not failed. Its undo would bring the fault back. */
 function isFixOfEarlier(change: RecordedChange, { topology, signals, onsetsMs }: Fault): boolean {
-  const overwritten = topology.inventory.recordedChanges?.some(
+  const overwritten = topology.inventory.recordedChanges?.findLast(
     ({ entity, atMs, ended }) =>
       isSameEntity(entity, change.entity) &&
       ended?.how === 'overwritten' &&
       atMs < change.atMs &&
       change.atMs - atMs < showsWithinMs,
   );
-  const hadHurt = Math.min(...onsetsMs) < change.atMs || signals.some(({ kind }) => kind === 'crash-looping');
-  return overwritten === true && hadHurt && !hasFailedSince(change, topology);
+  if (overwritten === undefined) return false;
+  const onsetMs = Math.min(...onsetsMs);
+  // A deploy's own downtime begins just before it is recorded. That is no harm of a change that had long been well.
+  const slackMs = onsetMs - overwritten.atMs > reportedWithinMs ? onsetSlackMs : 0;
+  const hadHurt = onsetMs < change.atMs - slackMs || signals.some(({ kind }) => kind === 'crash-looping');
+  return hadHurt && !hasFailedSince(change, topology);
 }
 
 /** Whether the fault is established in a workload that neither got the change nor depends on one that did. */

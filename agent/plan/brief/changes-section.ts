@@ -6,6 +6,7 @@ import type { ClusterEvent, EventName } from '../../../model/observation.ts';
 import { withoutConfigSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { sumWork } from '../../../model/telemetry/sli.ts';
 import { dayMs, hourMs, minuteMs, secondMs } from '../../../model/time.ts';
+import { onsetSlackMs } from '../../analyze/diagnose/rank-changes.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import type { SliReading } from '../../analyze/slis/read-sli.ts';
 import { mentionsMigration } from '../../monitor/activity.ts';
@@ -105,7 +106,9 @@ function workAfter(scope: BriefScope, atMs: number, endedAtMs = Infinity, readin
   const isEarlier = atMs < onsetMs;
   const timing = isEarlier
     ? `The first symptom came ${span(onsetMs - atMs)} later`
-    : `It came ${span(atMs - onsetMs)} after the first symptom`;
+    : atMs - onsetMs <= onsetSlackMs
+      ? 'It came at about the time of the first symptom'
+      : `It came ${span(atMs - onsetMs)} after the first symptom`;
   const period = { fromMs: atMs, toMs: Math.min(endedAtMs, isEarlier ? onsetMs : nowMs) };
   const steps = reading ? stepsIn(scope, reading.sli, period).filter(({ fromMs }) => fromMs >= atMs) : [];
   if (reading === undefined || steps.length === 0) return timing;

@@ -108,6 +108,16 @@ test('a fix by hand is not blamed for the fault that it ended', () => {
   expect(blamed([recordedChange('worker', { atMs, traits: ['program'] }), bad])).toEqual(['C-bad']);
 });
 
+test('a deploy whose downtime began just before it is blamed, and not the harmless one that it replaced', () => {
+  const atMs = noonMs + 2_000;
+  const earlier = recordedChange('worker', {
+    id: 'C-old',
+    atMs: noonMs - 500_000,
+    ended: { how: 'overwritten', atMs },
+  });
+  expect(blamed([recordedChange('worker', { atMs, traits: ['program'] }), earlier])).toEqual(['C-worker']);
+});
+
 test('the same edit of several workloads is blamed together, as far as they fail', () => {
   const instances = testCluster().instances.map((instance) => ({
     ...instance,
