@@ -66,15 +66,15 @@ export function hasOngoingErrors({ errors, readAtMs }: ErrorTail): boolean {
 }
 
 /**
- * True if errors have continued for at least two minutes and make up a significant share of the log. Only then are
+ * True if errors have continued for long enough and make up a significant share of the log. Only then are
  * logged errors reported without other evidence.
  */
-export function hasPersistentErrors(excerpt: ErrorTail): boolean {
+export function hasPersistentErrors(excerpt: ErrorTail, durationMsMin = 2 * minuteMs): boolean {
   const { errors, linesSinceError, errorsSinceMs } = excerpt;
   if (errors.length < 4 || !hasOngoingErrors(excerpt)) return false;
   const isKnown = errors.filter(({ text }) => errorSignatureOf(text)).length >= errors.length / 2;
   const durationMs = errors.at(-1)!.atMs - errorsSinceMs;
-  return durationMs >= 120_000 && errors.length / linesSinceError >= (isKnown ? 0.05 : 0.2);
+  return durationMs >= durationMsMin && errors.length / linesSinceError >= (isKnown ? 0.05 : 0.2);
 }
 
 const quotedField = /\b(\w{1,40})"?(?:=|(?<="): ?)"(?:[^"\\]|\\.)*"/g;

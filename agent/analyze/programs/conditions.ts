@@ -30,6 +30,12 @@ import { countDenseRunsAsLasting, currentSightings, settledAtMs } from './sighti
 const explainsWithinMs = 10 * minuteMs;
 const aftermathMs = 10_000;
 
+/** A scan cannot wait. In a workload that started this recently, as after a deploy, errors need to last only so long. */
+const afterStart = { withinMs: 3 * minuteMs, lastMs: 30_000 };
+
+const isFreshlyStarted = (scope: ServiceScope, workloadId: string): boolean =>
+  scope.nowMs - settledAtMs(scope, [workloadId], false) < afterStart.withinMs;
+
 function faultsOf(scope: ServiceScope): ProgramFault[] {
   const { parts, programs, pushed } = scope.monitor;
   const faults = new Map<string, ProgramFault>();
@@ -116,7 +122,8 @@ export function findProgramConditions(
     const ongoing = errors.ongoing(nowMs);
     if (ongoing === undefined || explained.has(entity.id) || (!ongoing.isNew && raised !== null)) return [];
     if (settledAtMs(scope, [entity.id, ...calleesOf(topology, entity.id)], true) > nowMs) return [];
-    if (!ongoing.isPersistent && !isFelt(new Set([entity.id]), nowMs)) return [];
+    const durationMsMin = raised === null && isFreshlyStarted(scope, entity.id) ? afterStart.lastMs : undefined;
+    if (!ongoing.isPersistent(durationMsMin) && !isFelt(new Set([entity.id]), nowMs)) return [];
     return describeErrors(entity, ongoing.quote(namesDependency), ongoing.isNew);
   });
   const filling = findFillingTemplates(scope, symptoms).filter(

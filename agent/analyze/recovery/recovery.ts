@@ -97,7 +97,7 @@ function isStillReported({ monitor }: AnalysisContext, { condition }: Signal): b
 function isStillLogged({ monitor, nowMs }: AnalysisContext, { condition, entity }: Signal): boolean {
   if (condition?.type !== 'errors-logged') return false;
   const errors = monitor.programs.services.get(entityKey(entity))?.errors.ongoing(nowMs);
-  return errors?.isNew === true && errors.isPersistent;
+  return errors?.isNew === true && errors.isPersistent();
 }
 
 function mentions(part: InventoryPart, entity: EntityRef): boolean {

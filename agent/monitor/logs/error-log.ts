@@ -17,7 +17,8 @@ export interface OngoingErrors {
   quote(isTelling: (text: string) => boolean): string;
   /** The log did not have them when it was first read, or they are of a kind that is never normal. */
   readonly isNew: boolean;
-  readonly isPersistent: boolean;
+  /** Whether they have lasted, by default for two minutes, and make up a significant share of the log. */
+  isPersistent(durationMsMin?: number): boolean;
 }
 
 /** The recent errors of a streamed log, apart from those that it has always had. */
@@ -52,7 +53,7 @@ export class ErrorLog {
       if (!hasOngoingErrors(tail)) continue;
       const quote: OngoingErrors['quote'] = (isTelling) =>
         ((isNew && errors.findLast(({ text }) => isTelling(text))) || last).text;
-      return { quote, isNew, isPersistent: hasPersistentErrors(tail) };
+      return { quote, isNew, isPersistent: (durationMsMin) => hasPersistentErrors(tail, durationMsMin) };
     }
     return undefined;
   }

@@ -60,6 +60,25 @@ test.each([
 });
 
 test.each([
+  [50_000, ['errors-logged']],
+  [3_600_000, []],
+])('a scan of 45 s of errors in a workload that started %i ms ago finds %j', (ageMs, causes) => {
+  const monitor = createMonitor({ clusterId: 'scan', profiles });
+  const { workloads, instances } = testCluster();
+  const started = instances.map((one) => ({ ...one, startedAtMs: one.workloadId === 'gateway' ? 1e9 - ageMs : 0 }));
+  const part = { workloads, instances: started };
+  ingestObservations(monitor, 1e9 - 45_000, [
+    { source: 'docker', observedAtMs: 1e9 - 45_000, kind: 'inventory', part },
+  ]);
+  const line = { source: 'docker', kind: 'log', entity: { kind: 'instance', id: 'gateway-1' }, severity: 'error' };
+  for (let atMs = 1e9 - 45_000; atMs <= 1e9; atMs += 1_000)
+    ingestObservations(monitor, atMs, [
+      { ...line, observedAtMs: atMs, text: 'ERROR order failed: Connection refused' },
+    ]);
+  expect(scanProgramConditions(monitor, 1e9).map(({ type }) => type)).toEqual(causes);
+});
+
+test.each([
   ['--enable-source-maps', 'memory'],
   ['--max-old-space-size=32', undefined],
 ])('a full heap under NODE_OPTIONS=%s has the remedy %s', (value, remedy) => {
