@@ -56,7 +56,9 @@ export function rejectedVersionsOf(knowledge: Knowledge, workloadId: string): Ma
       const untilMs = knowledge.incidents.get(plan.incidentId)?.resolvedAtMs ?? Infinity;
       const replacements = isBlamed ? [...deploys, ...plansOnOtherVersions(knowledge, workloadId, version)] : [];
       const byHand = replacements.find(({ atMs }) => atMs > plan.atMs && atMs <= untilMs);
-      const standing = wasApplied(decision, step) ? standingAfter(outcome?.result, isBlamed) : byHand && 'bad';
+      // A failure after the incident has ended comes from a later fault, and says nothing for the version.
+      const result = outcome && outcome.atMs > untilMs ? 'succeeded' : outcome?.result;
+      const standing = wasApplied(decision, step) ? standingAfter(result, isBlamed) : byHand && 'bad';
       const atMs = Math.max(byHand?.atMs ?? plan.atMs, outcome?.atMs ?? 0);
       if (standing) rejected.set(version, { standing, decisionId, fallback: versionOf(step.action) ?? null, atMs });
     }

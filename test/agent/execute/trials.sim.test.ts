@@ -113,6 +113,22 @@ describe('a release that fails every request', () => {
     expect(api(watched.run(20)).version).toBe(toVersion);
   });
 
+  test.each([
+    ['before', 'doubted', -1_000],
+    ['after', 'bad', 1_000],
+  ])('whose rollback fails %s its incident has ended is %s', (_, standing, afterMs) => {
+    const watched = watch();
+    watched.stack.deploy('api', 'failing');
+    const { records } = watched.run(570);
+    const [{ resolvedAtMs }] = [...watched.shell.agent.knowledge.incidents.values()];
+    const knowledge = createKnowledge();
+    for (const record of records) {
+      const failure = record.type === 'outcome' && { result: 'failed', atMs: resolvedAtMs + afterMs };
+      applyRecordToKnowledge(knowledge, { ...record, ...failure });
+    }
+    expect(rejectedVersionsOf(knowledge, 'api').get('failing')?.standing).toBe(standing);
+  });
+
   test('is forgiven once it has run well', () => {
     const watched = watch();
     const rejected = () => [...rejectedVersionsOf(watched.shell.agent.knowledge, 'api').keys()];
