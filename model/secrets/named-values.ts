@@ -34,7 +34,7 @@ const ends = {
   bare: bareEnd,
   line: /[\r\n]/,
   element: /<\/|\]\]>|\n/,
-  cookies: /(?<!;)\s|[\r\n]|\\[rn"]|["'](?![\w])/,
+  cookies: /(?<!;)\s|;\s+[\w-]{1,64}:|[\r\n]|\\[rn"]|["'](?![\w])/,
   parameters: /(?<!,)\s|[\r\n]|\\[rn]/,
 };
 const scheme = /^(?:bearer|basic|token|digest|negotiate|ntlm|api-?key|oauth|splunk|ssws|bot|\w{0,12}key|aws[\w-]*) +/i;

@@ -21,6 +21,7 @@ const secrets: readonly (readonly [string, string, string])[] = [
   ['a quoted secret', '{"apiKey": "a b c"}', 'a b c'],
   ['a password in a URL', 'nats://admin:s3cret@broker-1:4222 refused', 's3cret'],
   ['a private key', '-----BEGIN RSA PRIVATE KEY-----\nMIIE\n-----END RSA PRIVATE KEY-----', 'MIIE'],
+  ['a header that follows a cookie', 'Cookie: sid=abc; Authorization: Basic enFCYXNpYzpwdw==', 'enFCYXNp'],
   ['a long random string', 'cookie wJalrXUtnFEMIK7MDENGbPxRfiCYEXAMPLEKEY0aB9', 'wJalrXUtn'],
 ];
 
