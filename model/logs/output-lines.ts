@@ -25,6 +25,7 @@ const monitoringAgent = /^(kube-probe|Prometheus|ELB-HealthChecker|GoogleHC|Blac
 const firstSegment = /^(?:\/(?:api|v\d+)(?=\/))*\/[^/?]*/;
 /** A word that stands alone. One that touches a digit, or is part of an address or a path, is a value. */
 const word = /(?<![\w@/+-])[a-z][a-z_]+(?![\w@/+-])/gi;
+const mailDomain = /@[\w-]+(?:\.[\w-]+)+/g;
 const calendarWord = /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|AM|PM)$/;
 const routineWords =
   /heart ?beat|health|keep.?alive|liveness|readiness|(?<![a-z])(ping|pingreq|pingresp|pong|poll(s|ed|ing)?|tick|idle|alive|sleeping|waiting|leases?|scrap(e|ed|ing)|metrics|stats|checking|nothing to|(no|0) (new |more |pending )?(jobs?|tasks?|messages?|work|items?|events?)|(is|queue) empty)(?![a-z])/i;
@@ -57,7 +58,8 @@ export function lineTemplateOf(line: string): LineTemplate {
 function templateOf(text: string): LineTemplate {
   const request = parseAccessLine(text);
   if (request !== undefined) return requestTemplateOf(request);
-  const words = (text.match(word) ?? []).filter((one) => !calendarWord.test(one));
+  const withoutAddresses = text.includes('@') ? text.replace(mailDomain, '@') : text;
+  const words = (withoutAddresses.match(word) ?? []).filter((one) => !calendarWord.test(one));
   return { key: words.slice(0, limits.words).join(' ').slice(0, limits.keyChars) };
 }
 

@@ -72,7 +72,10 @@ test.each([
 });
 
 test('lines that differ only in their values have one template', () => {
-  const lines = ['Mon 12:00:01 mailed ann@example.com as 3f9a-bc', 'Tue 09:10:11 mailed bob@example.com as ab-77e1'];
+  const lines = [
+    'Mon 12:00:01 mailed ann@example.com as 3f9a-bc',
+    'Tue 09:10:11 mailed bob@mail.example.org as ab-77e1',
+  ];
   expect(new Set(lines.map((line) => lineTemplateOf(line).key)).size).toBe(1);
 });
 
