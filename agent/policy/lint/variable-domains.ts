@@ -11,7 +11,8 @@ import { type EntityKind, entityKinds } from '../../../model/entity.ts';
 import { causeKinds } from '../../../model/incident.ts';
 import { type ClusterNode, instanceStates, workloadRoles } from '../../../model/inventory.ts';
 import { findingPatchPlaybook, type Plan } from '../../../model/plan.ts';
-import { grantKinds, kindsProvableFor } from '../../../model/plans/plan-evidence.ts';
+import { grantKinds, kindsProvableFor, provableKinds } from '../../../model/plans/plan-evidence.ts';
+import { grantsTrials } from '../../guard/rules.ts';
 import type { ConfiguredNames, PolicyRule } from '../policy.ts';
 import { targetIdFields } from '../rule-variables.ts';
 import type { Literal } from './formula.ts';
@@ -70,6 +71,7 @@ const isWellFormed = (text: string) => /^[a-z0-9][a-z0-9.-]*$/.test(text);
 export function ruleDomains(names: ConfiguredNames | null, rules: readonly PolicyRule[] = []): DomainOf {
   const domains: Readonly<Record<string, ValueDomain>> = {
     ...fixedDomains,
+    ...(rules.length > 0 && !grantsTrials({ rules }) && { 'plan.evidence': setDomain([...provableKinds, 'none']) }),
     'action.name': setDomain([...new Set([...builtInActionNames, ...rules.flatMap(({ actions }) => [...actions])])]),
     'diagnosis.cause':
       names === null
@@ -97,10 +99,12 @@ export function domainsForAction(action: ActionName, domainOf: DomainOf): Domain
   const isOn = (...some: EntityKind[]) => kinds.some((kind) => some.includes(kind));
   const paramsFor = (count: number, bytes: number) => JSON.stringify(sample({ to: count, count, bytes }));
   const hasWorkload = isOn('instance', 'workload', 'replica-group', 'job', 'resource');
+  const evidence = domainOf('plan.evidence');
+  const canBeSeen = (kind: string) => evidence?.type !== 'set' || evidence.values.includes(kind);
   const narrowed: Readonly<Record<string, ValueDomain>> = {
     'action.name': setDomain([action]),
     'action.risk': setDomain([risk]),
-    'plan.evidence': setDomain([...kindsProvableFor(action), 'none']),
+    'plan.evidence': setDomain([...kindsProvableFor(action).filter(canBeSeen), 'none']),
     'action.reversible': setDomain([reversible]),
     ...(capacity !== null && { 'action.capacity': setDomain([capacity]) }),
     'target.kind': setDomain(kinds),

@@ -25,7 +25,7 @@ test.each(['ask@2', 'observe@2'])('under %s, the report lists only what would ha
   night.exit('worker-2');
   night.run(60).exit('nginx-1', { code: 143 });
   const report = JSON.stringify(unattendedSections(night.run(60).watched.shell.agent.knowledge, 0));
-  expect(report).toMatch(/autonomous@1.*worker-2/);
+  expect(report).toMatch(/autonomous@2.*worker-2/);
   expect(report).not.toContain('nginx');
 });
 
