@@ -8,7 +8,8 @@ import type { WatchedStack } from '../../fixtures/task-stack/watch.ts';
 import { startWithModel } from '../plan/model/fixture.ts';
 import { offers } from '../plan/moves-fixture.ts';
 
-const policy = startingPolicyText('autonomous', 'stack', 'UTC');
+// A bounded trial would repair some of these stalls before they can be read or page.
+const policy = startingPolicyText('autonomous@1', 'stack', 'UTC');
 const start = (setup: ActivitySetup = {}) => watchActivity({ policy, ...setup }).run(240);
 
 const stops = ({ records }: WatchedStack, sinceMs = 0) =>
