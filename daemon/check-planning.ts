@@ -22,8 +22,13 @@ export async function checkPlanning(
     const how = problem ?? (isHarmful ? t`it chose a wrong action` : t`it missed the culprit or the cure`);
     return `${translated(title)}: ${how}`;
   });
-  const fix = missed.some(({ problem }) => problem === 'TIMEOUT')
-    ? t`raise llm.planTimeout, or lower llm.reasoningEffort`
-    : t`choose a more capable model, or remove llm.plans so that the rules plan`;
+  const fix = nextStepAfter(missed.flatMap(({ problem }) => problem ?? []));
   return { result: 'WARN', what: phrase('llm'), says: [summary, ...misses].join('; '), fix };
+}
+
+function nextStepAfter(problems: readonly string[]): string {
+  if (problems.includes('TIMEOUT')) return t`raise llm.planTimeout, or lower llm.reasoningEffort`;
+  if (problems.some((problem) => /^(HTTP_|NO_ANSWER)/.test(problem)))
+    return t`the server did not answer, which says nothing about the model; check its quota and its log, and try again`;
+  return t`choose a more capable model, or remove llm.plans so that the rules plan`;
 }

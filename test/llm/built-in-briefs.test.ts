@@ -46,3 +46,9 @@ test('a model that is too slow is asked only once, and the setting is named', as
     fix: expect.stringContaining('llm.planTimeout'),
   });
 });
+
+test('a server that refuses the request is not taken for a weak model', async () => {
+  const model: LanguageModel = { ask: (_, done) => done({ ok: false, code: 'HTTP_429', message: '', model: 'm' }) };
+  const { fix } = await checkPlanning({ ask: defaultBudgets as never }, model, { nowMs: () => 0 });
+  expect(fix).toContain('check its quota');
+});

@@ -72,6 +72,9 @@ function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: 
     [probes, scraping].flatMap(({ notes, details = [] }) => (withDetails ? [...details, ...notes] : notes)),
     includedFailureNotes(found),
     night?.roles.length ? t`Check \`roles\` in homeostat.yaml: they say which services hold no data, and why.` : [],
+    night?.roles.length && llmNotes.length === 0
+      ? t`Without a model (--llm), only a service that hangs is restarted unattended, not one that answers with errors.`
+      : [],
     lacking === '' || withDetails
       ? []
       : t`${lacking}: No work is counted, so no repair can be confirmed. Add a probe under \`slis\`.`,

@@ -219,7 +219,10 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
 function evidenceLines({ evidence, wouldRunAlone }: NonNullable<DecisionView['verdict']>): [string, string][] {
   if (evidence === undefined) return [];
   const { kind, conditions } = evidence;
-  const state = conditions.every(({ holds }) => holds) ? t`${kind} is proven` : t`${kind} is not proven`;
+  const isMet = conditions.every(({ holds }) => holds);
+  const ofProof = isMet ? t`${kind} is proven` : t`${kind} is not proven`;
+  const ofTrial = isMet ? t`none is needed for a bounded trial` : t`none, and it is no bounded trial either`;
+  const state = kind === 'trial' ? ofTrial : ofProof;
   return [
     [t`proof`, wouldRunAlone ? t`${state}; ${wouldRunAlone.preset} would have run this alone` : state],
     ...conditions.map(({ name, holds, why }): [string, string] => [

@@ -111,6 +111,8 @@ export const autonomyTexts = {
   '{0} would have acted alone in {1} of the {2} with a remediation.':
     '{0}이었다면 조치가 있는 {2}건 중 {1}건에서 자동 실행했습니다.',
   '{0} would have done this alone: {1}': '{0}이었다면 자동 실행했을 조치: {1}',
+  'none is needed for a bounded trial': '제한된 시도에는 입증이 필요하지 않음',
+  'none, and it is no bounded trial either': '없으며, 제한된 시도에도 해당하지 않음',
   '{0} is proven': '{0} 입증됨',
   '{0} is not proven': '{0} 입증되지 않음',
   proof: '입증',
@@ -160,6 +162,8 @@ export const autonomyTexts = {
   'taken to hold data, because {0}': '데이터를 보관하는 것으로 봅니다. 이유: {0}',
   'Check these roles: only a worker or a gateway is restarted, undone or scaled unattended. Reference: docs/guides/unattended.md':
     '역할을 확인하세요. worker와 gateway만 승인 없이 재시작, 되돌리기, 확장합니다. 참고: docs/guides/unattended.md',
+  'Without a model (--llm), only a service that hangs is restarted unattended, not one that answers with errors.':
+    '모델(--llm)이 없으면 멈춘 서비스만 승인 없이 재시작하며, 오류로 응답하는 서비스는 재시작하지 않습니다.',
   'Check `roles` in homeostat.yaml: they say which services hold no data, and why.':
     'homeostat.yaml의 `roles`를 확인하세요. 어느 서비스가 데이터를 보관하지 않는지와 그 이유가 적혀 있습니다.',
   'undo of a crash': '비정상 종료 되돌리기',

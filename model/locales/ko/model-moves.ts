@@ -51,6 +51,8 @@ export const modelMoveTexts = {
   'it chose a wrong action': '잘못된 조치를 선택했습니다',
   'it missed the culprit or the cure': '원인 대상이나 해결책을 놓쳤습니다',
   'raise llm.planTimeout, or lower llm.reasoningEffort': 'llm.planTimeout을 늘리거나 llm.reasoningEffort를 낮추세요',
+  'the server did not answer, which says nothing about the model; check its quota and its log, and try again':
+    '서버가 응답하지 않았으며 이는 모델의 성능과 무관합니다. 할당량과 로그를 확인한 뒤 다시 시도하세요',
   'choose a more capable model, or remove llm.plans so that the rules plan':
     '더 유능한 모델을 선택하거나, 규칙이 계획하도록 llm.plans를 제거하세요',
   'llm.plans: true would let it plan the repair of every incident':
