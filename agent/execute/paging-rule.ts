@@ -10,7 +10,6 @@ import { showsHarm } from '../analyze/signals/meaning.ts';
 import type { AgentNotification } from '../core.ts';
 import { raisedPages } from '../guard/escalation.ts';
 import type { Guard } from '../guard/guard.ts';
-import { grantsTrials } from '../guard/rules.ts';
 import { awaitsTrial, mayTryAgainAfter, unattendedTrialsOf } from '../guard/unattended-trials.ts';
 import {
   isBlockedBeforeSloLoss,
@@ -23,6 +22,7 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 import { adviceOf } from '../knowledge/model-advice.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
 import { isModelReading, type Planner } from '../plan/planner-state.ts';
+import { grantsTrials } from '../policy/grants-trials.ts';
 import type { Policy } from '../policy/policy.ts';
 import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
 

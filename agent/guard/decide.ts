@@ -5,6 +5,7 @@ import { type Statement, statement } from '../../model/statement.ts';
 import type { ApprovalNeed, GuardCheck, Verdict, VerdictEffect } from '../../model/verdict.ts';
 import { owningTeamOf } from '../monitor/domains.ts';
 import { canApprove } from '../policy/authorization.ts';
+import { grantsTrials } from '../policy/grants-trials.ts';
 import { isApprovalValid, strictestApprovalRequirement } from './approval-need.ts';
 import { denialForGuardError, strictestEffect, verdictFromChecks } from './build-verdict.ts';
 import { failedCheck, passCheckIfPageOnly, passedCheck } from './check.ts';
@@ -25,7 +26,7 @@ import { checkEmergencyStop } from './limits/safety-checks.ts';
 import { checkApprovalCovers } from './limits/state-after.ts';
 import { checkActionParameters } from './limits/targets.ts';
 import { checkAgentMode } from './limits/trust.ts';
-import { evaluatePolicyRules, grantedEvidenceOf, grantsTrials, type RuleEvaluation } from './rules.ts';
+import { evaluatePolicyRules, grantedEvidenceOf, type RuleEvaluation } from './rules.ts';
 
 export type { GuardInput } from './guard-input.ts';
 

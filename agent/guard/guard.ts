@@ -33,6 +33,7 @@ import { executingIntegrationOf } from '../monitor/owners.ts';
 import { unmatchedMembers } from '../monitor/unmatched-members.ts';
 import { findUnreachableIntegrations } from '../monitor/unreachable-integrations.ts';
 import { policyOfTeam } from '../policy/domain-policy.ts';
+import { grantsTrials } from '../policy/grants-trials.ts';
 import { policyOfPlatform } from '../policy/platform-policy.ts';
 import type { Policy } from '../policy/policy.ts';
 import { policyHashOf } from '../policy/policy-reader.ts';
@@ -53,7 +54,6 @@ import { lessAutonomousMode } from './limits/trust.ts';
 import { activeLimitOverrides } from './overrides.ts';
 import { Preflights } from './preflights.ts';
 import type { ReplicaHistory } from './replica-history.ts';
-import { grantsTrials } from './rules.ts';
 import { containmentFacts, entitiesUnderInvestigation } from './security-facts.ts';
 import { onlyRestoresCapacity } from './waivers.ts';
 

@@ -86,16 +86,6 @@ export function acceptsEvidence(evidence: PolicyRule['evidence'], action: Action
 
 export const readsEvidence = memoizeWeak(({ rules }: Policy): boolean => rules.some(namesEvidence));
 
-/** Whether a policy grants bounded trials. No other policy ever sees `trial` as the value of `plan.evidence`. */
-export const grantsTrials = memoizeWeak(({ rules }: Pick<Policy, 'rules'>): boolean =>
-  rules.some(
-    ({ effect, evidence, clauses }) =>
-      effect === 'auto' &&
-      evidence === 'proven' &&
-      clauses.some(({ text }) => /^plan\.evidence == ["']trial["']$/.test(text)),
-  ),
-);
-
 /** The kind of evidence that stands in for an approver: the guard has proven it, and rules accept it for every action. */
 export function grantedEvidenceOf(context: RuleInput): GrantKind | undefined {
   const kind = readsEvidence(context.policy) ? provenKindOf(context.facts.evidence?.()) : 'none';

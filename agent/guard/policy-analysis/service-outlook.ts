@@ -8,7 +8,8 @@ import {
 } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import type { VerdictEffect } from '../../../model/verdict.ts';
-import { grantsTrials, readsEvidence } from '../rules.ts';
+import { grantsTrials } from '../../policy/grants-trials.ts';
+import { readsEvidence } from '../rules.ts';
 import { withEvidence } from './action-cases.ts';
 import { effectBoundOf, permissiveness } from './effect-bound.ts';
 import type { PolicyScope } from './matrix.ts';

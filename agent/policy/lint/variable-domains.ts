@@ -12,7 +12,7 @@ import { causeKinds } from '../../../model/incident.ts';
 import { type ClusterNode, instanceStates, workloadRoles } from '../../../model/inventory.ts';
 import { findingPatchPlaybook, type Plan } from '../../../model/plan.ts';
 import { grantKinds, kindsProvableFor, provableKinds } from '../../../model/plans/plan-evidence.ts';
-import { grantsTrials } from '../../guard/rules.ts';
+import { grantsTrials } from '../grants-trials.ts';
 import type { ConfiguredNames, PolicyRule } from '../policy.ts';
 import { targetIdFields } from '../rule-variables.ts';
 import type { Literal } from './formula.ts';
