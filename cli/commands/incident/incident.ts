@@ -20,7 +20,12 @@ import {
   relatedAlertText,
 } from '../../../views/incident-background.ts';
 import { type IncidentPage, incidentPage, incidentPageSize } from '../../../views/incident-page.ts';
-import { investigationLines, ownerReadAccess, withInvestigation } from '../../../views/investigation.ts';
+import {
+  investigationCauseLines,
+  investigationLines,
+  ownerReadAccess,
+  withInvestigation,
+} from '../../../views/investigation.ts';
 import { newLogLineText } from '../../../views/new-log-lines.ts';
 import { pagingWarnings } from '../../../views/notifications.ts';
 import { optionText } from '../../../views/options.ts';
@@ -156,7 +161,7 @@ export function incidentText(
     });
   const head = [
     t`${incident.id}  severity ${incident.severity}  ${appendIncidentResolution(end, incident)}`,
-    ...wrap([view.headline ?? incident.title]),
+    ...wrap([view.headline ?? incident.title, ...investigationCauseLines(view.investigation)]),
     '',
     ...summaryLines(view, width),
     ...incidentLinkLines(pageUrl, incident.id),
