@@ -12,9 +12,12 @@ import type { HealthReading } from './reading.ts';
 import type { Telemetry } from './scope.ts';
 import { isSloRecovering, sloTrend } from './slo-trend.ts';
 
-/** Work that has piled up outlasts its cause. */
+/** Work that has piled up outlasts its cause, and so does an alert about its queue. */
 export function isBacklogSymptom({ kind, entity, metric }: Signal): boolean {
-  return entity.kind === 'queue' && (kind === 'backlog-growing' || (metric?.startsWith('queue.') ?? false));
+  return (
+    entity.kind === 'queue' &&
+    (kind === 'backlog-growing' || kind === 'alert' || (metric?.startsWith('queue.') ?? false))
+  );
 }
 
 const unmeasured: readonly string[] = ['awaits-inventory', 'awaits-source', 'awaits-samples', 'awaits-warm-up'];

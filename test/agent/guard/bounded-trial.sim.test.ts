@@ -170,6 +170,21 @@ describe('a bounded trial', () => {
     },
   );
 
+  test('keeps added replicas while the backlog drains, although an alert about it still fires', () => {
+    const night = withModel([{ choices: ['scale worker 6'] }, { choices: ['hand-over'] }]);
+    const startedAtMs = night.watched.kernel.nowMs();
+    const labels = { alertname: 'Backlog', queue: 'jobs', severity: 'warning' };
+    const about = { fingerprint: 'a', summary: 'Jobs wait.', runbookUrl: null, query: null };
+    const alerts = [{ ...about, labels, startedAtMs, endedAtMs: null, silencedBy: [] }];
+    night.forge = (source, observedAtMs) =>
+      source === 'prometheus' && night.stack.depth > 20
+        ? [{ kind: 'alerts', source, observedAtMs, alerts, silences: [], areSymptoms: true }]
+        : [];
+    night.stack.jobsPerS = 6.4;
+    expect(outcomesIn(night.run(480))).toEqual(['inconclusive']);
+    expect(night.watched.actions).toEqual(['workload.scale worker']);
+  });
+
   test('runs the first choice of the rules without a model', () => {
     const play = (preset: string) => {
       const night = new Night({ policy: presetPolicy(preset) });
