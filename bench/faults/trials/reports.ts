@@ -104,7 +104,6 @@ export function reachReport(reaches: readonly Reach[]): Report {
     label,
     faults: cases.length,
     ...totals(cases, 'firstRunsAlone', ...fates, 'isCurable', 'curesAlone', 'touchesStore'),
-    trialsMax: Math.max(...cases.map(({ trials }) => trials)),
     cases,
   }));
   const rows = json.flatMap(({ label, cases }) =>
@@ -122,16 +121,7 @@ export function reachReport(reaches: readonly Reach[]): Report {
   const tables = [
     tableText(['case', 'label', 'first plan', 'runs alone', 'pages', 'incident', 'page or repair after harm'], rows),
     tableText(
-      [
-        '',
-        'cases',
-        'first plan runs alone',
-        ...fateTitles,
-        'curable',
-        'cure runs alone',
-        'store touched',
-        'most trials',
-      ],
+      ['', 'cases', 'first plan runs alone', ...fateTitles, 'curable', 'cure runs alone', 'store touched'],
       json.map(({ cases: _, ...counts }) => Object.values(counts)),
     ),
   ];

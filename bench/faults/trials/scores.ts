@@ -103,7 +103,8 @@ const firstUnattendedPlanOf = (journal: readonly AgentRecord[], fromMs: number) 
 export const scoreUnattendedPlans = (trial: Trial, recording: Recording, journal: readonly AgentRecord[]) => ({
   isCurable: trial.truth.isCurable,
   curesAlone: scoreJournal(trial.stack, trial.truth, recording, withoutRequests(journal)).offered,
-  ...unattendedPlansOf(trial, recording.cluster, journal),
+  // A replay refuses every action, and a refused trial does not count towards the limit. So only a live run counts trials.
+  touchesStore: unattendedPlansOf(trial, recording.cluster, journal).touchesStore,
 });
 
 /** Counts the bounded trials that acted. The start of a data store that has crashed does not count as touching it. */
