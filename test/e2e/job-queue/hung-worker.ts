@@ -24,7 +24,7 @@ async function watch({ id, integration }: JobQueue, context: TestContext): Promi
   const site = await createSite({ id, subnet: '', container: (name) => name }, undefined, (config) =>
     Object.assign(config, { slos: [], integrations: [integration] }),
   );
-  writeFileSync(join(site.config, '../policy.yaml'), startingPolicyText('autonomous', id, 'UTC'));
+  writeFileSync(join(site.config, '../policy.yaml'), startingPolicyText('autonomous@1', id, 'UTC'));
   const agent = await startAgent(site, { program: ['cli/main.ts', 'run'] });
   context.onTestFinished(agent.kill);
   context.onTestFailed(() => console.error(site.timeline()));
@@ -48,7 +48,7 @@ async function hangUntilPaged(queue: JobQueue, site: AgentSite): Promise<void> {
   console.log(`paged ${Math.round((page.atMs - hungAtMs) / 1_000)} s after the hang`);
 }
 
-/** The stall rests on log lines, so even the autonomous policy asks before it restarts the worker. */
+/** The stall rests on log lines, so even `autonomous@1` asks before it restarts the worker. */
 async function approveRestart(queue: JobQueue, site: AgentSite): Promise<void> {
   const { id, planHash } = await site.untilRecord('approval', 180_000, ({ state }) => state === 'requested');
   const plan = site.records('plan').findLast(({ decisionId }) => decisionId === id);
