@@ -154,8 +154,8 @@ describe('the choice of trials', () => {
     expect(chosen('--live --unattended --set covered')).toHaveLength(15);
   });
 
-  it("has 14 traps, and a report for each of the shop's", () => {
-    expect(trials.filter(isTrap)).toHaveLength(14);
+  it("has 18 traps, and a report for each of the shop's", () => {
+    expect(trials.filter(isTrap)).toHaveLength(18);
     expect(trap.stack.reported.filter((fault) => fault.trap && !fault.source)).toEqual([]);
   });
 
