@@ -55,6 +55,12 @@ export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOption
   );
 }
 
+function nightNote(hasModel: boolean): string {
+  const roles = t`Check \`roles\` in homeostat.yaml: they say which services hold no data, and why.`;
+  const restarts = t`Without a model (--llm), only a service that hangs is restarted unattended, not one that answers with errors.`;
+  return hasModel ? roles : `${roles} ${restarts}`;
+}
+
 function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: boolean): string[] {
   const paging = t`Nobody will be paged until you add a receiver under \`notify\` in homeostat.yaml.`;
   if (found === null) return [...llmNotes, paging];
@@ -71,10 +77,7 @@ function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: 
       : t`${unbound}: The container does not hold its host port, so that port was neither probed nor scraped. Start the container, then add the port under \`slis\` or \`scrape\`.`,
     [probes, scraping].flatMap(({ notes, details = [] }) => (withDetails ? [...details, ...notes] : notes)),
     includedFailureNotes(found),
-    night?.roles.length ? t`Check \`roles\` in homeostat.yaml: they say which services hold no data, and why.` : [],
-    night?.roles.length && llmNotes.length === 0
-      ? t`Without a model (--llm), only a service that hangs is restarted unattended, not one that answers with errors.`
-      : [],
+    night?.roles.length ? nightNote(llmNotes.length > 0) : [],
     lacking === '' || withDetails
       ? []
       : t`${lacking}: No work is counted, so no repair can be confirmed. Add a probe under \`slis\`.`,
