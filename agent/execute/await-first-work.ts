@@ -3,7 +3,9 @@ import { phrase } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';
 import { secondMs } from '../../model/time.ts';
 import { isWorkLost } from '../analyze/slis/bad-work.ts';
-import { readSli } from '../analyze/slis/read-sli.ts';
+import { compareWork } from '../analyze/slis/compare-work.ts';
+import { isWorkSucceeding, readSli } from '../analyze/slis/read-sli.ts';
+import { isBoundedTrial } from '../guard/unattended-trials.ts';
 import { type ExecutionTransitionContext, isUnattended, reasonWithDetail } from './execution.ts';
 import { workScopeOf } from './experiment/readings.ts';
 import { firstSuccessWithinMs } from './judge/judge.ts';
@@ -16,7 +18,8 @@ const startAndScrapeMs = 20 * secondMs;
 
 /**
  * A restart ends the jobs in flight. An unattended plan that restarts running replicas because their work is lost therefore
- * goes on only once the first of them has finished some work, and fails if it does not.
+ * goes on only once the first of them has finished some work, and fails if it does not. If nothing counts the
+ * workload's own work, a bounded trial waits for the work of its application.
  * @returns whether the next step must keep waiting
  */
 export function awaitFirstWork(turn: ExecutionTransitionContext): boolean {
@@ -30,10 +33,16 @@ export function awaitFirstWork(turn: ExecutionTransitionContext): boolean {
   );
   if (restarted === undefined || waiting?.state !== 'running' || waiting.workloadId !== restarted.workloadId)
     return false;
-  const harmed = [...goal.badSlis.values()].filter(
-    (before) => before.sli.isTrusted && before.sli.workloadId === restarted.workloadId && isWorkLost(before),
-  );
-  const hasWorked = harmed.some(({ sli }) => (readSli(scope, sli, { sinceMs: lastEffectAtMs }).work?.good ?? 0) > 0);
+  const lost = [...goal.badSlis.values()].filter((before) => before.sli.isTrusted && isWorkLost(before));
+  const own = lost.filter(({ sli }) => sli.workloadId === restarted.workloadId);
+  const decision = context.knowledge?.decisions.get(plan.decisionId);
+  const harmed = own.length === 0 && decision && isBoundedTrial(decision) ? lost : own;
+  const hasWorked = harmed.some((before) => {
+    const after = readSli(scope, before.sli, { sinceMs: lastEffectAtMs });
+    if (own.length > 0) return (after.work?.good ?? 0) > 0;
+    // Other workloads add to this work too, so only a change for the better speaks for the restart.
+    return isWorkSucceeding(after) || compareWork(before.work, after.work) === 'better';
+  });
   if (harmed.length === 0 || hasWorked) return false;
   // Where jobs end seldom, the first one may take longer.
   const pauseMs = Math.max(...harmed.map(({ usual }) => usual.pauseMs));

@@ -149,6 +149,19 @@ describe('a bounded trial', () => {
     expect(pagesIn(night).map(({ atMs }) => atMs - faultAtMs < 170_000)).toEqual(Array(pages).fill(true));
   });
 
+  test.each([
+    ['stays harmed', never, workerIds.slice(0, 1)],
+    ['recovers', restartOf('worker-1'), workerIds],
+  ])('of uncounted replicas goes by the application, which %s', (_, isCured, restarted) => {
+    const tamper: StackSetup['tamper'] = (_, sent) =>
+      sent.filter((seen) => seen.kind !== 'work' || !['worker', 'tax'].some((id) => seen.entity.id.startsWith(id)));
+    const setup = { tamper, without: /^(worker\S* work\.|jobs |tax )/ };
+    const night = withModel([{ choices: ['restart worker'] }, { choices: ['hand-over'] }], setup);
+    for (const id of workerIds) night.idle.add(id);
+    failing(night, isCured);
+    expect(night.watched.actions).toEqual(restarted.map((id) => `instance.restart ${id}`));
+  });
+
   test('adds replicas, and takes them back if that does not help', () => {
     const night = withModel([{ choices: ['scale api 2'] }, { choices: ['hand-over'] }]);
     expect(failing(night, never, 480).watched.actions).toEqual(['workload.scale api', 'workload.scale api']);
