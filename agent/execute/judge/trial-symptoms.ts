@@ -11,7 +11,7 @@ import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { queuesReadBy, type Topology } from '../../monitor/topology.ts';
 import { actionsOf, isMachine, isRemedy, isScaling } from '../plan-purpose.ts';
 
-export type TrialKnowledge = Pick<Knowledge, 'incidents' | 'diagnoses' | 'signals' | 'clearedSignals'>;
+export type TrialKnowledge = Pick<Knowledge, 'incidents' | 'diagnoses' | 'signals' | 'clearedSignals' | 'decisions'>;
 
 /** The signals that a plan is for: those that its proposer named, the harm to the work, and the evidence of its cause. */
 export function symptomsOf(

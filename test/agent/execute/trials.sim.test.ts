@@ -120,12 +120,11 @@ describe('a release that fails every request', () => {
     const watched = watch();
     watched.stack.deploy('api', 'failing');
     const { records } = watched.run(570);
-    const [{ resolvedAtMs }] = [...watched.shell.agent.knowledge.incidents.values()];
+    const [incident] = watched.shell.agent.knowledge.incidents.values();
+    const failure = { result: 'failed', atMs: incident!.resolvedAtMs! + afterMs } as const;
     const knowledge = createKnowledge();
-    for (const record of records) {
-      const failure = record.type === 'outcome' && { result: 'failed', atMs: resolvedAtMs + afterMs };
-      applyRecordToKnowledge(knowledge, { ...record, ...failure });
-    }
+    for (const record of records)
+      applyRecordToKnowledge(knowledge, record.type === 'outcome' ? { ...record, ...failure } : record);
     expect(rejectedVersionsOf(knowledge, 'api').get('failing')?.standing).toBe(standing);
   });
 

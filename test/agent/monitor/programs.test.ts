@@ -70,7 +70,12 @@ test.each([
   ingestObservations(monitor, 1e9 - 45_000, [
     { source: 'docker', observedAtMs: 1e9 - 45_000, kind: 'inventory', part },
   ]);
-  const line = { source: 'docker', kind: 'log', entity: { kind: 'instance', id: 'gateway-1' }, severity: 'error' };
+  const line = {
+    source: 'docker',
+    kind: 'log',
+    entity: { kind: 'instance', id: 'gateway-1' },
+    severity: 'error',
+  } as const;
   for (let atMs = 1e9 - 45_000; atMs <= 1e9; atMs += 1_000)
     ingestObservations(monitor, atMs, [
       { ...line, observedAtMs: atMs, text: 'ERROR order failed: Connection refused' },
