@@ -48,16 +48,20 @@ export interface PlanTrial {
   readonly relapsedOn?: readonly string[];
 }
 
+function appliedStepsOf({ actions }: Pick<Decision, 'actions'>): Action[] {
+  const made = [...actions.values()].filter(
+    ({ purpose, state, spec }) => purpose === 'apply' && state !== 'refused' && !isPagingAction(spec.name),
+  );
+  return [...new Map(made.map((action) => [action.stepId, action])).values()];
+}
+
 export function trialOf(decision: Decision): PlanTrial {
   const { id, plan, approval, outcome, relapsed, relapsedOn } = decision;
   const actions = [...decision.actions.values()];
-  const made = actions.filter(
-    ({ purpose, state, spec }) => purpose === 'apply' && state !== 'refused' && !isPagingAction(spec.name),
-  );
   return {
     id,
     plan,
-    changes: [...new Map(made.map((action) => [action.stepId, action])).values()],
+    changes: appliedStepsOf(decision),
     hasActed: actions.length > 0,
     answer: approval?.state ?? null,
     result: outcome?.result ?? null,
@@ -91,8 +95,8 @@ export const planTrialsOf = ({ decisions }: Pick<Knowledge, 'decisions'>): PlanT
 
 /** The steps of a plan that changed something, or may have. */
 export const changesMadeBy = (decision: Decision): Action[] =>
-  trialOf(decision)
-    .changes.filter(({ spec }) => !actionDoes(spec, spec.target.kind, 'reads', 'prepares'))
+  appliedStepsOf(decision)
+    .filter(({ spec }) => !actionDoes(spec, spec.target.kind, 'reads', 'prepares'))
     // Only a step's first call knows the state before it.
     .map((last) => decision.actions.values().find(({ stepId }) => stepId === last.stepId) ?? last);
 

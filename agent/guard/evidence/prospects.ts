@@ -29,10 +29,13 @@ function whyUnprovable(
   return null;
 }
 
+const hasTrustedSliBeside = (scope: ServiceScope, id: string): boolean =>
+  slisBeside(scope, [id]).some(({ isTrusted }) => isTrusted);
+
 /** Whether a workload meets the conditions of a bounded trial that do not depend on the fault. */
 function mayBeTried(kind: ProvableKind, id: string, scope: ServiceScope, { requests }: WorkloadMeasures): boolean {
   if (kind === 'crash' || !holdsNoData(id, scope, requests).holds) return false;
-  return slisBeside(scope, [id]).some(({ isTrusted }) => isTrusted);
+  return hasTrustedSliBeside(scope, id);
 }
 
 /** What is known of a workload before any fault. */
@@ -54,5 +57,5 @@ export const prospectsOf = (
   needsCrash:
     !measures.requests &&
     !measures.jobs &&
-    (kind === 'saturation' || (kind === 'regression' && !slisBeside(scope, [id]).some(({ isTrusted }) => isTrusted))),
+    (kind === 'saturation' || (kind === 'regression' && !hasTrustedSliBeside(scope, id))),
 });
