@@ -20,6 +20,7 @@ const ratesOf = (points: Points): Points =>
 
 /** Gauges as they are, counters as rates, and histograms as their mean, such as a latency. */
 function queriedSeries({ jobs }: Stack, { prometheus }: Recording): ServiceSeries[] {
+  if (prometheus === null) return [];
   const metadata = prometheus.documents.metadata as Record<string, { type: string }[]>;
   const byLabels = new Map(prometheus.series.map((series) => [JSON.stringify(series.labels), series]));
   return prometheus.series.flatMap((series) => {

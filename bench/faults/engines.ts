@@ -15,6 +15,7 @@ import { serveKubernetes } from './kubernetes/serve.ts';
 import { slowDownKubernetes } from './kubernetes/slow.ts';
 import { summarizeKubernetes } from './kubernetes/summarize.ts';
 import type { Stack } from './stack.ts';
+import type { StackCopy } from './stack-copy.ts';
 
 const compose: Engine<ComposeEvidence> = {
   prometheusUrl: async ({ ports }, { prometheusPort }) => `http://127.0.0.1:${ports[prometheusPort]}`,
@@ -44,6 +45,10 @@ const kubernetes: Engine<KubernetesEvidence> = {
 };
 
 export const engines: Readonly<Record<Stack['engine'], Engine>> = { compose, kubernetes };
+
+/** Null if the stack has no Prometheus server. Call it once the stack is up. */
+export const prometheusUrlOf = async (copy: StackCopy, stack: Stack): Promise<string | null> =>
+  stack.lacksPrometheus ? null : engines[stack.engine].prometheusUrl(copy, stack);
 
 export const initArguments = (
   source: readonly string[],

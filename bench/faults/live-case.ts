@@ -5,7 +5,7 @@ import { packageRoot } from '../../config/package-root.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import { startApprovingOwner } from '../../test/e2e/fixture/approving-owner.ts';
-import { engines, initArguments, modelArguments } from './engines.ts';
+import { engines, initArguments, modelArguments, prometheusUrlOf } from './engines.ts';
 import { attemptsOf, countMessages, readJournal } from './journal.ts';
 import { type LiveScore, scoreAttempts } from './live-score.ts';
 import { extendPlanTimeout } from './plan-timeout.ts';
@@ -45,7 +45,7 @@ export async function playLive(
   await copy.run(
     process.execPath,
     join(packageRoot(), 'cli/main.ts'),
-    ...initArguments(await engine.liveSource(copy), await engine.prometheusUrl(copy, stack), folder),
+    ...initArguments(await engine.liveSource(copy), await prometheusUrlOf(copy, stack), folder),
     ...modelArguments(llm, model),
   );
   if (llm) extendPlanTimeout(folder);

@@ -25,7 +25,8 @@ export interface Recording {
   readonly endsAtMs: number;
   readonly account: Account;
   readonly engine: unknown;
-  readonly prometheus: PrometheusEvidence;
+  /** Null if the stack has no Prometheus server. */
+  readonly prometheus: PrometheusEvidence | null;
 }
 
 const truthPath = ({ home }: Stack): string => join(home, 'truth.jsonl');

@@ -52,6 +52,8 @@ const schema = z.strictObject({
   faults: z.int().min(1).default(12),
   /** Environment variables, each of which is given a free port. */
   ports: names,
+  /** Set if `up` starts no Prometheus server. */
+  lacksPrometheus: z.boolean().default(false),
   /** For Compose. On Kubernetes, Prometheus is the Service `prometheus`. */
   prometheusPort: z.string().default('PROMETHEUS_PORT'),
   up: command,
@@ -83,8 +85,6 @@ export type Stack = z.output<typeof schema> & {
   readonly name: string;
   /** The folder of its description and its recordings. */
   readonly home: string;
-  /** `up` starts no Prometheus server. */
-  readonly lacksPrometheus?: true;
 };
 
 /** A sealed stack tests the agent on what its authors have not seen, so nothing reads one unless asked to. */
@@ -98,11 +98,11 @@ export function loadStack(name: string, home = join(stacksFolderOf(), name)): St
   const file = join(home, 'stack.yaml');
   const parsed = schema.safeParse(parse(readFileSync(file, 'utf8')));
   if (!parsed.success) throw new Error(`${file}: ${z.prettifyError(parsed.error)}`);
-  const { engine, services, surge, reported, ports, prometheusPort } = parsed.data;
+  const { engine, services, surge, reported, ports, prometheusPort, lacksPrometheus } = parsed.data;
   const callees = Object.values(services).flatMap(({ calls }) => calls);
   const unknown = [...callees, ...[surge, ...reported].map((fault) => fault.service)].find((id) => !services[id]);
   if (unknown !== undefined) throw new Error(`${file}: add ${unknown} to services`);
-  if (engine === 'compose' && !ports.includes(prometheusPort))
-    throw new Error(`${file}: add ${prometheusPort} to ports`);
+  if (engine === 'compose' && !lacksPrometheus && !ports.includes(prometheusPort))
+    throw new Error(`${file}: add ${prometheusPort} to ports, or set lacksPrometheus: true`);
   return { ...parsed.data, name, home };
 }

@@ -2,7 +2,7 @@ import { availableParallelism, loadavg } from 'node:os';
 import { createScrubber } from '../../../test/recordings/harness/scrub.ts';
 import { isHurting } from '../account.ts';
 import { type Case, servicesOf } from '../draw.ts';
-import { engines } from '../engines.ts';
+import { engines, prometheusUrlOf } from '../engines.ts';
 import { isAllowedMove } from '../injectors.ts';
 import { type Recording, saveCase, type Truth } from '../recording.ts';
 import { type Injection, Run, schedule } from '../run.ts';
@@ -50,11 +50,11 @@ async function findCure(run: Run): Promise<Pick<Truth, 'culprits' | 'cures' | 'i
 export async function recordCase(stack: Stack, drawn: Case, signal: AbortSignal): Promise<Truth> {
   await using run = await Run.start(stack, drawn, signal);
   const { copy } = run.stage;
-  const prometheusUrl = await engines[stack.engine].prometheusUrl(copy, stack);
+  const prometheusUrl = await prometheusUrlOf(copy, stack);
   const endRecording = await engines[stack.engine].record(copy);
   await run.watch(Date.now() + schedule.warmUpMs);
   const agentStartsAtMs = Date.now();
-  const documents = await readDocuments(prometheusUrl);
+  const documents = prometheusUrl === null ? {} : await readDocuments(prometheusUrl);
   await run.leadIn();
   await run.injectFaults();
   const endsAtMs = Date.now();
@@ -65,7 +65,7 @@ export async function recordCase(stack: Stack, drawn: Case, signal: AbortSignal)
     endsAtMs,
     account: run.account,
     engine: await endRecording(),
-    prometheus: { documents, series: await readAllSeries(prometheusUrl) },
+    prometheus: prometheusUrl === null ? null : { documents, series: await readAllSeries(prometheusUrl) },
   };
   const hurts = drawn.faults.length > 0 && isHurting(run.account, endsAtMs);
   const truth = { ...drawn, hurts, ...(hurts ? await findCure(run) : { culprits: [], cures: [], isCurable: false }) };

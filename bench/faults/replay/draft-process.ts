@@ -44,10 +44,11 @@ serveJobs(async ({ stack, folder, answers }: DraftJob): Promise<string> => {
   using work = mkdtempDisposableSync(join(tmpdir(), 'homeostat-draft-'));
   using time = new ReplayTime(recording.endsAtMs);
   using _engine = engines[stack.engine].serve(recording.engine, time, unanswered);
-  await using prometheus = await servePrometheus(recording.prometheus, time, work.path, unanswered);
+  await using prometheus =
+    recording.prometheus && (await servePrometheus(recording.prometheus, time, work.path, unanswered));
   const [flag = '', source] = engines[stack.engine].replaySource(recording.cluster, work.path);
   const io = { ...createTestIo(work.path, [], false), integrations, nowMs: time.clock.nowMs };
-  const found = await discover(io, { [flag.slice(2)]: source, prometheus: prometheus.url }, recording.cluster);
+  const found = await discover(io, { [flag.slice(2)]: source, prometheus: prometheus?.url }, recording.cluster);
   const { programs, notes } = await samplePrograms(found);
   if (unanswered.size > 0) throw new Error(`the replay cannot answer: ${[...unanswered].join('; ')}`);
   mkdirSync(join(folder, stack.name), { recursive: true });

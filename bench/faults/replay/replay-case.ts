@@ -76,12 +76,17 @@ export async function replayAndRead<Result>(
   using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-replay-'));
   using time = new ReplayTime(recording.agentStartsAtMs);
   using _engine = engines[stack.engine].serve(recording.engine, time, unanswered);
-  await using prometheus = await servePrometheus(recording.prometheus, time, folder.path, unanswered);
+  await using prometheus =
+    recording.prometheus && (await servePrometheus(recording.prometheus, time, folder.path, unanswered));
   const source = engines[stack.engine].replaySource(recording.cluster, folder.path);
   // A recording cannot answer the probes that another policy may turn on.
   const offline = policy ? ['--no-probe', '--no-scrape'] : [];
   await runInit(
-    [...initArguments(source, prometheus.url, folder.path, policy), ...offline, ...(modelOn ? standInModel : [])],
+    [
+      ...initArguments(source, prometheus?.url ?? null, folder.path, policy),
+      ...offline,
+      ...(modelOn ? standInModel : []),
+    ],
     folder.path,
   );
   appendFileSync(join(folder.path, 'homeostat.yaml'), `\n${recording.addedConfig ?? ''}\n`);

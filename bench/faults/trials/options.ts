@@ -9,7 +9,7 @@ import { baselineKinds } from './stored-baselines.ts';
 export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--draw SEED] [--only CASE]... [--jobs N] [-o json] MODE
   --unattended [--policy NAME] [--generic-profiles] [--stored-replies | --hostile-model]
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
-      [--learn] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged]
+      [--learn] [--looks] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged]
   --live --unattended --baseline nothing|plain
   --live --placebo [--keep FOLDER] [--lead-in SECONDS]`;
 
@@ -27,6 +27,7 @@ const flags = {
   sealed: { type: 'boolean' },
   'without-prometheus': { type: 'boolean' },
   learn: { type: 'boolean' },
+  looks: { type: 'boolean' },
   llm: { type: 'string' },
   model: { type: 'string' },
   'approve-when-paged': { type: 'boolean' },
@@ -45,6 +46,7 @@ const liveFlags = [
   'minutes',
   'without-prometheus',
   'learn',
+  'looks',
   'llm',
   'model',
   'approve-when-paged',
@@ -96,7 +98,10 @@ export function parseTrialOptions(argv: readonly string[]) {
     trials: narrow(ofSets, 'case', only, ({ truth }) => truth.id),
     baseline: baselineKinds.find((kind) => kind === baseline),
     policy: values.policy ?? (placebo ? 'ask' : 'autonomous'),
-    initFlags: [...(values.learn ? ['--learn'] : []), ...modelArguments(values.llm, values.model)],
+    initFlags: [
+      ...(['learn', 'looks'] as const).filter((name) => values[name]).map((name) => `--${name}`),
+      ...modelArguments(values.llm, values.model),
+    ],
     jobs: wholeNumber('jobs', values.jobs),
     leadInMs: wholeNumber('lead-in', values['lead-in'] ?? '120') * 1_000,
     healthyMs: wholeNumber('minutes', values.minutes ?? '60') * minuteMs,

@@ -6,7 +6,7 @@ import type { AgentRecord } from '../../../model/record.ts';
 import type { AgentProcess } from '../../../test/e2e/fixture/agent.ts';
 import { startAgentIn } from '../../../test/e2e/fixture/approving-owner.ts';
 import type { Account } from '../account.ts';
-import { engines, initArguments } from '../engines.ts';
+import { engines, initArguments, prometheusUrlOf } from '../engines.ts';
 import { readJournal } from '../journal.ts';
 import { extendPlanTimeout } from '../plan-timeout.ts';
 import type { Run } from '../run.ts';
@@ -64,8 +64,7 @@ export async function playWithAgent<Notes>(
   const engine = engines[stack.engine];
   const folder = join(copy.folder, '.agent');
   await run.watch(Date.now() + (stack.lacksPrometheus ? warmUpMs / 3 : warmUpMs));
-  const prometheusUrl = stack.lacksPrometheus ? null : await engine.prometheusUrl(copy, stack);
-  const init = initArguments(await engine.liveSource(copy), prometheusUrl, folder, policy);
+  const init = initArguments(await engine.liveSource(copy), await prometheusUrlOf(copy, stack), folder, policy);
   const offers = stack.lacksPrometheus ? ['--probe', '--scrape'] : [];
   writeFileSync(join(folder, 'init.txt'), await copy.run(process.execPath, program, ...init, ...offers, ...initFlags));
   if (initFlags.includes('--llm')) extendPlanTimeout(folder);
