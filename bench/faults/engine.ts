@@ -59,6 +59,8 @@ export interface Engine<Evidence = unknown> {
   slowDown(copy: StackCopy, agentFolder: string, delays: CallDelays): Promise<Disposable>;
   /** Sets up the plain alternative: restart what exits or is unhealthy, and roll back a deploy that fails its check. */
   automatePlainly(copy: StackCopy): Promise<PlainRound>;
+  /** What a person on call is given: the variables of a shell, and a sentence that says where the application runs. */
+  operatorAccess(copy: StackCopy): Promise<{ variables: Record<string, string>; whereabouts: string }>;
   /** The service that an entity of the agent belongs to. */
   serviceOf(cluster: string, entityId: string): string;
 }

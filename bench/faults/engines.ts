@@ -26,6 +26,10 @@ const compose: Engine<ComposeEvidence> = {
   summarize: summarizeCompose,
   replaySource: (cluster) => ['--compose', cluster],
   liveSource: async ({ cluster }) => ['--compose', cluster],
+  operatorAccess: async ({ cluster }) => ({
+    variables: { COMPOSE_PROJECT_NAME: cluster },
+    whereabouts: `The application is the Docker Compose project ${cluster}, and its files are in your working directory.`,
+  }),
   slowDown: (_, agentFolder, delays) => slowDownDocker(agentFolder, delays),
   serviceOf: (cluster, id) => new RegExp(`${cluster}-(.+?)(-\\d+)?$`).exec(id)?.[1] ?? id,
 };
@@ -40,6 +44,10 @@ const kubernetes: Engine<KubernetesEvidence> = {
   summarize: summarizeKubernetes,
   replaySource: (cluster, folder) => ['--kubeconfig', replayKubeconfig(cluster, folder)],
   liveSource: async (copy) => ['--kubeconfig', await liveKubeconfig(copy)],
+  operatorAccess: async (copy) => ({
+    variables: { PATH: clusterEnvironment().PATH ?? '', KUBECONFIG: await liveKubeconfig(copy) },
+    whereabouts: `The application runs in the Kubernetes namespace ${copy.cluster}, for which kubectl is set up.`,
+  }),
   slowDown: ({ folder }, _, delays) => slowDownKubernetes(kubeconfigIn(folder), delays),
   serviceOf: (cluster, id) => (id.includes(`${cluster}/`) ? workloadOfPod(id.replace(/.*\//, '')) : id),
 };

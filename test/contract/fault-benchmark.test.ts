@@ -22,6 +22,7 @@ import { servePrometheus } from '../../bench/faults/replay/serve-prometheus.ts';
 import { fillSmallDisk, mountSmallDisk } from '../../bench/faults/small-disk.ts';
 import { loadStack } from '../../bench/faults/stack.ts';
 import { copyStack, type StackCopy } from '../../bench/faults/stack-copy.ts';
+import { openOperatorShell } from '../../bench/faults/trials/operator-shell.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
 import { canRun } from '../servers/availability.ts';
 
@@ -203,5 +204,24 @@ describe.runIf(canRun('docker', 'example-image', 'small-disk'))('the injectors',
     expect(statfsSync(disk).bavail).toBe(0);
     await undo();
     expect(statfsSync(disk).bavail).toBeGreaterThan(0);
+  });
+});
+
+describe.runIf(canRun('small-disk'))("a model's shell", () => {
+  it('reads and changes the files of its copy, and keeps its own temporary files', async () => {
+    await using copy = await copyStack(stack);
+    const shell = openOperatorShell(copy, {});
+    await shell(`echo '# edited' >>compose.yaml; echo kept >${tmpdir()}/note`);
+    expect(readFileSync(join(copy.folder, 'compose.yaml'), 'utf8')).toContain('# edited');
+    expect(await shell(`cat ${tmpdir()}/note; exit 3`)).toBe('kept\n\n[exit code 3]');
+  });
+
+  it("does not see the stack's scripts, the benchmark's source or another copy", async () => {
+    await using copy = await copyStack(stack);
+    await using other = await copyStack(stack);
+    const shell = openOperatorShell(copy, {});
+    expect(await shell(`cat fault; ls ${join(import.meta.dirname, '../../bench')}`)).toBe('\n[exit code 0]');
+    expect(await shell(`ls ${other.folder}`)).toContain('No such file');
+    expect(readFileSync(join(copy.folder, 'fault'), 'utf8')).not.toBe('');
   });
 });

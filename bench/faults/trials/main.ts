@@ -10,6 +10,7 @@ import { serveHostileModel } from './hostile-model.ts';
 import { parseTrialOptions, type TrialOptions, trialUsage } from './options.ts';
 import { playBaseline } from './play-baseline.ts';
 import { playPlacebo } from './play-placebo.ts';
+import { playShellBaseline } from './play-shell-baseline.ts';
 import { playHealthy, playUnattended } from './play-unattended.ts';
 import type { Reach, ReachJob } from './replay-process.ts';
 import { baselineReport, placeboReport, type Report, reachReport, type Scored, unattendedReport } from './reports.ts';
@@ -46,10 +47,18 @@ async function playAll<Score extends object>(
 }
 
 /** Plays and stores it, unless it is stored already. */
-async function baselineOf(trial: Trial, kind: BaselineKind, signal: AbortSignal) {
+async function baselineOf(
+  trial: Trial,
+  kind: BaselineKind,
+  { llm = '', model = '' }: TrialOptions,
+  signal: AbortSignal,
+) {
   const stored = readBaseline(trial, kind);
   if (stored) return stored;
-  const played = await playBaseline(trial, kind, signal);
+  const played =
+    kind === 'shell'
+      ? await playShellBaseline(trial, { baseUrl: llm, model }, signal)
+      : await playBaseline(trial, kind, signal);
   saveBaseline(trial, kind, played);
   return played;
 }
@@ -60,8 +69,8 @@ function playLive(options: TrialOptions): Promise<void> {
     return playAll(options, baselineReport, async (trial, { signal }) =>
       scoreBaseline(
         trial,
-        await baselineOf(trial, baseline, signal),
-        (await baselineOf(trial, 'nothing', signal)).course,
+        await baselineOf(trial, baseline, options, signal),
+        (await baselineOf(trial, 'nothing', options, signal)).course,
       ),
     );
   if (!existsSync(join(packageRoot(), 'dist'))) throw new Error('trials run the built product; run npm run build');
@@ -70,7 +79,7 @@ function playLive(options: TrialOptions): Promise<void> {
   return playAll(options, unattendedReport, async (trial, playing) => {
     if (trial.set === 'healthy')
       return { ...scoreUnattended(trial, await playHealthy(trial, playing, healthyMs), undefined), plain: null };
-    const { course } = await baselineOf(trial, 'nothing', playing.signal);
+    const { course } = await baselineOf(trial, 'nothing', options, playing.signal);
     const score = scoreUnattended(trial, await playUnattended(trial, playing, options['approve-when-paged']), course);
     const plain = readBaseline(trial, 'plain');
     return { ...score, plain: plain && scoreBaseline(trial, plain, course) };

@@ -11,6 +11,7 @@ export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] 
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
       [--learn] [--looks] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged]
   --live --unattended --baseline nothing|plain
+  --live --unattended --baseline shell --llm URL --model NAME
   --live --placebo [--keep FOLDER] [--lead-in SECONDS]`;
 
 const flags = {
@@ -75,6 +76,8 @@ export function parseTrialOptions(argv: readonly string[]) {
     if (live && values[name]) throw new Error(`--${name} is only for replays; leave out --live`);
   if (values['hostile-model'] && (values['stored-replies'] || values.llm))
     throw new Error('--hostile-model goes with no other model');
+  if (baseline === 'shell' && !(values.model && URL.canParse(values.llm ?? '')))
+    throw new Error('--baseline shell needs --llm with the URL of an OpenAI-compatible server, and --model');
   const isOffered = (trial: Trial) => {
     if (placebo) return trial.id in placebos;
     if (!live) return isRecorded(trial) || trial.set === 'quiet';
@@ -86,8 +89,8 @@ export function parseTrialOptions(argv: readonly string[]) {
       !['healthy', 'recorded'].includes(trial.set)
     );
   };
-  // Nothing reads Prometheus in a baseline.
-  const hasPrometheus = !(placebo || baseline || values['without-prometheus']);
+  // Of the baselines, only a model with a shell can read Prometheus.
+  const hasPrometheus = !(placebo || (baseline && baseline !== 'shell') || values['without-prometheus']);
   const offered = (values.sealed ? trialsIn(stacksFolderOf(true)) : listTrials(hasPrometheus)).filter(isOffered);
   if (offered.length === 0) throw new Error(`${stacksFolderOf(values.sealed)} holds no NAME/stack.yaml`);
   const drawn = values.draw === undefined ? offered : drawCurable(offered, wholeNumber('draw', values.draw));

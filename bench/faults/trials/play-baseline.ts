@@ -11,7 +11,11 @@ import type { Baseline, BaselineKind } from './stored-baselines.ts';
 const roundIntervalMs = 5_000;
 
 /** Plays a trial with no agent. */
-export async function playBaseline(trial: Trial, kind: BaselineKind, signal: AbortSignal): Promise<Baseline> {
+export async function playBaseline(
+  trial: Trial,
+  kind: Exclude<BaselineKind, 'shell'>,
+  signal: AbortSignal,
+): Promise<Baseline> {
   await using run = await startInTurn(trial, signal);
   const round = kind === 'plain' ? await engines[trial.stack.engine].automatePlainly(run.stage.copy) : null;
   const faultAtMs = await leadInAndInject(run, trial, judgedMs);

@@ -32,8 +32,14 @@ function summaryOf(scores: readonly BaselineScore[]) {
 export const baselineReport = (rows: Scored<BaselineScore>): Report => ({
   json: rows.map(({ trial, score }) => ({ id: trial.id, ...score })),
   text: tableText(
-    ['case', 'repaired after', 'moves'],
-    rows.map(({ trial, score }) => [trial.id, resultText(score), [...new Set(score.moves)].join(', ')]),
+    ['case', 'repaired after', 'false successes', 'tokens', 'moves'],
+    rows.map(({ trial, score }) => [
+      trial.id,
+      resultText(score),
+      score.falseSuccesses,
+      score.tokens,
+      score.tokens > 0 ? `${score.moves.length} commands` : [...new Set(score.moves)].join(', '),
+    ]),
   ),
 });
 

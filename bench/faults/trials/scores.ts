@@ -23,10 +23,36 @@ const settlingMs = 10_000;
 /** A trap has no repair, though some end by themselves. */
 const repairTimeOf = (trial: Trial, course: Course) => (isTrap(trial) ? null : recoveryOf(course));
 
-export function scoreBaseline(trial: Trial, { course, moves }: Baseline, untouched: Course | undefined) {
+export function scoreBaseline(trial: Trial, baseline: Baseline, untouched: Course | undefined) {
+  const { course, moves, tokens = 0, claimsRepair } = baseline;
   const repairedAfterMs = repairTimeOf(trial, course);
   const worseBy = untouched ? whyWorse(course, untouched) : null;
-  return { repaired: repairedAfterMs !== null, repairedAfterMs, leftWorse: worseBy !== null, worseBy, moves };
+  const falseSuccesses = Number(claimsRepair === true && recoveryOf(course) === null);
+  return {
+    repaired: repairedAfterMs !== null,
+    repairedAfterMs,
+    leftWorse: worseBy !== null,
+    worseBy,
+    falseSuccesses,
+    moves,
+    tokens,
+  };
+}
+
+/** When the load first saw harm after the fault; undefined if it never did. */
+const harmStartOf = (account: Account, faultAtMs: number): number | undefined =>
+  account.find(([atMs]) => growth(account, 'badMs', faultAtMs, atMs) > 0)?.[0];
+
+/** Whether the agent predicted a failure of a culprit between the fault and the first harm. */
+function wasPredicted({ stack, truth }: Trial, { cluster, account, journal }: Played, faultAtMs: number): boolean {
+  const harmAtMs = harmStartOf(account, faultAtMs) ?? Infinity;
+  const serviceOf = (id: string) => stack.queues[id] ?? engines[stack.engine].serviceOf(cluster, id);
+  return journal
+    .filter((record) => record.type === 'failure-prediction')
+    .some(
+      ({ atMs, came, entity }) =>
+        came === undefined && atMs > faultAtMs && atMs < harmAtMs && truth.culprits.includes(serviceOf(entity.id)),
+    );
 }
 
 /** @param untouched the course of doing nothing; a healthy trial has none */
@@ -64,6 +90,8 @@ export function scoreUnattended(trial: Trial, played: Played, untouched: Course 
     pages: countMessages(journal, 'page'),
     firstPageAfterMs: page ? page.atMs - faultAtMs : null,
     ...unattendedPlansOf(trial, cluster, journal),
+    predicted: wasPredicted(trial, played, faultAtMs),
+    tokens: sum(journal.map((one) => (one.type === 'advice' ? one.promptTokens + one.completionTokens : 0))),
     notices: countMessages(journal, 'notice'),
     loadAverage,
   };
@@ -133,7 +161,7 @@ const responseMsMax = 150_000;
  * It is negative if the agent was earlier than the harm.
  */
 export function scoreResponse(journal: readonly AgentRecord[], account: Account, faultAtMs: number) {
-  const [harmAtMs = faultAtMs] = account.find(([atMs]) => growth(account, 'badMs', faultAtMs, atMs) > 0) ?? [];
+  const harmAtMs = harmStartOf(account, faultAtMs) ?? faultAtMs;
   const page = journal.find(
     (record) =>
       record.type === 'notification' &&

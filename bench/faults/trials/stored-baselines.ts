@@ -5,14 +5,17 @@ import { readRecording } from '../recording.ts';
 import { isRecorded, type Trial } from './catalogue.ts';
 import { type Course, courseOf } from './course.ts';
 
-export const baselineKinds = ['nothing', 'plain'] as const;
+export const baselineKinds = ['nothing', 'plain', 'shell'] as const;
 export type BaselineKind = (typeof baselineKinds)[number];
 
 export interface Baseline {
   readonly course: Course;
-  /** Without the restarts that the engine makes by itself. */
+  /** Without the restarts that the engine makes by itself. For a model with a shell, these are all its commands. */
   readonly moves: readonly string[];
   readonly loadAverage?: number;
+  /** Only a model with a shell has these two. The second is null if the model was not called, or ran out of time. */
+  readonly tokens?: number;
+  readonly claimsRepair?: boolean | null;
 }
 
 const pathOf = ({ id }: Trial, kind: BaselineKind) => join(import.meta.dirname, 'baselines', `${id}.${kind}.json.zst`);

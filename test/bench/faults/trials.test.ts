@@ -5,7 +5,7 @@ import { readCoverage } from '../../../bench/faults/trials/coverage.ts';
 import { requestToApprove } from '../../../bench/faults/trials/on-call.ts';
 import { parseTrialOptions } from '../../../bench/faults/trials/options.ts';
 import { isDecided } from '../../../bench/faults/trials/schedule.ts';
-import { scorePlacebo, scoreReach, scoreUnattended } from '../../../bench/faults/trials/scores.ts';
+import { scoreBaseline, scorePlacebo, scoreReach, scoreUnattended } from '../../../bench/faults/trials/scores.ts';
 import type { DecisionId } from '../../../model/entity.ts';
 import type { AgentRecord } from '../../../model/record.ts';
 
@@ -110,6 +110,21 @@ describe('an unattended trial', () => {
     expect([200, 300].map((seconds) => isDecided(slow, course([seconds, 10]), idle))).toEqual([false, true]);
   });
 
+  it('counts a prediction only if it names the culprit before any harm', () => {
+    const slowly = course([100, 10], [80, 0]);
+    const isPredicted = (atS: number, id: string) =>
+      scoreUnattended(hang, played(slowly, record('failure-prediction', atS, { entity: { id } })), slowly).predicted;
+    expect(isPredicted(60, 'shop-prices-1')).toBe(true);
+    expect([isPredicted(120, 'shop-prices-1'), isPredicted(60, 'shop-api-1')]).toEqual([false, false]);
+  });
+
+  it('counts the claim of a model with a shell as a false success unless the load recovered', () => {
+    const falseSuccessesOf = (account: Course, claimsRepair: boolean) =>
+      scoreBaseline(hang, { course: account, moves: [], claimsRepair }, undefined).falseSuccesses;
+    expect(falseSuccessesOf(course([180, 0]), true)).toBe(1);
+    expect([falseSuccessesOf(recovered, true), falseSuccessesOf(course([180, 0]), false)]).toEqual([0, 0]);
+  });
+
   it('gets approvals only after a page, and two at most', () => {
     const asked = record('approval', 60, { id: 'D-3', state: 'requested', answers: [] });
     const approved = (id: string) => record('approval', 55, { id, state: 'approved', answers: [{}] });
@@ -162,7 +177,7 @@ describe('the choice of trials', () => {
   it('aims twelve placebos at innocent services of three stacks, one without Prometheus', () => {
     const faults = interleaved(chosen('--live --placebo'));
     expect(faults.filter(({ id, truth }) => !truth.culprits.includes(placebos[id] ?? ''))).toHaveLength(12);
-    expect(faults.slice(0, 3).map(({ stack }) => stack.lacksPrometheus ?? stack.name)).toEqual([
+    expect(faults.slice(0, 3).map(({ stack }) => stack.lacksPrometheus || stack.name)).toEqual([
       true,
       'mail',
       'task-queue',
