@@ -158,6 +158,10 @@ export function settingsOf({ name, params }: ActionSpec): Settings {
   return actionEntryOf(name).sets?.(params) ?? {};
 }
 
+/** Whether these are the values of a rollback or an undo. */
+export const goesBack = ({ version, revert }: Settings): boolean =>
+  version !== undefined || revert?.restore === 'before';
+
 /** An action that sets replicas, with another count. */
 export const withReplicas = (spec: ActionSpec, to: number) => ({ ...spec, params: { to } }) as ActionSpec;
 

@@ -1,6 +1,6 @@
 import type { EffectKind, Settings } from '../../model/actions/effects.ts';
 import { removed } from '../../model/actions/effects.ts';
-import { type ActionSpec, actionEntryOf, isKnownAction, settingsOf } from '../../model/actions.ts';
+import { type ActionSpec, actionEntryOf, goesBack, isKnownAction, settingsOf } from '../../model/actions.ts';
 import { flatMap } from '../../model/collections/flat-map.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { type EntityKey, type EntityKind, type EntityRef, entityKey } from '../../model/entity.ts';
@@ -99,5 +99,4 @@ export function isSubject({ isTarget, entity }: Effect): boolean {
   return isTarget || entity.kind === 'node';
 }
 
-/** Whether an action is a rollback or an undo. */
-export const goesBack = ({ sets }: Effect): boolean => sets.version !== undefined || sets.revert?.restore === 'before';
+export const isUndoEffect = ({ sets }: Effect): boolean => goesBack(sets);

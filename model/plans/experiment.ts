@@ -18,11 +18,11 @@ export function returnOf({ action, undo }: PlanStep, { undoes }: UndoPlan): Acti
 
 /** Whether a plan only goes back to states that an engine has recorded, and can return from there. */
 export function isExperiment(plan: UndoPlan, { workloads }: Inventory): boolean {
-  const goesBack = ({ action }: PlanStep) =>
+  const restoresRecordedState = ({ action }: PlanStep) =>
     settingsOf(action).version !== undefined
       ? workloads.some(({ id, rollbacks }) => id === action.target.id && rollbacks !== undefined)
       : settingsOf(action).revert?.restore === 'before';
-  return plan.steps.every(goesBack) && plan.steps.some((step) => returnOf(step, plan) !== null);
+  return plan.steps.every(restoresRecordedState) && plan.steps.some((step) => returnOf(step, plan) !== null);
 }
 
 /** The workload of which an experiment can change one replica alone. Replicas that share a queue or a lock affect each other. */

@@ -1,4 +1,4 @@
-import { type ActionSpec, type RiskClass, settingsOf } from '../actions.ts';
+import { type ActionSpec, goesBack, type RiskClass, settingsOf } from '../actions.ts';
 import type { EntityRef, IncidentId } from '../entity.ts';
 import type { Statement } from '../statement.ts';
 
@@ -75,7 +75,5 @@ export const isRestartStep = ({ action }: PlanOption['steps'][number]): boolean 
 export const onlyRestarts = ({ steps }: Pick<PlanOption, 'steps'>): boolean => steps.every(isRestartStep);
 
 /** Whether a plan returns to an earlier version or to earlier settings. */
-export const goesBack = ({ steps }: Pick<PlanOption, 'steps'>): boolean =>
-  steps.some(
-    ({ action }) => settingsOf(action).version !== undefined || settingsOf(action).revert?.restore === 'before',
-  );
+export const hasUndoStep = ({ steps }: Pick<PlanOption, 'steps'>): boolean =>
+  steps.some(({ action }) => goesBack(settingsOf(action)));

@@ -17,7 +17,7 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Plan } from '../../model/plan.ts';
 import { needsConfirmation } from '../../model/plans/confirmation.ts';
 import { returnOf } from '../../model/plans/experiment.ts';
-import { goesBack } from '../../model/plans/moves.ts';
+import { hasUndoStep } from '../../model/plans/moves.ts';
 import { planTitleOf, someNamesOf } from '../../model/plans/plan-title.ts';
 import { entityDisplayName, formatAction, percentText } from '../../model/text.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
@@ -66,7 +66,7 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
     title: isRollout ? title : renderStatement(inOwnersNames(planTitleOf(plan), summary)),
     helps,
     risk: plan.risk,
-    showsRisk: needsConfirmation(plan.risk) || summary.dangers.length > 0 || !goesBack(plan),
+    showsRisk: needsConfirmation(plan.risk) || summary.dangers.length > 0 || !hasUndoStep(plan),
     expiresAtMs: state === 'approval' ? untilMs : null,
     rows: rowsOf(sources, { ...decision, plan }, summary, isAhead),
     unverified: proposalReasonLines(proposalView(plan)),

@@ -5,7 +5,7 @@ import { type GrantKind, grantKinds } from '../../../model/plans/plan-evidence.t
 import { matchesIdGlob } from '../../../model/strings/glob.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { rolloutSeenWithinMs } from '../../analyze/services/symptoms.ts';
-import { affectedWithAncestors, goesBack } from '../effects.ts';
+import { affectedWithAncestors, isUndoEffect } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
 
 interface Answer {
@@ -67,7 +67,7 @@ function isPersonAtWork({ facts, effects, policy, targets, nowMs }: GuardContext
   );
   const deploys = recent.filter(({ kind }) => kind === 'version' || kind === 'settings');
   // A symptom that returns keeps its earlier age, but a regression begins with its deploy.
-  const onsetMs = Math.max(facts.causeSinceMs, ...(targets.every(goesBack) ? deploys.map(({ atMs }) => atMs) : []));
+  const onsetMs = Math.max(facts.causeSinceMs, ...(targets.every(isUndoEffect) ? deploys.map(({ atMs }) => atMs) : []));
   // An engine may report the last part of a deploy after its first symptom.
   return recent
     .filter((change) => !deploys.includes(change))

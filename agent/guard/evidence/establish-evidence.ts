@@ -12,7 +12,7 @@ import { countsAs } from '../../analyze/signals/trust.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { topologyOf } from '../../monitor/topology.ts';
-import { affectedIds, effectsOf, goesBack } from '../effects.ts';
+import { affectedIds, effectsOf, isUndoEffect } from '../effects.ts';
 import type { ClusterFacts } from '../facts.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
 import type { ReplicaHistory } from '../replica-history.ts';
@@ -72,7 +72,7 @@ function measure(kind: GrantKind, tests: Conditions, given: EvidenceCase): PlanE
   const conditions = Object.entries(tests).map(([name, test]) => ({ name, ...test(given) }));
   if (facts.unconfirmedMeasures && plan.kind === 'remediation' && kind !== 'crash')
     conditions.push({ name: 'confirmed', holds: false, why: facts.unconfirmedMeasures });
-  return { kind, workloadIds, conditions, ...(targets.every(goesBack) && { undoneStates: undoneStatesOf(given) }) };
+  return { kind, workloadIds, conditions, ...(targets.every(isUndoEffect) && { undoneStates: undoneStatesOf(given) }) };
 }
 
 function evidenceCaseOf(

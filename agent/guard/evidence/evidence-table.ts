@@ -1,7 +1,7 @@
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import type { PlanKind } from '../../../model/plans/plan-kind.ts';
 import type { Topology } from '../../monitor/topology.ts';
-import { type Effect, goesBack, hasEffect } from '../effects.ts';
+import { type Effect, hasEffect, isUndoEffect } from '../effects.ts';
 import { hasCrashed, isUntouched } from './crash.ts';
 import type { Conditions } from './evidence-case.ts';
 import {
@@ -80,7 +80,7 @@ export const evidenceTable: readonly Grant[] = [
   {
     kind: 'regression',
     of: 'remediation',
-    isMove: goesBack,
+    isMove: isUndoEffect,
     conditions: {
       source: isDraftedFromFacts,
       stateless: isStateless,

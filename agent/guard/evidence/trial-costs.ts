@@ -5,7 +5,7 @@ import { outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isMostWorkLost, slisBeside, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
-import { goesBack } from '../effects.ts';
+import { isUndoEffect } from '../effects.ts';
 import {
   type ConditionTest,
   dangerous,
@@ -73,7 +73,7 @@ const namesFailure = /error|fail|refused|reset|time(d )?out|unreachable|unavaila
 /** An outside service is known only by its name in settings and logs. A name that the undone change wrote may be the fault. */
 export const outsideServicesAreWell: ConditionTest = (given) => {
   const { monitor, topology, nowMs, targets, workloadIds } = given;
-  const written = targets.every(goesBack) ? undoneChangesOf(given).flatMap(({ fields }) => fields) : [];
+  const written = targets.every(isUndoEffect) ? undoneChangesOf(given).flatMap(({ fields }) => fields) : [];
   for (const id of withAllCallees(topology, workloadIds)) {
     const log = monitor.logHistory.workloads.get(`workload/${id}`);
     const failures = [...(log?.recurring.values() ?? []), ...(log?.rare.values() ?? [])].filter(

@@ -1,4 +1,4 @@
-import { goesBack } from '../../../model/plans/moves.ts';
+import { hasUndoStep } from '../../../model/plans/moves.ts';
 import { migrationWarning } from '../../../model/plans/plan-evidence.ts';
 import { keepsVersionOnData } from '../../../model/plans/state-after.ts';
 import { hasTemplate, type Statement } from '../../../model/statement.ts';
@@ -45,7 +45,7 @@ export function dangersOf({ knowledge }: { readonly knowledge: Knowledge }, deci
 
 /** A migration stays done when its job is deleted, or when another offer of the incident replaces the one that saw it. */
 function earlierMigrationOf({ incidents, decisions }: Knowledge, { plan }: Decision): Statement[] {
-  if (!goesBack(plan)) return [];
+  if (!hasUndoStep(plan)) return [];
   const offers = incidents.get(plan.incidentId)?.decisionIds ?? [];
   return offers.flatMap((id) => decisions.get(id)?.verdict?.dangers?.filter(isMigration) ?? []).slice(0, 1);
 }
