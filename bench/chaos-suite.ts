@@ -1,12 +1,12 @@
 /** Goal SUITE: `homeostat chaos run` needs at most 0.75 of the CPU time of release 0.3.0. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { ChaosRunOutput } from '../chaos/suite/document.ts';
-import { packageRoot } from '../daemon/agent-files.ts';
 import { type BenchRow, goalRow, rowOfPairs } from './pair.ts';
+import { buildsToCompare } from './reference-build.ts';
 
 const reportCpu =
   'data:text/javascript,import{isMainThread}from"node:worker_threads";' +
@@ -18,17 +18,8 @@ const reportCpu =
  * @param count number of scenarios, evenly spread; all by default
  */
 export async function benchChaosSuite(reference?: string, count?: number, rounds = 1): Promise<BenchRow[]> {
-  if (reference === undefined) {
-    console.error('chaos-suite is skipped: name the build to compare with, as in --reference ../homeostat-0.3.0');
-    return [];
-  }
-  const roots = [packageRoot(), resolve(reference)];
-  const unbuilt = roots.find((root) => !existsSync(join(root, 'dist/cli/main.js')));
-  if (unbuilt !== undefined) {
-    console.error(`${unbuilt} has no dist/cli/main.js; run \`npm run build\` there`);
-    process.exitCode = 2;
-    return [];
-  }
+  const roots = buildsToCompare('chaos-suite', reference);
+  if (roots === null) return [];
   const [ours, theirs] = roots.map((root) => readdirSync(join(root, 'sim/scenarios')));
   const shared = ours!.filter((name) => theirs!.includes(name));
   const length = Math.min(count ?? shared.length, shared.length);

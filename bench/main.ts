@@ -33,6 +33,11 @@ const benches: readonly Bench[] = [
     load: async (count, _, rounds, reference) =>
       (await import('./chaos-suite.ts')).benchChaosSuite(reference, count, rounds),
   },
+  {
+    name: 'idle',
+    alias: 'IDLE',
+    load: async (count, _, rounds, reference) => (await import('./idle.ts')).benchIdle(reference, count, rounds),
+  },
   { name: 'risks', alias: 'RISKS', load: async (count) => (await import('./risks/main.ts')).benchRisks(count) },
   { name: 'ingest-path', alias: 'P3', load: async (count) => (await import('./ingest.ts')).benchIngest(count) },
   { name: 'otlp-decode', alias: 'P4', load: async () => (await import('./otlp.ts')).benchOtlp() },
