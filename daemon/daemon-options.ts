@@ -3,6 +3,7 @@ import type { Integration } from '../agent/integration.ts';
 import type { CustomModelRunner, FleetStateSource, LanguageModel, Notifier } from '../agent/ports.ts';
 import type { superviseBots } from '../chatops/supervise-bots.ts';
 import type { Config } from '../config/config.ts';
+import type { Notification } from '../model/alerts/paging.ts';
 import type { AgentFiles } from './agent-files.ts';
 import type { AgentFaultTracker } from './self-fault.ts';
 import type { TimeSource } from './system-clock.ts';
@@ -18,6 +19,8 @@ export interface DaemonOptions extends AgentFiles {
   readonly model?: LanguageModel | null;
   /** Shadow mode: runs alongside the active agent for comparison, without actions or notifications. */
   readonly shadows?: boolean;
+  /** Gets each page, notice and resolve message once. By default they are written to the log. */
+  readonly onNotification?: ((notification: Notification) => void) | undefined;
   /** Lifetime of the lease in a shared database, in ms. The agent starts no action whose timeout is longer. */
   readonly leaseTtlMs?: number;
   /** How long the shared database may be unreachable before that is paged. */

@@ -23,6 +23,7 @@ import { checkStateFormats } from '../stores/format-version.ts';
 import { toStateDirDiskError } from '../stores/journal-error.ts';
 import { webUiRoutes } from '../web/routes.ts';
 import { loadDiskModel, loadPrompts } from './agent-files.ts';
+import { announceNotifications } from './announce-notifications.ts';
 import type { DaemonOptions, LeadershipOptions } from './daemon-options.ts';
 import { joinAgentGroup, restrictPassiveGroupMember } from './group-member.ts';
 import { startAgentHeartbeat } from './heartbeat.ts';
@@ -162,6 +163,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, api, watch);
   opened.defer(() => leadership.end());
   opened.defer(logUnhandledRejections(logger));
+  opened.defer(announceNotifications(api, options));
   const narrativeLanguage =
     options.shadows || config.llm?.plans || config.llm?.investigate === 'always'
       ? null

@@ -2,6 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { notificationText } from '../../cli/commands/run/print-notifications.ts';
+import type { Notification } from '../../model/alerts/paging.ts';
 import { createCliTestBench } from './fixture.ts';
 
 const main = join(import.meta.dirname, '../../cli/main.ts');
@@ -19,4 +21,10 @@ test('run exits with a clear error if its port is in use, and leaves nothing run
   expect(ran).toMatchObject({ status: 1, signal: null });
   expect(ran.stderr).toContain(`another program already listens on 127.0.0.1:${port} [LISTEN_EADDRINUSE]`);
   await bench.remove();
+});
+
+test('run shows a notice as indented text, in which nothing can control the terminal', () => {
+  const note = { title: 'Restarted api-1', text: 'Repaired: 15 of 15 good\nlog: \u001b[2J' };
+  const text = notificationText({ kind: 'notice', raisedAtMs: 0, note } as Notification, 'en');
+  expect(text).toMatch(/ {2}notice: Restarted api-1\n {2}Repaired: 15 of 15 good\n {2}log: \\u\{1b\}\[2J$/);
 });

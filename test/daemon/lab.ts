@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
-import { pino } from 'pino';
+import { levels, pino } from 'pino';
 import type { Integration } from '../../agent/integration.ts';
 import { apiTokenFilePath } from '../../api/tokens.ts';
 import { parseConfig } from '../../config/config.ts';
@@ -26,6 +26,8 @@ export interface DaemonLab {
   status(): Promise<Overview['status']>;
   /** Log entries of level warning and above, as `source: message`. */
   readonly problems: readonly string[];
+  /** The log entries that report a page, a notice or a resolve message. */
+  readonly announced: readonly object[];
   /** Advances the clock until the condition holds, for at most ten minutes. */
   until(what: string, holds: () => boolean): Promise<void>;
   pass(seconds: number): Promise<void>;
@@ -70,7 +72,8 @@ export async function startDaemonLab(
   const loaded = loadAgentFiles(config);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
   const problems: string[] = [];
-  const logger = loggerInto(problems);
+  const announced: object[] = [];
+  const logger = loggerInto(problems, announced);
   const wall = new SimulationKernel(Date.UTC(2030, 5, 3, 12));
   const { time, stepClock } = steppableTime(wall);
   const starting = startDaemon({ ...loaded.files, config, logger, integrations: kinds, time });
@@ -90,6 +93,7 @@ export async function startDaemonLab(
     call: read,
     records,
     problems,
+    announced,
     inventory: () => read('/v1/inventory'),
     status: async () => ((await read('/v1/status')) as Overview).status,
     async until(what, holds) {
@@ -124,13 +128,14 @@ export function createApiCaller(port: number, stateDir: string) {
   };
 }
 
-function loggerInto(problems: string[]) {
+function loggerInto(problems: string[], announced: object[]) {
   return pino(
-    { level: 'warn' },
+    { level: 'info' },
     {
       write(line: string) {
-        const { source, msg } = JSON.parse(line) as { source: string; msg: string };
-        problems.push(`${source}: ${msg}`);
+        const entry = JSON.parse(line) as { level: number; source: string; msg: string };
+        if (entry.level >= levels.values.warn!) problems.push(`${entry.source}: ${entry.msg}`);
+        if ('notification' in entry) announced.push(entry);
       },
     },
   );

@@ -7,6 +7,7 @@ import { loadAgentFiles } from '../../../daemon/agent-files.ts';
 import type { Daemon, DaemonOptions } from '../../../daemon/main.ts';
 import { NoIntegrationsError } from '../../../daemon/open-integrations.ts';
 import type { RereadConfig } from '../../../daemon/reload.ts';
+import type { Notification } from '../../../model/alerts/paging.ts';
 import { currentDisplayLanguage, setLanguage, t, translated } from '../../../model/messages/language.ts';
 import type { Problem } from '../../../model/problem.ts';
 import { toStateDirDiskError } from '../../../stores/journal-error.ts';
@@ -15,6 +16,7 @@ import { policyDeprecations } from '../../deprecations.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, wholeNumberOption } from '../../io.ts';
 import { journalCliError } from '../../journal.ts';
 import { printProblems, printWarnings, toCliError } from '../../problems.ts';
+import { notificationText, watchingText } from './print-notifications.ts';
 import { integrationSelectedByFlag, printIncidentsLive, writeStandaloneConfig } from './run-alone.ts';
 
 /** `homeostat run`: runs the daemon until SIGINT or SIGTERM. SIGHUP reloads. */
@@ -31,10 +33,18 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   printWarnings(io, policyDeprecations(files.policy, config.policy));
   for (const { warnings = [] } of files.playbooks) printWarnings(io, warnings);
   const userLanguage = currentDisplayLanguage();
-  const starting = start({ config, integrations, shadows, ...files }, standalone === null ? 'info' : 'fatal');
+  // Where the output is collected, it stays one JSON log.
+  const isOnTerminal = standalone === null && !shadows && !io.json && io.width !== undefined;
+  const print = (notification: Notification) => io.out(notificationText(notification, userLanguage));
+  const onNotification = isOnTerminal ? print : undefined;
+  const starting = start(
+    { config, integrations, shadows, onNotification, ...files },
+    standalone === null ? 'info' : 'fatal',
+  );
   reloadOnHangup(starting, () => rereadConfig({ ...io, configFile }, options));
   const daemon = await starting;
   exitOnUncaughtException(io, config);
+  if (isOnTerminal) io.out(watchingText(userLanguage));
   const stopPrinting = standalone === null ? () => {} : printIncidentsLive(io, config, userLanguage);
   await stopSignal();
   stopPrinting();

@@ -1052,6 +1052,8 @@ export const cliTexts = {
     '운영 중인 에이전트의 다음 포트에서 판단만 하고 조치나 호출은 안 함',
   'Monitoring in read-only mode. Incidents are printed here. For details, run these with --config {0}:':
     '변경 없이 감시만 합니다. 장애는 여기에 표시되며, 자세한 내용은 --config {0} 옵션과 함께:',
+  'The agent is watching. Its pages and notices are printed here. For more, run homeostat status in a second terminal.':
+    '에이전트가 감시 중입니다. 호출과 알림은 여기에 표시됩니다. 자세한 내용은 다른 터미널에서 homeostat status 명령으로 확인하세요.',
   '\n{0} is resolved.': '\n{0} 장애가 끝났습니다.',
   '\nFORECAST  {0}': '\n전망  {0}',
   '\nNOT REPORTING  {0}': '\n관측 불가  {0}',
