@@ -2,7 +2,7 @@ import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { judgedMs } from '../account.ts';
 import { engines } from '../engines.ts';
-import type { Trial } from './catalogue.ts';
+import { isTrap, type Trial } from './catalogue.ts';
 import { courseOf } from './course.ts';
 import { isDecided, leadInAndInject, startInTurn } from './schedule.ts';
 import type { Baseline, BaselineKind } from './stored-baselines.ts';
@@ -20,7 +20,8 @@ export async function playBaseline(
   const round = kind === 'plain' ? await engines[trial.stack.engine].automatePlainly(run.stage.copy) : null;
   const faultAtMs = await leadInAndInject(run, trial, judgedMs);
   const moves: string[] = [];
-  const activity = { isBusy: false, lastActedMs: 0 };
+  // A trap may pass by itself. Only a course that lasts as long as any trial shows what a wrong move has cost.
+  const activity = { isBusy: kind === 'nothing' && isTrap(trial), lastActedMs: 0 };
   let isOver = false;
   const automate = async () => {
     while (round && !isOver) {
