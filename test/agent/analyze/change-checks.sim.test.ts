@@ -147,6 +147,17 @@ test('a fault right after the agent’s own restart names that first', () => {
   expect(knowledge.contexts.get('INC-0002')?.ownAction).toMatchObject({ decisionId: 'D-1' });
 });
 
+test('a stop that somebody asks for right after the agent’s own restart is not blamed on that restart', () => {
+  const { watched, knowledge } = watch({ approvesAfterMs: 3_000 });
+  watched.stack.set('api-1', { state: 'stopped', ready: null });
+  const exits = [{ atMs: watched.run(85).kernel.nowMs(), code: 0, reason: 'exited' } as const];
+  breakApi(watched, never);
+  watched.run(80).stack.set('db-1', { state: 'stopped', ready: null, stoppedBy: 'operator', exits });
+  watched.run(20);
+  expect([...knowledge.incidents.keys()]).toContain('INC-0002');
+  expect(knowledge.contexts.get('INC-0002')?.ownAction).toBeUndefined();
+});
+
 test.each([
   [true, 0],
   [false, 1],
