@@ -104,14 +104,18 @@ const lacksReplicas = (context: AnalysisContext, id: string): boolean =>
     .values()
     .some((needed) => !context.topology.jobs.has(needed) && isDown(context, needed));
 
-/** The outages that other detectors have found must not become part of the baseline either. */
+/**
+ * The outages that other detectors have found must not become part of the baseline either. That includes those of the
+ * workloads that send it work, since it gets none meanwhile.
+ */
 function noteOutages(context: AnalysisContext, id: string, activity: WorkloadActivity): void {
   const { exclusions, nowMs } = context;
   if (!exclusions?.symptoms.size) return;
-  const key = entityKey(workloadRef(id));
-  const harm = exclusions.spans.has(key)
-    ? exclusions.symptoms.values().find(({ kind, entity }) => kind === 'bad-work' && entity.id === id)
-    : undefined;
+  const ids = [id, ...fellowClientsOf(context, id)].filter((one) => exclusions.spans.has(entityKey(workloadRef(one))));
+  const harm =
+    ids.length > 0
+      ? exclusions.symptoms.values().find(({ kind, entity }) => kind === 'bad-work' && ids.includes(entity.id))
+      : undefined;
   if (harm || lacksReplicas(context, id)) activity.noteOutage(harm?.sinceMs ?? nowMs - minuteMs, nowMs);
 }
 

@@ -13,7 +13,7 @@ import {
   withAllCallers,
 } from '../services/service-graph.ts';
 import { showsFault, showsHarm } from '../signals/meaning.ts';
-import { isAlertSymptom, isPushed } from '../signals/trust.ts';
+import { isAlertSymptom, isPushed, isTextSignal } from '../signals/trust.ts';
 import { applicationStateOf, slisJudging } from '../slis/application-state.ts';
 import { isWorkHarmed, slisBeside } from '../slis/bad-work.ts';
 import { rateSliOf } from '../slis/rate-slis.ts';
@@ -26,8 +26,8 @@ import { onsetMsOf } from './timing.ts';
  * Since when an incident has harmed work, or null if it does not now. Severity and paging both rest on this answer,
  * which does not depend on the policy or on any repair.
  * @param signals its raised signals, and the owner's alerts that show the same fault
- * @param isHarmByModel the language model has found that work is harmed. That decides only for output that has stopped
- * while its demand is not known.
+ * @param isHarmByModel the language model has found that work is harmed. That decides for output that has stopped, and for
+ * a measured fault that no SLI shows, but never for log text alone.
  */
 export function harmSinceMsOf(
   scope: ServiceScope,
@@ -40,7 +40,9 @@ export function harmSinceMsOf(
   const observedSinceMs = Math.min(
     badWorkSinceMs(scope, faults),
     outageSinceMs(scope, faults),
-    onsetMsOf(faults.filter(({ kind }) => isHarmByModel && kind === 'activity-stopped')),
+    onsetMsOf(
+      faults.filter((signal) => isHarmByModel && (signal.kind === 'activity-stopped' || !isTextSignal(signal))),
+    ),
     onsetMsOf(shown.filter((signal) => isAlertSymptom(signal) || !isContradicted(scope, signal))),
   );
   // What began before the agent was watching counts from then, so that it has time to start what has crashed.

@@ -85,6 +85,14 @@ test('a hang that ends by itself does not hide the next', () => {
   expectStall(watched.run(70), hungAtMs);
 });
 
+test('an outage of the API, in which the workers got no jobs, does not hide their next hang', () => {
+  const watched = start({ counted: ['api'] });
+  watched.stack.isApiBroken = true;
+  watched.run(90).stack.isApiBroken = false;
+  const hungAtMs = hangWorkers(watched.run(100));
+  expectStall(watched.run(70), hungAtMs);
+});
+
 test('a stall lasts until the output returns, even if the demand ends first', () => {
   const watched = start();
   hangWorkers(watched);
@@ -225,6 +233,17 @@ test.each([
   );
   watched.stack.deaf.add('worker-2');
   expect(stops(watched.run(300)).map(({ harm }) => harm ?? false)).toEqual([false]);
+  expect(requests.length).toBeGreaterThan(0);
+  expect(pages(watched)).toHaveLength(count);
+});
+
+test.each([
+  [true, 1],
+  [false, 0],
+])('a measured fault that no SLI shows pages only if the model reads it as harm: %s', (harmed, count) => {
+  const { watched, requests } = startWithModel([{ choices: ['hand-over'], harmed }]);
+  watched.stack.set('worker-2', { ready: false });
+  watched.run(300);
   expect(requests.length).toBeGreaterThan(0);
   expect(pages(watched)).toHaveLength(count);
 });
