@@ -26,6 +26,7 @@ import {
   unmet,
   wholeSeconds,
 } from './evidence-case.ts';
+import { undiminishedTrafficOf } from './traffic.ts';
 
 /** A failed health check has already taken several tries, so a shorter time without progress will do. */
 const quietMsOf = ({ ready }: Instance): number => (ready === false ? 10 * secondMs : recentMs);
@@ -152,6 +153,9 @@ function bytesPerSOf(instance: Instance, given: EvidenceCase): number {
 }
 
 export const movesNoData = ofEachInstance((instance, given) => {
+  // The kernel receives for a frozen process too, so only what it sends refutes a hang.
+  const traffic = undiminishedTrafficOf(instance, given, ['sent']);
+  if (traffic !== null) return { holds: false, why: traffic };
   if (readingsOf(instance, given).every(({ ioBytes }) => ioBytes === undefined))
     return met(phrase('the engine reports no I/O for {0}, so its CPU use decides'), instance.id);
   const bytesPerS = bytesPerSOf(instance, given);

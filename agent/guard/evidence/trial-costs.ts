@@ -17,6 +17,7 @@ import {
   unmet,
 } from './evidence-case.ts';
 import { finishesNoWork, signOfActivity } from './hang.ts';
+import { undiminishedTrafficOf } from './traffic.ts';
 import { undoneChangesOf } from './undone-changes.ts';
 
 /* What a trial would cost if it were wrong, where no condition of a proof measures that. */
@@ -62,7 +63,9 @@ export const runsNoLongTask = ofEachInstance((instance, given) => {
   const fails = trustedSlisOf(given, workloadId).some(
     (sli) => sli.source !== 'probe' && readSli(given, sli).reason === 'failing',
   );
-  const sign = fails ? null : signOfActivity(instance, given);
+  const sign = fails
+    ? null
+    : (signOfActivity(instance, given) ?? undiminishedTrafficOf(instance, given, ['sent', 'received']));
   return sign === null
     ? met(phrase('{0} shows no sign of a long task'), id)
     : dangerous(unmet(phrase('a long task may be in progress: {0}'), sign));

@@ -375,3 +375,31 @@ describe.each(Object.entries(nightFaults))('%s', (_, fault) => {
     expect(actions.length > 0).toBe(cure !== undefined);
   });
 });
+
+describe('the only replica of a light service that finishes nothing', () => {
+  function stall(traffic: readonly [number, number], failsItsCheck: boolean) {
+    const night = withModel([{ choices: ['restart api'] }]);
+    night.traffic.set('api-1', [2_000, 2_000]);
+    night.run(150).traffic.set('api-1', traffic);
+    if (failsItsCheck) night.freeze('api');
+    else night.stack.frozen.add('api');
+    night.idle.add('api-1');
+    return night.run(150);
+  }
+
+  test.each([
+    ['receives uploads', [5_000, 1_000], false],
+    ['sends more than usual, although it fails its health check', [2_000, 3_000], true],
+  ] as const)('is not restarted unattended while it %s', (_, traffic, failsItsCheck) => {
+    const night = stall(traffic, failsItsCheck);
+    expect(night.watched.actions).toEqual([]);
+    expect(unmetIn(night).join()).toMatch(/api-1 moves .* over the network, and moved .* while it worked/);
+  });
+
+  test.each([
+    ['its traffic has fallen', [2_000, 300], false],
+    ['it fails its health check, and only its clients send more', [5_000, 300], true],
+  ] as const)('is restarted if %s', (_, traffic, failsItsCheck) => {
+    expect(stall(traffic, failsItsCheck).watched.actions[0]).toBe('instance.restart api-1');
+  });
+});
