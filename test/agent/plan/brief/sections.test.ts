@@ -249,6 +249,20 @@ test('inspections since the onset are shown, those with a finding first', () => 
   );
 });
 
+test('what the processes of a replica wait for is not crowded out by everyday findings', () => {
+  const look = (id: string, name: string, lines: string[], findings: object[] = []) =>
+    ({ kind: 'look', entity: instance(id), look: name, askedBy: 'INC-0001', lines, findings }) as Seen;
+  const held = { cause: 'connections-held', summary: templated('api holds most connections') };
+  const peers = Array.from({ length: 8 }, (_, index) => `1 × from ${'a-long-name-'.repeat(12)}${index}, established`);
+  const shop = afterHealthyTime().open().run(10);
+  for (const id of ['db-1', 'worker-1', 'worker-2']) shop.see(look(id, 'connections', peers, [held]));
+  shop.see(look('api-1', 'processes', ['processes: 8 blocked', '8 × php: blocked on a file lock']));
+  expect(shop.section('INSIDE')).toContain('less important lines are left out');
+  expect(shop.section('INSIDE')).toContain(
+    'api-1 processes, 0 s ago: processes: 8 blocked; 8 × php: blocked on a file lock',
+  );
+});
+
 test("the sections of the owner's runbooks that name the workload are quoted", () => {
   const shop = afterHealthyTime().open();
   shop.options.runbooks = [
