@@ -10,11 +10,11 @@ import { onsetSlackMs } from '../../analyze/diagnose/rank-changes.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import type { SliReading } from '../../analyze/slis/read-sli.ts';
 import { mentionsMigration } from '../../monitor/activity.ts';
-import { applicationOf } from '../../monitor/slis/applications.ts';
 import { ago, listed, nameOf, span } from './figures.ts';
 import type { BriefScope, Fact } from './scope.ts';
 import { workloadsConcernedBy } from './subjects.ts';
 import { sliReadingsOf, stepsIn } from './work-section.ts';
+import { isDeletedPeer } from './workloads-of-brief.ts';
 
 /** A slow fault, such as a leak, may come from an older change, so a few of the last day are shown too. */
 const olderChangesMax = 3;
@@ -59,13 +59,9 @@ export function changesSection(scope: BriefScope): Fact[] {
 
 /** An object that is no workload belongs to the teams of the workloads that use it. */
 function isShown(scope: BriefScope, { entity, workloadIds }: RecordedChange): boolean {
-  const { monitor, topology } = scope;
-  // A deleted workload is not among those of the brief, but it still belongs to its application.
-  const isDeletedPeer = (id: string) =>
-    !topology.workloads.has(id) &&
-    scope.workloadIds.some((own) => applicationOf(monitor, own) === applicationOf(monitor, id));
+  const isGone = (id: string) => isDeletedPeer(scope, scope.workloadIds, id);
   if (!workloadIds.some((id) => scope.workloadIds.includes(id)))
-    return scope.concerns(entity) || (workloadIds.some(isDeletedPeer) && scope.mayRead(entity));
+    return scope.concerns(entity) || (workloadIds.some(isGone) && scope.mayRead(entity));
   return scope.mayRead(entity) || workloadIds.every((id) => scope.mayRead(workloadRef(id)));
 }
 

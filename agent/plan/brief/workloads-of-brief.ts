@@ -73,6 +73,14 @@ export function relevantWorkloads(
   return ranked.filter((id) => kept.has(id));
 }
 
+/** A deleted workload is not among those of a brief, but it still belongs to the application of one of them. */
+export const isDeletedPeer = (
+  { monitor, topology }: Pick<BriefSources, 'monitor'> & { readonly topology: Topology },
+  workloadIds: readonly string[],
+  id: string,
+): boolean =>
+  !topology.workloads.has(id) && workloadIds.some((own) => applicationOf(monitor, own) === applicationOf(monitor, id));
+
 function workloadsOfIncident(agent: BriefSources, topology: Topology, incident: Incident): string[] {
   const signals = signalsOf(agent, incident);
   const entities = [

@@ -5,7 +5,9 @@ import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { templated } from '../../../model/statement.ts';
 import { isSameChoice } from '../../guard/menu-choices.ts';
+import { isDeletedPeer } from '../brief/workloads-of-brief.ts';
 import { type Candidate, candidateOf } from '../candidate.ts';
+import { readerOfTeams, teamsOfIncident } from '../model/team-reader.ts';
 import type { Fault } from '../moves/fault.ts';
 import { runsUnattended } from '../ranking/readiness.ts';
 import type { Situation } from '../situation.ts';
@@ -35,7 +37,9 @@ export function menuOf(situation: Situation, workloadIds: readonly string[]): re
   const ofRules = offersOfRules(situation)
     .filter(({ draft }) => !isPageOnlyPlan(draft))
     .map((offer) => candidateOf(offer, situation));
-  const general = moveScope ? generalChoices(moveScope, workloadIds, ofRules) : [];
+  const general = moveScope
+    ? generalChoices(moveScope, workloadIds, deletedPeersOf(situation, workloadIds), ofRules)
+    : [];
   const planned = ofRules.map(({ draft }) => choiceOf(draft, topology));
   // The plans of the rules keep the place of their general twin, so that the order does not suggest a culprit.
   const ownPlans = planned.filter((choice) => !general.some((other) => isSameChoice(choice, other)));
@@ -71,9 +75,24 @@ export function menuOf(situation: Situation, workloadIds: readonly string[]): re
   return [...entries, ...passive].map((entry, index) => ({ id: `M${index + 1}`, ...entry }));
 }
 
+/** The deleted workloads of the same application and teams. They are not listed, but their deletion can be undone. */
+function deletedPeersOf({ agent, incident, topology }: Situation, workloadIds: readonly string[]): string[] {
+  const { inventory } = topology;
+  const { mayRead } = readerOfTeams(inventory, teamsOfIncident(agent.knowledge, inventory, incident));
+  return (inventory.recordedChanges ?? [])
+    .filter(({ verb, entity }) => verb === 'deleted' && mayRead(entity))
+    .flatMap((change) => change.workloadIds)
+    .filter((id) => isDeletedPeer({ monitor: agent.monitor, topology }, workloadIds, id));
+}
+
 /** A step is left out if a plan of the rules, or the undo of a recorded change, already does the same. */
-function generalChoices(scope: Fault, workloadIds: readonly string[], ofRules: readonly Candidate[]): MenuChoice[] {
-  const undos = undoChoices(scope, workloadIds);
+function generalChoices(
+  scope: Fault,
+  workloadIds: readonly string[],
+  deletedIds: readonly string[],
+  ofRules: readonly Candidate[],
+): MenuChoice[] {
+  const undos = undoChoices(scope, [...workloadIds, ...deletedIds]);
   const planned = ofRules.flatMap(({ draft }) =>
     draft.steps.map(({ action }) => `${action.name} ${entityKey(action.target)}`),
   );

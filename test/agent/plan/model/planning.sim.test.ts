@@ -77,6 +77,21 @@ describe('the model’s choice', () => {
     expect(offered(playHiddenFault([{ choices: ['undo tax C-tax'] }], setup).watched)).toEqual(['change.revert tax']);
   });
 
+  test('can create a deleted workload of the application again, which the rules do not blame', () => {
+    const entity = { kind: 'resource', id: 'Deployment/mailer' } as const;
+    const change = recordedChange('mailer', { verb: 'deleted', entity, fields: [], undo: { rolledIds: [] } });
+    const tamper = (source: string, sent: Observation[]) =>
+      sent.map((seen) =>
+        source === 'docker' && seen.kind === 'inventory'
+          ? { ...seen, part: { ...seen.part, recordedChanges: [change] } }
+          : seen,
+      );
+    const setup = { ...nobodyAnswers, tamper, accepts: ['change.revert'] };
+    const { watched, requests } = playHiddenFault([{ choices: ['undo Deployment/mailer C-mailer'] }], setup);
+    expect(requests[0]!.user).toMatch(/^M\d+ undo C-mailer: create the deleted .*mailer again.*: asks/m);
+    expect(offered(watched)).toEqual(['change.revert Deployment/mailer']);
+  });
+
   test('is made again with the result of a failed trial, before anything else is offered', () => {
     const replies = [{ choices: ['restart api', 'restart nginx'] }, { choices: ['restart tax'] }];
     const { watched, requests } = playHiddenFault(replies, {}, 600);
