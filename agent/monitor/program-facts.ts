@@ -12,7 +12,10 @@ export const programMarker = memoizeWeak((profiles: readonly Profile[]) =>
     const workloads = part.workloads?.map((workload): Workload => {
       const own = clues.get(workload.id);
       const programs = recognize(profiles, own ?? {});
-      const isDataStore = programs.some(({ holdsData }) => holdsData);
+      // A draft cannot tell a store from a client that runs on the same program, so it gives way to a declared role.
+      const isDataStore = programs.some(
+        ({ holdsData, draft }) => holdsData && !(draft && workload.isDeclaredStateless),
+      );
       const isSingleton = programs.some(({ runsOnceWith }) =>
         runsOnceWith.some((word) => own?.switches?.includes(word)),
       );

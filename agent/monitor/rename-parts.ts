@@ -69,9 +69,8 @@ function joinQueriedSources(monitor: Renamed, aliases: Map<string, EntityAliases
   const snapshots = [...parts.values()].filter(({ source }) => !isQueried(monitor, source));
   const { profiles } = monitor.programs;
   for (const snapshot of snapshots) {
-    const part = roleMarker(monitor.roles)(
-      profiles.length === 0 ? snapshot.part : programMarker(profiles)(snapshot.part),
-    );
+    const withRoles = roleMarker(monitor.roles)(snapshot.part);
+    const part = profiles.length === 0 ? withRoles : programMarker(profiles)(withRoles);
     if (part !== snapshot.part) parts.set(snapshot.source, { ...snapshot, part });
   }
   const engineParts = snapshots.map(({ part }) => part);

@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
@@ -20,7 +23,7 @@ interface Service {
   readonly lines?: string[];
 }
 
-async function initFor(services: Record<string, Service>, policy = 'autonomous') {
+async function initFor(services: Record<string, Service>, policy = 'autonomous', flags = '') {
   const containers = Object.entries(services).map(([name, { command = 'app', calls, mounts = [] }]) => ({
     ...composeContainer(name, { config: { Cmd: [command], Env: calls ? [`PEER_URL=tcp://${calls}:7000`] : [] } }),
     Mounts: mounts as never,
@@ -38,7 +41,7 @@ async function initFor(services: Record<string, Service>, policy = 'autonomous')
   const scan = async () => ({ conditions: [], notes: [], inventory, logs: logs as never });
   const bench = createCliTestBench([{ ...dockerIntegration, findLocal: async () => ({ stacks: [] }), scan }]);
   onTestFinished(() => bench.remove());
-  const { stdout } = await bench.run(`init out --compose shop --no-input --policy ${policy}`);
+  const { stdout } = await bench.run(`init out --compose shop --no-input --policy ${policy} ${flags}`.trim());
   const text = readFileSync(join(bench.folder, 'out/homeostat.yaml'), 'utf8');
   return { stdout, text, config: parse(text) };
 }
@@ -59,6 +62,34 @@ test('init writes each role with its reason, and leaves a doubtful one to the ow
   expect(text).toMatch(/# gallery: taken to hold data, because it may be called, and writes to the folder/);
   expect(text).toMatch(/# spooler: taken to hold data, because it writes to the volume shop_spool/);
   expect(text).toMatch(/# broker: taken to hold data, because it serves a protocol that is not known/);
+});
+
+test.each([
+  ['stands between a web server and a store', { app: { calls: 'db' } }, 'worker'],
+  ['keeps its data nowhere else', { app: {} }, undefined],
+  ['is also called by a worker', { app: { calls: 'db' }, mailer: { calls: 'app' } }, undefined],
+])('a server of an unknown protocol that %s gets the role that fits', async (_, services, role) => {
+  const { config } = await initFor({ web: { calls: 'app', lines: [request] }, db: { command: 'mongod' }, ...services });
+  expect(config.roles.app).toBe(role);
+});
+
+test('a drafted store is a worker only where it is the client of a store that runs the same program', async () => {
+  const message = { role: 'assistant', content: '{"claims":[{"kind":"data","inMemory":false}]}' };
+  await using model = createServer((_, response) => {
+    response.writeHead(200, { 'content-type': 'application/json', connection: 'close' });
+    response.end(JSON.stringify({ choices: [{ index: 0, message, finish_reason: 'stop' }] }));
+  });
+  await once(model.listen(0, '127.0.0.1'), 'listening');
+  const services = {
+    ledger: { command: 'luastore' },
+    rater: { command: 'luastore', calls: 'ledger' },
+    relay: { command: 'relayd', calls: 'ledger' },
+  };
+  const url = `http://127.0.0.1:${(model.address() as AddressInfo).port}/v1`;
+  const { config, stdout } = await initFor(services, 'autonomous', `--learn --llm ${url} --model m`);
+  expect(config.roles).toEqual({ ledger: 'storage', rater: 'worker', relay: 'storage' });
+  expect(stdout).toMatch(/^rater .*unattended: start, undo/m);
+  expect(stdout).toMatch(/^relay .*unattended: start$/m);
 });
 
 test('init trusts a log where nothing else counts, and says what then runs unattended', async () => {

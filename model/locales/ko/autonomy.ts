@@ -27,6 +27,8 @@ export const autonomyTexts = {
   'the engine reports no I/O for {0}, so its CPU use decides':
     '엔진이 {0}의 I/O를 보고하지 않아 CPU 사용량으로 판단합니다',
   'the I/O of {0} is not measured now': '지금 {0}의 I/O가 측정되지 않습니다',
+  '{0} moves {1} KiB/s over the network, and moved {2} KiB/s while it worked':
+    '{0}의 네트워크 전송량은 {1} KiB/s이며, 정상일 때는 {2} KiB/s였습니다',
   '{0} moves {1} KiB/s; idle is below {2}': '{0}의 I/O는 {1} KiB/s입니다. 유휴 기준은 {2} 미만입니다',
   'no progress was seen in the log of {0}': '{0}의 로그에서 진행을 보지 못했습니다',
   '{0} last logged progress {1} s ago': '{0}의 마지막 진행 로그는 {1}초 전입니다',
@@ -177,6 +179,10 @@ export const autonomyTexts = {
   'the engine reports this role': '엔진이 이 역할을 보고합니다',
   'it runs the data store {0}': '데이터 저장소를 실행합니다: {0}',
   'it writes to the volume {0}': '볼륨에 씁니다: {0}',
+  'it runs {0} only as a client: nothing calls it, and it has no volume':
+    '{0}을(를) 클라이언트로만 실행합니다. 호출하는 곳도 볼륨도 없습니다',
+  'it has no volume, keeps its data in {0}, and is all that the web server {1} calls':
+    '볼륨이 없고 데이터는 {0}에 보관하며, 웹 서버 {1}이(가) 호출하는 유일한 대상입니다',
   'it fetches its own work, and nothing calls it': '작업을 스스로 가져오며, 호출하는 곳이 없습니다',
   'it may be called, and writes to the folder {0}': '호출될 수 있고 폴더에 씁니다: {0}',
   'it runs the proxy {0}': '프록시를 실행합니다: {0}',
