@@ -52,7 +52,7 @@ reported:
     cure: restart
   # A job whose worker dies is ready again at once. The report does not say what kills the worker. Here it is memory_limit.
   - name: fatal-job
-    source: https://github.com/beanstalkd/beanstalkd/issues/10
+    source: https://github.com/beanstalkd/beanstalkd/issues/11
     run: ./fault fatal-job
     service: indexer
     cure: { kind: manual, run: ./operate drop-first-job }
