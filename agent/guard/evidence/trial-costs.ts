@@ -1,8 +1,9 @@
 import type { Instance } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import type { Statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
-import { withAllCallees } from '../../analyze/services/service-graph.ts';
+import { calleesOf, callersOf, withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isMostWorkLost, slisBeside, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { isUndoEffect } from '../effects.ts';
@@ -13,6 +14,7 @@ import {
   type EvidenceCase,
   met,
   ofEachInstance,
+  replicasIn,
   trustedSlisThrough,
   unmet,
 } from './evidence-case.ts';
@@ -54,18 +56,29 @@ export const finishesLittleWork = ofEachInstance((instance, given) => {
     : unmet(phrase('no finished work of {0} is counted'), instance.id);
 });
 
+const failsCountedWork = (workloadId: string, given: EvidenceCase): boolean =>
+  trustedSlisOf(given, workloadId).some((sli) => sli.source !== 'probe' && readSli(given, sli).reason === 'failing');
+
+/** What a caller sends to the only workload that it calls is cut off by that workload's restart too. */
+function transferInFrontOf(workloadId: string, given: EvidenceCase): Statement | null {
+  const [sign = null] = callersOf(given.topology, workloadId)
+    .filter((caller) => calleesOf(given.topology, caller).length === 1 && !failsCountedWork(caller, given))
+    .flatMap((caller) => replicasIn(given, caller))
+    .flatMap((front) => undiminishedTrafficOf(front, given, ['sent']) ?? []);
+  return sign;
+}
+
 /** A replica that is busy and neither finishes nor fails its work may be in the middle of a long task. */
 export const runsNoLongTask = ofEachInstance((instance, given) => {
   const { id, workloadId } = instance;
   const migratedAtMs = given.monitor.activity.migratedAtMs.get(`workload/${workloadId}`) ?? -Infinity;
   if (given.nowMs - migratedAtMs < migrationCountsMs)
     return dangerous(unmet(phrase('the log of {0} mentions a migration'), workloadId));
-  const fails = trustedSlisOf(given, workloadId).some(
-    (sli) => sli.source !== 'probe' && readSli(given, sli).reason === 'failing',
-  );
-  const sign = fails
+  const sign = failsCountedWork(workloadId, given)
     ? null
-    : (signOfActivity(instance, given) ?? undiminishedTrafficOf(instance, given, ['sent', 'received']));
+    : (signOfActivity(instance, given) ??
+      undiminishedTrafficOf(instance, given, ['sent', 'received']) ??
+      transferInFrontOf(workloadId, given));
   return sign === null
     ? met(phrase('{0} shows no sign of a long task'), id)
     : dangerous(unmet(phrase('a long task may be in progress: {0}'), sign));

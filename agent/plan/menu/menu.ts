@@ -3,7 +3,9 @@ import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
-import { templated } from '../../../model/statement.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+import { decideVerdictWithDangers } from '../../guard/decide.ts';
+import { evaluatePlan } from '../../guard/guard.ts';
 import { isSameChoice } from '../../guard/menu-choices.ts';
 import { isDeletedPeer } from '../brief/workloads-of-brief.ts';
 import { type Candidate, candidateOf } from '../candidate.ts';
@@ -123,9 +125,17 @@ function rulingOn(
   const isPermitted = (candidate: Candidate, index: number) =>
     refusals[index] === null && candidate.evidence === 'model' && runsUnattended(candidate);
   if (situation.agent.options.advice?.plans && candidates.some(isPermitted)) return { ...auto, draft };
-  if (refusals.includes(null)) return { verdict: 'ask', why: templated(phrase('it needs an approval')), draft };
+  const asking = candidates[refusals.indexOf(null)];
+  if (asking !== undefined) return { verdict: 'ask', why: whyAsking(choice, asking, situation), draft };
   const why = refusals[0] ?? whyNotUndone(choice, situation);
   return why && { verdict: 'deny', why, draft };
+}
+
+/** The work that a restart interrupts cannot be brought back, so the reader is told of any sign of it. */
+function whyAsking({ action }: MenuChoice, { plan }: Candidate, { agent, nowMs }: Situation): Statement {
+  const verdict =
+    action === 'restart' ? evaluatePlan(agent, plan, 'apply', nowMs, undefined, decideVerdictWithDangers) : null;
+  return verdict?.dangers?.[0] ?? templated(phrase('it needs an approval'));
 }
 
 /** A change that only a person can undo stays on the menu with the reason, since it may still be the cure. */

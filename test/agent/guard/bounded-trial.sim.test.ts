@@ -396,6 +396,19 @@ describe('the only replica of a light service that finishes nothing', () => {
     expect(unmetIn(night).join()).toMatch(/api-1 moves .* over the network, and moved .* while it worked/);
   });
 
+  test('is not restarted unattended while its only caller sends more than usual, and the model is told so', () => {
+    // The proxy's requests wait, and are not counted as failed.
+    const tamper = (_: string, sent: Observation[]) =>
+      sent.filter((seen) => !('entity' in seen && seen.entity?.id.startsWith('nginx') && seen.kind !== 'metric'));
+    const night = withModel([{ choices: ['restart api'] }], { tamper });
+    night.traffic.set('nginx-1', [2_000, 2_000]);
+    night.run(150).traffic.set('nginx-1', [5_000, 5_000]);
+    night.stack.frozen.add('api');
+    night.idle.add('api-1');
+    expect(night.run(150).watched.actions).toEqual([]);
+    expect(night.requests[0]!.user).toMatch(/^R\d+ a long task may be in progress: nginx-1 moves/m);
+  });
+
   test.each([
     ['its traffic has fallen', [2_000, 300], false],
     ['it fails its health check, and only its clients send more', [5_000, 300], true],
