@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import type { RevertScope } from '../../../model/changes/revertible-change.ts';
 import { undoRefusals } from '../../../model/changes/undo-bounds.ts';
 import type { Condition, ObjectChange, ObjectRef } from '../../../model/conditions/condition.ts';
@@ -7,6 +6,7 @@ import { type Statement, templated } from '../../../model/statement.ts';
 import { exposureOf } from '../../shared/change-sets.ts';
 import { agentKubeFieldManagerName } from '../field-authors.ts';
 import { homeostatAnnotationOf, type KubernetesObject, podProtectionAnnotations } from '../objects.ts';
+import { readOwnNamespace } from '../own-namespace.ts';
 import { kubeOperatorOf } from '../owners.ts';
 import { formatKubeFieldPath, valueAtPath } from '../paths.ts';
 import { setsStrategy } from '../rollout/strategy.ts';
@@ -44,14 +44,6 @@ export const revertibleKinds: ReadonlyMap<string, { readonly apiVersion: string;
 export const undoableKinds = new Map([...revertibleKinds, ...restrictingKinds]);
 const recreatableKinds: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet', 'Service', 'ConfigMap'];
 
-/** Null outside a pod. */
-function readOwnNamespace(): string | null {
-  try {
-    return readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/namespace', 'utf8').trim();
-  } catch {
-    return null;
-  }
-}
 const ownNamespace = readOwnNamespace();
 
 const isOffLimits = (namespace: string): boolean =>

@@ -12,12 +12,13 @@ import { fieldsNotAtDesiredValue, toJsonPatch } from '../fields.ts';
 import { kubeWorkloadKinds } from '../history/change-traits.ts';
 import { fieldsToRestore, objectAtSideOfChange } from '../history/restore.ts';
 import { entityOfKubeObject } from '../history/undo-scope.ts';
+import { readOwnNamespace } from '../own-namespace.ts';
 import { reconcilingOwnerOf } from '../owners.ts';
 import type { PullRequestTracker } from '../pull-requests.ts';
 import { paceOfChange } from '../rollout/pace-of-change.ts';
 import { cacheIdOf } from '../state/resolve.ts';
 import { refusalOfObject } from './allowed-fields.ts';
-import { type DryRunContext, dryRunPatch, fetchPatchTarget, readOwnNamespace } from './dry-run.ts';
+import { type DryRunContext, dryRunPatch, fetchPatchTarget } from './dry-run.ts';
 import {
   diffPatchedContent,
   fromPatchedField,
@@ -105,7 +106,7 @@ async function editOf(call: PatchCall): Promise<KubeObjectEdit> {
   const { patch, restore } = call.spec.params;
   if (!isSameEntity(entityOfKubeObject(patch.object), call.spec.target))
     throw new ActionRefusedError(`the patch is not for ${call.spec.target.id}`);
-  const refused = refusalOfObject(patch.object, await readOwnNamespace());
+  const refused = refusalOfObject(patch.object, readOwnNamespace());
   if (refused !== null) throw new ActionRefusedError(renderStatement(refused.why));
   const found = await fetchPatchTarget(call, patch.object);
   if (!patch.revision.startsWith(`${found.object.metadata.uid}/`)) throw changed(patch);

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import type { ObjectRef } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type PatchRefusal, patchRefusal } from '../../../model/patches/resource-patch.ts';
@@ -13,6 +12,7 @@ import { toJsonPatch } from '../fields.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
 import { fieldsToRestore } from '../history/restore.ts';
 import { homeostatAnnotationOf, type KubernetesObject, kubeControllerRefOf, objectRefOf } from '../objects.ts';
+import { readOwnNamespace } from '../own-namespace.ts';
 import { kubeOperatorOf } from '../owners.ts';
 import { formatKubeFieldPath } from '../paths.ts';
 import { collectionsByKind } from '../state/resolve.ts';
@@ -28,13 +28,6 @@ export interface DryRunContext extends Access {
 
 export const fetchPatchTarget = (access: Access, { kind, namespace, name }: ObjectRef): Promise<FetchedKubeObject> =>
   fetchKubeObject(access, kubeCollectionPath(collectionsByKind.get(kind)!, namespace, name));
-
-/** Null outside a pod. */
-export const readOwnNamespace = (): Promise<string | null> =>
-  readFile('/var/run/secrets/kubernetes.io/serviceaccount/namespace', 'utf8').then(
-    (text) => text.trim(),
-    () => null,
-  );
 
 const generated = phrase('{0} generates this object, and would revert a patch. Change that resource instead');
 
@@ -55,7 +48,7 @@ export async function dryRunPatch(
     before,
     permitted,
     graph: context.graph,
-    ownNamespace: await readOwnNamespace(),
+    ownNamespace: readOwnNamespace(),
     earlierValues: (container: string, field: string) =>
       earlier.filter((one) => one.path.endsWith(`[name=${container}].${field}`)).map(({ value }) => value),
   };

@@ -21,6 +21,7 @@ import type { KubeFieldDifference } from '../history/diff.ts';
 import { fieldsToRestore } from '../history/restore.ts';
 import { entityOfKubeObject } from '../history/undo-scope.ts';
 import type { KubernetesObject } from '../objects.ts';
+import { readOwnNamespace } from '../own-namespace.ts';
 import { ownerKindLabels, reconcilingOwnerOf } from '../owners.ts';
 import type { PullRequestTracker } from '../pull-requests.ts';
 import { collectionsNamed } from '../reading/read-objects.ts';
@@ -29,7 +30,7 @@ import { sourceOfChange } from '../sources/deployer.ts';
 import { stateAfterRevert } from '../state/after-revert.ts';
 import { refusalOfObject } from './allowed-fields.ts';
 import { readersToRestart, rolloutOfPatch } from './apply-patch.ts';
-import { type DryRunContext, dryRunPatch, fetchPatchTarget, readOwnNamespace } from './dry-run.ts';
+import { type DryRunContext, dryRunPatch, fetchPatchTarget } from './dry-run.ts';
 import { diffPatchedContent, fromPatchedField, patchRevisionOf, shownPartsOf, toPatchedField } from './patch-diff.ts';
 import { demandsOfPatch, type PatchedObject, workloadsOfPatch } from './patch-scope.ts';
 import { refusedDiff, requestedDiff } from './refused-diff.ts';
@@ -55,7 +56,7 @@ export async function previewKubePatch(
 ): Promise<PatchPreview> {
   const [collection, other] = collectionsNamed(object.kind.toLowerCase());
   const ref: ObjectRef = collection && !other ? { ...object, kind: kubeCollections[collection].kind } : object;
-  const refused = refusalOfObject(ref, await readOwnNamespace());
+  const refused = refusalOfObject(ref, readOwnNamespace());
   if (refused !== null) return { ...refused, diff: requestedDiff({ object, set }) };
   if (context.graph.find(ref) === undefined)
     return patchRefusal('PATCH_NOT_FOUND', templated(problems.missing, idOfObjectRef(ref)));
