@@ -265,12 +265,17 @@ function portMismatch(
   // Where a sidecar listens says nothing about another container's port.
   const server = subject.spec.containers.find(({ ports }) => hits(targetPort).some((hit) => ports?.includes(hit)));
   const listening = listeningLogLinesOf(graph, workload, server?.name);
+  const others = (service.spec.ports ?? [])
+    .filter((one) => one !== port)
+    .flatMap((one) => hits(one.targetPort ?? one.port));
+  // A program logs each of its ports, so one that the Service reaches already says nothing about this one.
   const logged = listening
     .flatMap(
       (line) =>
         /(?:[:=]|port )(\d{2,5})\b(?![:.]\d)/i.exec(line.replace(/^.*?(listen|serving|bound|started)/i, ''))?.[1] ?? [],
     )
-    .map(Number);
+    .map(Number)
+    .filter((one) => !others.some(({ containerPort }) => containerPort === one));
   const isContradicted =
     demand === 'failing' && logged.length > 0 && hits(targetPort).every((one) => !logged.includes(one.containerPort));
   const isDeclared = hits(targetPort).some((one) => (one.protocol ?? 'TCP') === protocol);
@@ -278,9 +283,6 @@ function portMismatch(
     hits(value as string).some((one) => hits(targetPort).includes(one)),
   );
   if (isDeclared && (!isContradicted || isProbed)) return null;
-  const others = (service.spec.ports ?? [])
-    .filter((one) => one !== port)
-    .flatMap((one) => hits(one.targetPort ?? one.port));
   if (demand === 'none' && (others.length > 0 || kubeControllerRefOf(service) || service.spec.clusterIP === 'None'))
     return null;
   const probed = locateFields(subject.spec, 'containers.readinessProbe|livenessProbe.httpGet|tcpSocket.port').flatMap(

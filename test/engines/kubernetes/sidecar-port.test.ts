@@ -7,9 +7,9 @@ import { objectMeta, secondsAgo } from './objects.ts';
 import { snapshotOfRecording } from './recorded.ts';
 
 /** Why a Service with these ports is blamed for its callers' errors. */
-function reasonOf(ports: number[], container: string, listening: string) {
+function reasonOf(ports: number[], container: string, listening: string, declared = [3306]) {
   const containers = [
-    { name: 'app', image: 'mariadb:10.11', ports: [{ containerPort: 3306 }] },
+    { name: 'app', image: 'mariadb:10.11', ports: declared.map((containerPort) => ({ containerPort })) },
     { name: 'exporter', image: 'mysqld-exporter:1' },
   ];
   const objects = {
@@ -35,6 +35,11 @@ test.each([
 test('an undeclared port is wrong only if it leaves a declared one without traffic', () => {
   expect(reasonOf([3306, 33060], 'app', 'listening on :3306')).toBeUndefined();
   expect(reasonOf([33060], 'app', 'listening on :3306')).toBe('TargetPortMismatch');
+});
+
+test('a server with two ports is not said to lack one because it logs the other', () => {
+  expect(reasonOf([3306, 33060], 'app', 'listening on :3306', [3306, 33060])).toBeUndefined();
+  expect(reasonOf([3306, 33060], 'app', 'listening on :3307', [3306, 33060])).toBe('TargetPortMismatch');
 });
 
 test('a line about a listener does not replace the port on which a server listens', () => {
