@@ -32,6 +32,8 @@ export interface Decision {
   readonly id: DecisionId;
   readonly plan: Plan;
   verdict: Verdict | null;
+  /** The guard's warning of a migration. It is kept here because the verdict after an approval lists no dangers. */
+  migration?: Statement;
   approval: Approval | null;
   advice: LlmRanking | null;
   readonly actions: Map<ActionId, Action>;

@@ -5,6 +5,7 @@ import type { Outcome } from '../../model/outcome.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isCapacityPlan } from '../../model/plan.ts';
 import type { Approval } from '../../model/plans/approval.ts';
+import { isMigrationWarning } from '../../model/plans/plan-evidence.ts';
 import type { ModelCard, ModelChange } from '../../model/prediction/model-card.ts';
 import type { OwnModelRecord } from '../../model/prediction/own-model.ts';
 import type { AgentRecord, ControlRecord, LlmRanking } from '../../model/record.ts';
@@ -193,9 +194,12 @@ function applyToDecision(knowledge: Knowledge, record: DecisionRecord): void {
   const decision = knowledge.decisions.get(record.type === 'approval' ? record.id : record.decisionId);
   if (decision === undefined) return;
   switch (record.type) {
-    case 'verdict':
+    case 'verdict': {
       decision.verdict = record;
+      const migration = record.dangers?.find(isMigrationWarning);
+      if (migration) decision.migration = migration;
       return;
+    }
     case 'approval':
       decision.approval = record;
       return;

@@ -1,6 +1,6 @@
 import type { ActionName } from '../actions.ts';
 import { phrase } from '../messages/language.ts';
-import type { Statement } from '../statement.ts';
+import { hasTemplate, type Statement } from '../statement.ts';
 
 /** What the guard can prove about a fault by itself, and the move that each kind of evidence speaks for. */
 export const provableMoves = {
@@ -37,6 +37,8 @@ export interface PlanEvidence {
 
 /** The danger of going back after a migration. `{0}` is the sign of it. */
 export const migrationWarning = phrase('{0}; the earlier version may not work with the migrated data');
+
+export const isMigrationWarning = (danger: Statement): boolean => hasTemplate(danger, migrationWarning);
 
 export const unmetConditionOf = (evidence: PlanEvidence | undefined): EvidenceCondition | undefined =>
   evidence?.conditions.find(({ holds }) => !holds);

@@ -1,3 +1,4 @@
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import { restoresLogin } from '../../../model/plans/experiment.ts';
 import {
   clearsChange,
@@ -8,6 +9,7 @@ import {
 import type { Statement } from '../../../model/statement.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
+import { migrationBefore } from '../../knowledge/briefing/dangers.ts';
 import { currentPlanStep, type Execution, type ExecutionTransitionContext, isUnattended } from '../execution.ts';
 import { hasCallTimedOut, stepTimeoutMs, withReadTimeMs } from '../requests.ts';
 import { failExecution } from '../undo.ts';
@@ -74,11 +76,14 @@ export function watchWholeExperiment(turn: ExecutionTransitionContext): void {
   if (!isDoubtful || mustReturn(turn, finding)) returnsOn(turn, experiment, finding);
 }
 
-/** An approver may keep an undo that proves nothing. But an earlier login that fails too has probably been revoked. */
+/** An earlier login may have been revoked, and an earlier version may not work with migrated data. */
+const mayBeUnusable = ({ execution: { plan }, context: { knowledge } }: ExecutionTransitionContext): boolean =>
+  restoresLogin(plan) ||
+  (chooserOf(plan) !== 'person' && knowledge !== undefined && migrationBefore(knowledge, plan).length > 0);
+
+/** An approver may keep an undo that proves nothing, unless the earlier state fails too and may never work again. */
 const mustReturn = (turn: ExecutionTransitionContext, { result }: ExperimentFinding): boolean =>
-  result === 'worse' ||
-  (isUnproven(result) && isUnattended(turn)) ||
-  (result === 'alike' && restoresLogin(turn.execution.plan));
+  result === 'worse' || (isUnproven(result) && isUnattended(turn)) || (result === 'alike' && mayBeUnusable(turn));
 
 /**
  * The judge may find that no work succeeds before the comparison has ended. The earlier state then fails alike.

@@ -1,5 +1,6 @@
+import type { Plan } from '../../../model/plan.ts';
 import { hasUndoStep } from '../../../model/plans/moves.ts';
-import { migrationWarning } from '../../../model/plans/plan-evidence.ts';
+import { isMigrationWarning } from '../../../model/plans/plan-evidence.ts';
 import { keepsVersionOnData } from '../../../model/plans/state-after.ts';
 import { hasTemplate, type Statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
@@ -25,17 +26,15 @@ export function isDangerCheck(check: GuardCheck): boolean {
   return !isDeploy && !routineChecks.test(name) && !routineCodes.includes(code) && why.code !== 'only-queried';
 }
 
-const isMigration = (danger: Statement): boolean => hasTemplate(danger, migrationWarning);
-
 /** How a plan could do harm: a migration, then the loss of data, then the rest. */
 export function dangersOf({ knowledge }: { readonly knowledge: Knowledge }, decision: Decision): Statement[] {
   const { plan, verdict } = decision;
   const measured = verdict?.dangers ?? [];
   const checks = (verdict?.checks ?? []).filter(isDangerCheck);
   const risksData = ({ code }: GuardCheck) => code === 'GUARD_DATA_LOSS' || code === 'GUARD_OLDER_VERSION';
-  const migrations = measured.filter(isMigration);
+  const migrations = measured.filter(isMigrationWarning);
   return distinctLines([
-    ...(migrations.length > 0 ? migrations : earlierMigrationOf(knowledge, decision)),
+    ...(migrations.length > 0 ? migrations : migrationBefore(knowledge, plan)),
     ...checks.filter(risksData).map(({ why }) => why),
     ...measured,
     ...checks.map(({ why }) => why),
@@ -43,9 +42,15 @@ export function dangersOf({ knowledge }: { readonly knowledge: Knowledge }, deci
   ]);
 }
 
-/** A migration stays done when its job is deleted, or when another offer of the incident replaces the one that saw it. */
-function earlierMigrationOf({ incidents, decisions }: Knowledge, { plan }: Decision): Statement[] {
+/**
+ * The warning that an undo goes back to the time before a migration. A migration stays done when its job is deleted, or when
+ * another offer of the incident replaces the one that saw it.
+ */
+export function migrationBefore(
+  { incidents, decisions }: Pick<Knowledge, 'incidents' | 'decisions'>,
+  plan: Plan,
+): Statement[] {
   if (!hasUndoStep(plan)) return [];
   const offers = incidents.get(plan.incidentId)?.decisionIds ?? [];
-  return offers.flatMap((id) => decisions.get(id)?.verdict?.dangers?.filter(isMigration) ?? []).slice(0, 1);
+  return offers.flatMap((id) => decisions.get(id)?.migration ?? []).slice(0, 1);
 }

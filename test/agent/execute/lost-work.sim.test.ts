@@ -55,6 +55,20 @@ describe('an undo after which every job fails is taken back within 60 s', () => 
   });
 });
 
+test.each([
+  ['is taken back after a migration', 'INFO Running upgrade 0038 -> 0039', 'deaf'],
+  ['is kept if nothing was migrated', 'INFO started', 'v1'],
+])('an approved undo after which no job finishes either %s', (_, line, version) => {
+  const night = new Night({ without: / work\./, policy: presetPolicy('ask@2'), approvesAfterMs: 120_000 });
+  night.logs.set('worker-1', line);
+  night.stack.deploy('worker', 'deaf');
+  untilAction(night).logs.clear();
+  recount(night, (counted) => (counted.entity.kind === 'instance' ? { ...counted, good: 0 } : counted));
+  for (let waitedS = 0; waitedS < 400 && outcomesOf(night).length === 0; waitedS += 1) night.run(1);
+  expect(outcomesOf(night)).toHaveLength(1);
+  expect(night.stack.workloads.get('worker')?.version).toBe(version);
+});
+
 describe('the fault of a dependency neither removes a harmless release, nor counts for or against its undo', () => {
   function afterRelease(fault: (night: Night) => unknown, lastsS: number): Night {
     const night = new Night();
