@@ -113,6 +113,15 @@ export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): Sl
 /** Whether work ends well again. A backlog outlasts its cause, so work that is catching up counts. */
 export const isWorkSucceeding = ({ state, reason }: Verdict): boolean => state === 'good' || reason === 'catching-up';
 
+/** The good work since a stall ended, if a reading still shows that stall; otherwise null. */
+export function readSinceStallEnded(scope: ServiceScope, { sli, reason, usual }: SliReading): SliReading | null {
+  const sinceMs = reason === 'stalled' ? workStepsOf(scope, sli).findLast(({ good }) => good === 0)?.toMs : undefined;
+  // If only one line of a log has stopped, the work of the others does not show that it is back.
+  if (sinceMs === undefined || lullOf(evidenceOf({ ...scope, nowMs: sinceMs }, sli, { usual })) === null) return null;
+  const since = readSli(scope, sli, { sinceMs, usual });
+  return isWorkSucceeding(since) ? since : null;
+}
+
 /** The work of an SLI up to `scope.nowMs`, oldest first, whether it is counted or derived from rates. */
 export const workStepsOf = (scope: ServiceScope, sli: Sli): WorkPeriod[] =>
   sli.source === 'rate' ? rateStepsOf(scope, sli) : scope.monitor.work.steps(sli.id, scope.nowMs);

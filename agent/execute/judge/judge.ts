@@ -182,6 +182,10 @@ function judgeSteadyState(trial: TrialReadings, readings: readonly HealthReading
   // The end of a dependency's outage explains a recovery too, unless the plan has brought back replicas that were down.
   if (trial.outage !== null && (trial.isUndoUndecided || (needsMoreThanReadiness && isCounted(trial))))
     return { result: 'inconclusive', why: hiddenBy(trial.outage), excuses: true, isFinal: true };
+  if (trial.work.hadRecovered && isUnproven(trial)) {
+    const why = templated(phrase('the work had recovered before the action began'));
+    return { result: 'inconclusive', why, excuses: true, isFinal: true };
+  }
   const seconds = Math.round(steadyMs / secondMs);
   const shown = [
     ...readings

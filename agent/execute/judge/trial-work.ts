@@ -5,7 +5,13 @@ import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
 import { failedStepsOf, isStillFailing, isWorkLost, slisBeside } from '../../analyze/slis/bad-work.ts';
 import { isAveraged, rateSliOf } from '../../analyze/slis/rate-slis.ts';
-import { isWorkSucceeding, readSli, type SliReading, workStepsOf } from '../../analyze/slis/read-sli.ts';
+import {
+  isWorkSucceeding,
+  readSinceStallEnded,
+  readSli,
+  type SliReading,
+  workStepsOf,
+} from '../../analyze/slis/read-sli.ts';
 import type { SliChange } from '../../analyze/slis/sli-change.ts';
 import type { TrialGoal } from './trial-goal.ts';
 
@@ -25,7 +31,7 @@ export interface TrialWork {
   readonly slis: readonly SliTrial[];
   /** Work counts from this time. */
   readonly sinceMs: number;
-  /** Failures had ended before the plan began, although averages may still have shown them. */
+  /** Failures or a stall had ended before the plan began, although averages may still have shown them. */
   readonly hadRecovered?: boolean;
 }
 
@@ -73,6 +79,9 @@ export function failingAveragesOf(
     .filter((sli) => isAveraged(sli) && readSli(scope, sli, { sinceMs }).reason === 'failing');
 }
 
+const wasReportedBad = ({ signals = [] }: TrialGoal, { workloadId, name }: Sli): boolean =>
+  signals.some(({ kind, entity, metric }) => kind === 'bad-work' && entity.id === workloadId && metric === name);
+
 /** @param outageUntilMs when an outage of a dependency around the plan ended, if there was one */
 export function readTrialWork(
   goal: TrialGoal,
@@ -92,10 +101,10 @@ export function readTrialWork(
   const slis = [...new Set([...served, ...slisBeside(scope, changedIds)])].map((sli) => {
     // Read anew each time, because the counts of the last seconds before the plan arrive after it.
     const before = goal.badSlis.get(sli.id) ?? readSli(then, sli, { onsetMs });
-    const recovered = readSinceFailuresEnded(then, before);
+    const recovered = readSinceFailuresEnded(then, before) ?? readSinceStallEnded(then, before);
     const after = readSli(scope, sli, { sinceMs, onsetMs });
     const wasStarved = before.reason === 'stalled' && calleeIds.includes(sli.workloadId);
-    const hadRecovered = recovered !== null;
+    const hadRecovered = recovered !== null || (before.state === 'good' && wasReportedBad(goal, sli));
     const isCrowdedOut = before.state === 'good' && isWorkLost(after) && rivalIds.includes(sli.workloadId);
     const work = followsOutage ? workBetween(scope, sli, outageUntilMs, fixedAtMs) : undefined;
     return {

@@ -69,6 +69,19 @@ test.each([
   expect(night.stack.workloads.get('worker')?.version).toBe(version);
 });
 
+test.each([
+  ['still stalled', false, { result: 'succeeded', verifiedBy: 'work' }],
+  ['back by themselves', true, { result: 'inconclusive' }],
+])('a restart of workers that are %s when it is approved', (_, resumes, outcome) => {
+  const night = new Night({ without: / work\./, policy: presetPolicy('ask@2'), approvesAfterMs: 120_000 });
+  for (const id of workers) night.stack.deaf.add(id);
+  const isAsked = () => night.watched.records.some(({ type }) => type === 'approval');
+  for (let waitedS = 0; waitedS < 400 && !isAsked(); waitedS += 1) night.run(1);
+  night.run(110);
+  if (resumes) night.stack.deaf.clear();
+  expect(outcomesOf(untilAction(night).run(300))[0]).toMatchObject(outcome);
+});
+
 describe('the fault of a dependency neither removes a harmless release, nor counts for or against its undo', () => {
   function afterRelease(fault: (night: Night) => unknown, lastsS: number): Night {
     const night = new Night();

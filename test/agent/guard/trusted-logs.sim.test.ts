@@ -49,6 +49,19 @@ describe('a trusted log line', () => {
     expect(watched.records.filter(({ type }) => type === 'call')).toEqual([]);
   });
 
+  test.each([
+    [0, 'succeeded'],
+    [12, 'inconclusive'],
+  ])('has been back for %i s when a restart is approved, which has then %s', (backS, result) => {
+    const watched = watch(undefined, { policy: presetPolicy('ask@2'), approvesAfterMs: 120_000 });
+    hangWorkers(watched);
+    for (let waitedS = 0; waitedS < 400 && !watched.records.some(({ type }) => type === 'approval'); waitedS += 1)
+      watched.run(1);
+    watched.run(120 - backS);
+    if (backS > 0) watched.stack.deaf.clear();
+    expect(watched.run(300).summary().outcomes).toEqual([result]);
+  });
+
   test('allows nothing unattended if it is not listed', () => {
     const watched = watch([]);
     hangWorkers(watched);
