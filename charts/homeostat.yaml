@@ -149,7 +149,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: agent
-          image: "homeostat:0.6.0"
+          image: "homeostat:0.7.0"
           args: [run]
           ports: [{ name: api, containerPort: 7070 }]
           # Without a token, the API answers only inside the pod. Use `notify.heartbeat` for external monitoring.

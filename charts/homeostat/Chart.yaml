@@ -1,6 +1,6 @@
 apiVersion: v2
 name: homeostat
 description: An AIOps agent that finds, explains and repairs faults in clusters and data pipelines, within a policy that you write
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 kubeVersion: '>=1.27.0-0'

@@ -9,7 +9,7 @@ namespaces: []
 writeNamespaces: all
 
 # The image that you built with `npm run image` and pushed to your registry.
-image: homeostat:0.6.0
+image: homeostat:0.7.0
 imagePullSecrets: []
 # Shadow mode: a new version that runs beside the current one and takes no action; `homeostat shadow` lists the decisions that differ.
 shadowImage: ''

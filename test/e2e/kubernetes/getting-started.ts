@@ -86,7 +86,7 @@ export function gettingStartedTests(): void {
       60_000,
     );
     const withProfile = `${install.trim().replaceAll('out/cluster', join(folder, 'cluster'))} --set-file profiles.redis=profiles/redis/profile.yaml`;
-    await adminShell(`IMAGE=homeostat:0.6.0\n${withProfile}`);
+    await adminShell(`IMAGE=homeostat:0.7.0\n${withProfile}`);
     await expect
       .poll(() => adminShell(ask), { timeout: 120_000, interval: 3_000 })
       .toContain(`A deploy of ${space.name}/app went wrong`);
