@@ -115,11 +115,13 @@ export const isWorkSucceeding = ({ state, reason }: Verdict): boolean => state =
 
 /** The good work since a stall ended, if a reading still shows that stall; otherwise null. */
 export function readSinceStallEnded(scope: ServiceScope, { sli, reason, usual }: SliReading): SliReading | null {
-  const sinceMs = reason === 'stalled' ? workStepsOf(scope, sli).findLast(({ good }) => good === 0)?.toMs : undefined;
+  const steps = reason === 'stalled' ? workStepsOf(scope, sli) : [];
+  const idle = steps.findLast(({ good }) => good === 0);
   // If only one line of a log has stopped, the work of the others does not show that it is back.
-  if (sinceMs === undefined || lullOf(evidenceOf({ ...scope, nowMs: sinceMs }, sli, { usual })) === null) return null;
-  const since = readSli(scope, sli, { sinceMs, usual });
-  return isWorkSucceeding(since) ? since : null;
+  if (idle === undefined || lullOf(evidenceOf({ ...scope, nowMs: idle.toMs }, sli, { usual })) === null) return null;
+  // The next step may have begun during the stall, and then holds too little work.
+  const next = steps[steps.indexOf(idle) + 1] ?? idle;
+  return [idle, next].map(({ toMs }) => readSli(scope, sli, { sinceMs: toMs, usual })).find(isWorkSucceeding) ?? null;
 }
 
 /** The work of an SLI up to `scope.nowMs`, oldest first, whether it is counted or derived from rates. */

@@ -104,7 +104,8 @@ export function readTrialWork(
     const recovered = readSinceFailuresEnded(then, before) ?? readSinceStallEnded(then, before);
     const after = readSli(scope, sli, { sinceMs, onsetMs });
     const wasStarved = before.reason === 'stalled' && calleeIds.includes(sli.workloadId);
-    const hadRecovered = recovered !== null || (before.state === 'good' && wasReportedBad(goal, sli));
+    const wasWorking = before.state !== 'bad' && before.counts.good > before.counts.bad;
+    const hadRecovered = recovered !== null || (wasWorking && wasReportedBad(goal, sli));
     const isCrowdedOut = before.state === 'good' && isWorkLost(after) && rivalIds.includes(sli.workloadId);
     const work = followsOutage ? workBetween(scope, sli, outageUntilMs, fixedAtMs) : undefined;
     return {

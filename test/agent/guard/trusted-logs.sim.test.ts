@@ -51,13 +51,15 @@ describe('a trusted log line', () => {
 
   test.each([
     [0, 'succeeded'],
-    [12, 'inconclusive'],
+    [14, 'inconclusive'],
+    [20, 'inconclusive'],
   ])('has been back for %i s when a restart is approved, which has then %s', (backS, result) => {
     const watched = watch(undefined, { policy: presetPolicy('ask@2'), approvesAfterMs: 120_000 });
     hangWorkers(watched);
     for (let waitedS = 0; waitedS < 400 && !watched.records.some(({ type }) => type === 'approval'); waitedS += 1)
       watched.run(1);
     watched.run(120 - backS);
+    watched.stack.depth = 0;
     if (backS > 0) watched.stack.deaf.clear();
     expect(watched.run(300).summary().outcomes).toEqual([result]);
   });
