@@ -1,9 +1,17 @@
 import { appendFileSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
 import type { FileResult } from './summary.ts';
 
+const receivedLinesMax = 5;
 const firstLine = (text = '') => text.replace(/\n.*/s, '').slice(0, 300);
-const withError = (test: TestCase) => `${test.name}: ${firstLine(test.result().errors?.[0]?.message)}`;
+
+/** A message abbreviates large values, and a test that passes on its retry prints no diff anywhere else. */
+function withError(test: TestCase): string {
+  const { message, diff = '' } = test.result().errors?.[0] ?? {};
+  const received = stripVTControlCharacters(diff).match(/^\+ (?!Received$).*/gm) ?? [];
+  return [`${test.name}: ${firstLine(message)}`, ...received.slice(0, receivedLinesMax).map(firstLine)].join('\n    ');
+}
 
 function resultOf(module: TestModule): FileResult {
   const tests = [...module.children.allTests()];

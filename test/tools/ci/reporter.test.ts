@@ -6,14 +6,14 @@ import { countTests, type FileResult, summaryLines } from '../../../tools/ci/sum
 import { scratchDir } from '../../agent/knowledge/records.ts';
 
 const sources = {
-  flaky: `let runs = 0; test('settles', { retry: 1 }, () => { if (runs++ === 0) throw new Error('late'); });`,
+  flaky: `let runs = 0; test('settles', { retry: 1 }, () => expect({ id: 1, runs: ++runs }).toEqual({ id: 1, runs: 2 }));`,
   wrong: `test('adds', () => { throw new Error('off by one'); });`,
   skipped: `describe.skip('server', () => test('answers', () => {}));`,
   hook: `describe('server', () => { afterAll(() => { throw new Error('still up'); }); test('answers', () => {}); });`,
   broken: `throw new Error('no such module');`,
 };
 
-test('a real Vitest run reports each retry, and fails for a skip, a hook and a file that does not load', () => {
+test('a real Vitest run reports each retry with what differed, and fails for a skip, a hook and a file that does not load', () => {
   const cwd = scratchDir();
   const report = join(cwd, 'report');
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
@@ -29,7 +29,7 @@ test('a real Vitest run reports each retry, and fails for a skip, a hook and a f
   expect(countTests(results, 1)).toEqual([2, 4]);
   expect(summaryLines(results).slice(-7)).toEqual([
     'retried:',
-    '  flaky.test.js: settles: late',
+    expect.stringMatching(/^ {2}flaky.test.js: settles: expected .*\n +\+ +"runs": 1,$/),
     'failed or skipped:',
     '  broken.test.js: no such module',
     '  hook.test.js: still up',
