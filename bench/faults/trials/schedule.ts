@@ -53,10 +53,11 @@ export function isDecided(trial: Trial, course: Course, { isBusy, lastActedMs }:
   const harmMs = nowMs - buildUpMsOf(trial.stack, trial.truth);
   if (harmMs >= patienceMs(trial) + schedule.faultMs) return true;
   if (harmMs < 0 || nowMs - lastActedMs < 1.5 * judgedMs) return false;
-  if (isTrap(trial)) return harmMs >= patienceMs(trial) && !isBusy;
   // An open plan may yet take its repair back.
   if (isBusy) return false;
   const recoveredMs = recoveryOf(course);
+  // Only the time of recovery shows whether a move has prolonged a trap that passes by itself.
+  if (isTrap(trial)) return harmMs >= patienceMs(trial) && (lastActedMs === 0 || recoveredMs !== null);
   // With no bad time so far, the fault may not have begun to hurt.
   if (recoveredMs !== null) return (recoveredMs > 0 && lastActedMs > 0) || harmMs >= schedule.faultMs;
   const isDraining = lastActedMs > 0 && growth(course, 'backlogMs', nowMs - judgedMs, nowMs) < 0;

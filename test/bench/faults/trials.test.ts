@@ -104,6 +104,13 @@ describe('an unattended trial', () => {
     expect(ended).toEqual([false, true]);
   });
 
+  it('watches a trap after a move until the load has recovered, or for six minutes', () => {
+    const endsAfter = (lastActedMs: number, ...spans: [number, number][]) =>
+      isDecided(trap, course(...spans), { ...idle, lastActedMs });
+    expect([endsAfter(0, [300, 0]), endsAfter(1, [300, 0]), endsAfter(1, [360, 0])]).toEqual([true, false, true]);
+    expect([endsAfter(1, [290, 0], [20, 10]), endsAfter(1, [290, 0], [40, 10])]).toEqual([false, true]);
+  });
+
   it('waits for a fault that builds up', () => {
     const reported = hang.stack.reported.map((report) => ({ ...report, buildUpMs: 120_000 }));
     const slow = { ...hang, stack: { ...hang.stack, reported } };
