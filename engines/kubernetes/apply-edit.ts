@@ -15,7 +15,7 @@ import {
 import { apiGroupOfVersion, kubeApiPath } from './collections.ts';
 import type { KubeObjectEdit } from './edits.ts';
 import { fieldsNotAtDesiredValue, toJsonPatch } from './fields.ts';
-import { kubeControllerRefOf, kubeIdOf } from './objects.ts';
+import { isNodeStateTaint, type KubeNode, kubeControllerRefOf, kubeIdOf } from './objects.ts';
 import {
   knownKubeOperators,
   kubeOperatorOf,
@@ -125,6 +125,13 @@ async function resolveEditTarget(
  */
 const triesMax = 20;
 
+/** Kubernetes writes a failing node's state into its spec as taints, just when that node needs a cordon. */
+function declaredSpecOf({ kind, spec }: KubeObjectEdit['object']): object {
+  if (kind !== 'Node') return spec;
+  const { taints = [] } = spec as KubeNode['spec'];
+  return { ...spec, taints: taints.filter((taint) => !isNodeStateTaint(taint)) };
+}
+
 /**
  * Patches conditionally on the resourceVersion that was read. If only the status has changed, retries with the new
  * version.
@@ -135,7 +142,7 @@ async function patch(
 ): Promise<void> {
   const fields = withPaceFields(object, wanted, call);
   const declared = (one: KubeObjectEdit['object']) => [
-    one.spec,
+    declaredSpecOf(one),
     one.metadata.uid,
     one.metadata.generation,
     reconcilingOwnerOf(one),

@@ -160,6 +160,10 @@ export interface KubeNode extends KubernetesObject {
   };
 }
 
+/** Whether Kubernetes adds and removes a taint itself, to reflect the state of its node. */
+export const isNodeStateTaint = ({ key }: { readonly key?: string | undefined }): boolean =>
+  key?.startsWith('node.kubernetes.io/') === true;
+
 /** A Deployment, StatefulSet or DaemonSet. */
 export interface WorkloadController extends KubernetesObject {
   readonly spec: {

@@ -1,7 +1,7 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { isNodeBeingRemoved } from '../node-transitions.ts';
-import { type KubeNode, objectRefOf, statusConditionOf } from '../objects.ts';
+import { isNodeStateTaint, type KubeNode, objectRefOf, statusConditionOf } from '../objects.ts';
 import { parseQuantity } from '../quantity.ts';
 import { correctSpellingOf } from './advice/misspelling.ts';
 import { unitSlipFix } from './advice/unit-slip.ts';
@@ -212,7 +212,7 @@ function byTaints(subject: DiagnosisSubject, nodes: readonly KubeNode[], holdVol
     ),
   );
   const hint = templated(phrase('Add a toleration only if the pod is meant to run on node {0}'), name);
-  const isUnhealthy = added.some(({ key }) => key?.startsWith('node.kubernetes.io/'));
+  const isUnhealthy = added.some(isNodeStateTaint);
   const names = formatNameList(
     nodes.map(({ metadata }) => metadata.name),
     3,

@@ -7,7 +7,7 @@ import type { KubeChangeHistory } from '../history/change-history.ts';
 import { kubeWorkloadKinds } from '../history/change-traits.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import { objectAtSideOfChange } from '../history/restore.ts';
-import type { KubeNode, WorkloadController } from '../objects.ts';
+import { isNodeStateTaint, type KubeNode, type WorkloadController } from '../objects.ts';
 import { setsStrategy, strategyPaceOf } from './strategy.ts';
 
 /**
@@ -42,9 +42,7 @@ const placement = /^(nodeSelector|affinity|tolerations)$/;
 
 /** The DaemonSet controller adds tolerations for the taints that describe a node's condition. */
 const daemonNodesOf = (graph: DiagnosisGraph, spec: PodSpec): KubeNode[] =>
-  matchingNodes(graph, spec).filter((node) =>
-    untoleratedTaints(spec, node).every(({ key }) => key?.startsWith('node.kubernetes.io/')),
-  );
+  matchingNodes(graph, spec).filter((node) => untoleratedTaints(spec, node).every(isNodeStateTaint));
 
 /** Most reverts leave the workload's pace as it is, and are spared the cost of building the graph. */
 export function paceOfRevert(

@@ -14,7 +14,15 @@ import type { InventoryObservation } from '../../../model/observation.ts';
 import { RandomStreams } from '../../../sim/twin/kernel/random.ts';
 import { isNightly } from '../fixture/nightly.ts';
 import { until } from '../fixture/until.ts';
-import { appManifest, hpaManifest, kubeconfig, pdbManifest, quotaManifest, TestNamespace } from './cluster.ts';
+import {
+  adminShell,
+  appManifest,
+  hpaManifest,
+  kubeconfig,
+  pdbManifest,
+  quotaManifest,
+  TestNamespace,
+} from './cluster.ts';
 
 /** Opens a collector and an actuator on one namespace, without an agent. */
 export async function openKubernetesDriver(
@@ -168,6 +176,25 @@ const manualEdits: readonly ((round: number, replicas: number) => { path: string
 ];
 
 export function concurrentChangeTests(): void {
+  test.each([
+    ['node.kubernetes.io/unreachable', /^ok ok: .*Cordon/],
+    ['reserved', /^refused refused: conflict/],
+  ])('a node gets the taint %s while it is being cordoned', async (key, answer) => {
+    await using space = await TestNamespace.create();
+    await using after = new AsyncDisposableStack();
+    const id = space.name;
+    await space.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: id } });
+    after.defer(async () => void (await adminShell(`kubectl delete node ${id}`)));
+    using driver = await openKubernetesDriver(space, kubeconfig, (api) => ({
+      ...api,
+      async request(request) {
+        if (request.path.includes('dryRun')) await adminShell(`kubectl taint --overwrite node ${id} ${key}:NoExecute`);
+        return api.request(request);
+      },
+    }));
+    expect(await driver.act({ name: 'node.cordon', target: { kind: 'node', id }, params: {} })).toMatch(answer);
+  });
+
   const rounds = isNightly ? 1_000 : 50;
   test(`a person changes the same workload before, between or after the requests of an act, ${rounds} times`, async () => {
     await using space = await TestNamespace.create();

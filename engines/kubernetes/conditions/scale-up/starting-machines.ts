@@ -2,6 +2,7 @@ import { minuteMs } from '../../../../model/time.ts';
 import type { KubeObjects } from '../../cluster-cache.ts';
 import {
   isConditionTrue,
+  isNodeStateTaint,
   type KubeCondition,
   type KubeNode,
   type ObjectMeta,
@@ -33,7 +34,7 @@ const firstUnmet = ({ status }: MachineObject, ...types: string[]) =>
 function expectedNode({ metadata }: MachineObject, like: MachineObject | undefined): KubeNode {
   const { managedFields: _, annotations: __, ...own } = metadata;
   // Kubernetes' own taints describe the state of one node, and not its group.
-  const taints = (like?.spec?.taints ?? []).filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
+  const taints = (like?.spec?.taints ?? []).filter((taint) => !isNodeStateTaint(taint));
   return {
     metadata: { ...own, labels: { ...like?.metadata.labels, ...own.labels } },
     spec: { taints },
