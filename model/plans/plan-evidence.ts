@@ -16,10 +16,13 @@ export const provableKinds = Object.keys(provableMoves) as ProvableKind[];
 export type GrantKind = ProvableKind | 'trial';
 export const grantKinds: readonly GrantKind[] = [...provableKinds, 'trial'];
 
+/** A condition answers yes, no or not observed. Only yes permits. */
 export interface EvidenceCondition {
   readonly name: string;
-  /** False also if it is not known. */
+  /** Whether the answer is yes. */
   readonly holds: boolean;
+  /** Set if the condition does not hold because the agent has not seen enough to say yes or no. */
+  readonly isUnobserved?: true;
   /** The measurement. */
   readonly why: Statement;
   /** The warning for an approver, if the measurement shows that the plan could do harm. A mere lack of proof has none. */

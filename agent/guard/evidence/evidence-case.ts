@@ -39,11 +39,16 @@ export type ConditionTest = (given: EvidenceCase) => ConditionResult;
 /** By name. All must hold, and journals keep their names. */
 export type Conditions = Readonly<Record<string, ConditionTest>>;
 
-export const met = (...why: Parameters<typeof templated>): ConditionResult => ({ holds: true, why: templated(...why) });
-export const unmet = (...why: Parameters<typeof templated>): ConditionResult => ({
-  holds: false,
-  why: templated(...why),
-});
+type Measurement = Parameters<typeof templated>;
+
+/** Yes: the agent has seen that the condition holds. Only this answer permits. */
+export const met = (...why: Measurement): ConditionResult => ({ holds: true, why: templated(...why) });
+
+/** No: the agent has seen that it does not hold. */
+export const unmet = (...why: Measurement): ConditionResult => ({ holds: false, why: templated(...why) });
+
+/** Not observed: the agent was not watching, or has no measurement. What it did not see may still have happened. */
+export const unobserved = (...why: Measurement): ConditionResult => ({ ...unmet(...why), isUnobserved: true });
 
 const measurementsShown = 3;
 
@@ -56,12 +61,13 @@ export const dangerous = (result: ConditionResult, warning?: string): ConditionR
   danger: warning === undefined ? result.why : templated(warning, result.why),
 });
 
-/** Holds if all results do. Otherwise it is the first that is a danger, or else the first that does not hold. */
+/** Holds if all results do. Otherwise it is the first danger, or else the first no, or else the first that is not observed. */
 export function allMet(results: readonly ConditionResult[]): ConditionResult {
-  if (results.length === 0) return unmet(phrase('nothing is known of its target'));
+  if (results.length === 0) return unobserved(phrase('nothing is known of its target'));
   const all = results.slice(0, measurementsShown).map(({ why }) => why);
-  const failed = results.find(({ danger }) => danger) ?? results.find(({ holds }) => !holds);
-  return failed ?? { holds: true, why: statement('each', { all }) };
+  const failed = results.filter(({ holds }) => !holds);
+  const worst = failed.find(({ danger }) => danger) ?? failed.find(({ isUnobserved }) => !isUnobserved) ?? failed[0];
+  return worst ?? { holds: true, why: statement('each', { all }) };
 }
 
 export const ofEachInstance =
