@@ -1,5 +1,5 @@
 # For kubectl apply, once the namespace homeostat exists and the image below is yours. Made by:
-# helm template homeostat charts/homeostat -n homeostat --set policy.extends=observe@1
+# helm template homeostat charts/homeostat -n homeostat --set policy.extends=observe@2
 ---
 # Source: homeostat/templates/rights.yaml
 apiVersion: v1
@@ -31,7 +31,7 @@ data:
     stateDir: /var/lib/homeostat/state
     version: 1
   policy.yaml: |
-    extends: observe@1
+    extends: observe@2
     limits:
       personQuiet: 5m
     mode: observe

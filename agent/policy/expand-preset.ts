@@ -6,7 +6,7 @@ import { presetNames, presets } from './presets.ts';
 export function expandPreset(file: unknown): unknown {
   if (!isPlainMap(file) || file.extends === undefined) return file;
   // The schema rejects an unknown name. The stand-in avoids further errors for the keys that a preset supplies.
-  const preset = structuredClone(presets[presetNames.find((name) => name === file.extends) ?? 'observe@1']);
+  const preset = structuredClone(presets[presetNames.find((name) => name === file.extends) ?? 'observe@2']);
   const { rules = [] } = file;
   if (!Array.isArray(rules)) return merged(preset, file);
   const inherited = preset.rules.filter(({ id }) => !rules.some((rule) => rule?.id === id));

@@ -104,11 +104,10 @@ const ask = {
     ],
     changeBudget: { perTarget: '4 per 30m', perCluster: '30 per 1h' },
     recovery: { setAside: ['changeBudget'] },
+    undoInTurn: true,
   },
   rules: rulesWith(asks),
 };
-
-const ask2 = { ...ask, limits: { ...ask.limits, undoInTurn: true } };
 
 const onceEarned = {
   effect: 'auto',
@@ -176,25 +175,13 @@ const boundedTrial = onProof(
 /** The preset that `init --policy autonomous` writes. */
 export const autonomousPreset = 'autonomous@2';
 
-export const presetNames = [
-  'observe@1',
-  'ask@1',
-  'guarded@1',
-  'observe@2',
-  'ask@2',
-  'guarded@2',
-  'autonomous@1',
-  'autonomous@2',
-] as const;
+export const presetNames = ['observe@2', 'ask@2', 'guarded@2', 'autonomous@1', 'autonomous@2'] as const;
 export type PresetName = (typeof presetNames)[number];
 
 export const presets = {
-  'observe@1': { ...ask, mode: 'observe' },
-  'ask@1': ask,
-  'guarded@1': { ...ask, mode: 'guarded', giveBack: true, rules: rulesWith(onceEarned) },
-  'observe@2': { ...ask2, mode: 'observe' },
-  'ask@2': ask2,
-  'guarded@2': { ...ask2, mode: 'guarded', giveBack: true, rules: rulesWith(onceEarned) },
-  'autonomous@1': { ...ask2, mode: 'autonomous', rules: autonomousRules },
-  'autonomous@2': { ...ask2, mode: 'autonomous', rules: [boundedTrial, ...autonomousRules] },
+  'observe@2': { ...ask, mode: 'observe' },
+  'ask@2': ask,
+  'guarded@2': { ...ask, mode: 'guarded', giveBack: true, rules: rulesWith(onceEarned) },
+  'autonomous@1': { ...ask, mode: 'autonomous', rules: autonomousRules },
+  'autonomous@2': { ...ask, mode: 'autonomous', rules: [boundedTrial, ...autonomousRules] },
 } satisfies Record<PresetName, object>;

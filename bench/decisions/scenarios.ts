@@ -16,7 +16,7 @@ function simulate(scenario: Scenario, files: AgentFiles): string[] {
   return [`${Math.round(world.truth.sloMsLost / 1_000)}s of SLO time lost`, ...decisionRows(records, world.startMs)];
 }
 
-/** The built-in scenarios with seed 1: as they are, and under `ask@1` with an approver. */
+/** The built-in scenarios with seed 1: as they are, and under `ask@2` with an approver. */
 export function scenarioCases(): DecisionCase[] {
   const own = chaosAgentFiles(join(simFolder, 'policy.yaml'));
   const ask = chaosAgentFiles(join(import.meta.dirname, 'ask.yaml'));

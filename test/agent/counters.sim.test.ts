@@ -75,7 +75,7 @@ test.each(['db', 'worker'])('%s, which a hung service leaves idle, joins its inc
   expect(watched.run(200).summary()).toMatchObject({ incidents: ['open'], causes: ['instance-hang api-1'] });
 });
 
-/** Under `ask@1`. `faulty` replaces the rates once the fault begins, and `writer` then logs the lines. */
+/** Under `ask@2`. `faulty` replaces the rates once the fault begins, and `writer` then logs the lines. */
 function afterFault(usual: ReturnType<Rates>, faulty: ReturnType<Rates>, writer = '', ...lines: string[]) {
   let isFaulty = false;
   const tamper: StackSetup['tamper'] = (source, sent, observedAtMs) => {

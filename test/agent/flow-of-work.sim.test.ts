@@ -11,7 +11,7 @@ type Gauges = Record<string, number>;
 
 const units: Record<string, string> = { 'call.rate': '1/s', 'call.duration': 'ms' };
 
-/** The task stack under `ask@1`, with more workloads and other samples. */
+/** The task stack under `ask@2`, with more workloads and other samples. */
 class Flow {
   readonly watched: WatchedStack;
   readonly stack;

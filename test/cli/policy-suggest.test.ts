@@ -110,7 +110,7 @@ test('a manual run that did not help counts as a failure of the rule', async () 
 });
 
 test('a preset’s rule is changed by a copy in the file', async () => {
-  bench.write('policy.yaml', 'version: 1\nname: p\nextends: ask@1\ntimezone: UTC\n');
+  bench.write('policy.yaml', 'version: 1\nname: p\nextends: ask@2\ntimezone: UTC\n');
   bench.journal(JSON.parse(JSON.stringify(restarts(6, 5)).replaceAll('worker-ask', 'routine')));
   const { suggestions } = JSON.parse((await bench.run('policy suggest policy.yaml -o json')).stdout);
   expect(suggestions).toMatchObject([{ thenWrong: [], diff: expect.stringMatching(/id: routine\n\+ +effect: auto/) }]);

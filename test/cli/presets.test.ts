@@ -2,9 +2,7 @@ import { afterAll, expect, test } from 'vitest';
 import { changedPolicySettings } from '../../agent/guard/policy-analysis/setting-changes.ts';
 import { compilePolicy, lintPolicy, policyHashOf } from '../../agent/policy/policy-reader.ts';
 import { presetNames, presets } from '../../agent/policy/presets.ts';
-import { checkAgainstPreset } from '../../cli/commands/doctor/check-preset.ts';
 import { policyOf } from '../agent/guard/fixture.ts';
-import { policyWithRules } from '../agent/policy/fixture.ts';
 import { createCliTestBench } from './fixture.ts';
 
 const bench = createCliTestBench();
@@ -16,9 +14,6 @@ const extending = (preset: string, more = '') =>
 test('a released preset never changes: add a version instead', () => {
   const withoutWords = (key: string, value: unknown) => (key === 'why' ? undefined : value);
   expect(presetNames.map((name) => `${name} ${policyHashOf(JSON.stringify(presets[name], withoutWords))}`)).toEqual([
-    'observe@1 b686be07bb88961b',
-    'ask@1 37ce51c04cb4c6a9',
-    'guarded@1 4b8637ea070fea57',
     'observe@2 98f3d6cf2a4197bb',
     'ask@2 c42ece9457a7e3a0',
     'guarded@2 60b8009ea751fe4d',
@@ -35,25 +30,23 @@ test.each(presetNames)('%s names its actions, and expands to a clean file with t
   bench.write('p.yaml', policy.text);
   const expanded = policyOf((await bench.run('policy expand p.yaml')).stdout);
   expect(expanded).toMatchObject({ preset: undefined, limits: policy.limits, writtenLimits: policy.writtenLimits });
-  expect(
-    [changedPolicySettings(policy, expanded), lintPolicy(expanded, 'p'), checkAgainstPreset(expanded)].flat(),
-  ).toEqual([]);
+  expect([changedPolicySettings(policy, expanded), lintPolicy(expanded, 'p')].flat()).toEqual([]);
 });
 
 const earned = 'target.holdsData=false record.succeeded=9 record.lowerBound=0.7';
 test.each([
-  ['observe@1', 'instance.restart web-1', earned, 'deny'],
-  ['ask@1', 'instance.restart web-1', earned, 'ask'],
-  ['ask@1', 'workload.set-resources web', 'diagnosis.confidence=0', 'ask'],
-  ['ask@1', 'workload.rollback db', 'target.holdsData=true', 'ask'],
-  ['ask@1', 'person.page web', 'diagnosis.confidence=0', 'auto'],
-  ['ask@1', 'instance.isolate web-1', earned, 'deny'],
-  ['guarded@1', 'person.page web', 'diagnosis.confidence=0', 'auto'],
-  ['guarded@1', 'instance.restart web-1', 'target.holdsData=false record.succeeded=4', 'ask'],
-  ['guarded@1', 'instance.restart web-1', earned, 'auto'],
-  ['guarded@1', 'instance.restart db-1', earned.replace('false', 'true'), 'ask'],
-  ['guarded@1', 'workload.scale web', `${earned} plan.to=20`, 'auto'],
-  ['guarded@1', 'workload.scale web', `${earned} plan.to=21`, 'ask'],
+  ['observe@2', 'instance.restart web-1', earned, 'deny'],
+  ['ask@2', 'instance.restart web-1', earned, 'ask'],
+  ['ask@2', 'workload.set-resources web', 'diagnosis.confidence=0', 'ask'],
+  ['ask@2', 'workload.rollback db', 'target.holdsData=true', 'ask'],
+  ['ask@2', 'person.page web', 'diagnosis.confidence=0', 'auto'],
+  ['ask@2', 'instance.isolate web-1', earned, 'deny'],
+  ['guarded@2', 'person.page web', 'diagnosis.confidence=0', 'auto'],
+  ['guarded@2', 'instance.restart web-1', 'target.holdsData=false record.succeeded=4', 'ask'],
+  ['guarded@2', 'instance.restart web-1', earned, 'auto'],
+  ['guarded@2', 'instance.restart db-1', earned.replace('false', 'true'), 'ask'],
+  ['guarded@2', 'workload.scale web', `${earned} plan.to=20`, 'auto'],
+  ['guarded@2', 'workload.scale web', `${earned} plan.to=21`, 'ask'],
 ])('under %s, %s with %s is %s', async (name, move, facts, effect) => {
   bench.write('p.yaml', extending(name));
   const { stdout } = await bench.run(
@@ -65,7 +58,7 @@ test.each([
 test('maps merge by key, lists replace, and a rule replaces the one of its id', () => {
   const policy = policyOf(
     extending(
-      'guarded@1',
+      'guarded@2',
       `mode: propose
 limits: { changeBudget: { perTarget: 1 per 1h }, widerRepairs: [] }
 rules:
@@ -84,11 +77,12 @@ rules:
 
 test.each([
   ['ask', '', 'POLICY_VALUE', 'p:3:10'],
+  ['ask@1', '', 'POLICY_VALUE', 'p:3:10'],
   ['constructor', '', 'POLICY_VALUE', 'p:3:10'],
-  ['ask@1', 'rules: 3', 'POLICY_VALUE', 'p:6:8'],
-  ['ask@1', 'rules: [null]', 'POLICY_VALUE', 'p:6:9'],
-  ['ask@1', 'limits: { inTrun: true }', 'POLICY_UNKNOWN_KEY', 'p:6:11'],
-  ['ask@1', 'rules:\n- { id: page, effect: ask, actions: [x], why: y }', 'POLICY_UNKNOWN_ACTION', 'p:7:38'],
+  ['ask@2', 'rules: 3', 'POLICY_VALUE', 'p:6:8'],
+  ['ask@2', 'rules: [null]', 'POLICY_VALUE', 'p:6:9'],
+  ['ask@2', 'limits: { inTrun: true }', 'POLICY_UNKNOWN_KEY', 'p:6:11'],
+  ['ask@2', 'rules:\n- { id: page, effect: ask, actions: [x], why: y }', 'POLICY_UNKNOWN_ACTION', 'p:7:38'],
 ])('extends: %s with %j gives one error, at its line', (name, more, code, where) => {
   expect(compilePolicy(extending(name, more), 'p')).toMatchObject({ problems: [{ code, where }] });
 });
@@ -96,13 +90,7 @@ test.each([
 test('a condition whose negation YAML dropped is not written out', async () => {
   bench.write(
     'p.yaml',
-    extending('ask@1', 'rules: [{ id: a, effect: deny, actions: ["*"], why: y, when: ! target.healthy }]'),
+    extending('ask@2', 'rules: [{ id: a, effect: deny, actions: ["*"], why: y, when: ! target.healthy }]'),
   );
   expect(await bench.run('policy expand p.yaml')).toMatchObject({ exitCode: 2 });
-});
-
-test('doctor lists what a policy without a preset misses', () => {
-  const [finding] = checkAgainstPreset(policyWithRules([{ effect: 'ask', actions: ['*'] }]));
-  expect(finding?.says).toMatch(/generalMoves.*change-sets.*resource\.patch/);
-  expect(finding?.says).not.toContain('instance.restart');
 });

@@ -165,7 +165,7 @@ test('finds the configuration that the environment names', async () => {
 
 test.each([
   ['watch', 'deny', 'deny'],
-  ['observe@1', 'deny', 'deny'],
+  ['observe@2', 'deny', 'deny'],
   ['ask', 'ask', 'ask'],
   ['guarded', 'auto', 'ask'],
   ['stateless', 'auto', 'ask'],

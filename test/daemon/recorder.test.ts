@@ -103,7 +103,7 @@ test('an export has only the labels that the agent, the policy or a placement ru
     { id: 'gold', actions: ['*'], effect: 'deny', match: { labels: { tier: 'gold' } }, when, why: 'Too risky.' },
   ];
   const compiled = compilePolicy(
-    JSON.stringify({ version: 1, name: 'p', timezone: 'UTC', extends: 'ask@1', rules }),
+    JSON.stringify({ version: 1, name: 'p', timezone: 'UTC', extends: 'ask@2', rules }),
     'policy.yaml',
   );
   if (!compiled.ok) throw new Error(JSON.stringify(compiled.problems));

@@ -49,7 +49,7 @@ test('a recording plays after an editor deleted a line, and tells of that and of
   const rules = [
     { id: 'gold', actions: ['*'], effect: 'deny', match: { labels: { tier: 'gold' } }, why: 'Too risky.' },
   ];
-  bench.write('gold.yaml', JSON.stringify({ version: 1, name: 'gold', timezone: 'UTC', extends: 'ask@1', rules }));
+  bench.write('gold.yaml', JSON.stringify({ version: 1, name: 'gold', timezone: 'UTC', extends: 'ask@2', rules }));
   const { exitCode, stdout, stderr } = await replay(`\ufeff${edited.join('\r\n')}`, '--policy gold.yaml');
   expect(exitCode, stderr).toBe(0);
   for (const text of ['CELERY_BROKER_URL', 'lacks 1 of its', 'label tier was not exported'])

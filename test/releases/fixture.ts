@@ -14,8 +14,11 @@ export const frozenReleases = globSync('*/files.tar.gz', { cwd: import.meta.dirn
   .map(dirname)
   .sort();
 
-export function frozenLines(release: string, name: string): string[] {
-  return readFileSync(join(import.meta.dirname, release, name), 'utf8')
+/** The newest release. Only its names, JSON fields and shipped files bind the current code. */
+export const newestRelease = dirname(globSync('*/names.txt', { cwd: import.meta.dirname })[0]!);
+
+export function frozenLines(name: 'names.txt' | 'fields.jsonl'): string[] {
+  return readFileSync(join(import.meta.dirname, newestRelease, name), 'utf8')
     .trimEnd()
     .split('\n');
 }

@@ -4,7 +4,16 @@
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, globSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -80,6 +89,9 @@ async function dumpDatabase(): Promise<void> {
   }
 }
 
+// Only the newest release keeps its lists.
+for (const list of globSync('*/{names.txt,fields.jsonl}', { cwd: import.meta.dirname }))
+  rmSync(join(import.meta.dirname, list));
 mkdirSync(target, { recursive: true });
 copyFiles();
 await runAgent();

@@ -3,13 +3,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { openApiDocument } from '../../api/openapi.ts';
-import { frozenLines, frozenReleases, startAgent, unpackRelease } from './fixture.ts';
+import { frozenLines, frozenReleases, newestRelease, startAgent, unpackRelease } from './fixture.ts';
+import { announcedRemovals, isFieldAnnounced, isNameAnnounced } from './removals.ts';
 import { type JsonFieldTypes, jsonFieldsIn, ownMetricsIn, releaseProbes } from './surface.ts';
 
-/** A number in 65a6770 and a string since d794f80; no response can be both (docs/upgrading.md). */
-const retyped = ['generation'];
-
-const bench = unpackRelease(frozenReleases[0]!);
+const bench = unpackRelease(newestRelease);
 let agent: Awaited<ReturnType<typeof startAgent>>;
 const current = new Map<string, JsonFieldTypes>();
 
@@ -33,13 +31,16 @@ afterAll(async () => {
   await bench.remove();
 });
 
-test.each(frozenReleases)('every JSON field of release %s still exists with the same type', (release) => {
-  const broken = frozenLines(release, 'fields.jsonl').flatMap((line) => {
+test('every JSON field of the newest release keeps its type, unless the changelog announces its removal', () => {
+  const broken = frozenLines('fields.jsonl').flatMap((line) => {
     const [probe, path, fields] = JSON.parse(line) as [string, string, JsonFieldTypes[string]];
+    if (isNameAnnounced(`command ${probe}`, announcedRemovals)) return [];
     // A list may be empty in this run. If the list's field itself is gone, the check of its parent fails.
     const found = current.get(probe)![path] ?? (path === '$' ? {} : fields);
     const fits = (key: string, type: string) =>
-      key in found && (found[key] === type || [type, found[key]].includes('null') || retyped.includes(key));
+      key in found
+        ? found[key] === type || [type, found[key]].includes('null')
+        : isFieldAnnounced(key, announcedRemovals);
     return Object.entries(fields).flatMap(([key, type]) =>
       fits(key, type) ? [] : `${probe}: ${path}.${key} (${type})`,
     );
@@ -47,8 +48,10 @@ test.each(frozenReleases)('every JSON field of release %s still exists with the 
   expect(broken).toEqual([]);
 });
 
-test.each(frozenReleases)('every self-monitoring metric of release %s still exists', async (release) => {
-  const frozen = frozenLines(release, 'names.txt').filter((name) => name.startsWith('own-metric'));
+test('every self-monitoring metric of the newest release exists, unless the changelog announces its removal', async () => {
+  const frozen = frozenLines('names.txt').filter(
+    (name) => name.startsWith('own-metric') && !isNameAnnounced(name, announcedRemovals),
+  );
   expect(ownMetricsIn(await agent.call('/metrics'))).toEqual(expect.arrayContaining(frozen));
 });
 

@@ -8,7 +8,6 @@ import { configuredNamesOf, loadConfiguredPlaybooks } from '../../../daemon/agen
 import { phrase } from '../../../model/messages/language.ts';
 import type { Problem } from '../../../model/problem.ts';
 import type { CliIo } from '../../io.ts';
-import { checkAgainstPreset } from './check-preset.ts';
 
 /** What `run` would refuse in the configured playbooks, and what lint finds in them and in the policy. */
 export function checkAgentFiles(io: CliIo, config: Config, policy: Policy | null): IntegrationCheckFinding[] {
@@ -20,7 +19,6 @@ export function checkAgentFiles(io: CliIo, config: Config, policy: Policy | null
   const warnings = policy === null ? [] : lintPolicy(withConfiguredNames(policy, names), config.policy, Date.now());
   return [
     ...findingsOf('WARN', phrase('policy'), warnings),
-    ...(policy === null ? [] : checkAgainstPreset(policy)),
     ...findingsOf('FAIL', phrase('playbooks'), errors),
     ...findingsOf(
       'WARN',

@@ -1,11 +1,6 @@
 export const presetTexts = {
   'An operator approves this change.': '운영자가 이 변경을 승인합니다.',
   'A bounded change of a workload without data.': '데이터가 없는 워크로드에 대한 제한된 변경입니다.',
-  'further actions: {0}': '그 밖의 조치: {0}개',
-  'add `extends: ask@1` to a copy, and compare them with `homeostat policy matrix --policy FILE`':
-    '사본에 `extends: ask@1`을 추가하고 `homeostat policy matrix --policy FILE`로 비교하세요',
-  preset: '프리셋',
-  'none; compared with ask@1, the policy lacks {0}': '없음. ask@1과 비교해 정책에 없는 항목: {0}',
   'declare the remedies for the programs found, each with an approval':
     '발견한 프로그램의 복구 조치를 선언(실행마다 승인 필요)',
   'no Compose service is written for these sources': '이 소스에는 Compose 서비스를 작성하지 않습니다',

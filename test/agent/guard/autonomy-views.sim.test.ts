@@ -30,8 +30,8 @@ test.each(['ask@2', 'observe@2'])('under %s, the report lists only what would ha
 });
 
 test.each([
-  ['guarded@1', 'mode: autonomous', 'mine', ['POLICY_NEVER_DECIDES']],
-  ['guarded@1', '', 'routine', []],
+  ['guarded@2', 'mode: autonomous', 'mine', ['POLICY_NEVER_DECIDES']],
+  ['guarded@2', '', 'routine', []],
   ['ask@2', '', 'routine', ['POLICY_NEVER_ACTS']],
   ['ask@2', 'mode: guarded', 'routine', []],
   ['autonomous@1', '', 'mine', ['POLICY_NEVER_ACTS']],

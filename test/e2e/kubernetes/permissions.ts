@@ -195,12 +195,12 @@ export function permissionTests(): void {
 
   test('a preset gives a short policy, and the permissions of its mode', async () => {
     const render = (values: string) => adminShell(`helm template homeostat charts/homeostat --set ${values}`);
-    const asking = await render('policy.extends=ask@1');
+    const asking = await render('policy.extends=ask@2');
     const [policy] = parseAllDocuments(asking).flatMap((made) => made.toJS()?.data?.['policy.yaml'] ?? []);
-    expect(parsePolicy(policy, 'policy.yaml')).toMatchObject({ policy: { mode: 'propose', preset: 'ask@1' } });
+    expect(parsePolicy(policy, 'policy.yaml')).toMatchObject({ policy: { mode: 'propose', preset: 'ask@2' } });
     expect(asking).toMatch(/\[configmaps\].*patch/);
     expect(asking).not.toMatch(/\[networkpolicies\].*patch/);
-    expect(await render('policy.extends=ask@1,mode=observe')).not.toMatch(/verbs.*patch/);
+    expect(await render('policy.extends=ask@2,mode=observe')).not.toMatch(/verbs.*patch/);
   });
 
   test('the plain manifests are what the chart makes', async () => {
