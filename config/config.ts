@@ -24,7 +24,7 @@ import { sloServerErrors, sloWarnings } from './slo-warnings.ts';
 import { compilePostgres, type StoreConfig } from './store.ts';
 
 export interface LlmConfig extends LlmServerConfig {
-  /** Null if the server needs no key, or the key is in `OPENAI_API_KEY`. */
+  /** Null if the server needs no key, or the key is in an environment variable. */
   readonly apiKeyFile: string | null;
   readonly language: 'en' | 'ko';
   readonly timeoutMs: number;

@@ -1,12 +1,17 @@
 import { z } from 'zod';
 import { phrase, t } from '../model/messages/language.ts';
-import { certAndKeyRefinement, credentialSettings, outboundSettingsWithTimeout } from './outbound.ts';
+import {
+  certAndKeyRefinement,
+  credentialSettings,
+  environmentVariableSchema,
+  outboundSettingsWithTimeout,
+} from './outbound.ts';
 import { configHttpUrlSchema } from './units.ts';
 
 /* The receivers under `notify` that deliver a message to a person: ntfy, e-mail, Telegram and Microsoft Teams. */
 
 const file = z.string().min(1);
-const variable = z.string().regex(/^[A-Za-z_]\w*$/, phrase('is not the name of an environment variable'));
+const variable = environmentVariableSchema;
 
 /** A refinement that requires exactly one of the keys, or at most one if `isOptional`. */
 function oneOf(keys: readonly string[], isOptional = false) {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { phrase } from '../model/messages/language.ts';
-import { httpHeaderNameSchema, outboundSettings } from './outbound.ts';
+import { environmentVariableSchema, httpHeaderNameSchema, outboundSettings } from './outbound.ts';
 
 /** Request fields that Homeostat's prompts and budgets depend on, which `extraBody` may not override. */
 const reservedFields = /^(model|messages|input|system|tools|stream|max_(completion_|output_)?tokens)$/;
@@ -11,6 +11,11 @@ export const llmServerSettings = {
     .enum(['chat', 'responses', 'anthropic'])
     .optional()
     .describe('OpenAI Chat Completions, OpenAI Responses or Anthropic Messages; `chat` unless the server refuses it'),
+  apiKeyEnv: environmentVariableSchema
+    .optional()
+    .describe(
+      'environment variable that holds the API key; default: the provider’s own for its server, and `HOMEOSTAT_LLM_API_KEY` for any other',
+    ),
   apiKeyHeader: httpHeaderNameSchema
     .optional()
     .describe('header that carries the API key without a prefix, such as `api-key`'),
@@ -53,8 +58,8 @@ export interface LlmServerConfig extends Readonly<z.output<z.ZodObject<typeof ll
   readonly baseUrl: string;
   readonly model: string;
   /**
-   * File that holds the API key, read for each request. If unset, `apiKey` or the provider's environment variable is
-   * used.
+   * File that holds the API key, read for each request. If unset, `apiKey` or the variable that `keyVariableOf`
+   * names is used.
    */
   readonly apiKeyFile?: string | null;
   readonly apiKey?: string;

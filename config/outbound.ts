@@ -7,6 +7,10 @@ import { configHttpUrlSchema, durationMsSchema } from './units.ts';
 const file = z.string().min(1);
 const isMap = ({ value }: { value: unknown }) => typeof value === 'object' && value !== null;
 
+export const environmentVariableSchema = z
+  .string()
+  .regex(/^[A-Za-z_]\w*$/, phrase('is not the name of an environment variable'));
+
 export const httpHeaderNameSchema = z
   .string()
   .regex(/^[\w!#$%&'*+.^`|~-]+$/, phrase('is not the name of an HTTP header'));

@@ -9,26 +9,22 @@ export interface ConfigOverride {
   readonly origin: string;
 }
 
-/** Environment variables that set a key of the file. */
+/** Environment variables that set a key of the file. Only our own do, so that another program's change nothing. */
 export const configKeysByEnvVariable: Readonly<Record<string, readonly string[]>> = {
   HOMEOSTAT_STATE_DIR: ['stateDir'],
   HOMEOSTAT_POLICY: ['policy'],
   HOMEOSTAT_API_HOST: ['api', 'host'],
   HOMEOSTAT_API_PORT: ['api', 'port'],
   HOMEOSTAT_OTEL_ENDPOINT: ['otel', 'endpoint'],
-  OPENAI_BASE_URL: ['llm', 'baseUrl'],
-  OPENAI_MODEL: ['llm', 'model'],
 };
 
 const numberKeys = new Set(['HOMEOSTAT_API_PORT']);
 
 /** Reads configuration overrides from environment variables. An empty variable counts as unset. */
 export function environmentOverrides(environment: Readonly<Record<string, string | undefined>>): ConfigOverride[] {
-  // Use the OpenAI variables only if both are set. One alone was probably set for another program.
-  const hasLlm = Boolean(environment.OPENAI_BASE_URL && environment.OPENAI_MODEL);
   return Object.entries(configKeysByEnvVariable).flatMap(([variable, path]) => {
     const text = environment[variable];
-    if (!text || (path[0] === 'llm' && !hasLlm)) return [];
+    if (!text) return [];
     return [{ path, value: numberKeys.has(variable) ? Number(text) : text, origin: variable }];
   });
 }

@@ -1,6 +1,7 @@
 import type { IntegrationCheckFinding } from '../agent/integration.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { LlmConfig } from '../config/config.ts';
+import { keyVariableOf } from '../config/llm-providers.ts';
 import type { LlmProbeResult } from '../investigate/llm/probe.ts';
 import type { LlmRequestAdaptation } from '../investigate/llm/server-compatibility.ts';
 import { phrase, t } from '../model/messages/language.ts';
@@ -26,7 +27,7 @@ export async function checkLlm(llm: LlmConfig | null): Promise<IntegrationCheckF
   const { origin, pathname } = new URL(llm.baseUrl);
   const where = t`${llm.model} at ${origin + pathname}`;
   if (failure !== null)
-    return [finding('FAIL', `${where}: ${failure.code}: ${redactText(failure.reason)}`, fixFor(failure, probed))];
+    return [finding('FAIL', `${where}: ${failure.code}: ${redactText(failure.reason)}`, fixFor(failure, probed, llm))];
   const abilities = [
     probed.followsSchema ? t`replies in JSON` : t`did not reply in JSON`,
     probed.calledTool ? t`calls tools` : t`did not call a tool, so it can answer only from the findings of the rules`,
@@ -85,12 +86,16 @@ function contextFix(tokens: number): string {
   return t`set llm.contextTokens: ${tokens}, or enlarge the server's context (OLLAMA_CONTEXT_LENGTH, --ctx-size, --max-model-len)`;
 }
 
-function fixFor({ code, step }: NonNullable<LlmProbeResult['failure']>, { dialect }: LlmProbeResult): string {
+function fixFor(
+  { code, step }: NonNullable<LlmProbeResult['failure']>,
+  { dialect }: LlmProbeResult,
+  llm: LlmConfig,
+): string {
   if (code === 'FILE_UNUSABLE')
     return t`correct the file, or its path in ${'llm.apiKeyFile, llm.caFile, llm.certFile, llm.keyFile, llm.headers'}`;
   if (code === 'CERTIFICATE_UNTRUSTED') return t`set llm.caFile to the CA certificate that signed the server's`;
   if (/^HTTP_40[13]$/.test(code))
-    return t`check the key in llm.apiKeyFile; a gateway may need llm.apiKeyHeader or llm.headers`;
+    return t`check the key in ${(llm.apiKeyFile === null && keyVariableOf(llm, process.env)) || 'llm.apiKeyFile'}; a gateway may need llm.apiKeyHeader or llm.headers`;
   if (/^HTTP_(402|429)$/.test(code)) return t`check the quota and the rate limit of the key`;
   if (code === 'REPLY_TRUNCATED') return t`raise llm.maxOutputTokens, or lower llm.reasoningEffort`;
   if (code === 'TIMEOUT')

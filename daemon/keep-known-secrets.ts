@@ -14,7 +14,7 @@ import { repeat } from './own-problems/repeat.ts';
 import { readPseudonymKey } from './safe-names.ts';
 
 /** The variables from which the agent or its libraries take credentials. */
-const ownVariable = /^(?:HOMEOSTAT_|OPENAI_|ANTHROPIC_|AWS_|OS_|OTEL_|PGPASSWORD$|https?_proxy$)/i;
+const ownVariable = /^(?:HOMEOSTAT_|OPENAI_|ANTHROPIC_|GEMINI_|AWS_|OS_|OTEL_|PGPASSWORD$|https?_proxy$)/i;
 
 /**
  * Keeps the agent's own secrets known to the redactor, and stores the hashes of all known ones, because a program may
@@ -50,7 +50,8 @@ export function learnOwnSecrets(config: Config): void {
       for (const [key, inner] of Object.entries(value)) visit(inner, key === 'file' ? `${name}File` : key);
     else if (typeof value === 'string') {
       const held = name.replace(/File$/, '');
-      if (held === name) learnSettingSecrets(name, value);
+      if (name.endsWith('Env')) learnSettingSecrets(name.slice(0, -'Env'.length), process.env[value] ?? '');
+      else if (held === name) learnSettingSecrets(name, value);
       else if (isSecretSetting(held)) learnSettingSecrets(held, contentOf(pathOf(value)));
     }
   };

@@ -3,7 +3,7 @@ import type { LlmServerConfig } from '../../config/model-server.ts';
 import type { OutboundHttp } from '../../net/http-client.ts';
 import { parseChatCompletion, type RawAssistantMessage } from './chat-completion.ts';
 import { LlmFailure, LlmHttpError, llmConnectionFailure, redactLlmErrorMessage } from './failure.ts';
-import { llmEndpoint, setLlmAuthHeaders } from './providers.ts';
+import { llmEndpoint, protocolHeaders, setLlmAuthHeaders } from './providers.ts';
 import { type LlmCall, llmRequestBody } from './request-body.ts';
 import type { LlmServerCompatibility } from './server-compatibility.ts';
 
@@ -40,7 +40,7 @@ export class LlmHttpExchange {
    */
   readonly fetch: typeof fetch = async (_url, init) => {
     try {
-      return await this.#post(JSON.parse(String(init?.body)), new Headers(init?.headers));
+      return await this.#post(JSON.parse(String(init?.body)), protocolHeaders(new Headers(init?.headers)));
     } catch (error) {
       this.failure = error instanceof LlmFailure ? error : llmConnectionFailure(error, this.#call.signal.aborted);
       throw this.failure;

@@ -1,4 +1,5 @@
 import type { BaseChatModel } from '@langchain/core/language_models/chat_models';
+import { keyVariableOf } from '../../config/llm-providers.ts';
 import type { LlmServerConfig } from '../../config/model-server.ts';
 import { readSecretFile } from '../../net/files.ts';
 import type { LlmApi } from './server-compatibility.ts';
@@ -54,16 +55,24 @@ export function llmEndpoint({ baseUrl }: LlmServerConfig, api: LlmApi): URL {
   return url;
 }
 
-/** Replaces the SDK's placeholder with the current API key. */
+/**
+ * The headers of an SDK's request that describe the request itself. The SDKs add others from the environment, such as
+ * `OPENAI_CUSTOM_HEADERS` and `OPENAI_ORG_ID`, which were meant for another server.
+ */
+export function protocolHeaders(fromSdk: Headers): Headers {
+  return new Headers(
+    [...fromSdk].filter(([name]) => /^(accept|content-type|user-agent|anthropic-(version|beta))$/.test(name)),
+  );
+}
+
+/** Adds the server's current API key. */
 export async function setLlmAuthHeaders(headers: Headers, server: LlmServerConfig, api: LlmApi): Promise<void> {
-  const variable = api === 'anthropic' ? 'ANTHROPIC_API_KEY' : 'OPENAI_API_KEY';
+  const variable = keyVariableOf(server, process.env);
   const given = server.apiKeyFile
     ? await readSecretFile(server.apiKeyFile, 'apiKeyFile')
-    : (server.apiKey ?? process.env[variable]);
+    : (server.apiKey ?? (variable && process.env[variable]));
   const key = given?.trim() || noKey;
   const { apiKeyHeader = api === 'anthropic' ? 'x-api-key' : null } = server;
-  headers.delete('authorization');
-  headers.delete('x-api-key');
   // If there is no API key but a custom header carries credentials, send no key. A gateway would reject the placeholder
   // as an invalid token.
   if (key === noKey && Object.keys(server.headers ?? {}).some((name) => /key|token|auth/i.test(name))) return;

@@ -74,6 +74,7 @@ import { restoreTexts } from './ko/restore.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
 import { riskTexts } from './ko/risks.ts';
 import { runbookTexts } from './ko/runbooks.ts';
+import { safeDefaultTexts } from './ko/safe-defaults.ts';
 import { screenTexts } from './ko/screens.ts';
 import { serviceTexts } from './ko/services.ts';
 import { shipped } from './ko/shipped.ts';
@@ -178,6 +179,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...profileTexts,
   ...investigateTexts,
   ...riskTexts,
+  ...safeDefaultTexts,
   ...runbookTexts,
   ...storesTexts,
   ...tuiTexts,

@@ -87,10 +87,11 @@ test('an invalid environment value is a validation error', () => {
   expect(parsed).toMatchObject({ ok: false, problems: [{ code: 'CONFIG_VALUE' }] });
 });
 
-test('configures the LLM from the environment only if both URL and model are set', () => {
-  expect(config(minimal, environmentOverrides({ OPENAI_BASE_URL: 'http://127.0.0.1:1/v1' })).llm).toBeNull();
-  const both = environmentOverrides({ OPENAI_BASE_URL: 'http://127.0.0.1:1/v1', OPENAI_MODEL: 'm' });
-  expect(config(minimal, both).llm).toMatchObject({ baseUrl: 'http://127.0.0.1:1/v1', model: 'm', apiKeyFile: null });
+test('another program’s variables neither turn a model on nor change the configured one', () => {
+  const overrides = environmentOverrides({ OPENAI_BASE_URL: 'http://127.0.0.1:1/v1', OPENAI_MODEL: 'other' });
+  expect(config(minimal, overrides).llm).toBeNull();
+  const llm = { baseUrl: 'http://127.0.0.1:2/v1', model: 'm' };
+  expect(config(`${minimal}llm: ${JSON.stringify(llm)}\n`, overrides).llm).toMatchObject(llm);
 });
 
 test('names where each value came from', () => {

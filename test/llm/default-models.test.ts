@@ -11,5 +11,5 @@ test.each([
   ['anthropic', '@anthropic-ai/sdk/resources/messages/messages.d.ts', /^export type Model = .*/m],
   ['openai', 'openai/resources/shared.d.ts', /^export type ChatModel = .*/m],
 ])('the default model of %s is one that its SDK lists', (provider, file, list) => {
-  expect(list.exec(sdkFile(file))?.[0]).toContain(`'${chooseLlm(provider, null).model}'`);
+  expect(list.exec(sdkFile(file))?.[0]).toContain(`'${chooseLlm(provider, null, {}).model}'`);
 });

@@ -170,7 +170,7 @@ describe('Anthropic', () => {
         usage: { input_tokens: 100, output_tokens: 10 },
       },
     }));
-    const client = createLlmClients(baseUrl, { api: 'anthropic' });
+    const client = createLlmClients(baseUrl, { api: 'anthropic', apiKeyEnv: 'ANTHROPIC_API_KEY' });
     expectLlmAnswered(await client.ask());
     const { url, headers, body } = requests[1]!;
     expect([url, headers['x-api-key'], headers.authorization]).toEqual(['/v1/messages', 'for-anthropic', undefined]);

@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => bench.remove());
 
-const shell = { env: { OPENAI_API_KEY: 'key-of-the-test' }, workDir: '/', integrations: builtInIntegrations };
+const shell = { env: { HOMEOSTAT_LLM_API_KEY: 'key-of-the-test' }, workDir: '/', integrations: builtInIntegrations };
 
 /** Only the stuck gateway of the shipped night, planned by the model at `baseUrl`. */
 function startWithModel(baseUrl: string) {
@@ -67,7 +67,7 @@ test.each<[string, FakeLlmProvider | null, string, string]>([
     'STEP_NOT_OFFERED',
     'choose another model',
   ],
-  ['a refused key', () => refusal('Wrong key.', null, 401), 'HTTP_401', 'check the key in OPENAI_API_KEY'],
+  ['a refused key', () => refusal('Wrong key.', null, 401), 'HTTP_401', 'check the key in HOMEOSTAT_LLM_API_KEY'],
   ['a server that is down', null, 'NO_ANSWER', 'start the server'],
 ])('%s stops the night before the rules take over', async (_, provider, code, nextStep) => {
   const server = await serveModel(provider ?? restartsGateway);

@@ -2,18 +2,12 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from '
 import { basename, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
+import { keyVariableOf } from '../../../config/llm-providers.ts';
 import { t, translated } from '../../../model/messages/language.ts';
 import type { ClusterSelector } from '../../../model/telemetry/cluster-selector.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, usageError } from '../../io.ts';
-import {
-  chooseLlm,
-  keyVariableOf,
-  type LlmChoice,
-  llmDisclosure,
-  llmFromFlags,
-  llmProviderNames,
-} from '../../llm-providers.ts';
+import { chooseLlm, type LlmChoice, llmDisclosure, llmFromFlags, llmProviderNames } from '../../llm-providers.ts';
 import { selectorOption } from '../../select-cluster.ts';
 import { prepareAgentService } from './agent-service.ts';
 import { type Discovery, discover, offerLocalStacks, sourceFlags, withSources } from './discover.ts';
@@ -61,7 +55,7 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
   const policy = startingPolicyText(startingPoint ?? 'observe', cluster, timeZone());
   const mayReplace = () => discovers && holdsUnusedTemplate(io, folder);
   if (!mayReplace()) refuseExisting(folder, written);
-  const llm = llmFromFlags(options) ?? (discovers ? await askForLlm(io, textOption(options, 'model')) : null);
+  const llm = llmFromFlags(io, options) ?? (discovers ? await askForLlm(io, textOption(options, 'model')) : null);
   if (llm === null && options.model) throw usageError('--model', t`--${'llm'} is missing`, t`add --${'llm'}`);
   const textOf = (sections: readonly string[]) => configText(headText(cluster, selector), sections, llm);
   const profileFolder = join(folder, 'profiles');
@@ -69,7 +63,7 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
   const discoverAgain = () => discover(io, options, cluster, ownProfiles);
   const first = discovers ? await setUpSlis(io, options, await discoverAgain()) : null;
   const plan = first && planInstallation(io, options, first, folder);
-  const keyVariable = llm && keyVariableOf(llm);
+  const keyVariable = llm && keyVariableOf(llm, {});
   const place = { folder, configFile, clusterId: cluster };
   const service = first && options.service === true ? await prepareAgentService(first, place, keyVariable) : null;
   refuseExisting(
@@ -144,17 +138,18 @@ async function acceptedRemedies({ ask }: CliIo, { stack }: Discovery, options: C
   return /^y(es)?$/i.test(answer?.trim() ?? '') ? names : [];
 }
 
-async function askForLlm({ ask }: CliIo, model: string | null): Promise<LlmChoice | null> {
+async function askForLlm({ ask, env }: CliIo, model: string | null): Promise<LlmChoice | null> {
   const question = t`A language model can investigate incidents, and is then sent redacted logs and settings. Provider (${llmProviderNames} or a URL; Enter for none):`;
   const provider = (await ask?.(`${question} `))?.trim();
   if (!ask || !provider) return null;
-  return chooseLlm(provider, model ?? ((await ask(`${t`Model (Enter for the default):`} `)).trim() || null));
+  return chooseLlm(provider, model ?? ((await ask(`${t`Model (Enter for the default):`} `)).trim() || null), env);
 }
 
-const llmNotes = (llm: LlmChoice): string[] => [
-  llmDisclosure(llm),
-  t`If the server needs an API key, set ${keyVariableOf(llm)} or \`llm.apiKeyFile\`.`,
-];
+function llmNotes(llm: LlmChoice): string[] {
+  const variable = keyVariableOf(llm, {});
+  const keyNote = variable && t`If the server needs an API key, set ${variable} or \`llm.apiKeyFile\`.`;
+  return keyNote ? [llmDisclosure(llm), keyNote] : [llmDisclosure(llm)];
+}
 
 /** This machine's time zone, so that policy windows follow the operators' local time. */
 function timeZone(): string {

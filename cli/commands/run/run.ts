@@ -15,6 +15,7 @@ import { loadConfig } from '../../config-file.ts';
 import { policyDeprecations } from '../../deprecations.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, wholeNumberOption } from '../../io.ts';
 import { journalCliError } from '../../journal.ts';
+import { missingKeyWarnings } from '../../llm-providers.ts';
 import { printProblems, printWarnings, toCliError } from '../../problems.ts';
 import { notificationText, watchingText } from './print-notifications.ts';
 import { integrationSelectedByFlag, printIncidentsLive, writeStandaloneConfig } from './run-alone.ts';
@@ -31,6 +32,7 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   if (!loaded.ok) throw new CliError(exitCodes.usage, loaded.problems);
   const { files } = loaded;
   printWarnings(io, policyDeprecations(files.policy, config.policy));
+  printWarnings(io, missingKeyWarnings(io, config));
   for (const { warnings = [] } of files.playbooks) printWarnings(io, warnings);
   const userLanguage = currentDisplayLanguage();
   // Where the output is collected, it stays one JSON log.

@@ -26,7 +26,7 @@ export function explainConfigOf(
     return null;
   }
   const model = textOption(options, 'model');
-  const flagged = llmFromFlags(options);
+  const flagged = llmFromFlags(io, options);
   const configured = flagged ? null : (scanned ?? loadConfigIfPresent(io))?.llm;
   const chosen = configured ? null : (flagged ?? llmFromEnvironment(io, model));
   // The schema supplies the defaults. It needs one integration, which the scanned ones then replace.

@@ -23,8 +23,8 @@ export const daemonTexts = {
   'correct the file, or its path in {0}': '파일 또는 {0}의 경로를 고치세요',
   "set llm.caFile to the CA certificate that signed the server's":
     'llm.caFile에 서버 인증서를 서명한 CA 인증서를 지정하세요',
-  'check the key in llm.apiKeyFile; a gateway may need llm.apiKeyHeader or llm.headers':
-    'llm.apiKeyFile의 키를 확인하세요. 게이트웨이에는 llm.apiKeyHeader나 llm.headers가 필요할 수 있습니다',
+  'check the key in {0}; a gateway may need llm.apiKeyHeader or llm.headers':
+    '{0}의 키를 확인하세요. 게이트웨이에는 llm.apiKeyHeader나 llm.headers가 필요할 수 있습니다',
   'check the quota and the rate limit of the key': '키의 할당량과 요청 한도를 확인하세요',
   'raise llm.maxOutputTokens, or lower llm.reasoningEffort':
     'llm.maxOutputTokens를 늘리거나 llm.reasoningEffort를 낮추세요',

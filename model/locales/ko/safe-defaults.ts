@@ -1,0 +1,6 @@
+/** API keys, private files, and the limits on cost and on the size of input. */
+export const safeDefaultTexts: Readonly<Record<string, string>> = {
+  '{0} is sent no API key, because {1} is not set': '{1}이(가) 설정되지 않아 {0}에 API 키를 보내지 않습니다',
+  'if the server needs a key, set {0}, llm.apiKeyEnv or llm.apiKeyFile':
+    '서버에 키가 필요하면 {0}, llm.apiKeyEnv 또는 llm.apiKeyFile을 설정하세요',
+};
