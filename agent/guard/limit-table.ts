@@ -13,7 +13,6 @@ import { checkFutileRestart } from './limits/futile-restart.ts';
 import { checkGiveBack } from './limits/give-back.ts';
 import { checkCauseLastedLongEnough } from './limits/hold-down.ts';
 import { checkInterruptions, checkTerminating } from './limits/interruptions.ts';
-import { checkModelRisk } from './limits/model-risk.ts';
 import { checkNodeBudget } from './limits/node-budget.ts';
 import { checkNodeClaims } from './limits/node-claims.ts';
 import { checkNodeGroups } from './limits/nodes.ts';
@@ -57,6 +56,7 @@ import {
   checkRehearsal,
 } from './limits/trust.ts';
 import { checkVetoes } from './limits/vetoes.ts';
+import { checkModelRisk } from './model-reply.ts';
 import type { WaiverName } from './waivers.ts';
 
 export interface Limit {

@@ -1,15 +1,20 @@
 import { isCustomAction } from '../../model/actions.ts';
+import { idsNamed } from '../../model/cluster/entity-alias.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
+import { isChosenByRules } from '../../model/plans/chooser.ts';
 import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plans/plan-kind.ts';
+import { matchesIdGlob } from '../../model/strings/glob.ts';
 import type { GuardCheck, Verdict } from '../../model/verdict.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
+import { topologyOf } from '../monitor/topology.ts';
 import { limitAppliesToRecovery } from '../policy/recovery-limits.ts';
 import { type Effect, effectsOf, hasEffect } from './effects.ts';
-import { isAnsweredByEvidence } from './evidence/answered-checks.ts';
+import { checksAnsweredFor } from './evidence/autonomy-table.ts';
 import type { ClusterFacts } from './facts.ts';
 import type { GuardContext } from './guard-input.ts';
 import { isPlannedScaleToZero } from './limits/capacity-policy.ts';
+import { isPersonAtWork } from './limits/operator-activity.ts';
 import { isPatchUnderWay } from './limits/patching.ts';
 import { changesRevertedBy, undoesChangeSet } from './limits/reverts.ts';
 import { inFlightPlansInScope } from './limits/scope.ts';
@@ -76,6 +81,41 @@ function undoesWhatFails(context: GuardContext): boolean {
   return new Set(wellIds).size <= (acting.length === 0 ? 1 : 0);
 }
 
+/** Whether a failed check only asks an approver what the plan's row of the table has shown. */
+function isAnsweredByRow(context: GuardContext, { name, effect, why }: GuardCheck): boolean {
+  const { granted, plan, facts } = context;
+  if (granted === undefined) return false;
+  // The row is that of the whole plan, also while one of its steps or an undo is checked.
+  const actions = plan.steps.map(({ action }) => action);
+  const targets = effectsOf(actions, facts.inventory).filter(({ isTarget }) => isTarget);
+  if (!checksAnsweredFor(plan.kind, granted, { targets, topology: topologyOf(facts.inventory) }).includes(name))
+    return false;
+  // Where trials are granted, only the facts count that the conditions read, and not who proposed a repair or why.
+  const ignoresSource = facts.evidenceWithoutTrials !== undefined && plan.kind === 'remediation';
+  if (!ignoresSource && (plan.trust === 'pushed' || !isChosenByRules(plan))) return false;
+  if (isWrittenInPolicy(name, context)) return false;
+  // A twin that fits the measurements is still heard.
+  if (name === 'rehearsal') return why.code === 'unfit-twin-objects';
+  if (name === 'personChange' && isPersonAtWork(context)) return false;
+  // The one denial that a row lifts is a wait.
+  return effect === 'ask' || name === 'limits.holdDown';
+}
+
+/** An owner, a team or the platform that writes a check's key of `limits` keeps that check. */
+function isWrittenInPolicy(checkName: string, { policy, facts }: GuardContext): boolean {
+  const key = ['personChange', 'recentChange'].includes(checkName)
+    ? 'personQuiet'
+    : checkName.match(/^limits\.(.+)/)?.[1];
+  if (key === undefined) return false;
+  const ids = facts.evidence?.()?.workloadIds ?? [];
+  const isNamed = (pattern: string) =>
+    ids.some((id) => matchesIdGlob(id, pattern) || idsNamed([facts.inventory], 'workload', pattern).includes(id));
+  return (
+    policy.writtenLimits.has(key) ||
+    Object.entries(policy.limits.workloads ?? {}).some(([pattern, own]) => key in own && isNamed(pattern))
+  );
+}
+
 /** An exemption from a limit. The limit table says which limits have which. */
 export interface Waiver {
   readonly kinds: readonly PlanKind[];
@@ -127,7 +167,7 @@ export const limitWaivers = {
     kinds: ['remediation', 'give-back'],
     code: 'proven-instead',
     when: 'a rule with `evidence: proven` grants it, and [that evidence](rules/autonomy.md#limits) answers what the limit would ask',
-    applies: isAnsweredByEvidence,
+    applies: isAnsweredByRow,
   },
   scalingToZero: {
     ...forCapacity,

@@ -3,7 +3,7 @@ import type { Plan } from '../../model/plan.ts';
 import { isChosenByModel, isGuess } from '../../model/plans/chooser.ts';
 import { statement } from '../../model/statement.ts';
 import type { CoreInput } from '../core.ts';
-import { isDraftedFromFacts } from '../guard/evidence/shared-conditions.ts';
+import { isDraftedFromFacts } from '../guard/model-reply.ts';
 import { rememberReplicaCounts } from '../guard/replica-history.ts';
 import { readsEvidence } from '../guard/rules.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
@@ -158,7 +158,7 @@ function hasBecomeFact(current: Decision | null, drafts: readonly PlanDraft[], p
   if (!readsEvidence(policy)) return false;
   if (!isPending(current) || current.approval?.state === 'approved' || !current.verdict?.evidence) return false;
   const { plan } = current;
-  const isFact = (one: Plan) => (grantsTrials(policy) ? !isGuess(one) : isDraftedFromFacts({ plan: one }).holds);
+  const isFact = (one: Plan) => (grantsTrials(policy) ? !isGuess(one) : isDraftedFromFacts(one).holds);
   const same = !isChosenByModel(plan) && !isFact(plan) ? redraftOf(plan, drafts) : undefined;
   return same !== undefined && isFact(same);
 }

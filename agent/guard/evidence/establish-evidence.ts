@@ -1,5 +1,7 @@
+import { lazily } from '../../../model/collections/memoize.ts';
 import type { Plan } from '../../../model/plan.ts';
 import {
+  type EvidenceCondition,
   type GrantKind,
   type PlanEvidence,
   provableActions,
@@ -15,11 +17,11 @@ import { topologyOf } from '../../monitor/topology.ts';
 import { affectedIds, effectsOf, isUndoEffect } from '../effects.ts';
 import type { ClusterFacts } from '../facts.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
+import { isDraftedFromFacts, isFirstChoice } from '../model-reply.ts';
 import type { ReplicaHistory } from '../replica-history.ts';
+import { rowOf } from './autonomy-table.ts';
 import type { Conditions, EvidenceCase } from './evidence-case.ts';
-import { evidenceTable } from './evidence-table.ts';
-import { isNotStillPreparing } from './regression.ts';
-import { trialConditionsFor } from './trial.ts';
+import { journalFactsOf } from './journal-facts.ts';
 import { undoneStatesOf } from './undone-changes.ts';
 
 interface EvidenceSources {
@@ -35,7 +37,7 @@ interface EvidenceQuery {
   readonly trials: boolean;
 }
 
-/** Measures the conditions of the evidence that could speak for a plan; undefined if none could. */
+/** Measures a plan's row of the table, and adds the condition on who chose it. Undefined if the table has no row for it. */
 export function establishEvidence(
   sources: EvidenceSources,
   plan: Plan,
@@ -49,31 +51,29 @@ export function establishEvidence(
     return trials || evidence?.kind !== 'trial' ? evidence : undefined;
   }
   const given = evidenceCaseOf(sources, plan, facts, nowMs);
-  if (given.targets.length === 0) return undefined;
+  const row = rowOf(plan.kind, given);
+  if (row === undefined) return undefined;
   const fits = (kind: GrantKind) => plan.steps.every(({ action }) => provableActions[kind].includes(action.name));
-  const row = evidenceTable.find(
-    ({ of, isMove }) => of === plan.kind && given.targets.every((target) => isMove(target, given.topology)),
-  );
-  const proof = row && fits(row.kind) ? measure(row.kind, conditionsOf(row, trials), given) : undefined;
-  if (!trials || plan.kind !== 'remediation' || provenKindOf(proof) !== 'none' || !fits('trial')) return proof;
-  const conditions = trialConditionsFor(given, row?.kind);
-  return conditions === null ? proof : measure('trial', conditions, given);
+  const always = lazily(() => measure(row.always, given));
+  const evidenceOf = (kind: GrantKind, conditions: readonly EvidenceCondition[]): PlanEvidence => ({
+    kind,
+    workloadIds: given.workloadIds,
+    conditions,
+    ...(given.targets.every(isUndoEffect) && { undoneStates: undoneStatesOf(given) }),
+  });
+  // Where trials are granted, a proof does not depend on who proposed the plan.
+  const source = trials || plan.kind !== 'remediation' ? [] : [{ name: 'source', ...isDraftedFromFacts(plan) }];
+  const proof =
+    row.proof && fits(row.kind)
+      ? evidenceOf(row.kind, [...source, ...always(), ...measure(row.proof, given)])
+      : undefined;
+  if (!trials || !row.trial || provenKindOf(proof) !== 'none' || !fits('trial')) return proof;
+  const choice = { name: 'first-choice', ...isFirstChoice(sources.knowledge, plan, given.topology) };
+  return evidenceOf('trial', [...always(), ...measure(row.trial, given), choice]);
 }
 
-/** Where trials are granted, a proof does not depend on who proposed the plan, and an undo has one more condition. */
-function conditionsOf({ kind, conditions }: (typeof evidenceTable)[number], trials: boolean): Conditions {
-  if (!trials) return conditions;
-  const { source: _, ...measured } = conditions;
-  return kind === 'regression' ? { ...measured, 'not-preparing': isNotStillPreparing } : measured;
-}
-
-function measure(kind: GrantKind, tests: Conditions, given: EvidenceCase): PlanEvidence {
-  const { facts, plan, workloadIds, targets } = given;
-  const conditions = Object.entries(tests).map(([name, test]) => ({ name, ...test(given) }));
-  if (facts.unconfirmedMeasures && plan.kind === 'remediation' && kind !== 'crash')
-    conditions.push({ name: 'confirmed', holds: false, why: facts.unconfirmedMeasures });
-  return { kind, workloadIds, conditions, ...(targets.every(isUndoEffect) && { undoneStates: undoneStatesOf(given) }) };
-}
+const measure = (tests: Conditions, given: EvidenceCase): EvidenceCondition[] =>
+  Object.entries(tests).map(([name, test]) => ({ name, ...test(given) }));
 
 function evidenceCaseOf(
   { monitor, analysis, knowledge, guard }: EvidenceSources,
@@ -107,7 +107,7 @@ function evidenceCaseOf(
     workloadIds,
     instances,
     facts,
-    knowledge,
+    journal: journalFactsOf({ knowledge, monitor, plan, workloadIds, nowMs }),
     known: analysis.known,
     replicas: guard.replicas,
     signals: activeSignals(analysis).filter(countsAs.queried),

@@ -12,22 +12,28 @@ import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { isTaskQueueBehind } from '../../analyze/services/symptoms.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import type { SliReading } from '../../analyze/slis/read-sli.ts';
-import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import type { Effect } from '../effects.ts';
 import type { ClusterFacts } from '../facts.ts';
 import type { ReplicaHistory } from '../replica-history.ts';
+import type { JournalFacts } from './journal-facts.ts';
 
-/** A plan, and all that its conditions may read. Pushed samples and signals are not among it. */
+/**
+ * A plan, and all that its conditions may read. Pushed samples and signals are not among it. Nor is anything that the language
+ * model has said or chosen, so the fields of the plan, the facts and the journal are listed one by one.
+ */
 export interface EvidenceCase extends ServiceScope {
-  readonly plan: Plan;
+  readonly plan: Pick<Plan, 'decisionId' | 'steps' | 'undoes'>;
   /** The effect of each action on its own target. */
   readonly targets: readonly Effect[];
   /** The workloads that the plan changes, and the instances that it starts or interrupts. */
   readonly workloadIds: readonly string[];
   readonly instances: readonly Instance[];
-  readonly facts: ClusterFacts;
-  readonly knowledge: Knowledge;
+  readonly facts: Pick<
+    ClusterFacts,
+    'inventory' | 'history' | 'ledger' | 'causeSinceMs' | 'recordResetsAtMs' | 'unconfirmedMeasures'
+  >;
+  readonly journal: JournalFacts;
   readonly known: KnownInstances;
   readonly replicas: ReplicaHistory;
   /** The raised signals that rest on no text. */

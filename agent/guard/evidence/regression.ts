@@ -3,25 +3,21 @@ import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import { isExperiment, namesLogin, returnOf } from '../../../model/plans/experiment.ts';
-import { migrationWarning } from '../../../model/plans/plan-evidence.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Sli } from '../../../model/telemetry/sli.ts';
-import { minuteMs, secondMs } from '../../../model/time.ts';
+import { minuteMs } from '../../../model/time.ts';
 import { pendingReasonStatement } from '../../analyze/detectors/engine-reported-faults.ts';
 import { dependencyOutageSince } from '../../analyze/health/dependencies.ts';
 import { isStartingUp } from '../../analyze/health/progress.ts';
 import { workHealthOf } from '../../analyze/health/work.ts';
 import { recentMs } from '../../analyze/services/readings.ts';
-import { calleesOf, callersOf, namespaceOf, withAllConnected } from '../../analyze/services/service-graph.ts';
+import { calleesOf, callersOf } from '../../analyze/services/service-graph.ts';
 import { rolloutSeenWithinMs, rolloutsOf } from '../../analyze/services/symptoms.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { gracefulExitCodes, wasKilledFromOutside } from '../../knowledge/exits.ts';
-import { adviceOf } from '../../knowledge/model-advice.ts';
-import { rejectedVersionsOf } from '../../knowledge/rejected-versions.ts';
-import { mentionsMigration } from '../../monitor/activity.ts';
-import { applicationOf } from '../../monitor/slis/applications.ts';
 import type { WorkQuery } from '../../monitor/slis/work-history.ts';
 import { consumersOf, producersOf, queuesReadBy, queuesWrittenBy } from '../../monitor/topology.ts';
 import {
@@ -36,31 +32,16 @@ import {
   replicasIn,
   trustedSlisThrough,
   unmet,
+  unobserved,
   wholeSeconds,
 } from './evidence-case.ts';
 import { signOfActivity } from './hang.ts';
-import { instanceProfilesOf } from './stateless.ts';
-import { type UndoneChange, undoneChangesOf, undoneStatesOf } from './undone-changes.ts';
+import { ofEachChange, stopTakesMs, type UndoneChange, undoneChangesOf, undoneStatesOf } from './undone-changes.ts';
 
 /** Harm that begins later than this after a change has taken effect is not tied to it by its time. */
 const rightAfterMs = 2 * minuteMs;
-/** A deploy stops the old process before the engine shows the new one. */
-const stopTakesMs = 15 * secondMs;
 /** A rollout that takes longer no longer puts off that time. */
 const rolloutMsMax = 5 * minuteMs;
-/** A pipeline may migrate this long before it deploys. */
-const migratesAheadMs = 5 * minuteMs;
-
-const ofEachChange =
-  (test: (change: UndoneChange, given: EvidenceCase) => ConditionResult): ConditionTest =>
-  (given) =>
-    allMet(
-      undoneChangesOf(given).map((change) =>
-        Number.isNaN(change.atMs)
-          ? unmet(phrase('the change of {0} was not recorded'), change.targetId)
-          : test(change, given),
-      ),
-    );
 
 /** A setting with which an owner turns work away on purpose. */
 const closingSwitch = /maintenance|read[-_]?only$|kill[-_]?switch|lockdown/i;
@@ -152,13 +133,9 @@ export const fitsItsPeers = ofEachChange((change, given) =>
   allMet(change.workloadIds.map((id) => hasRunWithPeers(change, id, given))),
 );
 
-/**
- * A new version that has answered nothing yet, but is at work, may be converting its data. A model that has read its log can
- * tell that from a fault, so its reply replaces this condition.
- */
+/** A new version that has answered nothing yet, but is at work, may be converting its data. */
 export const isNotStillPreparing = ofEachChange(({ targetId, workloadIds, atMs }, given) => {
-  const { monitor, knowledge, plan, nowMs } = given;
-  if (adviceOf(knowledge, plan.incidentId) !== null) return met(phrase('the language model has read the brief'));
+  const { monitor, nowMs } = given;
   const hasAnswered = ({ id, workloadId, startedAtMs }: Instance) =>
     trustedSlisOf(given, workloadId)
       .filter(({ source }) => source !== 'probe')
@@ -180,13 +157,31 @@ export const isNotStillPreparing = ofEachChange(({ targetId, workloadIds, atMs }
     : dangerous(unmet(phrase('the new version has not begun to serve, but is busy: {0}'), busy));
 });
 
+/** A change that came after the harm began did not cause it, and may be an operator's repair. */
+export const cameBeforeHarm = ofEachChange((change, given) => {
+  const atMs = Math.min(...partsOfDeploy(change, given).map((part) => part.atMs));
+  const isHarmAlready = ({ severity, harm, sinceMs, clearedAtMs }: Signal) =>
+    (severity === 'critical' || harm) && sinceMs < atMs - rolloutSeenWithinMs && (clearedAtMs ?? Infinity) > atMs;
+  const wasBad = (id: string) =>
+    trustedSlisThrough(given, id)
+      .map((sli) => readSli({ ...given, nowMs: atMs - rolloutSeenWithinMs }, sli))
+      .some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
+  return given.journal.symptoms().some(isHarmAlready) || change.workloadIds.some(wasBad)
+    ? dangerous(unmet(phrase('{0} was changed after the harm began, perhaps to repair it'), change.targetId))
+    : met(phrase('{0} was changed before the harm began'), change.targetId);
+});
+
+/** The plan's changes that one run of a deployment tool made together with this one. */
+const partsOfDeploy = (change: UndoneChange, given: EvidenceCase): UndoneChange[] =>
+  undoneChangesOf(given).filter(
+    (part) => part === change || (part.recorded?.deploy && part.recorded.setId === change.recorded?.setId),
+  );
+
 export const wasGoodBefore = ofEachChange((change, given) =>
   allMet(
     change.workloadIds.map((id) => {
-      const unmeasured = unmet(phrase('the earlier state of {0} was not measured as good'), id);
+      const unmeasured = unobserved(phrase('the earlier state of {0} was not measured as good'), id);
       if (followsAtOnce(change, given)) return unmeasured;
-      const withPeers = hasRunWithPeers(change, id, given);
-      if (!withPeers.holds) return withPeers;
       const measured = readingsBefore(change, id, given).filter(({ state }) => state !== 'unknown');
       const reading = measured.find(({ sli, state }) => sli.workloadId === id && state === 'bad') ?? measured[0];
       if (reading)
@@ -202,11 +197,9 @@ export const wasGoodBefore = ofEachChange((change, given) =>
 
 /** One part of a deploy that went bad speaks for undoing all of it, but not for undoing another deploy. */
 export const wentBadRightAfter = ofEachChange((change, given) => {
-  const [harm] = undoneChangesOf(given)
-    .filter((part) => part === change || (part.recorded?.deploy && part.recorded.setId === change.recorded?.setId))
-    .flatMap((part) =>
-      part.workloadIds.flatMap((id) => lostReadiness(part, id, given) ?? lostWork(part, id, given) ?? []),
-    );
+  const [harm] = partsOfDeploy(change, given).flatMap((part) =>
+    part.workloadIds.flatMap((id) => lostReadiness(part, id, given) ?? lostWork(part, id, given) ?? []),
+  );
   if (harm) return met(phrase('since the change, {0}'), harm);
   const unverified = slisServedBy(given, change.workloadIds).find(
     (sli) => !sli.isTrusted && readSli(given, sli).state === 'bad',
@@ -288,38 +281,6 @@ function lostWork(change: UndoneChange, id: string, given: EvidenceCase): Statem
   return now?.state === 'bad' && early?.state === 'bad' ? now.why : undefined;
 }
 
-export const showsNoMigration = ofEachChange(({ targetId, workloadIds, atMs, fields, version }, given) => {
-  const { monitor, topology } = given;
-  const { migratedAtMs, unlistedMigration } = monitor.activity;
-  const sinceMs = atMs - migratesAheadMs;
-  const connected = [...withAllConnected(topology, workloadIds)];
-  const hasMigrated = (id: string) => {
-    const loggedAtMs = migratedAtMs.get(`workload/${id}`) ?? -Infinity;
-    // Many stores speak of their own format whenever they boot.
-    const wasBooting = !given.replicas.readySpans
-      .get(id)
-      ?.some(({ fromMs, toMs }) => fromMs <= loggedAtMs && loggedAtMs <= toMs);
-    return loggedAtMs >= (wasBooting && isDataStore(topology.workloads.get(id)) ? atMs - stopTakesMs : sinceMs);
-  };
-  const logger =
-    connected.find(hasMigrated) ??
-    (unlistedMigration && unlistedMigration.atMs >= sinceMs ? unlistedMigration.id : undefined);
-  if (logger !== undefined)
-    return dangerous(unmet(phrase('the log of {0} mentions a migration'), logger), migrationWarning);
-  const commands = version === null ? [] : workloadIds.flatMap((id) => instanceProfilesOf(given, id));
-  const started = monitor.events.filter(({ observedAtMs }) => observedAtMs >= sinceMs).map(({ entity }) => entity.id);
-  const jobs = version === null ? [] : topology.inventory.jobs.map(({ id }) => id);
-  const sign =
-    fields.find(({ path, after }) => mentionsMigration(`${path} ${after}`))?.path ??
-    [
-      ...commands.flatMap(({ programs, switches = [] }) => [...programs, ...switches]),
-      ...[...started, ...jobs].filter((id) => workloadIds.some((own) => id.startsWith(namespaceOf(own)))),
-    ].find((name) => mentionsMigration(name.replace(applicationOf(monitor, targetId), '')));
-  return sign === undefined
-    ? met(phrase('no log, command or job near {0} mentions a migration'), targetId)
-    : dangerous(unmet(phrase('{0} may run a migration'), sign), migrationWarning);
-});
-
 /** An undo would hardly cure it. The lines count before they have lasted long enough to raise a signal. */
 const logsNoStoreFault = ofEachWorkload((id, { monitor, nowMs }) => {
   const fault = monitor.programs.services
@@ -335,7 +296,7 @@ const logsNoStoreFault = ofEachWorkload((id, { monitor, nowMs }) => {
 });
 
 const hadNoDependencyOutage = ofEachChange(({ targetId, atMs }, given) => {
-  const outage = dependencyOutageSince(given, given.knowledge, given.workloadIds, atMs);
+  const outage = dependencyOutageSince(given, given.journal, given.workloadIds, atMs);
   return outage === null
     ? met(phrase('no dependency of {0} has failed since the change'), targetId)
     : unmet(phrase('a dependency of {0} has failed since the change: {1}'), targetId, outage.why);
@@ -350,7 +311,7 @@ export const isNotRedeployed: ConditionTest = (given) => {
   const earlier =
     given.facts.history.findLast(({ evidence }) => evidence?.undoneStates?.some((state) => states.includes(state))) ??
     undoneChangesOf(given).flatMap(
-      ({ targetId, version }) => rejectedVersionsOf(given.knowledge, targetId).get(version ?? '') ?? [],
+      ({ targetId, version }) => given.journal.rejectedVersionsOf(targetId).get(version ?? '') ?? [],
     )[0];
   return earlier === undefined
     ? met(phrase('it has not been undone before'))

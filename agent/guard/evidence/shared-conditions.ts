@@ -1,5 +1,4 @@
 import { phrase } from '../../../model/messages/language.ts';
-import { chooserOf, isChosenByRules, isGuess } from '../../../model/plans/chooser.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
@@ -7,25 +6,54 @@ import { readReplicas } from '../../analyze/health/replicas.ts';
 import { workHealthOf } from '../../analyze/health/work.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isUnreachedByExporter } from '../../analyze/services/unanswered.ts';
+import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
 import { actionsBefore } from '../../knowledge/attempts.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
+import { boundedTrialsMax } from '../unattended-trials.ts';
 import {
   type ConditionResult,
   type ConditionTest,
   dangerous,
+  describeSliReading,
   type EvidenceCase,
   met,
   ofEachWorkload,
+  replicasIn,
   unmet,
+  unobserved,
 } from './evidence-case.ts';
 
-export const isDraftedFromFacts = ({ plan }: Pick<EvidenceCase, 'plan'>): ConditionResult => {
-  if (!isChosenByRules(plan)) return unmet(phrase('a model or a person chose it'));
-  if (chooserOf(plan) !== 'rules') return unmet(phrase('it was learnt from an operator'));
-  if (isGuess(plan)) return unmet(phrase('it is a guess'));
-  return plan.trust === 'pushed'
-    ? unmet(phrase('it rests on log text or pushed telemetry'))
-    : met(phrase('it follows from engine-reported or queried facts'));
+export const isHarmMeasured: ConditionTest = (given) => {
+  const { monitor, facts, workloadIds } = given;
+  const applications = new Set(workloadIds.map((id) => applicationOf(monitor, id)));
+  const readings = monitor.work
+    .list()
+    .filter(({ isTrusted, workloadId }) => isTrusted && applications.has(applicationOf(monitor, workloadId)))
+    .map((sli) => readSli(given, sli, { onsetMs: facts.causeSinceMs }));
+  const harmed = readings.find((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
+  if (harmed && applications.size === 1) return met(phrase('work is harmed now; {0}'), describeSliReading(harmed));
+  const answer = readings.every(({ state }) => state === 'unknown') ? unobserved : unmet;
+  return answer(phrase('no trusted SLI of {0} shows harm now'), [...applications].join(', '));
 };
+
+export const hasTrialsLeft: ConditionTest = ({ journal }) => {
+  const earlier = journal.earlierTrials();
+  return earlier.length < boundedTrialsMax
+    ? met(phrase('it is trial {0} of at most {1}'), earlier.length + 1, boundedTrialsMax)
+    : unmet(phrase('{0} were already tried unattended'), earlier.join(', '));
+};
+
+export const restartsOneReplica: ConditionTest = (given) => {
+  const rolled = given.plan.steps.find(
+    ({ action: { target } }) => target.kind === 'workload' && replicasIn(given, target.id).length > 1,
+  );
+  return rolled
+    ? unmet(phrase('it restarts the next replica of {0} before the first is seen to work'), rolled.action.target.id)
+    : met(phrase('it restarts one replica at a time'));
+};
+
+export const measuresAreConfirmed: ConditionTest = ({ facts: { unconfirmedMeasures: why } }) =>
+  why ? { holds: false, why } : met(phrase('it rests on no drafted profile that awaits confirmation'));
 
 /**
  * A proven repair that has failed on a workload counts until its rule's record is reset. An outcome of `error`, such as an

@@ -2,10 +2,15 @@ import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { findRecordedChange } from '../../../model/changes/revertible-change.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { FieldChange } from '../../../model/conditions/condition.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { secondMs } from '../../../model/time.ts';
 import { rolloutsOf } from '../../analyze/services/symptoms.ts';
 import { policyHashOf } from '../../policy/policy-reader.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
-import type { EvidenceCase } from './evidence-case.ts';
+import { allMet, type ConditionResult, type ConditionTest, type EvidenceCase, unobserved } from './evidence-case.ts';
+
+/** A deploy stops the old process before the engine shows the new one. */
+export const stopTakesMs = 15 * secondMs;
 
 /** A change that a plan takes back, whether by a rollback or by an undo. */
 export interface UndoneChange {
@@ -49,6 +54,17 @@ export const undoneChangesOf = memoizeWeak((given: EvidenceCase): UndoneChange[]
     };
   }),
 );
+
+export const ofEachChange =
+  (test: (change: UndoneChange, given: EvidenceCase) => ConditionResult): ConditionTest =>
+  (given) =>
+    allMet(
+      undoneChangesOf(given).map((change) =>
+        Number.isNaN(change.atMs)
+          ? unobserved(phrase('the change of {0} was not recorded'), change.targetId)
+          : test(change, given),
+      ),
+    );
 
 /** A digest for each version and value that the plan takes away. */
 export const undoneStatesOf = (given: EvidenceCase): string[] =>

@@ -2,11 +2,12 @@ import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
+import { rolloutSeenWithinMs } from '../../analyze/services/symptoms.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { quietPeriodMs } from '../../policy/workload-limits.ts';
 import { failedCheck, passedCheck } from '../check.ts';
-import { affectedWithAncestors, type Effect } from '../effects.ts';
+import { affectedWithAncestors, type Effect, isUndoEffect } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { rollsBackOutage } from '../state-after/rollout-outage.ts';
 import { changesRevertedBy, undoesChangeSet } from './reverts.ts';
@@ -72,4 +73,21 @@ function isBeforeFault(
 ): boolean {
   const isRoutine = change.code === 'changed-by-person' && !['stop', 'other'].includes(change.values.did);
   return policy.generalMoves && plan.kind === 'remediation' && isRoutine && atMs < facts.causeSinceMs;
+}
+
+/** Whether somebody has stopped a target, or has restarted or scaled it during the fault. */
+export function isPersonAtWork({ facts, effects, policy, targets, nowMs }: GuardContext): boolean {
+  const affected = affectedWithAncestors(effects);
+  const recent = facts.history.flatMap(({ did, target, atMs }) =>
+    did?.code === 'changed-by-person' && affected.has(entityKey(target)) && nowMs - atMs < policy.limits.personQuiet
+      ? { kind: did.values.did, atMs }
+      : [],
+  );
+  const deploys = recent.filter(({ kind }) => kind === 'version' || kind === 'settings');
+  // A symptom that returns keeps its earlier age, but a regression begins with its deploy.
+  const onsetMs = Math.max(facts.causeSinceMs, ...(targets.every(isUndoEffect) ? deploys.map(({ atMs }) => atMs) : []));
+  // An engine may report the last part of a deploy after its first symptom.
+  return recent
+    .filter((change) => !deploys.includes(change))
+    .some(({ kind, atMs }) => kind === 'stop' || kind === 'other' || atMs > onsetMs + rolloutSeenWithinMs);
 }

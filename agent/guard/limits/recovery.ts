@@ -86,7 +86,10 @@ function stoppedTogether(members: readonly Instance[]): boolean {
 }
 
 /** Whether an instance ended shortly before its host or its engine started, as in a reboot. */
-export function stoppedWithEngine({ nodeId, exits }: Instance, { facts }: Pick<GuardContext, 'facts'>): boolean {
+export function stoppedWithEngine(
+  { nodeId, exits }: Instance,
+  { facts }: { readonly facts: Pick<GuardContext['facts'], 'inventory'> },
+): boolean {
   const upSinceMs = topologyOf(facts.inventory).nodes.get(nodeId ?? '')?.upSinceMs;
   const endedAtMs = exits.at(-1)!.atMs;
   return upSinceMs !== undefined && endedAtMs <= upSinceMs && upSinceMs - endedAtMs <= backWithinMs;

@@ -132,7 +132,6 @@ export const autonomyTexts = {
   'Never: {0} ({1}).': '실행 안 함: {0} ({1}).',
   'nothing that exchanges data with {0} has changed since':
     '그 뒤로 {0}와(과) 데이터를 주고받는 대상은 바뀌지 않았습니다',
-  'the language model has read the brief': '언어 모델이 브리프를 읽었습니다',
   'no new replica of {0} is still preparing to serve': '{0}의 새 레플리카 중 아직 서비스를 준비하는 것은 없습니다',
   'the new version has not begun to serve, but is busy: {0}':
     '새 버전이 아직 서비스를 시작하지 않았지만 작업 중입니다: {0}',
@@ -147,6 +146,13 @@ export const autonomyTexts = {
   'no trusted SLI of {0} shows harm now': '{0}의 신뢰할 수 있는 SLI 중 지금 피해를 보이는 것이 없습니다',
   'it is the first choice of the language model': '언어 모델의 첫 번째 선택입니다',
   'it is not the first choice of the language model': '언어 모델의 첫 번째 선택이 아닙니다',
+  'it restarts one replica at a time': '레플리카를 한 번에 하나씩 재시작합니다',
+  'it rests on no drafted profile that awaits confirmation': '확인을 기다리는 초안 프로필에 의존하지 않습니다',
+  '{0} was changed after the harm began, perhaps to repair it':
+    '{0}은(는) 피해가 시작된 뒤에 변경되었으며, 복구하려는 변경일 수 있습니다',
+  '{0} was changed before the harm began': '{0}은(는) 피해가 시작되기 전에 변경되었습니다',
+  'the language model has named a risk of repairing this fault':
+    '언어 모델이 이 장애를 복구할 때의 위험을 지적했습니다',
   'it is the first choice of the rules, and no guess': '규칙의 첫 번째 선택이며 추측이 아닙니다',
   'it is not the first choice of the rules': '규칙의 첫 번째 선택이 아닙니다',
   'it restarts the next replica of {0} before the first is seen to work':

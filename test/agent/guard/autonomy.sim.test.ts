@@ -160,7 +160,7 @@ test.each([
   night.stack.deploy('worker', 'v2');
   night.run(seconds).stack.deploy('api', 'failing');
   expect(night.run(200).watched.actions, storyOf(night)).toEqual(actions);
-  expect(unmetIn(night).includes('good-before')).toBe(seconds === 0);
+  expect(unmetIn(night).includes('peers')).toBe(seconds === 0);
 });
 
 test.each([

@@ -52,7 +52,7 @@ describe('a bounded trial', () => {
     expect([rule, evidence?.kind, evidence?.conditions.map(({ name }) => name)]).toEqual([
       'bounded-trial',
       'trial',
-      ['harm', 'cheap', 'not-forbidden', 'first-choice', 'bounded'],
+      expect.arrayContaining(['stateless', 'harm', 'cheap', 'no-long-task', 'bounded', 'first-choice']),
     ]);
     expect(night.requests[0]!.user).toMatch(/^M\d+ restart api: runs unattended/m);
   });
@@ -224,7 +224,7 @@ describe('a plan asks, and names the condition that it misses', () => {
         night.change('api', { dataVolumes: ['/data'] });
         breakApi(night.watched, never);
       },
-      /cheap: api can write to the volume/,
+      /stateless: api can write to the volume/,
     ],
     [
       'if a dependency is down',
@@ -233,7 +233,7 @@ describe('a plan asks, and names the condition that it misses', () => {
         night.stack.set('db-1', { state: 'stopped', ready: false, stoppedBy: 'operator' });
         breakApi(night.watched, never);
       },
-      /not-forbidden: it depends on db/,
+      /dependencies: it depends on db/,
     ],
     [
       'during a migration',
@@ -242,7 +242,7 @@ describe('a plan asks, and names the condition that it misses', () => {
         night.logs.set('api-1', 'INFO Running upgrade 0038 -> 0039');
         breakApi(night.watched, never);
       },
-      /not-forbidden: the log of api mentions a migration/,
+      /no-long-task: the log of api mentions a migration/,
     ],
     [
       'while a stalled replica is busy',
@@ -251,7 +251,7 @@ describe('a plan asks, and names the condition that it misses', () => {
         night.stack.frozen.add('api');
         night.writing.add('api-1');
       },
-      /not-forbidden: a long task may be in progress/,
+      /no-long-task: a long task may be in progress/,
     ],
     [
       'if it is only the second choice of the model',

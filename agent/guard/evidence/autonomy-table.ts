@@ -1,0 +1,220 @@
+import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
+import type { GrantKind, ProvableKind } from '../../../model/plans/plan-evidence.ts';
+import type { PlanKind } from '../../../model/plans/plan-kind.ts';
+import type { Topology } from '../../monitor/topology.ts';
+import { type Effect, hasEffect, isUndoEffect } from '../effects.ts';
+import { hasCrashed, isUntouched } from './crash.ts';
+import type { Conditions, EvidenceCase } from './evidence-case.ts';
+import {
+  failsOrLeavesWork,
+  finishesNoWork,
+  hasServed,
+  hostIsWell,
+  logsNoProgress,
+  movesNoData,
+  usesNoCpu,
+} from './hang.ts';
+import { showsNoMigration } from './migration.ts';
+import {
+  cameBeforeHarm,
+  canReturn,
+  dependenciesWereWell,
+  fitsItsPeers,
+  isNotRedeployed,
+  isNotStillPreparing,
+  undoesAnEdit,
+  wasGoodBefore,
+  wentBadRightAfter,
+} from './regression.ts';
+import {
+  coresSetBy,
+  growsAtMost,
+  isFull,
+  nodesHaveRoom,
+  raisesCoresAtMost,
+  returnsProvenAddition,
+  sizeSetBy,
+  wasNotScaledDown,
+} from './saturation.ts';
+import {
+  dependenciesAreUp,
+  dependenciesAreWell,
+  hasNotFailed,
+  hasTrialsLeft,
+  isHarmMeasured,
+  measuresAreConfirmed,
+  restartsOneReplica,
+} from './shared-conditions.ts';
+import { isStateless, restartsNoStore } from './stateless.ts';
+import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './trial-costs.ts';
+
+/*
+ * The one answer to "may this run without a person?". A plan may if its row's `always` holds, and its `proof` or its `trial`
+ * does too. Each condition answers yes, no or not observed, and only yes permits. The conditions read an `EvidenceCase`,
+ * which holds nothing that the language model has said. Its reply is applied afterwards, in `../model-reply.ts`.
+ */
+
+export interface Row {
+  /** The value of `plan.evidence` if the proof holds. */
+  readonly kind: ProvableKind;
+  readonly of: PlanKind;
+  /** Every action of the plan must be such a move. */
+  readonly isMove: (target: Effect, topology: Topology) => boolean;
+  readonly always: Conditions;
+  /** What proves the fault; absent if nothing does. */
+  readonly proof?: Conditions;
+  /** What permits a bounded trial, where the policy grants trials; absent if the action is never tried. */
+  readonly trial?: Conditions;
+  /** The guard's checks that would ask an approver what this row has shown. All other checks bind as they do without it. */
+  readonly answers: readonly string[];
+  readonly answersIfProven?: readonly string[];
+}
+
+const everyTrial: Conditions = { harm: isHarmMeasured, outside: outsideServicesAreWell, bounded: hasTrialsLeft };
+
+const checksOfTrust = ['origin', 'evidence', 'rehearsal'];
+const checksOfChange = [
+  ...checksOfTrust,
+  'personChange',
+  'stateAfter.downtime',
+  'limits.keepHealthy',
+  'limits.capacityAtOnce',
+  'limits.targetsAtOnce',
+  'limits.oneFailureDomainAtATime',
+];
+
+/** It is never tried, since only a crash shows that nobody meant the stop. */
+const start: Row = {
+  kind: 'crash',
+  of: 'remediation',
+  isMove: (target, { instances }) =>
+    target.entity.kind === 'instance' &&
+    hasEffect(target, 'starts', 'interrupts') &&
+    instances.get(target.entity.id)?.state === 'stopped',
+  always: { untouched: isUntouched, record: hasNotFailed('crash') },
+  proof: { crashed: hasCrashed },
+  answers: checksOfTrust,
+};
+
+const restart: Row = {
+  kind: 'hang',
+  of: 'remediation',
+  isMove: (target) => ['instance', 'workload'].includes(target.entity.kind) && hasEffect(target, 'interrupts'),
+  always: {
+    stateless: restartsNoStore,
+    host: hostIsWell,
+    record: hasNotFailed('hang'),
+    confirmed: measuresAreConfirmed,
+  },
+  proof: {
+    served: hasServed,
+    stuck: failsOrLeavesWork,
+    'no-work': finishesNoWork,
+    'no-cpu': usesNoCpu,
+    'no-io': movesNoData,
+    'no-log': logsNoProgress,
+    dependencies: dependenciesAreWell,
+  },
+  trial: {
+    ...everyTrial,
+    cheap: finishesLittleWork,
+    'no-long-task': runsNoLongTask,
+    dependencies: dependenciesAreUp,
+    'one-replica': restartsOneReplica,
+  },
+  answers: checksOfChange,
+  // The measured time without progress replaces the wait.
+  answersIfProven: ['limits.holdDown'],
+};
+
+const undo: Row = {
+  kind: 'regression',
+  of: 'remediation',
+  isMove: isUndoEffect,
+  always: {
+    stateless: isStateless,
+    change: undoesAnEdit,
+    'before-harm': cameBeforeHarm,
+    'no-migration': showsNoMigration,
+    'not-preparing': isNotStillPreparing,
+    peers: fitsItsPeers,
+    dependencies: dependenciesWereWell,
+    'first-undo': isNotRedeployed,
+    experiment: canReturn,
+    record: hasNotFailed('regression'),
+    confirmed: measuresAreConfirmed,
+  },
+  proof: { 'good-before': wasGoodBefore, 'bad-after': wentBadRightAfter },
+  trial: everyTrial,
+  answers: [...checksOfChange, 'recentChange'],
+};
+
+const everyIncrease: Conditions = {
+  stateless: isStateless,
+  'no-scale-down': wasNotScaledDown,
+  record: hasNotFailed('saturation'),
+  confirmed: measuresAreConfirmed,
+};
+
+const setsReplicas = (action: ActionSpec): boolean => settingsOf(action).replicas !== undefined;
+
+const addReplicas: Row = {
+  kind: 'saturation',
+  of: 'remediation',
+  isMove: ({ action }) => sizeSetBy(action) !== undefined && setsReplicas(action),
+  always: { ...everyIncrease, room: nodesHaveRoom },
+  proof: { full: isFull, 'at-most-double': growsAtMost(2) },
+  trial: { ...everyTrial, cheap: growsAtMost(4), dependencies: dependenciesAreWell },
+  answers: checksOfChange,
+};
+
+const raiseMemoryLimit: Row = {
+  kind: 'saturation',
+  of: 'remediation',
+  isMove: ({ action }) => sizeSetBy(action) !== undefined && !setsReplicas(action),
+  always: { ...everyIncrease, room: nodesHaveRoom },
+  proof: { full: isFull, 'at-most-double': growsAtMost(2) },
+  trial: { ...everyTrial, cheap: growsAtMost(4), dependencies: dependenciesAreWell },
+  answers: checksOfChange,
+};
+
+const raiseCpuLimit: Row = {
+  kind: 'saturation',
+  of: 'remediation',
+  isMove: ({ action }) => coresSetBy(action) !== undefined,
+  always: everyIncrease,
+  trial: { ...everyTrial, cheap: raisesCoresAtMost(4), dependencies: dependenciesAreWell },
+  answers: checksOfChange,
+};
+
+const giveBack: Row = {
+  kind: 'saturation',
+  of: 'give-back',
+  isMove: ({ action }) => sizeSetBy(action) !== undefined,
+  always: { stateless: isStateless },
+  proof: { added: returnsProvenAddition },
+  answers: [...checksOfChange, 'giveBack'],
+};
+
+const rows: readonly Row[] = [start, restart, undo, addReplicas, raiseMemoryLimit, raiseCpuLimit, giveBack];
+
+/** The first row that fits a plan is its only one. A plan without a row never runs alone on evidence. */
+export function rowOf(planKind: PlanKind, { targets, topology }: Pick<EvidenceCase, 'targets' | 'topology'>) {
+  if (targets.length === 0) return undefined;
+  return rows.find(({ of, isMove }) => of === planKind && targets.every((target) => isMove(target, topology)));
+}
+
+/** The checks that a permitted plan need not pass. */
+export function checksAnsweredFor(
+  planKind: PlanKind,
+  granted: GrantKind,
+  { targets, topology }: Pick<EvidenceCase, 'targets' | 'topology'>,
+): readonly string[] {
+  // A plan's first action changes the state of its target, so the kind that was granted tells a start from a restart.
+  const row = rows.find(
+    ({ kind, of, isMove, trial }) =>
+      of === planKind &&
+      (granted === 'trial' ? trial && targets.every((target) => isMove(target, topology)) : kind === granted),
+  );
+  return [...(row?.answers ?? []), ...(granted === 'trial' ? [] : (row?.answersIfProven ?? []))];
+}

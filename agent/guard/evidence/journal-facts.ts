@@ -1,0 +1,62 @@
+import { lazily } from '../../../model/collections/memoize.ts';
+import type { DecisionId } from '../../../model/entity.ts';
+import type { Plan } from '../../../model/plan.ts';
+import type { Signal } from '../../../model/signal.ts';
+import { minuteMs } from '../../../model/time.ts';
+import { endingOf, unattendedRepairsOf } from '../../knowledge/attempts.ts';
+import type { Knowledge } from '../../knowledge/knowledge-types.ts';
+import { type RejectedVersion, rejectedVersionsOf } from '../../knowledge/rejected-versions.ts';
+import type { Monitor } from '../../monitor/monitor.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
+import { isBoundedTrial, unattendedTrialsOf } from '../unattended-trials.ts';
+
+/** What the conditions may read of the journal. It survives a restart of the agent, and holds no reply of the model. */
+export interface JournalFacts extends Pick<Knowledge, 'signals' | 'clearedSignals' | 'controls' | 'changesMade'> {
+  /** The signals of the plan's incident, with those that have cleared. */
+  readonly symptoms: () => readonly Signal[];
+  readonly rejectedVersionsOf: (workloadId: string) => ReadonlyMap<string, RejectedVersion>;
+  /** The incident's unattended repairs other than starts, and the application's recent trials that did not succeed. */
+  readonly earlierTrials: () => readonly DecisionId[];
+}
+
+interface Scope {
+  readonly knowledge: Knowledge;
+  readonly monitor: Monitor;
+  readonly plan: Plan;
+  readonly workloadIds: readonly string[];
+  readonly nowMs: number;
+}
+
+/** A trial that replaces replicas can end its incident and open another for the same fault, so it counts this long. */
+const failedTrialCountsMs = 30 * minuteMs;
+
+export function journalFactsOf(scope: Scope): JournalFacts {
+  const { knowledge, plan } = scope;
+  const { signals, clearedSignals, controls, changesMade, incidents } = knowledge;
+  return {
+    signals,
+    clearedSignals,
+    controls,
+    changesMade,
+    symptoms: () =>
+      incidents.get(plan.incidentId)?.signalIds.flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? []) ?? [],
+    rejectedVersionsOf: (workloadId) => rejectedVersionsOf(knowledge, workloadId),
+    earlierTrials: lazily(() => earlierTrialsOf(scope)),
+  };
+}
+
+function earlierTrialsOf(scope: Scope): DecisionId[] {
+  const { knowledge, monitor, plan, workloadIds, nowMs } = scope;
+  const applicationsOf = (ids: readonly string[]) => new Set(ids.map((id) => applicationOf(monitor, id)));
+  const incident = knowledge.incidents.get(plan.incidentId);
+  const recent = unattendedRepairsOf(knowledge, (endedAtMs) => nowMs - endedAtMs < failedTrialCountsMs).filter(
+    (trial) =>
+      isBoundedTrial(trial) &&
+      endingOf(trial) !== 'succeeded' &&
+      !applicationsOf(trial.verdict?.evidence?.workloadIds ?? []).isDisjointFrom(applicationsOf(workloadIds)),
+  );
+  const counted = [...(incident ? unattendedTrialsOf(scope, incident) : []), ...recent].filter(
+    ({ id, verdict }) => id !== plan.decisionId && verdict?.evidence?.kind !== 'crash',
+  );
+  return [...new Set(counted.map(({ id }) => id))];
+}
