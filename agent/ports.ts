@@ -275,7 +275,7 @@ export interface LanguageModelRequest {
   readonly investigation?: DraftBrief;
   /** Set if `user` is a brief. The budgets of `llm.ask` apply, and the reply's texts are stored outside the journal. */
   readonly question?: BriefQuestion;
-  /** The most tokens that it may use, if not `llm.tokensPerIncident`. */
+  /** The most tokens that it may use, if not those of `llm.ask.perQuestion`. */
   readonly tokensMax?: number;
 }
 

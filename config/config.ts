@@ -28,10 +28,7 @@ export interface LlmConfig extends LlmServerConfig {
   readonly apiKeyFile: string | null;
   readonly language: 'en' | 'ko';
   readonly timeoutMs: number;
-  readonly tokensPerIncident: number;
-  readonly tokensPerDay: number;
   readonly draft: 'auto' | 'manual' | 'off';
-  readonly leads?: boolean | undefined;
   readonly plans?: boolean | undefined;
   readonly planTimeoutMs?: number;
   readonly ask: {

@@ -116,42 +116,30 @@ const llm = z
     ...llmServerSettings,
     language: z.enum(['en', 'ko']).default('en').describe('language of the model’s explanations'),
     timeout: durationMsSchema.default(20_000).describe('timeout for one reply'),
-    tokensPerIncident: z
-      .int()
-      .min(0)
-      .default(8_000)
-      .describe('token budget per incident, prompts and replies combined'),
-    tokensPerDay: z.int().min(0).default(200_000).describe('token budget for any 24 h, prompts and replies combined'),
     draft: z
       .enum(['auto', 'manual', 'off'])
       .default('auto')
       .describe(
-        'when the model drafts a plan: `auto` on request and when no playbook is left to try, `manual` only on `plan draft`, `off` never',
+        'when the model may draft a repair that is not on the menu, with the tools of `investigate`: `auto` whenever it investigates, `manual` only on `plan draft`, `off` never; `off` also refuses `plan draft`',
       ),
     investigate: z
       .literal([false, true, 'always'])
       .default(false)
       .describe(
-        '`true`: the model investigates before it drafts, within the budgets of `ask`, and may draft a patch; it is then sent redacted logs, specs, ConfigMaps and field diffs, also when nobody asks. `always`: it investigates at once, in every mode, whenever the rules have only a symptom or no remedy, and may also search logs, query metrics and read redacted settings',
+        '`true`: the model may read with tools, within the budgets of `ask`, and may draft a patch; it is then sent redacted logs, specs, ConfigMaps and field diffs. It does so on `plan draft`, or with `plans` whenever it asks to read more than the brief. `always`: it may do so in every mode, and may also search logs, query metrics and read redacted settings',
       ),
     plans: z
       .boolean()
       .optional()
       .describe(
-        'the model plans each incident from a brief, and chooses among the actions of a menu; it is then sent names, measurements, redacted logs, settings, diffs and runbooks, also when nobody asks. It works within the budgets of `ask`, and replaces `leads` and the automatic drafts',
+        'the model plans each incident from a brief, and chooses among the actions of a menu; it is then sent names, measurements, redacted logs, settings, diffs and runbooks, also when nobody asks. It works within the budgets of `ask`. Without this key, the model plans nothing by itself',
       ),
     planTimeout: durationMsSchema
       .optional()
       .describe(
         'with `plans`: how long the rules wait for the model’s reply before their own order stands; default: 45s',
       ),
-    leads: z
-      .boolean()
-      .optional()
-      .describe(
-        'with `investigate: always`: guesses wait up to 3m for the model, it investigates again after a failed trial, and it sees the names of workloads in place of their addresses',
-      ),
-    ask: ask.prefault({}).describe('separate budgets for investigations (`homeostat ask`)'),
+    ask: ask.prefault({}).describe('budgets for all requests to the model: briefs, investigations and `homeostat ask`'),
   })
   .refine(...certAndKeyRefinement);
 

@@ -32,9 +32,7 @@ export async function checkLlm(llm: LlmConfig | null): Promise<IntegrationCheckF
     probed.followsSchema ? t`replies in JSON` : t`did not reply in JSON`,
     probed.calledTool ? t`calls tools` : t`did not call a tool, so it can answer only from the findings of the rules`,
     t`prompts fit ${dialect.contextTokens} tokens (llm.contextTokens)`,
-    ...(llm.plans || llm.investigate === 'always'
-      ? []
-      : [t`llm.plans: true would let it plan the repair of every incident`]),
+    ...(llm.plans ? [] : [notPlanning()]),
   ];
   const truncated = finding(
     'WARN',
@@ -47,8 +45,16 @@ export async function checkLlm(llm: LlmConfig | null): Promise<IntegrationCheckF
     ...(truncatedTo === null ? [] : [truncated]),
     ...(llm.plans ? [await checkBriefs(llm)] : []),
     ...(llm.investigate ? await checkInvestigation(llm) : []),
+    ...(expectsDrafts(llm) ? [finding('WARN', notPlanning(), howToPlan())] : []),
   ];
 }
+
+const notPlanning = () => t`the model plans no repair by itself, because llm.plans is not true`;
+const howToPlan = () => t`read in docs/guides/language-model.md what a brief contains, and then set llm.plans: true`;
+
+/** Whether the owner allows the model to draft repairs by itself, but has not decided on `llm.plans`, which that needs. */
+const expectsDrafts = ({ investigate, draft, plans }: LlmConfig): boolean =>
+  Boolean(investigate) && draft === 'auto' && plans === undefined;
 
 async function checkBriefs(llm: LlmConfig): Promise<IntegrationCheckFinding> {
   const { checkPlanning } = await import('./check-planning.ts');

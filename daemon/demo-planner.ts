@@ -1,5 +1,5 @@
 import { redactText } from '../agent/knowledge/redact.ts';
-import { defaultSkipLlmConfidence, type LlmOptions } from '../agent/plan/model/options.ts';
+import type { LlmOptions } from '../agent/plan/model/options.ts';
 import { readBriefReply } from '../agent/plan/model/reply.ts';
 import type { LanguageModel, LanguageModelRequest, LanguageModelResponse } from '../agent/ports.ts';
 import type { LlmConfig } from '../config/config.ts';
@@ -68,11 +68,8 @@ export class DemoPlanner {
       plans: true,
       prompts: loadPrompts(),
       language: currentLocale() === 'ko' ? 'ko' : 'en',
-      sureConfidence: defaultSkipLlmConfidence,
-      // These limit only requests without a brief, which the demo does not send.
+      // This limits only requests without a brief, which the demo does not send.
       timeoutMs: demoReplyMs,
-      tokensPerIncident: 0,
-      tokensPerDay: 0,
     };
     return { options, model: { ask: (request, done) => this.#ask(world(), request, done) } };
   }

@@ -1,7 +1,6 @@
 import type { Logger } from 'pino';
 import { type AgentOptions, createAgentState } from '../agent/agent-state.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
-import { defaultSkipLlmConfidence } from '../agent/plan/model/options.ts';
 import type { LanguageModel, Notifier } from '../agent/ports.ts';
 import { isPlaintextOverNetwork } from '../api/access.ts';
 import { startApi } from '../api/server.ts';
@@ -145,7 +144,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
       onProblem: (problem) => onProblem('fleet', problem),
     });
   opened.defer(() => fleet?.close());
-  const aids = config.llm?.leads || config.llm?.plans ? readingAids(() => api.acting()?.monitor) : noAids;
+  const aids = config.llm?.plans ? readingAids(() => api.acting()?.monitor) : noAids;
   const ask = createIntegrationQueryRunner(options, { ...time, calls }, names, aids);
   const liveApi = createLiveAgentApi(createAgentState(agentOptions, options.policy), time.clock, own, ask, {
     ...investigationOptions(config, options.integrations, time),
@@ -164,10 +163,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   opened.defer(() => leadership.end());
   opened.defer(logUnhandledRejections(logger));
   opened.defer(announceNotifications(api, options));
-  const narrativeLanguage =
-    options.shadows || config.llm?.plans || config.llm?.investigate === 'always'
-      ? null
-      : (config.llm?.language ?? null);
+  const narrativeLanguage = options.shadows || config.llm?.plans ? null : (config.llm?.language ?? null);
   opened.defer(recordIncidentChartsAndNarratives(api, api.investigator, time, narrativeLanguage));
   opened.defer(() => api.investigator.close());
   // Load the fleet-wide policy limits before becoming active, or a plan taken over from the previous leader would be
@@ -293,8 +289,7 @@ export function agentOptionsOf(
     someoneCanAnswer: true,
     rehearses: true,
     shadows,
-    advice:
-      config.llm === null ? null : { ...config.llm, sureConfidence: defaultSkipLlmConfidence, prompts: loadPrompts() },
+    advice: config.llm === null ? null : { ...config.llm, prompts: loadPrompts() },
     diskModel: loadDiskModel(),
   };
 }

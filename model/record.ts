@@ -115,7 +115,7 @@ export function createControlRecord(event: ControlRecord['event'], atMs: number,
   };
 }
 
-/** The journal record of an LLM ranking or draft request and its result. The transcript can be replayed. */
+/** The journal record of one request to the language model, and its result. */
 export interface LlmRanking {
   readonly type: 'advice';
   readonly decisionId: DecisionId;
@@ -132,7 +132,7 @@ export interface LlmRanking {
    */
   readonly causeOrder?: readonly string[];
   readonly explanation?: string;
-  /** The actions that the model chose from a brief of placeholders, the best first. */
+  /** The actions that the model chose, the best first. Only records of release 0.7 have this. */
   readonly choices?: readonly MenuChoice[];
   /**
    * Set if the LLM was asked to draft a plan. No decision exists yet at that point, so `decisionId` is the placeholder
@@ -147,7 +147,7 @@ export interface LlmRanking {
     readonly refusedBy?: string;
     /** Present if the model investigated first: the transcript of its tool calls, such as `Q-7`. */
     readonly investigation?: string | null;
-    /** The incident with the same cause whose investigation stands for this one. */
+    /** The incident with the same cause whose investigation stands for this one, in records up to release 0.7. */
     readonly sharedWith?: IncidentId;
     /** What the model blames, unverified. */
     readonly culprit?: EntityRef;

@@ -66,7 +66,9 @@ export function followUpNotice(knowledge: Knowledge, incident: Incident): AgentN
 function investigationNews(knowledge: Knowledge, id: IncidentId): News | null {
   const last = knowledge.drafts.get(id)?.at(-1);
   if (!last?.draft?.investigation) return null;
-  if (last.result !== 'used') {
+  const decision = lastModelDecision(knowledge, id);
+  const hasExpiredSince = decision?.approval?.state === 'expired' && decision.approval.atMs >= last.atMs;
+  if (last.result !== 'used' && !hasExpiredSince) {
     // Whoever is paged later reads the findings in the page.
     const wasPaged = pagesOfIncident(knowledge, id).some(({ raisedAtMs }) => raisedAtMs < last.atMs);
     if (!wasPaged || (last.draft.retryAtMs !== undefined && last.result !== 'late')) return null;
@@ -77,7 +79,6 @@ function investigationNews(knowledge: Knowledge, id: IncidentId): News | null {
       decisionId: null,
     };
   }
-  const decision = lastModelDecision(knowledge, id);
   if (decision?.approval?.state === 'requested') return waitingRepairNews(knowledge, decision, decision.approval.atMs);
   if (decision?.approval?.state !== 'expired') return null;
   return {

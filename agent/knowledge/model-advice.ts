@@ -5,10 +5,6 @@ import type { Knowledge } from './knowledge-types.ts';
 export interface StandingAdvice extends ModelAdvice {
   readonly atMs: number;
   readonly culprit: EntityRef | undefined;
-  /** The plans for these choices need an approval, whatever `modelMayChoose` says. */
-  readonly alwaysAsks?: boolean;
-  /** A plan of the rules that could run comes before these choices. */
-  readonly yieldsToRules?: boolean;
 }
 
 /** The model's last valid reply to a brief of this incident. A later request that fails leaves it in force. */

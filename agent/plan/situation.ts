@@ -8,7 +8,6 @@ import { adviceOf, type StandingAdvice } from '../knowledge/model-advice.ts';
 import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { hasInventory } from '../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../monitor/topology.ts';
-import { placeholderAdviceOf } from './model/advice.ts';
 import { type Fault, faultOf, moveScopeOf } from './moves/fault.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, incidentPlanningOf } from './planner-state.ts';
@@ -59,9 +58,7 @@ export function situationOf(agent: AgentStateForPlanner, incident: Incident, now
     get moveScope() {
       return moveScope();
     },
-    advice:
-      options.advice &&
-      (options.advice.plans ? adviceOf(knowledge, incident.id) : placeholderAdviceOf(knowledge, incident, nowMs)),
+    advice: options.advice?.plans ? adviceOf(knowledge, incident.id) : null,
     get trials() {
       return trials();
     },

@@ -3,8 +3,8 @@ import type { LlmServerConfig } from '../../config/model-server.ts';
 import type { ClockAndTimer, LlmClient } from './llm-client.ts';
 
 export interface ChatModelOptions extends LlmServerConfig {
-  /** Token budget for one answer, if the model needs more tokens for reasoning than the request's limit allows. */
-  readonly tokensPerIncident?: number;
+  /** The budget of a request that names none. It binds if the model needs more tokens to reason than were asked for. */
+  readonly ask?: { readonly perQuestion: { readonly tokens: number } };
 }
 
 /** Longer replies are truncated before they are parsed, in characters. */
@@ -24,7 +24,7 @@ export function createChatLanguageModel(options: ChatModelOptions, time: ClockAn
       replySchema,
       timeoutMs,
       maxCompletionTokens,
-      tokensMax = options.tokensPerIncident,
+      tokensMax = options.ask?.perQuestion.tokens,
     } = request;
     // Imported lazily: LangChain takes about 0.3 s and 80 MB to load, which is wasted if no LLM is used.
     const [{ HumanMessage, SystemMessage }, { requestCompletion }, { LlmClient }] = await Promise.all([

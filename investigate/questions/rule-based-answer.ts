@@ -3,7 +3,6 @@ import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
 import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
-import { defaultSkipLlmConfidence } from '../../agent/plan/model/options.ts';
 import { type Condition, formatEngineObjectRef } from '../../model/conditions/condition.ts';
 import { entityKey } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident } from '../../model/incident.ts';
@@ -31,6 +30,9 @@ import { engineProblemsWithoutSignal } from '../tools/record-tools.ts';
 import { hasQuotedText, unknownNameText } from '../tools/run-tool.ts';
 import { mentionsErrorOrWarning } from '../tools/text-tools.ts';
 import { listText } from './direct/query.ts';
+
+/** From this confidence in the leading cause, the rules' answer needs no language model. */
+const sureConfidence = 0.85;
 
 /*
  * The rule-based investigator. It needs no LLM: it calls the same tools in a fixed order and reports their results
@@ -180,7 +182,7 @@ function certaintyOf(
   isAboutSubject: boolean,
 ): InvestigationAnswer['sure'] {
   if (unmatched !== undefined || confidence < diagnosisConfidenceMin) return 'unsure';
-  return confidence >= defaultSkipLlmConfidence && isAboutSubject && !(isLoose && wants === null) ? 'sure' : 'likely';
+  return confidence >= sureConfidence && isAboutSubject && !(isLoose && wants === null) ? 'sure' : 'likely';
 }
 
 /** False if the incident concerns only a neighbour of the entity in the question. */

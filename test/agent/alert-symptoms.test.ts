@@ -33,7 +33,7 @@ const details: Partial<ExternalAlert> = {
   measured: { expression: 'failed > 3', threshold: 3, fromMs: noonMs, stepMs: 30_000, values: [null, 1, 7.25] },
 };
 const prometheus = { name: 'prometheus', trust: 'queried', owns: [], actions: [] } as const;
-const advice = { ...draftOptions, investigate: 'always' } as const;
+const advice = { ...draftOptions, plans: true, investigate: 'always' } as const;
 
 const started = (more: Partial<AgentOptions> = {}) =>
   new ReportHarness(noonMs, { advice, playbooks: simAgentFiles.playbooks, ...more }).watch(5);
@@ -71,13 +71,12 @@ async function investigate(harness: ReportHarness) {
 }
 
 test.each([
-  ['with an engine', {}, failing],
   ['without an engine', { integrations: [prometheus] }, failing],
   ['about an unknown entity', { integrations: [prometheus] }, { ...failing, workload: 'ghost' }],
   ['about no entity', { integrations: [prometheus] }, { alertname: 'TasksFail', severity: 'critical' }],
 ])('an alert %s is investigated from its description, runbook and expression', async (_, more, labels) => {
   const harness = started(more);
-  poll(harness, [harness.alert(labels, details)]).watch(5);
+  poll(harness, [harness.alert(labels, details)]).watch(25);
   expect(open(harness)).toMatchObject([{ trust: 'queried', severity: 3 }]);
   expect(updateIncidentChart(liveQueryContext(harness.agent, harness.nowMs), 'INC-0001', null)).toMatchObject({
     numbers: { limit: 3 },
@@ -92,9 +91,21 @@ test.each([
   expect(prompt).not.toMatch(/hunter2|smuggled_query|\\\\u001b"/);
   expect(JSON.stringify(harness.records)).not.toContain('hunter2');
   expect(view).toMatchObject({ state: 'done', cause: 'The ledger is down.' });
-  if ('integrations' in more) expect(brief).toMatchObject({ moves: [], mayPatch: false });
+  expect(brief).toMatchObject({ moves: [], mayPatch: false });
   expect(harness.watch(60).requests.filter((type) => type !== 'keep-model')).toEqual(['draft']);
   expect(open(poll(harness, []).watch(15))).toEqual([]);
+});
+
+test('an alert about a workload that an engine reports gets a brief', () => {
+  const harness = started();
+  poll(harness, [harness.alert(failing, details)]).watch(25);
+  const asked = harness.sent.filter((request) => request.type === 'draft');
+  expect(asked).toMatchObject([{ request: { question: {}, user: expect.stringContaining('TasksFail') } }]);
+});
+
+test('without llm.plans, no alert is investigated', () => {
+  const harness = started({ integrations: [prometheus], advice: { ...advice, plans: false } });
+  expect(poll(harness, [harness.alert(failing, details)]).watch(130).requests).not.toContain('draft');
 });
 
 test('without the key, or if pushed, an alert is not investigated and keeps no description', () => {
@@ -192,9 +203,9 @@ test.each(['queried', 'pushed'] as const)('%s alerts without a subject stay apar
 });
 
 test('a new alert without a subject gets its own investigation', async () => {
-  const harness = started();
+  const harness = started({ integrations: [prometheus] });
   const old = harness.alert({ alertname: 'KubeProxyDown', severity: 'critical' });
-  await investigate(poll(harness, [old]).watch(5));
+  await investigate(poll(harness, [old]).watch(25));
   poll(harness, [old, harness.alert(noOrders)]).watch(70);
   expect(harness.requests.filter((type) => type === 'draft')).toHaveLength(2);
 });

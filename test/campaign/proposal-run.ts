@@ -1,7 +1,5 @@
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
-import { defaultSkipLlmConfidence, type LlmOptions } from '../../agent/plan/model/options.ts';
-import type { PlaceholderBrief } from '../../agent/plan/model/placeholder-brief.ts';
-import { placeholderForm } from '../../agent/plan/model/placeholder-form.ts';
+import type { LlmOptions } from '../../agent/plan/model/options.ts';
 import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
 import { type ProposalContext, proposalContext } from '../../agent/plan/proposals/context.ts';
 import { isProposalRefusal } from '../../agent/plan/proposals/refusal.ts';
@@ -15,7 +13,7 @@ import type { JournalRow } from '../../model/record.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { createSimWorld } from '../../sim/world.ts';
 import { memoryJournal } from '../../stores/journal-memory.ts';
-import { builtInScenario, simAgentFiles } from '../investigations/simulated.ts';
+import { simAgentFiles } from '../investigations/simulated.ts';
 
 /** In the simulator's policy: `platform` proposes, and `oncall` approves. */
 export const proposer = 'unix:platform';
@@ -34,9 +32,6 @@ export const draftOptions: LlmOptions = {
   prompts: loadPrompts(),
   language: 'en',
   timeoutMs: 20_000,
-  sureConfidence: defaultSkipLlmConfidence,
-  tokensPerIncident: 8_000,
-  tokensPerDay: 200_000,
   draft: 'manual',
 };
 
@@ -151,18 +146,3 @@ export class ProposalRun {
     return isProposalRefusal(context) ? null : context;
   }
 }
-
-/** The request that `plan draft` would send a minute into an incident, and the brief of placeholders that it holds. */
-export function simulatedDraftRequest(scenario = 'worker-crash', seed = 1, options = draftOptions) {
-  const run = new ProposalRun(builtInScenario(scenario), seed);
-  const context = run.context(run.incident(60_000));
-  const { agent } = run.shell;
-  const form = context && placeholderForm({ ...agent, options: { ...agent.options, advice: options } }, context);
-  run.shell.stop();
-  if (form === null) throw new Error(`${scenario} offers the model no move`);
-  return { request: form.request, brief: JSON.parse(form.request.user) as PlaceholderBrief };
-}
-
-/** A valid reply to a brief, which chooses these entries of its menu. */
-export const replyChoosing = (choices: readonly string[], cause = ''): string =>
-  JSON.stringify({ harmed: true, cause, choices });

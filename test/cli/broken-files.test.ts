@@ -48,7 +48,7 @@ const forge = (record: string) => (file: string) => {
   database.close();
 };
 
-const readers = ['incident ls', 'why D-1', 'replay D-1', 'forecast', 'audit ls', 'report', 'record ls', 'models ls'];
+const readers = ['incident ls', 'why D-1', 'forecast', 'audit ls', 'report', 'record ls', 'models ls'];
 const erase = 'audit erase --rows 1 --why x --yes';
 const start = 'run --port 0';
 const daemonCommands = [

@@ -15,7 +15,6 @@ import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import { investigatorReplySchema } from '../../investigate/questions/reply.ts';
 import { startAgent, unsureSetup } from '../agent/fixture.ts';
-import { simulatedDraftRequest } from '../campaign/proposal-run.ts';
 import { investigatingRun } from '../investigations/drafting.ts';
 import { adminQuestion, recordedCaseAgent } from '../investigations/fixture.ts';
 import { freeAddress } from '../servers/prometheus.ts';
@@ -35,13 +34,13 @@ beforeAll(async () => {
   const setUp = join(import.meta.dirname, 'llama-cpp', 'set-up.sh');
   const folder = execFileSync(setUp, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }).trim();
   const address = await freeAddress();
-  const flags = `--host 127.0.0.1 --port ${address.split(':')[1]} --ctx-size 4096 --parallel 1 --threads 1 --offline --no-webui`;
+  const flags = `--host 127.0.0.1 --port ${address.split(':')[1]} --ctx-size 8192 --parallel 1 --threads 1 --offline --no-webui`;
   const env = { ...process.env, MKL_NUM_THREADS: '1', OMP_NUM_THREADS: '1' };
   const args = ['--model', join(folder, 'model.gguf'), ...flags.split(' ')];
   server = spawn(join(folder, 'bin', 'llama-server'), args, { env, stdio: 'ignore' });
   await until('llama-server is healthy', async () => (await fetch(`http://${address}/health`).catch(() => null))?.ok);
   // The penalty stops such a small model from repeating itself, and the seed makes runs repeatable.
-  const settings = `{ baseUrl: "http://${address}/v1", model: smol, timeout: 15m, temperature: 0,
+  const settings = `{ baseUrl: "http://${address}/v1", model: smol, timeout: 15m, temperature: 0, contextTokens: 8192,
     extraBody: { seed: 1, repeat_penalty: 1.1 }, ask: { perQuestion: { time: 15m } } }`;
   const text = `{ version: 1, cluster: { id: c }, integrations: [{ kind: sim }], llm: ${settings} }`;
   const parsed = parseConfig(text, 'homeostat.yaml', { kinds: builtInIntegrations });
@@ -71,27 +70,20 @@ test('a question is answered under the schema', slow, async () => {
   expectToFit((exchange!.reply as { text: string }).text, investigatorReplySchema);
 });
 
-test("the model's preference among the rules' plans is valid", slow, async () => {
+test('the reply to a brief fits the schema, and names only entries of the menu', slow, async () => {
   const asked: Parameters<ReturnType<typeof createChatLanguageModel>['ask']>[] = [];
   const agent = startAgent({ restart: 'ask', ...unsureSetup }, () => ({
     model: { ask: (...call) => void asked.push(call) },
-    options: { ...llm, prompts: loadPrompts(), sureConfidence: 1 },
+    options: { ...llm, prompts: loadPrompts(), plans: true },
   }));
-  agent.runForMs(123_000);
+  for (let seconds = 0; seconds < 300 && asked.length === 0; seconds += 1) agent.runForMs(1_000);
   const [request, done] = asked[0]!;
-  done(await answerTo(request));
-  agent.runForMs(5_000);
-  const [advice] = agent.ofType('advice');
-  expectToFit(advice!.transcript.reply!, request.replySchema);
-  expect(['agreed', 'used', 'ignored']).toContain(advice!.result);
-});
-
-test('a draft from placeholders names only entries of its menu', slow, async () => {
-  const { request, brief } = simulatedDraftRequest();
   const answer = await answerTo(request);
   if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
   expectToFit(answer.reply, request.replySchema);
-  expect(brief.menu.map(({ id }) => id)).toEqual(expect.arrayContaining(JSON.parse(answer.reply).choices));
+  done(answer);
+  agent.runForMs(5_000);
+  expect(['used', 'ignored']).toContain(agent.ofType('advice')[0]!.result);
 });
 
 test('an investigation ends in a draft that waits for approval, or in a refusal that says why', slow, async () => {

@@ -1,18 +1,14 @@
 import { afterAll, expect, test } from 'vitest';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
-import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
-import { askModelToPlan } from '../../agent/plan/model/trigger.ts';
-import { StepLog } from '../../agent/step-log.ts';
 import type { SimulatedAgentOptions } from '../../chaos/run.ts';
 import { reportOf } from '../../investigate/incidents/report.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigationView, ownerReadAccess } from '../../views/investigation.ts';
 import { publicReadAccess } from '../../views/query/read-access.ts';
-import { approver, draftOptions, ProposalRun, untriggeredPlaybooks } from '../campaign/proposal-run.ts';
+import { approver, untriggeredPlaybooks } from '../campaign/proposal-run.ts';
 import { type ScriptedLlmTurn, startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
 import { parseLlmConfig } from '../llm/fixture.ts';
 import { investigatingRun } from './drafting.ts';
-import { builtInScenario } from './simulated.ts';
 
 const server = await startStreamingOpenAi();
 afterAll(() => server.close());
@@ -43,17 +39,16 @@ function investigating(
   server.setScript(({ messages }, index) =>
     (turns[index] ?? turns.at(-1) ?? finds())(JSON.parse(String(messages[1]?.content))),
   );
-  const parsed = parseLlmConfig(server.baseUrl, { investigate: 'always', ...settings });
+  const parsed = parseLlmConfig(server.baseUrl, { plans: true, investigate: 'always', ...settings });
   if (!parsed.ok || !parsed.config.llm) throw new Error(JSON.stringify(parsed));
   return investigatingRun(parsed.config.llm, ['fatal: licence expired'], files);
 }
 const observing = { ...untriggeredPlaybooks, policy: { ...untriggeredPlaybooks.policy, mode: 'observe' } } as const;
 
-test('in mode observe it starts at once, and a patch is shown as a refused diff', async () => {
+test('in mode observe the model reads with its tools, and a patch is shown as a refused diff', async () => {
   const patch = { object: 'Deployment/shop/web', set: ['env[name=LICENCE].value=b'] };
-  const { view, until, run } = investigating([finds({ patch })], observing);
-  expect(view()?.state).toBe('running');
-  await until(() => false);
+  const { view, until, run, records } = investigating([finds({ patch })], observing);
+  await until(() => records().length > 0);
   expect(view()).toMatchObject({
     cause,
     nextSteps: ['Renew it.'],
@@ -63,7 +58,9 @@ test('in mode observe it starts at once, and a patch is shown as a refused diff'
   expect(JSON.stringify([run.rows, view(publicReadAccess('viewer'))])).not.toMatch(/licence/i);
 });
 
-test('nothing is sent in mode observe with investigate: true, or about a fault that the rules repair', async () => {
+test('no tools are used in mode observe with investigate: true, without llm.plans, or for a fault that the rules repair', async () => {
+  await investigating([finds()], untriggeredPlaybooks, { plans: undefined }).until(() => false);
+  expect(server.requests).toEqual([]);
   await investigating([finds()], observing, { investigate: true }).until(() => false);
   expect(server.requests).toEqual([]);
   await investigating([finds()], {}).until(() => false);
@@ -75,7 +72,8 @@ test('a repair is announced when it awaits approval and when it expires, once ea
   await until(() => view()?.proposal != null);
   run.restart().until(() => view()?.proposal?.state === 'expired', 3_600_000);
   const notices = [...run.run(5_000).knowledge.notifications.values()].flat().filter(({ kind }) => kind === 'notice');
-  expect(notices.map(({ note }) => note.key?.split('-').at(-1))).toEqual(['requested', 'expired']);
+  const ofRepair = notices.filter(({ note }) => note.decisionId !== null);
+  expect(ofRepair.map(({ note }) => note.key?.split('-').at(-1))).toEqual(['requested', 'expired']);
   expect(JSON.stringify(run.rows)).not.toMatch(/licence/i);
 });
 
@@ -90,7 +88,9 @@ test('a failure shows on the incident, and is retried only if it may pass', asyn
   });
   await until(() => view()?.proposal != null);
   expect(view()).toMatchObject({ state: 'done', cause, problem: null });
-  await investigating([() => ({ status: 401 })]).until(() => false);
+  const refused = investigating([() => ({ status: 401 })]);
+  await refused.until(() => refused.records().length > 0);
+  expect(refused.view()).toMatchObject({ state: 'failed', retryAtMs: null });
   expect(server.requests).toHaveLength(1);
 });
 
@@ -130,30 +130,11 @@ test('the diagnosis outlives a refused draft whose correction fails, for those w
   expect(states).toEqual(['done', 'withheld', 'withheld']);
 });
 
-test('the worst incidents go first, and two of one workload share an investigation', () => {
-  const run = new ProposalRun(builtInScenario('worker-crash'), 1);
-  const first = run.knowledge.incidents.get(run.incident());
-  if (first === undefined) throw new Error('no incident');
-  for (const [id, severity, workload] of [
-    ['INC-0011', 4, 'a'],
-    ['INC-0012', 2, 'b'],
-    ['INC-0013', 1, 'worker'],
-  ] as const)
-    applyRecordToKnowledge(run.knowledge, {
-      ...first,
-      id,
-      severity,
-      decisionIds: [],
-      entity: { kind: 'workload', id: workload },
-    });
-  const { agent } = run.shell;
-  const always = {
-    ...agent,
-    options: { ...agent.options, advice: { ...draftOptions, investigate: 'always' as const } },
-  };
-  for (const afterMs of [0, 5_000]) askModelToPlan(always, new StepLog(agent.knowledge), run.nowMs + afterMs);
-  expect([...agent.proposals.drafting.keys()]).toEqual(['INC-0013', 'INC-0012']);
-  expect(run.knowledge.drafts.get(first.id)).toMatchObject([{ draft: { sharedWith: 'INC-0013' } }]);
+test('with llm.draft: manual, the model explains by itself, and drafts only on request', async () => {
+  const { view, until, draft, records } = investigating([finds()], untriggeredPlaybooks, { draft: 'manual' });
+  await until(() => records().length > 0);
+  expect(view()).toMatchObject({ cause, proposal: null });
+  expect(await draft()).toMatchObject({ proposed: { effect: 'ask' } });
 });
 
 const fact = { id: 'log:instance/web#7', text: 'fatal: licence expired' };

@@ -10,7 +10,13 @@ import { liveQueryContext } from '../../views/query/query-context.ts';
 import { approver, draftOptions, ProposalRun, untriggeredPlaybooks } from '../campaign/proposal-run.ts';
 import { builtInScenario } from './simulated.ts';
 
-/** The real agent and tool loop on a simulated crash that no playbook handles. Its time stands while the model works. */
+/** The reply to a brief with which a model goes on to its tools. */
+export const readMoreReply = { harmed: true, cause: 'The brief does not say.', choices: [], readMore: true };
+
+/**
+ * The real agent and tool loop on a simulated crash that no playbook handles. Its time stands while the model works. With
+ * `llm.plans`, the model answers each brief by asking to read more.
+ */
 export function investigatingRun(
   llm: LlmConfig,
   logLines: readonly string[] = [],
@@ -18,10 +24,13 @@ export function investigatingRun(
 ) {
   const pending: Promise<void>[] = [];
   const model: LanguageModel = {
-    ask({ investigation }, done, check) {
-      const checkNow: DraftChecker = (reply, answer) => {
+    ask({ investigation, question }, done, check) {
+      const reply = JSON.stringify(readMoreReply);
+      if (question)
+        done({ ok: true, reply, model: llm.model, promptTokens: 0, completionTokens: 0, transcriptId: 'Q-0' });
+      const checkNow: DraftChecker = (draft, answer) => {
         const results: unknown[] = [];
-        check?.(reply, (result) => results.push(answer(result)));
+        check?.(draft, (result) => results.push(answer(result)));
         run.until(() => results.length > 0, 60_000);
       };
       if (investigation) pending.push(investigations.draftPlan(investigation, checkNow).then(done));
@@ -49,5 +58,6 @@ export function investigatingRun(
     return results[0];
   }
   const view = (reader = ownerReadAccess) => investigations.investigationOf(incidentId, reader);
-  return { run, view, investigations, until, draft, records: () => run.knowledge.drafts.get(incidentId) ?? [] };
+  const records = () => run.knowledge.drafts.get(incidentId)?.filter(({ draft }) => !draft?.advice) ?? [];
+  return { run, view, investigations, until, draft, records };
 }

@@ -14,6 +14,7 @@ import { untriggeredPlaybooks } from '../campaign/proposal-run.ts';
 import { createCliTestBench } from '../cli/fixture.ts';
 import { serveModel } from '../fixtures/models/model-server.ts';
 import { scriptOfTurns, startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
+import { readMoreReply } from './drafting.ts';
 import { simAgentFiles } from './simulated.ts';
 
 const bench = createCliTestBench();
@@ -31,7 +32,7 @@ version: 1
 cluster: { id: lab }
 policy: ${join(packageRoot(), 'sim/policy.yaml')}
 integrations: [{ kind: sim, scenario: crash.yaml }]
-llm: { baseUrl: "${server.baseUrl}", model: fake, investigate: always }
+llm: { baseUrl: "${server.baseUrl}", model: fake, plans: true, planTimeout: 10m, investigate: always }
 api: { port: 2 }
 ${more}`;
   bench.write('homeostat.yaml', text);
@@ -47,7 +48,8 @@ ${more}`;
 }
 
 test('the findings reach the operator and the pager, and no anonymous reader', async () => {
-  server.setScript(({ messages }) => {
+  server.setScript(({ messages, stream }) => {
+    if (!stream) return { says: readMoreReply };
     const steps = JSON.parse(String(messages[1]?.content)).moves.slice(0, 1);
     return { says: { cause, evidence: ['#1'], nextSteps: ['Renew it'], steps } };
   });
@@ -64,10 +66,13 @@ test('the findings reach the operator and the pager, and no anonymous reader', a
   const shown = async (line: string) => (await bench.run(line)).stdout;
   try {
     wall.runUntilMs(wall.nowMs() + 80_000);
-    await vi.waitFor(async () => expect(await shown('incident show 1')).toContain(cause), {
-      timeout: 60_000,
-      interval: 200,
-    });
+    await vi.waitFor(
+      async () => {
+        wall.runUntilMs(wall.nowMs() + 1_000);
+        expect(await shown('incident show 1')).toContain(cause);
+      },
+      { timeout: 60_000, interval: 200 },
+    );
     await vi.waitFor(() => {
       wall.runUntilMs(wall.nowMs() + 1_000);
       expect(JSON.stringify(pager.requests)).toMatch(/licence ran out.*homeostat approve INC-0001/);

@@ -1,6 +1,4 @@
 import { afterAll, expect, test } from 'vitest';
-import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
-import { sharedInvestigationRecord } from '../../agent/plan/model/shared-investigation.ts';
 import { proposalOfInvestigation } from '../../agent/plan/proposals/investigated-draft-reply.ts';
 import { blameIn } from '../../agent/plan/proposals/named-moves.ts';
 import { proposalRefusal } from '../../agent/plan/proposals/refusal.ts';
@@ -36,7 +34,7 @@ async function investigate(
   rules = untriggeredPlaybooks.policy.rules,
 ) {
   server.setScript(scriptOfTurns(...turns));
-  const parsed = parseLlmConfig(server.baseUrl, { investigate: 'always', contextTokens: 32_768 });
+  const parsed = parseLlmConfig(server.baseUrl, { plans: true, investigate: 'always', contextTokens: 32_768 });
   if (!parsed.ok || !parsed.config.llm) throw new Error(JSON.stringify(parsed));
   const policy = { ...untriggeredPlaybooks.policy, modelMoves, rules };
   const started = investigatingRun(parsed.config.llm, ['fatal: licence expired'], { ...untriggeredPlaybooks, policy });
@@ -84,7 +82,7 @@ test('without modelMoves nothing new is sent, and only offered moves pass', asyn
   expect(view()).not.toHaveProperty('culprit');
 });
 
-test('findings carry over to the culprit’s incident and to a repeat, for those who may read them', async () => {
+test('findings carry over to the next investigation, for those who may read them', async () => {
   const { run, draft, investigations } = await investigate([{ says: findings }]);
   await draft();
   expect(taskOf(-1).earlier).toMatchObject([{ cause: findings.cause }]);
@@ -94,17 +92,6 @@ test('findings carry over to the culprit’s incident and to a repeat, for those
     earlierFindings(liveQueryContext(agent, run.nowMs), first, (other) => investigations.store.report(other), reader)
       .length;
   expect([ownerReadAccess, publicReadAccess('other')].map(earlierFor)).toEqual([1, 0]);
-  const sharedWith = (id: string, afterMs = 0) =>
-    sharedInvestigationRecord(
-      agent,
-      { ...first, id: 'INC-0099', entity: { kind: 'workload', id } },
-      run.nowMs + afterMs,
-    )?.draft?.sharedWith;
-  expect([sharedWith('gateway'), sharedWith('broker')]).toEqual([first.id, undefined]);
-  applyRecordToKnowledge(run.knowledge, { ...first, resolvedAtMs: run.nowMs });
-  const diagnosis = run.knowledge.diagnoses.get(first.id);
-  if (diagnosis) run.knowledge.diagnoses.set('INC-0099', diagnosis);
-  expect([sharedWith('worker'), sharedWith('worker', 3_600_000)]).toEqual([first.id, undefined]);
 });
 
 const resultOf = (tool: ToolName, ...facts: (readonly [string, string])[]): InvestigationToolCall => ({

@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest';
-import { placeholderBriefOf } from '../../agent/plan/model/placeholder-brief.ts';
-import { type ProposalContext, proposalContext } from '../../agent/plan/proposals/context.ts';
 import { mcpDecisionSummary } from '../../api/mcp/briefs.ts';
 import { callTool } from '../../investigate/tools/call-tool.ts';
 import { toolsForModel } from '../../model/investigation/investigation-tools.ts';
@@ -30,12 +28,8 @@ test('a model reads that work fails, but not the name of the SLI', async () => {
     { tool, incident: 'INC-0001' },
   ]);
   const results = JSON.stringify(await Promise.all(calls.map((call) => callTool({ agent }, call, caller))));
-  const context = proposalContext(watched.shell.agent, 'INC-0001', watched.kernel.nowMs()) as ProposalContext;
-  const queries = JSON.stringify(placeholderBriefOf(context, []));
-  for (const sent of [results, queries]) {
-    expect(sent).toContain('bad-work');
-    expect(sent).not.toContain(name);
-  }
+  expect(results).toContain('bad-work');
+  expect(results).not.toContain(name);
 });
 
 test('an MCP client reads the counts of an outcome, but not the name of the SLI', () => {

@@ -109,8 +109,19 @@ test('a model that takes tools neither with nor without reasoning is asked throu
 test('doctor passes a model that solves the built-in case, and fails a budget that allows no request', async () => {
   const results = async (settings: object) =>
     (await (await reasoningModel({}, settings)).doctor()).map(({ result }) => result);
-  expect(await results({})).toEqual(['ok', 'ok']);
-  expect(await results({ ask: { perQuestion: { tokens: 100 } } })).toEqual(['ok', 'FAIL']);
+  expect(await results({ plans: false })).toEqual(['ok', 'ok']);
+  expect(await results({ plans: false, ask: { perQuestion: { tokens: 100 } } })).toEqual(['ok', 'FAIL']);
+});
+
+test('doctor says that a model without llm.plans plans nothing, and warns if it was meant to draft', async () => {
+  const findings = await (await reasoningModel({}, {})).doctor();
+  expect(findings[0]?.says).toContain('plans no repair by itself');
+  expect(findings.at(-1)).toMatchObject({ result: 'WARN', fix: expect.stringContaining('llm.plans: true') });
+});
+
+test.each(['leads', 'tokensPerIncident', 'tokensPerDay'])('llm.%s is refused as an unknown key', (key) => {
+  const parsed = parseLlmConfig('http://127.0.0.1:1/v1', { [key]: 1 });
+  expect(parsed).toMatchObject({ ok: false, problems: [{ message: expect.stringContaining(key) }] });
 });
 
 test('a written budget binds with investigate: always, even if it equals the old default', () => {

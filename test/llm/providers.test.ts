@@ -309,7 +309,7 @@ describe('Ollama, vLLM and llama.cpp', () => {
       reply: validReplyJson,
       promptTokens: 200,
     });
-    for (const settings of [{ maxOutputTokens: 500 }, { tokensPerIncident: 500 }])
+    for (const settings of [{ maxOutputTokens: 500 }, { ask: { perQuestion: { tokens: 500 } } }])
       expect(await createLlmClients(baseUrl, settings).advise()).toMatchObject({
         code: 'REPLY_TRUNCATED',
         promptTokens: 100,

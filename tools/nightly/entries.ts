@@ -92,7 +92,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   budgeted('sat', 4, 'post-mortems', 'postmortems', 1_000),
   budgeted('sat', 2, 'failing steps and undo', 'undo', 50),
   budgeted('sat', 2, 'hostile texts for the investigator', 'hostile', 2_000),
-  fixed('sat', 10, 'every reply of the adviser', `${campaign} advice --all`),
+  fixed('sat', 10, 'replies of a hostile model', `${campaign} advice --all`),
   fixed('sat', 8, 'replay of a month', `${campaign} past --days 30`),
   fixed('sat', 5, 'incidents that need no token', `${campaign} tokens`),
 
@@ -112,7 +112,6 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   byName('mutants of guard, lease and journal', 'npm run -s mutation'),
   byName('stated probabilities', `${campaign} calibration`),
   byName('reach of the offered moves', `${campaign} reach --all`),
-  byName('baselines of drafts', 'npm run -s draft -- --model none'),
   byName('a year of history', `${bench} ageing --rounds 11`),
   byName('50 agents in one database', `${bench} fleet`),
   byName('ingest beside Prometheus', `${bench} INGEST P3 P18`),

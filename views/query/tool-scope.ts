@@ -11,7 +11,7 @@ import { isInNamespace } from './names.ts';
 import type { EngineQueryResult, QueryContext } from './query-context.ts';
 import type { ReadAccess } from './read-access.ts';
 
-/** What the tools gain with `llm.leads`. */
+/** What the tools gain with `llm.plans`. */
 export interface ReadingAids {
   /** Puts the id of a watched instance or workload in place of its address, which redaction would mask. */
   nameAddresses(text: string): string;

@@ -10,14 +10,23 @@ import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { DraftForm } from '../proposals/draft-form.ts';
 import { investigatedDraftForm } from '../proposals/investigated-draft.ts';
 import { proposalRefusal } from '../proposals/refusal.ts';
+import { openModelProposalOf } from '../proposals/state.ts';
 import { situationOf } from '../situation.ts';
 import { isPredicted } from './news.ts';
 import { systemPromptOf } from './options.ts';
 import { briefReplySchema, briefReplyTokensMax, defaultPlanTimeoutMs, readBriefReply, replyFields } from './reply.ts';
 import { readerOfTeams, teamsOfIncident } from './team-reader.ts';
 
-/** The request that gives the model an incident's brief, and how its reply is read. Null until there is a diagnosis. */
-export function briefForm(agent: AgentStateForPlanner, incident: Incident, nowMs: number): DraftForm | null {
+/**
+ * The request that gives the model an incident's brief, and how its reply is read. Null until there is a diagnosis.
+ * @param mayDraft whether the model may draft a repair of its own if it goes on to read with its tools
+ */
+export function briefForm(
+  agent: AgentStateForPlanner,
+  incident: Incident,
+  nowMs: number,
+  mayDraft: boolean,
+): DraftForm | null {
   const { advice: options } = agent.options;
   const situation = situationOf(agent, incident, nowMs);
   if (options === null || situation === null) return null;
@@ -61,8 +70,9 @@ export function briefForm(agent: AgentStateForPlanner, incident: Incident, nowMs
           isOfReply: true,
           isFinal: true,
         };
-      const mayUseTools = reply.wantsTools && Boolean(options.investigate);
-      const next = mayUseTools ? investigatedDraftForm(agent, context, options, options.draft !== 'off') : null;
+      // A second investigation would only draft again what already awaits approval.
+      const mayUseTools = reply.wantsTools && options.investigate && !openModelProposalOf(agent, incident.id);
+      const next = mayUseTools ? investigatedDraftForm(agent, context, options, mayDraft) : null;
       return { advice: reply.advice, culprit: reply.culprit, next };
     },
     corrected: () => form,

@@ -1,9 +1,9 @@
 import type { Incident } from '../../../model/incident.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
-import { statement } from '../../../model/statement.ts';
+import { statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
-import { showsFault } from '../../analyze/signals/meaning.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
@@ -18,15 +18,13 @@ import type { DraftForm } from '../proposals/draft-form.ts';
 import { draftInTheWayOf } from '../proposals/draft-schedule.ts';
 import { investigatedDraftForm } from '../proposals/investigated-draft.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from '../proposals/refusal.ts';
+import { openModelProposalOf } from '../proposals/state.ts';
 import { situationOf } from '../situation.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { briefForm } from './brief-form.ts';
 import { applicationOfIncident, type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
-import { placeholderForm } from './placeholder-form.ts';
 import { defaultPlanTimeoutMs } from './reply.ts';
-import { leadingTurnSinceMs, needsDraft, unsureDecisionOf } from './rules-need-help.ts';
-import { sharedInvestigationRecord } from './shared-investigation.ts';
 
 /** A fault shows its symptoms one after another, and the first inspections take this long. */
 const settleMs = 20 * secondMs;
@@ -37,29 +35,23 @@ const symptomPauseMs = { withoutOffer: 30 * secondMs, withOffer: 3 * minuteMs };
 /** How long the model's first `wait` lasts. Each further one lasts twice as long. */
 const waitMs = minuteMs;
 const requestsPerHourMax = 8;
-
-/** Without `llm.plans`, most incidents resolve before a draft is worth its tokens. */
-const draftAfter = { incidentAgeMs: 2 * minuteMs, withoutPlanMs: minuteMs };
-/** With `llm.investigate: always`, this is the time for the rules to plan, and for one fault's symptoms to be joined. */
-const atOnceMs = 3 * secondMs;
-/** With `llm.leads`, the rules' weak offers wait for an investigation for at most this long. */
-const leadMsMax = 3 * minuteMs;
+/** A SEV4 alert is mostly a passing anomaly, and an investigation with tools costs far more than a brief. */
+const minorAlertAgeMsMin = 2 * minuteMs;
 
 /**
- * The one trigger, which decides when any model is asked although nobody has asked for it. With `llm.plans`, the model
- * plans every incident. Otherwise it is asked only where the rules need help, the worst incident first.
+ * The one trigger, which decides when the model is asked although nobody has asked for it. With `llm.plans`, it is asked
+ * when an application has an incident, and its brief holds a new change, symptom or result. Of several incidents of one
+ * application, one is asked about for all.
  */
 export function askModelToPlan(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
-  const { advice: options } = agent.options;
-  if (options === null) return;
-  if (options.plans) {
-    advanceTurnsBeforeRules(agent, log, nowMs);
-    return;
+  if (!agent.options.advice?.plans) return;
+  const groups = Map.groupBy(openIncidents(agent.knowledge), (incident) => groupOf(agent, incident, nowMs));
+  for (const [group, incidents] of groups) {
+    const leader = group === null ? undefined : leaderOf(agent, incidents);
+    for (const incident of incidents.filter((one) => one !== leader))
+      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, { current: null, ledBy: leader?.id ?? null });
+    if (leader !== undefined) advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
   }
-  // Anyone who can push samples could otherwise exhaust the token budget.
-  const incidents = openIncidents(agent.knowledge).filter(({ trust }) => trust !== 'pushed');
-  for (const incident of incidents.toSorted((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs))
-    advanceTurnAfterRules(agent, log, incident, nowMs);
 }
 
 /**
@@ -77,86 +69,42 @@ export function askModelNow(
   const hint = statement('see-moves', { incident: incident.id });
   if (options === null) return proposalRefusal('DRAFT_NO_MODEL', statement('draft-no-model'), hint);
   if (options.draft === 'off') return proposalRefusal('DRAFT_OFF', statement('draft-off'), hint);
+  if (!options.plans && !options.investigate) {
+    const how = templated(
+      phrase('read in docs/guides/language-model.md what a brief contains, and then set llm.plans: true'),
+    );
+    return proposalRefusal('DRAFT_OFF', templated(phrase('the model may not plan, because llm.plans is not set')), how);
+  }
   if (incident.trust === 'pushed') return proposalRefusal('DRAFT_UNTRUSTED', statement('only-pushed'), hint);
   const busyWith = draftInTheWayOf(agent, incident);
   if (busyWith !== null) {
     const why = statement('draft-in-progress', { incident: busyWith });
     return proposalRefusal('DRAFT_IN_PROGRESS', why, statement('try-again-shortly'));
   }
-  const brief = options.plans && context.signals.length > 0 ? briefForm(agent, incident, nowMs) : null;
-  const form = brief ?? draftForm(agent, context, true);
+  const form = formOf(agent, context, true);
   if (form === null)
     return proposalRefusal('DRAFT_NO_MOVES', statement('draft-no-moves', { incident: incident.id }), hint);
-  if (brief !== null) {
+  if (options.plans) {
     // This request is the model's turn, so the trigger does not send the same brief again.
     const { turns } = incidentPlanningOf(agent.planner, incident.id);
-    turns.current = { sendAtMs: nowMs, endsAtMs: nowMs + brief.request.timeoutMs, holdsRules: true, isSent: true };
+    turns.current = { sendAtMs: nowMs, endsAtMs: nowMs + form.request.timeoutMs, holdsRules: true, isSent: true };
     turns.sentAtMs = [...turns.sentAtMs, nowMs];
     for (const { key } of briefedFactsOf(agent, [incident])) turns.briefed.add(key);
   }
-  return startDraft(agent, log, { incidentId: incident.id, form, requester }, nowMs);
-}
-
-/** Without a full brief, a draft begins with the tools if `llm.investigate` allows them, and is otherwise of placeholders. */
-function draftForm(agent: AgentStateForPlanner, context: ProposalContext, mayDraft: boolean): DraftForm | null {
-  const { advice: options } = agent.options;
-  if (options === null || context.signals.length === 0) return null;
-  return options.investigate
-    ? investigatedDraftForm(agent, context, options, mayDraft)
-    : placeholderForm(agent, context);
-}
-
-/** Asks for a draft if the rules have had no plan, or else for a preference if they are unsure between several. */
-function advanceTurnAfterRules(agent: AgentStateForPlanner, log: StepLog, incident: Incident, nowMs: number): void {
-  const { id: incidentId } = incident;
-  const { turns, considered } = incidentPlanningOf(agent.planner, incidentId);
-  turns.needsDraftSinceMs = needsDraft(agent, incident, nowMs) ? (turns.needsDraftSinceMs ?? nowMs) : null;
-  const isDue = isDraftDue(agent, incident, nowMs);
-  const isFirstInvestigation =
-    agent.options.advice?.investigate === 'always' && !agent.knowledge.drafts.has(incidentId);
-  const shared = isDue && isFirstInvestigation ? sharedInvestigationRecord(agent, incident, nowMs) : null;
-  if (shared !== null) log.note(shared);
-  const sinceMs = leadingTurnSinceMs(agent, incident);
-  if (sinceMs === null || nowMs - sinceMs >= leadMsMax) turns.current = null;
-  else if (turns.current?.sendAtMs !== sinceMs)
-    turns.current = { sendAtMs: sinceMs, endsAtMs: sinceMs + leadMsMax, holdsRules: true, isSent: false };
-  const unsure = isDue || turns.weighed === considered ? null : unsureDecisionOf(agent, incident);
-  if (shared !== null || (!isDue && unsure === null) || draftInTheWayOf(agent, incident) !== null) return;
-  // A draft that cannot be requested now is tried again after the same delay.
-  if (isDue) turns.needsDraftSinceMs = nowMs;
-  else turns.weighed = considered;
-  const context = investigationContext(agent, incidentId, nowMs);
-  if (isProposalRefusal(context) || (isDue && !context.signals.some((signal) => showsFault(signal, 'any')))) return;
-  const form = unsure
-    ? placeholderForm(agent, context, unsure)
-    : draftForm(agent, context, agent.options.advice?.draft === 'auto');
-  if (form !== null) startDraft(agent, log, { incidentId, form, requester: null }, nowMs);
-}
-
-function isDraftDue(agent: AgentStateForPlanner, incident: Incident, nowMs: number): boolean {
-  const { needsDraftSinceMs: sinceMs } = incidentPlanningOf(agent.planner, incident.id).turns;
-  if (sinceMs === null) return false;
-  const last = agent.knowledge.drafts.get(incident.id)?.at(-1);
-  const isUrgent =
-    last === undefined
-      ? agent.options.advice?.investigate === 'always'
-      : last.draft?.retryAtMs !== undefined || leadingTurnSinceMs(agent, incident) !== null;
-  if (isUrgent) return nowMs - sinceMs >= atOnceMs;
-  return nowMs - sinceMs >= draftAfter.withoutPlanMs && nowMs - incident.openedAtMs >= draftAfter.incidentAgeMs;
+  startDraft(agent, log, { incidentId: incident.id, form, requester }, nowMs);
+  return null;
 }
 
 /**
- * With `llm.plans`, the model is asked when an application has an incident, and its brief holds a new change, symptom or
- * result. Of several incidents of one application, one is asked about for all.
+ * The model begins with the brief. It begins with its tools only where there is none: for an alert about which no engine
+ * reports anything, or for `plan draft` without `llm.plans`.
  */
-function advanceTurnsBeforeRules(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
-  const groups = Map.groupBy(openIncidents(agent.knowledge), (incident) => groupOf(agent, incident, nowMs));
-  for (const [group, incidents] of groups) {
-    const leader = group === null ? undefined : leaderOf(agent, incidents);
-    for (const incident of incidents.filter((one) => one !== leader))
-      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, { current: null, ledBy: leader?.id ?? null });
-    if (leader !== undefined) advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
-  }
+function formOf(agent: AgentStateForPlanner, context: ProposalContext, isRequested: boolean): DraftForm | null {
+  const { advice: options } = agent.options;
+  if (options === null || context.signals.length === 0) return null;
+  const mayDraft = isRequested || options.draft === 'auto';
+  if (options.plans && !context.explainsOnly) return briefForm(agent, context.incident, context.nowMs, mayDraft);
+  return options.investigate ? investigatedDraftForm(agent, context, options, mayDraft) : null;
 }
 
 /** Faults are grouped by application, and any other incident stands alone. Null if the model is not needed for it. */
@@ -167,11 +115,20 @@ function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number)
   const wasRepaired = incident.decisionIds
     .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
     .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan));
-  if (scope === null || wasRepaired) return null;
+  if (wasRepaired) return null;
+  if (scope === null) return isUnexplainedAlert(agent, incident, nowMs) ? incident.id : null;
   // Even a SEV4 needs the model if output has stopped, which the rules cannot judge, or if they would offer an undo first.
   const hasStopped = scope.signals.some(({ kind }) => kind === 'activity-stopped');
   const isBlamed = likelyChangesOf(agent.knowledge, incident.id).length > 0;
   return incident.severity < 4 || isPredicted(scope.signals) || hasStopped || isBlamed ? incident.id : null;
+}
+
+/** Whether an incident rests on an owner's alert, and no engine reports anything from which a brief could be written. */
+function isUnexplainedAlert(agent: AgentStateForPlanner, incident: Incident, nowMs: number): boolean {
+  if (incident.trust === 'pushed') return false;
+  if (incident.severity === 4 && nowMs - incident.openedAtMs < minorAlertAgeMsMin) return false;
+  const context = investigationContext(agent, incident.id, nowMs);
+  return !isProposalRefusal(context) && context.explainsOnly === true;
 }
 
 /** The incident that has the offer keeps the lead, so that the application never has two. */
@@ -216,7 +173,8 @@ function advanceTurn(
   const hasFailed = last !== undefined && last.result !== 'used' && last.result !== 'ignored';
   turns.current ??= { sendAtMs, endsAtMs, holdsRules: !hasFailed, isSent: false };
   if (nowMs < turns.current.sendAtMs || draftInTheWayOf(agent, incident) !== null) return;
-  const form = briefForm(agent, incident, nowMs);
+  const context = investigationContext(agent, incident.id, nowMs);
+  const form = isProposalRefusal(context) ? null : formOf(agent, context, false);
   if (form === null) return;
   turns.current.isSent = true;
   turns.sentAtMs = [...turns.sentAtMs, nowMs];
@@ -246,7 +204,8 @@ function newsAmong(
   if (turns.briefed.size === 0 && turns.sentAtMs.length === 0) return 'symptom';
   if (cause !== null) return cause;
   const sinceRequestMs = nowMs - (turns.sentAtMs.at(-1) ?? 0);
-  const pauseMs = offered === undefined ? symptomPauseMs.withoutOffer : symptomPauseMs.withOffer;
+  const pauseMs =
+    (offered ?? openModelProposalOf(agent, incident.id)) ? symptomPauseMs.withOffer : symptomPauseMs.withoutOffer;
   if (isNew('symptom') && sinceRequestMs >= pauseMs) return 'symptom';
   const records = knowledge.drafts.get(incident.id) ?? [];
   const last = records.at(-1);

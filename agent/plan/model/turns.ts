@@ -18,10 +18,6 @@ export interface ModelTurns {
   sentAtMs: readonly number[];
   /** The other incident of the same application for which the model is asked. */
   ledBy: IncidentId | null;
-  /** Without `llm.plans`: since when the rules have needed a draft. */
-  needsDraftSinceMs: number | null;
-  /** Without `llm.plans`: the candidates of the rules in which the trigger has last looked for a choice. */
-  weighed: string;
 }
 
 export const createModelTurns = (): ModelTurns => ({
@@ -29,6 +25,4 @@ export const createModelTurns = (): ModelTurns => ({
   briefed: new Set(),
   sentAtMs: [],
   ledBy: null,
-  needsDraftSinceMs: null,
-  weighed: '',
 });

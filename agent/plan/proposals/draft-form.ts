@@ -2,7 +2,6 @@ import type { EntityRef } from '../../../model/entity.ts';
 import type { DraftDiff } from '../../../model/investigation/investigated-draft.ts';
 import type { ModelAdvice } from '../../../model/plans/brief.ts';
 import type { Proposal } from '../../../model/plans/proposal.ts';
-import type { LlmRanking } from '../../../model/record.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
 import type { ProposalContext } from './context.ts';
 import type { ProposalRefusal } from './refusal.ts';
@@ -23,9 +22,6 @@ export interface AdviceReading {
   readonly next: DraftForm | null;
 }
 
-/** What the journal keeps of a valid reply to a brief of placeholders. */
-export type PlaceholderReading = Pick<LlmRanking, 'result' | 'why' | 'choices'> & { readonly explanation: string };
-
 /** How the model is asked, and how its reply is read. `draft.ts` does the rest for every form. */
 export interface DraftForm {
   readonly request: LanguageModelRequest;
@@ -33,7 +29,7 @@ export interface DraftForm {
   read(
     answer: LanguageModelResponse & { readonly ok: true },
     context: ProposalContext,
-  ): AdviceReading | PlaceholderReading | Proposal | DraftRefusal;
+  ): AdviceReading | Proposal | DraftRefusal;
   /** The form of the request that asks for a correction. */
   corrected(refusal: DraftRefusal): DraftForm;
 }

@@ -24,30 +24,27 @@ export function nextDraftNumber({ drafts }: Knowledge, id: IncidentId): number {
 
 /** The incident whose draft must end before this one gets one. An investigation never waits for a less severe one. */
 export function draftInTheWayOf(
-  { proposals, knowledge, options }: AgentStateForProposals,
+  { proposals, knowledge }: AgentStateForProposals,
   { id, severity }: Incident,
 ): IncidentId | null {
   const working = [...proposals.drafting.values()]
     .filter(({ checking }) => checking?.waitsSinceMs === undefined)
     .map(({ incidentId }) => incidentId);
   if (working.includes(id) || proposals.awaitingOffer.has(id)) return id;
-  if (!options.advice?.investigate && !options.advice?.plans) return null;
   return (
     working.filter((other) => (knowledge.incidents.get(other)?.severity ?? severity) <= severity)[atOnceMax - 1] ?? null
   );
 }
 
-/** When a failed investigation is started again; null if it is not. */
+/** When a failed request is sent again; null if it is not. */
 export function retryOfFailedDraft(
   { knowledge, options: { advice } }: AgentStateForProposals,
   { incidentId }: PendingLlmDraft,
   code: string,
   nowMs: number,
 ): { readonly retryAtMs: number } | null {
-  const isAutomatic =
-    advice?.plans || advice?.investigate === 'always' || (advice?.investigate && advice.draft === 'auto');
   const rule = retries.find(({ codes }) => codes.test(code));
   const earlier = knowledge.drafts.get(incidentId)?.filter(({ draft }) => draft?.retryAtMs !== undefined).length ?? 0;
-  if (!isAutomatic || rule === undefined || earlier >= rule.max) return null;
+  if (!advice?.plans || rule === undefined || earlier >= rule.max) return null;
   return { retryAtMs: nowMs + exponentialBackoffMs(rule.firstMs, earlier, hourMs) };
 }

@@ -1,22 +1,21 @@
 import type { CommandResult } from '../../../model/command.ts';
 import type { IncidentId } from '../../../model/entity.ts';
 import { objectPathOf } from '../../../model/investigation/object-reader.ts';
-import { stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
+import { llmReplyLengthMax, stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Operator } from '../../../model/plans/approval.ts';
 import type { LlmRanking } from '../../../model/record.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import type { CoreInput } from '../../core.ts';
-import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
+import { redactText } from '../../knowledge/redact.ts';
+import type { LanguageModelResponse } from '../../ports.ts';
 import type { StepLog } from '../../step-log.ts';
 import { actionsChosenIn, describeChoices } from '../model/advice.ts';
-import { adviceRecord } from '../model/advice-record.ts';
-import { whyOverTokenBudget } from '../model/token-budget.ts';
 import { queueProposalAnswer, submitProposal, whyClosedToProposals } from './admit.ts';
 import { compileProposal } from './compile.ts';
 import { investigationContext, type ProposalContext } from './context.ts';
-import type { AdviceReading, DraftForm, DraftRefusal, PlaceholderReading } from './draft-form.ts';
+import type { AdviceReading, DraftForm, DraftRefusal } from './draft-form.ts';
 import { nextDraftNumber, retryOfFailedDraft } from './draft-schedule.ts';
 import { blameIn, undoAction } from './named-moves.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
@@ -60,38 +59,27 @@ interface DraftStart {
   readonly requester: DraftRequester | null;
 }
 
-/** Sends the first request of a draft. Returns a refusal if the token budget does not allow it. */
+/** Sends the first request of a draft. The investigator refuses it if the budgets of `llm.ask` do not allow it. */
 export function startDraft(
   agent: AgentStateForProposals,
   log: StepLog,
   { incidentId, form, requester }: DraftStart,
   nowMs: number,
-): ProposalRefusal | null {
+): void {
   const { caller = null, person = null } = requester ?? {};
   const number = nextDraftNumber(agent.knowledge, incidentId);
-  return ask({ agent, log, nowMs }, { incidentId, caller, person, form, number, attempt: 1 });
+  ask({ agent, log, nowMs }, { incidentId, caller, person, form, number, attempt: 1 });
 }
 
-function ask(
-  step: Step,
-  asked: Omit<PendingLlmDraft, 'request' | 'requestId' | 'dueAtMs' | 'checking'>,
-): ProposalRefusal | null {
+function ask(step: Step, asked: Omit<PendingLlmDraft, 'request' | 'requestId' | 'dueAtMs' | 'checking'>): void {
   const { agent, log, nowMs } = step;
   const { incidentId, number, attempt } = asked;
   const { request } = asked.form;
-  const { advice } = agent.options;
   const requestId = `${incidentId}/${number}/${attempt}/${nowMs}`;
   const draft = { ...asked, request, requestId, dueAtMs: nowMs + request.timeoutMs + overdueMs, checking: null };
   agent.proposals.drafting.delete(incidentId);
-  const hasOwnBudget = request.investigation !== undefined || request.question !== undefined;
-  const over = advice && !hasOwnBudget ? whyOverTokenBudget(agent, incidentId, request, advice, nowMs) : null;
-  if (over !== null) {
-    note(step, draft, null, { result: 'over-budget', why: over });
-    return proposalRefusal('DRAFT_OVER_BUDGET', over, statement('draft-raise-budget'));
-  }
   agent.proposals.drafting.set(incidentId, draft);
   log.requests.push({ type: 'draft', requestId, request });
-  return null;
 }
 
 /** Takes the model's replies, and repeats the dry runs of the drafts that wait. */
@@ -130,7 +118,7 @@ function startCheck(
   if (draft === undefined || !answer.ok) return ended;
   const read = readReply(step, draft, answer);
   if (isProposalRefusal(read)) return read;
-  return 'result' in read || 'advice' in read ? ended : submit(step, draft, { proposal: read, answer }, caller);
+  return 'advice' in read ? ended : submit(step, draft, { proposal: read, answer }, caller);
 }
 
 function readReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: true }) {
@@ -165,8 +153,7 @@ function applyFailure(step: Step, draft: PendingLlmDraft, answer: LanguageModelR
   const failure = statement('adviser-failed', { status: answer.code, detail: answer.message });
   const why = investigation?.refused ? statement('each', { all: [failure, investigation.refused.why] }) : failure;
   const retry = retryOfFailedDraft(step.agent, draft, answer.code, step.nowMs);
-  const isLate = answer.code === 'TIMEOUT' && isAboutDecision(draft.request);
-  note(step, draft, answer, { result: isOverBudget ? 'over-budget' : isLate ? 'late' : 'failed', why, ...retry });
+  note(step, draft, answer, { result: isOverBudget ? 'over-budget' : 'failed', why, ...retry });
   const hint = isOverBudget
     ? statement('draft-raise-ask-budget')
     : statement('command', { command: 'homeostat doctor' });
@@ -177,32 +164,23 @@ function applyReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelRes
   const read = readReply(step, draft, answer);
   if (isProposalRefusal(read)) refuse(step, draft, answer, read);
   else if ('advice' in read) applyAdvice(step, draft, answer, read);
-  else if ('result' in read) applyChoices(step, draft, answer, read);
   else startDryRun(step, draft, { proposal: read, answer });
 }
 
+/** The planner reads the choice from the journal. Whoever asked for it is answered once that has led to an offer. */
 function applyAdvice(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, read: AdviceReading): void {
   const { advice, culprit, next } = read;
-  const why = describeChoices(advice.choices);
-  const result = actionsChosenIn(advice).length > 0 ? 'used' : 'ignored';
-  note(step, draft, answer, { result, why, advice, ...(culprit && { culprit }) });
-  if (next === null) endWithChoice(step, draft, { result, why });
-  else ask(step, { ...draft, form: next, number: draft.number + 1 });
-}
-
-function applyChoices(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, read: PlaceholderReading) {
-  const { result, why, ...kept } = read;
-  note(step, draft, answer, { result, why }, kept);
-  endWithChoice(step, draft, read);
-}
-
-/** The planner reads the choice from the journal. Whoever asked for it is answered once that has led to an offer. */
-function endWithChoice(step: Step, draft: PendingLlmDraft, { result, why }: Pick<LlmRanking, 'result' | 'why'>): void {
   const { incidentId, caller } = draft;
-  const hint = statement('see-moves', { incident: incidentId });
-  end(step, draft, result === 'used' ? null : proposalRefusal('DRAFT_EMPTY', why, hint));
-  if (result === 'used' && caller !== null)
-    step.agent.proposals.awaitingOffer.set(incidentId, { caller, sinceMs: step.nowMs });
+  const why = describeChoices(advice.choices);
+  const hasChosen = actionsChosenIn(advice).length > 0;
+  note(step, draft, answer, { result: hasChosen ? 'used' : 'ignored', why, advice, ...(culprit && { culprit }) });
+  if (next !== null) ask(step, { ...draft, form: next, number: draft.number + 1 });
+  else if (!hasChosen)
+    end(step, draft, proposalRefusal('DRAFT_EMPTY', why, statement('see-moves', { incident: incidentId })));
+  else {
+    end(step, draft, null);
+    if (caller !== null) step.agent.proposals.awaitingOffer.set(incidentId, { caller, sinceMs: step.nowMs });
+  }
 }
 
 function startDryRun(step: Step, draft: PendingLlmDraft, checking: Checking): void {
@@ -282,10 +260,7 @@ function refuse(step: Step, draft: PendingLlmDraft, answer: LanguageModelRespons
   if (hasDeclined || isFinal) end(step, draft, proposalRefusal(code, why, hint));
   else if (attempt >= attemptsMax)
     end(step, draft, proposalRefusal('DRAFT_INVALID', statement('draft-gave-up', { attempts: attempt, why }), hint));
-  else {
-    const unsent = ask(step, { ...draft, attempt: attempt + 1, form: form.corrected(refusal) });
-    if (unsent !== null) end(step, draft, unsent);
-  }
+  else ask(step, { ...draft, attempt: attempt + 1, form: form.corrected(refusal) });
 }
 
 function contextOf({ agent, nowMs }: Step, { incidentId }: PendingLlmDraft): ProposalContext | ProposalRefusal {
@@ -301,33 +276,35 @@ function end({ agent }: Step, { incidentId, caller }: PendingLlmDraft, refusal: 
   if (refusal !== null) queueProposalAnswer(agent, caller, refusal, true);
 }
 
-/** The model was asked which plan it prefers to a decision of the rules. The record then belongs to that decision. */
-const isAboutDecision = ({ decisionId }: LanguageModelRequest): boolean => decisionId !== 'D-0';
-
 function note(
   { agent, log, nowMs }: Step,
   { incidentId, request, number, attempt, person }: PendingLlmDraft,
-  answer: LanguageModelResponse | null,
+  answer: LanguageModelResponse,
   { result, why, ...details }: Pick<LlmRanking, 'result' | 'why'> & Partial<NonNullable<LlmRanking['draft']>>,
-  ofPlaceholders: Pick<LlmRanking, 'choices' | 'explanation'> = {},
 ): void {
-  const record = { ...adviceRecord(incidentId, request, nowMs, result, why, answer), ...ofPlaceholders };
-  if (isAboutDecision(request)) {
-    log.note(record);
-    return;
-  }
-  const investigation = (request.investigation ?? request.question) && { investigation: answer?.transcriptId ?? null };
+  const { system, user, replySchema, question } = request;
+  // A brief and a reply may quote what not every reader of the journal may see.
+  const keepsReply = answer.ok && !question && agent.options.advice?.investigate !== 'always';
   log.note({
-    ...record,
-    // A brief and a reply may quote what not every reader of the journal may see.
-    ...(agent.options.advice?.investigate === 'always' && { transcript: { ...record.transcript, reply: null } }),
-    ...(request.question && { transcript: { request: '{}', reply: null } }),
+    type: 'advice',
+    decisionId: 'D-0',
+    incidentId,
+    atMs: nowMs,
+    result,
+    why,
+    model: answer.model,
+    promptTokens: answer.promptTokens ?? 0,
+    completionTokens: answer.completionTokens ?? 0,
+    transcript: {
+      request: question ? '{}' : JSON.stringify({ system, user, reply: replySchema }),
+      reply: keepsReply ? redactText(answer.reply.slice(0, llmReplyLengthMax)) : null,
+    },
     draft: {
       number,
       attempt,
       requestedBy: person,
-      ...investigation,
-      ...(answer?.ok && blameIn(answer.reply, answer.subjects)),
+      investigation: answer.transcriptId ?? null,
+      ...(answer.ok && blameIn(answer.reply, answer.subjects)),
       ...details,
     },
   });

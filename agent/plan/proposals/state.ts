@@ -3,6 +3,7 @@ import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import type { PatchRequest } from '../../../model/patches/resource-patch.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
 import type { Operator } from '../../../model/plans/approval.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import type { CandidateAction, Proposal } from '../../../model/plans/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
@@ -145,3 +146,9 @@ export function waitingProposalCallers({
     ({ caller }) => caller ?? [],
   );
 }
+
+/** The repair that the model has drafted with its tools for an incident, while it awaits approval or runs. */
+export const openModelProposalOf = (
+  { proposals, knowledge }: { readonly proposals: ProposalState; readonly knowledge: Knowledge },
+  incidentId: IncidentId,
+) => openProposalsOf(proposals, knowledge, incidentId).find(({ plan }) => chooserOf(plan) === 'model-proposal');

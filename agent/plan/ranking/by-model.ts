@@ -3,15 +3,11 @@ import type { Candidate } from '../candidate.ts';
 import { choiceOf } from '../menu/choices.ts';
 import { actionsChosenIn } from '../model/advice.ts';
 import type { Criterion } from './criterion.ts';
-import { runsUnattended, waitFor, waits } from './readiness.ts';
-
-const isRealOffer = ({ evidence, obstacles }: Candidate): boolean =>
-  evidence !== 'guess' && waitFor(obstacles) <= waits.people;
+import { runsUnattended } from './readiness.ts';
 
 /**
  * The model's choices come first, in its order. Only the rules' own first choice stays ahead of them, and only if it may
  * run unattended. The model cannot move any other plan of the rules to where it would run without an approval.
- * A draft from placeholders rests on little, so it also yields to a plan of the rules that is no guess and could run.
  */
 export const byModel: Criterion = ({ situation: { advice, topology, last }, rivals, refused }, bestOf) => {
   const chosen = actionsChosenIn(advice);
@@ -19,7 +15,6 @@ export const byModel: Criterion = ({ situation: { advice, topology, last }, riva
   const ofRules = bestOf(rivals.filter(({ evidence, plan }) => evidence !== 'model' && !refused.has(plan.planHash)));
   const placeOf = (candidate: Candidate): number => {
     const isUnattended = candidate.evidence !== 'model' && runsUnattended(candidate);
-    if (candidate === ofRules && advice?.yieldsToRules && isRealOffer(candidate)) return -1;
     if (isUnattended) return candidate === ofRules ? -1 : chosen.length;
     const place = chosen.findIndex((choice) => isSameChoice(choice, choiceOf(candidate.draft, topology)));
     return place < 0 ? chosen.length : place;

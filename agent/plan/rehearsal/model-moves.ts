@@ -7,13 +7,9 @@ import { evidenceKindOf } from '../sources/evidence.ts';
 
 const lacksRehearsal = ({ code }: GuardCheck): boolean => code === 'GUARD_UNREHEARSED';
 
-/**
- * Whether the twin rehearses a move that the model has chosen. It does if the guard demands that, as for the drain of a
- * node, and always if the model has not read a full brief.
- */
+/** Whether the twin rehearses a move that the model has chosen. It does if the guard demands that, as for a node's drain. */
 export function isRehearsedMove(agent: AgentStateForPlanner, plan: Plan, nowMs: number): boolean {
-  if (evidenceKindOf(plan) !== 'model') return false;
-  return !agent.options.advice?.plans || failedChecksOfPlan(agent, plan, nowMs).some(lacksRehearsal);
+  return evidenceKindOf(plan) === 'model' && failedChecksOfPlan(agent, plan, nowMs).some(lacksRehearsal);
 }
 
 /**

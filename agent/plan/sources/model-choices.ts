@@ -14,10 +14,7 @@ const basis: MoveBasis = { source: 'model', why: templated(phrase('the language 
 
 /** The plans for the entries that the model has chosen, in its order. */
 export function modelChoices(situation: Situation, ofRules: readonly Offer[]): Offer[] {
-  const { advice } = situation;
-  const offers = actionsChosenIn(advice).flatMap((choice) => offersForChoice(situation, choice, ofRules));
-  // As a move, a playbook's plan has the bounds of what a model proposes, and `modelMayChoose` does not apply to it.
-  return advice?.alwaysAsks ? offers.map((offer) => ({ ...offer, draft: { ...offer.draft, move: basis } })) : offers;
+  return actionsChosenIn(situation.advice).flatMap((choice) => offersForChoice(situation, choice, ofRules));
 }
 
 /**

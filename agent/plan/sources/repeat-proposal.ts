@@ -1,9 +1,10 @@
 import type { Incident } from '../../../model/incident.ts';
 import { patchRequestOf } from '../../../model/patches/patch-review.ts';
+import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { PlanTrial } from '../../knowledge/attempts.ts';
+import type { Decision } from '../../knowledge/knowledge-types.ts';
 import type { StepLog } from '../../step-log.ts';
-import { mayAct } from '../model/rules-need-help.ts';
 import { submitProposal, whyClosedToProposals } from '../proposals/admit.ts';
 import { compileProposal } from '../proposals/compile.ts';
 import { proposalContext } from '../proposals/context.ts';
@@ -12,6 +13,7 @@ import { isProposalRefusal } from '../proposals/refusal.ts';
 import type { AgentStateForProposals } from '../proposals/scope.ts';
 import { openProposalsOf } from '../proposals/state.ts';
 import { ownTrialsOf, type Situation, situationOf } from '../situation.ts';
+import { evidenceKindOf } from './evidence.ts';
 import { isByHand, precedentsOf } from './precedents.ts';
 
 /** The rules plan first, and the LLM is asked only later. */
@@ -61,6 +63,14 @@ function wantsProposal(situation: Situation): boolean {
   const offered = ownTrialsOf(situation).filter(({ plan }) => plan.proposal?.remembered);
   // Only an offer that the cluster overtook is repeated, not one that was denied or ignored.
   return offered.length < offersMax && offered.every(({ answer }) => answer === 'withdrawn');
+}
+
+/** Whether the rules' decision is running, awaiting approval, or only temporarily denied. */
+function mayAct(decision: Decision | null): boolean {
+  if (decision === null || decision.outcome !== null || isPageOnlyPlan(decision.plan)) return false;
+  // A guess gives way to any proposal.
+  if (evidenceKindOf(decision.plan) === 'guess' && decision.actions.size === 0) return false;
+  return decision.verdict?.effect !== 'deny' || decision.verdict.retryAfterMs !== null;
 }
 
 function submitAgain(situation: Situation, log: StepLog, { id, plan, endedAtMs }: PlanTrial): void {

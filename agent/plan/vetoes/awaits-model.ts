@@ -1,15 +1,11 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
-import { chooserOf } from '../../../model/plans/chooser.ts';
 import { templated } from '../../../model/statement.ts';
-import { restsOnTiming } from '../../analyze/diagnose/rank-changes.ts';
 import { adviceOf } from '../../knowledge/model-advice.ts';
-import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import { grantsTrials } from '../../policy/grants-trials.ts';
 import type { Candidate, Veto } from '../candidate.ts';
-import { explainsWhy } from '../moves/workload-facts.ts';
 import { incidentPlanningOf, isModelReading } from '../planner-state.ts';
-import { openProposalsOf } from '../proposals/state.ts';
+import { openModelProposalOf } from '../proposals/state.ts';
 import { runsUnattended } from '../ranking/readiness.ts';
 import type { Situation } from '../situation.ts';
 
@@ -22,9 +18,7 @@ export const awaitsModel: Veto = (candidate, situation) => {
   if (!mustWait(candidate, situation)) return null;
   const { ledBy } = incidentPlanningOf(agent.planner, incident.id).turns;
   const isReading = isModelReading(agent.planner, incident.id);
-  const proposed = openProposalsOf(agent.proposals, agent.knowledge, incident.id).find(
-    ({ plan }) => !agent.options.advice?.plans || chooserOf(plan) === 'model-proposal',
-  );
+  const proposed = openModelProposalOf(agent, incident.id);
   const awaited = ledBy !== null && adviceOf(agent.knowledge, ledBy) !== null ? ledBy : proposed?.id;
   if ((!isReading && awaited === undefined) || runsWithoutModel(candidate, situation, isReading)) return null;
   return awaited === undefined
@@ -39,17 +33,8 @@ function runsWithoutModel(candidate: Candidate, { agent }: Situation, isReading:
   return !mayObject && runsUnattended(candidate);
 }
 
-/**
- * With `llm.plans`, everything waits except a page, a repair that has worked before, and the offer that stands. With only
- * `llm.leads`, a guess waits, and an undo that rests on timing alone. Otherwise nothing does.
- */
-function mustWait({ draft, plan, evidence }: Candidate, { agent, incident, diagnosis, last }: Situation): boolean {
-  const { plans, leads } = agent.options.advice ?? {};
-  if (plans) return !isPageOnlyPlan(draft) && plan !== last?.plan && evidence !== 'precedent';
-  if (!leads || !agent.guard.policy.modelMoves) return false;
-  if (evidence !== 'change') return evidence === 'guess';
-  return (
-    !diagnosis.causes.slice(0, 1).some(explainsWhy) &&
-    likelyChangesOf(agent.knowledge, incident.id).every(restsOnTiming)
-  );
+/** With `llm.plans`, everything waits except a page, a repair that has worked before, and the offer that stands. */
+function mustWait({ draft, plan, evidence }: Candidate, { agent, last }: Situation): boolean {
+  if (!agent.options.advice?.plans) return false;
+  return !isPageOnlyPlan(draft) && plan !== last?.plan && evidence !== 'precedent';
 }

@@ -46,5 +46,5 @@ export function requestForFalseAlarm(agent: AgentState, nowMs: number): Language
     diagnoses: new Map([[incident.id, diagnosis]]),
   };
   const planner = { ...agent.planner, byIncident: new Map() };
-  return briefForm({ ...agent, knowledge: alarmed, planner }, incident, nowMs)?.request ?? null;
+  return briefForm({ ...agent, knowledge: alarmed, planner }, incident, nowMs, false)?.request ?? null;
 }

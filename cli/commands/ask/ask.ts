@@ -117,7 +117,6 @@ function factLines({ facts, leftOut, problem, note }: InvestigationToolCall): st
  * LLM. Exit code 8 if the answer now differs.
  */
 export async function replayLlmTranscriptCommand(io: CliIo, [id = '']: readonly string[]): Promise<number> {
-  if (/^D-/i.test(id)) return (await import('../replay/advice.ts')).replayLlmRankingCommand(io, [id]);
   const number = Number(id.replace(/^Q-/i, ''));
   const transcript = await withLocalInvestigator(io, { ...loadConfig(io), llm: null }, ({ store }) =>
     store.transcript(number),

@@ -200,5 +200,5 @@ function llmText(llm: LlmChoice | null): string {
   return `# llm:                          # ${t`optional; see docs/guides/language-model.md`}
 #   baseUrl: http://localhost:11434/v1
 #   model: qwen3
-#   investigate: always         # ${t`the model drafts repairs for approval, and is sent redacted logs, specs and ConfigMaps`}`;
+#   plans: true                 # ${t`the model chooses repairs, and is sent names, measurements, and redacted logs and settings`}`;
 }

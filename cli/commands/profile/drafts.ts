@@ -31,7 +31,7 @@ export function prepareDrafting(io: CliIo, config: Config): DraftingLlm | null {
       ? t`To draft, ${llm.model} at ${origin} is sent redacted metrics, alert rules and log templates.`
       : t`To draft, ${llm.model} at ${origin} is sent redacted metrics and alert rules.`,
   );
-  const model = createChatLanguageModel({ ...llm, tokensPerIncident: tokensPerProgram }, systemTime);
+  const model = createChatLanguageModel({ ...llm, ask: { perQuestion: { tokens: tokensPerProgram } } }, systemTime);
   return { model, readsLogs, timeoutMs: Math.max(llm.timeoutMs, 3 * minuteMs) };
 }
 

@@ -5,10 +5,8 @@ export const replayCommands: readonly CliCommandEntry[] = [
   {
     name: 'cluster replay',
     alias: 'replay',
-    args: '[id]',
-    summary: phrase(
-      'Replay past telemetry and show what the agent would have reported; with an id, re-evaluate that recorded advice',
-    ),
+    args: '',
+    summary: phrase('Replay past telemetry and show what the agent would have reported'),
     options: [
       ['--since <duration>', phrase('how far back, such as 24h or 90d; default 30d')],
       ['--step <duration>', phrase('time between samples, from 5s to 30m; default: the scrape interval, at least 1m')],

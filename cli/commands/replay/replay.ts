@@ -14,11 +14,9 @@ import { replayStartMs, setupFromConfig, setupFromUrl } from './setup.ts';
 
 /**
  * `homeostat replay`: replays stored telemetry and shows what the agent would have reported and proposed. It changes
- * nothing, and prints partial results on Ctrl-C. Given a decision id, it re-evaluates that decision's recorded LLM
- * reply instead.
+ * nothing, and prints partial results on Ctrl-C.
  */
-export async function replayCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
-  if (args[0] !== undefined) return (await import('./advice.ts')).replayLlmRankingCommand(io, args);
+export async function replayCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
   const report = textOption(options, 'report');
   const interrupted = new AbortController();
   const stop = () => interrupted.abort();

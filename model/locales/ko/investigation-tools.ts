@@ -64,8 +64,8 @@ export const investigationToolTexts = {
   'The agent tracks these, and has none on record for this call.':
     '에이전트가 추적하는 항목이지만 이 조회에 해당하는 기록은 없습니다.',
   'optional; see docs/guides/language-model.md': '선택 사항. docs/guides/language-model.md 참고',
-  'the model drafts repairs for approval, and is sent redacted logs, specs and ConfigMaps':
-    '모델이 승인받을 복구 초안을 작성하며, 비밀 값을 가린 로그, 명세, ConfigMap이 모델에 전송됨',
+  'the model chooses repairs, and is sent names, measurements, and redacted logs and settings':
+    '모델이 복구 방법을 선택하며, 이름과 측정값, 비밀 값을 가린 로그와 설정이 모델에 전송됨',
   'raise llm.ask.perQuestion or llm.ask.perDay, or propose the change yourself':
     'llm.ask.perQuestion 또는 llm.ask.perDay를 늘리거나 변경을 직접 제안하세요',
   'the draft must cite facts that the model was shown, by their exact ids':

@@ -1020,8 +1020,6 @@ export const statementTexts = {
   'the model is already drafting a plan for {0}': '모델이 이미 {0}의 계획 초안을 작성하고 있습니다',
   '{0} has no raised signal, or the policy allows the model no action for it':
     '{0}에 발생 중인 신호가 없거나, 정책이 모델에 허용하는 조치가 없습니다',
-  'raise llm.tokensPerIncident or llm.tokensPerDay, or propose the steps yourself':
-    'llm.tokensPerIncident나 llm.tokensPerDay를 늘리거나, 단계를 직접 제안하세요',
   "the model's reply is invalid ({0})": '모델의 응답이 유효하지 않습니다({0})',
   'no valid draft after {0} attempts: {1}': '{0}회 시도했지만 유효한 초안이 없습니다: {1}',
   'the model found no move that would help; it wrote: "{0}"':

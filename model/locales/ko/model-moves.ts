@@ -55,6 +55,9 @@ export const modelMoveTexts = {
     '서버가 응답하지 않았으며 이는 모델의 성능과 무관합니다. 할당량과 로그를 확인한 뒤 다시 시도하세요',
   'choose a more capable model, or remove llm.plans so that the rules plan':
     '더 유능한 모델을 선택하거나, 규칙이 계획하도록 llm.plans를 제거하세요',
-  'llm.plans: true would let it plan the repair of every incident':
-    'llm.plans: true로 설정하면 모든 인시던트의 복구를 모델이 계획합니다',
+  'the model may not plan, because llm.plans is not set': 'llm.plans가 설정되지 않아 모델이 계획할 수 없습니다',
+  'the model plans no repair by itself, because llm.plans is not true':
+    'llm.plans가 true가 아니므로 모델이 스스로 복구를 계획하지 않습니다',
+  'read in docs/guides/language-model.md what a brief contains, and then set llm.plans: true':
+    'docs/guides/language-model.md에서 브리프에 담기는 내용을 확인한 뒤 llm.plans: true로 설정하세요',
 };

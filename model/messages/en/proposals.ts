@@ -95,7 +95,6 @@ const drafts = {
   'draft-in-progress': ({ incident }: { incident: string }) => t`the model is already drafting a plan for ${incident}`,
   'draft-no-moves': ({ incident }: { incident: string }) =>
     t`${incident} has no raised signal, or the policy allows the model no action for it`,
-  'draft-raise-budget': () => t`raise llm.tokensPerIncident or llm.tokensPerDay, or propose the steps yourself`,
   'draft-raise-ask-budget': () => t`raise llm.ask.perQuestion or llm.ask.perDay, or propose the change yourself`,
   'draft-reply-invalid': ({ error }: { error: string }) => t`the model's reply is invalid (${error})`,
   'draft-gave-up': ({ attempts, why }: { attempts: number; why: string }) =>

@@ -34,7 +34,8 @@ async function checkSetup(hardCase: HardCase): Promise<void> {
 
 function writeAgentFiles(folder: string, { config }: Stack, baseUrl: string): void {
   // Whoever answers takes many requests in turn, so one reply may take long. The budgets are the defaults.
-  const llm = { baseUrl, model: 'relay', investigate: 'always', contextTokens: 200_000, timeout: '10m' };
+  const limits = { contextTokens: 200_000, timeout: '10m', planTimeout: '10m' };
+  const llm = { baseUrl, model: 'relay', plans: true, investigate: 'always', ...limits };
   writeFileSync(join(folder, 'homeostat.yaml'), stringify({ ...config, policy: './policy.yaml', llm }));
   const policy = parse(readFileSync(join(import.meta.dirname, 'policy.yaml'), 'utf8'));
   policy.rules[0].actions.push(...(config.actions ?? []).map(({ name }) => `custom.${name}`));

@@ -38,8 +38,14 @@ export function startWithModel(
       );
     },
   };
-  const limits = { timeoutMs: 9_000, sureConfidence: 1, tokensPerIncident: 8_000, tokensPerDay: 1e6 };
-  const advice = { ...limits, plans: true, draft: 'auto', language: 'en', prompts: loadPrompts(), ...options } as const;
+  const advice = {
+    timeoutMs: 9_000,
+    plans: true,
+    draft: 'auto',
+    language: 'en',
+    prompts: loadPrompts(),
+    ...options,
+  } as const;
   const watched = startStack({ countsWork: true, llm: { advice, model }, ...setup });
   const openedAtMs = () => watched.records.find(({ type }) => type === 'incident')!.atMs;
   return { watched, requests, secondsAfterOpening: (atMs: number) => (atMs - openedAtMs()) / 1_000 };

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
+import type { LanguageModel, Twin } from '../../../../agent/ports.ts';
+import type { SimulatedAgentOptions } from '../../../../chaos/run.ts';
 import type { CommandResult } from '../../../../model/command.ts';
+import { statement } from '../../../../model/statement.ts';
+import { approver, draftOptions, ProposalRun, untriggeredPlaybooks } from '../../../campaign/proposal-run.ts';
+import { builtInScenario } from '../../../investigations/simulated.ts';
 import { breakApi, never, nobodyAnswers } from '../moves-fixture.ts';
 import { type Reply, startWithModel } from './fixture.ts';
 
@@ -30,6 +35,32 @@ test.each<[Reply, string, object]>([
   [{ choices: ['restart db'] }, 'DRAFT_DENIED', {}],
   ['Restart everything.', 'DRAFT_INVALID', {}],
   [null, 'DRAFT_OFF', { draft: 'off' }],
+  [null, 'DRAFT_OFF', { plans: undefined }],
 ])('answers %j with %s', (reply, code, options) => {
   expect(draftWith(reply, options).results).toMatchObject([{ ok: false, code }]);
+});
+
+/** Runs `plan draft` on a simulated crash, with a model that chooses to drain a node only when it is asked to draft. */
+function draftDrain(more: Partial<SimulatedAgentOptions> = {}) {
+  let isRequested = false;
+  const model: LanguageModel = {
+    ask({ question }, done) {
+      const drains = question?.menu.filter(({ value }) => isRequested && value?.includes('node.drain')) ?? [];
+      const reply = JSON.stringify({ harmed: true, cause: '', choices: drains.slice(0, 1).map(({ id }) => id) });
+      done({ ok: true, reply, model: 'm', promptTokens: 1, completionTokens: 1 });
+    },
+  };
+  const llm = { model, options: { ...draftOptions, plans: true } };
+  const run = new ProposalRun(builtInScenario('worker-crash'), 1, { ...untriggeredPlaybooks, llm, ...more });
+  const incidentId = run.incident(60_000);
+  isRequested = true;
+  return run.command(approver, { type: 'draft-plan', incidentId });
+}
+
+test('the drain of a node is offered only once the twin has rehearsed it', () => {
+  expect(draftDrain()).toMatchObject({ proposed: { effect: 'ask', rehearsal: { status: 'rehearsed' } } });
+  const twin: Twin = {
+    rehearse: (plans, _, done) => done(plans.map(() => ({ status: 'cannot-rehearse', why: statement('no-twin') }))),
+  };
+  expect(draftDrain({ twin })).toMatchObject({ code: 'DRAFT_DENIED' });
 });

@@ -192,9 +192,7 @@ describe('the trigger', () => {
     expect(requests.filter(({ investigation }) => investigation)).toHaveLength(count);
   });
 
-  test('sends no brief without llm.plans', () => {
-    const { requests } = playHiddenFault([null], nobodyAnswers, 600, { plans: undefined });
-    expect(requests.filter(({ question }) => question)).toEqual([]);
-    expect(requests.map(({ user }) => user).join()).not.toMatch(/nginx|tax|api/);
+  test.each([false, true, 'always'])('sends nothing without llm.plans (investigate: %s)', (investigate) => {
+    expect(playHiddenFault([null], nobodyAnswers, 600, { plans: undefined, investigate }).requests).toEqual([]);
   });
 });
