@@ -1,9 +1,9 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { chownSync, linkSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chownSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
 import { formatFieldPath } from '../config/field-path.ts';
 import { type ApiScope, apiScopes } from '../config/scopes.ts';
-import { stateFiles } from '../config/state-files.ts';
+import { createStateDir, stateFiles } from '../config/state-files.ts';
 import { t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import { shellQuote } from '../model/strings/shell-quote.ts';
@@ -148,7 +148,7 @@ export function ensureApiTokenFile(stateDir: string): TokenReadResult {
   const known = readApiTokenFile(stateDir);
   if (known.ok || known.problem.code !== 'TOKENS_MISSING') return known;
   const token: ApiToken = { id: firstTokenId, scopes: firstScopes, secret: newSecret() };
-  mkdirSync(stateDir, { recursive: true, mode: 0o700 });
+  createStateDir(stateDir);
   const text = `${JSON.stringify({ version: 1, tokens: [token] }, null, 2)}\n`;
   try {
     // `wx` fails if another process created the file first, and never follows a planted symlink.

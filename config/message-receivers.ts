@@ -35,12 +35,25 @@ const oneUrl = oneOf(['url', 'urlFile', 'urlEnv']);
 export const ntfyTopicOf = (url: string): string | null =>
   /\/([\w-]{1,64})\/?$/.exec(URL.parse(url)?.pathname ?? '')?.[1] ?? null;
 
-export const ntfyUrlProblem = phrase('must end in a topic, as https://ntfy.sh/TOPIC does');
+/** The topics that our own messages, manuals and templates have shown. Anybody may have subscribed to them. */
+const publishedTopic = /^(TOPIC|A-TOPIC-THAT-NOBODY-CAN-GUESS|shop-oncall-7f3kq9x2m4)$/i;
+
+/** Why pages may not be sent to an ntfy URL; null if they may. */
+export function ntfyUrlProblem(url: string): string | null {
+  const topic = ntfyTopicOf(url);
+  if (topic === null) return t`must end in a topic, as https://ntfy.sh/TOPIC does`;
+  return publishedTopic.test(topic)
+    ? t`names the topic of an example, which anybody can read; use a random one, such as the output of openssl rand -hex 16`
+    : null;
+}
 
 export const ntfySchema = z
   .strictObject({
     url: configHttpUrlSchema
-      .refine((url) => ntfyTopicOf(url) !== null, ntfyUrlProblem)
+      .superRefine((url, context) => {
+        const message = ntfyUrlProblem(url);
+        if (message !== null) context.addIssue({ code: 'custom', message });
+      })
       .optional()
       .describe('URL of the topic, such as `https://ntfy.sh/TOPIC`'),
     ...secretUrlSettings,

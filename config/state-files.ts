@@ -1,4 +1,14 @@
-import { chmodSync, closeSync, mkdirSync, openSync, statSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import type { Config } from './config.ts';
 
@@ -66,12 +76,28 @@ export function filesWithLoosePermissions({
   });
 }
 
+/** Creates the state directory if needed, and keeps Git from staging its tokens, keys and history. */
+export function createStateDir(stateDir: string): void {
+  mkdirSync(stateDir, { recursive: true, mode: 0o700 });
+  const file = join(stateDir, '.gitignore');
+  // A folder that also holds the owner's own files, such as the configuration, must not be ignored whole.
+  const isShared = readdirSync(stateDir).some((name) => /^\.git$|\.ya?ml$/.test(name));
+  const ownFiles = [...Object.values(stateFiles('')), 'journal.anchor', 'damaged-', 'rescued-', 'shadow'];
+  const patterns = isShared ? ownFiles.map((name) => `/${name}*`) : ['*'];
+  const written = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+  const missing = patterns.filter((pattern) => !written.includes(pattern));
+  if (missing.length === 0) return;
+  // The agent must still start, and page, on a full or read-only disk.
+  const text = `\n# The state of Homeostat holds secrets.\n${missing.join('\n')}\n`;
+  ignoringError(() => appendFileSync(file, text, { mode: 0o600 }), 'ENOSPC', 'EDQUOT', 'EROFS', 'EACCES');
+}
+
 /**
  * Creates the state directory if needed, and makes its files readable only by their owner. Token files are not fixed:
  * if others could read them, the tokens may have leaked and must be rejected.
  */
 export function openStateDir(config: Pick<Config, 'stateDir' | 'audit'>): void {
-  mkdirSync(config.stateDir, { recursive: true, mode: 0o700 });
+  createStateDir(config.stateDir);
   const { tokens, mcpToken } = stateFiles(config.stateDir);
   for (const file of filesWithLoosePermissions(config)) {
     if (file !== tokens && file !== mcpToken) ignoringError(() => chmodSync(file, 0o600), 'EPERM');
@@ -87,10 +113,10 @@ export function ensurePrivateFile(path: string): string {
   return path;
 }
 
-function ignoringError(work: () => void, ignoredCode: string): void {
+function ignoringError(work: () => void, ...ignoredCodes: readonly string[]): void {
   try {
     work();
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== ignoredCode) throw error;
+    if (!ignoredCodes.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
 }

@@ -1,6 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
+import { writePrivateFile } from '../config/private-file.ts';
 import { entityKey } from '../model/entity.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { type RecordedQueryContext, restoreQueryContext } from '../views/query/recording.ts';
@@ -19,7 +20,7 @@ const caseSchema = z.object({
 export type InvestigationCase = z.output<typeof caseSchema>;
 
 export function writeInvestigationCase(path: string, content: Omit<InvestigationCase, 'version'>): void {
-  writeFileSync(path, gzipSync(JSON.stringify({ version: 1, ...content }), { level: 9 }));
+  writePrivateFile(path, gzipSync(JSON.stringify({ version: 1, ...content }), { level: 9 }));
 }
 
 /** @throws Error if the file is not a valid case */

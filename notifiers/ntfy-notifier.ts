@@ -1,6 +1,5 @@
 import type { Notifier } from '../agent/ports.ts';
 import { type NtfyConfig, ntfyTopicOf, ntfyUrlProblem } from '../config/message-receivers.ts';
-import { translated } from '../model/messages/language.ts';
 import { receiverErrorOf } from './failure.ts';
 import { messageNotifier, type PlainMessage, renderToFit } from './plain-message.ts';
 import { invalidSecret, readReceiverSecret, readReceiverUrl, secretKeyOf, withoutSecrets } from './secrets.ts';
@@ -32,8 +31,9 @@ function fieldsOf({ kind, severity, title, text, link }: PlainMessage) {
 /** @returns the response, with ntfy's error code and its reason if it rejected the message */
 export async function publishToNtfy(config: NtfyConfig, fields: object) {
   const url = await readReceiverUrl(config);
-  const topic = ntfyTopicOf(url.href);
-  if (topic === null) throw invalidSecret(secretKeyOf(config, 'url'), translated(ntfyUrlProblem));
+  const problem = ntfyUrlProblem(url.href);
+  if (problem !== null) throw invalidSecret(secretKeyOf(config, 'url'), problem);
+  const topic = ntfyTopicOf(url.href)!;
   // JSON is posted to the server's root, which may be below a path of a reverse proxy.
   url.pathname = url.pathname.replace(/[^/]+\/?$/, '');
   const token = config.tokenEnv === undefined ? '' : await readReceiverSecret(config, 'token');

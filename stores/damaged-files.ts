@@ -1,7 +1,7 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { stateFiles } from '../config/state-files.ts';
+import { createStateDir, stateFiles } from '../config/state-files.ts';
 import { readJournalAnchor } from './anchor-file.ts';
 import { JournalError, toJournalError } from './journal-error.ts';
 import { verifyJournal } from './journal-file.ts';
@@ -24,7 +24,7 @@ export interface SetAsideFiles {
  */
 export function setDamagedFilesAside(state: StateFolder): SetAsideFiles | null {
   const { stateDir, anchorPath } = state;
-  mkdirSync(stateDir, { recursive: true, mode: 0o700 });
+  createStateDir(stateDir);
   const { journal, snapshot, models, lease } = stateFiles(stateDir);
   const damaged = [models, lease].filter(isDamagedDatabase);
   using held = new DisposableStack();

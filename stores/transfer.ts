@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { emptyJournalHead, type JournalHead, type StoredJournalRow } from '../agent/knowledge/hash-chain.ts';
-import { stateFiles } from '../config/state-files.ts';
+import { createStateDir, stateFiles } from '../config/state-files.ts';
 import { JournalError } from './journal-error.ts';
 import { forEachJournalRow, verifyJournal } from './journal-file.ts';
 import { openJournalReader, openSqliteJournal } from './journal-sqlite.ts';
@@ -104,7 +104,7 @@ export async function transferStateToFolder(
   { stateDir, anchorPath }: StateFolder,
   source: StateTransferSource,
 ): Promise<number> {
-  mkdirSync(stateDir, { recursive: true, mode: 0o700 });
+  createStateDir(stateDir);
   const files = stateFiles(stateDir);
   const holder = `transfer/${process.pid}`;
   using opened = new DisposableStack();

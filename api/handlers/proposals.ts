@@ -78,7 +78,7 @@ function proposalOf(
   if (steps !== undefined) return { steps, ...rest };
   // A diff shows the current values of a spec, so it needs the same scope as reading the object.
   const caller = context.get('caller');
-  if (caller !== null && !hasScope(caller, 'logs'))
+  if (caller === null || !hasScope(caller, 'logs'))
     throw new HttpProblem(403, 'SCOPE_MISSING', phrase('a patch shows current values, so it needs the scope logs'));
   const patch = withRequestLanguage(context, () => parsePatchText(object ?? '', set ?? []));
   if (typeof patch === 'string') throw new HttpProblem(422, 'PROPOSAL_VALUE_INVALID', () => patch, { hint });

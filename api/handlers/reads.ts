@@ -80,7 +80,7 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
         nowMs: clock.nowMs(),
         widerRepairs: agent.status().widerRepairs,
         checks: agent.changeChecks?.(),
-        seesValues: caller === null || hasScope(caller, 'logs'),
+        seesValues: caller !== null && hasScope(caller, 'logs'),
       };
       return { changes: changeSetsView(agent.knowledge(), agent.inventory(), reader) };
     },

@@ -23,7 +23,10 @@ export function createLazyDockerClient(
   let opened: Promise<Docker> | null = null;
   return () => {
     opened ??= import('dockerode').then(({ default: Client }) =>
-      withBudget(measured(withDeclaredMacAddress(new Client(exclusiveOptions(address))), latency), calls),
+      withBudget(
+        measured(withDeclaredMacAddress(withSettingsInBodyOnly(new Client(exclusiveOptions(address)))), latency),
+        calls,
+      ),
     );
     return opened;
   };
@@ -48,6 +51,17 @@ interface Modem {
     },
     done: (error: Error | null, body?: unknown) => void,
   ): void;
+}
+
+/**
+ * dockerode repeats the settings of a new container in the query string, where a proxy in front of the socket would log
+ * its environment. docker-modem keeps `_query` and `_body` apart.
+ */
+function withSettingsInBodyOnly(docker: Docker): Docker {
+  const create = docker.createContainer.bind(docker) as (options: object) => Promise<Docker.Container>;
+  const createContainer = ({ name, platform, abortSignal, ...settings }: Docker.ContainerCreateOptions) =>
+    create({ _query: { ...(name && { name }), ...(platform && { platform }) }, _body: settings, abortSignal });
+  return Object.assign(docker, { createContainer });
 }
 
 /** The last API version whose `inspect` tells a declared MAC address from a generated one, as `Config.MacAddress`. */

@@ -138,6 +138,10 @@ test('the receivers that init writes as comments are valid once uncommented', as
     config: { notify: { ntfy: {}, email: { user: 'agent' }, telegram: {}, teams: {} } },
   });
   expect(Object.keys(parse(text).notify)).toEqual(['ntfy', 'email', 'telegram', 'teams']);
+  const other = benchWith(shop);
+  await other.run(init);
+  expect(parse(text).notify.ntfy.url).toMatch(/-[\da-f]{32}$/);
+  expect(other.read('homeostat.yaml')).not.toContain(parse(text).notify.ntfy.url);
 });
 
 test('--service writes a project of its own, which gets the name of the model’s key and not its value', async () => {

@@ -126,6 +126,16 @@ test.each([
   expect(await finding('paging')).toMatchObject({ result, says: expect.stringContaining(says) });
 });
 
+test('config show hides the secrets in the URLs of webhooks, in queries and in headers', async () => {
+  const headers = 'headers: { Authorization: Bearer hidden, X-Scope-OrgID: shown-tenant }';
+  configure(`notify:
+  webhook: { url: "https://hooks.test/T1/hidden", ${headers} }
+  heartbeat: { url: "https://ping.test/hidden" }
+  alertmanagerUrl: "https://alerts.test/shown-path?token=hidden"`);
+  const { stdout } = await bench.run('config show -o json');
+  expect(stdout.match(/hidden|shown-\w+/g)?.toSorted()).toEqual(['shown-path', 'shown-tenant']);
+});
+
 test('config show hides the topic of ntfy and the signature of Teams', async () => {
   const receivers = 'ntfy: { url: "https://ntfy.test/hidden" }, teams: { url: "https://teams.test/a?sig=hidden" }';
   configure(`notify: { ${receivers}, pagers: { db: { ${receivers} } } }`);

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { verbatimStatement } from '../../model/statement.ts';
@@ -16,6 +16,7 @@ afterEach(() => bench.remove());
 
 const written = async (line: string, file: string) => {
   expect(await bench.run(`report 1 ${line}`)).toMatchObject({ exitCode: 0, stdout: '' });
+  expect(statSync(join(bench.folder, file)).mode & 0o777).toBe(0o600);
   return readFileSync(join(bench.folder, file), 'utf8');
 };
 

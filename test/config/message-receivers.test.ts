@@ -7,6 +7,7 @@ test.each([
   [{ ntfy: {} }, 'ntfy'],
   [{ ntfy: { url: 'https://ntfy.sh' } }, 'ntfy.url'],
   [{ ntfy: { url: 'https://ntfy.sh/a', tokenFile: 'a', tokenEnv: 'A' } }, 'ntfy'],
+  [{ ntfy: { url: 'https://ntfy.sh/A-TOPIC-THAT-NOBODY-CAN-GUESS' } }, 'ntfy.url'],
   [{ teams: { urlFile: 'a', urlEnv: 'A' } }, 'teams'],
   [{ teams: { urlEnv: 'https://example.org/hook' } }, 'teams.urlEnv'],
   [{ telegram: { chatId: 1 } }, 'telegram'],

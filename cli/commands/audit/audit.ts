@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createWriteStream, existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { openPrivateFile } from '../../../config/private-file.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
 import { isoTime } from '../../../model/text.ts';
 import {
@@ -114,8 +115,7 @@ export async function exportAudit(io: CliIo, _args: readonly string[], options: 
   const config = loadConfig(io);
   const fromMs = sinceOptionStartMs(io, options);
   const file = textOption(options, 'out');
-  const stream = file === null ? null : createWriteStream(file, { mode: 0o600 });
-  if (stream !== null) await once(stream, 'open');
+  const stream = file === null ? null : createWriteStream(file, { fd: openPrivateFile(file) });
   let count = 0;
   withJournalFile(config, () =>
     forEachExportLine(config.stateDir, fromMs, (line) => {

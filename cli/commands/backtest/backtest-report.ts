@@ -1,6 +1,6 @@
-import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import asciichart from 'asciichart';
+import { writePrivateFile } from '../../../config/private-file.ts';
 import { t } from '../../../model/messages/language.ts';
 import { isoTime } from '../../../model/text.ts';
 import { numberTicks, timeTicks } from '../../../views/html/axis.ts';
@@ -137,7 +137,7 @@ export function writeBacktestReport(
 ): void {
   const out = textOption(options, 'report');
   if (out === null) return;
-  writeFileSync(
+  writePrivateFile(
     resolve(io.workDir, out),
     renderHtmlReport({ crumbs: ['homeostat backtest'], answer: title, body: sections() }),
   );

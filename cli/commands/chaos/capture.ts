@@ -1,8 +1,8 @@
-import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Capture, captureScenario } from '../../../chaos/capture/capture.ts';
 import { checkFidelity, type Fidelity } from '../../../chaos/capture/fidelity.ts';
 import type { Config } from '../../../config/config.ts';
+import { writePrivateFile } from '../../../config/private-file.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
 import type { MeasuredCluster } from '../../../model/simulation/measured-cluster.ts';
 import { shellQuote } from '../../../model/strings/shell-quote.ts';
@@ -31,7 +31,7 @@ export async function captureCommand(io: CliIo, _args: readonly string[], option
   const file = resolve(io.workDir, out);
   const { yaml, scenario, warnings } = await fetchCapture(loadConfig(io));
   try {
-    writeFileSync(file, yaml, { flag: options.force === true ? 'w' : 'wx' });
+    writePrivateFile(file, yaml, options.force === true ? 'w' : 'wx');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST')
       throw usageError('--out', t`${file} exists already`, t`name another file, or replace it with --force`);

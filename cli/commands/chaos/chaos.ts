@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync, statSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { buildChaosRunOutput, type ChaosAgentKind, type ChaosRunOutput } from '../../../chaos/suite/document.ts';
 import {
@@ -11,6 +11,7 @@ import {
 } from '../../../chaos/suite/report.ts';
 import { type ChaosTask, type ChaosTaskResult, chaosWorkerUrl } from '../../../chaos/suite/task.ts';
 import { runOnWorkerPool } from '../../../chaos/suite/worker-pool.ts';
+import { writePrivateFile } from '../../../config/private-file.ts';
 import { loadPlaybooks, loadPolicy, packageRoot } from '../../../daemon/agent-files.ts';
 import { currentDisplayLanguage, phrase, t, translated } from '../../../model/messages/language.ts';
 import { durationText } from '../../../model/text.ts';
@@ -47,7 +48,7 @@ export async function runScenarios(io: CliIo, args: readonly string[], options: 
   const document = buildChaosRunOutput(setting.agent, runs);
   printResult(io, document, runsText);
   if (report !== null) {
-    writeFileSync(report, chaosHtmlReport(document, played));
+    writePrivateFile(report, chaosHtmlReport(document, played));
     io.log(t`report in ${report}`);
   }
   const bad = runs.some((run) => run.harmfulActions > 0 || run.invariantsBroken.length > 0);

@@ -1,7 +1,7 @@
-import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { surveyRisks } from '../../../chaos/risks/survey.ts';
 import type { Config } from '../../../config/config.ts';
+import { writePrivateFile } from '../../../config/private-file.ts';
 import { type AgentFiles, loadAgentFiles } from '../../../daemon/agent-files.ts';
 import { t } from '../../../model/messages/language.ts';
 import { readScenario } from '../../../sim/read-scenario.ts';
@@ -24,7 +24,7 @@ export async function chaosRisksCommand(io: CliIo, [file]: readonly string[], op
   });
   printResult(io, report, () => riskReportText(report, textLayoutOf(io).width));
   if (reportFile !== null) {
-    writeFileSync(reportFile, riskReportHtml(report));
+    writePrivateFile(reportFile, riskReportHtml(report));
     io.log(t`report in ${reportFile}`);
   }
   return report.risks.length + report.unknown.length > 0 ? exitCodes.findings : exitCodes.done;

@@ -1,5 +1,5 @@
-import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { writePrivateFile } from '../../../config/private-file.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { IncidentRecording } from '../../../views/incident-recording.ts';
 import { loadConfig } from '../../config-file.ts';
@@ -20,7 +20,7 @@ export async function exportIncidentCommand(
   if (answer === null) throw noDaemonError(config);
   const { content, ...about } = responseBodyOrThrow(answer) as IncidentRecording;
   try {
-    writeFileSync(resolve(io.workDir, file), Buffer.from(content, 'base64'), { mode: 0o600 });
+    writePrivateFile(resolve(io.workDir, file), Buffer.from(content, 'base64'));
   } catch (error) {
     throw usageError('--out', (error as Error).message, t`check the path and its permissions`);
   }

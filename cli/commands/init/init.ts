@@ -13,7 +13,7 @@ import { prepareAgentService } from './agent-service.ts';
 import { type Discovery, discover, offerLocalStacks, sourceFlags, withSources } from './discover.ts';
 import { discoveredSections, suggestedActions, suggestedRemediesText } from './discovered-config.ts';
 import { planInstallation, writeInstallation } from './installation.ts';
-import { notifyExample } from './notify-example.ts';
+import { notifyExample, withoutExampleTopic } from './notify-example.ts';
 import { printOutcome } from './print-outcome.ts';
 import { setUpSlis } from './set-up-slis.ts';
 import { startingPolicyText, withRuleForActions } from './starting-policy.ts';
@@ -107,7 +107,7 @@ const configText = (head: string, sections: readonly string[], llm: LlmChoice | 
 function holdsUnusedTemplate({ integrations }: CliIo, folder: string): boolean {
   const holds = (name: string, text: string) =>
     lstatSync(join(folder, name), { throwIfNoEntry: false })?.isFile() === true &&
-    readFileSync(join(folder, name), 'utf8') === text;
+    withoutExampleTopic(readFileSync(join(folder, name), 'utf8')) === withoutExampleTopic(text);
   return (
     holds('policy.yaml', startingPolicyText('observe', defaultCluster, timeZone())) &&
     holds('homeostat.yaml', configText(headText(defaultCluster, undefined), [templateText(integrations)], null)) &&

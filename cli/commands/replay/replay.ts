@@ -1,5 +1,5 @@
-import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { writePrivateFile } from '../../../config/private-file.ts';
 import { parseDurationMs } from '../../../config/units.ts';
 import { type ReplayOptions, replayHistory } from '../../../daemon/replay/replay-history.ts';
 import { t } from '../../../model/messages/language.ts';
@@ -27,7 +27,7 @@ export async function replayCommand(io: CliIo, _args: readonly string[], options
     await replay(io, options, { signal, onProgress: progressTo(io) }).finally(() => process.off('SIGINT', stop)),
   );
   if (report !== null) {
-    writeFileSync(resolve(io.workDir, report), replayReportHtml(view));
+    writePrivateFile(resolve(io.workDir, report), replayReportHtml(view));
     io.log(t`written to ${report}`);
   }
   printResult(io, view, replayResultText);

@@ -1,5 +1,5 @@
-import { writeFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
+import { writePrivateFile } from '../../../config/private-file.ts';
 import { t } from '../../../model/messages/language.ts';
 import { recallSince } from '../../../views/agent-api.ts';
 import type { Investigator } from '../../../views/answers/investigator.ts';
@@ -40,7 +40,7 @@ export async function reportCommand(io: CliIo, args: readonly string[], options:
   });
   if (out === null) io.out(text);
   else {
-    writeFileSync(resolve(io.workDir, out), `${text}\n`);
+    writePrivateFile(resolve(io.workDir, out), `${text}\n`);
     io.log(t`written to ${out}`);
   }
   return exitCodes.done;

@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { createLazyDockerClient } from '../../../engines/docker/client.ts';
 
@@ -54,3 +55,17 @@ test.each([
     expect(paths).toEqual(['/version', `${prefix}/containers/web/json`, `${prefix}/containers/create`, '/info']);
   },
 );
+
+test('the environment of a new container travels in the body, and not in the URL', async () => {
+  const received: [url: string, body: string][] = [];
+  const server = createServer(async (request, response) => {
+    received.push([request.url ?? '', await text(request)]);
+    response.end('{"Id":"web"}');
+  });
+  servers.push(server);
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const docker = await createLazyDockerClient({ host: '127.0.0.1', port: (server.address() as AddressInfo).port })();
+  const settings = { Image: 'web:2', Env: ['DATABASE_URL=postgres://app:hunter22@db'] };
+  await docker.createContainer({ ...settings, name: 'web', abortSignal: new AbortController().signal });
+  expect(received.at(-1)).toEqual(['/containers/create?name=web', JSON.stringify(settings)]);
+});
