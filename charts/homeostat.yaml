@@ -13,7 +13,7 @@ metadata: { name: homeostat, namespace: homeostat }
 data:
   homeostat.yaml: |
     api:
-      host: 0.0.0.0
+      host: 127.0.0.1
       hosts:
       - homeostat
       - homeostat.homeostat
@@ -111,14 +111,7 @@ kind: ClusterRoleBinding
 metadata: { name: "homeostat:homeostat" }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "homeostat:homeostat" }
 subjects: [{ kind: ServiceAccount, name: homeostat, namespace: homeostat }]
----
-# Source: homeostat/templates/agent.yaml
-apiVersion: v1
-kind: Service
-metadata: { name: homeostat, namespace: homeostat, labels: { app.kubernetes.io/name: homeostat, app.kubernetes.io/instance: homeostat } }
-spec:
-  selector: { app.kubernetes.io/name: homeostat, app.kubernetes.io/instance: homeostat }
-  ports: [{ name: api, port: 7070 }]
+
 ---
 # Source: homeostat/templates/agent.yaml
 apiVersion: apps/v1
@@ -134,7 +127,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: agent
         # The policy is reloaded at runtime; a change of the configuration or of read permissions needs a restart.
-        checksum/config: "82966a1fe4ffd403d033fffdebf09f1b589008b67dabcb86db8aff487176c71e"
+        checksum/config: "b82150b217ae4850d50c3087f5d0cf9bd06cd87ffbaa50634ffd085b3a0e5a96"
     spec:
       serviceAccountName: homeostat
       enableServiceLinks: false
@@ -153,7 +146,10 @@ spec:
           args: [run]
           ports: [{ name: api, containerPort: 7070 }]
           # Without a token, the API answers only inside the pod. Use `notify.heartbeat` for external monitoring.
-          readinessProbe: { tcpSocket: { port: api }, periodSeconds: 3 }
+          readinessProbe:
+            exec: { command: [node, -e, "net.connect(7070, '127.0.0.1', () => process.exit())"] }
+            periodSeconds: 10
+            timeoutSeconds: 5
           resources: {"limits":{"memory":"512Mi"},"requests":{"cpu":"50m","memory":"256Mi"}}
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:

@@ -4,9 +4,10 @@ mode: ''
 
 # Watch only these namespaces, with a Role in each and no ClusterRole. Nodes and PersistentVolumes are then not monitored.
 namespaces: []
-# Where it gets write permissions: all that it watches, or a list such as [shop]. With a list, it still reads all that it watches,
-# kubelet metrics included, but cannot change nodes. `undoNamespaces` and `execNamespaces` must then be among them.
-writeNamespaces: all
+# Where it gets write permissions: a list such as [shop], or `all` for all that it watches, which comes close to cluster-admin. With a list,
+# it still reads all that it watches, but cannot change nodes; `undoNamespaces` and `execNamespaces` must then be among them.
+# Default: the namespaces in `namespaces`, or else those in `undoNamespaces` and `execNamespaces`.
+writeNamespaces: null
 
 # The image that you built with `npm run image` and pushed to your registry.
 image: homeostat:0.7.0
@@ -34,7 +35,7 @@ policy:
 omitDefaultLimits: false
 
 # As in homeostat.yaml: notify, chatops, slos, more integrations. Nobody is paged until `notify` has a receiver
-# (docs/integrations/receivers.md).
+# (docs/integrations/receivers.md). Other pods can call the API only with `api.tls`, or with `api.host: 0.0.0.0` in a service mesh.
 config: {}
 # Your own profiles: the text of each profile.yaml by name, as with --set-file profiles.NAME=FILE.
 profiles: {}

@@ -25,7 +25,7 @@ const reads = Object.values(apiEndpoints).filter(
 );
 
 /** These suggest commands, and leave out those that a token may not run. A caller without one may well have one. */
-const withCommands = ['/v1/status', '/v1/status.txt', '/v1/incidents/:id'];
+const withCommands = ['/v1/status', '/v1/status.txt', '/v1/incidents/:id', '/v1/decisions/:id', '/v1/approvals'];
 
 test.each(reads)('a caller without a token gets no more of $path than the scope read', async ({ path, scope }) => {
   const url = path.replace(':id', path.includes('incidents') ? 'INC-0001' : 'D-1');

@@ -201,7 +201,9 @@ describe.runIf(canRun('kubernetes'))('an undo under GitOps', () => {
 describe.runIf(canRun('kubernetes'))('the chart', () => {
   const render = async (values: string) =>
     parseAllDocuments(
-      await adminShell(`helm template agent charts/homeostat -n homeostat --set mode=propose ${values}`),
+      await adminShell(
+        `helm template agent charts/homeostat -n homeostat --set mode=propose,writeNamespaces=all ${values}`,
+      ),
     ).map((document) => document.toJS());
   const writesOf = (
     objects: { kind: string; metadata: { namespace?: string }; rules?: { resources: string[]; verbs: string[] }[] }[],

@@ -202,7 +202,10 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
       const roles = execFileSync(strimzi.helm, args, { encoding: 'utf8', stdio: 'pipe' });
       return [...roles.matchAll(/\[((?:flink|spark)\w+)\], verbs: \[(.*)\]/g)].map(([, of, verbs]) => `${of} ${verbs}`);
     };
-    const rule = (action: string) => ['mode=guarded', `policy.rules[0].actions={${action}},policy.rules[0].effect=ask`];
+    const rule = (action: string) => [
+      'mode=guarded,writeNamespaces=all',
+      `policy.rules[0].actions={${action}},policy.rules[0].effect=ask`,
+    ];
     const [both, toSee] = [
       'engineOperators={flink,spark}',
       ['flinkdeployments list', 'flinksessionjobs list', 'sparkapplications list'],
@@ -221,7 +224,15 @@ describe.runIf(canRun('kubernetes'))('a real API server with an imitation of Str
         .join('\n');
     const grant = (...more: string[]) => {
       const chart = ['homeostat', join(import.meta.dirname, '../../charts/homeostat'), '-n', 'kafka'];
-      const args = ['template', ...chart, '-s', 'templates/rights.yaml', '--set', 'mode=guarded', ...more];
+      const args = [
+        'template',
+        ...chart,
+        '-s',
+        'templates/rights.yaml',
+        '--set',
+        'mode=guarded,writeNamespaces=all',
+        ...more,
+      ];
       strimzi.kubectl(
         'auth reconcile -f -',
         execFileSync(strimzi.helm, args, { encoding: 'utf8' }).split(/^---$/m).slice(2).join('---'),

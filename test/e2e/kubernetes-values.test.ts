@@ -119,6 +119,37 @@ describe.runIf(canRun('kubernetes'))('the chart, rendered by Helm without a clus
   });
 
   test.each([
+    ['mode=autonomous', []],
+    ['policy.extends=autonomous@2', []],
+    ['mode=autonomous,execNamespaces={a}', ['a']],
+    ['mode=autonomous,namespaces={a}', ['a']],
+    ['mode=autonomous,writeNamespaces={a}', ['a']],
+    ['mode=autonomous,writeNamespaces=all', ['*']],
+  ])('%s grants writes in %j', async (value, namespaces) => {
+    expect((await render(`${template} --set '${value}'`)).grantedIn(beyondReading)).toEqual(namespaces);
+  });
+
+  test('an upgrade is refused if the agent would lose its write permissions unnoticed', async () => {
+    await expect(render(`${template} --is-upgrade --set mode=guarded`)).rejects.toThrow('writeNamespaces is not set');
+    for (const value of ['mode=observe', 'mode=guarded,namespaces={a}', 'mode=guarded,writeNamespaces={a}'])
+      expect((await render(`${template} --is-upgrade --set '${value}'`)).named('Deployment')).toBeDefined();
+  });
+
+  test.each([
+    ['mode=guarded', '127.0.0.1', false],
+    ['config.api.tls.certFile=a,config.api.tls.keyFile=b', '0.0.0.0', true],
+    ['config.api.host=0.0.0.0', '0.0.0.0', true],
+  ])('with %s, the API listens on %s, and has a Service: %s', async (value, host, isExposed) => {
+    const { config, named } = await render(`${template} --set ${value}`);
+    const { readinessProbe } = named('Deployment').spec.template.spec.containers[0];
+    expect([config.api.host, named('Service') !== undefined, 'tcpSocket' in readinessProbe]).toEqual([
+      host,
+      isExposed,
+      isExposed,
+    ]);
+  });
+
+  test.each([
     ['writeNamespaces=shop', 'or a list'],
     ['writeNamespaces=', 'or a list'],
     ['writeNamespaces={*}', 'not the name of a namespace'],
@@ -127,6 +158,8 @@ describe.runIf(canRun('kubernetes'))('the chart, rendered by Helm without a clus
     ['writeNamespaces={a},undoNamespaces={b}', 'not in writeNamespaces'],
     ['profiles.a.version=1', 'the text of a profile.yaml'],
     ['image=', 'image is empty'],
+    ['serviceMonitor.enabled=true,serviceMonitor.tokenSecret.name=a', 'in clear text'],
+    ['config.integrations[0].kind=otlp', 'in clear text'],
   ])('%s is refused', async (value, error) => {
     await expect(render(`${template} --set '${value}'`)).rejects.toThrow(error);
   });

@@ -71,12 +71,37 @@
 {{- toYaml $policy -}}
 {{- end -}}
 
-{{/* Not empty if write permissions are kept to a list of namespaces. */}}
+{{/* Not empty if write permissions are kept to a list of namespaces, and not granted in all that are watched. */}}
 {{- define "homeostat.confinesWrites" -}}
 {{- if kindIs "slice" .Values.writeNamespaces }}true
-{{- else if not (or (kindIs "invalid" .Values.writeNamespaces) (eq (toString .Values.writeNamespaces) "all")) -}}
+{{- else if kindIs "invalid" .Values.writeNamespaces -}}
+{{- if not (or .Values.namespaces (eq (include "homeostat.mode" .) "observe")) }}true{{ end -}}
+{{- else if ne (toString .Values.writeNamespaces) "all" -}}
 {{- fail "writeNamespaces is all, or a list of namespaces such as [shop]" -}}
 {{- end -}}
+{{- end -}}
+
+{{/* That list, as JSON. Without `writeNamespaces`, it holds only the namespaces that the owner has named for other writes. */}}
+{{- define "homeostat.writeNamespaces" -}}
+{{- $named := list -}}
+{{- range ternary (list .Values.writeNamespaces) (list .Values.undoNamespaces .Values.execNamespaces) (kindIs "slice" .Values.writeNamespaces) -}}
+{{- if kindIs "slice" . }}{{ $named = concat $named . }}{{ end -}}
+{{- end -}}
+{{- if and .Release.IsUpgrade (kindIs "invalid" .Values.writeNamespaces) -}}
+{{- fail "writeNamespaces is not set, so the agent would lose its write permissions: list the namespaces in which it may write, such as [shop], or set it to all" -}}
+{{- end -}}
+{{- $named | default list | toStrings | uniq | toJson -}}
+{{- end -}}
+
+{{/* The address that the API listens on. Tokens must not cross the cluster's network in clear text unless the owner says so. */}}
+{{- define "homeostat.apiHost" -}}
+{{- $api := .Values.config.api | default dict -}}
+{{- $isCalled := or (.Values.serviceMonitor).enabled $api.hosts $api.oidc -}}
+{{- range .Values.config.integrations }}{{ if eq (toString .kind) "otlp" }}{{ $isCalled = true }}{{ end }}{{ end -}}
+{{- if and $isCalled (not (or $api.tls $api.host)) -}}
+{{- fail "other pods would send tokens to the API in clear text: set config.api.tls, or config.api.host=0.0.0.0 if a service mesh encrypts the traffic (docs/reference/operations/network.md#in-the-helm-chart)" -}}
+{{- end -}}
+{{- $api.host | default (ternary "127.0.0.1" "0.0.0.0" (empty $api.tls)) -}}
 {{- end -}}
 
 {{/* 90 % of the container's memory limit, so that the agent can exit cleanly before it is killed; empty without a limit. */}}
@@ -91,7 +116,7 @@
 {{- define "homeostat.config" -}}
 {{- $kubelets := ternary "direct" "none" (empty .Values.namespaces) -}}
 {{- $own := merge (dict "kind" "kubernetes" "namespaces" .Values.namespaces) (deepCopy .Values.kubernetes) (dict "kubelets" $kubelets) -}}
-{{- if include "homeostat.confinesWrites" . }}{{ $_ := set $own "grantedNamespaces" (toStrings .Values.writeNamespaces | uniq) }}{{ end -}}
+{{- if include "homeostat.confinesWrites" . }}{{ $_ := set $own "grantedNamespaces" (include "homeostat.writeNamespaces" . | fromJsonArray) }}{{ end -}}
 {{- /* `homeostat init` leaves an address empty if it works only on the machine that ran it. */ -}}
 {{- range $index, $entry := .Values.config.integrations -}}
 {{- if eq (toString $entry.url) "" }}{{ fail (printf "config.integrations[%d].url is empty: set an address that pods can reach, such as http://prometheus.monitoring.svc:9090" $index) }}{{ end -}}
@@ -101,7 +126,7 @@
 {{- $service := printf "%s.%s" .Release.Name .Release.Namespace -}}
 {{- $hosts := list .Release.Name $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service (.Values.clusterDomain | default "cluster.local")) -}}
 {{- $hosts = concat $hosts ((.Values.config.api | default dict).hosts | default list) | uniq -}}
-{{- $fixed := dict "version" 1 "stateDir" "/var/lib/homeostat/state" "integrations" $integrations "api" (dict "host" "0.0.0.0" "port" 7070 "hosts" $hosts) -}}
+{{- $fixed := dict "version" 1 "stateDir" "/var/lib/homeostat/state" "integrations" $integrations "api" (dict "host" (include "homeostat.apiHost" .) "port" 7070 "hosts" $hosts) -}}
 {{- range $name, $_ := .Values.profiles -}}
 {{- $_ := set $fixed "profiles" (append ($fixed.profiles | default $.Values.config.profiles | default list) (printf "/etc/homeostat-own-profiles/%s" $name)) -}}
 {{- end -}}

@@ -5,6 +5,7 @@
 {{- $copies := gt (int .Values.replicas) 1 -}}
 {{- if and $copies (not $shares) }}{{ fail "replicas above 1 need config.store: without one database all of them would act" }}{{ end -}}
 {{- if not .Values.image }}{{ fail "image is empty: name the image that you built with `npm run image` and pushed to your registry" }}{{ end -}}
+{{- $isExposed := not (has (include "homeostat.apiHost" .) (list "127.0.0.1" "localhost")) -}}
 {{- $persists := and .Values.persistence.enabled (not $shares) -}}
 apiVersion: v1
 kind: ConfigMap
@@ -25,6 +26,7 @@ data:
   {{ quote $profile }}: {{ toJson $text }}
   {{- end }}
 {{- end }}
+{{- if $isExposed }}
 ---
 apiVersion: v1
 kind: Service
@@ -32,6 +34,7 @@ metadata: { name: {{ $name }}, namespace: {{ .Release.Namespace }}, labels: {{ $
 spec:
   selector: {{ $labels }}
   ports: [{ name: api, port: 7070 }]
+{{- end }}
 {{- if $persists }}
 ---
 apiVersion: v1
@@ -116,7 +119,14 @@ spec:
           args: [run]
           ports: [{ name: api, containerPort: 7070 }]
           # Without a token, the API answers only inside the pod. Use `notify.heartbeat` for external monitoring.
+          {{- if $isExposed }}
           readinessProbe: { tcpSocket: { port: api }, periodSeconds: 3 }
+          {{- else }}
+          readinessProbe:
+            exec: { command: [node, -e, "net.connect(7070, '127.0.0.1', () => process.exit())"] }
+            periodSeconds: 10
+            timeoutSeconds: 5
+          {{- end }}
           {{- end }}
           {{- with $.Values.env }}
           env: {{ toJson . }}

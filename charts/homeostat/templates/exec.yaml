@@ -4,7 +4,7 @@
 {{- range uniq $namespaces }}
 {{- if not (regexMatch "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$" .) }}{{ fail (printf "execNamespaces: %q is not the name of a namespace" .) }}{{ end }}
 {{- if and $.Values.namespaces (not (has . $.Values.namespaces)) }}{{ fail (printf "execNamespaces: %q is not in namespaces" .) }}{{ end }}
-{{- if and (include "homeostat.confinesWrites" $) (not (has . $.Values.writeNamespaces)) }}{{ fail (printf "execNamespaces: %q is not in writeNamespaces" .) }}{{ end }}
+{{- if and (include "homeostat.confinesWrites" $) (not (has . (include "homeostat.writeNamespaces" $ | fromJsonArray))) }}{{ fail (printf "execNamespaces: %q is not in writeNamespaces" .) }}{{ end }}
 {{- if ne (include "homeostat.mode" $) "observe" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

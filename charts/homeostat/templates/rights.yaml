@@ -24,7 +24,7 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $nam
 subjects: [{ kind: ServiceAccount, name: {{ $.Release.Name }}, namespace: {{ $.Release.Namespace }} }]
 {{- end }}
 {{- $name = printf "%s:%s:write" .Release.Namespace .Release.Name | quote }}
-{{- range ternary .Values.writeNamespaces list $isConfined | toStrings | uniq }}
+{{- range and $isConfined (include "homeostat.writeNamespaces" . | fromJsonArray) | default list }}
 {{- if not (regexMatch "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$" .) }}{{ fail (printf "writeNamespaces: %q is not the name of a namespace" .) }}{{ end }}
 {{- if and $.Values.namespaces (not (has . $.Values.namespaces)) }}{{ fail (printf "writeNamespaces: %q is not in namespaces" .) }}{{ end }}
 {{- if $rights.act }}

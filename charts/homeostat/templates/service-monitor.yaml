@@ -4,6 +4,7 @@
 {{- /* The alert rules select jobs by this prefix. */ -}}
 {{- $job := ternary $.Release.Name (printf "homeostat-%s" $.Release.Name) (hasPrefix "homeostat" $.Release.Name) -}}
 {{- $own := dict "port" "api" "path" "/metrics" "authorization" (dict "credentials" .tokenSecret) -}}
+{{- if ($.Values.config.api).tls }}{{ $_ := set $own "scheme" "https" }}{{ end -}}
 {{- $relabelings := prepend (.endpoint.relabelings | default list) (dict "action" "replace" "targetLabel" "job" "replacement" $job) -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

@@ -7,7 +7,7 @@
 {{- if not (regexMatch "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$" .) }}{{ fail (printf "undoNamespaces: %q is not the name of a namespace" .) }}{{ end }}
 {{- if and $.Values.namespaces (not (has . $.Values.namespaces)) }}{{ fail (printf "undoNamespaces: %q is not in namespaces" .) }}{{ end }}
 {{- if or (eq . $.Release.Namespace) (regexMatch "^kube-|-system$" .) }}{{ fail (printf "undoNamespaces: %q is a system namespace, or the agent's own" .) }}{{ end }}
-{{- if and (include "homeostat.confinesWrites" $) (not (has . $.Values.writeNamespaces)) }}{{ fail (printf "undoNamespaces: %q is not in writeNamespaces" .) }}{{ end }}
+{{- if and (include "homeostat.confinesWrites" $) (not (has . (include "homeostat.writeNamespaces" $ | fromJsonArray))) }}{{ fail (printf "undoNamespaces: %q is not in writeNamespaces" .) }}{{ end }}
 {{- if ne (include "homeostat.mode" $) "observe" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -99,7 +99,7 @@ export function permissionTests(): void {
       await using after = new AsyncDisposableStack();
       after.defer(async () => void (await adminShell(`kubectl delete nodes -l own=${space.name}`)));
       await createTargets(space);
-      const values = `--set mode=${mode} --set nodeSelector.no=such ${inOne ? `--set 'namespaces={${space.name}}'` : ''}`;
+      const values = `--set mode=${mode} --set nodeSelector.no=such ${inOne ? `--set 'namespaces={${space.name}}'` : '--set writeNamespaces=all'}`;
       await adminShell(`helm install homeostat charts/homeostat -n ${space.name} ${values}`);
       const kubeconfig = kubeconfigWith({ token: await space.kubectl('create token homeostat') });
 
@@ -158,7 +158,7 @@ export function permissionTests(): void {
 
   test('the chart takes volumes, sidecars and a ServiceMonitor, and accepts its Service’s names', async () => {
     const values = {
-      config: { api: { hosts: ['ops.example.com'] } },
+      config: { api: { host: '0.0.0.0', hosts: ['ops.example.com'] } },
       extraVolumes: [{ name: 'ca', configMap: { name: 'ca' } }],
       extraVolumeMounts: [{ name: 'ca', mountPath: '/etc/ca' }],
       sidecars: [{ name: 'signer', image: 'signer:1' }],
@@ -195,7 +195,7 @@ export function permissionTests(): void {
 
   test('a preset gives a short policy, and the permissions of its mode', async () => {
     const render = (values: string) => adminShell(`helm template homeostat charts/homeostat --set ${values}`);
-    const asking = await render('policy.extends=ask@2');
+    const asking = await render('policy.extends=ask@2,writeNamespaces=all');
     const [policy] = parseAllDocuments(asking).flatMap((made) => made.toJS()?.data?.['policy.yaml'] ?? []);
     expect(parsePolicy(policy, 'policy.yaml')).toMatchObject({ policy: { mode: 'propose', preset: 'ask@2' } });
     expect(asking).toMatch(/\[configmaps\].*patch/);
