@@ -152,6 +152,8 @@ export interface LlmRanking {
     /** What the model blames, unverified. */
     readonly culprit?: EntityRef;
     readonly changeId?: string;
+    /** The request was a brief. Records up to release 0.7 lack this. */
+    readonly isBrief?: true;
     /** Present if the model has answered a brief. */
     readonly advice?: ModelAdvice;
     /** When a failed investigation, or a draft that has to wait, is tried again. */

@@ -195,7 +195,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     unconfirmedMeasures: knowledge.decisions.get(plan.decisionId)?.actions.size
       ? undefined
       : whyPlanUnconfirmed(monitor, plan, nowMs),
-    modelRisk: riskNamedByModel(knowledge, plan, inventory),
+    modelRisk: riskNamedByModel(agent, plan, inventory),
     rejectionOf: (action) => rejectionOf(knowledge, action),
     openSev1s: openSev1s(knowledge),
     ...(isContainmentPlan(plan) && { containment: containmentFacts(agent, raised, plan.incidentId) }),

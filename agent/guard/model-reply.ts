@@ -1,11 +1,18 @@
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
+import type { MenuChoice, ModelAdvice } from '../../model/plans/brief.ts';
 import { chooserOf, isChosenByModel, isChosenByRules, isGuess } from '../../model/plans/chooser.ts';
+import type { ManualRepair } from '../../model/plans/moves.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
+import { applicationOfIncident } from '../analyze/services/incident-application.ts';
+import { workloadRef } from '../analyze/services/service-graph.ts';
+import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge-types.ts';
-import { adviceOf } from '../knowledge/model-advice.ts';
+import { repliesOf, standingAdviceOf } from '../knowledge/model-advice.ts';
+import { knowledgeRetentionMs } from '../knowledge/summaries.ts';
+import type { Monitor } from '../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../monitor/topology.ts';
 import { failedCheck } from './check.ts';
 import { type ConditionResult, met, unmet } from './evidence/evidence-case.ts';
@@ -22,9 +29,9 @@ import { carriesOut, isAlike } from './menu-choices.ts';
  * incident's decision. While they still rank their candidates, none counts as a trial, so that being cheap never moves a plan
  * ahead of a likelier cure. An entry of the menu is judged as if the model had chosen it.
  */
-export function isFirstChoice(knowledge: Knowledge, plan: Plan, topology: Topology): ConditionResult {
+export function isFirstChoice(knowledge: Knowledge, plan: Plan, topology: Topology, nowMs: number): ConditionResult {
   const isDecided = knowledge.decisions.get(plan.decisionId)?.plan.planHash === plan.planHash;
-  const [first] = adviceOf(knowledge, plan.incidentId)?.choices ?? [];
+  const [first] = standingAdviceOf(knowledge, plan.incidentId, nowMs)?.choices ?? [];
   const { choice } = plan;
   const isModelsFirst = isDecided
     ? first && choice && carriesOut(choice, first, topology)
@@ -49,20 +56,56 @@ export function isDraftedFromFacts(plan: Plan): ConditionResult {
 }
 
 /**
- * Why the model wants a person to decide on a plan. A risk counts for every repair of the incident, whatever was chosen with
- * it: a model that hands over is warning of what it did not choose. It cannot stop a plan that has begun. Its own words are
- * not in the journal, because they may quote logs.
+ * Why the model wants a person to decide on a plan; undefined if it does not. An objection does not expire with the advice,
+ * and holds for every open incident of the application, because the model is asked about only one of them. It cannot stop a
+ * plan that has begun. The model's own words are not in the journal, because they may quote logs.
  */
-export function riskNamedByModel(knowledge: Knowledge, plan: Plan, inventory: Inventory): Statement | undefined {
-  const { choice, incidentId, decisionId } = plan;
-  const advice = adviceOf(knowledge, incidentId);
-  if (!advice || isPageOnlyPlan(plan) || knowledge.decisions.get(decisionId)?.actions.size) return undefined;
+export function riskNamedByModel(
+  { knowledge, monitor }: { readonly knowledge: Knowledge; readonly monitor: Monitor },
+  plan: Plan,
+  inventory: Inventory,
+): Statement | undefined {
+  const own = knowledge.incidents.get(plan.incidentId);
+  if (own === undefined || isPageOnlyPlan(plan) || knowledge.decisions.get(plan.decisionId)?.actions.size)
+    return undefined;
   const topology = topologyOf(inventory);
-  if (choice && advice.choices.some((chosen) => carriesOut(choice, chosen, topology)))
-    return advice.namesRisk && templated(phrase('the language model has named a risk of this plan'));
-  if (choice && choice.action !== 'start' && advice.ruledOut.some((harmful) => isAlike(harmful, choice, topology)))
+  const others = openIncidents(knowledge)
+    .filter(({ id }) => id !== own.id && knowledge.drafts.has(id))
+    .filter((other) => applicationOfIncident(monitor, other) === applicationOfIncident(monitor, own));
+  const objections = [own, ...others].map(({ id }) => objectionIn(repliesOf(knowledge, id), plan, topology));
+  return objections.find(Boolean) ?? rememberedRiskOf(knowledge, plan, topology);
+}
+
+/** A later reply does not take a risk back. It takes back only a harmful entry, and only by choosing it. */
+function objectionIn(replies: readonly ModelAdvice[], { choice }: Plan, topology: Topology): Statement | undefined {
+  const lists = (entries: readonly MenuChoice[]) =>
+    choice !== undefined && entries.some((entry) => isAlike(entry, choice, topology));
+  const warnings = replies.filter(({ namesRisk }) => namesRisk);
+  if (warnings.some(({ choices }) => lists(choices)))
+    return templated(phrase('the language model has named a risk of this plan'));
+  const isChosen = ({ choices }: ModelAdvice) =>
+    choice !== undefined && choices.some((chosen) => carriesOut(choice, chosen, topology));
+  const lastWord = replies.findLast((reply) => isChosen(reply) || lists(reply.ruledOut));
+  if (lastWord && !isChosen(lastWord) && choice?.action !== 'start')
     return templated(phrase('the language model expects it to do harm'));
-  return advice.namesRisk && templated(phrase('the language model has named a risk of repairing this fault'));
+  // A model that waits or hands over is warning of what it did not choose. Any other warning covers that until the next reply.
+  return warnings.some((reply) => reply.choices[0]?.target === null || reply === replies.at(-1))
+    ? templated(phrase('the language model has named a risk of repairing this fault'))
+    : undefined;
+}
+
+/** The same action asks whoever proposes it now. An undo differs from one change to the next, so only its repeat does. */
+function rememberedRiskOf({ repairs }: Knowledge, plan: Plan, topology: Topology): Statement | undefined {
+  const isRepeatOf = ({ incidentId, move }: ManualRepair): boolean => {
+    if (plan.move?.learntFrom === incidentId) return true;
+    if (move.kind === 'undo' || plan.choice === undefined) return false;
+    const value = move.kind === 'custom' ? move.name : null;
+    return isAlike({ action: move.kind, target: workloadRef(move.workloadId), value }, plan.choice, topology);
+  };
+  const risky = repairs.findLast(
+    (repair) => repair.hasNamedRisk && plan.atMs - repair.atMs < knowledgeRetentionMs && isRepeatOf(repair),
+  );
+  return risky && templated(phrase('the language model named a risk of this repair in {0}'), risky.incidentId);
 }
 
 export const checkModelRisk = ({ facts: { modelRisk } }: GuardContext): GuardCheck[] =>

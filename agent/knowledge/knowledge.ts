@@ -24,6 +24,7 @@ import {
 import { forgetBeforeMs, forgetDecisions, forgetIncidents, forgetPlanned } from './forget.ts';
 import { rememberIncidentHistory } from './incident-history.ts';
 import type { Knowledge } from './knowledge-types.ts';
+import { withNamedRisk } from './model-advice.ts';
 import { rememberForecast, rememberModelCard } from './model-outputs.ts';
 import { rememberNotification } from './notifications.ts';
 import { markGivenBack, rememberChangeControl, rememberOutstanding } from './outstanding.ts';
@@ -139,7 +140,7 @@ function applyByType(knowledge: Knowledge, record: AgentRecord): void {
       knowledge.options.set(record.incidentId, record);
       return;
     case 'repair':
-      if (knowledge.repairs.push(record) > repairsMax) knowledge.repairs.shift();
+      if (knowledge.repairs.push(withNamedRisk(knowledge, record)) > repairsMax) knowledge.repairs.shift();
       return;
     case 'control':
       applyControl(knowledge, record);

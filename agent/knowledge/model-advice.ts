@@ -1,14 +1,65 @@
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
 import type { ModelAdvice } from '../../model/plans/brief.ts';
+import { isChosenByModel } from '../../model/plans/chooser.ts';
+import type { ManualRepair } from '../../model/plans/moves.ts';
+import { hourMs, minuteMs } from '../../model/time.ts';
 import type { Knowledge } from './knowledge-types.ts';
 
-export interface StandingAdvice extends ModelAdvice {
+export interface DatedAdvice extends ModelAdvice {
   readonly atMs: number;
   readonly culprit: EntityRef | undefined;
 }
 
-/** The model's last valid reply to a brief of this incident. A later request that fails leaves it in force. */
-export function adviceOf({ drafts }: Knowledge, id: IncidentId): StandingAdvice | null {
-  const record = drafts.get(id)?.findLast(({ draft }) => draft?.advice !== undefined);
-  return record?.draft?.advice ? { ...record.draft.advice, atMs: record.atMs, culprit: record.draft.culprit } : null;
+/** How long a reply is followed before the model is asked again. Each reply that repeats the action lasts twice as long. */
+const lastsMs = { wait: minuteMs, other: hourMs };
+/** The time for that next request, during which the old reply still stands. */
+const renewalMs = minuteMs;
+
+/** The model's valid replies to the briefs of an incident, the oldest first. */
+export function repliesOf({ drafts }: Knowledge, id: IncidentId): DatedAdvice[] {
+  return (drafts.get(id) ?? []).flatMap(({ draft, atMs }) =>
+    draft?.advice ? { ...draft.advice, atMs, culprit: draft.culprit } : [],
+  );
+}
+
+/** The model's last valid reply, however old. To decide what is done, use `standingAdviceOf`. */
+export const adviceOf = (knowledge: Knowledge, id: IncidentId): DatedAdvice | null =>
+  repliesOf(knowledge, id).at(-1) ?? null;
+
+/** When the last reply is due for renewal. Null if there is none, or if the model has failed to answer a brief since. */
+export function adviceDueAtMs(knowledge: Knowledge, id: IncidentId): number | null {
+  const last = knowledge.drafts.get(id)?.findLast(({ draft }) => draft?.advice !== undefined || draft?.isBrief);
+  if (last?.draft?.advice === undefined) return null;
+  const action = last.draft.advice.choices[0]?.action;
+  const repeats = repliesOf(knowledge, id).filter(({ choices }) => choices[0]?.action === action).length - 1;
+  return last.atMs + (action === 'wait' ? lastsMs.wait : lastsMs.other) * 2 ** repeats;
+}
+
+/**
+ * The reply whose choices are followed now. It expires with its time, or when the model fails to answer a later brief, and
+ * the rules are then in charge. A choice that is on offer or running is not withdrawn for that. What a reply forbids never
+ * expires; see `riskNamedByModel`.
+ */
+export function standingAdviceOf(knowledge: Knowledge, id: IncidentId, nowMs: number): DatedAdvice | null {
+  const dueAtMs = adviceDueAtMs(knowledge, id);
+  const stands = (dueAtMs !== null && nowMs < dueAtMs + renewalMs) || isChoiceUnderWay(knowledge, id);
+  return stands ? adviceOf(knowledge, id) : null;
+}
+
+function isChoiceUnderWay({ incidents, decisions }: Knowledge, id: IncidentId): boolean {
+  return (incidents.get(id)?.decisionIds ?? [])
+    .flatMap((decisionId) => decisions.get(decisionId) ?? [])
+    .filter(({ plan, outcome }) => outcome === null && isChosenByModel(plan))
+    .some(
+      ({ actions, approval }) => actions.size > 0 || approval?.state === 'requested' || approval?.state === 'approved',
+    );
+}
+
+/** A repair keeps the risk that the model named for it, or for the whole incident, because its replies are not kept as long. */
+export function withNamedRisk(knowledge: Knowledge, repair: ManualRepair): ManualRepair {
+  const isRisky = repliesOf(knowledge, repair.incidentId).some(
+    ({ namesRisk, choices }) =>
+      namesRisk && (choices[0]?.target === null || choices.some(({ action }) => action === repair.move.kind)),
+  );
+  return isRisky ? { ...repair, hasNamedRisk: true } : repair;
 }

@@ -4,7 +4,7 @@ import { lazily } from '../../model/collections/memoize.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
 import { type PlanTrial, planTrialsOf } from '../knowledge/attempts.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
-import { adviceOf, type StandingAdvice } from '../knowledge/model-advice.ts';
+import { type DatedAdvice, standingAdviceOf } from '../knowledge/model-advice.ts';
 import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { hasInventory } from '../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../monitor/topology.ts';
@@ -28,7 +28,7 @@ export interface Situation {
   /** The fault, or else the incident's signals, from which a general move on the menu is drafted. */
   readonly moveScope: Fault | null;
   /** The language model's last valid reply about this incident. */
-  readonly advice: StandingAdvice | null;
+  readonly advice: DatedAdvice | null;
   /** Of all incidents, oldest first. */
   readonly trials: readonly PlanTrial[];
   readonly nowMs: number;
@@ -58,7 +58,7 @@ export function situationOf(agent: AgentStateForPlanner, incident: Incident, now
     get moveScope() {
       return moveScope();
     },
-    advice: options.advice?.plans ? adviceOf(knowledge, incident.id) : null,
+    advice: options.advice?.plans ? standingAdviceOf(knowledge, incident.id, nowMs) : null,
     get trials() {
       return trials();
     },

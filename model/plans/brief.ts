@@ -63,7 +63,7 @@ export interface ModelAdvice {
   readonly choices: readonly MenuChoice[];
   /** The entries that would do harm. */
   readonly ruledOut: readonly MenuChoice[];
-  /** The model has named a risk of its own choice, so a person must decide. */
+  /** The model has named a risk, so a person must decide. Without a chosen action, it is a risk of any repair. */
   readonly namesRisk?: true;
 }
 

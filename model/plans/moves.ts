@@ -22,7 +22,7 @@ export interface MoveBasis {
   readonly why: Statement;
   /** The incident that an operator last ended this way. */
   readonly learntFrom?: IncidentId;
-  /** That repair has ended the fault more than once. */
+  /** That repair has ended the fault more than once, or counted work has confirmed it, and no risk was named for it. */
   readonly isConfirmed?: true;
 }
 
@@ -59,6 +59,8 @@ export interface ManualRepair {
   readonly changedAtMs: number;
   readonly move: Move | UndoMove;
   readonly isModelsChoice?: true;
+  /** The model named a risk of it. The knowledge adds this from the replies in the journal. */
+  readonly hasNamedRisk?: true;
   /** What was seen before the change, as keys that name no instance. */
   readonly symptoms: readonly string[];
   readonly causes: readonly string[];

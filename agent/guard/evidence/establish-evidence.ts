@@ -68,7 +68,7 @@ export function establishEvidence(
       ? evidenceOf(row.kind, [...source, ...always(), ...measure(row.proof, given)])
       : undefined;
   if (!trials || !row.trial || provenKindOf(proof) !== 'none' || !fits('trial')) return proof;
-  const choice = { name: 'first-choice', ...isFirstChoice(sources.knowledge, plan, given.topology) };
+  const choice = { name: 'first-choice', ...isFirstChoice(sources.knowledge, plan, given.topology, given.nowMs) };
   return evidenceOf('trial', [...always(), ...measure(row.trial, given), choice]);
 }
 

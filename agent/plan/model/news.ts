@@ -3,6 +3,7 @@ import { lookSource } from '../../../model/investigation/look.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { applicationOfIncident } from '../../analyze/services/incident-application.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
 import { showsFault, showsHarm } from '../../analyze/signals/meaning.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
@@ -22,18 +23,12 @@ export const isPredicted = (signals: readonly Signal[]): boolean =>
       exhaustionOfSignal(signal) !== undefined || signal.condition?.dueAtMs !== undefined || isForecast(signal),
   );
 
-/** The application to which an incident belongs; its own id if it concerns no workload. */
-export function applicationOfIncident({ monitor }: AgentStateForPlanner, { id, entity }: Incident): string {
-  const [workloadId] = monitor.inventory ? servicesBehind(topologyOf(monitor.inventory), entity) : [];
-  return workloadId === undefined ? id : applicationOf(monitor, workloadId);
-}
-
 /** The facts that matter in the brief of these incidents, which all belong to one application. */
 export function briefedFactsOf(agent: AgentStateForPlanner, incidents: readonly Incident[]): BriefedFact[] {
   const { knowledge, monitor } = agent;
   if (monitor.inventory === null) return [];
   const topology = topologyOf(monitor.inventory);
-  const applications = incidents.map((incident) => applicationOfIncident(agent, incident));
+  const applications = incidents.map((incident) => applicationOfIncident(monitor, incident));
   const results = incidents
     .flatMap(({ decisionIds }) => decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []))
     .filter(({ plan, actions, outcome }) => outcome !== null && actions.size > 0 && !isPageOnlyPlan(plan))

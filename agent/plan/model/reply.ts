@@ -75,7 +75,7 @@ export interface BriefReply {
   /** The numbers of the lines that it cites. */
   readonly lines: readonly number[];
   readonly harmful: readonly { readonly id: string; readonly why: string }[];
-  /** Why a person should decide on the model's own choice; empty if no one need. */
+  /** Why a person should decide on the repair; empty if no one need. */
   readonly risk: string;
   readonly fix: string;
   readonly wantsTools: boolean;
@@ -96,16 +96,19 @@ export function readBriefReply(
       .flatMap((id) => question.menu.find((entry) => entry.id === id) ?? [])
       .map(({ action, target, value }) => ({ action, target, value }));
   const chosenIds = [...new Set(parsed.data.choices)].slice(0, choicesMax);
-  if (entriesOf(chosenIds).length < chosenIds.length) return { error: 'STEP_NOT_OFFERED' };
+  const risk = parsed.data.risk ?? '';
+  const isOnMenu = entriesOf(chosenIds).length === chosenIds.length;
+  // To refuse a reply that names a risk would let the rules act in spite of that risk, so it only loses its choices.
+  if (!isOnMenu && risk === '') return { error: 'STEP_NOT_OFFERED' };
   const harmful = parsed.data.harmful
     .filter(({ entry }) => entriesOf([entry])[0]?.target)
     .slice(0, listMax)
     .map(({ entry, why }) => ({ id: entry, why }));
   const harmfulIds = harmful.map(({ id }) => id);
-  const chosen = harmed || question.isPredicted ? entriesOf(chosenIds.filter((id) => !harmfulIds.includes(id))) : [];
+  const mayChoose = isOnMenu && (harmed || question.isPredicted);
+  const chosen = mayChoose ? entriesOf(chosenIds.filter((id) => !harmfulIds.includes(id))) : [];
   const choices: readonly MenuChoice[] =
     chosen.length > 0 ? chosen : [{ action: harmed ? 'hand-over' : 'wait', target: null, value: null }];
-  const risk = choices[0]?.target ? (parsed.data.risk ?? '') : '';
   return {
     advice: { isHarmed: harmed, choices, ruledOut: entriesOf(harmfulIds), ...(risk !== '' && { namesRisk: true }) },
     risk,

@@ -1,11 +1,13 @@
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { isChosenByModel } from '../../../model/plans/chooser.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
+import { applicationOfIncident } from '../../analyze/services/incident-application.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
-import { adviceOf } from '../../knowledge/model-advice.ts';
+import { adviceDueAtMs } from '../../knowledge/model-advice.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { StepLog } from '../../step-log.ts';
 import { faultOf, moveScopeOf } from '../moves/fault.ts';
@@ -23,7 +25,7 @@ import { situationOf } from '../situation.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { briefForm } from './brief-form.ts';
-import { applicationOfIncident, type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
+import { type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
 import { defaultPlanTimeoutMs } from './reply.ts';
 
 /** A fault shows its symptoms one after another, and the first inspections take this long. */
@@ -32,8 +34,6 @@ const settleMs = 20 * secondMs;
 const settleAfterResultMs = 2 * secondMs;
 /** New symptoms alone do not repeat a request sooner than this. */
 const symptomPauseMs = { withoutOffer: 30 * secondMs, withOffer: 3 * minuteMs };
-/** How long the model's first `wait` lasts. Each further one lasts twice as long. */
-const waitMs = minuteMs;
 const requestsPerHourMax = 8;
 /** A SEV4 alert is mostly a passing anomaly, and an investigation with tools costs far more than a brief. */
 const minorAlertAgeMsMin = 2 * minuteMs;
@@ -110,7 +110,7 @@ function formOf(agent: AgentStateForPlanner, context: ProposalContext, isRequest
 /** Faults are grouped by application, and any other incident stands alone. Null if the model is not needed for it. */
 function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number): string | null {
   if (incident.pendingRecovery || whyClosedToProposals(agent, incident.id, nowMs) !== null) return null;
-  if (faultOf(agent, incident, nowMs) !== null) return `application ${applicationOfIncident(agent, incident)}`;
+  if (faultOf(agent, incident, nowMs) !== null) return `application ${applicationOfIncident(agent.monitor, incident)}`;
   const scope = moveScopeOf(agent, incident, nowMs);
   const wasRepaired = incident.decisionIds
     .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
@@ -204,15 +204,14 @@ function newsAmong(
   if (turns.briefed.size === 0 && turns.sentAtMs.length === 0) return 'symptom';
   if (cause !== null) return cause;
   const sinceRequestMs = nowMs - (turns.sentAtMs.at(-1) ?? 0);
-  const pauseMs =
-    (offered ?? openModelProposalOf(agent, incident.id)) ? symptomPauseMs.withOffer : symptomPauseMs.withoutOffer;
+  const proposed = openModelProposalOf(agent, incident.id);
+  const pauseMs = (offered ?? proposed) ? symptomPauseMs.withOffer : symptomPauseMs.withoutOffer;
   if (isNew('symptom') && sinceRequestMs >= pauseMs) return 'symptom';
-  const records = knowledge.drafts.get(incident.id) ?? [];
-  const last = records.at(-1);
-  if (last?.draft?.retryAtMs !== undefined) return nowMs >= last.draft.retryAtMs ? 'due' : null;
-  if (last?.draft?.advice === undefined || adviceOf(knowledge, incident.id)?.choices[0]?.action !== 'wait') return null;
-  const waits = records.filter(({ draft }) => draft?.advice?.choices[0]?.action === 'wait').length;
-  return nowMs - last.atMs >= waitMs * 2 ** (waits - 1) ? 'due' : null;
+  const retryAtMs = knowledge.drafts.get(incident.id)?.at(-1)?.draft?.retryAtMs;
+  // Time alone is no reason to ask the model again about its own offer.
+  const isOnOffer = proposed !== undefined || (offered !== undefined && isChosenByModel(offered.plan));
+  const dueAtMs = retryAtMs ?? (isOnOffer ? null : adviceDueAtMs(knowledge, incident.id));
+  return dueAtMs !== null && nowMs >= dueAtMs ? 'due' : null;
 }
 
 /** Whether a repair that has worked before is about to be offered. It waits for a fault to settle, as any move does. */

@@ -304,6 +304,7 @@ function note(
       attempt,
       requestedBy: person,
       investigation: answer.transcriptId ?? null,
+      ...(question && { isBrief: true }),
       ...(answer.ok && blameIn(answer.reply, answer.subjects)),
       ...details,
     },

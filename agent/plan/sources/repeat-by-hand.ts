@@ -29,7 +29,7 @@ export function movesFromPrecedents(situation: Situation): Offer[] {
 }
 
 function basisOf(repair: ManualRepair, { successes, repeatedAs }: Precedent): MoveBasis {
-  const { incidentId, move, changedAtMs, isModelsChoice } = repair;
+  const { incidentId, move, changedAtMs, isModelsChoice, hasNamedRisk } = repair;
   const record = isModelsChoice
     ? phrase('this repaired the same symptoms in {0} on {1}; successes so far: {2}')
     : phrase('an operator did this in {0} on {1}, and the same symptoms ended; successes so far: {2}');
@@ -42,7 +42,8 @@ function basisOf(repair: ManualRepair, { successes, repeatedAs }: Precedent): Mo
     source: 'operator',
     why: statement('each', { all }),
     learntFrom: incidentId,
-    ...((successes > 1 || isModelsChoice) && { isConfirmed: true }),
+    // A risky repair does not stand in for the model, which must be asked so that the approver can read its warning.
+    ...((successes > 1 || isModelsChoice) && !hasNamedRisk && { isConfirmed: true }),
   };
 }
 

@@ -1,7 +1,7 @@
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { templated } from '../../../model/statement.ts';
-import { adviceOf } from '../../knowledge/model-advice.ts';
+import { standingAdviceOf } from '../../knowledge/model-advice.ts';
 import { grantsTrials } from '../../policy/grants-trials.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import { incidentPlanningOf, isModelReading } from '../planner-state.ts';
@@ -14,12 +14,12 @@ import type { Situation } from '../situation.ts';
  * incident that the model answers together with another.
  */
 export const awaitsModel: Veto = (candidate, situation) => {
-  const { agent, incident } = situation;
+  const { agent, incident, nowMs } = situation;
   if (!mustWait(candidate, situation)) return null;
   const { ledBy } = incidentPlanningOf(agent.planner, incident.id).turns;
   const isReading = isModelReading(agent.planner, incident.id);
   const proposed = openModelProposalOf(agent, incident.id);
-  const awaited = ledBy !== null && adviceOf(agent.knowledge, ledBy) !== null ? ledBy : proposed?.id;
+  const awaited = ledBy !== null && standingAdviceOf(agent.knowledge, ledBy, nowMs) !== null ? ledBy : proposed?.id;
   if ((!isReading && awaited === undefined) || runsWithoutModel(candidate, situation, isReading)) return null;
   return awaited === undefined
     ? templated(phrase('the model investigates first'))

@@ -46,6 +46,12 @@ test('reads a reply in a code fence, and ignores a target or value that the mode
   expect(readBriefReply(text, question)).toMatchObject({ advice: { choices: [{ target: api, value: '4' }] } });
 });
 
+test('a reply that names a risk and an entry of its own hands over', () => {
+  expect(read({ choices: ['M1', 'M9'], risk: 'It would lose data.' })).toMatchObject({
+    advice: { choices: [{ action: 'hand-over' }], namesRisk: true },
+  });
+});
+
 test('drops a choice that the same reply calls harmful', () => {
   expect(actionsOf(read({ choices: ['M1', 'M2'], harmful: [{ entry: 'M1', why: '' }] }))).toEqual(['scale']);
   expect(actionsOf(read({ harmful: ['M1'] }))).toEqual(['hand-over']);
@@ -81,4 +87,9 @@ test('the report quotes the cited lines from the brief, and shows no link or com
     nextSteps: ['Run [command]'],
     inspects: true,
   });
+});
+
+test.each([['M1'], ['M3'], []])('keeps a risk that is named with the choice %s', (...choices) => {
+  expect(read({ choices, risk: 'It would lose data.' })).toMatchObject({ advice: { namesRisk: true } });
+  expect(read({ choices, risk: ' ' })).not.toHaveProperty('advice.namesRisk');
 });
