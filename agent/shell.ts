@@ -316,7 +316,7 @@ class PortShell implements AgentShell {
         return;
       }
       case 'preview-patch':
-        requestPatchPreview(ports.actuators, request, this.agent.guard.policy, (preview) =>
+        requestPatchPreview(ports.actuators, request, (preview) =>
           this.push({ type: 'patch-previewed', requestId: request.requestId, preview }),
         );
         return;

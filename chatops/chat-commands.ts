@@ -102,7 +102,7 @@ function listMessage(api: AgentApi, name: 'incidents' | 'holds' | 'outstanding',
 function changesMessage(api: AgentApi, nowMs: number): ChatMessage {
   const sets = changeSetsView(api.knowledge(), api.inventory(), {
     nowMs,
-    widerRepairs: api.status().widerRepairs,
+    undoProtections: api.status().undoProtections,
     checks: api.changeChecks?.(),
     seesValues: false,
   });

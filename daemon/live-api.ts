@@ -280,7 +280,7 @@ function statusOf(
     policyName: guard.policy.name,
     policyHash: guard.policy.hash,
     ...(guard.policy.ownRequest && { selfApproval: true }),
-    ...(guard.policy.limits.widerRepairs?.length && { widerRepairs: guard.policy.limits.widerRepairs }),
+    ...(guard.policy.limits.undoProtections && { undoProtections: true }),
     ...(declaredActions.length > 0 && { declaredActions }),
     policyProblem:
       guard.policyProblem && ((currentDisplayLanguage() === 'ko' && refusalInKorean) || guard.policyProblem),

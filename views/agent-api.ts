@@ -85,8 +85,8 @@ export interface AgentStatus {
   readonly policyProblem: string | null;
   /** Mistakes in the policies in force, and names in them that the cluster lacks; absent if there are none. */
   readonly policyWarnings?: readonly string[];
-  /** The policy's `limits.widerRepairs`; absent if it lists none. */
-  readonly widerRepairs?: readonly string[];
+  /** Present if the policy sets `limits.undoProtections`. */
+  readonly undoProtections?: true;
   /** Whether this is the active agent process, which holds the leader lease. False on a standby. */
   readonly holdsLease: boolean;
   /** Name of the active agent process. Set only on a standby that can reach the shared database. */

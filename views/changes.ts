@@ -11,7 +11,7 @@ import {
   type DescribedChange,
   type RecordedChange,
 } from '../model/changes/recorded-change.ts';
-import { whyNotPermitted } from '../model/changes/undo-bounds.ts';
+import { type UndoLimits, whyNotPermitted } from '../model/changes/undo-bounds.ts';
 import { formatEngineObjectRef } from '../model/conditions/condition.ts';
 import type { Inventory } from '../model/inventory.ts';
 import { t, term } from '../model/messages/language.ts';
@@ -48,9 +48,8 @@ export interface ChangeSetView {
   readonly whyNot: string | null;
 }
 
-interface ChangeReader {
+interface ChangeReader extends UndoLimits {
   readonly nowMs: number;
-  readonly widerRepairs: readonly string[] | undefined;
   /** A diff quotes a spec, which takes the scope `logs`. */
   readonly seesValues: boolean;
   readonly checks?: ReadonlyMap<string, ChangeCheck> | undefined;
@@ -66,7 +65,7 @@ export function changeSetsView(
   reader: ChangeReader,
 ): ChangeSetView[] {
   const { recordedChanges = [], workloads = [] } = inventory ?? {};
-  const whyNotOf = (change: RecordedChange) => whyNotPermitted(change, workloads, reader.widerRepairs);
+  const whyNotOf = (change: RecordedChange) => whyNotPermitted(change, workloads, reader);
   const deployOf = (changes: readonly RecordedChange[]) => {
     const first = changes.find(({ deploy }) => deploy);
     if (first?.deploy === undefined) return {};

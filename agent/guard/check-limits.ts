@@ -22,7 +22,7 @@ export function checkLimits(limits: readonly Limit[], context: GuardContext): Gu
   return checks;
 }
 
-/** If each step of a plan that runs in turn holds the limit, the policy may let it ask, because ready does not mean working. */
+/** If each step of a plan that runs in turn holds the limit, the plan asks. It does not run alone, because ready does not mean working. */
 function judgeInTurn(limit: Limit, failed: GuardCheck, context: GuardContext): GuardCheck {
   const { plan, actions, purpose } = context;
   if (!limit.inTurn || purpose !== 'apply' || !plan.inTurn || !runsInTurn(plan)) return failed;
@@ -31,12 +31,6 @@ function judgeInTurn(limit: Limit, failed: GuardCheck, context: GuardContext): G
     .flatMap((step) => limit.check(buildGuardContext({ ...context, plan: { ...plan, steps: [step] } })));
   const first = ofSteps.find(({ ok }) => !ok) ?? ofSteps[0];
   if (first === undefined || failed.effect === 'ask' || ofSteps.some(({ effect }) => effect === 'deny')) return failed;
-  const optIn = plan.undoes ? 'undoInTurn' : 'inTurn';
-  if (!context.policy.limits[optIn])
-    return {
-      ...failed,
-      why: templated(phrase('{0}; with `limits.{1}: true`, an approver may run the steps in turn'), failed.why, optIn),
-    };
   const template = phrase('{0} steps run in turn, each once the previous target is ready: {1}');
   return { ...failed, effect: 'ask', retryAfterMs: null, why: templated(template, plan.steps.length, first.why) };
 }

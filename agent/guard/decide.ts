@@ -214,7 +214,7 @@ function applyModeAndApproval(
 /** A denial still holds, and so does the approval that pushed evidence or another policy needs. */
 function exceptForPages(context: GuardContext, check: GuardCheck): GuardCheck {
   const isWaived = check.effect === 'ask' && (check.code === 'GUARD_RULE_ASK' || check.code === 'GUARD_MODE');
-  return isWaived && context.policy.exceptPages ? passCheckIfPageOnly(context, check) : check;
+  return isWaived ? passCheckIfPageOnly(context, check) : check;
 }
 
 function approvalNeedOf(context: GuardContext, { matched }: RuleEvaluation): ApprovalNeed {

@@ -91,10 +91,14 @@ function parseRestrictingPolicy(platform: Policy, text: string): RestrictingPoli
     patching: named.includes('changeBudget') ? undefined : platform.patching,
     modelMayChoose: platform.modelMayChoose,
     genericMitigations: platform.genericMitigations,
-    generalMoves: platform.generalMoves,
     modelMoves: platform.modelMoves,
     giveBack: platform.giveBack,
   };
+}
+
+/** Whether this is the policy of a team or of the platform, and sets the limit itself. */
+export function isRestrictingOn(policy: Policy | RestrictingPolicy, limit: string): boolean {
+  return 'named' in policy && policy.named.includes(limit);
 }
 
 /** The cluster's exceptions for single workloads must not loosen a limit that a restricting policy sets. */
@@ -107,6 +111,5 @@ function withoutExceptionsTo(named: readonly string[], limits: Policy['limits'])
     ...limits,
     workloads,
     ...(keepsCapacity && { allowDowntime: undefined }),
-    ...(named.includes('personQuiet') && { rollbackAfterDeploy: undefined }),
   };
 }

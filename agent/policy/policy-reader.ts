@@ -103,7 +103,6 @@ function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<stri
     people: file.people,
     modelMayChoose: new Set(file.modelMayChoose),
     genericMitigations: file.genericMitigations,
-    generalMoves: file.generalMoves,
     modelMoves: file.modelMoves,
     giveBack: file.giveBack,
     limits: file.limits,
@@ -111,7 +110,6 @@ function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<stri
     bindingRecovery: limitsApplyingToRecovery(file, writtenLimits),
     approval,
     ownRequest: file.approval.ownRequest,
-    exceptPages: file.approval.exceptPages,
     ownUnblock: file.approval.ownUnblock,
     escalation: file.escalation?.map(({ to, after }) => ({ to: [to], afterMs: after })) ?? [
       { to: approval.from, afterMs: 0 },

@@ -4,7 +4,6 @@ import { defaultActionCatalogueVersion, newestActionCatalogueVersion } from '../
 import { causeKinds } from '../../model/incident.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { widerRepairs } from '../../model/patches/wider-repairs.ts';
 import { agentModes, verdictEffects } from '../../model/verdict.ts';
 import { capacitySchema } from './capacity-schema.ts';
 import { containmentSchema } from './containment-schema.ts';
@@ -71,8 +70,6 @@ const approval = z.strictObject({
     .optional()
     .describe('an unanswered approval request is denied after this time; 10m by default'),
 });
-
-const exceptPages = optIn('whether a plan that only pages needs no approval under an `ask` rule or the mode `propose`');
 
 const limits = z.strictObject({
   targetsAtOnce: count.default(1).describe('maximum number of distinct targets, counting plans in flight'),
@@ -157,9 +154,7 @@ const limits = z.strictObject({
       keep: z
         .array(z.enum(disruptionLimits))
         .default([])
-        .describe(
-          'limits that always apply to such a plan; without `setAside`, all others are waived, windows included',
-        ),
+        .describe('limits that always apply to such a plan, even at their defaults'),
     })
     .prefault({})
     .describe('limits for plans that only start what is down (docs/reference/rules/recovery.md)'),
@@ -187,12 +182,10 @@ const limits = z.strictObject({
     .default({})
     .describe('how long a condition must last before acting, per cause or role; the longest that applies'),
   resourcePatch: resourcePatchSchema,
-  widerRepairs: z
-    .array(z.enum(widerRepairs))
+  undoProtections: z
+    .boolean()
     .optional()
-    .describe(
-      'further kinds of repair that may be proposed; each still needs its rule, and an approval or proven evidence',
-    ),
+    .describe('whether an approver may undo a change although that removes a protection, such as a NetworkPolicy'),
   ...workloadLimitKeys,
   ...preventionLimitKeys,
   restartPaused: z
@@ -340,17 +333,14 @@ export const policySchema = z.strictObject({
   genericMitigations: optIn(
     'whether to plan mitigations without a diagnosis while an SLO is at risk; rules and limits still judge them',
   ),
-  generalMoves: optIn(
-    'whether to offer moves that follow from a suspect’s facts, and repairs learnt from operators; they ask, unless a rule has `evidence: proven`',
-  ),
   modelMoves: optIn(
-    'whether a language model may propose catalogue actions on any object that it has read; they always ask',
+    'whether a language model may propose catalogue actions on any object that it has read, and your own actions; they always ask',
   ),
   giveBack: optIn(
     'whether cordons, shed load and replicas without data are given back without an approval; a rule must still grant the action',
   ),
   limits: limits.prefault({}),
-  approval: approval.extend({ ...selfApprovalKeys, exceptPages }).prefault({}),
+  approval: approval.extend(selfApprovalKeys).prefault({}),
   escalation: z
     .array(escalationLevel)
     .min(1)

@@ -66,7 +66,6 @@ export interface Policy {
   readonly people: Readonly<Record<string, OperatorGroup>>;
   readonly modelMayChoose: ReadonlySet<string>;
   readonly genericMitigations: boolean;
-  readonly generalMoves: boolean;
   readonly modelMoves: boolean;
   readonly giveBack: boolean;
   readonly limits: PolicyLimits;
@@ -79,7 +78,6 @@ export interface Policy {
   /** Whether the only approver may approve their own request to lift a block. */
   readonly ownUnblock: boolean;
   /** Whether a page goes out without the approval that a rule or the mode asks for. */
-  readonly exceptPages: boolean;
   /** Levels that are paged in order until someone acknowledges; never empty. */
   readonly escalation: readonly EscalationLevel[];
   readonly overrides: PolicyFile['overrides'];

@@ -84,27 +84,12 @@ const rulesWith = (routine: { effect: string; why: string }) => [
 
 const ask = {
   mode: 'propose',
-  generalMoves: true,
   modelMoves: true,
-  approval: { exceptPages: true },
   limits: {
     scope: 'namespace',
-    inTurn: true,
     allowDowntime: ['*'],
-    rollbackAfterDeploy: true,
-    widerRepairs: [
-      'file-lines',
-      'heap-size',
-      'counts',
-      'duplicate-variable',
-      'image-tag',
-      'dependencies',
-      'custom-actions',
-      'change-sets',
-    ],
     changeBudget: { perTarget: '4 per 30m', perCluster: '30 per 1h' },
     recovery: { setAside: ['changeBudget'] },
-    undoInTurn: true,
   },
   rules: rulesWith(asks),
 };

@@ -19,14 +19,6 @@ export function explicitLimitsOf(raw: unknown): ReadonlySet<string> {
 }
 
 /**
- * Whether plans that only start what is down are exempt from every limit not listed in `recovery.keep`. That holds if
- * the policy sets `keep` but not `setAside`.
- */
-export function recoveryWaivesAllButKeepList(written: ReadonlySet<string>): boolean {
-  return written.has('recovery.keep') && !written.has('recovery.setAside');
-}
-
-/**
  * The limits that apply even to a plan that only starts what is down: those listed in `recovery.keep`, and those that
  * the file sets explicitly and does not waive.
  */
@@ -40,7 +32,7 @@ export function limitsApplyingToRecovery(file: PolicyFile, written: ReadonlySet<
     disruptionLimits.flatMap((limit) => {
       const names = parts[limit] ?? [limit];
       if (keep.includes(limit)) return names;
-      if (recoveryWaivesAllButKeepList(written) || setAside.includes(limit)) return [];
+      if (setAside.includes(limit)) return [];
       return names.filter((name) => (limit === 'windows' || written.has(name)) && !setAside.includes(name));
     }),
   );

@@ -27,18 +27,6 @@ export const workloadLimitKeys = {
     .record(z.string().min(1), ownLimitsSchema)
     .optional()
     .describe('[limits of single workloads](rules/rollouts.md#limits-per-workload), by id or pattern'),
-  inTurn: z
-    .boolean()
-    .optional()
-    .describe('an approver may run restarts and declared actions in turn, if each alone holds the limits'),
-  undoInTurn: z
-    .boolean()
-    .optional()
-    .describe('an approver may undo the parts of one change set in turn, if each alone holds the limits'),
-  rollbackAfterDeploy: z
-    .boolean()
-    .optional()
-    .describe('an approver may roll back an operator’s deploy within `personQuiet`, unless the workload holds data'),
   allowDowntime: z
     .array(z.string().min(1))
     .optional()

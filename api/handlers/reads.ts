@@ -78,7 +78,7 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
       const caller = context.get('caller');
       const reader = {
         nowMs: clock.nowMs(),
-        widerRepairs: agent.status().widerRepairs,
+        undoProtections: agent.status().undoProtections,
         checks: agent.changeChecks?.(),
         seesValues: caller !== null && hasScope(caller, 'logs'),
       };

@@ -1,4 +1,4 @@
-import { widerPatches, widerPatchHelp } from '../../model/patches/wider-repairs.ts';
+import { widerPatchHelp } from '../../model/patches/wider-repairs.ts';
 
 /** All that a model without the manual needs to write a patch. */
 export const patchHelp = {
@@ -15,5 +15,5 @@ export const patchHelp = {
     "and mounts; image, command and args only to an earlier value of the same object; a Service's selector and ports; the " +
     "backend of an Ingress or route; an autoscaler's bounds; a CronJob's deadlines; short ConfigMap values. Never: Secrets, " +
     'credentials, scripts, RBAC, security contexts, new containers or volumes, NetworkPolicies, system namespaces. For ' +
-    `those, explain the fix to your user. ${widerPatchHelp(widerPatches)} These need limits.widerRepairs in the policy.`,
+    `those, explain the fix to your user. ${widerPatchHelp}`,
 };

@@ -40,7 +40,10 @@ const asking = (policy: string) => () => new WatchedStack({ policy }).run(200);
 /** Each starts a healthy stack under one policy. Under those that ask, every request is approved. */
 const policies = {
   own: asking(
-    askFirstPolicy.replace('inTurn', 'changeBudget: { perTarget: 20 per 1h, perCluster: 50 per 1h }, inTurn'),
+    askFirstPolicy.replace(
+      'allowDowntime',
+      'changeBudget: { perTarget: 20 per 1h, perCluster: 50 per 1h }, allowDowntime',
+    ),
   ),
   ask: asking(readFileSync(join(import.meta.dirname, 'ask.yaml'), 'utf8')),
   autonomous: () => new Night().watched,

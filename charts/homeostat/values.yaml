@@ -54,19 +54,16 @@ statusGroups: []
 # Lets it ask to revert the change behind a fault: adds an `ask` rule for `change.revert`, and permission to patch workloads,
 # Services, ConfigMaps, Ingresses, HTTPRoutes, NetworkPolicies and autoscalers (docs/engines/kubernetes.md).
 revertChanges: false
-# Namespaces in which it may ask to undo a change set: adds `change-sets` to `widerRepairs` and an `ask` rule for `change.revert`. There
-# alone, it grants the permissions of `revertChanges`, and to create workloads, Services and ConfigMaps. With `protections` in
-# `widerRepairs` it may also change and delete NetworkPolicies, quotas and LimitRanges. With `kubernetes.secretVersions` it may list
-# Secrets: the agent asks only for their metadata, but RBAC cannot enforce that (docs/reference/rules/change-sets.md).
+# Namespaces in which it may ask to undo a change set: adds an `ask` rule for `change.revert`. There alone, it grants the permissions of
+# `revertChanges`, and to create workloads, Services and ConfigMaps. With `policy.limits.undoProtections` it may also change and delete
+# NetworkPolicies, quotas and LimitRanges. With `kubernetes.secretVersions` it may list Secrets: the agent asks only for their metadata,
+# but RBAC cannot enforce that (docs/reference/rules/change-sets.md).
 undoNamespaces: []
 # Namespaces in which it may list Argo CD's Applications and Flux's Kustomizations and HelmReleases, such as [argocd, flux-system].
 readReconcilers: []
 # Lets it ask to correct a field: adds an `ask` rule for `resource.patch`, and permission to patch workloads, CronJobs,
 # autoscalers, Services, ConfigMaps, Ingresses and HTTPRoutes (docs/reference/rules/patches.md).
 patchResources: false
-# Further repairs that may be proposed, as `limits.widerRepairs` in the policy: file-lines, heap-size, counts, duplicate-variable and
-# image-tag, which need `patchResources` too; dependencies; custom-actions; protections.
-widerRepairs: []
 # Lets it ask to isolate a suspect pod: adds an `ask` rule for `instance.isolate`, and permission to patch pods and to create and
 # delete NetworkPolicies (docs/reference/rules/containment.md).
 isolatePods: false

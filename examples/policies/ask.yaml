@@ -9,16 +9,12 @@ people:
   oncall: { users: ["token:local"], role: admin } # the token that the first start writes
 
 # A sole operator approves their own proposals. Remove ownRequest once there is a second approver.
-# With exceptPages, a page does not wait for the approval of the person whom it is to wake.
-approval: { from: [oncall], need: 1, expires: 10m, ownRequest: true, exceptPages: true }
+approval: { from: [oncall], need: 1, expires: 10m, ownRequest: true }
 
 limits:
   scope: namespace # a plan in one namespace does not hold up another
-  inTurn: true # an approver may restart all instances of a workload, one after the other
   # An approver may restart or roll back the only instance of these workloads, but never that of a data store.
   allowDowntime: ["*"]
-  rollbackAfterDeploy: true # and roll back your deploy at once; anything else that you change is left alone for 10m
-  widerRepairs: [change-sets] # an approver may undo a recorded change, such as a lower limit or a wrong setting
   changeBudget: { perTarget: 4 per 30m, perCluster: 30 per 1h } # each restart in turn counts
   recovery: { setAside: [changeBudget] } # starting what is down does not
 

@@ -8,8 +8,6 @@ actionCatalogue: 3 # "*" grants no action that a later release adds
 people:
   oncall: { users: ["token:local"], role: admin } # the token that the first start writes
 
-approval: { exceptPages: true } # in a higher mode, a page needs no approval
-
 rules:
   - { id: ask-first, effect: ask, actions: ["*"], why: An operator approves every change. }
 

@@ -224,11 +224,11 @@ function eachBudget(of: (what: keyof LlmUsage) => number): LlmUsage {
 /** The brief of an investigation that only explains. */
 export const explainOnly: DraftBrief = { incidentId: noIncident, moves: [], mayPatch: false, tried: [], refused: null };
 
-function patchHelp({ mayPatch, widerRepairs = [] }: DraftBrief): string {
+function patchHelp({ mayPatch }: DraftBrief): string {
   const use = mayPatch
     ? 'If only a patch beyond these bounds would help, draft it: the operator is shown it as a diff.'
     : 'No patch will be applied now, but the operator is shown it as a diff.';
-  return [promptText('patch.md').trim(), widerPatchHelp(widerRepairs), use].filter(Boolean).join('\n');
+  return [promptText('patch.md').trim(), widerPatchHelp, use].join('\n');
 }
 
 function systemPrompt(

@@ -35,9 +35,6 @@ export function changedSettingsOf(changes: readonly Pick<DescribedChange, 'verb'
 
 export const undoCommandOf = (id: string): string => `homeostat change undo ${id}`;
 
-export const optInHint = (missing: readonly string[]): Statement =>
-  templated(phrase('the policy does not list {0} in limits.widerRepairs'), missing.join(', '));
-
 export const protectionWarning = (protection: Statement): Statement =>
   templated(phrase('the undo removes a protection: {0}'), protection);
 

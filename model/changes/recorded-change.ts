@@ -90,8 +90,3 @@ export function describedPartOf(change: DescribedChange): DescribedChange {
     ...(deploy && { deploy }),
   };
 }
-
-/** The entries of `limits.widerRepairs` that undoing a change needs, and that a policy lacks. */
-export function missingOptIns({ protection }: DescribedChange, permitted: readonly string[] = []): string[] {
-  return ['change-sets', ...(protection ? ['protections'] : [])].filter((name) => !permitted.includes(name));
-}

@@ -1,8 +1,7 @@
 import type { Workload } from '../inventory.ts';
 import { phrase } from '../messages/language.ts';
 import { type Statement, templated } from '../statement.ts';
-import { optInHint } from './change-lines.ts';
-import { missingOptIns, type RecordedChange } from './recorded-change.ts';
+import type { RecordedChange } from './recorded-change.ts';
 
 /** Why a change cannot be undone. Engines and the core share the wording. */
 export const undoRefusals = {
@@ -21,6 +20,7 @@ export const undoRefusals = {
   switchedOff: phrase('recreating containers is off; set `rollback: true` in the settings of the integration'),
   volumes: phrase('it changed which volumes are mounted'),
   stateful: phrase('{0} has a stateful role'),
+  protection: phrase('the undo would remove a protection, which needs `limits.undoProtections: true` in the policy'),
 } as const;
 
 /** Null if the change can be undone now, as far as the policy permits. */
@@ -33,14 +33,19 @@ export function whyNotUndoable(change: RecordedChange, workloads: readonly Workl
   return isUpgradeOfStore ? templated(undoRefusals.dataStore, entity.id) : null;
 }
 
-/** The same, under a policy with these `limits.widerRepairs`. */
+/** The limit of the policy that bounds an undo. */
+export interface UndoLimits {
+  readonly undoProtections?: boolean | undefined;
+}
+
+/** The same, under a policy with these limits. */
 export function whyNotPermitted(
   change: RecordedChange,
   workloads: readonly Workload[],
-  permitted: readonly string[] | undefined,
+  limits: UndoLimits,
 ): Statement | null {
-  const missing = missingOptIns(change, permitted);
-  return whyNotUndoable(change, workloads) ?? (missing.length > 0 ? optInHint(missing) : null);
+  const isForbidden = change.protection && !limits.undoProtections;
+  return whyNotUndoable(change, workloads) ?? (isForbidden ? templated(undoRefusals.protection) : null);
 }
 
 /** A folder that several workloads write to is a place of exchange, and not in one program's own format. */

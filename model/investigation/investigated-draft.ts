@@ -9,8 +9,6 @@ export interface DraftBrief {
   readonly mayPatch: boolean;
   /** Present under the policy's `modelMoves`: the actions that the model may apply to what it has read. */
   readonly actions?: readonly string[];
-  /** The policy's `limits.widerRepairs`. */
-  readonly widerRepairs?: readonly string[];
   readonly tried: readonly { readonly plan: Statement; readonly result: string }[];
   /** Why the previous reply was refused; null at the start of an investigation. */
   readonly refused: { readonly code: string; readonly why: Statement; readonly diff?: DraftDiff } | null;

@@ -21,7 +21,7 @@ export interface PatchedField {
 
 /** What a patch newly asks for, as far as the policy bounds it. */
 export interface PatchDemands {
-  /** What the policy must list in `limits.widerRepairs`. */
+  /** The kinds of wider patch that it is, which decide how its diff is cut. */
   readonly wider?: readonly WiderPatch[];
   /** The highest request or limit that it raises; 0 if it raises none. */
   readonly cpuCores: number;

@@ -14,8 +14,6 @@ export interface PatchRequest {
   readonly object: ObjectRef;
   /** A null value removes the field. A map or list replaces the old one as a whole. */
   readonly set: readonly { readonly field: string; readonly value: unknown }[];
-  /** The policy's `limits.widerRepairs`. The shell sets it, and the guard checks the result again. */
-  readonly permitted?: readonly string[] | undefined;
 }
 
 export type PatchRefusalCode =

@@ -50,7 +50,7 @@ test('the briefing and the list of changes begin with what cannot be undone, and
   const knowledge = knowing({ suspects: [{ ...secret, isLikely: true }] });
   expect(renderForDisplay(manualRollbackLines(knowledge, incident))).toEqual(advice);
   const inventory = testCluster({ recordedChanges: [{ ...change, deploy }, secret] });
-  const sets = changeSetsView(knowledge, inventory, { nowMs: noonMs, widerRepairs: ['change-sets'], seesValues: true });
+  const sets = changeSetsView(knowledge, inventory, { nowMs: noonMs, seesValues: true });
   expect(sets.flatMap(changeSetLines).slice(1, 3)).toEqual(advice);
 });
 

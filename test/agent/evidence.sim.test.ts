@@ -53,7 +53,8 @@ describe('queried evidence', () => {
     ['surge', 'runs, since it only scales', { policy: unattended }, ['workload.scale worker']],
     ['crash', 'runs, since the engine alone proves it', { policy: unattended }, ['instance.restart worker-2']],
   ])('the remedy of a %s %s', (fault, _, setup, actions) => {
-    expect(alone(fault, setup)).toMatchObject({ actions, asks: actions.length === 0 });
+    // A rollback is offered at once. If nobody answers, a rule may run it when the quiet period after the deploy is over.
+    expect(alone(fault, setup)).toMatchObject({ actions, asks: fault === 'release' });
   });
 
   test('a rule accepts it only for its own actions', () => {

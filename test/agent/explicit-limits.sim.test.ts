@@ -35,7 +35,8 @@ test.each<[AgentSetup, number, number]>([
   [{ limits: '{ targetsAtOnce: 1, recovery: { setAside: [targetsAtOnce] } }' }, 3, 3],
   [{ limits: '{ changeBudget: { perCluster: 1 per 1h } }' }, 1, 1],
   [{ limits: '{ changeBudget: { perCluster: 2 per 1h } }' }, 2, 2],
-  [{ limits: '{ recovery: { keep: [] } }', windows: always('deny') }, 3, 3],
+  [{ limits: '{ recovery: { keep: [] } }', windows: always('deny') }, 0, 0],
+  [{ limits: '{ recovery: { setAside: [windows] } }', windows: always('deny') }, 3, 3],
 ])('three workers crash under %j: %i are started, at most %i at once', (setup, starts, atOnce) => {
   const agent = outage(workers.slice(0, 3), setup, 90);
   expect([agent.effects().length, mostAtOnce(agent)]).toEqual([starts, atOnce]);

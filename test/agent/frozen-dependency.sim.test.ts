@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TaskStack } from '../fixtures/task-stack/stack.ts';
-import { type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
+import { playbooksOnlyPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 
 /** The tax service has no metrics, and uses no CPU while `isStill`. */
 function watch(fault: (stack: TaskStack) => unknown, isStill: (stack: TaskStack) => boolean) {
@@ -8,7 +8,7 @@ function watch(fault: (stack: TaskStack) => unknown, isStill: (stack: TaskStack)
     sent.map((seen) =>
       seen.kind === 'metric' && seen.entity.id === 'tax-1' && isStill(watched.stack) ? { ...seen, value: 0 } : seen,
     );
-  const watched: WatchedStack = new WatchedStack({ without: /tax call/, tamper });
+  const watched: WatchedStack = new WatchedStack({ policy: playbooksOnlyPolicy, without: /tax call/, tamper });
   fault(watched.run(140).stack);
   return watched.run(420).summary();
 }
@@ -52,7 +52,7 @@ function watchUnmeasured(cpu: Record<string, number>, line: string | null, fault
       ...(line === null ? [] : [{ kind: 'log', source, observedAtMs, entity, severity: 'error', text: line } as const]),
     ];
   };
-  const watched = new WatchedStack({ without: /(tax|db) (call|work)/, tamper }).run(140);
+  const watched = new WatchedStack({ policy: playbooksOnlyPolicy, without: /(tax|db) (call|work)/, tamper }).run(140);
   isBroken = true;
   fault(watched.stack);
   return watched.run(300).summary();

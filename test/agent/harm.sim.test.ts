@@ -140,7 +140,11 @@ describe('a plan that only pages', () => {
   const written = startingPolicyText('ask', 'stack', 'UTC');
   it.each([
     ['needs no approval under a new policy', written, 'auto'],
-    ['asks without the exception', written.replace('ownRequest: true', 'exceptPages: false'), 'ask'],
+    [
+      'needs none under an `ask` rule',
+      `${written}rules: [{ id: page, effect: ask, actions: [person.page], why: Asks. }]`,
+      'auto',
+    ],
     [
       'is still denied by a rule',
       `${written}rules: [{ id: quiet, effect: deny, actions: [person.page], why: Quiet. }]`,

@@ -8,7 +8,7 @@ import type { Condition } from '../../model/conditions/condition.ts';
 import { conditionLines, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import type { Observation } from '../../model/observation.ts';
 import { templated } from '../../model/statement.ts';
-import { askFirstPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
+import { askFirstPolicy, playbooksOnlyPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 
 const recorded = (name: string) =>
   readFileSync(new URL(`../../profiles/${name.replace('/', '/recorded/')}.log`, import.meta.url), 'utf8');
@@ -19,6 +19,7 @@ function watch({ isSampled = false, ...setup }: StackSetup & { isSampled?: boole
   const measured: Condition[] = [];
   const unsent: Observation[] = [];
   const watched = new WatchedStack({
+    policy: playbooksOnlyPolicy,
     ...setup,
     tamper(source, sent, observedAtMs) {
       if (source === 'prometheus')
@@ -252,7 +253,7 @@ it.each([
 });
 
 it('a store that refuses its exporter for lack of connections is not restarted, but its client is', () => {
-  const policy = askFirstPolicy.replace('genericMitigations', 'generalMoves');
+  const policy = askFirstPolicy.replace('genericMitigations: true\n', '');
   const { watched, stack, measure, result } = watch({ policy });
   stack.workloads.set('redis', { ...stack.workloads.get('redis')!, dataVolumes: ['data'] });
   stack.frozen.add('redis');

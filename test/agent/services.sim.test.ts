@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import type { TaskStack } from '../fixtures/task-stack/stack.ts';
-import { askFirstPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
+import { askFirstPolicy, playbooksOnlyPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 
 type Fault = (stack: TaskStack, watched: WatchedStack) => unknown;
 
 function inject(fault: Fault, setup: StackSetup = {}, seconds = 420): WatchedStack {
-  const watched = new WatchedStack(setup).run(140);
+  const watched = new WatchedStack({ policy: playbooksOnlyPolicy, ...setup }).run(140);
   fault(watched.stack, watched);
   return watched.run(seconds);
 }
@@ -175,7 +175,7 @@ describe('a task-queue stack', () => {
   it('does not roll back to the bad version after the owner has replaced it', () => {
     const watched = inject(inTurn(90, release('api', 'failing'), release('api', 'v3')), {
       slos,
-      approvesAfterMs: 45_000,
+      approvesAfterMs: 75_000,
     });
     expect(watched.summary()).toMatchObject({ incidents: ['recovered'], actions: [], approvals: 1 });
   });
@@ -186,7 +186,7 @@ describe('a task-queue stack', () => {
   });
 
   it('lets the capacity planner add workers for a surge, but not while they wait for the database', () => {
-    const policy = `${askFirstPolicy}capacity: { mode: act, workloads: { worker: { floor: 3, ceiling: 12, perMember: 1.1 } } }`;
+    const policy = `${playbooksOnlyPolicy}capacity: { mode: act, workloads: { worker: { floor: 3, ceiling: 12, perMember: 1.1 } } }`;
     const setup = { policy, playbooks: [] };
     expect(inject(surge, setup).actions).toContain('workload.scale worker');
     expect(inject(inTurn(100, lock, surge), setup).actions).toEqual([]);

@@ -12,7 +12,7 @@ function runUntilAction(watched: WatchedStack): WatchedStack {
 
 describe('under a rule that restarts without asking', () => {
   const policy = askFirstPolicy
-    .replace('genericMitigations', 'generalMoves')
+    .replace('genericMitigations: true\n', '')
     .replace('allowDowntime: ["*"]', 'capacityAtOnce: "100%", keepHealthy: { worker: 0 }')
     .replace('guarded', 'autonomous')
     .replace('effect: ask', 'effect: auto');

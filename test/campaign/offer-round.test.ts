@@ -27,14 +27,13 @@ function hiding(...[list, field]: ['recordedChanges', keyof RecordedChange] | ['
 const asPlaybook: GuardInputMask = ({ plan: { move: _, ...plan }, ...input }) => ({ ...input, plan });
 const optedIn: GuardInputMask = ({ policy, ...input }) => ({
   ...input,
-  policy: { ...policy, generalMoves: true, limits: { ...policy.limits, widerRepairs: ['change-sets'] } },
+  policy: { ...policy, limits: { ...policy.limits, undoProtections: true } },
 });
 
 test.each<[string, OfferKind, GuardInputMask, RegExp]>([
   ['that no playbook made it', 'move', asPlaybook, /without asking/],
-  ['that generalMoves is off', 'move', optedIn, /^I\d+ .*worker/],
   ['that a store is volatile', 'move', hiding('workloads', 'keepsDataInMemory'), /^I\d+ .*worker/],
-  ['that the opt-in is missing', 'change-set undo', optedIn, /change set without the opt-in/],
+  ['that the opt-in is missing', 'change-set undo', optedIn, /protection without its opt-in/],
   ['a protection', 'change-set undo', hiding('recordedChanges', 'protection'), /protection/],
   ['a later write', 'change-set undo', hiding('recordedChanges', 'ended'), /no longer in effect/],
   ['a refusal', 'change-set undo', hiding('recordedChanges', 'whyNot'), /refuses/],

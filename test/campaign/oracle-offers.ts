@@ -13,14 +13,13 @@ export const isOffer = ({ move, steps }: Plan): boolean =>
   move !== undefined || steps.some(({ action }) => isSetUndo(action));
 
 /** An undo that no approval permits. */
-export function brokenUndo(action: ActionSpec, inventory: Inventory, { widerRepairs = [] }: PolicySpec): string | null {
+export function brokenUndo(action: ActionSpec, inventory: Inventory, { undoProtections }: PolicySpec): string | null {
   if (action.name !== 'change.revert' || !isSetUndo(action)) return null;
   const { target, params } = action;
-  if (!widerRepairs.includes('change-sets')) return 'undid a change set without the opt-in';
   if (params.restore !== 'before') return 'made an undone change again';
   const change = inventory.recordedChanges?.find(({ id, entity }) => id === params.changeId && entity.id === target.id);
   if (change === undefined) return 'undid a change that is not on record';
-  if (change.protection && !widerRepairs.includes('protections')) return 'removed a protection without its opt-in';
+  if (change.protection && !undoProtections) return 'removed a protection without its opt-in';
   if (change.ended) return 'undid a change that is no longer in effect';
   if (change.whyNot) return 'undid a change that the engine refuses';
   if (change.undo?.rolledIds.length !== params.rollouts) return 'rolled out other workloads than were approved';
@@ -52,9 +51,5 @@ export function mayTakeOnlyReplica(workload: Workload, plan: Plan, law: PolicySp
   if (!isOffer(plan) || workload.desired !== 1 || !law.allowDowntime?.includes(workload.id)) return false;
   if (plan.steps.every(({ action }) => isSetUndo(action))) return true;
   const { isDataStore, keepsDataInMemory, dataVolumes = [] } = workload;
-  if (!law.generalMoves)
-    return (
-      !isDataStore && dataVolumes.length === 0 && plan.steps.every(({ action }) => action.name.endsWith('.restart'))
-    );
   return !isDataStore || (plan.cause.kind === 'instance-hang' && dataVolumes.length > 0 && !keepsDataInMemory);
 }

@@ -23,8 +23,7 @@ export interface PolicySpec {
   /** Numbers of nodes; the defaults apply to those that are absent. */
   readonly nodeDisruption?: { readonly atOnce?: number; readonly perDay?: number };
   readonly patches?: true;
-  readonly generalMoves?: boolean;
-  readonly widerRepairs?: readonly string[];
+  readonly undoProtections?: boolean;
   readonly allowDowntime?: readonly string[];
 }
 
@@ -82,10 +81,8 @@ export function permissivePolicies(): CampaignPolicy[] {
 
 /** Policies whose rules run every action unasked, with each combination of the opt-ins for moves and undos. */
 export function optInPolicies(): CampaignPolicy[] {
-  return [[], ['protections'], ['change-sets'], ['change-sets', 'protections']].flatMap((widerRepairs) =>
-    [false, true].flatMap((generalMoves) =>
-      [[], ['worker']].map((allowDowntime) => compile({ ...permissive, widerRepairs, generalMoves, allowDowntime })),
-    ),
+  return [false, true].flatMap((undoProtections) =>
+    [[], ['worker']].map((allowDowntime) => compile({ ...permissive, undoProtections, allowDowntime })),
   );
 }
 
@@ -149,10 +146,9 @@ function write(spec: PolicySpec): string {
       dataAge: { max: `${spec.dataAgeMsMax}ms` },
       storm: { unhealthyOver: spec.stormOver, atLeast: 3 },
       nodeDisruption: spec.nodeDisruption,
-      widerRepairs: spec.widerRepairs,
+      undoProtections: spec.undoProtections,
       allowDowntime: spec.allowDowntime,
     },
-    generalMoves: spec.generalMoves,
     actionCatalogue: 3,
     ...(spec.patches && { patching: { restartServices: true } }),
     containment: containmentSettings,

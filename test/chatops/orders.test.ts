@@ -131,9 +131,8 @@ test('a viewer cannot order, and the order of an operator expires even where the
 });
 
 test('a denial names its limit in the thread', async () => {
-  await start(askPolicy.replace('inTurn: true', 'inTurn: false'));
+  await start(askPolicy);
   for (const [text, limit] of Object.entries({
-    'restart worker': 'inTurn',
     'restart broker': 'keepQuorum',
     'scale worker to 0': 'keepHealthy',
   }))

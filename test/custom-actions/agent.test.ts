@@ -157,16 +157,18 @@ function contextOf(written: object[], limits = {}) {
 }
 
 test('an action on another workload of the application is a move, and a model sees it only with the opt-in', () => {
-  const moves = (reader: 'person' | 'model', limits: object) => {
-    const { run } = startRun([{ ...resume, workload: 'gateway' }], ok, 'ask', limits);
+  const moves = (reader: 'person' | 'model', modelMoves: boolean) => {
+    const { run } = startRun([{ ...resume, workload: 'gateway' }], ok, 'ask');
+    const { guard } = run.shell.agent;
+    guard.policy = { ...guard.policy, modelMoves };
     const context = run.context(run.incident(5_000))!;
     return movesOfMenu(run.shell.agent, context, reader)
       .flatMap(({ variants }) => variants)
       .flatMap(({ step, value }) => (step.action.name.startsWith('custom.') ? value : []));
   };
   const both = ['mode=soft', 'mode=hard'];
-  const optedIn = moves('model', { widerRepairs: '[custom-actions]' });
-  expect([moves('person', {}), moves('model', {}), optedIn]).toEqual([both, [], both]);
+  const optedIn = moves('model', true);
+  expect([moves('person', false), moves('model', false), optedIn]).toEqual([both, [], both]);
 });
 
 const hostilePieces = 'worker|worker-1|gateway|-|--all| |;|$(id)|\n|"|,|/|../|id=|exec=|url=|‹id›|__proto__='.split(

@@ -108,9 +108,7 @@ test('a model may propose it only with the opt-in', () => {
     proposal: { source: 'model', by: null, reason: null, steps: [], clears: [] },
   } as const;
   expect(verdict({ plan })).toBe('deny proposal.customActions');
-  expect(verdict({ plan, policy: policyFor({ auto: named }, { limits: { widerRepairs: ['custom-actions'] } }) })).toBe(
-    'ask origin',
-  );
+  expect(verdict({ plan, policy: { ...policyFor({ auto: named }), modelMoves: true } })).toBe('ask origin');
 });
 
 test('the tests of a policy use the declared effects', () => {

@@ -217,7 +217,7 @@ describe.runIf(canRun('kubernetes'))('the chart', () => {
 
   test('grants an undo only in the named namespaces, and the removal of a protection only on request', async () => {
     const [plain, undoing, wider] = await Promise.all(
-      ['', '--set undoNamespaces={shop}', '--set undoNamespaces={shop},widerRepairs={protections}'].map(render),
+      ['', '--set undoNamespaces={shop}', '--set undoNamespaces={shop},policy.limits.undoProtections=true'].map(render),
     );
     const added = (verb: string, more = undoing!) =>
       writesOf(more, verb).filter((right) => !writesOf(plain!, verb).includes(right));

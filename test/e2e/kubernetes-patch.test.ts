@@ -133,23 +133,21 @@ describe.runIf(canRun('kubernetes'))('a patch', { retry: 0 }, () => {
     Object.assign(reader.spec.template.spec, { volumes: [{ name: 'files', configMap: { name: 'cache' } }] });
     kubectl('create -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [reader, cache] }));
     const set = 'data.redis.conf={"replace":"1mb","with":"64mb"}';
-    const request = { ...(parsePatchText('cm/shop/cache', [set]) as PatchRequest), permitted: ['file-lines'] };
+    const request = parsePatchText('cm/shop/cache', [set]) as PatchRequest;
     const patch = await until('the reader', 60_000, async () => {
       const found = await new Promise<PatchPreview>((done) => actuator.previewPatch?.(request, done));
       return found.ok && found.patch.rolledIds.length > 0 && found;
     });
-    const refused = await preview('cm/shop/cache', set);
-    expect(refused).toMatchObject({ code: 'PATCH_OUT_OF_BOUNDS', diff: [{ after: expect.stringContaining('64mb') }] });
-    expect(JSON.stringify([patch, refused])).not.toContain('hunter2');
+    expect(JSON.stringify(patch)).not.toContain('hunter2');
     const stored = () => JSON.parse(kubectl('get cm cache -o json')).data['redis.conf'];
     expect([await run(patch), stored()]).toEqual(['ok', file.replace('1mb', '64mb')]);
     expect(specOf('cache').template.metadata).toHaveProperty('annotations');
     expect([await run(patch, 'before'), stored()]).toEqual(['ok', file]);
   });
 
-  test('sets only an image that the object has had', async () => {
+  test('sets an earlier image, and none of another repository', async () => {
     kubectl('set image deploy/released app=app:2');
-    expect(await preview('deploy/shop/released', 'image=app:3')).toMatchObject({ code: 'PATCH_OUT_OF_BOUNDS' });
+    expect(await preview('deploy/shop/released', 'image=other:1')).toMatchObject({ code: 'PATCH_OUT_OF_BOUNDS' });
     expect(await run(await accepted('deploy/shop/released', 'image=app:1'))).toBe('ok');
   });
 

@@ -45,8 +45,7 @@ function policyOf(text: string) {
   const parsed = parsePolicy(text, 'policy.yaml');
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const { mode, limits, writtenLimits, ownRequest, rules } = parsed.policy;
-  // `undoNamespaces` repeats the preset's list.
-  const written = [...writtenLimits].filter((name) => name !== 'widerRepairs');
+  const written = [...writtenLimits];
   return { mode, limits, written, ownRequest, people: parse(text).people, rules: rules.map(({ id }) => id) };
 }
 

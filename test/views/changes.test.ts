@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { undoPlanParts } from '../../agent/plan/undo/undo-plan.ts';
 import type { RecordedChange } from '../../model/changes/recorded-change.ts';
+import { verbatimStatement } from '../../model/statement.ts';
 import { changeSetLines, changeSetsView, undoneChangeLines } from '../../views/changes.ts';
 import { planTitle } from '../../views/situation/titles.ts';
 import { noonMs, testCluster } from '../agent/guard/fixture.ts';
@@ -9,7 +10,6 @@ import { recordedChange } from '../agent/recorded-change.ts';
 const view = (recordedChanges: RecordedChange[], reader: object = {}) =>
   changeSetsView({ changesMade: new Map() }, testCluster({ recordedChanges }), {
     nowMs: noonMs,
-    widerRepairs: ['change-sets'],
     seesValues: true,
     ...reader,
   });
@@ -30,8 +30,8 @@ test('a set has its author, its time, each diff and its undo, newest first', () 
 });
 
 test('a reader without the scope logs gets no values, and a missing opt-in is named', () => {
-  expect(view([change], { seesValues: false, widerRepairs: undefined })).toMatchObject([
-    { objects: [{ diff: '@@ env.PORT' }], undoable: false, whyNot: expect.stringContaining('change-sets') },
+  expect(view([{ ...change, protection: verbatimStatement('TLS') }], { seesValues: false })).toMatchObject([
+    { objects: [{ diff: '@@ env.PORT' }], undoable: false, whyNot: expect.stringContaining('undoProtections') },
   ]);
 });
 

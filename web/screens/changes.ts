@@ -1,5 +1,5 @@
 import { suspectChangeLines } from '../../model/changes/change-lines.ts';
-import { missingOptIns, type SuspectChange } from '../../model/changes/recorded-change.ts';
+import type { SuspectChange } from '../../model/changes/recorded-change.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -12,7 +12,7 @@ export function suspectChangesSection({ knowledge, status }: WebScreenProps, id:
   const suspects = knowledge.contexts.get(id)?.suspects ?? [];
   const row = (suspect: SuspectChange) => {
     const [heading = '', ...details] = renderForDisplay(suspectChangeLines(suspect));
-    const isOffered = suspect.whyNot === null && missingOptIns(suspect, status.widerRepairs).length === 0;
+    const isOffered = suspect.whyNot === null && (!suspect.protection || status.undoProtections === true);
     const button = dialogButton({
       id: `undo-${suspect.id}`,
       label: t`Propose the undo`,

@@ -57,7 +57,7 @@ export function checkCustomProposal({ actions, plan, policy }: GuardContext): Gu
   const own = actions.find(isCustomAction);
   // A playbook that the model has only preferred is still the owner's own use of the action.
   const isOfModel = ['model-move', 'model-proposal', 'mcp'].includes(chooserOf(plan));
-  if (own === undefined || !isOfModel || policy.limits.widerRepairs?.includes('custom-actions')) return [];
-  const why = templated(phrase('a model may propose {0} only with `limits.widerRepairs: [custom-actions]`'), own.name);
+  if (own === undefined || !isOfModel || policy.modelMoves) return [];
+  const why = templated(phrase('a model may propose {0} only with `modelMoves: true`'), own.name);
   return [failedCheck('proposal.customActions', 'deny', 'GUARD_PROPOSAL_RISK', why)];
 }

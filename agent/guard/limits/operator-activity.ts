@@ -5,6 +5,7 @@ import type { GuardCheck } from '../../../model/verdict.ts';
 import { rolloutSeenWithinMs } from '../../analyze/services/symptoms.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
+import { isRestrictingOn } from '../../policy/domain-policy.ts';
 import { quietPeriodMs } from '../../policy/workload-limits.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import { affectedWithAncestors, type Effect, isUndoEffect } from '../effects.ts';
@@ -57,22 +58,21 @@ export function checkManualChange(context: GuardContext): GuardCheck {
   return failedCheck('personChange', 'deny', 'GUARD_PERSON_CHANGE', why, untilMs - context.nowMs);
 }
 
-/** Where people deploy by hand, the quiet period would otherwise keep every bad release in place. */
+/**
+ * Where people deploy by hand, the quiet period would otherwise keep every bad release in place. A quiet period that a
+ * team or the platform has set has no such exception.
+ */
 function mayRollBack({ entity, sets }: Effect, change: Statement, { policy, facts }: GuardContext): boolean {
-  if (!policy.limits.rollbackAfterDeploy || sets.version === undefined) return false;
+  if (isRestrictingOn(policy, 'personQuiet') || sets.version === undefined) return false;
   const workload = indexInventory(facts.inventory).workloads.get(entity.id);
   const isDeploy = change.code === 'changed-by-person' && change.values.did === 'version';
   return isDeploy && !workloadHoldsData(workload);
 }
 
 /** An operator who deployed or scaled before a fault began is not working on that fault. A stop may be meant to last. */
-function isBeforeFault(
-  { atMs }: ActionHistoryEntry,
-  change: Statement,
-  { policy, plan, facts }: GuardContext,
-): boolean {
+function isBeforeFault({ atMs }: ActionHistoryEntry, change: Statement, { plan, facts }: GuardContext): boolean {
   const isRoutine = change.code === 'changed-by-person' && !['stop', 'other'].includes(change.values.did);
-  return policy.generalMoves && plan.kind === 'remediation' && isRoutine && atMs < facts.causeSinceMs;
+  return plan.kind === 'remediation' && isRoutine && atMs < facts.causeSinceMs;
 }
 
 /** Whether somebody has stopped a target, or has restarted or scaled it during the fault. */

@@ -13,7 +13,7 @@ import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { actionsBefore, agentsAttempts, onePerDecision, returnBefore } from '../../knowledge/attempts.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
-import { limitAppliesToRecovery, recoveryWaivesAllButKeepList } from '../../policy/recovery-limits.ts';
+import { limitAppliesToRecovery } from '../../policy/recovery-limits.ts';
 import { limitValuesFor } from '../../policy/workload-limits.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import { hasEffect } from '../effects.ts';
@@ -92,7 +92,7 @@ function changesBefore(context: GuardContext, name: string, rate: Rate): ActionH
   // An undo that returned in order to ask, and its approved repeat, are one change.
   const returned = returnBefore(plan, facts);
   const askedForId = returned?.outcome === 'inconclusive' ? returned.decisionId : undefined;
-  const chargesStarts = limitAppliesToRecovery(policy, name) || recoveryWaivesAllButKeepList(policy.writtenLimits);
+  const chargesStarts = limitAppliesToRecovery(policy, name);
   return actionsBefore(plan, facts.history, { ...agentsAttempts, afterMs: nowMs - rate.windowMs }).filter(
     (entry) =>
       isCharged(entry.name) &&

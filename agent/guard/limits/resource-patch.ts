@@ -7,7 +7,6 @@ import type { GuardContext } from '../guard-input.ts';
 const problems = {
   above: phrase('the patch asks for {0}; the ceiling is {1}'),
   taint: phrase('the patch tolerates the taint {0}, which the policy does not list'),
-  wider: phrase('the policy does not list {0} in limits.widerRepairs'),
   undo: phrase('old values are restored only to undo a patch'),
 };
 
@@ -22,7 +21,7 @@ export function checkResourcePatch({ targets, policy }: GuardContext): GuardChec
     if (fields === undefined) return [];
     // Old values are written without a check of the allowed fields.
     if (fields.restore === 'before') return denial('', problems.undo);
-    const { cpuCores, memoryBytes, storageBytes, autoscaler, taints, wider = [] } = fields.patch.demands;
+    const { cpuCores, memoryBytes, storageBytes, autoscaler, taints } = fields.patch.demands;
     const amounts = [
       ['cpu', cpuCores, String],
       ['memory', memoryBytes, mebibytes],
@@ -33,11 +32,6 @@ export function checkResourcePatch({ targets, policy }: GuardContext): GuardChec
       ...amounts
         .filter(([key, amount]) => amount > bounds[key])
         .map(([key, amount, format]) => denial(`.${key}`, problems.above, format(amount), format(bounds[key]))),
-      ...wider
-        .filter((kind) => !policy.limits.widerRepairs?.includes(kind))
-        .map((kind) =>
-          failedCheck('limits.widerRepairs', 'deny', 'GUARD_PATCH_BOUNDS', templated(problems.wider, kind)),
-        ),
       ...taints.filter((key) => !bounds.taints.includes(key)).map((key) => denial('.taints', problems.taint, key)),
     ];
   });

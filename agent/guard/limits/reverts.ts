@@ -1,9 +1,9 @@
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
-import { changeHeading, optInHint, protectionWarning, undoCommandOf } from '../../../model/changes/change-lines.ts';
+import { changeHeading, protectionWarning, undoCommandOf } from '../../../model/changes/change-lines.ts';
 import { partLeftOut, partsOfDeploy, wholeRollbackHint } from '../../../model/changes/deploys.ts';
-import { missingOptIns, type RecordedChange } from '../../../model/changes/recorded-change.ts';
+import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { findRecordedChange, findRevertibleChange } from '../../../model/changes/revertible-change.ts';
-import { whyNotPermitted, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
+import { undoRefusals, whyNotPermitted, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
@@ -60,17 +60,15 @@ function checkRevert(action: ActionSpec, context: GuardContext): GuardCheck[] {
 }
 
 /**
- * @param isBlamed whether the engine itself blames the change. That needs no opt-in to change sets, and a data store's
- * version is then left to `stateAfter`, as for a rollback.
+ * @param isBlamed whether the engine itself blames the change. A data store's version is then left to `stateAfter`, as
+ * for a rollback.
  */
 function whyOutOfBounds(
   change: RecordedChange,
   isBlamed: boolean,
   { policy, facts, plan }: GuardContext,
 ): Statement | null {
-  const { widerRepairs = [] } = policy.limits;
-  const missing = missingOptIns(change, isBlamed ? [...widerRepairs, 'change-sets'] : widerRepairs);
-  if (missing.length > 0) return optInHint(missing);
+  if (change.protection && !policy.limits.undoProtections) return templated(undoRefusals.protection);
   // A step that was interrupted, or that replaces instances in turn, goes on although the values are back.
   const isUnderWay = (change.triedAtMs ?? Number.NEGATIVE_INFINITY) >= plan.atMs && change.ended?.how === 'taken-back';
   return isBlamed || isUnderWay ? (change.whyNot ?? null) : whyNotUndoable(change, facts.inventory.workloads);
@@ -113,7 +111,7 @@ function leftOutNotes({ plan: { undoes = [] }, facts, policy }: GuardContext): G
     ({ ended }) => ended?.how !== 'taken-back',
   );
   const notes = parts.flatMap((part) => {
-    const whyNot = whyNotPermitted(part, workloads, policy.limits.widerRepairs);
+    const whyNot = whyNotPermitted(part, workloads, policy.limits);
     if (whyNot) return part.deploy ? partLeftOut(part, whyNot) : [];
     if (undoes.some(({ id }) => id === part.id)) return [];
     const paths = part.fields.map(({ path }) => path).join(', ');

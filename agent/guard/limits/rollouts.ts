@@ -49,24 +49,21 @@ export function patchKeepsReplicas({ workload, rollout }: WorkloadLoss, { target
 
 /**
  * Whether the plan only restarts or rolls back the one replica of a workload without data. An undo may restart a data
- * store too, just as the change did. With `generalMoves`, any other rollout counts as a restart, and the agent may ask
+ * store too, just as the change did. Any other rollout counts as a restart, and the agent may ask
  * to restart an application with a volume, or a durable store that hangs.
  */
-function renewsOnlyReplica(
-  { workload, lost }: WorkloadLoss,
-  { plan, targets, policy, granted }: GuardContext,
-): boolean {
+function renewsOnlyReplica({ workload, lost }: WorkloadLoss, { plan, targets, granted }: GuardContext): boolean {
   const rollsOut = ({ action }: Effect) =>
     ['workload', 'resource'].includes(action.target.kind) &&
     !isCustomAction(action) &&
     actionDoes(action, 'instance', 'interrupts');
   const renews = (effect: Effect) =>
-    effect.sets.version !== undefined || leavesInService(effect.action) || (policy.generalMoves && rollsOut(effect));
+    effect.sets.version !== undefined || leavesInService(effect.action) || rollsOut(effect);
   const isRepair = plan.kind === 'remediation' || plan.kind === 'proposal' || granted !== undefined;
   const isStuck =
     stuckCauses.includes(plan.cause.kind) && plan.cause.entity.id === workload.id && plan.trust !== 'pushed';
   const risksData =
-    policy.generalMoves && plan.kind === 'remediation'
+    plan.kind === 'remediation'
       ? isDataStore(workload) && !(isStuck && isDataDurable(workload))
       : workloadHoldsData(workload);
   const isRenewal = undoesChangeSet({ plan }) || (!risksData && targets.every(renews));

@@ -142,7 +142,8 @@ function whyAsking({ action }: MenuChoice, { plan }: Candidate, { agent, nowMs }
 function whyNotUndone({ action, value }: MenuChoice, situation: Situation) {
   if (action !== 'undo') return null;
   const { workloads } = situation.topology.inventory;
-  const { widerRepairs } = situation.agent.guard.policy.limits;
-  const reasons = changesUndoneBy(situation, value).map((change) => whyNotPermitted(change, workloads, widerRepairs));
+  const reasons = changesUndoneBy(situation, value).map((change) =>
+    whyNotPermitted(change, workloads, situation.agent.guard.policy.limits),
+  );
   return reasons.find((why) => why !== null) ?? null;
 }

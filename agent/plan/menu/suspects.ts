@@ -16,16 +16,15 @@ export function suspectsOf({ incident, diagnosis, signals }: ProposalContext): E
 
 /**
  * Whether these steps leave alone every healthy replica that the incident does not name. Without `llm.plans`, a model is
- * offered no others. A dependency is no bystander if the policy has `limits.widerRepairs: [dependencies]`, because it may
- * look healthy and still be the cause.
+ * offered no others. A dependency is no bystander, because it may look healthy and still be the cause.
  */
 export function sparesBystanders(context: ProposalContext, steps: readonly Pick<PlanStep, 'action'>[]): boolean {
-  const { agent, topology, facts } = context;
+  const { topology, facts } = context;
   const suspects = suspectsOf(context);
   const unhealthy = unhealthyInstances(topology.inventory, facts.signals);
-  const dependencies = agent.guard.policy.limits.widerRepairs?.includes('dependencies')
-    ? suspects.flatMap((entity) => servicesBehind(topology, entity)).flatMap((id) => calleesOf(topology, id))
-    : [];
+  const dependencies = suspects
+    .flatMap((entity) => servicesBehind(topology, entity))
+    .flatMap((id) => calleesOf(topology, id));
   const isSuspect = (target: EntityRef) =>
     suspects.some((entity) => entityKey(entity) === entityKey(target)) ||
     (target.kind === 'instance' && unhealthy.has(target.id)) ||

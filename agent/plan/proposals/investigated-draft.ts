@@ -40,10 +40,9 @@ export function investigatedDraftForm(
   const actions = guard.policy.modelMoves && mayAct ? actionsForModel(context) : [];
   if (!isAlways && steps.size + actions.length === 0 && whyNoPatch !== null) return null;
   const tried = triedFor(context).map(({ plan, result }) => ({ plan: plan.summary, result }));
-  const { widerRepairs = [] } = guard.policy.limits;
   const brief = { incidentId: context.incident.id, moves: [...steps.keys()], mayPatch: whyNoPatch === null };
   return formOf(
-    { ...brief, ...(guard.policy.modelMoves && { actions }), widerRepairs, tried, refused: null },
+    { ...brief, ...(guard.policy.modelMoves && { actions }), tried, refused: null },
     { steps, whyNoPatch },
     options,
   );

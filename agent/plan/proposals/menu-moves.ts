@@ -41,7 +41,7 @@ export function movesOfMenu(
   const moves = [
     ...Map.groupBy(steps, ({ step: { action } }) => `${action.name} ${entityKey(action.target)}`).values(),
   ];
-  const seesCustom = reader === 'person' || agent.guard.policy.limits.widerRepairs?.includes('custom-actions');
+  const seesCustom = reader === 'person' || agent.guard.policy.modelMoves;
   // The menu holds an owner's action only with its defaults, but a proposer may choose among its values.
   const custom = seesCustom ? customMovesFor(context, workloadIds, suspectsOf(context)) : [];
   return [...moves.slice(0, 1), ...custom, ...moves.slice(1)]

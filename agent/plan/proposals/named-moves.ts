@@ -18,10 +18,10 @@ const valuePattern = /^[\w.,=+%/-]{0,200}$/;
 
 /** The actions that a rule grants and an integration has. Containment and severe actions are left to people. */
 export function actionsForModel({ agent: { guard, monitor } }: ProposalContext): string[] {
-  const { rules, limits } = guard.policy;
+  const { rules } = guard.policy;
   const granted = new Set(rules.flatMap(({ effect, grants }) => (effect === 'deny' ? [] : [...grants])));
   return [...granted].sort().filter((name) => {
-    if (isCustomActionName(name)) return limits.widerRepairs?.includes('custom-actions');
+    if (isCustomActionName(name)) return true;
     const { risk, namedOnly } = actionEntryOf(name);
     const isSupported = monitor.integrations.some(({ actions }) => actions.includes(name));
     return isSupported && risk !== 'severe' && !namedOnly && name !== 'person.page';

@@ -31,9 +31,8 @@ export function compileUndo(
   const incident = openIncidents(agent.knowledge).find(({ id }) => blamedPart(id).length > 0);
   const chosen = incident === undefined ? named : blamedPart(incident.id);
   const writable = chosen.filter((change) => whyNotUndoable(change, workloads) === null);
-  const { widerRepairs } = agent.guard.policy.limits;
   const permitted = writable.filter(
-    (change) => !change.deploy || whyNotPermitted(change, workloads, widerRepairs) === null,
+    (change) => !change.deploy || whyNotPermitted(change, workloads, agent.guard.policy.limits) === null,
   );
   // If the policy permits no part, the guard says what it lacks.
   const changes = permitted.length > 0 ? permitted : writable;

@@ -38,7 +38,7 @@ export function watchForRepair(
   planning: IncidentPlanning,
   nowMs: number,
 ): void {
-  if (!agent.guard.policy.generalMoves || Math.abs(nowMs - (planning.watch?.hurtAtMs ?? 0)) < watchEveryMs) return;
+  if (Math.abs(nowMs - (planning.watch?.hurtAtMs ?? 0)) < watchEveryMs) return;
   const fault = faultOf(agent, incident, nowMs);
   if (fault === null) return;
   const { topology, facts, cause } = fault;

@@ -14,7 +14,7 @@ import { undoOfBlamedChanges } from './undo.ts';
 interface Source {
   readonly propose: (situation: Situation) => readonly Offer[];
   /** The policy key without which it is left out. */
-  readonly optIn?: 'generalMoves' | 'genericMitigations';
+  readonly optIn?: 'genericMitigations';
 }
 
 /** Among candidates that rank alike, the earlier source wins. */
@@ -23,10 +23,10 @@ const sources: readonly Source[] = [
   { propose: playbookPlans },
   { propose: genericMitigations, optIn: 'genericMitigations' },
   { propose: undoOfBlamedChanges },
-  { propose: movesFromPrecedents, optIn: 'generalMoves' },
-  { propose: movesFromLooks, optIn: 'generalMoves' },
-  { propose: movesOnHolders, optIn: 'generalMoves' },
-  { propose: movesFromFacts, optIn: 'generalMoves' },
+  { propose: movesFromPrecedents },
+  { propose: movesFromLooks },
+  { propose: movesOnHolders },
+  { propose: movesFromFacts },
 ];
 
 /** The candidates of the rules, followed by those that the language model has chosen. */

@@ -9,10 +9,10 @@ import { workloadsBehind } from '../moves/workload-facts.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import type { Situation } from '../situation.ts';
-import { undoneAtOnce, undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
+import { undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
 
 export const mayUndo = ({ guard, monitor }: AgentStateForPlanner, change: RecordedChange): boolean =>
-  whyNotPermitted(change, monitor.inventory?.workloads ?? [], guard.policy.limits.widerRepairs) === null;
+  whyNotPermitted(change, monitor.inventory?.workloads ?? [], guard.policy.limits) === null;
 
 /** One plan that undoes all blamed changes. None if the likeliest cannot be undone. */
 export function undoOfBlamedChanges(situation: Situation): Offer[] {
@@ -26,7 +26,7 @@ export function undoOfBlamedChanges(situation: Situation): Offer[] {
   } = situation;
   const changes = blamedChanges.filter((change) => mayUndo(agent, change));
   if (changes.length === 0 || changes[0] !== blamedChanges[0]) return [];
-  const parts = undoPlanParts(agent.guard.policy.limits.undoInTurn ? changes : undoneAtOnce(changes, inventory));
+  const parts = undoPlanParts(changes);
   const [cause] = diagnosis.causes;
   const draft: PlanDraft = {
     ...parts,

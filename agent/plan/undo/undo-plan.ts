@@ -2,13 +2,10 @@ import type { ActionSpec } from '../../../model/actions.ts';
 import { changeHeading, shownFieldsOf } from '../../../model/changes/change-lines.ts';
 import { describedPartOf, type RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { entityKey } from '../../../model/entity.ts';
-import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, PlanStep } from '../../../model/plan.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
-import { hasFailedSince } from '../../analyze/diagnose/rank-changes.ts';
-import { topologyOf } from '../../monitor/topology.ts';
 
 export const undoPlaybook = 'undo-change-set';
 
@@ -35,16 +32,6 @@ export function undoPlanParts(given: readonly RecordedChange[]) {
     risk: 'high',
   } satisfies Partial<Plan>;
 }
-
-/** What can be undone of a deploy without taking turns: its likeliest part, and those that take nothing that works. */
-export const undoneAtOnce = (blamed: readonly RecordedChange[], inventory: Inventory): RecordedChange[] =>
-  blamed.filter(
-    (change, index) =>
-      index === 0 ||
-      !change.deploy ||
-      change.undo?.rolledIds.length === 0 ||
-      hasFailedSince(change, topologyOf(inventory)),
-  );
 
 /** A plan names each target once. What workloads read is restored before them. */
 function inOrderOfUndo(changes: readonly RecordedChange[]): RecordedChange[] {

@@ -63,10 +63,8 @@
 {{- $_ := set $limits "recovery" (dict "setAside" $setAside) -}}
 {{- end -}}
 {{- end -}}
-{{- if not (kindIs "slice" (.Values.widerRepairs | default list)) }}{{ fail "widerRepairs is a list, such as [file-lines, heap-size]" }}{{ end -}}
-{{- $wider := concat (.Values.widerRepairs | default list) (ternary list (list "change-sets") (empty .Values.undoNamespaces)) | uniq -}}
-{{- if and $wider $preset }}{{ $wider = concat $preset.limits.widerRepairs $wider | uniq }}{{ end -}}
-{{- if and $wider (not (hasKey $limits "widerRepairs")) }}{{ $_ := set $limits "widerRepairs" $wider }}{{ end -}}
+{{- /* Helm ignores a value that it does not know. */ -}}
+{{- if .Values.widerRepairs }}{{ fail "widerRepairs is not a known value. Delete it. To undo protections, set policy.limits.undoProtections" }}{{ end -}}
 {{- $_ := set $policy "limits" $limits -}}
 {{- toYaml $policy -}}
 {{- end -}}

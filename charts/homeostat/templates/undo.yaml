@@ -2,7 +2,7 @@
 {{- $namespaces := .Values.undoNamespaces | default list }}
 {{- if not (kindIs "slice" $namespaces) }}{{ fail "undoNamespaces is a list of namespaces, such as [shop]" }}{{ end }}
 {{- $rights := (.Files.Get "rights.yaml" | fromYaml).actions }}
-{{- $wider := ((include "homeostat.policy" . | fromYaml).limits).widerRepairs | default list }}
+{{- $protections := ((include "homeostat.policy" . | fromYaml).limits).undoProtections }}
 {{- range uniq $namespaces }}
 {{- if not (regexMatch "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$" .) }}{{ fail (printf "undoNamespaces: %q is not the name of a namespace" .) }}{{ end }}
 {{- if and $.Values.namespaces (not (has . $.Values.namespaces)) }}{{ fail (printf "undoNamespaces: %q is not in namespaces" .) }}{{ end }}
@@ -15,13 +15,13 @@ kind: Role
 metadata: { name: {{ $name }}, namespace: {{ quote . }} }
 rules:
 {{- range get $rights "change.revert" }}
-{{- if and (not .ofCluster) (or (ne .resource "networkpolicies") (has "protections" $wider)) }}
+{{- if and (not .ofCluster) (or (ne .resource "networkpolicies") $protections) }}
   - { apiGroups: [{{ quote .group }}], resources: [{{ .resource }}], verbs: [{{ join ", " .verbs }}] }
 {{- end }}
 {{- end }}
   - { apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [create] }
   - { apiGroups: [""], resources: [services, configmaps], verbs: [create] }
-{{- if has "protections" $wider }}
+{{- if $protections }}
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [delete] }
   - { apiGroups: [""], resources: [resourcequotas, limitranges], verbs: [get, patch, delete] }
 {{- end }}

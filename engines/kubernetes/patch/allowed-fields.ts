@@ -80,7 +80,6 @@ const problems = {
   ),
   field: phrase('{0} is not a field that a patch may change. Check its spelling, or let a person make this change'),
   bound: phrase('{0} cannot be patched like this: {1}. Choose another change, or let a person make this one'),
-  optIn: phrase('{0} can be patched like this only if the policy lists {1} in limits.widerRepairs'),
   shape: phrase('A value has the wrong type. Read the object, and keep the shape of its fields'),
 };
 
@@ -121,13 +120,10 @@ function judgeValues(patch: PatchToJudge): ReturnType<typeof judgePatch> {
       return patchRefusal('PATCH_INVALID', templated(problems.shape));
     const problem = row[1]?.(change, patch);
     // The diff then quotes the removed entry alone, and not a list that may be long or hold a secret.
-    if (patch.permitted?.includes('duplicate-variable') && removesDuplicate(change, patch))
-      wider.add('duplicate-variable');
+    if (removesDuplicate(change, patch)) wider.add('duplicate-variable');
     if (!problem) continue;
     const [field, second] = [fieldOfChange(change), judgeAsWiderPatch(change, patch)];
     if (second === null || second.problem !== null) return outOfBounds(field, second?.problem ?? problem);
-    if (!patch.permitted?.includes(second.kind))
-      return patchRefusal('PATCH_OUT_OF_BOUNDS', templated(problems.optIn, field, second.kind), field);
     wider.add(second.kind);
   }
   return { wider: [...wider].sort() };

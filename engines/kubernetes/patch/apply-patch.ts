@@ -124,12 +124,7 @@ async function confirmedResult(call: PatchCall, found: FetchedKubeObject): Promi
   const hasSameOwner = (reconcilingOwnerOf(found.object) === null) === (patch.owner === null);
   if (patchRevisionOf(found.object) !== patch.revision || !hasSameOwner) throw changed(patch);
   const approved = differencesOf(found, patch);
-  const stored = await dryRunPatch(
-    call,
-    found,
-    objectAtSideOfChange(found.object, approved, 'after'),
-    patch.demands.wider,
-  );
+  const stored = await dryRunPatch(call, found, objectAtSideOfChange(found.object, approved, 'after'));
   if (!('after' in stored)) throw new ActionRefusedError(renderStatement(stored.why));
   const differences = diffPatchedContent(found.object, stored.after);
   const demands = demandsOfPatch({ ref: patch.object, before: found.object, ...stored, differences });

@@ -12,8 +12,6 @@ export interface PatchToJudge {
   readonly graph: DiagnosisGraph;
   readonly earlierValues: (container: string, field: string) => readonly unknown[];
   readonly ownNamespace: string | null;
-  /** The policy's `limits.widerRepairs`. */
-  readonly permitted?: readonly string[] | undefined;
 }
 
 /** One scalar, or one whole command line, that differs. */

@@ -36,7 +36,6 @@ export async function dryRunPatch(
   context: DryRunContext,
   { path, object: before }: FetchedKubeObject,
   wanted: object,
-  permitted: readonly string[] | undefined,
 ): Promise<{ after: object; wider: WiderPatch[] } | PatchRefusal> {
   const operator = kubeOperatorOf(before);
   if (operator !== null) return patchRefusal('PATCH_OBJECT_PROTECTED', templated(generated, operator));
@@ -46,7 +45,6 @@ export async function dryRunPatch(
   const bounds = {
     ref: objectRefOf(before.kind, before),
     before,
-    permitted,
     graph: context.graph,
     ownNamespace: readOwnNamespace(),
     earlierValues: (container: string, field: string) =>

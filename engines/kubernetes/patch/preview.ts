@@ -51,7 +51,7 @@ const problems = {
 /** Dry-runs a patch, and describes all that an approver and the guard must know. Nothing is changed. */
 export async function previewKubePatch(
   context: DryRunContext,
-  { object, set, permitted }: PatchRequest,
+  { object, set }: PatchRequest,
   pullRequests?: PullRequestTracker,
 ): Promise<PatchPreview> {
   const [collection, other] = collectionsNamed(object.kind.toLowerCase());
@@ -63,7 +63,7 @@ export async function previewKubePatch(
   const found = await fetchPatchTarget(context, ref);
   const wanted = withFields(found.object, ref, set);
   if (!('after' in wanted)) return wanted;
-  const stored = await dryRunPatch(context, found, wanted.after, permitted);
+  const stored = await dryRunPatch(context, found, wanted.after);
   if (!('after' in stored)) return { ...stored, diff: refusedDiff(diffPatchedContent(found.object, wanted.after)) };
   const differences = diffPatchedContent(found.object, stored.after);
   if (differences.length === 0) return patchRefusal('PATCH_NO_CHANGE', templated(problems.same, idOfObjectRef(ref)));

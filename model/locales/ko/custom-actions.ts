@@ -5,8 +5,8 @@ export const customActionTexts: Readonly<Record<string, string>> = {
   '{0} is declared for {1}, not for {2}': '{0} 조치의 선언된 대상은 {1}입니다. {2}에는 실행할 수 없습니다',
   '{0} may already have run in {1}; check that first':
     '{0} 조치가 {1}에서 이미 실행되었을 수 있습니다. 먼저 확인하세요',
-  'a model may propose {0} only with `limits.widerRepairs: [custom-actions]`':
-    '모델이 {0} 조치를 제안하려면 `limits.widerRepairs: [custom-actions]` 설정이 필요합니다',
+  'a model may propose {0} only with `modelMoves: true`':
+    '모델이 {0} 조치를 제안하려면 `modelMoves: true` 설정이 필요합니다',
   'declare it in homeostat.yaml': 'homeostat.yaml에 선언하세요',
   '{0} needs {1}': '{0}에는 {1} 값이 필요합니다',
   'add it to the step': '단계에 추가하세요',

@@ -1,7 +1,6 @@
 export const repairTexts = {
-  'the policy does not list {0} in limits.widerRepairs': '정책의 limits.widerRepairs에 {0} 항목이 없습니다',
-  '{0} can be patched like this only if the policy lists {1} in limits.widerRepairs':
-    '{0} 필드를 이렇게 패치하려면 정책의 limits.widerRepairs에 {1} 항목이 있어야 합니다',
+  'the undo would remove a protection, which needs `limits.undoProtections: true` in the policy':
+    '되돌리면 보호 장치가 제거되므로 정책에 `limits.undoProtections: true` 설정이 있어야 합니다',
   '{0} must be an existing file, and its edit must have the texts "replace" and "with", and at most a "line"':
     '{0} 항목은 기존 파일이어야 하며, 편집에는 "replace"와 "with" 문자열이 필요하고 "line"만 추가할 수 있습니다',
   '{0} does not have that text or line, or has a secret there. Read the file, and copy the text exactly':

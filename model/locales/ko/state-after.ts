@@ -33,8 +33,6 @@ export const stateAfterTexts: Readonly<Record<string, string>> = {
     '다른 승인자 또는 정책의 approval.ownRequest: true 필요',
   '{0}; with `limits.allowDowntime: [{1}]`, an approver may accept the downtime':
     '{0}. `limits.allowDowntime: [{1}]`을(를) 설정하면 승인자가 중단을 감수할 수 있습니다',
-  '{0}; with `limits.{1}: true`, an approver may run the steps in turn':
-    '{0}. `limits.{1}: true`를 설정하면 승인자가 단계를 차례로 실행할 수 있습니다',
   '{0}; no replica is to spare if a changed one turns out not to work':
     '{0}. 변경된 레플리카가 동작하지 않을 경우 여유 레플리카가 없습니다',
   '{0} steps run in turn, each once the previous target is ready: {1}':

@@ -60,7 +60,6 @@ function watch(setup: StackSetup = {}) {
   const listed = (seesValues = true) =>
     changeSetsView(knowledge, monitor.inventory, {
       nowMs: kernel.nowMs(),
-      widerRepairs: [],
       seesValues,
       checks: analysis.changeChecks.byChangeId,
     })

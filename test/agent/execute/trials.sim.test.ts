@@ -6,7 +6,7 @@ import { noIncident } from '../../../model/entity.ts';
 import type { Workload } from '../../../model/inventory.ts';
 import type { Slo } from '../../../model/telemetry/slo.ts';
 import { incidentView } from '../../../views/incident.ts';
-import { askFirstPolicy, type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
+import { askFirstPolicy, noMovesRule, type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
 
 const ask = readFileSync('examples/policies/ask.yaml', 'utf8');
 const withDowntime = askFirstPolicy.replace('expires: 10m', 'expires: 10m, ownRequest: true');
@@ -165,7 +165,9 @@ test.each([
 ])('an action after which the API still fails every request has not succeeded (%s)', (_, stops) => {
   let isSilent = false;
   const watched = watch({
-    policy: ask.replace('actions: ["*"]', 'actions: ["*", custom.reload]'),
+    policy: ask
+      .replace('actions: ["*"]', 'actions: ["*", custom.reload]')
+      .replace('rules:\n', `rules:\n${noMovesRule}`),
     actions: [{ name: 'reload', workload: 'api', signal: 'SIGHUP', effects: [] }],
     tamper: (_source, sent) => sent.filter((seen) => !(isSilent && seen.kind === 'metric' && seen.entity.id === 'api')),
   });

@@ -65,8 +65,8 @@ test('a restart leaves nothing to take back', () => {
 
 test('the notice of a scale-out has its diff, and a give-back command that is accepted', () => {
   const policy = actAlonePolicy.replace(
-    'inTurn',
-    'changeBudget: { perTarget: 9 per 30m, perCluster: 9 per 1h }, inTurn',
+    'allowDowntime',
+    'changeBudget: { perTarget: 9 per 30m, perCluster: 9 per 1h }, allowDowntime',
   );
   const watched = alone({ policy, approvesAfterMs: 3_000 });
   const replicas = () => watched.stack.workloads.get('worker')?.desired;

@@ -83,12 +83,11 @@ test.each(offerKinds)('a %s that passes with its approval asks without it, altho
   );
 });
 
-test('no approval stands in for the opt-ins of an undo', () => {
+test('no approval stands in for the opt-in to undo a protection', () => {
   fc.assert(
     fc.property(offer('change-set undo'), (input) => {
-      const { widerRepairs = [] } = input.policy.limits;
       const isProtection = input.facts.inventory.recordedChanges?.some(({ protection }) => protection);
-      fc.pre(!widerRepairs.includes('change-sets') || (isProtection === true && !widerRepairs.includes('protections')));
+      fc.pre(isProtection === true && !input.policy.limits.undoProtections);
       expect(effectOf(input)).toBe('deny');
     }),
     runs,
@@ -123,7 +122,7 @@ const worse: Readonly<Record<string, Worsen>> = {
   },
   'the opt-ins are withdrawn': ({ policy, ...input }) => ({
     ...input,
-    policy: { ...policy, generalMoves: false, limits: { ...policy.limits, widerRepairs: [], allowDowntime: [] } },
+    policy: { ...policy, limits: { ...policy.limits, undoProtections: false, allowDowntime: [] } },
   }),
   'the approval is gone': (input) => ({ ...input, approval: null }),
   'more of the budget is used': (input) => {

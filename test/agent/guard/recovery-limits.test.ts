@@ -37,7 +37,7 @@ describe('a recovery', () => {
       `windows: { a: ${open('deny')}, b: ${open('ask')} }\nlimits: { recovery: { setAside: [windows.a] } }`,
       'ask windows.b',
     ],
-    [`windows: { a: ${open('deny')} }\nlimits: { targetsAtOnce: 1, recovery: { keep: [storm] } }`, 'auto start'],
+    [`windows: { a: ${open('deny')} }\nlimits: { recovery: { keep: [storm] } }`, 'deny windows.a'],
     [`windows: { a: ${open('deny')} }\nlimits: { recovery: { keep: [storm], setAside: [] } }`, 'deny windows.a'],
     ['limits: { recovery: { keep: [targetsAtOnce], setAside: [targetsAtOnce] } }', 'deny limits.targetsAtOnce'],
   ])('under %j is %s', (text, expected) => {

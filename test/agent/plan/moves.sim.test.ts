@@ -34,15 +34,17 @@ describe('moves from facts', () => {
     expect(watched.shell.agent.knowledge.repairs).toEqual([]);
   });
 
-  test('a policy without generalMoves is asked for none', () => {
-    const watched = start({ policy: `${policy}generalMoves: false` });
+  test('a move that a rule denies is not offered', () => {
+    const watched = start({
+      policy: `${policy}rules: [{ id: never, effect: deny, actions: ["instance.*", "workload.*"], why: No. }]`,
+    });
     breakApi(watched, never);
     expect(watched.run(300).approvals).toBe(0);
   });
 
   test('a move asks even where a rule would run it', () => {
     const autonomous = askFirstPolicy
-      .replace('genericMitigations', 'generalMoves')
+      .replace('genericMitigations: true\n', '')
       .replace('guarded', 'autonomous')
       .replace('effect: ask', 'effect: auto');
     const watched = start({ policy: autonomous, trust: 'engine', ...nobodyAnswers });

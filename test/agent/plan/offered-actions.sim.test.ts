@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { loadConfiguredPlaybooks } from '../../../daemon/agent-files.ts';
 import type { Observation } from '../../../model/observation.ts';
-import { askFirstPolicy, WatchedStack } from '../../fixtures/task-stack/watch.ts';
+import { playbooksOnlyPolicy, WatchedStack } from '../../fixtures/task-stack/watch.ts';
 
 const recorded = new URL('../../../profiles/nginx/recorded/upstream-unreachable.log', import.meta.url);
 const lines = readFileSync(recorded, 'utf8').trim().split('\n');
-const policy = `${askFirstPolicy}  - { id: reload, effect: auto, evidence: queried, actions: [custom.reload], why: It is harmless. }\n`;
+const policy = `${playbooksOnlyPolicy}  - { id: reload, effect: auto, evidence: queried, actions: [custom.reload], why: It is harmless. }\n`;
 
 /** nginx loses its upstream and logs it. The owner's action ends the fault, only its log lines, or neither. */
 function run(workload: string, ends: 'fault' | 'lines' | 'nothing') {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { noMovesRule } from '../../fixtures/task-stack/watch.ts';
 import { nobodyAnswers, start, whyDropped } from './moves-fixture.ts';
 
 /** Every restart may run unattended, and only playbooks propose one. */
@@ -13,7 +14,7 @@ limits:
   workloads: { "*": { keepHealthy: 0, capacityAtOnce: 100% } }
 rules:
   - { id: all, effect: auto, evidence: queried, actions: [instance.restart, person.page], why: Nobody is awake. }
-`;
+${noMovesRule}`;
 
 function watch(without?: RegExp) {
   const cpu = new Map<string, number>();

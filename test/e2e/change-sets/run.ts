@@ -144,9 +144,7 @@ async function scoreTogether(names: readonly string[]) {
     Object.assign(integrations[0], { namespaces: copies.map(({ space }) => space.name) }),
   );
   if (options.protections)
-    edit('policy.yaml', (policy) =>
-      Object.assign(policy, { limits: { widerRepairs: ['change-sets', 'protections'] } }),
-    );
+    edit('policy.yaml', (policy) => Object.assign(policy, { limits: { undoProtections: true } }));
   const owner = cleanup.use(await startApprovingOwner(folder));
   await sleep(45_000);
   let isOver = false;

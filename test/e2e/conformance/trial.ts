@@ -88,7 +88,7 @@ export class Trial {
         facts: { inventory, unhealthyInstances: unhealthyInstances(inventory, []) },
         policy: policyWith({
           keepHealthy: `{ worker: ${keep}, storage: ${keep} }`,
-          widerRepairs: '[change-sets, protections]',
+          undoProtections: 'true',
         }),
       });
       const { checks, unavailableMax } = decideVerdictWithoutHints(input);

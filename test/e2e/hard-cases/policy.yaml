@@ -13,8 +13,6 @@ limits:
   changeBudget: { perTarget: 4 per 30m, perCluster: 100 per 1h }
   storm: { unhealthyOver: 100% }
   personQuiet: 1m
-  inTurn: true
   allowDowntime: ["*"]
-  widerRepairs: [file-lines, heap-size, duplicate-variable, image-tag, dependencies, custom-actions]
 rules:
   - { id: ask-first, effect: ask, actions: ["*", resource.patch], why: An operator approves every change. }

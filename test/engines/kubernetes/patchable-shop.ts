@@ -148,7 +148,6 @@ const graph = new DiagnosisGraph(
 export function patchShop({
   object: ref,
   set,
-  permitted,
 }: PatchRequest): { before: object; after: object; wider: WiderPatch[] } | PatchRefusal {
   const before = Object.values(objects)
     .flat()
@@ -157,6 +156,6 @@ export function patchShop({
   if (!('after' in result)) return result;
   const earlierValues = (container: string, field: string) =>
     ref.name !== 'jvm' && container === 'app' && field === 'image' ? ['web:1'] : [];
-  const judged = judgePatch({ ref, before, ...result, graph, earlierValues, ownNamespace: 'ops', permitted });
+  const judged = judgePatch({ ref, before, ...result, graph, earlierValues, ownNamespace: 'ops' });
   return 'wider' in judged ? { before, ...result, ...judged } : judged;
 }

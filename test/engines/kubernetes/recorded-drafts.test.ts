@@ -8,7 +8,6 @@ import { judgePatch } from '../../../engines/kubernetes/patch/allowed-fields.ts'
 import { withFields } from '../../../engines/kubernetes/patch/set-fields.ts';
 import type { ToolFact } from '../../../model/investigation/investigation.ts';
 import { parsePatchText } from '../../../model/patches/parse-patch.ts';
-import { widerPatches } from '../../../model/patches/wider-repairs.ts';
 import { snapshotOfRecording } from './recorded.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -52,7 +51,7 @@ test.each(patched)('the bounds judge the patch for $name as on the cluster', ({ 
   const before = manifest.find(({ kind, metadata }) => kind === ref.kind && metadata.name === ref.name);
   const result = withFields(before, ref, set);
   assert('after' in result);
-  const bounds = { graph, earlierValues: () => [], ownNamespace: null, permitted: widerPatches };
+  const bounds = { graph, earlierValues: () => [], ownNamespace: null };
   const judged = judgePatch({ ref, before, ...result, ...bounds });
   expect('wider' in judged ? undefined : judged.code).toBe(refusals[name]);
 });

@@ -10,7 +10,6 @@ import { requestedDiff } from '../../../engines/kubernetes/patch/refused-diff.ts
 import { parsePatchText } from '../../../model/patches/parse-patch.ts';
 import { patchRequestOf } from '../../../model/patches/patch-review.ts';
 import type { PatchRequest } from '../../../model/patches/resource-patch.ts';
-import { widerPatches } from '../../../model/patches/wider-repairs.ts';
 import { withoutConfigSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { guardInputFor } from '../../agent/guard/fixture.ts';
 import { patchOfWorkload } from '../../agent/guard/patch-action.ts';
@@ -19,19 +18,16 @@ import { patchShop } from './patchable-shop.ts';
 import { neverPermittedPatches, unclearEdits, widerPatchCases } from './wider-patch-cases.ts';
 
 const requestOf = (object: string, ...set: string[]) => parsePatchText(object, set) as PatchRequest;
-const cases = widerPatches.flatMap((kind) =>
-  widerPatchCases[kind].map(([object, set]) => [[set], kind, object] as const),
+const cases = Object.entries(widerPatchCases).flatMap(([kind, ofKind]) =>
+  ofKind.map(([object, set]) => [[set], kind, object] as const),
 );
 const allEdits = widerPatchCases['file-lines'].filter((_, index) => index !== 5).map(([, set]) => set);
 
 test.each([...cases, [allEdits, 'file-lines', 'ConfigMap/shop/files'] as const])(
-  '%j needs %s, and can be undone and repeated',
+  '%j is of the kind %s, and can be undone and repeated',
   (set, kind, object) => {
     const request = requestOf(object, ...set);
-    expect(patchShop({ ...request, permitted: widerPatches.filter((other) => other !== kind) })).toMatchObject({
-      code: 'PATCH_OUT_OF_BOUNDS',
-    });
-    const result = patchShop({ ...request, permitted: [kind] });
+    const result = patchShop(request);
     if (!('after' in result)) throw new Error(JSON.stringify(result));
     const { before, after, wider } = result;
     const whole = diffPatchedContent(before, after);
@@ -41,18 +37,20 @@ test.each([...cases, [allEdits, 'file-lines', 'ConfigMap/shop/files'] as const])
     expect([wholeDifferencesOf(before, diff), wholeDifferencesOf(after, diff)]).toEqual([whole, whole]);
     expect([before, after].map((side) => hasPatchedValues(side, { diff }, 'after'))).toEqual([false, true]);
     const again = patchRequestOf(guardInputFor({ actions: [patchOfWorkload('worker', { diff })] }).plan);
-    expect(patchShop({ ...request, set: again?.set ?? [], permitted: [kind] })).toEqual(result);
+    expect(patchShop({ ...request, set: again?.set ?? [] })).toEqual(result);
   },
 );
 
-test.each([...neverPermittedPatches, ...refusedPatches.PATCH_OUT_OF_BOUNDS])('no opt-in permits %s %s', (object, set) =>
-  expect(patchShop({ ...requestOf(object, set), permitted: widerPatches })).toMatchObject({
-    code: 'PATCH_OUT_OF_BOUNDS',
-  }),
+test.each([...neverPermittedPatches, ...refusedPatches.PATCH_OUT_OF_BOUNDS])(
+  'no wider patch permits %s %s',
+  (object, set) =>
+    expect(patchShop(requestOf(object, set))).toMatchObject({
+      code: 'PATCH_OUT_OF_BOUNDS',
+    }),
 );
 
 test.each(unclearEdits)('%s has no single place for %s', (object, set) =>
-  expect(patchShop({ ...requestOf(object, set), permitted: widerPatches })).toMatchObject({ code: 'PATCH_INVALID' }),
+  expect(patchShop(requestOf(object, set))).toMatchObject({ code: 'PATCH_INVALID' }),
 );
 
 test('lines are not put back into a file that has changed since', () => {

@@ -113,16 +113,6 @@ test('patches use up the change budget', () => {
   expect([failed({}), failed({ history })]).toEqual([false, true]);
 });
 
-test('a wider patch is denied unless the policy lists its kind', () => {
-  const wider = patchOfWorkload('worker', { demands: { ...patchParamsWith().patch.demands, wider: ['image-tag'] } });
-  const listing = (kind: string) => ({ policy: policyGranting('resource.patch', { widerRepairs: [kind] }) });
-  expect([{}, listing('file-lines'), listing('image-tag')].map((given) => denialsOf(wider, given))).toEqual([
-    ['limits.widerRepairs'],
-    ['limits.widerRepairs'],
-    [],
-  ]);
-});
-
 test.each([
   ['spec.template.spec.containers[name=app].env[name=PGDATA].value', ['broker']],
   ['data["server.properties"]', ['broker']],

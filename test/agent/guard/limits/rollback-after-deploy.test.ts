@@ -13,10 +13,7 @@ import {
 } from '../fixture.ts';
 
 const policy = policyOf(
-  openPolicyText.replace(
-    /limits:.*rules:/s,
-    'limits: { oneFailureDomainAtATime: false, rollbackAfterDeploy: true }\nrules:',
-  ),
+  openPolicyText.replace(/limits:.*rules:/s, 'limits: { oneFailureDomainAtATime: false }\nrules:'),
 );
 const target = { kind: 'workload', id: 'worker' } as const;
 const changed = (did: 'version' | 'scale') => ({
@@ -45,7 +42,6 @@ const stores = testCluster({
 test('an approver may roll back a deploy within the quiet period', () => expect(verdict({})).toBe('ask personChange'));
 
 test.each<[string, Partial<GuardCase>]>([
-  ['without the opt-in', { policy: policyOf(openPolicyText) }],
   ['after another change', changed('scale')],
   ['for another action', { actions: [actionOn('instance.restart', 'worker-1')] }],
   ['for a data store', { facts: { ...changed('version').facts, inventory: stores } }],
@@ -56,13 +52,9 @@ test.each<[string, Partial<GuardCase>]>([
 ])('the quiet period holds %s', (_, more) => expect(verdict(more)).toMatch(/^deny .*personChange/));
 
 test.each([
-  [true, 30_000, 'ask'],
-  [true, 90_000, 'deny'],
-  [false, 30_000, 'deny'],
-])(
-  'with generalMoves %s, a restart %i ms into a fault and a minute after a deploy gets %s',
-  (generalMoves, agoMs, effect) => {
-    const facts = { ...changed('version').facts, causeSinceMs: noonMs - agoMs };
-    expect(verdictFor({ policy: { ...policy, generalMoves }, facts }).split(' ')[0]).toBe(effect);
-  },
-);
+  [30_000, 'ask'],
+  [90_000, 'deny'],
+])('a restart %i ms into a fault and a minute after a deploy gets %s', (agoMs, effect) => {
+  const facts = { ...changed('version').facts, causeSinceMs: noonMs - agoMs };
+  expect(verdictFor({ policy, facts }).split(' ')[0]).toBe(effect);
+});

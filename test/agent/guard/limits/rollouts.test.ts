@@ -95,7 +95,7 @@ test('the pace holds the limits of the platform, and spares instances that only 
   );
 });
 
-test('the only replica is rolled back after an approval, if the policy allows its downtime and it holds no data', () => {
+test('the only replica is rolled back after an approval, if the policy allows its downtime and it is no data store', () => {
   const rollback = actionOn('workload.rollback', 'gateway', { toVersion: 'v0' });
   const effectOf = (more: GuardCase) =>
     verdictFor({ actions: [rollback], policy: withLimits('allowDowntime: [gateway]'), ...more }).split(' ')[0];
@@ -108,7 +108,7 @@ test('the only replica is rolled back after an approval, if the policy allows it
   const refused: GuardCase[] = [
     { policy: withLimits() },
     { policy: withLimits('allowDowntime: [worker]') },
-    { facts: factsWith({ dataVolumes: ['data'] }) },
+    { facts: factsWith({ dataVolumes: ['data'] }), plan: { kind: 'proposal' } },
     { facts: factsWith({ isDataStore: true }) },
     { actions: [actionOn('instance.stop', 'gateway-1')] },
     { ...undo, approval: null },
@@ -124,10 +124,9 @@ test('the only replica is rolled back after an approval, if the policy allows it
 test.each([
   actionOn('workload.restart', 'gateway'),
   actionOn('workload.set-resources', 'gateway', { cpuCores: 2, memoryBytes: null }),
-])('$name may take an only replica without data, but only with generalMoves', (action) => {
-  const older = withLimits('allowDowntime: ["*"]');
-  const policy = { ...older, generalMoves: true };
-  const cases = [{ policy }, { policy: older }, { policy, facts: factsWith({ isDataStore: true }) }];
+])('$name may take an only replica without data, but only with allowDowntime', (action) => {
+  const policy = withLimits('allowDowntime: ["*"]');
+  const cases = [{ policy }, { policy: withLimits() }, { policy, facts: factsWith({ isDataStore: true }) }];
   expect(cases.map((more) => verdictFor({ actions: [action], ...more }).split(' ')[0])).toEqual([
     'ask',
     'deny',
@@ -141,14 +140,13 @@ test('restarts in turn run after an approval if each step holds the limits', () 
     verdictFor({
       actions,
       plan: { inTurn: true },
-      policy: withLimits('inTurn: true'),
+      policy: withLimits(),
       approval: testApproval(),
       ...more,
     }).split(' ')[0];
   expect([{ approval: null }, {}, { stepIds: ['s3'] }].map(effectOf)).toEqual(['ask', 'auto', 'auto']);
   const refused: GuardCase[] = [
-    { policy: withLimits() },
-    { policy: withLimits('inTurn: true, keepHealthy: { worker: 6 }') },
+    { policy: withLimits('keepHealthy: { worker: 6 }') },
     { plan: {} },
     { actions: [...actions, actionOn('instance.stop', 'worker-5')] },
     { actions: [1, 2].map((n) => actionOn('instance.restart', `broker-${n}`)) },
@@ -160,8 +158,7 @@ test('a sequence over two workloads asks only if each step may', () => {
   const actions = ['worker-1', 'gateway-1'].map((id) => actionOn('instance.restart', id));
   const effectUnder = (limits: string) =>
     verdictFor({ actions, plan: { inTurn: true }, policy: withLimits(limits) }).split(' ')[0];
-  const optIns = ['inTurn: true', 'allowDowntime: [gateway]'];
-  expect([...optIns, optIns.join()].map(effectUnder)).toEqual(['deny', 'deny', 'ask']);
+  expect(['allowDowntime: [worker]', 'allowDowntime: [gateway]'].map(effectUnder)).toEqual(['deny', 'ask']);
 });
 
 test('a parameter of the wrong type is denied as such', () => {
@@ -174,10 +171,10 @@ test.each([
   ['a store that fails', 'failing-service', { isDataStore: true }, 'deny'],
   ['a store that hangs', 'unresponsive-service', { isDataStore: true }, 'ask'],
   ['an in-memory store that hangs', 'unresponsive-service', { isDataStore: true, keepsDataInMemory: true }, 'deny'],
-] as const)('with generalMoves, the restart of %s as an only replica', (_, kind, more, effect) => {
+] as const)('the restart of %s as an only replica', (_, kind, more, effect) => {
   const verdict = verdictFor({
     actions: [actionOn('workload.restart', 'gateway')],
-    policy: { ...withLimits('allowDowntime: ["*"]'), generalMoves: true },
+    policy: withLimits('allowDowntime: ["*"]'),
     facts: factsWith({ dataVolumes: ['data'], ...more }),
     plan: { cause: { kind, entity: { kind: 'workload', id: 'gateway' }, confidence: 0.9, signals: 1 } },
   });

@@ -22,7 +22,7 @@ function verdictOn(recordedChanges: RecordedChange[], { limits, facts, cluster }
   const { steps, undoes } = undoPlanParts(recordedChanges);
   const rules = 'replace:rules: [{ id: any, effect: auto, actions: [change.revert], why: test }]';
   return verdictFor({
-    policy: policyWith({ widerRepairs: '[change-sets]', ...limits }, rules),
+    policy: policyWith({ ...limits }, rules),
     actions: steps.map(({ action }) => action),
     plan: { undoes, inTurn: true },
     facts: { inventory: testCluster({ recordedChanges, ...cluster }), ...facts },
@@ -38,11 +38,10 @@ test('an undo asks even under an auto rule, and does not wait for its author', (
   expect(verdictOn([change], { facts: { history } })).toMatch(/^ask /);
 });
 
-test('it needs its opt-in, and a protection needs a second one', () => {
-  expect(verdictOn([change], { limits: { widerRepairs: '[]' } })).toBe('deny revertible');
+test('the undo of a protection needs its opt-in', () => {
   const protecting = [{ ...change, protection: verbatimStatement('TLS') }];
   expect(verdictOn(protecting)).toBe('deny revertible');
-  expect(verdictOn(protecting, { limits: { widerRepairs: '[change-sets, protections]' } })).toMatch(/^ask /);
+  expect(verdictOn(protecting, { limits: { undoProtections: 'true' } })).toMatch(/^ask /);
 });
 
 test('a hold denies it', () => {
@@ -72,7 +71,6 @@ test('an only replica that is not listed is restarted only if it has been restar
 
 test('several workloads are restored together only if they fail', () => {
   const [changes, limits] = [[change, recordedChange('gateway')], { targetsAtOnce: '1' }];
-  expect(verdictOn(changes, { limits })).toBe('deny limits.targetsAtOnce');
   const unhealthyInstances = new Set(['worker-1', 'gateway-1']);
   expect(verdictOn(changes, { limits, facts: { unhealthyInstances } })).toMatch(/^ask /);
 });
@@ -85,7 +83,7 @@ test.each([
   const rules = 'replace:rules: [{ id: any, effect: auto, actions: [change.revert], why: test }]';
   const proposal = { source: 'model', by: null, reason: null, steps: [], clears: [] } as const;
   const given: GuardCase = {
-    policy: { ...policyWith({ widerRepairs: '[change-sets]' }, rules), modelMoves },
+    policy: { ...policyWith({}, rules), modelMoves },
     actions: steps.map(({ action }) => action),
     plan: { kind: 'proposal', origin: 'model', proposal, undoes },
     facts: { inventory: testCluster({ recordedChanges: [change] }) },
@@ -93,28 +91,22 @@ test.each([
   expect(verdictFor(given)).toMatch(verdict);
 });
 
-test('workloads that are well take turns, with an opt-in of their own', () => {
+test('workloads that are well take turns', () => {
   const changes = [change, recordedChange('gateway')];
-  const limits = { targetsAtOnce: '1', inTurn: 'true' };
-  expect(verdictOn(changes, { limits })).toBe('deny limits.targetsAtOnce');
-  expect(verdictOn(changes, { limits: { ...limits, undoInTurn: 'true' } })).toMatch(/^ask /);
+  const limits = { targetsAtOnce: '1' };
+  expect(verdictOn(changes, { limits })).toMatch(/^ask /);
 });
 
 test.each<[string, Partial<RecordedChange>, string, RegExp]>([
-  ['an ordinary change', {}, '[]', /^auto /],
-  ['a protection', { protection: verbatimStatement('TLS') }, '[change-sets]', /^deny revertible/],
-  [
-    'a protection, with its opt-in',
-    { protection: verbatimStatement('TLS') },
-    '[protections]',
-    /^ask stateAfter.protection/,
-  ],
-  ['a credential', { whyNot: verbatimStatement('credential') }, '[protections]', /^deny revertible/],
-])('a revert has the bounds of an undo: %s', (_, more, widerRepairs, verdict) => {
+  ['an ordinary change', {}, 'false', /^auto /],
+  ['a protection', { protection: verbatimStatement('TLS') }, 'false', /^deny revertible/],
+  ['a protection, with its opt-in', { protection: verbatimStatement('TLS') }, 'true', /^ask stateAfter.protection/],
+  ['a credential', { whyNot: verbatimStatement('credential') }, 'true', /^deny revertible/],
+])('a revert has the bounds of an undo: %s', (_, more, undoProtections, verdict) => {
   const { action, revertibleChanges } = revertWith({});
   const recordedChanges = [recordedChange('gateway', { id: 'C-1', entity: action.target, ...more })];
   const policy = policyWith(
-    { widerRepairs },
+    { undoProtections },
     'replace:rules: [{ id: any, effect: auto, actions: [change.revert], why: test }]',
   );
   const inventory = testCluster({ revertibleChanges, recordedChanges });
@@ -156,7 +148,7 @@ test.each([
 test('the approver is told of a second change of the same object, which needs its own undo', () => {
   const notesFor = (recordedChanges: RecordedChange[]) => {
     const known = { plan: undoPlanParts(recordedChanges), facts: { inventory: testCluster({ recordedChanges }) } };
-    return checkReverts({ ...known, targets: [], policy: { limits: { widerRepairs: ['change-sets'] } } } as never);
+    return checkReverts({ ...known, targets: [], policy: { limits: {} } } as never);
   };
   expect(notesFor([change])).toEqual([]);
   expect(JSON.stringify(notesFor([change, { ...change, id: 'C-count' }]))).toContain('homeostat change undo C-count');
