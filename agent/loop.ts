@@ -33,6 +33,7 @@ import { planGiveBacks } from './give-back/plan-give-backs.ts';
 import { approvedUntilMs, requestApproval, withdrawApproval } from './guard/approvals.ts';
 import { awaitPreflight, refreshApproval } from './guard/asking.ts';
 import { decideVerdictWithDangers } from './guard/decide.ts';
+import { factsToKeep } from './guard/evidence/keep-facts.ts';
 import { withWouldRunAlone } from './guard/evidence/would-run-alone.ts';
 import {
   applyEmergencyStop,
@@ -96,6 +97,8 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   agent.analysis.security.detector.expectedPrivileged = agent.guard.policy.security?.expectedPrivileged ?? [];
   findIncidents(agent, log, nowMs, nodeGroupConditions(agent, nowMs));
   handleCommands(agent, log, nowMs, inputs);
+  // Before `yieldToOperators`, which marks the new events as checked.
+  log.note(...factsToKeep(agent, nowMs));
   yieldToOperators(agent, log, nowMs);
   const planning = agent.options.assumesEngine ? { ...agent, monitor: asIfManaged(agent.monitor) } : agent;
   makePlans(planning, log, nowMs, inputs);

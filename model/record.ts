@@ -17,6 +17,7 @@ import type { Plan } from './plan.ts';
 import type { Approval, Operator } from './plans/approval.ts';
 import type { MenuChoice, ModelAdvice } from './plans/brief.ts';
 import type { IncidentOptions, ManualRepair } from './plans/moves.ts';
+import type { KeptFact } from './plans/plan-evidence.ts';
 import type { FailurePrediction, Forecast } from './prediction/forecast.ts';
 import type { ModelCard, ModelChange } from './prediction/model-card.ts';
 import type { OwnModelRecord } from './prediction/own-model.ts';
@@ -66,6 +67,7 @@ export interface ControlRecord {
     | 'erased'
     | 'clock-stepped'
     | 'looked'
+    | 'fact-kept'
     | 'logins-counted'
     | 'snapshot-taken';
   readonly person: Operator | null;
@@ -90,6 +92,8 @@ export interface ControlRecord {
   readonly rejectedFile?: { readonly changedAtMs: number; readonly lastValidHash: string };
   /** The outstanding change that the record is about. */
   readonly change?: ChangeNote;
+  /** For `fact-kept`. It may have been seen again until `untilMs`, without another record. */
+  readonly fact?: KeptFact;
   /** The policy rule whose track record was reset. */
   readonly rule?: string;
   /** First and last journal row whose content was erased; their hashes stay, so the chain still verifies. */

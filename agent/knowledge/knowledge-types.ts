@@ -95,6 +95,8 @@ export interface Knowledge
   readonly repairs: ManualRepair[];
   readonly holds: Map<EntityKey, Hold>;
   readonly controls: ControlRecord[];
+  /** The last record of each fact that the guard keeps, by `keptFactKey`, oldest first. */
+  readonly keptFacts: Map<string, ControlRecord>;
   /** Counts of failed and accepted logins, for about the last month. */
   readonly logins: ControlRecord[];
   /** The most recent model changes, oldest first. */

@@ -5,7 +5,7 @@ import type { Outcome } from '../../model/outcome.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isCapacityPlan } from '../../model/plan.ts';
 import type { Approval } from '../../model/plans/approval.ts';
-import { isMigrationWarning } from '../../model/plans/plan-evidence.ts';
+import { isMigrationWarning, type KeptFact, keptFactKey } from '../../model/plans/plan-evidence.ts';
 import type { ModelCard, ModelChange } from '../../model/prediction/model-card.ts';
 import type { OwnModelRecord } from '../../model/prediction/own-model.ts';
 import type { AgentRecord, ControlRecord, LlmRanking } from '../../model/record.ts';
@@ -65,6 +65,7 @@ export function createKnowledge(): Knowledge {
     repairs: [],
     holds: new Map(),
     controls: [],
+    keptFacts: new Map(),
     logins: [],
     modelChanges: [],
     models: new Map(),
@@ -247,11 +248,25 @@ function addDecision(knowledge: Knowledge, plan: Plan): void {
     forgetPlanned(knowledge, { ...plan, atMs: settledTimeOf(knowledge, plan.atMs) });
 }
 
+function rememberKeptFact(knowledge: Knowledge, record: ControlRecord, fact: KeptFact): void {
+  const { keptFacts } = knowledge;
+  keptFacts.delete(keptFactKey(fact));
+  keptFacts.set(keptFactKey(fact), record);
+  for (const [key, { atMs }] of keptFacts) {
+    if (atMs >= forgetBeforeMs(knowledge, record.atMs)) return;
+    keptFacts.delete(key);
+  }
+}
+
 function applyControl(knowledge: Knowledge, record: ControlRecord): void {
   // These records are frequent and say nothing about the cluster, so they are not retained.
   if (record.event === 'snapshot-taken' || record.event === 'looked') return;
   if (record.event === 'logins-counted') {
     if (knowledge.logins.push(record) > 5_000) knowledge.logins.shift();
+    return;
+  }
+  if (record.fact !== undefined) {
+    rememberKeptFact(knowledge, record, record.fact);
     return;
   }
   rememberChangeControl(knowledge, record);

@@ -77,6 +77,7 @@ export function isControlNeeded(
     case 'acceptance-ended':
       return accepted.has(record.incidentId!);
     case 'person-change-seen':
+    case 'fact-kept':
       return record.atMs >= nowMs - countedMs;
     case 'breaker-opened':
     case 'breaker-reset':

@@ -38,6 +38,16 @@ export interface PlanEvidence {
   readonly undoneStates?: readonly string[];
 }
 
+/** What the guard has seen, and must still know after a restart of the agent. `id` names what it is about. */
+export type KeptFact =
+  /** A workload's log mentions a migration; so does the log of a container that runs once; or the name of what ran does. */
+  | { readonly kind: 'migration-log' | 'unlisted-migration-log' | 'migration-name'; readonly id: string }
+  | { readonly kind: 'lost-dependency'; readonly id: string; readonly callerId: string }
+  /** The agent was watching while the workload started after this change, so it would have seen a migration. */
+  | { readonly kind: 'watched-start'; readonly id: string; readonly changedAtMs: number };
+
+export const keptFactKey = (fact: KeptFact): string => Object.values(fact).sort().join(' ');
+
 /** The danger of going back after a migration. `{0}` is the sign of it. */
 export const migrationWarning = phrase('{0}; the earlier version may not work with the migrated data');
 

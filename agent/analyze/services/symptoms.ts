@@ -77,6 +77,8 @@ export function isTaskQueueBehind(scope: ServiceScope, queue: EntityRef, depthMi
 /** An engine may report a rollout this long after the old replica stopped serving. */
 export const rolloutSeenWithinMs = 40_000;
 
+export const isRollout = ({ name }: ClusterEvent): boolean => name === 'workload.deployed' || name === 'config.changed';
+
 /** A workload's changes of version or configuration, oldest first. */
 export function rolloutsOf({ monitor }: Pick<ServiceScope, 'monitor'>, workloadId: string): ClusterEvent[] {
   const cancelsOut = ({ observedAtMs }: ClusterEvent) =>
@@ -84,11 +86,7 @@ export function rolloutsOf({ monitor }: Pick<ServiceScope, 'monitor'>, workloadI
       ({ workloadIds, fromMs, toMs }) =>
         workloadIds.includes(workloadId) && observedAtMs >= fromMs && observedAtMs <= toMs,
     );
-  return monitor.events
-    .filter(
-      ({ name, entity }) => entity.id === workloadId && (name === 'workload.deployed' || name === 'config.changed'),
-    )
-    .filter((event) => !cancelsOut(event));
+  return monitor.events.filter((event) => event.entity.id === workloadId && isRollout(event) && !cancelsOut(event));
 }
 
 /** Just under two intervals of 15 s, so that jitter does not cost another sample. */

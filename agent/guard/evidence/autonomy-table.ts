@@ -14,7 +14,7 @@ import {
   movesNoData,
   usesNoCpu,
 } from './hang.ts';
-import { showsNoMigration } from './migration.ts';
+import { isNotMigrating, showsNoMigration } from './migration.ts';
 import {
   cameBeforeHarm,
   canReturn,
@@ -41,6 +41,7 @@ import {
   dependenciesAreWell,
   hasNotFailed,
   hasTrialsLeft,
+  hasWatchedLongEnough,
   isHarmMeasured,
   measuresAreConfirmed,
   restartsOneReplica,
@@ -102,6 +103,7 @@ const restart: Row = {
   isMove: (target) => ['instance', 'workload'].includes(target.entity.kind) && hasEffect(target, 'interrupts'),
   always: {
     stateless: restartsNoStore,
+    watched: hasWatchedLongEnough,
     host: hostIsWell,
     record: hasNotFailed('hang'),
     confirmed: measuresAreConfirmed,
@@ -118,6 +120,7 @@ const restart: Row = {
   trial: {
     ...everyTrial,
     cheap: finishesLittleWork,
+    'no-migration': isNotMigrating,
     'no-long-task': runsNoLongTask,
     dependencies: dependenciesAreUp,
     'one-replica': restartsOneReplica,
@@ -133,6 +136,7 @@ const undo: Row = {
   isMove: isUndoEffect,
   always: {
     stateless: isStateless,
+    watched: hasWatchedLongEnough,
     change: undoesAnEdit,
     'before-harm': cameBeforeHarm,
     'no-migration': showsNoMigration,

@@ -86,6 +86,13 @@ export const ofEachWorkload =
   (given) =>
     allMet(given.workloadIds.map((id) => test(id, given)));
 
+/** What is dated this soon after the agent's start may have happened before it, and only been noticed then. */
+const firstLookMs = 10 * secondMs;
+
+/** Whether this process of the agent was already watching at that time. */
+export const sawHappen = ({ beganAtMs }: ServiceScope['monitor'], atMs: number): boolean =>
+  beganAtMs !== null && atMs >= beganAtMs + firstLookMs;
+
 export const wholeSeconds = (durationMs: number): number => Math.round(durationMs / secondMs);
 
 export const replicasIn = ({ topology }: ServiceScope, id: string): readonly Instance[] =>

@@ -1,6 +1,7 @@
 import { lazily } from '../../../model/collections/memoize.ts';
 import type { DecisionId } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
+import type { KeptFact } from '../../../model/plans/plan-evidence.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { endingOf, unattendedRepairsOf } from '../../knowledge/attempts.ts';
@@ -11,13 +12,18 @@ import { applicationOf } from '../../monitor/slis/applications.ts';
 import { isBoundedTrial, unattendedTrialsOf } from '../unattended-trials.ts';
 
 /** What the conditions may read of the journal. It survives a restart of the agent, and holds no reply of the model. */
-export interface JournalFacts extends Pick<Knowledge, 'signals' | 'clearedSignals' | 'controls' | 'changesMade'> {
+export interface JournalFacts extends Pick<Knowledge, 'signals' | 'clearedSignals' | 'changesMade'> {
+  /** The facts that were kept, each with the last time at which it may have been seen. */
+  readonly kept: () => readonly RecalledFact[];
   /** The signals of the plan's incident, with those that have cleared. */
   readonly symptoms: () => readonly Signal[];
   readonly rejectedVersionsOf: (workloadId: string) => ReadonlyMap<string, RejectedVersion>;
   /** The incident's unattended repairs other than starts, and the application's recent trials that did not succeed. */
   readonly earlierTrials: () => readonly DecisionId[];
 }
+
+/** `isRecalled` says that an earlier process saw it, so that the monitor knows nothing of it. */
+type RecalledFact = KeptFact & { readonly atMs: number; readonly isRecalled: boolean };
 
 interface Scope {
   readonly knowledge: Knowledge;
@@ -32,17 +38,25 @@ const failedTrialCountsMs = 30 * minuteMs;
 
 export function journalFactsOf(scope: Scope): JournalFacts {
   const { knowledge, plan } = scope;
-  const { signals, clearedSignals, controls, changesMade, incidents } = knowledge;
+  const { signals, clearedSignals, changesMade, incidents } = knowledge;
   return {
     signals,
     clearedSignals,
-    controls,
     changesMade,
+    kept: lazily(() => keptFactsOf(scope)),
     symptoms: () =>
       incidents.get(plan.incidentId)?.signalIds.flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? []) ?? [],
     rejectedVersionsOf: (workloadId) => rejectedVersionsOf(knowledge, workloadId),
     earlierTrials: lazily(() => earlierTrialsOf(scope)),
   };
+}
+
+function keptFactsOf({ knowledge, monitor, nowMs }: Scope): RecalledFact[] {
+  const beganAtMs = monitor.beganAtMs ?? nowMs;
+  return [...knowledge.keptFacts.values()].flatMap(({ fact, atMs, untilMs }) => {
+    const isRecalled = atMs <= beganAtMs;
+    return fact ? { ...fact, isRecalled, atMs: isRecalled ? Math.min(untilMs ?? atMs, beganAtMs) : atMs } : [];
+  });
 }
 
 function earlierTrialsOf(scope: Scope): DecisionId[] {

@@ -1,45 +1,90 @@
 import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { migrationWarning } from '../../../model/plans/plan-evidence.ts';
+import { type KeptFact, migrationWarning } from '../../../model/plans/plan-evidence.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { namespaceOf, withAllConnected } from '../../analyze/services/service-graph.ts';
 import { mentionsMigration } from '../../monitor/activity.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
-import { dangerous, met, unmet } from './evidence-case.ts';
+import { dangerous, type EvidenceCase, met, ofEachWorkload, sawHappen, unmet, unobserved } from './evidence-case.ts';
 import { instanceProfilesOf } from './stateless.ts';
-import { ofEachChange, stopTakesMs } from './undone-changes.ts';
+import { ofEachChange, stopTakesMs, type UndoneChange } from './undone-changes.ts';
 
 /** A pipeline may migrate this long before it deploys. */
 const migratesAheadMs = 5 * minuteMs;
+/** A log line about a migration forbids a restart for this long. */
+const migrationCountsMs = 5 * minuteMs;
 
-export const showsNoMigration = ofEachChange(({ targetId, workloadIds, atMs, fields, version }, given) => {
-  const { monitor, topology } = given;
-  const { migratedAtMs, unlistedMigration } = monitor.activity;
-  const sinceMs = atMs - migratesAheadMs;
-  const connected = [...withAllConnected(topology, workloadIds)];
-  const hasMigrated = (id: string) => {
-    const loggedAtMs = migratedAtMs.get(`workload/${id}`) ?? -Infinity;
-    // Many stores speak of their own format whenever they boot.
-    const wasBooting = !given.replicas.readySpans
-      .get(id)
-      ?.some(({ fromMs, toMs }) => fromMs <= loggedAtMs && loggedAtMs <= toMs);
-    return loggedAtMs >= (wasBooting && isDataStore(topology.workloads.get(id)) ? atMs - stopTakesMs : sinceMs);
-  };
-  const logger =
-    connected.find(hasMigrated) ??
-    (unlistedMigration && unlistedMigration.atMs >= sinceMs ? unlistedMigration.id : undefined);
+/** When an earlier process of the agent last saw a migration in a workload's log. */
+const recalledAtMs = ({ journal }: EvidenceCase, workloadId: string): number =>
+  journal.kept().find(({ kind, id, isRecalled }) => kind === 'migration-log' && id === workloadId && isRecalled)
+    ?.atMs ?? -Infinity;
+
+const loggedAtMs = ({ monitor }: EvidenceCase, workloadId: string): number =>
+  monitor.activity.migratedAtMs.get(`workload/${workloadId}`) ?? -Infinity;
+
+export const isNotMigrating = ofEachWorkload((id, given) =>
+  given.nowMs - Math.max(loggedAtMs(given, id), recalledAtMs(given, id)) < migrationCountsMs
+    ? dangerous(unmet(phrase('the log of {0} mentions a migration'), id))
+    : met(phrase('no log, command or job near {0} mentions a migration'), id),
+);
+
+export const showsNoMigration = ofEachChange((change, given) => {
+  const logger = loggerOfMigration(change, given);
   if (logger !== undefined)
     return dangerous(unmet(phrase('the log of {0} mentions a migration'), logger), migrationWarning);
+  const name = nameOfMigration(change, given);
+  if (name !== undefined) return dangerous(unmet(phrase('{0} may run a migration'), name), migrationWarning);
+  return wasWatched(change, given)
+    ? met(phrase('no log, command or job near {0} mentions a migration'), change.targetId)
+    : unobserved(
+        phrase('the agent did not watch {0} start after the change, so it may have migrated'),
+        change.targetId,
+      );
+});
+
+/** The connected workload, or the container that ran once, whose log has mentioned a migration since shortly before a change. */
+function loggerOfMigration({ workloadIds, atMs }: UndoneChange, given: EvidenceCase): string | undefined {
+  const { monitor, topology, journal, replicas } = given;
+  const sinceMs = atMs - migratesAheadMs;
+  const hasMigrated = (id: string) => {
+    const lineAtMs = loggedAtMs(given, id);
+    // Many stores speak of their own format whenever they boot.
+    const wasBooting = !replicas.readySpans.get(id)?.some(({ fromMs, toMs }) => fromMs <= lineAtMs && lineAtMs <= toMs);
+    const countsFromMs = wasBooting && isDataStore(topology.workloads.get(id)) ? atMs - stopTakesMs : sinceMs;
+    return lineAtMs >= countsFromMs || recalledAtMs(given, id) >= sinceMs;
+  };
+  const unlisted = journal.kept().filter(({ kind, isRecalled }) => kind === 'unlisted-migration-log' && isRecalled);
+  return (
+    [...withAllConnected(topology, workloadIds)].find(hasMigrated) ??
+    [monitor.activity.unlistedMigration, ...unlisted].find((sign) => sign && sign.atMs >= sinceMs)?.id
+  );
+}
+
+/** The changed field, the command, or the container or job of the application whose name suggests a migration. */
+function nameOfMigration(change: UndoneChange, given: EvidenceCase): string | undefined {
+  const { targetId, workloadIds, atMs, fields, version } = change;
+  const { monitor, topology, journal } = given;
+  const sinceMs = atMs - migratesAheadMs;
   const commands = version === null ? [] : workloadIds.flatMap((id) => instanceProfilesOf(given, id));
-  const started = monitor.events.filter(({ observedAtMs }) => observedAtMs >= sinceMs).map(({ entity }) => entity.id);
-  const jobs = version === null ? [] : topology.inventory.jobs.map(({ id }) => id);
-  const sign =
+  const ran = [
+    ...monitor.events.filter(({ observedAtMs }) => observedAtMs >= sinceMs).map(({ entity }) => entity),
+    ...journal.kept().filter((fact) => fact.kind === 'migration-name' && fact.atMs >= sinceMs),
+    ...(version === null ? [] : topology.inventory.jobs),
+  ].map(({ id }) => id);
+  return (
     fields.find(({ path, after }) => mentionsMigration(`${path} ${after}`))?.path ??
     [
       ...commands.flatMap(({ programs, switches = [] }) => [...programs, ...switches]),
-      ...[...started, ...jobs].filter((id) => workloadIds.some((own) => id.startsWith(namespaceOf(own)))),
-    ].find((name) => mentionsMigration(name.replace(applicationOf(monitor, targetId), '')));
-  return sign === undefined
-    ? met(phrase('no log, command or job near {0} mentions a migration'), targetId)
-    : dangerous(unmet(phrase('{0} may run a migration'), sign), migrationWarning);
-});
+      ...ran.filter((id) => workloadIds.some((own) => id.startsWith(namespaceOf(own)))),
+    ].find((name) => mentionsMigration(name.replace(applicationOf(monitor, targetId), '')))
+  );
+}
+
+/** Whether this process has watched since before the change took effect, or an earlier one saw the workloads start. */
+function wasWatched({ workloadIds, effectAtMs }: UndoneChange, { monitor, journal }: EvidenceCase): boolean {
+  // An engine's event and its history date one change a little differently.
+  const isOfChange = (fact: KeptFact) =>
+    fact.kind === 'watched-start' && Math.abs(fact.changedAtMs - effectAtMs) <= stopTakesMs;
+  const watched = new Set(journal.kept().flatMap((fact) => (isOfChange(fact) ? fact.id : [])));
+  return sawHappen(monitor, effectAtMs) || (watched.size > 0 && workloadIds.every((id) => watched.has(id)));
+}

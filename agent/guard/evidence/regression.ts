@@ -36,7 +36,14 @@ import {
   wholeSeconds,
 } from './evidence-case.ts';
 import { signOfActivity } from './hang.ts';
-import { ofEachChange, stopTakesMs, type UndoneChange, undoneChangesOf, undoneStatesOf } from './undone-changes.ts';
+import {
+  ofEachChange,
+  rolloutTimesOf,
+  stopTakesMs,
+  type UndoneChange,
+  undoneChangesOf,
+  undoneStatesOf,
+} from './undone-changes.ts';
 
 /** Harm that begins later than this after a change has taken effect is not tied to it by its time. */
 const rightAfterMs = 2 * minuteMs;
@@ -119,7 +126,7 @@ function changedPeerOf({ atMs }: UndoneChange, id: string, given: EvidenceCase):
     ...overQueues.map((peer) => peer.id),
   ]
     .filter((peer) => peer !== id && !workloadIds.includes(peer))
-    .find((peer) => rolloutsOf(given, peer).some(({ observedAtMs }) => observedAtMs >= atMs - stopTakesMs));
+    .find((peer) => rolloutTimesOf(given, peer).some((peerAtMs) => peerAtMs >= atMs - stopTakesMs));
 }
 
 function hasRunWithPeers(change: UndoneChange, id: string, given: EvidenceCase): ConditionResult {

@@ -1,6 +1,7 @@
 import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import { hourMs, minuteMs } from '../../../model/time.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
 import { readReplicas } from '../../analyze/health/replicas.ts';
 import { workHealthOf } from '../../analyze/health/work.ts';
@@ -21,6 +22,7 @@ import {
   replicasIn,
   unmet,
   unobserved,
+  wholeSeconds,
 } from './evidence-case.ts';
 
 export const isHarmMeasured: ConditionTest = (given) => {
@@ -34,6 +36,17 @@ export const isHarmMeasured: ConditionTest = (given) => {
   if (harmed && applications.size === 1) return met(phrase('work is harmed now; {0}'), describeSliReading(harmed));
   const answer = readings.every(({ state }) => state === 'unknown') ? unobserved : unmet;
   return answer(phrase('no trusted SLI of {0} shows harm now'), [...applications].join(', '));
+};
+
+/** The conditions that read logs and resource use look back this far, and take silence for a good sign. */
+const looksBackMs = minuteMs;
+
+/** An agent that has just started has seen no progress and no failure, whatever was going on. */
+export const hasWatchedLongEnough: ConditionTest = ({ monitor, nowMs }) => {
+  const watchedMs = Math.abs(nowMs - (monitor.beganAtMs ?? nowMs));
+  return watchedMs >= looksBackMs
+    ? met(phrase('the agent has watched for at least {0} s'), wholeSeconds(looksBackMs))
+    : unobserved(phrase('the agent has watched for less than {0} s'), wholeSeconds(looksBackMs));
 };
 
 export const hasTrialsLeft: ConditionTest = ({ journal }) => {
@@ -95,7 +108,12 @@ type SilenceTest = (given: EvidenceCase, workloadId: string) => boolean;
 
 function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTest): ConditionResult {
   const reached = withAllCallees(given.topology, [id]);
-  const lost = given.replicas.lostCalls.find(
+  const recalled = given.journal
+    .kept()
+    .flatMap((fact) =>
+      fact.kind === 'lost-dependency' && given.nowMs - fact.atMs < hourMs ? { ...fact, calleeId: fact.id } : [],
+    );
+  const lost = [...given.replicas.lostCalls, ...recalled].find(
     ({ callerId, calleeId }) =>
       reached.has(callerId) && !reached.has(calleeId) && readReplicas(given, calleeId, false).state === 'bad',
   );

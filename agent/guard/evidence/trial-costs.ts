@@ -19,13 +19,11 @@ import {
   unmet,
 } from './evidence-case.ts';
 import { finishesNoWork, signOfActivity } from './hang.ts';
+import { hasWatchedLongEnough } from './shared-conditions.ts';
 import { undiminishedTrafficOf } from './traffic.ts';
 import { undoneChangesOf } from './undone-changes.ts';
 
 /* What a trial would cost if it were wrong, where no condition of a proof measures that. */
-
-/** A log line about a migration forbids a restart for this long. */
-const migrationCountsMs = 5 * minuteMs;
 
 /** The work that shows what an instance finishes: its workload's own, or else all that passes through that workload. */
 function workOf({ workloadId }: Instance, given: EvidenceCase): SliReading[] {
@@ -71,9 +69,6 @@ function transferInFrontOf(workloadId: string, given: EvidenceCase): Statement |
 /** A replica that is busy and neither finishes nor fails its work may be in the middle of a long task. */
 export const runsNoLongTask = ofEachInstance((instance, given) => {
   const { id, workloadId } = instance;
-  const migratedAtMs = given.monitor.activity.migratedAtMs.get(`workload/${workloadId}`) ?? -Infinity;
-  if (given.nowMs - migratedAtMs < migrationCountsMs)
-    return dangerous(unmet(phrase('the log of {0} mentions a migration'), workloadId));
   const sign = failsCountedWork(workloadId, given)
     ? null
     : (signOfActivity(instance, given) ??
@@ -101,5 +96,6 @@ export const outsideServicesAreWell: ConditionTest = (given) => {
       .find((name) => failures.some(({ sample }) => sample.includes(name)));
     if (host !== undefined) return unmet(phrase('{0} logs failures of an outside service that its settings name'), id);
   }
-  return met(phrase('no failure of an outside service is logged'));
+  const watched = hasWatchedLongEnough(given);
+  return watched.holds ? met(phrase('no failure of an outside service is logged')) : watched;
 };

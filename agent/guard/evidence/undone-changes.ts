@@ -1,3 +1,4 @@
+import { actionDoes } from '../../../model/actions.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { findRecordedChange } from '../../../model/changes/revertible-change.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
@@ -7,7 +8,14 @@ import { secondMs } from '../../../model/time.ts';
 import { rolloutsOf } from '../../analyze/services/symptoms.ts';
 import { policyHashOf } from '../../policy/policy-reader.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
-import { allMet, type ConditionResult, type ConditionTest, type EvidenceCase, unobserved } from './evidence-case.ts';
+import {
+  allMet,
+  type ConditionResult,
+  type ConditionTest,
+  type EvidenceCase,
+  sawHappen,
+  unobserved,
+} from './evidence-case.ts';
 
 /** A deploy stops the old process before the engine shows the new one. */
 export const stopTakesMs = 15 * secondMs;
@@ -23,6 +31,28 @@ export interface UndoneChange {
   /** The version that it deployed, if it is a release. */
   readonly version: string | null;
   readonly recorded: RecordedChange | undefined;
+}
+
+/** A changed file or ConfigMap takes effect when a workload loads it. */
+export const effectAtMsOf = ({ entity, atMs, loads }: RecordedChange): number =>
+  Math.max(atMs, ...(entity.kind === 'resource' ? loads.map((load) => load.atMs) : []));
+
+/** When a workload got a new version or configuration. Before this process began, the journal and the engine's history tell. */
+export function rolloutTimesOf(given: EvidenceCase, id: string): number[] {
+  const { monitor, journal, facts, topology } = given;
+  const earlier = [
+    ...journal.changesMade
+      .values()
+      .filter(({ entity, kind }) => entity.id === id && ['deploy', 'config'].includes(kind)),
+    ...facts.history.filter(({ target, name }) => target.id === id && actionDoes(name, 'workload', 'changes-spec')),
+    ...(topology.inventory.recordedChanges ?? []).filter(
+      ({ entity, traits }) => entity.id === id && !traits.includes('replicas') && !traits.includes('cosmetic'),
+    ),
+  ].map(({ atMs }) => atMs);
+  return [
+    ...earlier.filter((atMs) => !sawHappen(monitor, atMs)),
+    ...rolloutsOf(given, id).map(({ observedAtMs }) => observedAtMs),
+  ];
 }
 
 export const undoneChangesOf = memoizeWeak((given: EvidenceCase): UndoneChange[] =>
@@ -44,10 +74,7 @@ export const undoneChangesOf = memoizeWeak((given: EvidenceCase): UndoneChange[]
       targetId: id,
       workloadIds: changesRevertedBy(action, inventory)[0]?.affectedIds ?? [],
       atMs,
-      effectAtMs: Math.max(
-        atMs,
-        ...(recorded?.entity.kind === 'resource' ? recorded.loads.map((load) => load.atMs) : []),
-      ),
+      effectAtMs: recorded ? effectAtMsOf(recorded) : Number.NaN,
       fields: recorded?.fields ?? [],
       version: recorded?.traits.includes('version') ? present : null,
       recorded,

@@ -146,6 +146,11 @@ export const autonomyTexts = {
   'no trusted SLI of {0} shows harm now': '{0}의 신뢰할 수 있는 SLI 중 지금 피해를 보이는 것이 없습니다',
   'it is the first choice of the language model': '언어 모델의 첫 번째 선택입니다',
   'it is not the first choice of the language model': '언어 모델의 첫 번째 선택이 아닙니다',
+  'the agent has watched {0} start after a change': '에이전트가 변경 후 {0}의 시작을 지켜보았습니다',
+  'the agent did not watch {0} start after the change, so it may have migrated':
+    '에이전트가 변경 후 {0}의 시작을 지켜보지 못했으므로 마이그레이션이 있었을 수 있습니다',
+  'the agent has watched for at least {0} s': '에이전트가 {0}초 이상 감시했습니다',
+  'the agent has watched for less than {0} s': '에이전트가 감시한 지 {0}초가 되지 않았습니다',
   'it restarts one replica at a time': '레플리카를 한 번에 하나씩 재시작합니다',
   'it rests on no drafted profile that awaits confirmation': '확인을 기다리는 초안 프로필에 의존하지 않습니다',
   '{0} was changed after the harm began, perhaps to repair it':

@@ -80,3 +80,75 @@ describe('a change that the model chooses to undo', () => {
     expect(refusalsIn(night)).toContain('before-harm: no');
   });
 });
+
+describe('a release that goes bad 20 min later, and that the model chooses to undo,', () => {
+  /** @param start what happens from the release on, for 20 s */
+  function play(start: (night: Night) => unknown, restarts: boolean): Night {
+    const changes: RecordedChange[] = [];
+    const night = withModel([{ choices: ['undo api C-api'] }, { choices: ['hand-over'] }], withChanges(changes));
+    const fields = [{ path: 'image', before: '"api:1"', after: '"api:2"' }];
+    changes.push(recordedChange('api', { atMs: nowOf(night), traits: ['version', 'program'], fields }));
+    start(night);
+    night.run(20).logs.clear();
+    night.run(600);
+    if (restarts) night.watched.crashAgent();
+    breakApi(night.run(600).watched, never);
+    return night.run(200);
+  }
+
+  const migrates = (night: Night) => night.logs.set('api-1', 'INFO Running upgrade 0038 -> 0039');
+  const runsJob = ({ stack }: Night) =>
+    stack.events.push({ entity: { kind: 'instance', id: 'db-migrate' }, name: 'instance.started', attributes: {} });
+
+  test.each<[string, (night: Night) => unknown, boolean, string]>([
+    ['it logged a migration', migrates, false, 'no'],
+    ['it logged a migration, and the agent has restarted since', migrates, true, 'no'],
+    ['a migration job ran with it, and the agent has restarted since', runsJob, true, 'no'],
+    ['the agent was not running when it started', (night) => night.watched.crashAgent(), false, 'not observed'],
+  ])('asks if %s', (_, start, restarts, answer) => {
+    const night = play(start, restarts);
+    expect(night.watched.actions).toEqual([]);
+    expect(refusalsIn(night)).toContain(`no-migration: ${answer}`);
+  });
+
+  test('asks if a peer was released after it, and the agent has restarted since', () => {
+    const night = play(({ stack, watched }) => watched.kernel.after(60_000, () => stack.deploy('worker', 'v2')), true);
+    expect(night.watched.actions).toEqual([]);
+    expect(refusalsIn(night)).toContain('peers: no');
+  });
+
+  test('is undone unattended if the agent watched it start, although the agent has restarted since', () => {
+    expect(play(() => {}, true).watched.actions[0]).toBe('change.revert api');
+  });
+});
+
+describe('after a restart of the agent', () => {
+  test('a failing release that the agent watched start is still rolled back', () => {
+    const night = withModel([{ choices: ['undo api'] }, { choices: ['hand-over'] }]);
+    night.stack.deploy('api', 'failing');
+    expect(night.run(42).watched.actions).toEqual([]);
+    night.watched.crashAgent();
+    expect(night.run(240).watched.actions).toEqual(['workload.rollback api']);
+  });
+
+  test('a dependency that was deleted still explains a hang', () => {
+    const night = new Night({ policy });
+    night.stack.workloads.delete('db');
+    night.stack.instances.delete('db-1');
+    night.run(30).watched.crashAgent();
+    expect(night.run(90).freeze('api').run(90).watched.actions).toEqual([]);
+    expect(JSON.stringify(night.verdicts())).toContain('which is gone');
+  });
+
+  test("a rollback that was under way is not journalled as a person's deploy", () => {
+    const night = new Night({ policy });
+    night.stack.deploy('api', 'failing');
+    for (let waitedS = 0; night.watched.actions.length === 0 && waitedS < 200; waitedS += 0.25) night.run(0.25);
+    night.watched.crashAgent();
+    const { records, actions } = night.run(120).watched;
+    const seen = records.flatMap((record) =>
+      record.type === 'control' && record.event === 'person-change-seen' ? record.versions?.to : [],
+    );
+    expect([actions, seen]).toEqual([['workload.rollback api'], ['failing']]);
+  });
+});

@@ -242,7 +242,7 @@ describe('a plan asks, and names the condition that it misses', () => {
         night.logs.set('api-1', 'INFO Running upgrade 0038 -> 0039');
         breakApi(night.watched, never);
       },
-      /no-long-task: the log of api mentions a migration/,
+      /no-migration: the log of api mentions a migration/,
     ],
     [
       'while a stalled replica is busy',
