@@ -13,6 +13,7 @@ import { createExecutions, type Executions } from './execute/executor.ts';
 import { createPagingState, type PagingState } from './execute/paging.ts';
 import { createGiveBackState, type GiveBackState } from './give-back/state.ts';
 import { createGuard, type Guard } from './guard/guard.ts';
+import { recalledDeploys } from './guard/manual-changes.ts';
 import type { IntegrationCapabilities } from './integration.ts';
 import { createKnowledge, type Knowledge } from './knowledge/knowledge.ts';
 import { restoreCachedOutputs } from './knowledge/model-outputs.ts';
@@ -95,6 +96,7 @@ export function createAgentState(
   restoreSloBudgets(pushed.slo, 'pushed', learned);
   const monitor = createMonitor(options);
   monitor.pipeline.restore(learned);
+  monitor.events.push(...recalledDeploys(knowledge, monitor.eventRetentionMs));
   return {
     options,
     monitor,

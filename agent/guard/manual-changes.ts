@@ -2,12 +2,14 @@ import type { Action } from '../../model/action.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { changedSettingsOf } from '../../model/changes/change-lines.ts';
 import { isSameRelease } from '../../model/changes/versions.ts';
-import { allowedMs, requestsIn } from '../../model/deadline.ts';
+import { allowedMs, requestMsMax, requestsIn } from '../../model/deadline.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { ClusterEvent, EventName } from '../../model/observation.ts';
+import type { Plan } from '../../model/plan.ts';
 import { type ControlRecord, createControlRecord } from '../../model/record.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import { actionHistory } from '../knowledge/action-history.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { isActionUnsettled } from '../knowledge/restore.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
@@ -68,6 +70,26 @@ export function detectManualChanges(
   return records;
 }
 
+/**
+ * The events of the last deploys in the journal, oldest first, so that a restarted agent can still blame and undo one. A
+ * deploy that the agent has since acted on is left out, because the events of its own actions are not kept.
+ */
+export function recalledDeploys(knowledge: Knowledge, retentionMs: number): ClusterEvent[] {
+  const deploys = knowledge.controls.filter(({ event, versions }) => event === 'person-change-seen' && versions);
+  const lastAtMs = deploys.at(-1)?.atMs ?? 0;
+  const history = actionHistory(knowledge, lastAtMs);
+  const isInEffect = (deploy: ControlRecord) =>
+    !history.some(({ by, target, atMs }) => by === 'agent' && target.id === deploy.entity?.id && atMs > deploy.atMs);
+  return deploys
+    .filter((deploy) => lastAtMs - deploy.atMs < retentionMs && isInEffect(deploy))
+    .sort((a, b) => a.atMs - b.atMs)
+    .flatMap(({ entity, atMs: observedAtMs, versions }): ClusterEvent[] => {
+      if (!entity || !versions?.from || !versions.to) return [];
+      const attributes = { version: versions.to, previous: versions.from };
+      return [{ kind: 'event', source: 'journal', name: 'workload.deployed', entity, observedAtMs, attributes }];
+    });
+}
+
 /** The kind of manual change that an event reports. Null if the event is not a change, or if a controller caused it. */
 function changeKindOf({ name, attributes }: ClusterEvent): ChangeKind | null {
   const { controller, action } = attributes;
@@ -87,26 +109,31 @@ function isAgentChange(
   nowMs: number,
 ): boolean {
   if (event.attributes.person !== undefined || event.attributes.tool !== undefined) return false;
-  for (const { actions, intendedAtMs, outcome } of decisions.values()) {
+  for (const { plan, actions, intendedAtMs, outcome } of decisions.values()) {
     for (const action of actions.values()) {
       const sentAtMs = intendedAtMs.get(action.id) ?? action.atMs;
       const fromMs = sentAtMs - leewayMs;
       const endedAtMs = isActionUnsettled(action) ? (outcome?.atMs ?? Number.POSITIVE_INFINITY) : action.atMs;
       const untilMs = endedAtMs + lateEffectMs(action, sentAtMs, event, latencyMs);
       const isDuringAction = [event.observedAtMs, nowMs].some((atMs) => atMs >= fromMs && atMs <= untilMs);
-      if (isDuringAction && affects(action.spec, event.entity, inventory)) return true;
+      // Under load, an engine's clock can fall behind while its events arrive late.
+      const isLagging = event.observedAtMs < fromMs && nowMs > untilMs && showsAs(action.spec, event);
+      const mayBeOwn = isDuringAction || (isLagging && nowMs - untilMs <= requestMsMax * requestsIn.read);
+      if (mayBeOwn && affects(action.spec, plan, event.entity, inventory)) return true;
     }
   }
   return false;
 }
+
+const showsAs = ({ name }: ActionSpec, event: ClusterEvent): boolean =>
+  (undoneKinds[name] ?? [changeKinds[name]]).some((kind) => kind === changeKindOf(event));
 
 /**
  * How long after an action's end an event may still be its effect. A slow engine reports late, and may yet carry out a
  * call that timed out. How long that call went unanswered is then the best measure of its latency.
  */
 function lateEffectMs({ spec, ok, atMs }: Action, sentAtMs: number, event: ClusterEvent, latencyMs: number): number {
-  const kinds = undoneKinds[spec.name] ?? [changeKinds[spec.name]];
-  if (!kinds.some((kind) => kind === changeKindOf(event))) return leewayMs;
+  if (!showsAs(spec, event)) return leewayMs;
   return ok
     ? allowedMs(leewayMs, latencyMs, 1)
     : allowedMs(leewayMs, Math.max(latencyMs, atMs - sentAtMs), requestsIn.read);
@@ -116,8 +143,10 @@ function lateEffectMs({ spec, ok, atMs }: Action, sentAtMs: number, event: Clust
  * Whether an action targets an entity or something it belongs to: scaling affects replicas, and a reboot affects the
  * node's instances.
  */
-function affects(action: ActionSpec, entity: EntityRef, inventory: Inventory): boolean {
-  const { workloadIds, nodeIds } = disruptionOf(action, inventory);
+function affects(action: ActionSpec, plan: Plan, entity: EntityRef, inventory: Inventory): boolean {
+  const { workloadIds: present, nodeIds } = disruptionOf(action, inventory);
+  // Once a change is undone, the engine may no longer list it, nor the workloads that it reached.
+  const workloadIds = action.name === 'change.revert' ? [...present, ...plan.blastRadius.workloads] : present;
   const instance = entity.kind === 'instance' ? indexInventory(inventory).instances.get(entity.id) : undefined;
   const around = new Set([entityKey(entity), `workload/${instance?.workloadId}`, `node/${instance?.nodeId}`]);
   const taken = [...workloadIds.map((id) => `workload/${id}`), ...nodeIds.map((id) => `node/${id}`)];

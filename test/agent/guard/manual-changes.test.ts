@@ -149,6 +149,7 @@ describe('the agent recognizes its own actions', () => {
     ['a moment later', took2s, noonMs + 1_000, noonMs + 1_000],
     ['by a clock that is behind by a minute', took2s, noonMs - 60_000, noonMs],
     ['by a clock that is ahead by a minute', took2s, noonMs + 60_000, noonMs],
+    ['late, by a clock that has fallen behind under load', took2s, noonMs - 40_000, noonMs + 25_000],
     ['late, after the connection broke', took2s, noonMs, noonMs + 300_000],
   ])('when the event is reported %s', (_when, own, observedAtMs, receivedAtMs) => {
     expect(agentThatDid([own])(receivedAtMs, restarted(observedAtMs))).toEqual([]);
