@@ -3,6 +3,7 @@ import type { Rendered } from '../../model/messages/render.ts';
 import { escapeForDisplay, formatAction, formatPropertyOfEntity } from '../../model/text.ts';
 import { type GuardCheck, isVerdictDueToApproval } from '../../model/verdict.ts';
 import type { DecisionView } from '../../views/decision.ts';
+import { evidenceRowOf, passedChecksOf } from '../../views/evidence-row.ts';
 import { expectationMetSuffix, predictedEffectText } from '../../views/format-amounts.ts';
 import { outcomeReason } from '../../views/outcome-reason.ts';
 import { proposalLines } from '../../views/proposal.ts';
@@ -62,7 +63,8 @@ export function guardVerdictBlock(decision: DecisionView | null, view: TuiDispla
   const would = verdict.wouldEffect === null ? '' : t`, would be ${term(verdict.wouldEffect)}`;
   // Leave out the check that decided the verdict, since it is already shown at the top.
   const failed = verdict.checks.filter((check) => !check.ok && check.why !== verdict.why);
-  const passed = verdict.checks.filter((check) => check.ok).length;
+  const passed = passedChecksOf(verdict).length;
+  const row = evidenceRowOf(verdict);
   return {
     title: t`WHY ${term(isVerdictDueToApproval(verdict) ? 'approved' : verdict.effect).toUpperCase()}`,
     rows: [
@@ -71,6 +73,7 @@ export function guardVerdictBlock(decision: DecisionView | null, view: TuiDispla
         styledSpan(`${verdict.rule}  `, verdictEffectStyle(verdict.effect)),
         styledSpan(`"${verdict.why}"${would}`),
       ),
+      ...(row === null ? [] : [row.state, ...row.unmet].map((text) => detailBlockRow(0, text))),
       ...failed.map(checkRow),
       detailBlockRow(0, styledSpan(`${t`${passed} checks passed`} (${primaryKeyLabel('checks', view.keymap)})`, 'dim')),
       ...(verdict.wouldBeAutoIf.length === 0

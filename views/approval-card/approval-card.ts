@@ -24,6 +24,7 @@ import type { GuardCheck } from '../../model/verdict.ts';
 import { rolloutOfApproval } from '../approvals.ts';
 import { rollbackDiffLines } from '../changes.ts';
 import { consequencesOf } from '../consequences.ts';
+import { passedChecksOf } from '../evidence-row.ts';
 import { faultSummaryOf, faultSummaryRowsOf } from '../fault-summary.ts';
 import { patchLinesOf } from '../patch.ts';
 import { proposalApprovalWarnings, proposalReasonLines, proposalView } from '../proposal.ts';
@@ -245,7 +246,7 @@ function askedLines({ approval }: Decision, reason: readonly string[]): string[]
 }
 
 function foldedPart({ plan, verdict }: Decision, notes: readonly string[]): ApprovalCard['folded'] {
-  const passed = (verdict?.checks ?? []).filter(({ ok }) => ok);
+  const passed = verdict ? passedChecksOf(verdict) : [];
   const declared = plan.steps.flatMap(({ action }) => (isCustomAction(action) ? action.definition.verify : []));
   const ofSteps = plan.steps.flatMap(({ checks = [], until = [], expect = [] }) => [...checks, ...until, ...expect]);
   return {

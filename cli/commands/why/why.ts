@@ -11,6 +11,7 @@ import { approvalCardLines, cardCommandLines, foldedLines } from '../../../views
 import { consequencesOf } from '../../../views/consequences.ts';
 import { explainedDecisionId } from '../../../views/current-decisions.ts';
 import { type DecisionView, decisionView } from '../../../views/decision.ts';
+import { evidenceRowOf, passedChecksOf } from '../../../views/evidence-row.ts';
 import { expectationMetSuffix } from '../../../views/format-amounts.ts';
 import { hanging } from '../../../views/plain-text.ts';
 import { proposalModelAndReasonLines } from '../../../views/proposal.ts';
@@ -194,7 +195,7 @@ function blastRadiusText({ plan: { blastRadius, risk } }: DecisionView): string 
 
 function verdictLines({ verdict }: DecisionView): [string, string][] {
   if (verdict === null) return [[t`verdict`, t`not judged yet`]];
-  const passed = verdict.checks.filter((check) => check.ok);
+  const passed = passedChecksOf(verdict);
   const would = verdict.wouldEffect === null ? '' : t` (would be ${term(verdict.wouldEffect).toUpperCase()})`;
   const effect = term(verdict.effect).toUpperCase();
   return [
@@ -202,6 +203,7 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
       t`verdict`,
       isVerdictDueToApproval(verdict) ? verdict.why : t`${effect}${would} by ${verdict.rule}: ${verdict.why}`,
     ],
+    ...evidenceLines(verdict),
     ...verdict.checks
       .filter((check) => !check.ok)
       .map((check): [string, string] => [`  ${term(check.effect)}`, `${check.name}: ${check.why}`]),
@@ -211,24 +213,17 @@ function verdictLines({ verdict }: DecisionView): [string, string][] {
     [t`  passed`, passed.length === 0 ? t`nothing` : t`${passed.length} checks (--all shows them)`],
     ...verdict.checks.flatMap(({ ruleToAdd }): [string, string][] => (ruleToAdd ? [[t`  add rule`, ruleToAdd]] : [])),
     ...verdict.wouldBeAutoIf.map((text): [string, string] => [t`  runs if`, text]),
-    ...evidenceLines(verdict),
     [t`policy`, t`${verdict.policyHash.slice(0, 12)}, mode ${term(verdict.mode)}`],
   ];
 }
 
-function evidenceLines({ evidence, wouldRunAlone }: NonNullable<DecisionView['verdict']>): [string, string][] {
-  if (evidence === undefined) return [];
-  const { kind, conditions } = evidence;
-  const isMet = conditions.every(({ holds }) => holds);
-  const ofProof = isMet ? t`${kind} is proven` : t`${kind} is not proven`;
-  const ofTrial = isMet ? t`none is needed for a bounded trial` : t`none, and it is no bounded trial either`;
-  const state = kind === 'trial' ? ofTrial : ofProof;
+function evidenceLines(verdict: NonNullable<DecisionView['verdict']>): [string, string][] {
+  const row = evidenceRowOf(verdict);
+  if (row === null) return [];
   return [
-    [t`proof`, wouldRunAlone ? t`${state}; ${wouldRunAlone.preset} would have run this alone` : state],
-    ...conditions.map(({ name, holds, why }): [string, string] => [
-      `  ${holds ? t`met` : t`unmet`}`,
-      `${name}: ${why}`,
-    ]),
+    [t`proof`, row.state],
+    ...row.unmet.map((text): [string, string] => [`  ${t`unmet`}`, text]),
+    [`  ${t`met`}`, row.met || t`nothing`],
   ];
 }
 

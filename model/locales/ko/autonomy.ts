@@ -121,6 +121,7 @@ export const autonomyTexts = {
   '{0}; {1} would have run this alone': '{0}. {1}이었다면 자동 실행했습니다',
   met: '충족',
   unmet: '미충족',
+  '{0} (not observed): {1}': '{0} (관찰되지 않음): {1}',
   '{0}; the proven evidence answers that': '{0}. 입증된 증거가 이를 대신합니다',
   'start what crashed': '비정상 종료된 대상 시작',
   'restart what hangs': '멈춘 대상 재시작',

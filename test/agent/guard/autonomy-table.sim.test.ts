@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { decisionText } from '../../../cli/commands/why/why.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
+import { buildApprovalCard } from '../../../views/approval-card/approval-card.ts';
+import { decisionView } from '../../../views/decision.ts';
 import { Night, presetPolicy } from '../../fixtures/task-stack/night.ts';
 import type { StackSetup } from '../../fixtures/task-stack/watch.ts';
 import { type Reply, startWithModel } from '../plan/model/fixture.ts';
@@ -150,5 +153,24 @@ describe('after a restart of the agent', () => {
       record.type === 'control' && record.event === 'person-change-seen' ? record.versions?.to : [],
     );
     expect([actions, seen]).toEqual([['workload.rollback api'], ['failing']]);
+  });
+});
+
+test('`why` names the conditions that hold in one line, and gives the measurement only of the others', () => {
+  const night = new Night({ policy });
+  night.stack.deploy('api', 'failing');
+  night.run(20).watched.crashAgent();
+  const { knowledge } = night.run(100).watched.shell.agent;
+  const view = decisionView(knowledge, 'D-1');
+  const lines = view ? decisionText(view).split('\n') : [];
+  expect(lines.filter((line) => /^ +(proof|met|unmet) /.test(line))).toEqual([
+    expect.stringContaining('no bounded trial'),
+    expect.stringMatching(/unmet +no-migration \(not observed\): the agent did not watch api start/),
+    expect.stringMatching(/met +stateless, watched, change, before-harm, [\w, -]+$/),
+  ]);
+  const card = buildApprovalCard({ knowledge, nowMs: nowOf(night) }, 'D-1');
+  expect(card?.folded.passedChecks).toContainEqual({
+    name: 'before-harm',
+    why: 'api was changed before the harm began',
   });
 });
