@@ -3,6 +3,7 @@ import type { LiveGroups } from '../model/command.ts';
 import type { DecisionId } from '../model/entity.ts';
 import { type DisplayLanguage, inLanguage } from '../model/messages/language.ts';
 import type { Operator } from '../model/plans/approval.ts';
+import { chooserOf } from '../model/plans/chooser.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { type ChatMessage, messagePlainText } from './message.ts';
 import type { ChatTurn } from './turn.ts';
@@ -45,7 +46,7 @@ export function terminalTurn(
       // An order may be approved in another session than the one that gave it.
       if (result.ok && command.type === 'answer' && command.answer === 'approve') {
         const { plan } = api.knowledge().decisions.get(command.decisionId) ?? {};
-        if (plan?.proposal?.source === 'person') follows = command.decisionId;
+        if (plan && chooserOf(plan) === 'person') follows = command.decisionId;
       }
       return result;
     },

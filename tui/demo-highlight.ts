@@ -1,5 +1,6 @@
 import { t } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
+import { chooserOf } from '../model/plans/chooser.ts';
 import type { AgentRecord } from '../model/record.ts';
 import type { Knowledge } from '../views/agent-api.ts';
 import { declinedMoveOf } from '../views/declined-move.ts';
@@ -30,7 +31,7 @@ export function demoHighlightOf(record: AgentRecord, knowledge: Knowledge): Demo
   const { plan, approval, verdict } = decision;
   const { incidentId, decisionId, rehearsal } = plan;
   const stop = (name: DemoStage['name'], caption: string) => ({ name, incidentId, decisionId, caption });
-  if (record.type === 'verdict' && record.effect === 'deny' && plan.proposal?.source === 'mcp')
+  if (record.type === 'verdict' && record.effect === 'deny' && chooserOf(plan) === 'mcp')
     return stop('approval', t`Dangerous plan refused: ${renderStatement(record.why)}`);
   if (record.type === 'outcome' && !approval?.answers.length && verdict?.evidence?.kind === 'regression')
     return stop('verification', t`Done alone: ${planTitle(plan)}. ${outcomeLabel(record)}.`);

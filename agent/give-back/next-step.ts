@@ -5,6 +5,7 @@ import { hasSameItems } from '../../model/collections/same-data.ts';
 import { formatOperatorId } from '../../model/messages/en/format.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isCapacityPlan, isPatchPlan, type Plan } from '../../model/plan.ts';
+import { chooserOf } from '../../model/plans/chooser.ts';
 import type { ReasonCode } from '../../model/plans/reason-codes.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { minuteMs, weekMs } from '../../model/time.ts';
@@ -122,8 +123,9 @@ function outlookOfApproval({ agent }: GiveBackContext, change: OutstandingChange
 /** What a person asked for without any fault has no cause that could pass: a drained node may be under repair. */
 function outlookOfOrder({ agent }: GiveBackContext, change: OutstandingChange): ChangeOutlook | null {
   if (change.cause.kind !== 'undiagnosed' || change.requested) return null;
-  const proposal = agent.knowledge.decisions.get(change.decisionIds.at(-1) ?? 'D-0')?.plan.proposal;
-  if (proposal?.source !== 'person' || !proposal.by || proposal.clears.length > 0) return null;
+  const plan = agent.knowledge.decisions.get(change.decisionIds.at(-1) ?? 'D-0')?.plan;
+  const proposal = plan && chooserOf(plan) === 'person' ? plan.proposal : undefined;
+  if (!proposal?.by || proposal.clears.length > 0) return null;
   const template = phrase('{0} asked for it, so it stays until someone adopts it or gives it back');
   return { endsBy: 'operator', why: templated(template, formatOperatorId(proposal.by.id)) };
 }

@@ -8,6 +8,7 @@ import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import type { Plan } from '../../model/plan.ts';
+import { chooserOf } from '../../model/plans/chooser.ts';
 import { needsConfirmation } from '../../model/plans/confirmation.ts';
 import { offerAgainCommand } from '../options.ts';
 import type { SituationSources } from './sources.ts';
@@ -36,7 +37,7 @@ export function stepBlock(block: RemediationBlock, incidentId: string): StepBloc
 export function denialsOf(sources: SituationSources, decision: Decision): StepBlock[] {
   const { nowMs, status } = sources;
   // A proposal is denied once and for all, so its reasons do not go stale.
-  const isFinal = decision.plan.proposal?.source === 'person' && decision.approval === null;
+  const isFinal = chooserOf(decision.plan) === 'person' && decision.approval === null;
   const isJudged = isFinal || isLatestPlan(sources, decision) || isAwaitingAnswer(decision, nowMs);
   const isSamePolicy = !status || status.policyHash === decision.verdict?.policyHash;
   const stands = ({ rule, code }: RemediationBlock) =>

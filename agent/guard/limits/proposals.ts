@@ -15,10 +15,11 @@ import { isReversible } from './trust.ts';
  */
 
 export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
-  const { move, steps, rehearsal, graphRehearsal } = context.plan;
+  const { steps, rehearsal, graphRehearsal } = context.plan;
   // A general move that the model chose from the menu has the bounds of a move that it proposes.
-  const isModels = move?.source === 'model' || chooserOf(context.plan) === 'model-proposal';
-  if (!isModels && chooserOf(context.plan) !== 'mcp') return [];
+  const chooser = chooserOf(context.plan);
+  const isModels = chooser === 'model-move' || chooser === 'model-proposal';
+  if (!isModels && chooser !== 'mcp') return [];
   const riskOf = ({ action }: (typeof steps)[number]) => actionEntryOf(action).risk;
   const severe = steps.find((step) => riskOf(step) === 'severe');
   if (severe !== undefined)

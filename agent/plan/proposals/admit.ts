@@ -170,10 +170,10 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
   const verdict = evaluatePlan(agent, plan, 'apply', nowMs)!;
   log.note(plan, verdict);
   if (verdict.effect === 'ask') {
-    const { source, by } = plan.proposal!;
-    const approval = requestApproval(plan, verdict, nowMs, source === 'model' ? null : by);
+    const chooser = chooserOf(plan);
+    const approval = requestApproval(plan, verdict, nowMs, chooser === 'model-proposal' ? null : plan.proposal!.by);
     log.note(
-      source === 'mcp'
+      chooser === 'mcp'
         ? { ...approval, excludesRequester: true }
         : withMissingApprover(withOwnUnblock(approval, plan, agent.guard.policy), agent.guard.policy),
     );
@@ -197,8 +197,9 @@ function openBeside({ knowledge, proposals }: AgentStateForProposals, plan: Plan
     .filter((other) => isOpenProposal(other) && sharesIncident(knowledge, other.plan, plan));
 }
 
-function isSameProposer({ proposal: a }: Plan, { proposal: b }: Plan): boolean {
-  return a?.source === b?.source && (a?.source === 'model' || a?.by?.id === b?.by?.id);
+function isSameProposer(a: Plan, b: Plan): boolean {
+  const chooser = chooserOf(a);
+  return chooser === chooserOf(b) && (chooser === 'model-proposal' || a.proposal?.by?.id === b.proposal?.by?.id);
 }
 
 /** Refuses a proposer with too many open proposals, and an automated proposal that an approver has already rejected. */

@@ -1,4 +1,5 @@
 import { isGenericMitigation } from '../../../model/plan.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 
@@ -30,8 +31,10 @@ export const testableEvidence: readonly EvidenceKind[] = [...causalEvidence, 'sl
 /** Reads it from the plan, so that it is known for the plans in a journal too. */
 export function evidenceKindOf(plan: PlanDraft): EvidenceKind {
   const { move, proposal, undoes, verification } = plan;
-  if (move?.source === 'operator') return move.isConfirmed ? 'precedent' : 'sighting';
-  if (move !== undefined) return move.source;
+  const chooser = chooserOf(plan);
+  if (chooser === 'precedent' || chooser === 'sighting') return chooser;
+  // If the rules did not choose a remembered repair, the model did.
+  if (move !== undefined) return move.source === 'operator' ? 'model' : move.source;
   if (proposal?.remembered) return 'precedent';
   if (undoes !== undefined) return 'change';
   if (verification.repairs !== undefined) return 'finding';
