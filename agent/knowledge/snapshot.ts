@@ -5,7 +5,9 @@ import { statement } from '../../model/statement.ts';
 import { type JournalHead, journalRowHash } from './hash-chain.ts';
 import { type JournalIndex, journalIndexes } from './journal-index.ts';
 import { applyRecordToKnowledge, createKnowledge, type Decision, type Knowledge } from './knowledge.ts';
+import { withNamedRisk } from './model-advice.ts';
 import { rebuildLedger } from './outstanding.ts';
+import { recallAll } from './recall.ts';
 import { isManualErasure } from './retained.ts';
 
 /*
@@ -69,6 +71,7 @@ export function restoreKnowledgeFromSnapshot(text: string | null, rows: JournalR
   if (typeof opened === 'string') return foldAll(rows, opened);
   const { seq, digest, knowledge } = opened;
   if (rows.index) journalIndexes.set(knowledge, rows.index);
+  restoreNamedRisks(knowledge);
   let rowsFolded = 0;
   for (const row of rows.read(seq + 1)) {
     if (rowsFolded === 0 && !confirmsSnapshot(row, seq, digest))
@@ -79,6 +82,15 @@ export function restoreKnowledgeFromSnapshot(text: string | null, rows: JournalR
     rowsFolded += 1;
   }
   return rowsFolded === 0 ? foldAll(rows, `there is no row ${seq + 1}`) : { knowledge, rowsFolded, fullBecause: null };
+}
+
+/** The snapshots of release 0.7 hold the model's repairs without their risks, which are in the journal. */
+function restoreNamedRisks(knowledge: Knowledge): void {
+  const { repairs } = knowledge;
+  const ids = repairs.flatMap(({ isModelsChoice, incidentId }) => (isModelsChoice ? incidentId : []));
+  const history = recallAll(knowledge, ids);
+  for (const [index, repair] of repairs.entries())
+    if (repair.isModelsChoice) repairs[index] = withNamedRisk(history, repair);
 }
 
 function foldAll(rows: JournalRowSource, fullBecause: string): RestoredKnowledge {

@@ -16,6 +16,7 @@ import {
 } from '../../../agent/knowledge/snapshot.ts';
 import { sampleDecisionRecords } from '../../../bench/decisions.ts';
 import type { AgentRecord, JournalRow } from '../../../model/record.ts';
+import { verbatimStatement } from '../../../model/statement.ts';
 import { testControlRecord } from './records.ts';
 
 /** An in-memory journal that starts with the given records. */
@@ -55,6 +56,43 @@ function withSnapshot(before: readonly AgentRecord[], after: readonly AgentRecor
 }
 
 describe('a restart from a snapshot', () => {
+  test.each([true, false])('gives a remembered repair the risk that its snapshot lacks (named: %s)', (isNamed) => {
+    const about = { incidentId: 'INC-0001', atMs: 1 } as const;
+    const choices = [{ action: 'restart', target: entity, value: null }] as const;
+    const advice = { isHarmed: true, choices, ruledOut: [], ...(isNamed && { namesRisk: true as const }) };
+    const reply: AgentRecord = {
+      ...about,
+      type: 'advice',
+      decisionId: 'D-0',
+      result: 'used',
+      why: verbatimStatement('restart'),
+      model: 'm',
+      promptTokens: 0,
+      completionTokens: 0,
+      transcript: { request: '{}', reply: null },
+      draft: { number: 1, attempt: 1, requestedBy: null, advice },
+    };
+    const move = { kind: 'restart', workloadId: 'worker' } as const;
+    const repair = {
+      ...about,
+      type: 'repair',
+      changedAtMs: 1,
+      move,
+      isModelsChoice: true,
+      symptoms: [],
+      causes: [],
+    } as const;
+    const journal = journalOf([reply, repair]);
+    const snapshot = takeKnowledgeSnapshot(
+      { ...restoreKnowledge(journal.rows), repairs: [repair] },
+      journal.head().seq,
+      1,
+    );
+    journal.append(snapshot.record);
+    const { knowledge, fullBecause } = restoreKnowledgeFromSnapshot(snapshot.text, journal);
+    expect([fullBecause, knowledge.repairs[0]?.hasNamedRisk]).toEqual([null, isNamed || undefined]);
+  });
+
   test('restores the same state as replaying the whole journal', () => {
     fc.assert(
       fc.property(history, history, (before, after) => {
