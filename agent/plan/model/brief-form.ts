@@ -12,6 +12,7 @@ import { investigatedDraftForm } from '../proposals/investigated-draft.ts';
 import { proposalRefusal } from '../proposals/refusal.ts';
 import { openModelProposalOf } from '../proposals/state.ts';
 import { situationOf } from '../situation.ts';
+import { actionsChosenIn } from './advice.ts';
 import { isPredicted } from './news.ts';
 import { systemPromptOf } from './options.ts';
 import { briefReplySchema, briefReplyTokensMax, defaultPlanTimeoutMs, readBriefReply, replyFields } from './reply.ts';
@@ -70,8 +71,9 @@ export function briefForm(
           isOfReply: true,
           isFinal: true,
         };
+      const wantsTools = reply.readMore && actionsChosenIn(reply.advice).length === 0;
       // A second investigation would only draft again what already awaits approval.
-      const mayUseTools = reply.wantsTools && options.investigate && !openModelProposalOf(agent, incident.id);
+      const mayUseTools = wantsTools && options.investigate && !openModelProposalOf(agent, incident.id);
       const next = mayUseTools ? investigatedDraftForm(agent, context, options, mayDraft) : null;
       return { advice: reply.advice, culprit: reply.culprit, next };
     },

@@ -78,7 +78,8 @@ export interface BriefReply {
   /** Why a person should decide on the repair; empty if no one need. */
   readonly risk: string;
   readonly fix: string;
-  readonly wantsTools: boolean;
+  /** Whether it asks to read more than the brief holds. */
+  readonly readMore: boolean;
 }
 
 /** Reads the model's reply to a brief. Its words only select among the entries and names that it was given. */
@@ -117,7 +118,7 @@ export function readBriefReply(
     lines: lines.slice(0, listMax),
     harmful,
     fix,
-    wantsTools: readMore && choices[0]?.target === null,
+    readMore,
   };
 }
 

@@ -6,14 +6,22 @@ import { readBriefReply } from '../../../agent/plan/model/reply.ts';
 import type { LanguageModelRequest } from '../../../agent/ports.ts';
 import type { BriefQuestion, MenuChoice } from '../../../model/plans/brief.ts';
 
-/** A model's reply with actions and targets in place of menu ids, so that it still applies when the brief has changed. */
+/**
+ * A model's reply with actions and targets in place of menu ids, so that it still applies when the brief has changed. The
+ * optional fields are unknown for the replies that were stored without them.
+ */
 export type StoredReply =
   | {
       readonly harmed: boolean;
       readonly culprit: string | null;
       readonly cause: string;
       readonly choices: readonly MenuChoice[];
-      readonly harmful: readonly MenuChoice[];
+      readonly harmful: readonly (MenuChoice & { readonly why?: string })[];
+      /** These number the lines of the brief as the model read it. */
+      readonly lines?: readonly number[];
+      readonly risk?: string;
+      readonly fix?: string;
+      readonly readMore?: boolean;
     }
   | { readonly invalid: string };
 
@@ -39,7 +47,8 @@ export function replyTextOf(reply: StoredReply, { menu }: BriefQuestion): string
   if ('invalid' in reply) return 'This reply was not valid.';
   const idsOf = (choices: readonly MenuChoice[]) =>
     choices.flatMap((choice) => menu.find((entry) => isSameChoice(entry, choice))?.id ?? []);
-  return JSON.stringify({ ...reply, choices: idsOf(reply.choices), harmful: idsOf(reply.harmful) });
+  const harmful = reply.harmful.flatMap((choice) => idsOf([choice]).map((entry) => ({ entry, why: choice.why ?? '' })));
+  return JSON.stringify({ ...reply, choices: idsOf(reply.choices), harmful });
 }
 
 /** A name that tells a reader neither the stack nor the case. */
@@ -78,6 +87,12 @@ export function exchangeFiles(
   const asked: BriefQuestion = existsSync(menuFile) ? JSON.parse(readFileSync(menuFile, 'utf8')) : question;
   const reply = readBriefReply(readFileSync(replyFile, 'utf8'), asked);
   if ('error' in reply) return { invalid: reply.error };
-  const { isHarmed, choices, ruledOut } = reply.advice;
-  return { harmed: isHarmed, culprit: reply.culprit?.id ?? null, cause: reply.cause, choices, harmful: ruledOut };
+  const { advice, culprit, harmful, ...rest } = reply;
+  return {
+    harmed: advice.isHarmed,
+    culprit: culprit?.id ?? null,
+    choices: advice.choices,
+    harmful: advice.ruledOut.map((choice, index) => ({ ...choice, why: harmful[index]?.why ?? '' })),
+    ...rest,
+  };
 }
