@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { redactText } from '../agent/knowledge/redact.ts';
-import { looksLikePromptInjection } from '../agent/monitor/logs/prompt-injection.ts';
+import { withoutPromptInjection } from '../agent/monitor/logs/prompt-injection.ts';
 import { llmLanguageNames } from '../agent/plan/model/options.ts';
 import { packageRoot } from '../config/package-root.ts';
 import { causeKinds } from '../model/incident.ts';
@@ -128,12 +128,12 @@ const bytesOf = (text: string) => Buffer.byteLength(text);
 const sizeOf = (result: InvestigationToolCall) => bytesOf(JSON.stringify(toPromptData(result)));
 
 /**
- * Serializes data as JSON for the LLM, replacing strings that look like prompt injections. Subtle injections get
+ * Serializes data as JSON for the LLM, replacing the parts that look like prompt injections. Subtle injections get
  * through, but the LLM has only read-only tools.
  */
 export function serializeForLlm(data: object): string {
   return JSON.stringify(data, (_key, value) =>
-    typeof value === 'string' && looksLikePromptInjection(value) ? '[withheld: it addresses its reader]' : value,
+    typeof value === 'string' ? withoutPromptInjection(value, true) : value,
   );
 }
 

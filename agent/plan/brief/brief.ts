@@ -6,7 +6,7 @@ import { sum } from '../../../model/statistics.ts';
 import { inTimeZone, isoTime } from '../../../model/text.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { instanceAtAddress } from '../../monitor/instance-addresses.ts';
-import { looksLikePromptInjection } from '../../monitor/logs/prompt-injection.ts';
+import { withoutPromptInjection } from '../../monitor/logs/prompt-injection.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { changesSection } from './changes-section.ts';
@@ -17,7 +17,7 @@ import { logsSection } from './logs-section.ts';
 import { menuHeading, menuSection } from './menu-section.ts';
 import { metricsSection } from './metrics-section.ts';
 import { periodsOfBrief } from './periods.ts';
-import { oneLine, quoted, withheld } from './quote.ts';
+import { oneLine, quoted } from './quote.ts';
 import type { BriefScope, Fact } from './scope.ts';
 import type { BriefSources } from './sources.ts';
 import { signalsOf, workloadsConcernedBy } from './subjects.ts';
@@ -106,8 +106,7 @@ const charsOfFact = ({ text }: Fact): number => text.length + '[100] \n'.length;
 
 /** The ids of entities are not quoted one by one, but come from the cluster too. */
 function safeLine(text: string): string {
-  const line = oneLine(text);
-  if (looksLikePromptInjection(line)) return withheld;
+  const line = withoutPromptInjection(oneLine(text), true);
   return line.length > lineCharsMax ? `${line.slice(0, lineCharsMax).toWellFormed()}…` : line;
 }
 

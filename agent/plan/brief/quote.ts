@@ -3,9 +3,7 @@ import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import { redactText } from '../../knowledge/redact.ts';
-import { isSuspectedPromptInjection, looksLikePromptInjection } from '../../monitor/logs/prompt-injection.ts';
-
-export const withheld = '(withheld: suspected prompt injection)';
+import { withoutPromptInjection } from '../../monitor/logs/prompt-injection.ts';
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with ESC
 const colours = /(\u001b|\\u\{1b\})\[[\d;]*m/g;
@@ -20,12 +18,10 @@ interface Names {
 
 /** Redacts text from the cluster, and shortens it to its beginning and its end. */
 export function quoted(given: Statement | string, charsMax: number, { ids, at }: Names): string {
-  const text = renderStatement(given).replace(colours, '');
-  // The agent's own sentences name its actions, which in a log line is a sign of an attack.
-  if (looksLikePromptInjection(text) || (typeof given === 'string' && isSuspectedPromptInjection(text)))
-    return withheld;
   // A known secret may contain an address, and would not be recognized without it.
-  const named = withoutSecrets(text, ids).replace(
+  const text = withoutSecrets(renderStatement(given).replace(colours, ''), ids);
+  // The agent's own sentences name its actions, which in a log line is a sign of an attack.
+  const named = withoutPromptInjection(text, typeof given !== 'string').replace(
     ipv4,
     (address, index: number, all: string) =>
       at(address, /^:\d/.test(all.slice(index + address.length, index + address.length + 2))) ?? address,

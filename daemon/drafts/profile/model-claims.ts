@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { redactText } from '../../../agent/knowledge/redact.ts';
-import { isSuspectedPromptInjection } from '../../../agent/monitor/logs/prompt-injection.ts';
+import { withoutPromptInjection } from '../../../agent/monitor/logs/prompt-injection.ts';
 import type { LanguageModel, LanguageModelResponse } from '../../../agent/ports.ts';
 import { seriesReadsOf } from '../../../collectors/prometheus/profiles/series-reads.ts';
 import { namesWork } from '../../../collectors/prometheus/slis/conventions.ts';
@@ -75,11 +75,9 @@ export async function askForClaims(program: SampledProgram, { model, timeoutMs, 
 
 /** Redacts first, since a secret that is cut short is no longer recognized. */
 const quoted = (text: string, charsMax: number): string =>
-  isSuspectedPromptInjection(text)
-    ? '[withheld]'
-    : redactText(text)
-        .replace(/[\s\p{C}]+/gu, ' ')
-        .slice(0, charsMax);
+  withoutPromptInjection(redactText(text), false)
+    .replace(/[\s\p{C}]+/gu, ' ')
+    .slice(0, charsMax);
 
 function promptOf(program: SampledProgram, readsLogs: boolean): string {
   const { workloads, runs, dependsOn, metrics, alerts, lines, knownProfiles } = program;
