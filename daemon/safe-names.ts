@@ -141,8 +141,8 @@ const harmlessIdsOf = memoizeWeak((names: SecretPseudonymizer) => {
 });
 
 /**
- * Replaces secrets in observations. For high-volume metrics and logs, only the entity name is scanned; log text is
- * redacted later.
+ * Replaces secrets in observations. For high-volume metrics and logs, only the entity name is scanned; the monitor
+ * redacts log text as it ingests it.
  */
 function hideIn(names: SecretPseudonymizer, observations: readonly Observation[]): readonly Observation[] {
   const isHarmless = harmlessIdsOf(names);

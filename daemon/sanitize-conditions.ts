@@ -4,7 +4,7 @@ import { memoizeWeak } from '../model/collections/memoize.ts';
 import type { Condition, ConditionFix, ObjectChange, ObjectRef } from '../model/conditions/condition.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import { redactName } from '../model/secrets/in-names.ts';
-import { secrecyOf } from '../model/secrets/names.ts';
+import { isPrivateField } from '../model/secrets/in-objects.ts';
 import type { Statement } from '../model/statement.ts';
 import { isStatement } from '../model/statement.ts';
 import { withoutColourCodes } from '../model/strings/colour-codes.ts';
@@ -89,16 +89,13 @@ const name = (text: string, charsMax = nameCharsMax) => oneLine(withoutSecrets(t
 const freeText = (text: string, charsMax = textCharsMax) => oneLine(redactText(oneLine(text, readCharsMax)), charsMax);
 
 /**
- * Matches field paths that hold a secret value, such as `env[DB_PASSWORD].value` or `data.api-key`. A path that only
- * names a Secret does not match, because the diagnosis needs that name.
+ * The path of a secret ends in its name, as in `env[DB_PASSWORD].value` or `data.api-key`. A path that only names a Secret
+ * does not, and the diagnosis needs that name.
  */
-const holdsSecret =
-  /(passw(or)?d|secret|token|api[_-]?key|access[_-]?key|private[_-]?key|credentials?)["'\]]*(\.value)?$/i;
-
 function fieldValue(path: string, value: string): string {
   const isScalar = !/^([{[]|true$|false$)/.test(value);
-  const isSecret = holdsSecret.test(path) || ['password', 'secret'].includes(secrecyOf(path.replace(/\.value$/, '')));
-  return isScalar && isSecret ? '[secret]' : freeText(value, valueCharsMax);
+  const isPrivate = isPrivateField(path.replace(/["'\]]*(?:\.value)?$/, ''), value.replace(/^"|"$/g, ''));
+  return isScalar && isPrivate ? '[secret]' : freeText(value, valueCharsMax);
 }
 
 function cleanObject({ kind, namespace, name: own, container }: ObjectRef): ObjectRef {

@@ -1,6 +1,7 @@
 import type { RevertibleChange } from '../model/changes/revertible-change.ts';
 import type { Instance, Inventory, Workload } from '../model/inventory.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
+import { withoutSecretLabels } from '../model/secrets/in-objects.ts';
 
 interface InstanceView extends Omit<Instance, 'placement' | 'isRescheduled'> {
   /** Exit code of the last entry in `exits` while the instance is down; otherwise null. */
@@ -25,12 +26,29 @@ export function inventoryView({ conditions: _, recordedChanges: _changes, ...inv
     ({ placement: _placement, isRescheduled: _isRescheduled, ...instance }): InstanceView => {
       const isDown = ['stopped', 'crash-looping', 'evicted'].includes(instance.state);
       const exit = isDown ? instance.exits.at(-1) : undefined;
-      return { ...instance, exitCode: exit?.code ?? null, killedForMemory: exit?.reason === 'out-of-memory' };
+      return {
+        ...withShownLabels(instance),
+        exitCode: exit?.code ?? null,
+        killedForMemory: exit?.reason === 'out-of-memory',
+      };
     },
   );
-  const workloads = inventory.workloads.map(
-    ({ rollbackRehearsal: _rehearsal, rollbacks: _rollbacks, ...workload }) => workload,
+  const workloads = inventory.workloads.map(({ rollbackRehearsal: _rehearsal, rollbacks: _rollbacks, ...workload }) =>
+    withShownLabels(workload),
   );
   const revertibleChanges = inventory.revertibleChanges?.map(({ rehearsal: _rehearsal, ...change }) => change);
-  return renderForDisplay({ ...inventory, instances, workloads, ...(revertibleChanges && { revertibleChanges }) });
+  const nodes = inventory.nodes.map(withShownLabels);
+  return renderForDisplay({
+    ...inventory,
+    nodes,
+    instances,
+    workloads,
+    ...(revertibleChanges && { revertibleChanges }),
+  });
 }
+
+/** The agent keeps labels as they are, because a policy selects by them. */
+const withShownLabels = <Entity extends Pick<Instance, 'labels'>>(entity: Entity): Entity => ({
+  ...entity,
+  labels: withoutSecretLabels(entity.labels),
+});

@@ -9,34 +9,26 @@ import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 
 /** Each is searched for only in text that matches its cheaper `hint`. */
 const addresses = [
-  // `getty@tty1.service` is a systemd unit.
-  {
-    label: 'email',
-    hint: /@|%40/,
-    find: /(?<![\w.%+-])[\w.%+-]+(?:@|%40)[\w-]+(?:\.[\w-]+)*\.(?!service\b)[a-z]{2,}\b/gi,
-  },
   // Loopback and the unspecified address are not personal data, and are often the misconfiguration that a diagnosis has
   // to show.
   {
-    label: 'ip',
     hint: /\.\d{1,3}\.\d/,
     find: /(?<![\w.])(?!127\.|0\.0\.0\.0)(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)(?![\w.]*\d)/g,
   },
   {
-    label: 'ip',
     hint: /::|:\w{1,4}:\w{1,4}:/,
     find: /(?<![\w:.])(?:(?:[0-9a-f]{1,4}:){7}[0-9a-f]{1,4}|(?=[0-9a-f:]*::)(?=[0-9a-f:]*[0-9a-f])[0-9a-f:]{3,39})(?![\w:])/gi,
   },
 ];
 
 /**
- * Replaces what looks like a token, key, password, e-mail or IP address by its label in brackets.
+ * Replaces secrets, personal data and IP addresses by labels in brackets.
  * @param keep names of entities, left as they are
  */
 export function redactText(text: string, keep: ReadonlySet<string> = noNames): string {
   let clean = withoutSecrets(text, keep);
-  for (const { label, hint, find } of addresses) {
-    if (hint.test(clean)) clean = clean.replace(find, (found) => (keep.has(found) ? found : `[${label}]`));
+  for (const { hint, find } of addresses) {
+    if (hint.test(clean)) clean = clean.replace(find, (found) => (keep.has(found) ? found : '[ip]'));
   }
   return clean;
 }

@@ -3,7 +3,6 @@ import { isSameData, withUnchangedFields } from '../../model/collections/same-da
 import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { InventoryObservation, LogLine, Observation, SpanRecord } from '../../model/observation.ts';
-import { withoutColourCodes } from '../../model/strings/colour-codes.ts';
 import type { TrustLevel, UnverifiedSource } from '../../model/telemetry/trust.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { withAgentIds } from './agent-ids.ts';
@@ -21,6 +20,7 @@ import {
 } from './monitor.ts';
 import { pruneEvents } from './prune-events.ts';
 import { type PushedBatch, type PushQuotas, senderOfPushedBatch } from './push-quotas.ts';
+import { redactObservation } from './redact-observation.ts';
 import { mapSnapshotsToAgentIds } from './rename-parts.ts';
 import type { SeriesId } from './series-index.ts';
 import { seriesName } from './series-name.ts';
@@ -67,10 +67,11 @@ const isNoSignOfCollection = ({ kind }: Observation): boolean =>
 
 function storeObservation(
   monitor: Monitor,
-  observation: Exclude<Observation, InventoryObservation>,
+  given: Exclude<Observation, InventoryObservation>,
   trust: TrustLevel,
   nowMs: number,
 ): void {
+  const observation = redactObservation(given, monitor.logRedactor);
   const { series } = telemetryStoreFor(monitor, trust);
   switch (observation.kind) {
     case 'metric': {
@@ -87,7 +88,7 @@ function storeObservation(
       addClusterEvent(monitor, observation);
       break;
     case 'log':
-      ingestLine(monitor, observation, trust, nowMs);
+      ingestLine(monitor, observation, (given as LogLine).text, trust, nowMs);
       break;
     case 'alerts':
     case 'change':
@@ -139,8 +140,8 @@ function dropSupersededSeries(monitor: Monitor, observations: readonly Observati
   evictSeries(monitor.series, superseded);
 }
 
-function ingestLine(monitor: Monitor, written: LogLine, trust: TrustLevel, nowMs: number): void {
-  const line = written.text.includes('\u001b') ? { ...written, text: withoutColourCodes(written.text) } : written;
+/** @param written the text before redaction, which is only matched against the owner's causes */
+function ingestLine(monitor: Monitor, line: LogLine, written: string, trust: TrustLevel, nowMs: number): void {
   if (line.pastFromMs !== undefined) {
     monitor.logHistory.add(line, monitor.observedInventory, nowMs);
     return;
@@ -157,7 +158,7 @@ function ingestLine(monitor: Monitor, written: LogLine, trust: TrustLevel, nowMs
   if (line.isSampled) return;
   noteSignOfLife(monitor, line, trust, nowMs);
   monitor.calls.traced.addLine(line, nowMs);
-  monitor.causes.observe(line, trust, monitor.observedInventory, nowMs);
+  monitor.causes.observe(line, trust, monitor.observedInventory, nowMs, written);
   if (trust !== 'pushed') monitor.fatalLines.observe(line);
   if (!telemetryStoreFor(monitor, trust).logs.observe(line, nowMs))
     countRejectedObservations(monitor, line.source, 'too-much-at-once');

@@ -2,7 +2,6 @@ import type { EntityKey, EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import { plainLogLine } from '../../model/logs/plain-line.ts';
 import type { LogLine } from '../../model/observation.ts';
-import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 import { hourMs } from '../../model/time.ts';
 import { isSuspectedPromptInjection } from './logs/prompt-injection.ts';
 import { defaultTemplateMinerSettings, TemplateMiner } from './logs/template-miner.ts';
@@ -20,7 +19,7 @@ export interface LogTally {
   errors: number;
   /** Lines that look like prompt injection. */
   orders: number;
-  /** The first error among these lines, or else the first line. Unredacted, and for display only. */
+  /** The first error among these lines, or else the first line. It is for display only. */
   example: string;
 }
 
@@ -93,12 +92,7 @@ export class LogWindow {
 
   /** An entity's last lines, oldest first. They are untrusted: shown to operators, never used for decisions. */
   lastLines(entity: EntityRef): readonly string[] {
-    // A secret that is cut in two would not be recognized later, so more is kept than is shown.
-    const shown = (raw: string) => {
-      const line = plainLogLine(raw);
-      return raw.length > lastLineLength ? withoutSecrets(line).slice(0, lastLineLength) : line;
-    };
-    return this.#last.get(entityKey(entity))?.map(shown) ?? [];
+    return this.#last.get(entityKey(entity))?.map((line) => plainLogLine(line).slice(0, lastLineLength)) ?? [];
   }
 
   /** What is remembered of each entity, so that it can expire with the entity. */

@@ -12,6 +12,7 @@ import type {
   ResourceReading,
   SecurityObservation,
 } from '../../model/observation.ts';
+import { LogRedactor } from '../../model/secrets/log-redactor.ts';
 import type { SliSettings, TrustedLogSli } from '../../model/telemetry/sli.ts';
 import type { TrustLevel } from '../../model/telemetry/trust.ts';
 import { minuteMs } from '../../model/time.ts';
@@ -94,6 +95,7 @@ export interface Monitor extends TelemetryStore {
   /** The period up to which each SLI of log lines has been counted. */
   readonly countedLogPeriods: Map<TrustedLogSli, number>;
   readonly fatalLines: FatalLogLines;
+  readonly logRedactor: LogRedactor;
   /** When an instance last wrote a log line or span while its node was not ready, by node id. */
   readonly signsOfLife: Map<string, number>;
   /** The last error that each engine's collector reported. */
@@ -185,6 +187,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     signsOfLife: new Map(),
     problems: new Map(),
     fatalLines: new FatalLogLines(options.integrations),
+    logRedactor: new LogRedactor(),
     beganAtMs: null,
     engineInventory: null,
     inventory: null,

@@ -2,6 +2,7 @@ import type { UserCause } from '../../model/conditions/user-cause.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { LogLine, TrustLevel } from '../../model/observation.ts';
+import { withoutColourCodes } from '../../model/strings/colour-codes.ts';
 import { indexInventory } from './inventory-index.ts';
 
 /** Tracks the log lines of one entity that match the log pattern of a user-defined cause. */
@@ -32,10 +33,11 @@ export class UserCauses {
     );
   }
 
-  observe(line: LogLine, trust: TrustLevel, inventory: Inventory | null, nowMs: number): void {
+  /** @param written the line's text before redaction, since a signature may quote what redaction hides */
+  observe(line: LogLine, trust: TrustLevel, inventory: Inventory | null, nowMs: number, written = line.text): void {
     if (this.#signatures.length === 0) return;
     const text = line.text.slice(0, lineCharsMax);
-    const lower = text.toLowerCase();
+    const lower = withoutColourCodes(written).slice(0, lineCharsMax).toLowerCase();
     const isPushed = trust === 'pushed';
     const matches = this.#matches[isPushed ? 'pushed' : 'read'];
     for (const { cause } of this.#signatures.filter(({ texts }) => texts.every((one) => lower.includes(one)))) {

@@ -7,7 +7,8 @@ import { isPlainMap } from '../../model/collections/plain-map.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
-import { secrecyOf } from '../../model/secrets/names.ts';
+import { withoutSecretLabels } from '../../model/secrets/in-objects.ts';
+import { LogRedactor } from '../../model/secrets/log-redactor.ts';
 import { sum } from '../../model/statistics.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { IncidentRecording } from '../../views/incident-recording.ts';
@@ -75,17 +76,12 @@ export async function exportIncident(
  */
 function createRedactor(trim: (part: InventoryPart) => InventoryPart): (line: string) => string {
   const words = new Map<string, string>();
-  const withoutKeyLines = createKeyLineFilter();
-  const withoutSecretValues = (named: object) =>
-    Object.fromEntries(
-      Object.entries(named).map(([name, value]) => [
-        name,
-        ['password', 'secret'].includes(secrecyOf(name)) ? '[secret]' : value,
-      ]),
-    );
+  const logs = new LogRedactor();
+  const withoutKeyLines = (one: Observation): Observation =>
+    one.kind === 'log' ? { ...one, text: logs.redact(one.entity.id, one.text) } : one;
   const redact = (key: string, value: unknown): unknown => {
     if (key === 'part' && isPlainMap(value)) return trim(value);
-    if (isPlainMap(value) && ['labels', 'attributes', 'annotations'].includes(key)) return withoutSecretValues(value);
+    if (isPlainMap(value) && ['labels', 'attributes', 'annotations'].includes(key)) return withoutSecretLabels(value);
     if (key === 'observations' && Array.isArray(value)) return value.map(withoutKeyLines);
     if (typeof value !== 'string' || key === 'template') return value;
     if (key === 'id' || key.endsWith('Id')) words.set(value, value);
@@ -94,21 +90,4 @@ function createRedactor(trim: (part: InventoryPart) => InventoryPart): (line: st
     return words.get(value);
   };
   return (line) => JSON.stringify(JSON.parse(line), redact);
-}
-
-/** An RSA key of 8,192 bits. The bound ends a key whose last line never comes. */
-const keyLinesMax = 100;
-
-/** A private key in a log arrives line by line, and a short line of it does not look like a secret. */
-function createKeyLineFilter(): (observation: Observation) => Observation {
-  const linesLeft = new Map<string, number>();
-  return (observation) => {
-    if (observation.kind !== 'log') return observation;
-    const { entity, text } = observation;
-    const left = linesLeft.get(entity.id) ?? 0;
-    if (text.includes('-----END ')) linesLeft.delete(entity.id);
-    else if (/-----BEGIN [A-Z\d ]{0,30}PRIVATE KEY/.test(text)) linesLeft.set(entity.id, keyLinesMax);
-    else if (left > 0) linesLeft.set(entity.id, left - 1);
-    return left > 0 ? { ...observation, text: '[key]' } : observation;
-  };
 }

@@ -65,11 +65,19 @@ export class FingerprintIndex {
 
   /** The candidates that `confirms` accepts, in order. Those that touch or overlap are joined. */
   spansIn(text: string, confirms: (from: number, to: number) => boolean): [from: number, to: number][] {
-    const hashes = prefixHashesOf(text);
     const spans: [number, number][] = [];
-    for (let from = 0; from + fingerprintChars.min <= text.length; from++) {
-      const bucket = bucketOf(rollingAt(hashes, from, fingerprintChars.min));
-      if (this.#isUsed[bucket] === 0) continue;
+    const { min } = fingerprintChars;
+    const [isUsed, leaving] = [this.#isUsed, powers[min] ?? 0];
+    let hashes: Int32Array | undefined;
+    // The hash of the last `min` characters. Most lines need no other.
+    let window = 0;
+    for (let end = 0; end < text.length; end++) {
+      const from = end + 1 - min;
+      window = (Math.imul(window, base) + text.charCodeAt(end)) | 0;
+      if (from > 0) window = (window - Math.imul(text.charCodeAt(from - 1), leaving)) | 0;
+      const bucket = bucketOf(window);
+      if (isUsed[bucket] === 0 || from < 0) continue;
+      hashes ??= prefixHashesOf(text);
       for (const length of this.#lengths.get(bucket) ?? []) {
         const to = from + length;
         const last = spans.at(-1);

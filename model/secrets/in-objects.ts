@@ -1,5 +1,6 @@
 import { isPlainMap } from '../collections/plain-map.ts';
-import { isSecretSetting } from './names.ts';
+import { isSecretSetting, secrecyOf } from './names.ts';
+import { isPersonalSetting } from './personal-fields.ts';
 import { withoutConfigSecrets, withoutSecrets } from './secret-patterns.ts';
 
 const hidden = '[secret]';
@@ -7,7 +8,7 @@ const hidden = '[secret]';
 /** API fields that name a Secret or a key, but contain no secret value. */
 const referenceFields: ReadonlySet<string> = new Set(['key', 'secretName', 'topologyKey']);
 
-/** The value with every secret in it replaced. `name` is the key or variable that holds it. */
+/** The value with every secret and personal value in it replaced. `name` is the key or variable that holds it. */
 export function redactObjectSecrets(value: unknown, name: string): unknown {
   if (Array.isArray(value)) {
     const items = value.map((item, index) => redactObjectSecrets(item, flagOf(value[index - 1]) ?? name));
@@ -23,9 +24,22 @@ export function redactObjectSecrets(value: unknown, name: string): unknown {
     return { ...fields, args: withoutCommandSecrets([...command, ...args]).slice(command.length) };
   }
   if (typeof value !== 'string' || value === '' || name === 'image') return value;
-  if (isSecretSetting(name) && !referenceFields.has(name)) return hidden;
+  if ((isSecretSetting(name) && !referenceFields.has(name)) || isPersonalSetting(name, value)) return hidden;
   return withoutConfigSecrets(value);
 }
+
+/** Whether the name of a field or label, with its value, shows that the value is a secret or personal. */
+export const isPrivateField = (name: string, value: string): boolean =>
+  ['password', 'secret'].includes(secrecyOf(name)) || isPersonalSetting(name, value);
+
+/** Labels or attributes as they are shown. Unlike settings, they keep ids and hashes. */
+export const withoutSecretLabels = <Value>(labels: Readonly<Record<string, Value>>): Record<string, Value | string> =>
+  Object.fromEntries(
+    Object.entries(labels).map(([name, value]) => {
+      if (typeof value !== 'string') return [name, value];
+      return [name, isPrivateField(name, value) ? hidden : withoutSecrets(value)];
+    }),
+  );
 
 /**
  * Returns the argument if it is a flag such as `--password`. The flag's name decides whether the next argument is

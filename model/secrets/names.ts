@@ -6,7 +6,7 @@ export type Secrecy = 'password' | 'secret' | 'likely' | 'possible' | 'none';
 
 /** Every name whose secrecy is not `none` contains one of these. */
 export const secretStems =
-  'pass|pw|psw|psk|secret|token|key|cred|auth|cookie|sig|salt|pepper|sess|jwt|hmac|user\\.info';
+  'pass|pw|psw|psk|secret|token|key|cred|auth|cookie|sig|salt|pepper|sess|jwt|hmac|user\\.info|phrase|mnemonic|answer|bearer|kennwort|senha|contrase';
 
 const lastWordOf = (words: string) => new RegExp(`_(?:${words})$`);
 
@@ -21,6 +21,8 @@ const describing = lastWordOf(
 
 const levels: readonly (readonly [Secrecy, RegExp])[] = [
   ['password', /(?:pass_?(?:w(?:or)?d|phrase|code)|pwd|pswd?|._pass|_(?:root|bind)?pw|masterauth)$/],
+  ['password', lastWordOf('(?:seed|recovery|secret|backup)_?phrase|mnemonic|(?:security|secret)_?answer')],
+  ['password', lastWordOf('passwort|kennwort|senha|contrasena|mot_de_passe')],
   ['password', /(?:store|key|require|ssh|db|smtp|admin|user|root|bind)pass$|_pass(?:in|out)$|_user_info$/],
   [
     'secret',
@@ -29,7 +31,7 @@ const levels: readonly (readonly [Secrecy, RegExp])[] = [
   ['secret', /(?:api|access|secret|private|account|signing|licen[cs]e|encryption|master|shared|auth|app)_?key$/],
   ['secret', /(?:basic|digest)_?auth_users$/],
   ['likely', /passw(?:or)?d|_(?:secrets?|token|api_?keys?)(?:_|$)|..key$|(?:jsession|phpsess)id$/],
-  ['likely', lastWordOf('pass|auth|creds|sig|signature|salt|pepper|jwt|hmac')],
+  ['likely', lastWordOf('pass|auth|creds|sig|signature|salt|pepper|jwt|hmac|bearer')],
   ['possible', lastWordOf('keys?|tokens|session|session_?id')],
 ];
 

@@ -1,10 +1,14 @@
+import { noteShapeVerdict, verdictOnShapeOf } from './clean-shapes.ts';
 import { knownSecrets } from './known-secrets.ts';
 import { withoutNamedSecrets } from './named-values.ts';
+import { withoutPersonalFields } from './personal-fields.ts';
+import { hasLongNumber, withoutEmails, withoutPersonalNumbers } from './personal-shapes.ts';
 import { withoutRandomStrings, withoutShapedSecrets } from './shapes.ts';
+import { withoutSqlValues } from './sql-values.ts';
 
 /**
- * Replaces secrets by labels. Call it before text is truncated or split into lines. `redactText` also hides addresses.
- * @param keep names of entities, which are not mistaken for random strings
+ * Replaces secrets and personal data by labels. Call it before text is truncated or split into lines. `redactText` also hides IP addresses.
+ * @param keep names of entities, which are not mistaken for random strings or e-mail addresses
  */
 export const withoutSecrets = (text: string, keep?: ReadonlySet<string>): string => redact(text, false, keep);
 
@@ -14,15 +18,38 @@ export const withoutSecrets = (text: string, keep?: ReadonlySet<string>): string
  */
 export const withoutConfigSecrets = (text: string): string => redact(withoutLogins(text), true);
 
-function redact(text: string, isConfig: boolean, keep?: ReadonlySet<string>): string {
-  const byPattern = (given: string) =>
-    withoutRandomStrings(withoutNamedSecrets(withoutShapedSecrets(given, isConfig), isConfig), isConfig, keep);
+/** The same as `withoutSecrets`, but faster for the lines of a log, which repeat. */
+export const withoutLoggedSecrets = (text: string): string => withKnownSecrets(text, false, byPatternOrShape);
+
+const redact = (text: string, isConfig: boolean, keep?: ReadonlySet<string>): string =>
+  withKnownSecrets(text, isConfig, (given) => byPattern(given, isConfig, keep));
+
+function withKnownSecrets(text: string, isConfig: boolean, hide: (text: string) => string): string {
   const known = knownSecrets.spansIn(text, isConfig);
-  if (known.length === 0) return byPattern(text);
+  if (known.length === 0) return hide(text);
   // The patterns go first, as they often hide more. But one may end at a space or a quote inside a known secret.
   return known.some(([from, to]) => /[^\w.:-]/.test(text.slice(from, to)))
-    ? byPattern(knownSecrets.mask(text, isConfig))
-    : knownSecrets.mask(byPattern(text), isConfig);
+    ? hide(knownSecrets.mask(text, isConfig))
+    : knownSecrets.mask(hide(text), isConfig);
+}
+
+function byPattern(text: string, isConfig: boolean, keep?: ReadonlySet<string>): string {
+  const withoutCredentials = withoutNamedSecrets(withoutShapedSecrets(withoutSqlValues(text), isConfig), isConfig);
+  const withoutPeople = withoutEmails(
+    withoutPersonalFields(withoutCredentials),
+    isConfig ? '[secret]' : '[email]',
+    keep,
+  );
+  return withoutRandomStrings(withoutPersonalNumbers(withoutPeople, keep), isConfig, keep);
+}
+
+function byPatternOrShape(text: string): string {
+  const verdict = verdictOnShapeOf(text);
+  if (verdict !== undefined) return verdict === 'clean' ? text : withoutPersonalNumbers(text);
+  const clean = byPattern(text, false);
+  // An escape such as `%40` means something else with other digits.
+  if (clean === text && !/%\d|\\[ux]\d/.test(text)) noteShapeVerdict(hasLongNumber(text) ? 'has-numbers' : 'clean');
+  return clean;
 }
 
 /** Files of logins have no word that marks the password. Each pattern matches a line up to it, and then the password. */

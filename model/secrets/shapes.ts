@@ -18,7 +18,9 @@ export const jwtPattern = /(?<![\w-])(?=[\w-]+\.[\w-]{4,}\.)([\w-]*?)\beyJ[\w-]{
 
 const tokenPrefixes =
   'gh[pousr]_|github_pat_|gl(?:pat|rt|dt|ptt)-|gl(?:sa|c)_|xox[abeoprs]-|xapp-|sk-|[sr]k_(?:live|test)_|whsec_|npm_|' +
-  'hv[sbr]\\.|hf_|gsk_|pplx-|pypi-|dckr_pat_|do[por]_v1_|shp(?:at|ss)_|ya29\\.|GOCSPX-|SG\\.|NRAK-|AGE-SECRET-KEY-|sha256~|dapi';
+  'hv[sbr]\\.|hf_|gsk_|pplx-|pypi-|dckr_pat_|do[por]_v1_|shp(?:at|ss)_|ya29\\.|GOCSPX-|SG\\.|NRAK-|AGE-SECRET-KEY-|sha256~|dapi|' +
+  'shp(?:ca|pa)_|sq0(?:atp|csp)-|lin_api_|ntn_|figd_|PMAK-|dp\\.(?:pt|st)\\.|pul-|sntry[su]_|tskey-|xai-|nvapi-|r8_|sbp_|vc[pk]_|' +
+  'rubygems_|xkeysib-|pscale_(?:tkn|pw)_|lsv2_(?:pt|sk)_|key-(?=[\\da-f]{32})|SK(?=[\\da-f]{32})';
 
 /** Programs that take a password after a short option or as a plain argument, and what precedes it. */
 const passwordOptions = [
@@ -27,6 +29,7 @@ const passwordOptions = [
   ['redis-cli|valkey-cli', '-a '],
   ['sqlcmd|ipmitool|mosquitto_', '-P ?'],
   ['ldap', '-w '],
+  ['htpasswd', '-[a-zA-Z]{0,3}b[a-zA-Z]{0,3} (?:\\S{1,200} ){2}'],
   ['snmp', '-[cAX] '],
   ['rabbitmqctl', '(?:add_user|change_password) \\S{1,64} '],
 ] as const;
@@ -47,8 +50,13 @@ const configuredLink: Shape = {
 /** The shapes of a group are tried only on text that matches its hint, which few lines do. */
 const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
   [
-    /-----BEGIN|eyJ|A[KS]IA|AIza|\$\w{1,8}\$/,
+    /PRIVATE KEY|eyJ|A[KS]IA|AIza|\$\w{1,8}\$/,
     { find: privateKeyPattern, label: 'key' },
+    // The tail of a log may begin inside a key, whose last line is too short to look random.
+    {
+      find: /()(?<![\w+/=])[\w+/=]{4,}(?=(?:\r?\n|\\n)(?:\S{1,40} )?-----END [A-Z\d ]{0,30}PRIVATE KEY)/g,
+      label: 'key',
+    },
     { find: jwtPattern, label: 'token' },
     { find: /()\b(?:A[KS]IA[0-9A-Z]{16}\b|AIza[\w-]{30,})/g, label: 'key' },
     { find: /()(?<![\w$])\$(?:2[aby]|[156y]|apr1|argon2id?)\$[\w./$=,+]{20,}/g },
@@ -98,13 +106,15 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
     { find: /( (?:-u|--(?:proxy-)?user)[ =]?['"]?(?!\d+:|system:)[\w.@-]{1,64}:)(?!\/\/)[^\s`'"]+/g },
   ],
   [
-    /bearer|basic|identified|auth |invalid value|비밀번호/i,
+    /bearer|basic|identified|auth[ "]|invalid value|비밀번호/i,
     {
       find: /((?<!authorization\W{1,9})\bbearer +)[\w.~+/-]{8,}=*/gi,
       label: 'token',
       when: (it) => !/^[A-Z]?[a-z]{1,14}\.?$/.test(it),
     },
     { find: /(\b(?:(?<![Aa]uthorization\W{1,9})Basic|AUTH(?: PLAIN| LOGIN)?) )[\w+/]{8,}=*/g, when: looksLikeSecret },
+    // Redis quotes each word of a command, and its user name is optional.
+    { find: /((?:\] |^)"AUTH" (?:"[^"\n]{1,64}" )?")[^"\n]+/gi },
     { find: /(\bidentified (?:with \w{1,40} )?by ['"])[^'"\n]+/gi },
     { find: /(\bIDENTIFIED BY )(?!PASSWORD )[^\s'";]+/g },
     {

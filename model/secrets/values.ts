@@ -1,4 +1,5 @@
 import type { Secrecy } from './names.ts';
+import { faultWord } from './prose.ts';
 
 /**
  * Whether the text has at least `charsMin` characters of random Base64. Case and digits alternate about every two
@@ -16,7 +17,7 @@ export function looksRandom(text: string, charsMin: number): boolean {
 }
 
 const empty =
-  /^(?:\W{0,3}|\*+|true|false|yes|no|null|nil|none|undefined|\[?(?:redacted|hidden|filtered)\]?|\[(?:secret|token|key|ip|email)\]?\W*|<[a-z _-]+>?)$/i;
+  /^(?:[^\w\p{L}]{0,3}|\*+|true|false|yes|no|null|nil|none|undefined|\[?(?:redacted|hidden|filtered)\]?|\[(?:secret|token|key|ip|email)\]?\W*|<[a-z _-]+>?)$/iu;
 const variable = /^(?:\$[A-Z_]+|\$[{(][\w.]+[})]?|\{\{.*|%[sv]|\{\d\}?)$/;
 
 /** Whether the value only stands in for a secret. That it is unset or unexpanded is often the fault. */
@@ -25,9 +26,8 @@ export const isPlaceholder = (value: string): boolean => empty.test(value) || va
 /** Words that begin an error message or continue a sentence. */
 const proseWord = new RegExp(
   '^(?:an?|the|this|is|was|are|has|not|and|or|to|for|from|in|of|with|must|may|does|can|cannot|could|couldn|unable|' +
-    'error|bad|wrong|invalid|incorrect|unknown|unbound|unset|empty|too|open|read|stat|dial|get|post|context|eof|' +
-    'permission|access|connection|authentication|timeout|forbidden|secrets|flag|option|argument|parameter|variable|' +
-    'field|value|command|missing|required|expired|failed|denied|timed|unexpected|unauthorized|malformed|revoked)[.:]?$',
+    'bad|wrong|empty|too|open|read|stat|dial|get|post|context|eof|access|secrets|flag|option|argument|parameter|' +
+    'variable|field|value|command)[.:]?$',
   'i',
 );
 const plainWord = /^[A-Za-z][a-z]{0,15}[.:]?$/;
@@ -56,10 +56,12 @@ export interface NamedValue {
 
 export function isSecretValue({ name, secrecy, value, sentenceRest }: NamedValue): boolean {
   if (isPlaceholder(value)) return false;
-  if (secrecy === 'possible') return looksRandom(value, 16);
+  // Whoever has the id of a web session is logged in.
+  if (secrecy === 'possible')
+    return looksRandom(value, 16) || (/sess/i.test(name) && /^(?=.*\d)[a-z\d]{24,}$/i.test(value));
   if (secrecy === 'likely') return looksLikeSecret(value) && !(name === 'PASS' && sentenceRest !== null);
   if (path.test(value) && !looksRandom(value, 10)) return false;
-  if (sentenceRest !== null && proseWord.test(value)) return false;
+  if (sentenceRest !== null && (proseWord.test(value) || faultWord.test(value))) return false;
   if (secrecy === 'password') return true;
   if (technical.test(value)) return false;
   if (/^[Ss]ecret$/.test(name) && resourceName.test(value) && secretResource.test(value)) return false;

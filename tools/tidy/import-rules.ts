@@ -46,6 +46,14 @@ const layers: readonly Layer[] = [
     instead: 'move the behaviour to the layer that needs it',
   },
   {
+    name: 'checksums of personal data',
+    files: /^model\/secrets\/personal-shapes\.ts$/,
+    mayImport: nothing,
+    packages: /^validator\/lib\//,
+    why: 'every layer redacts, so this may add nothing but single, pure validators',
+    instead: 'move the behaviour to the layer that needs it',
+  },
+  {
     name: 'records',
     files: /^model\//,
     mayImport: /^model\//,

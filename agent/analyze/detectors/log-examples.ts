@@ -41,7 +41,7 @@ export function keepLogExample(
     examples.splice(dropped, 1);
   }
   // Redact before cutting, since half a secret is not recognized. Clone, since a slice keeps the whole line in memory.
-  const redacted = redactText(withInstanceNames(withoutSecrets(plainLogLine(withoutSecrets(tally.example))), sources));
+  const redacted = redactText(withInstanceNames(withoutSecrets(plainLogLine(tally.example)), sources));
   // Some stack traces begin with their error, and others end with it.
   const ends = `${redacted.slice(0, exampleLength / 2)}…${redacted.slice(-exampleLength / 2)}`;
   const text = structuredClone(redacted.length > exampleLength ? ends : redacted);

@@ -50,5 +50,7 @@ export function createSecuritySubject(
 
 /** Redacts, escapes and truncates attacker-controlled names and commands before they are stored or sent in a page. */
 export function sanitizeUntrustedText(text: string, charsMax = 200): string {
-  return escapeForDisplay(withoutSecrets(text.slice(0, 10 * charsMax)), charsMax);
+  // Responders need the name of an account, also if it is an e-mail address.
+  const account = new Set(text.includes('@') ? [text] : []);
+  return escapeForDisplay(withoutSecrets(text.slice(0, 10 * charsMax), account), charsMax);
 }

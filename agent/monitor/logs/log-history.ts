@@ -4,7 +4,6 @@ import { parseAccessLine } from '../../../model/logs/access-line.ts';
 import { logTemplateOf } from '../../../model/logs/error-lines.ts';
 import { lineTemplateOf } from '../../../model/logs/output-lines.ts';
 import type { LogLine } from '../../../model/observation.ts';
-import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { hourMs } from '../../../model/time.ts';
 import { indexInventory } from '../inventory-index.ts';
 import { LineCounts } from './line-counts.ts';
@@ -12,7 +11,7 @@ import { LineCounts } from './line-counts.ts';
 /** The lines of one workload that differ only in their values. */
 export interface LoggedTemplate {
   readonly counts: LineCounts;
-  /** A recent line. It is unredacted unless it had to be shortened. */
+  /** A recent line. */
   sample: string;
   /** When each of a few replicas last wrote it, by instance id. */
   readonly writers: Map<string, number>;
@@ -104,8 +103,7 @@ function noteWriter(writers: LoggedTemplate['writers'], id: string, atMs: number
 /** A stack trace becomes its first line and its innermost exception. Null for a stray part of one. */
 function folded(text: string): string | null {
   if (!text.includes('\n')) return fragment.test(text) && !/^\s+\[?\d/.test(text) ? null : text;
-  // A secret may span several lines, and would not be recognized by one of them.
-  const [first = '', ...rest] = withoutSecrets(text).split('\n');
+  const [first = '', ...rest] = text.split('\n');
   const exception = rest.findLast((line) => exceptionLine.test(line));
   if (exception === undefined) return [first, ...rest].join(' ');
   return fragment.test(first) ? exception : `${first} … ${exception}`;
@@ -120,8 +118,6 @@ function keyOf(text: string): string {
 
 function sampleOf(text: string): string {
   if (text.length <= sampleChars.start + sampleChars.end) return structuredClone(text);
-  // A secret that is cut in two would not be recognized later.
-  const safe = withoutSecrets(text);
-  const end = safe.slice(Math.max(sampleChars.start, safe.length - sampleChars.end));
-  return structuredClone(`${safe.slice(0, sampleChars.start)} … ${end}`);
+  const end = text.slice(Math.max(sampleChars.start, text.length - sampleChars.end));
+  return structuredClone(`${text.slice(0, sampleChars.start)} … ${end}`);
 }

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { redactText } from '../../../agent/knowledge/redact.ts';
-import { LogWindow } from '../../../agent/monitor/log-window.ts';
+import { ingestObservations } from '../../../agent/monitor/ingest.ts';
+import { createMonitor } from '../../../agent/monitor/monitor.ts';
 import { redactionForms } from '../../../bench/redaction/forms.ts';
 import { createLogger } from '../../../daemon/logger.ts';
 import { createSecretPseudonymizer } from '../../../daemon/safe-names.ts';
-import type { LogLine } from '../../../model/observation.ts';
 import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
 import { withoutConfigSecrets } from '../../../model/secrets/secret-patterns.ts';
 
@@ -52,10 +52,11 @@ test("the agent's own log is redacted in messages and fields", () => {
 });
 
 test('a password at the point where a kept log line is cut is hidden', () => {
-  const window = new LogWindow();
+  const monitor = createMonitor({ clusterId: 'shop', integrations: [] });
   const entity = { kind: 'instance', id: 'web-1' } as const;
-  window.observe({ entity, text: `${'x '.repeat(89)}postgres://app:MADEUP42@db` } as LogLine, 0);
-  expect(window.lastLines(entity)).toEqual([expect.stringMatching(/\[secret\]@db$/)]);
+  const text = `${'x '.repeat(89)}postgres://app:MADEUP42@db`;
+  ingestObservations(monitor, 0, [{ kind: 'log', source: 'docker', observedAtMs: 0, severity: 'info', entity, text }]);
+  expect(monitor.logs.lastLines(entity)).toEqual([expect.stringMatching(/\[secret\]@db$/)]);
 });
 
 test('a JSON object under the name of a secret is hidden whole', () => {

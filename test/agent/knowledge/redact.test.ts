@@ -123,7 +123,20 @@ function leastMs(work: () => void): number {
   return Math.min(...tries);
 }
 
-test.each(['a', 'a1-', 'eyJhbGciOi-', 'a@', '1.', 'token: ', '://a:@'])(
+const personalUnits = [
+  'name=A ',
+  'Ab ',
+  'ssn="',
+  '4111 ',
+  'AB12',
+  "(a) VALUES ('",
+  '(a)=(',
+  "a'@",
+  'passphrase=a ',
+  'a.b@c.',
+];
+
+test.each(['a', 'a1-', 'eyJhbGciOi-', 'a@', '1.', 'token: ', '://a:@', ...personalUnits])(
   'redaction time is linear in the length of a word of thousands of "%s"',
   (unit) => {
     const part = unit.repeat(1_000 / unit.length);

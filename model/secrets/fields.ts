@@ -1,0 +1,121 @@
+/*
+ * Reads the value that follows a name, in the notations that programs log: logfmt, JSON (also escaped), YAML, XML, query
+ * strings, headers, command lines and the printed objects of common languages.
+ */
+
+/** A value is judged by its start, and read to its end only if it is hidden. That keeps the time linear. */
+export const judgedCharsMax = 160;
+
+const quote = String.raw`(?:\\{0,7}["'\x60]|&quot;|%22)`;
+const gap = String.raw`(?:[ \t]|\x1b\[[\d;]{0,12}m){0,40}`;
+const sticky = (source: string) => new RegExp(source, 'iy');
+
+type Link = 'pair' | 'assignment' | 'element' | 'list' | 'space';
+
+/** What can stand between a name and its value. The first match counts. */
+const links: readonly (readonly [Link, RegExp])[] = [
+  [
+    'pair',
+    sticky(
+      String.raw`${quote}?,?(?:\s|\\n){0,80}${quote}?value${quote}? ?[:=] ?(?:\{ ?${quote}?string_?value${quote}?: ?)?|</name>\s{0,80}<value>`,
+    ),
+  ],
+  [
+    'assignment',
+    sticky(
+      String.raw`${quote}?(?:\]|%5D|>>)?${gap}(?:(?:![=~]|=[=~]|i?like)(?= ?${quote})|=>|:=|->|=|:(?!:)|%3[DA])${gap}|";s:\d{1,5}:`,
+    ),
+  ],
+  ['element', sticky(String.raw`${quote}?(?: \w{1,20}="[^"]{0,200}"){0,3}>(?:<!\[CDATA\[)?`)],
+  ['list', sticky(String.raw`${quote}?,\s{0,40}|${quote} (?=${quote})|\n {0,40}- |\((?=${quote})`)],
+  ['space', sticky(String.raw`(?: (?:is|was|to|with|provided|used|set|generated|for [^\s:]{1,64})){0,3}:?[ \t]{1,40}`)],
+];
+/** A string may be wrapped, as in Go's `[]string{"a"}`, Rust's `Some("a")` and PHP's `string(1) "a"`. */
+const opening = sticky(
+  String.raw`(?:\[ ?|\[\]string\{|[ubNE]|<<|@|(?:Some|Secret\w{0,8})\(|\s{0,40}string\(\d{1,5}\) |\(string\) \(len=\d{1,5}\) )?(${quote})`,
+);
+
+export interface Field {
+  readonly name: string;
+  /** The characters just before the name. */
+  readonly before: string;
+  readonly link: Link;
+  readonly linkText: string;
+  /** The quotation mark that opens the value. */
+  readonly mark: string | undefined;
+  /** Where the value begins. */
+  readonly from: number;
+}
+
+export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
+  pattern.lastIndex = at;
+  return pattern.exec(text);
+}
+
+/** The field whose name contains the text from `stemAt`, and ends at `end`. Null if no value follows it. */
+export function fieldAt(text: string, stemAt: number, end: number): Field | null {
+  for (const [link, pattern] of links) {
+    const linkText = matchAt(pattern, text, end)?.[0];
+    if (linkText === undefined) continue;
+    let start = stemAt;
+    while (start > Math.max(0, stemAt - 64) && /[\w.-]/.test(text[start - 1]!)) start--;
+    const [opened = '', mark] = matchAt(opening, text, end + linkText.length) ?? [];
+    const [name, before] = [text.slice(start, end), text.slice(Math.max(0, start - 20), start)];
+    return { name, before, link, linkText, mark, from: end + linkText.length + opened.length };
+  }
+  return null;
+}
+
+/** Whether the name is that of an XML element, or the value of its attribute, as in `<entry key="password">`. */
+export const isElementName = ({ before }: Field): boolean => /(?:<(?:\w+:)?|(?:name|key)=\\*["'])$/i.test(before);
+
+/** Whether the value could be the next word of a sentence, as in `token: no space left`. */
+export const isInSentence = ({ mark, link, linkText }: Field): boolean =>
+  mark === undefined && (link === 'space' || link === 'list' || /^["']?: +$/.test(linkText));
+
+export function upTo(text: string, end: RegExp): string {
+  const at = text.search(end);
+  return at < 0 ? text : text.slice(0, at);
+}
+
+/** The reader of a value that has a marked end, in quotes or in an element. Null for a bare value. */
+export function enclosedReaderOf({ link, linkText, mark }: Field): ((text: string) => string) | null {
+  if (mark !== undefined) return (text) => quotedValue(text, mark);
+  return link === 'element' || linkText.endsWith('<value>') ? (text) => upTo(text, /<\/|\]\]>|\n/) : null;
+}
+
+/** A value without its closing quote was truncated, and ends with the line. */
+function quotedValue(text: string, mark: string): string {
+  let at = 0;
+  for (; at < text.length && text[at] !== '\n'; at++) {
+    if (!text.startsWith(mark, at) || text[at - 1] === '\\') continue;
+    // SQL and YAML double an apostrophe, and other programs do not escape it at all.
+    if (mark !== "'" || !/['\w]/.test(text[at + 1] ?? '')) break;
+    at++;
+  }
+  return text.slice(0, at);
+}
+
+/** A separator ends a bare value only before another field, because passwords contain separators too. */
+const bareEnd = /(?<!\\)\s|\n|\\{1,7}["n]|["'`](?!\w)|<\/|%26|[,;&](?:[\s"'\\]|$|[\w. -]{1,40}[=:])/;
+
+/** One word. It leaves the brackets that close what surrounds the value. */
+export function bareValue(text: string): string {
+  const value = upTo(text, bareEnd);
+  if (/[[({]/.test(value)) return value;
+  let end = value.length;
+  while (end > 0 && ')]},'.includes(value[end - 1]!)) end--;
+  return value.slice(0, end);
+}
+
+export type Span = readonly [from: number, to: number];
+
+/** Replaces each span by `[secret]`. The spans are ordered by their start, and may overlap. */
+export function withoutSpans(text: string, spans: readonly Span[]): string {
+  let [clean, copied] = ['', 0];
+  for (const [from, to] of spans) {
+    if (from >= copied) clean += `${text.slice(copied, from)}[secret]`;
+    copied = Math.max(copied, to);
+  }
+  return clean + text.slice(copied);
+}
