@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { Config } from '../config/config.ts';
+import { configLimits } from '../config/input-limits.ts';
 import { type ConfigOverride, environmentOverrides } from '../config/overrides.ts';
 import { t } from '../model/messages/language.ts';
 import { configCandidates, isFile } from './config-location.ts';
@@ -12,7 +13,11 @@ export function findConfigFile(io: CliIo, flags: readonly ConfigOverride[] = [])
   const candidates = configCandidates(io);
   const path = candidates.find(isFile);
   if (path !== undefined) {
-    return { path, text: readUserFile(path), overrides: [...environmentOverrides(io.env), ...flags] };
+    return {
+      path,
+      text: readUserFile(path, configLimits.bytes),
+      overrides: [...environmentOverrides(io.env), ...flags],
+    };
   }
   throw new CliError(exitCodes.usage, {
     code: 'CONFIG_NOT_FOUND',
@@ -46,10 +51,14 @@ export function loadConfigIfPresent(io: CliIo): Config | null {
  * Reads a file named on the command line.
  * @throws CliError with exit code 2 if it cannot be read
  */
-export function readFileArgument(io: CliIo, name: string): { readonly path: string; readonly text: string } {
+export function readFileArgument(
+  io: CliIo,
+  name: string,
+  bytesMax?: number,
+): { readonly path: string; readonly text: string } {
   const path = resolve(io.workDir, name);
   try {
-    return { path, text: readUserFile(path) };
+    return { path, text: readUserFile(path, bytesMax) };
   } catch (error) {
     if (error instanceof CliError) throw error;
     const message = t`${name} cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`;

@@ -1,5 +1,6 @@
 import { readTextFile } from '../config/files/text-file.ts';
 import { UnreadableFile } from '../config/files/unreadable-file.ts';
+import { documentLimits } from '../config/input-limits.ts';
 import { CliError, exitCodes } from './io.ts';
 
 export function asUsageError<Result>(read: () => Result): Result {
@@ -14,4 +15,5 @@ export function asUsageError<Result>(read: () => Result): Result {
  * Reads a user-written file, detecting its encoding.
  * @throws CliError, or a file system error
  */
-export const readUserFile = (path: string): string => asUsageError(() => readTextFile(path).text);
+export const readUserFile = (path: string, bytesMax = documentLimits.bytes): string =>
+  asUsageError(() => readTextFile(path, { file: path, bytesMax }).text);

@@ -28,6 +28,7 @@ export function closestMatch(word: string, known: readonly string[]): string | n
   for (const candidate of known) {
     // An abbreviation in the style of `i18n`.
     if (word === `${candidate[0]}${candidate.length - 2}${candidate.at(-1)}`) return candidate;
+    if (Math.abs(word.length - candidate.length) > typoDistanceMax) continue;
     const distance = editDistance(word.toLowerCase(), candidate.toLowerCase());
     if (distance < bestDistance) {
       best = candidate;

@@ -1,4 +1,4 @@
-import { type Alias, type Document, isMap, isNode, LineCounter, parseDocument, visit, type YAMLParseError } from 'yaml';
+import { type Document, isMap, isNode, LineCounter, type YAMLParseError } from 'yaml';
 import { z } from 'zod';
 import { isPlainMap } from '../model/collections/plain-map.ts';
 import { t, translated } from '../model/messages/language.ts';
@@ -6,14 +6,10 @@ import type { Problem } from '../model/problem.ts';
 import { closestMatch } from './closest-match.ts';
 import { findDroppedNegations } from './dropped-negations.ts';
 import { formatFieldPath } from './field-path.ts';
+import { type DocumentLimits, documentLimits, errorsMax } from './input-limits.ts';
 import { knownKeys } from './known-keys.ts';
+import { parseLimitedYaml, plainDataOf, YamlRefusal } from './limited-yaml.ts';
 import { type PartiallyParsed, parseValidParts } from './partial-parse.ts';
-
-/**
- * Limits YAML aliases, so that a small file cannot expand into a huge one:
- * https://en.wikipedia.org/wiki/Billion_laughs_attack.
- */
-const aliasesMax = 100;
 
 export interface YamlDocumentFormat<Schema extends z.ZodType> {
   readonly schema: Schema;
@@ -25,6 +21,8 @@ export interface YamlDocumentFormat<Schema extends z.ZodType> {
   readonly convert?: (document: Document) => void;
   /** The prefix of problem codes: `CONFIG` gives `CONFIG_UNKNOWN_KEY`. */
   readonly prefix: string;
+  /** Default: `documentLimits`. */
+  readonly limits?: DocumentLimits;
 }
 
 export interface ParsedDocument<Value> {
@@ -64,8 +62,19 @@ export function documentProblems<Value>(
 ): readonly Problem[] {
   const readable = read.ok ? (read.value as PartiallyParsed<Value>) : read.readable;
   const errors = readable === null ? [] : validate(readable);
-  const semantic = errors.map(({ path, ...error }) => ({ ...error, where: read.where(path) }));
-  return [...(read.ok ? [] : read.problems), ...semantic].toSorted(byPosition);
+  const semantic = errors.slice(0, errorsMax + 1).map(({ path, ...error }) => ({ ...error, where: read.where(path) }));
+  const found = read.ok ? [] : read.problems;
+  return semantic.length === 0 ? found : firstProblems([...found, ...semantic]);
+}
+
+/** Sorts problems by their position. Beyond the limit, one last problem says that there are more. */
+export function firstProblems(problems: readonly Problem[]): Problem[] {
+  const sorted = problems.toSorted(byPosition);
+  const next = sorted[errorsMax];
+  if (next === undefined) return sorted;
+  const message = t`the file has more than the limit of ${errorsMax} errors, so the rest are not listed`;
+  const hint = t`check that this is the right file, and correct the listed errors first`;
+  return [...sorted.slice(0, errorsMax), { code: 'TOO_MANY_ERRORS', message, where: next.where, hint }];
 }
 
 /**
@@ -80,39 +89,53 @@ export function parseDocumentWithSchema<Schema extends z.ZodType>(
   amend: (raw: unknown) => unknown = (raw) => raw,
 ): ParsedDocument<z.output<Schema>> | RejectedDocument<z.output<Schema>> {
   const lineCounter = new LineCounter();
-  const document = parseDocument(text, { lineCounter });
   const at = (offset: number) => positionAt(fileName, lineCounter, offset);
+  try {
+    return checkedDocument(parseLimitedYaml(text, format.limits ?? documentLimits, lineCounter), at, format, amend);
+  } catch (error) {
+    if (!(error instanceof YamlRefusal)) throw error;
+    const { code, message, hint, offset } = error;
+    const problems = [{ code: `${format.prefix}_${code}`, message, where: at(offset), hint }];
+    return { ok: false, problems, readable: null, where: () => at(0) };
+  }
+}
+
+/** @throws YamlRefusal */
+function checkedDocument<Schema extends z.ZodType>(
+  document: Document,
+  at: (offset: number) => string,
+  format: YamlDocumentFormat<Schema>,
+  amend: (raw: unknown) => unknown,
+): ParsedDocument<z.output<Schema>> | RejectedDocument<z.output<Schema>> {
   const where = (path: readonly PropertyKey[]) => at(offsetOf(document, path));
   if (document.errors.length > 0) {
-    const problems = document.errors.map((error) => ({
+    const problems = document.errors.slice(0, errorsMax + 1).map((error) => ({
       code: `${format.prefix}_SYNTAX`,
       ...syntaxText(error),
       where: at(error.pos[0]),
     }));
-    return { ok: false, problems, readable: null, where };
+    return { ok: false, problems: firstProblems(problems), readable: null, where };
   }
   format.convert?.(document);
-  const plain = toPlainData(document);
-  if (plain === null) {
-    return { ok: false, problems: [aliasProblem(document, format.prefix, at)], readable: null, where };
-  }
-  const data = amend(plain.data);
+  const raw = plainDataOf(document, format.limits ?? documentLimits);
+  const data = amend(raw);
   const schema = (format.formOf?.(data) ?? format.schema) as z.ZodType<z.output<Schema>>;
   const checked = schema.safeParse(data, { reportInput: true });
   if (checked.success)
     return {
       ok: true,
       value: checked.data,
-      raw: plain.data,
+      raw,
       droppedNegations: findDroppedNegations(document.contents),
       where,
     };
   const shape = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
-  const problems = checked.error.issues.flatMap((issue) =>
-    shapeProblems(issue, { document, at, where, shape, format }),
-  );
-  const readable = isPlainMap(data) ? parseValidParts(schema, data) : null;
-  return { ok: false, problems: problems.toSorted(byPosition), readable, where };
+  const problems = Iterator.from(checked.error.issues)
+    .flatMap((issue) => shapeProblems(issue, { document, at, where, shape, format }))
+    .take(errorsMax + 1)
+    .toArray();
+  const readable = isPlainMap(data) && problems.length <= errorsMax ? parseValidParts(schema, data) : null;
+  return { ok: false, problems: firstProblems(problems), readable, where };
 }
 
 function positionAt(fileName: string, lineCounter: LineCounter, offset: number): string {
@@ -129,38 +152,10 @@ function byPosition(a: Problem, b: Problem): number {
   return lineA - lineB || columnA - columnB;
 }
 
-function toPlainData(document: Document): { readonly data: unknown } | null {
-  try {
-    return { data: document.toJS({ maxAliasCount: aliasesMax }) };
-  } catch (error) {
-    if (error instanceof ReferenceError) return null;
-    throw error;
-  }
-}
-
-/** The problem for an alias without an anchor, or for too many aliases. */
-function aliasProblem(document: Document, prefix: string, at: (offset: number) => string): Problem {
-  let unknown: Alias | undefined;
-  visit(document, {
-    Alias(_, alias) {
-      if (alias.resolve(document) !== undefined) return undefined;
-      unknown = alias;
-      return visit.BREAK;
-    },
-  });
-  if (unknown === undefined) {
-    const message = t`the file expands more than ${aliasesMax} YAML aliases`;
-    return { code: `${prefix}_ALIASES`, message, where: at(0), hint: t`write the values out` };
-  }
-  const message = t`the YAML alias *${unknown.source} has no anchor before it`;
-  const hint = t`write the value out, quote it if it begins with *, or put &${unknown.source} before the value it repeats`;
-  return { code: `${prefix}_ALIASES`, message, where: at(unknown.range?.[0] ?? 0), hint };
-}
-
 function syntaxText(error: YAMLParseError): Pick<Problem, 'message' | 'hint'> {
   if (error.code === 'MULTIPLE_DOCS')
     return { message: t`the file holds more than one YAML document`, hint: t`put each document in a separate file` };
-  const message = (error.message.split('\n')[0] ?? '').replace(/ at line .*$/, '');
+  const message = (error.message.split('\n')[0] ?? '').slice(0, 300);
   if (error.code === 'DUPLICATE_KEY')
     return { message, hint: t`this key is already set above; move its content there` };
   return { message, hint: t`fix the YAML syntax first; other errors are reported after that` };
@@ -185,7 +180,8 @@ interface ProblemContext {
 type Issue = z.core.$ZodIssue;
 
 function shapeProblems(issue: Issue, context: ProblemContext): Problem[] {
-  if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(key, issue.path, context));
+  if (issue.code === 'unrecognized_keys')
+    return issue.keys.slice(0, errorsMax + 1).map((key) => unknownKey(key, issue.path, context));
   if (issue.input === undefined && issue.path.length > 0) {
     const field = formatFieldPath(issue.path);
     const code = `${context.format.prefix}_MISSING`;
@@ -257,7 +253,9 @@ function unionProblems(issue: z.core.$ZodIssueInvalidUnion, context: ProblemCont
     .filter((issues) => issues.some(isNested))
     .sort((a, b) => errorCount(a) - errorCount(b))[0];
   if (closest !== undefined) {
-    return closest.flatMap((inner) => shapeProblems({ ...inner, path: [...issue.path, ...inner.path] }, context));
+    return closest
+      .slice(0, errorsMax + 1)
+      .flatMap((inner) => shapeProblems({ ...inner, path: [...issue.path, ...inner.path] }, context));
   }
   const forms = issue.errors.flatMap((issues) => issues.slice(0, 1));
   const { message } = forms.find((form) => form.code === 'custom') ?? issue;
@@ -283,7 +281,7 @@ function unknownKey(key: string, path: readonly PropertyKey[], context: ProblemC
   const near = closestMatch(key, known);
   return {
     code: `${context.format.prefix}_UNKNOWN_KEY`,
-    message: t`${formatFieldPath([...path, key])} is not a known key`,
+    message: t`${formatFieldPath([...path, key.slice(0, 200)])} is not a known key`,
     where: isNode(pair?.key) && pair.key.range ? context.at(pair.key.range[0]) : context.where([...path, key]),
     hint: near === null ? t`known keys: ${known.join(', ')}` : t`did you mean ${near}?`,
   };

@@ -2,6 +2,7 @@ import type { Document } from 'yaml';
 import { t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import { type ParsedDocument, parseDocumentWithSchema } from './document.ts';
+import { configLimits } from './input-limits.ts';
 import type { IntegrationKind } from './integrations.ts';
 import { convertLegacyConfig, yamlKeyOf } from './legacy-format.ts';
 import { applyConfigOverrides, type ConfigOverride } from './overrides.ts';
@@ -27,7 +28,7 @@ export function readConfig(
     const names = kinds.map(({ kind }) => kind);
     oldKeys = convertLegacyConfig(document, names).map((pair) => `\`${yamlKeyOf(pair)}:\``);
   };
-  const format = { schema: configSchema(kinds), prefix: 'CONFIG', convert };
+  const format = { schema: configSchema(kinds), prefix: 'CONFIG', convert, limits: configLimits };
   const read = parseDocumentWithSchema(text, fileName, format, (raw) => applyConfigOverrides(raw, overrides));
   if (!read.ok) return read;
   const warning = {

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { FailureModel } from '../agent/analyze/predict/failure/failure-model.ts';
 import { parseFailureModel } from '../agent/analyze/predict/failure/parse-model.ts';
@@ -61,6 +61,16 @@ export type LoadResult<Key extends string, Value> =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 export function loadPolicy(file: string, customActions: Policy['customActions'] = null): LoadResult<'policy', Policy> {
+  // A running agent loads its policy too, and opening a pipe would block it until somebody writes.
+  if (existsSync(file) && statSync(file).isFIFO()) {
+    const problem = {
+      code: 'FILE_UNREADABLE',
+      message: t`${file} is not a file`,
+      where: file,
+      hint: t`check the path`,
+    };
+    return { ok: false, problems: [problem] };
+  }
   const text = readTextOrProblem(file);
   return text.ok ? parsePolicy(text.text, file, customActions) : text;
 }

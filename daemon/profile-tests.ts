@@ -3,6 +3,7 @@ import type { IntegrationCheckFinding } from '../agent/integration.ts';
 import { fitsWriter, ProgramLogs } from '../agent/monitor/logs/program-logs.ts';
 import { replayScrapes } from '../collectors/prometheus/profiles/replay-scrapes.ts';
 import { readTextOrProblem } from '../config/files/read-text.ts';
+import { dataBytesMax } from '../config/input-limits.ts';
 import type { Profile } from '../config/profile.ts';
 import { builtInProfiles, loadProfiles } from '../config/profile-files.ts';
 import { phrase, t } from '../model/messages/language.ts';
@@ -40,7 +41,7 @@ export async function runProfileTest(
   const { name, every, expect = {}, causes } = test;
   const failed: string[] = [];
   const textOf = (path: string): string[] => {
-    const read = readTextOrProblem(resolve(dirname(profile.file), path));
+    const read = readTextOrProblem(resolve(dirname(profile.file), path), dataBytesMax);
     if (!read.ok) failed.push(...read.problems.map(({ where, message }) => `${name}: ${where}: ${message}`));
     return read.ok ? [read.text.replace(/^\uFEFF/, '')] : [];
   };

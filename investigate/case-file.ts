@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
+import { readTextFile } from '../config/files/text-file.ts';
 import { writePrivateFile } from '../config/private-file.ts';
 import { entityKey } from '../model/entity.ts';
 import type { AgentApi } from '../views/agent-api.ts';
@@ -25,7 +25,7 @@ export function writeInvestigationCase(path: string, content: Omit<Investigation
 
 /** @throws Error if the file is not a valid case */
 export function readInvestigationCase(path: string): InvestigationCase {
-  return caseSchema.parse(JSON.parse(gunzipSync(readFileSync(path)).toString()));
+  return caseSchema.parse(JSON.parse(readTextFile(path).text));
 }
 
 /** Serves a recording through the agent API, as a stand-in for a running agent. */

@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { readTextFile } from '../config/files/text-file.ts';
 import { type FileSource, UnreadableFile } from '../config/files/unreadable-file.ts';
+import { scenarioLimits } from '../config/input-limits.ts';
 import { t } from '../model/messages/language.ts';
 import { type ParsedScenario, parseScenario } from './scenario.ts';
 
@@ -15,7 +16,7 @@ export function readScenario(file: string): ParsedScenario {
     }
   };
   try {
-    return parseScenario(readTextFile(file).text, file, { readBeside });
+    return parseScenario(readTextFile(file, { file, bytesMax: scenarioLimits.bytes }).text, file, { readBeside });
   } catch (error) {
     if (error instanceof UnreadableFile) return { ok: false, errors: [error.problem] };
     const { code, message } = error as NodeJS.ErrnoException;

@@ -1,4 +1,5 @@
 import { documentProblems, parseDocumentWithSchema } from '../config/document.ts';
+import { scenarioLimits } from '../config/input-limits.ts';
 import type { Problem } from '../model/problem.ts';
 import { compileScenario, type Scenario } from './scenario/compile.ts';
 import { scenarioFileSchema, scenarioSchemaFor } from './scenario/file.ts';
@@ -24,6 +25,7 @@ export function parseScenario(
     schema: scenarioFileSchema,
     formOf: scenarioSchemaFor,
     prefix: 'SCENARIO',
+    limits: scenarioLimits,
   });
   const errors = documentProblems(read, (file) => validateScenario(file, files));
   if (!read.ok || errors.length > 0) return { ok: false, errors };

@@ -1,3 +1,5 @@
+import { firstProblems } from '../../config/document.ts';
+import { errorsMax, policyTestsMax } from '../../config/input-limits.ts';
 import { isCustomActionName } from '../../model/actions/custom-action.ts';
 import { t } from '../../model/messages/language.ts';
 import type { Problem } from '../../model/problem.ts';
@@ -25,10 +27,17 @@ export function parsePolicy(
   const compiled = compilePolicy(text, fileName);
   if (!compiled.ok) return compiled;
   const policy = customActions === null ? compiled.policy : withCustomActions(compiled.policy, customActions);
+  const { tests, rules } = policy;
+  const testsMax = Math.min(policyTestsMax.tests, Math.floor(policyTestsMax.timesRules / rules.length));
+  if (tests.length > testsMax) {
+    const message = t`${tests.length} tests are more than the limit of ${testsMax} for a policy with ${rules.length} rules`;
+    const hint = t`keep the tests that matter most; they all run whenever the policy is loaded`;
+    return { ok: false, problems: [{ code: 'POLICY_TOO_LARGE', message, where: compiled.where(['tests']), hint }] };
+  }
   const isJudged = (index: number) => customActions !== null || !isCustomActionName(policy.tests[index]?.action ?? '');
   const failures = runPolicyTests(policy).filter(({ ok, index }) => !ok && isJudged(index));
   if (failures.length === 0) return { ok: true, policy };
-  const problems = failures.map(
+  const problems = failures.slice(0, errorsMax + 1).map(
     (failure): Problem => ({
       code: 'POLICY_TEST',
       message: t`test ${failure.name}: ${failure.why}`,
@@ -36,5 +45,5 @@ export function parsePolicy(
       hint: failure.hint,
     }),
   );
-  return { ok: false, problems };
+  return { ok: false, problems: firstProblems(problems) };
 }

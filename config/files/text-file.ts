@@ -1,11 +1,9 @@
-import { readFileSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { t } from '../../model/messages/language.ts';
+import { dataBytesMax, tooManyBytesText } from '../input-limits.ts';
 import { type DecodedText, decodeText } from './encoding.ts';
 import { type FileSource, UnreadableFile } from './unreadable-file.ts';
-
-/** The maximum string length of the JavaScript runtime. */
-const bytesMax = 0x1fff_ffe8;
 
 const decompressors = [
   ['1f8b', 'gzip', gunzipSync],
@@ -26,8 +24,7 @@ const otherFormats = [
  * @throws UnreadableFile, or the error of the file system
  */
 export function readTextFile(path: string, source: FileSource = { file: path }, isDamageOk = false): DecodedText {
-  if (statSync(path).size > bytesMax) throw tooLarge(source);
-  const bytes = decompressed(readFileSync(path), source);
+  const bytes = decompressed(readLimitedBytes(path, source), source);
   const format = otherFormats.find(([magic]) => startsWith(bytes, magic))?.[1];
   if (format === undefined) return decodeText(bytes, source, isDamageOk);
   const message = t`is a binary ${format} file, not text`;
@@ -35,12 +32,35 @@ export function readTextFile(path: string, source: FileSource = { file: path }, 
   throw new UnreadableFile({ code: 'FILE_NOT_TEXT', message, where: source.file, hint });
 }
 
+/**
+ * Stops at the limit even if the file does not know its size, as a pipe does not.
+ * @throws UnreadableFile, or the error of the file system
+ */
+function readLimitedBytes(path: string, source: FileSource): Buffer {
+  const { bytesMax = dataBytesMax } = source;
+  const file = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(file);
+    const chunks: Buffer[] = [];
+    for (let total = 0; Math.max(size, total) <= bytesMax; ) {
+      const chunk = Buffer.allocUnsafe(Math.max(size - total, 65_536));
+      const length = readSync(file, chunk);
+      if (length === 0) return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+      chunks.push(chunk.subarray(0, length));
+      total += length;
+    }
+    throw tooLarge(source);
+  } finally {
+    closeSync(file);
+  }
+}
+
 const startsWith = (bytes: Buffer, magic: string): boolean => bytes.toString('hex', 0, magic.length / 2) === magic;
 
 function decompressed(bytes: Buffer, source: FileSource): Buffer {
   const [, format, decompress] = decompressors.find(([magic]) => startsWith(bytes, magic)) ?? [];
   try {
-    return decompress?.(bytes, { maxOutputLength: bytesMax }) ?? bytes;
+    return decompress?.(bytes, { maxOutputLength: source.bytesMax ?? dataBytesMax }) ?? bytes;
   } catch (error) {
     if (error instanceof RangeError) throw tooLarge(source);
     const message = t`its ${format} compression is damaged: ${(error as Error).message}`;
@@ -48,7 +68,10 @@ function decompressed(bytes: Buffer, source: FileSource): Buffer {
   }
 }
 
-function tooLarge({ file }: FileSource): UnreadableFile {
-  const hint = t`cut it into files of at most 500 MB, for instance with split -l`;
-  return new UnreadableFile({ code: 'FILE_TOO_LARGE', message: t`holds more than 500 MB of text`, where: file, hint });
+function tooLarge({ file, bytesMax = dataBytesMax }: FileSource): UnreadableFile {
+  const hint =
+    bytesMax === dataBytesMax
+      ? t`cut it into files of at most 500 MB, for instance with split -l`
+      : t`check that this is the right file, or shorten it`;
+  return new UnreadableFile({ code: 'FILE_TOO_LARGE', message: tooManyBytesText(bytesMax), where: file, hint });
 }

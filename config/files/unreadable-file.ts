@@ -25,6 +25,8 @@ export interface FileReadOptions {
 export interface FileSource extends FileReadOptions {
   /** The file name shown in errors. */
   readonly file: string;
+  /** The limit on its size, also after decompression. Default: that of data files. */
+  readonly bytesMax?: number;
   /**
    * Formats an option for error hints, as `--date-order dmy` or `load.dateOrder: dmy`. Absent if the user cannot set
    * options.

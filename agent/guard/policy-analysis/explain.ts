@@ -37,6 +37,7 @@ export function explainPolicyForAction(
   target: string,
   policy: Policy,
   set: PolicyTestFacts,
+  decide = decideVerdict,
 ): PolicyExplainResult {
   const made = buildFixture(policy, set);
   if (!made.ok) return made;
@@ -44,7 +45,7 @@ export function explainPolicyForAction(
   if (type === null) return { ok: true, explanation: explainUnknownAction(action, policy) };
   const input = fixtureGuardInput(made.fixture, type, target, policy);
   const facts = { ...input.facts, isWorkloadMadeUp: set['target.workload'] === undefined };
-  return { ok: true, explanation: explanationOfVerdict(decideVerdict({ ...input, facts })) };
+  return { ok: true, explanation: explanationOfVerdict(decide({ ...input, facts })) };
 }
 
 /** The guard input that `explainPolicyForAction` would evaluate; null if the facts or the action are invalid. */

@@ -3,6 +3,7 @@ import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { agentModes } from '../../../model/verdict.ts';
 import type { Policy } from '../../policy/policy.ts';
 import type { PolicyTest } from '../../policy/policy-schema.ts';
+import { decideVerdictWithDangers } from '../decide.ts';
 import { explainPolicyForAction, type PolicyExplanation } from './explain.ts';
 
 export interface PolicyTestResult {
@@ -37,7 +38,8 @@ function runTest(policy: Policy, test: PolicyTest, index: number): PolicyTestRes
   const name = test.name ?? `${index + 1} (${test.action} ${test.target})`;
   // Tests judge the rules as written, so that a lint finding never keeps a file from loading.
   const asWritten = { ...policy, suspendedBy: new Map() };
-  const explained = explainPolicyForAction(test.action, test.target, asWritten, { ...test.facts, at: test.at });
+  const facts = { ...test.facts, at: test.at };
+  const explained = explainPolicyForAction(test.action, test.target, asWritten, facts, decideVerdictWithDangers);
   if (!explained.ok) {
     const [problem] = explained.problems;
     return { index, name, ok: false, why: problem!.message, hint: problem!.hint };

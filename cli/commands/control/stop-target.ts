@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { parseDocument } from 'yaml';
 import { closestMatch } from '../../../config/closest-match.ts';
 import { type Config, parseConfig } from '../../../config/config.ts';
+import { configLimits } from '../../../config/input-limits.ts';
+import { parseLimitedYaml } from '../../../config/limited-yaml.ts';
 import { stateFiles } from '../../../config/state-files.ts';
 import { t } from '../../../model/messages/language.ts';
 import { findConfigFile, loadConfig } from '../../config-file.ts';
@@ -87,9 +88,9 @@ function stateDirOf(io: CliIo, file: ConfigFile | null): string {
 }
 
 function parseLeniently(text: string): { data: Record<string, unknown>; isValid: boolean } {
-  const document = parseDocument(text, { logLevel: 'error' });
-  const data = attempt(null, () => document.toJS()) ?? {};
-  return { data, isValid: document.errors.length === 0 && data.version !== undefined };
+  const document = attempt(null, () => parseLimitedYaml(text, configLimits));
+  const data = attempt(null, () => document?.toJS()) ?? {};
+  return { data, isValid: document?.errors.length === 0 && data.version !== undefined };
 }
 
 function salvageTarget(io: CliIo, file: ConfigFile | null, stateDir: string): EmergencyStopTarget {

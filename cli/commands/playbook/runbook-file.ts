@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { readTextFile } from '../../../config/files/text-file.ts';
 import { UnreadableFile } from '../../../config/files/unreadable-file.ts';
+import { documentLimits } from '../../../config/input-limits.ts';
 import { t } from '../../../model/messages/language.ts';
 import { CliError, type CliIo, exitCodes } from '../../io.ts';
 
@@ -24,7 +25,7 @@ export function readRunbook(io: CliIo, name: string): string {
       const message = t`${name} has ${stats.size} bytes; a runbook may have ${runbookBytesMax}`;
       throw refusal('RUNBOOK_TOO_LARGE', message, t`split it into one file for each alert`);
     }
-    text = readTextFile(where).text;
+    text = readTextFile(where, { file: where, bytesMax: documentLimits.bytes }).text;
   } catch (error) {
     if (error instanceof CliError) throw error;
     if (error instanceof UnreadableFile) throw refusal('RUNBOOK_NOT_TEXT', error.message, markdown);

@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { runPlaybookTests } from '../../../agent/plan/playbooks/playbook-tests.ts';
 import { parsePlaybookFixture } from '../../../config/fixture.ts';
+import { dataBytesMax, scenarioLimits } from '../../../config/input-limits.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
 import { readFileArgument } from '../../config-file.ts';
 import { CliError, type CliIo, exitCodes, notFoundError, printResult, usageError } from '../../io.ts';
@@ -34,7 +35,7 @@ export async function testPlaybooks(io: CliIo, args: readonly string[]): Promise
 
 /** @throws CliError with exit code 2 if the fixture is invalid */
 function readFixture(io: CliIo, file: string): string {
-  const { text } = readFileArgument(io, file);
+  const { text } = readFileArgument(io, file, dataBytesMax);
   const parsed = parsePlaybookFixture(text, file);
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
   printWarnings(io, parsed.warnings);
@@ -57,7 +58,11 @@ export async function dryRunPlaybook(
   if (playbook.drill === null) throw usageError('<name>', t`${name} has no drill`, t`add drill: to its playbook.yaml`);
   const { runPlaybookDrill } = await import('../../../chaos/drill.ts');
   const file = join(dirname(playbook.file), playbook.drill.scenario);
-  const result = runPlaybookDrill(playbook, { text: readUserFile(file), file }, io.json ? () => {} : io.out);
+  const result = runPlaybookDrill(
+    playbook,
+    { text: readUserFile(file, scenarioLimits.bytes), file },
+    io.json ? () => {} : io.out,
+  );
   printResult(
     io,
     result,

@@ -110,7 +110,6 @@ export const configTexts = {
   'its {0} compression is damaged: {1}': '{0} 압축이 손상되었습니다: {1}',
   'copy the file again': '파일을 다시 복사하세요',
   'cut it into files of at most 500 MB, for instance with split -l': 'split -l 등으로 500 MB 이하로 나누세요',
-  'holds more than 500 MB of text': '텍스트가 500 MB를 넘습니다',
   'write times like 2026-12-04 15:00:00+09:00, or leave such rows out with {0}':
     '시각을 2026-12-04 15:00:00+09:00 형식으로 쓰거나 {0} 옵션으로 이런 행을 제외하세요',
   'is not a date and time with a year and a known zone': '연도와 알려진 시간대를 갖춘 날짜 및 시각이 아닙니다',
