@@ -19,7 +19,11 @@ export function budgetSchema({ steps, tokens, cost }: LlmUsage) {
     .strictObject({
       steps: limit(z.int(), steps, 'maximum number of requests to the model, including retries'),
       tokens: limit(z.int(), tokens, 'maximum number of tokens, prompts and replies combined'),
-      cost: limit(z.number(), cost, 'maximum cost, in the currency of `price`'),
+      cost: limit(
+        z.number(),
+        cost,
+        'maximum cost, in the currency of `price`; without a price, each unit that you write allows 200000 tokens',
+      ),
       time: durationMsSchema.optional().describe('maximum time spent waiting for the model'),
     })
     .prefault({});
@@ -27,23 +31,35 @@ export function budgetSchema({ steps, tokens, cost }: LlmUsage) {
 
 type WrittenBudget = z.output<ReturnType<typeof budgetSchema>>;
 
-/** A written limit always binds; only the defaults grow with `llm.investigate: always`. */
+/** What one unit of cost buys if no price is known: 5 per million tokens, about what a large hosted model charges. */
+const tokensPerUnpricedCost = 200_000;
+
+type Price = Readonly<Record<'input' | 'output', number>>;
+
+export const isPriced = ({ input, output }: Price): boolean => input + output > 0;
+
+/**
+ * A written limit always binds, and a cost without a price binds in tokens. Only the defaults grow with
+ * `llm.investigate: always`, and the day's tokens only if a cost limits them too.
+ */
 export function compileBudgets(
-  { perQuestion, perDay }: Record<'perQuestion' | 'perDay', WrittenBudget>,
+  { perQuestion, perDay, price }: Record<'perQuestion' | 'perDay', WrittenBudget> & { readonly price: Price },
   isAlways: boolean,
 ) {
-  return {
-    perQuestion: withDefaults(perQuestion, defaultBudgets.perQuestion),
-    perInvestigation: withDefaults(perQuestion, defaultBudgets.perInvestigation),
-    perDay: withDefaults(perDay, isAlways ? defaultBudgets.perDayIfAlways : defaultBudgets.perDay),
+  const compile = ({ steps, tokens, cost, time }: WrittenBudget, defaults: LlmUsage): LlmUsage => {
+    const paidFor = cost === undefined || isPriced(price) ? Infinity : Math.round(cost * tokensPerUnpricedCost);
+    return {
+      steps: steps ?? defaults.steps,
+      tokens: Math.min(tokens ?? defaults.tokens, paidFor),
+      cost: cost ?? defaults.cost,
+      timeMs: time ?? defaults.timeMs,
+    };
   };
-}
-
-function withDefaults({ steps, tokens, cost, time }: WrittenBudget, defaults: LlmUsage): LlmUsage {
+  const ofDay = isAlways ? defaultBudgets.perDayIfAlways : defaultBudgets.perDay;
+  const costBinds = isPriced(price) || perDay.cost !== undefined;
   return {
-    steps: steps ?? defaults.steps,
-    tokens: tokens ?? defaults.tokens,
-    cost: cost ?? defaults.cost,
-    timeMs: time ?? defaults.timeMs,
+    perQuestion: compile(perQuestion, defaultBudgets.perQuestion),
+    perInvestigation: compile(perQuestion, defaultBudgets.perInvestigation),
+    perDay: compile(perDay, costBinds ? ofDay : { ...ofDay, tokens: defaultBudgets.perDay.tokens }),
   };
 }

@@ -83,7 +83,7 @@ const ask = z.strictObject({
     'budget for one question or investigation; with `investigate: always`, an investigation defaults to 30 steps, 600000 tokens, a cost of 2 and 10m',
   ),
   perDay: budgetSchema(defaultBudgets.perDay).describe(
-    'budget for any 24 h; with `investigate: always`, it defaults to 1000 steps, 10000000 tokens, a cost of 25 and 6h',
+    'budget for any 24 h; with `investigate: always`, it defaults to 1000 steps, a cost of 25 and 6h, and with a `price` or a `cost` to 10000000 tokens',
   ),
   price: z
     .strictObject({

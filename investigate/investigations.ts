@@ -3,6 +3,7 @@ import type { DraftChecker, LanguageModel, LanguageModelResponse } from '../agen
 import type { IncidentId } from '../model/entity.ts';
 import type { DraftBrief } from '../model/investigation/investigated-draft.ts';
 import type {
+  DailyLlmUsage,
   InvestigationAnswer,
   InvestigationProgress,
   InvestigationToolCall,
@@ -114,6 +115,12 @@ export class Investigations implements Investigator {
         else model.ask(request, done);
       },
     };
+  }
+
+  modelUsage(nowMs: number): DailyLlmUsage | null {
+    const { consultant } = this.#options;
+    const used = consultant && this.store.usedSince(nowMs - dayMs);
+    return used ? consultant.dailyUsage(used) : null;
   }
 
   /** Lets the LLM investigate an incident and draft its repair. The reply is only text: the planner checks and proposes it. */

@@ -1,8 +1,9 @@
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { LanguageModelRequest } from '../agent/ports.ts';
 import type { LlmConfig } from '../config/config.ts';
+import { isPriced } from '../config/llm-budgets.ts';
 import type { LlmServerConfig } from '../config/model-server.ts';
-import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
+import type { DailyLlmUsage, InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
 import { type ToolName, toolsForModel } from '../model/investigation/investigation-tools.ts';
 import { llmReplyLengthMax } from '../model/investigation/reply-json.ts';
 import { isWaiting } from '../model/time.ts';
@@ -33,6 +34,9 @@ interface LlmInvestigationRequest extends InvestigationPromptInput {
 const diagnosisTools: readonly ToolName[] = ['incidents', 'journal', 'similar'];
 
 export const zeroLlmUsage: LlmUsage = { steps: 0, tokens: 0, cost: 0, timeMs: 0 };
+
+/** The tokens of a long brief with its instructions, and of the reply. */
+const fullBrief = { inputTokens: 6_000, outputTokens: 800 };
 
 /** Circuit breaker: opens after this many consecutive server failures, and allows one trial request after `restMs`. */
 const breaker = {
@@ -74,7 +78,15 @@ export class LlmInvestigator {
     const { perDay } = this.access.ask;
     const left = (what: keyof LlmUsage) => Math.max(0, Math.min(wanted[what], perDay[what] - spentToday(what)));
     const allowed = { steps: left('steps'), tokens: left('tokens'), cost: left('cost'), timeMs: left('timeMs') };
-    return allowed.steps === 0 || allowed.tokens === 0 || allowed.timeMs === 0 ? 'BUDGET_DAY' : allowed;
+    return Object.values(allowed).includes(0) ? 'BUDGET_DAY' : allowed;
+  }
+
+  dailyUsage(used: LlmUsage): DailyLlmUsage {
+    const { perDay: limit, price } = this.access.ask;
+    const needed = { ...totalLlmUsage([fullBrief], price), timeMs: 1 };
+    const kinds = ['tokens', 'cost', 'steps', 'timeMs'] as const;
+    const reached = kinds.find((what) => used[what] + needed[what] > limit[what]) ?? null;
+    return { model: this.access.model, used, limit, isPriced: isPriced(price), reached };
   }
 
   /** The code of the budget that one request without tools could exceed; null if it fits. */

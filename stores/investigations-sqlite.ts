@@ -28,6 +28,8 @@ const reportKeyOf = ({ id, openedAtMs }: Incident) => `${id}-${openedAtMs}`;
 export class InvestigationStore<Transcript, Chart> {
   readonly #path: string | null;
   readonly #report: (problem: string) => void;
+  /** The questions that have begun in this process and not ended. Their rows hold their maximum cost. */
+  readonly #running = new Set<number>();
   #database: DatabaseSync | null = null;
 
   /** @param path null for an in-memory database */
@@ -55,16 +57,30 @@ export class InvestigationStore<Transcript, Chart> {
       cost,
       timeMs,
     );
-    return row === undefined ? null : Number(row.number);
+    if (row === undefined) return null;
+    this.#running.add(Number(row.number));
+    return Number(row.number);
   }
 
   end(number: number, { steps, tokens, cost, timeMs }: LlmUsage, transcript: Transcript): void {
     const sql = 'UPDATE question SET steps = ?, tokens = ?, cost = ?, timeMs = ?, text = ? WHERE number = ?';
     this.#rows(sql, steps, tokens, cost, timeMs, JSON.stringify(transcript), number);
+    this.#running.delete(number);
   }
 
   spentSince(fromMs: number, what: keyof LlmUsage): number {
     return Number(this.#rows(`SELECT total(${what}) AS sum FROM question WHERE atMs > ?`, fromMs)[0]?.sum ?? Infinity);
+  }
+
+  /** Unlike `spentSince`, it leaves out what is only reserved. Null if the file cannot be read. */
+  usedSince(fromMs: number): LlmUsage | null {
+    const [row] = this.#rows(
+      `SELECT total(steps) AS steps, total(tokens) AS tokens, total(cost) AS cost, total(timeMs) AS timeMs
+       FROM question WHERE atMs > ? AND number NOT IN (SELECT value FROM json_each(?))`,
+      fromMs,
+      JSON.stringify([...this.#running]),
+    );
+    return row === undefined ? null : ({ ...row } as unknown as LlmUsage);
   }
 
   transcript(number: number): Transcript | null {

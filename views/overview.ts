@@ -1,6 +1,7 @@
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { Action } from '../model/action.ts';
 import { type IncidentId, noIncident } from '../model/entity.ts';
+import type { DailyLlmUsage } from '../model/investigation/investigation.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import type { Outcome } from '../model/outcome.ts';
@@ -74,10 +75,12 @@ export interface Overview {
   readonly rollout?: RolloutView;
   /** What is full or within its notice, without charts; absent if nothing is. */
   readonly breaksNext?: readonly UpcomingFailure[];
+  /** Absent if no language model is configured. */
+  readonly modelUsage?: DailyLlmUsage;
 }
 
 export function overviewOf(
-  api: SituationApi & Partial<Pick<AgentApi, 'entities'>>,
+  api: SituationApi & Partial<Pick<AgentApi, 'entities' | 'investigator'>>,
   nowMs?: number,
   logLinesOf?: (id: IncidentId) => readonly NewLogLine[],
 ): Overview {
@@ -85,7 +88,13 @@ export function overviewOf(
   const overview = buildOverview(sources.knowledge, sources.status, sources.nowMs, sources);
   const briefing = leadingBriefing(sources, overview.situation, logLinesOf);
   const workloads = overviewWorkloads(api, sources.status.applications);
-  return { ...overview, ...(briefing && { briefing }), ...(workloads.length > 0 && { workloads }) };
+  const modelUsage = api.investigator?.modelUsage(sources.nowMs);
+  return {
+    ...overview,
+    ...(briefing && { briefing }),
+    ...(workloads.length > 0 && { workloads }),
+    ...(modelUsage && { modelUsage }),
+  };
 }
 
 export function buildOverview(

@@ -8,6 +8,7 @@ import { briefingLines } from './briefing-text.ts';
 import { stateAndWorkText } from './entities/columns.ts';
 import type { EntityRow } from './entities/types.ts';
 import { investigationCauseLines } from './investigation.ts';
+import { modelLimitTexts, modelUsageText } from './model-usage.ts';
 import { changeEndingText } from './outstanding.ts';
 import type { LastAction, Overview } from './overview.ts';
 import { columnLines, hanging, padToWidth } from './plain-text.ts';
@@ -52,7 +53,12 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
   );
   const needs = steps.filter(({ needsYou }) => needsYou);
   const sections = [
-    [...wrap([headLine(view, showsAll ? Infinity : width)]), ...refusalLines(view), ...problemLines(false)],
+    [
+      ...wrap([headLine(view, showsAll ? Infinity : width)]),
+      ...refusalLines(view),
+      ...problemLines(false),
+      ...modelLimitTexts(view.modelUsage).flatMap((text) => hanging('! ', text, width)),
+    ],
     situation.impacts.length + situation.causes.length === 0
       ? [situation.headline]
       : leadingLines(view, layout, showsAll),
@@ -89,6 +95,7 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
     section(t`POLICY WARNINGS`, wrap(status.policyWarnings)),
     section(t`FORECASTS`, [...upcomingLines(view, width), ...wrap(status.warnings)]),
     ...changeSections(view, layout),
+    wrap(view.modelUsage && [modelUsageText(view.modelUsage)]),
   ];
   const lines = sections.flatMap((own) => (own.length === 0 ? [] : ['', ...own])).slice(1);
   return (briefing && !showsAll ? firstScreen(lines, layout, needs.length) : lines).join('\n');

@@ -81,8 +81,8 @@ export class Drafter {
     const startMs = context.nowMs;
     const allowed = consultant.allowance((what) => store.spentSince(startMs - dayMs, what));
     if (typeof allowed === 'string') return failure(allowed);
-    const tooDear = consultant.whyUnaffordable(request, allowed);
-    if (tooDear !== null) return failure(tooDear);
+    if (consultant.whyUnaffordable(request, allowed) !== null)
+      return failure(consultant.whyUnaffordable(request, consultant.access.ask.perQuestion) ?? 'BUDGET_DAY');
     const number = store.begin(`draft ${incident.id}`, startMs, allowed);
     if (number === null) return failure('BUDGET_NOT_KEPT');
     const replied = Promise.withResolvers<LanguageModelResponse>();

@@ -1,4 +1,5 @@
 import type { BindToolsInput } from '@langchain/core/language_models/chat_models';
+import { estimatePromptTokens } from './budget.ts';
 import { type InvokeModel, type LlmAttempt, type LlmClient, llmMessageBytes } from './llm-client.ts';
 import type { LlmCall } from './request-body.ts';
 
@@ -39,8 +40,10 @@ export async function requestCompletion(client: LlmClient, completion: Completio
       const paused = await client.waitUntilReady(deadlineMs, 0, signal);
       if (paused !== null) return { ...paused, usage };
       const attempt = await client.send({ ...call, outputTokens, signal }, dialect, invoke);
-      usage.inputTokens += attempt.usage?.inputTokens ?? 0;
-      usage.outputTokens += attempt.usage?.outputTokens ?? 0;
+      // A request that timed out, or whose server counts nothing, may be billed all the same.
+      const replyTokens = attempt.ok ? estimatePromptTokens(Buffer.byteLength(attempt.text)) : outputTokens;
+      usage.inputTokens += attempt.usage?.inputTokens ?? estimatePromptTokens(promptBytes);
+      usage.outputTokens += attempt.usage?.outputTokens ?? replyTokens;
       if (attempt.ok) return { ...attempt, usage };
       if (signal.aborted)
         return { ok: false, code: 'TIMEOUT', reason: `no reply within ${timeoutMs / 1_000} s`, retry: null, usage };

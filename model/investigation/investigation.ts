@@ -56,6 +56,17 @@ export interface LlmUsage {
   readonly timeMs: number;
 }
 
+/** What a model has used in the last 24 h. */
+export interface DailyLlmUsage {
+  readonly model: string;
+  readonly used: LlmUsage;
+  readonly limit: LlmUsage;
+  /** False if no price is configured, so that the cost is limited in tokens. */
+  readonly isPriced: boolean;
+  /** The limit that leaves no room for another brief, so that the rules decide alone; null if there is room. */
+  readonly reached: keyof LlmUsage | null;
+}
+
 /** The timing and token usage of one LLM request. */
 export interface LlmRequestStep {
   readonly startMs: number;

@@ -62,7 +62,7 @@ test('a policy is refused before its tests run if they would block the agent', (
   const rules = lines(100, (n) => `  - { id: r${n}, effect: ask, actions: [instance.restart], why: Ask. }`);
   const withTests = (count: number) =>
     parsers.policy!(`version: 1\nname: tested\ntimezone: UTC\nmode: propose\nrules:\n${rules}tests:
-${lines(count, () => '  - { action: instance.restart, target: web-1, expect: ask }')}`).problems;
+${lines(count, () => '  - { action: instance.restart, target: web-1, expect: deny }')}`).problems;
   expect(withTests(200)).toBeUndefined();
   expect(withTests(201)).toMatchObject([
     { code: 'POLICY_TOO_LARGE', message: expect.stringContaining('limit of 200') },

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { parse } from 'yaml';
 import { askSettings } from '../../bench/investigate/settings.ts';
 import { investigateInChat } from '../../chatops/investigate.ts';
 import { messagePlainText } from '../../chatops/message.ts';
@@ -13,13 +14,17 @@ import { investigationToolNames } from '../../model/investigation/investigation-
 import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { answerParts } from '../../views/answers/answer-parts.ts';
 import { investigationTrace } from '../../views/answers/spans.ts';
+import { overviewOf } from '../../views/overview.ts';
 import { publicReadAccess } from '../../views/query/read-access.ts';
+import { statusText } from '../../views/status-text.ts';
+import { fakeAgent } from '../api/fixture.ts';
 import {
   chunk,
   type ScriptedLlmTurn,
   scriptOfTurns,
   startStreamingOpenAi,
 } from '../fixtures/openai/streaming-openai.ts';
+import { parseLlmConfig } from '../llm/fixture.ts';
 import { adminQuestion, recordedCaseAgent } from './fixture.ts';
 
 const server = await startStreamingOpenAi();
@@ -201,6 +206,41 @@ describe('budgets', () => {
     expect(answer.model?.problem).toBe(`BUDGET_${what.toUpperCase()}`);
     expect(answer[what]).toBeGreaterThan(max / 3);
     expect(answer[what]).toBeLessThanOrEqual(max);
+  });
+
+  test.each([
+    ['{}', 2_000_000],
+    ['{ price: { input: 3, output: 15 } }', 10_000_000],
+    ['{ perDay: { cost: 1 } }', 200_000],
+    ['{ perDay: { cost: 1, tokens: 50000 } }', 50_000],
+    ['{ perDay: { tokens: 30000000 } }', 30_000_000],
+  ])('with investigate: always and the settings %s, a day has %d tokens', (ask, tokens) => {
+    const parsed = parseLlmConfig('http://localhost', { investigate: 'always', ask: parse(ask) });
+    expect(parsed).toMatchObject({ config: { llm: { ask: { perDay: { tokens } } } } });
+  });
+
+  test('status shows what was used without a price, also after a restart, and says when the rules are left alone', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'homeostat-ask-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const started = () => investigator('{ perDay: { cost: 0.1 } }', { file: join(folder, 'db') });
+    const { nowMs } = leak.queryContext();
+    const statusWith = (investigator: Investigations) =>
+      statusText(overviewOf({ ...fakeAgent([]), investigator }, nowMs), { nowMs, width: 200 });
+    const first = started();
+    expect(statusWith(first)).toContain('0 of 20,000 tokens, 0 of 400 requests');
+    expect(statusWith(first)).not.toContain('rules decide alone');
+
+    server.setScript(scriptOfTurns({ ...toolCallTurn, uncounted: true }));
+    const { tokens } = await first.ask(why);
+    await first.close();
+    const restarted = started();
+    expect(restarted.modelUsage(nowMs)).toMatchObject({ used: { tokens }, reached: 'tokens' });
+    expect(statusWith(restarted)).toContain('(llm.ask.perDay.tokens) is reached, so the rules decide alone');
+
+    const sent = server.requests.length;
+    const answer = await restarted.ask(why);
+    expect([server.requests.length, answer.claims]).toEqual([sent, ruled.claims]);
+    expect(restarted.modelUsage(nowMs + 86_400_001)).toMatchObject({ used: { tokens: 0 }, reached: null });
   });
 
   test('the daily budget covers concurrent questions, survives a restart, and resets after a day', async () => {

@@ -1,5 +1,6 @@
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
 import type {
+  DailyLlmUsage,
   DirectReply,
   InvestigationAnswer,
   InvestigationProgress,
@@ -61,6 +62,8 @@ export interface Investigator {
   investigationOf(id: IncidentId, reader: ReadAccess): InvestigationView | null;
   /** The extra material for an incident's report that the journal does not hold: a chart and an LLM draft. */
   annex(id: IncidentId): IncidentAnnex;
+  /** Null if no model is configured, or its usage cannot be read. */
+  modelUsage(nowMs: number): DailyLlmUsage | null;
   /** Calls the listener after each investigation; returns a function that unsubscribes it. */
   onTranscript(listener: (transcript: InvestigationTranscript) => void): () => void;
 }

@@ -21,4 +21,10 @@ export const safeDefaultTexts: Readonly<Record<string, string>> = {
     '테스트 {0}개는 규칙이 {2}개인 정책의 한도인 {1}개를 넘습니다',
   'keep the tests that matter most; they all run whenever the policy is loaded':
     '가장 중요한 테스트만 남기세요. 정책을 읽을 때마다 모든 테스트가 실행됩니다',
+  '{0} of {1} tokens, {2} of {3} requests': '토큰 {1}개 중 {0}개, 요청 {3}회 중 {2}회',
+  'cost {0} of {1}': '비용 {1} 중 {0}',
+  'Model {0} in the last 24 h: {1}': '최근 24시간의 모델 {0}: {1}',
+  "The model's daily limit ({0}) is reached, so the rules decide alone":
+    '모델의 일일 한도({0})에 도달해 규칙만으로 결정합니다',
+  "the model's daily limit is reached, so the rules decide alone": '모델의 일일 한도에 도달해 규칙만으로 결정합니다',
 };
