@@ -171,7 +171,7 @@ export const cameBeforeHarm = ofEachChange((change, given) => {
     (severity === 'critical' || harm) && sinceMs < atMs - rolloutSeenWithinMs && (clearedAtMs ?? Infinity) > atMs;
   const wasBad = (id: string) =>
     trustedSlisThrough(given, id)
-      .map((sli) => readSli({ ...given, nowMs: atMs - rolloutSeenWithinMs }, sli))
+      .map((sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli))
       .some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
   return given.journal.symptoms().some(isHarmAlready) || change.workloadIds.some(wasBad)
     ? dangerous(unmet(phrase('{0} was changed after the harm began, perhaps to repair it'), change.targetId))
