@@ -1,15 +1,18 @@
 import type { Action } from '../../model/action.ts';
 import { actionDoes, isPagingAction } from '../../model/actions.ts';
-import { type DecisionId, type EntityKey, entityKey, isSameEntity } from '../../model/entity.ts';
+import { type EntityKey, entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import { type OutcomeResult, wasNotEnough } from '../../model/outcome.ts';
+import { wasNotEnough } from '../../model/outcome.ts';
 import { isCapacityPlan, isPageOnlyPlan, isPatchPlan, type Plan } from '../../model/plan.ts';
-import type { Approval } from '../../model/plans/approval.ts';
 import { isExperiment, wasChangedSince } from '../../model/plans/experiment.ts';
-import type { ExperimentResult } from '../../model/plans/experiment-state.ts';
 import { wasVerificationInterrupted } from './exits.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
 import type { ActionHistoryEntry } from './track-record.ts';
+
+/*
+ * An attempt is a `Decision`, as the journal holds it. The guard reads the same decisions as a list of their actions, because
+ * that list outlives them when old history is summarized.
+ */
 
 /**
  * How an attempt ended. It is `interrupted` if its verification was cut short, which says nothing about the plan, and
@@ -24,74 +27,17 @@ export function endingOf({ outcome }: Pick<Decision, 'outcome'>): Ending {
   return outcome.result === 'succeeded' ? 'succeeded' : 'failed';
 }
 
-/** What a decision says about its plan. It is derived from the journal; the planner and the screens read the same record. */
-export interface PlanTrial {
-  readonly id: DecisionId;
-  readonly plan: Plan;
-  /** The last record of each step that reached an engine and was not refused. */
-  readonly changes: readonly Action[];
-  /** An action was sent, whatever the engine answered. */
-  readonly hasActed: boolean;
-  readonly answer: Approval['state'] | null;
-  /** Both are null until it has ended. */
-  readonly result: OutcomeResult | null;
-  readonly endedAtMs: number | null;
-  readonly ending: Ending;
-  readonly hadEffect: boolean;
-  readonly wasUndone: boolean;
-  readonly experiment?: ExperimentResult | undefined;
-  /** A drain that could not move everything. */
-  readonly foundNoRoom: boolean;
-  /** A scale-out that did not raise the throughput. */
-  readonly gainless: Action | undefined;
-  readonly relapsed: boolean;
-  readonly relapsedOn?: readonly string[];
-}
-
-function appliedStepsOf({ actions }: Pick<Decision, 'actions'>): Action[] {
+/** The last record of each step that reached an engine and was not refused. */
+export function appliedStepsOf({ actions }: Pick<Decision, 'actions'>): Action[] {
   const made = [...actions.values()].filter(
     ({ purpose, state, spec }) => purpose === 'apply' && state !== 'refused' && !isPagingAction(spec.name),
   );
   return [...new Map(made.map((action) => [action.stepId, action])).values()];
 }
 
-export function trialOf(decision: Decision): PlanTrial {
-  const { id, plan, approval, outcome, relapsed, relapsedOn } = decision;
-  const actions = [...decision.actions.values()];
-  return {
-    id,
-    plan,
-    changes: appliedStepsOf(decision),
-    hasActed: actions.length > 0,
-    answer: approval?.state ?? null,
-    result: outcome?.result ?? null,
-    endedAtMs: outcome?.atMs ?? null,
-    ending: endingOf(decision),
-    hadEffect: outcome?.hadEffect === true,
-    wasUndone: outcome?.undone === 'undone',
-    experiment: outcome?.experiment,
-    foundNoRoom: actions.some(
-      ({ spec, state, ok }) => spec.name === 'node.drain' && state === 'answered' && ok === false,
-    ),
-    gainless: uselessScaleOutOf(decision),
-    relapsed,
-    ...(relapsedOn && { relapsedOn }),
-  };
-}
-
-/** The action of a decision that added capacity without raising throughput. */
-function uselessScaleOutOf({ outcome, actions }: Pick<Decision, 'outcome' | 'actions'>): Action | undefined {
-  if (outcome?.result !== 'failed') return undefined;
-  // An agent that restarted during the undo no longer knows why it began.
-  const isUseless = ['scale-out-did-not-help', 'taken-up-while-undone'].includes(outcome.why.code);
-  return isUseless || outcome.undone === 'undo-failed'
-    ? actions.values().find(({ throughput }) => throughput !== undefined)
-    : undefined;
-}
-
-/** The trials of all retained decisions, oldest first. A page is none. */
-export const planTrialsOf = ({ decisions }: Pick<Knowledge, 'decisions'>): PlanTrial[] =>
-  [...decisions.values()].filter(({ plan }) => !isPageOnlyPlan(plan)).map(trialOf);
+/** The retained decisions, oldest first. A page is no attempt. */
+export const attemptsOf = ({ decisions }: Pick<Knowledge, 'decisions'>): Decision[] =>
+  [...decisions.values()].filter(({ plan }) => !isPageOnlyPlan(plan));
 
 /** The steps of a plan that changed something, or may have. */
 export const changesMadeBy = (decision: Decision): Action[] =>

@@ -4,8 +4,8 @@ import type { Incident } from '../../model/incident.ts';
 import type { OutcomeResult } from '../../model/outcome.ts';
 import { chooserOf } from '../../model/plans/chooser.ts';
 import { minuteMs } from '../../model/time.ts';
-import { type PlanTrial, trialOf } from './attempts.ts';
-import type { Knowledge } from './knowledge-types.ts';
+import { appliedStepsOf } from './attempts.ts';
+import type { Decision, Knowledge } from './knowledge-types.ts';
 
 /** One change that was made for an incident, and what followed. Trials are derived from the journal, and not stored. */
 export interface Trial {
@@ -31,10 +31,7 @@ export const isResponseTo = ({ openedAtMs }: Incident, changedAtMs: number): boo
 
 /** The trials of an incident, oldest first. */
 export function trialsOf(knowledge: Knowledge, incident: Incident): Trial[] {
-  const ofAgent = incident.decisionIds
-    .flatMap((id) => knowledge.decisions.get(id) ?? [])
-    .map(trialOf)
-    .flatMap(stepsOfTrial);
+  const ofAgent = incident.decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []).flatMap(stepsOfTrial);
   const changes = changesDuring(knowledge, incident);
   const ofPeople = changes.map(({ atMs, kind, entity }): Trial => {
     // Several replicas are changed one after the other; anything else that follows may have been the cure.
@@ -54,14 +51,15 @@ export function trialsOf(knowledge: Knowledge, incident: Incident): Trial[] {
   return [...ofAgent, ...ofPeople].sort((a, b) => a.atMs - b.atMs);
 }
 
-function stepsOfTrial({ id, plan, changes, result }: PlanTrial): Trial[] {
-  return changes.map(({ atMs, spec }) => ({
+function stepsOfTrial(decision: Decision): Trial[] {
+  const { id, plan, outcome } = decision;
+  return appliedStepsOf(decision).map(({ atMs, spec }) => ({
     atMs,
     action: spec.name,
     target: spec.target,
     by: chooserOf(plan) === 'person' && !plan.proposal?.remembered ? 'person' : 'agent',
     decisionId: id,
-    result,
+    result: outcome?.result ?? null,
   }));
 }
 

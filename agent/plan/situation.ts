@@ -2,7 +2,7 @@ import type { RecordedChange } from '../../model/changes/recorded-change.ts';
 import { findRecordedChange } from '../../model/changes/revertible-change.ts';
 import { lazily } from '../../model/collections/memoize.ts';
 import type { Diagnosis, Incident } from '../../model/incident.ts';
-import { type PlanTrial, planTrialsOf } from '../knowledge/attempts.ts';
+import { attemptsOf } from '../knowledge/attempts.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import { type DatedAdvice, standingAdviceOf } from '../knowledge/model-advice.ts';
 import { likelyChangesOf } from '../knowledge/undo-queries.ts';
@@ -30,7 +30,7 @@ export interface Situation {
   /** The language model's last valid reply about this incident. */
   readonly advice: DatedAdvice | null;
   /** Of all incidents, oldest first. */
-  readonly trials: readonly PlanTrial[];
+  readonly attempts: readonly Decision[];
   readonly nowMs: number;
 }
 
@@ -42,7 +42,7 @@ export function situationOf(agent: AgentStateForPlanner, incident: Incident, now
   if (diagnosis === undefined || inventory === null || !hasInventory(monitor)) return null;
   const fault = lazily(() => faultOf(agent, incident, nowMs));
   const moveScope = lazily(() => fault() ?? moveScopeOf(agent, incident, nowMs));
-  const trials = lazily(() => planTrialsOf(knowledge));
+  const attempts = lazily(() => attemptsOf(knowledge));
   return {
     agent,
     incident,
@@ -59,12 +59,12 @@ export function situationOf(agent: AgentStateForPlanner, incident: Incident, now
       return moveScope();
     },
     advice: options.advice?.plans ? standingAdviceOf(knowledge, incident.id, nowMs) : null,
-    get trials() {
-      return trials();
+    get attempts() {
+      return attempts();
     },
     nowMs,
   };
 }
 
-export const ownTrialsOf = ({ trials, incident }: Situation): PlanTrial[] =>
-  trials.filter(({ plan }) => plan.incidentId === incident.id);
+export const ownAttemptsOf = ({ attempts, incident }: Situation): Decision[] =>
+  attempts.filter(({ plan }) => plan.incidentId === incident.id);

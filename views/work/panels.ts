@@ -1,4 +1,4 @@
-import { trialOf } from '../../agent/knowledge/attempts.ts';
+import { appliedStepsOf } from '../../agent/knowledge/attempts.ts';
 import { workloadsBehind } from '../../agent/knowledge/briefing/work-impacts.ts';
 import { formatEngineObjectRef } from '../../model/conditions/condition.ts';
 import { isSameEntity } from '../../model/entity.ts';
@@ -75,7 +75,7 @@ function marksOf(
   );
   const own = [...knowledge.decisions.values()].flatMap((decision): WorkMark[] => {
     const { plan, outcome } = decision;
-    const [first] = (outcome?.atMs ?? nowMs) > fromMs ? trialOf(decision).changes : [];
+    const [first] = (outcome?.atMs ?? nowMs) > fromMs ? appliedStepsOf(decision) : [];
     if (first === undefined || !isShown(first.atMs)) return [];
     if (!reaches([...plan.blastRadius.workloads, ...workloadsBehind(inventory, first.spec.target)])) return [];
     const text = [completedActionText(first.spec), outcome && workText(outcome)].filter(Boolean).join('; ');

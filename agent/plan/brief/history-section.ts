@@ -3,7 +3,7 @@ import { describeOutcomeWork } from '../../../model/messages/work-counts.ts';
 import { isPageOnlyPlan, type Plan } from '../../../model/plan.ts';
 import { summaryOfRepair } from '../../../model/plans/moves.ts';
 import { formatAction } from '../../../model/text.ts';
-import { trialOf } from '../../knowledge/attempts.ts';
+import { appliedStepsOf } from '../../knowledge/attempts.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { ago, inTurns, listed, nameOf } from './figures.ts';
 import { runbookFacts } from './runbooks.ts';
@@ -44,11 +44,10 @@ const stepsOf = ({ steps }: Plan): string =>
 
 /** Null for an offer that has neither run nor been rejected. It would only pass on the rules' guess. */
 function describeAttempt(scope: BriefScope, decision: Decision): string | null {
-  const { plan, outcome, approval, relapsed } = decision;
-  const { changes, hasActed, answer } = trialOf(decision);
-  if (answer === 'rejected') return `A person rejected ${stepsOf(plan)} ${ago(scope, approval?.atMs ?? plan.atMs)}`;
-  if (!hasActed) return null;
-  const tried = `Tried ${ago(scope, changes[0]?.atMs ?? plan.atMs)}: ${stepsOf(plan)}`;
+  const { plan, outcome, approval, actions, relapsed } = decision;
+  if (approval?.state === 'rejected') return `A person rejected ${stepsOf(plan)} ${ago(scope, approval.atMs)}`;
+  if (actions.size === 0) return null;
+  const tried = `Tried ${ago(scope, appliedStepsOf(decision)[0]?.atMs ?? plan.atMs)}: ${stepsOf(plan)}`;
   if (outcome === null) return `${tried}. Its result is not known yet`;
   const work = describeOutcomeWork(outcome);
   const parts = [

@@ -5,7 +5,7 @@ import type { GuardCheck } from '../../../model/verdict.ts';
 import { causeOnsetMs } from '../../guard/guard.ts';
 import type { Candidate } from '../candidate.ts';
 import { causeKeyOf } from '../plan-effects.ts';
-import { ownTrialsOf, type Situation } from '../situation.ts';
+import { ownAttemptsOf, type Situation } from '../situation.ts';
 import { causalEvidence } from '../sources/evidence.ts';
 import type { Criterion } from './criterion.ts';
 import { type Wait, waitAmong, waitFor, waits } from './readiness.ts';
@@ -52,11 +52,11 @@ const relapsesMax = 2;
 /** If the same playbook ran on other targets since this fault began, and they are unhealthy again, the cause is elsewhere. */
 function hasRelapsedOnOthers(plan: Plan, situation: Situation, unhealthy: ReadonlyMap<EntityKey, unknown>): boolean {
   const sinceMs = causeOnsetMs(situation.agent, plan, situation.nowMs);
-  const again = ownTrialsOf(situation)
+  const again = ownAttemptsOf(situation)
     .filter(
-      ({ plan: earlier, result }) => result !== null && earlier.playbook === plan.playbook && earlier.atMs > sinceMs,
+      ({ plan: earlier, outcome }) => outcome !== null && earlier.playbook === plan.playbook && earlier.atMs > sinceMs,
     )
-    .map((trial) => causeKeyOf(trial.plan))
+    .map((attempt) => causeKeyOf(attempt.plan))
     .filter((key) => key !== causeKeyOf(plan) && unhealthy.has(key));
   return new Set(again).size >= relapsesMax;
 }

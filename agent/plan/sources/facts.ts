@@ -14,7 +14,7 @@ import { readSliOfSignal } from '../../analyze/slis/bad-work.ts';
 import { decideVerdictWithoutHints } from '../../guard/decide.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { readsEvidence } from '../../guard/rules.ts';
-import type { PlanTrial } from '../../knowledge/attempts.ts';
+import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import type { Offer } from '../candidate.ts';
 import { scaleOutCeiling } from '../conditions/needed-instances.ts';
@@ -24,7 +24,7 @@ import { countsMoreWork, isCulprit, isStuck, membersOf, workloadsBehind } from '
 import { covers } from '../plan-effects.ts';
 import { finalizePlan } from '../playbooks/bind-playbook.ts';
 import { limitOf } from '../playbooks/limited-container.ts';
-import { ownTrialsOf, type Situation } from '../situation.ts';
+import { ownAttemptsOf, type Situation } from '../situation.ts';
 import { draftMove } from './draft-move.ts';
 import { byHolding } from './holders.ts';
 
@@ -49,15 +49,15 @@ export function movesFromFacts(situation: Situation): Offer[] {
   const { fault } = situation;
   const [culprit, ...others] = fault === null ? [] : suspectsOf(fault);
   if (fault === null || culprit === undefined) return [];
-  const trials = ownTrialsOf(situation);
+  const attempts = ownAttemptsOf(situation);
   const around = movesAround(fault, culprit);
   // A restart of the server would interrupt all its clients, and the holder would take the slots again.
   // Log text is too weak to put another workload ahead of the suspect.
   const counted = fault.symptoms.filter(({ condition }) => condition === undefined);
   const [holders, neighbours] = refusesAtLimit(fault.services, counted, culprit) ? [around, []] : [[], around];
-  const further = [...neighbours, ...others.flatMap((id) => movesOn(fault, id, trials))];
+  const further = [...neighbours, ...others.flatMap((id) => movesOn(fault, id, attempts))];
   const offers: Offer[] = [];
-  for (const suggestion of [...holders, ...movesOn(fault, culprit, trials), ...further]) {
+  for (const suggestion of [...holders, ...movesOn(fault, culprit, attempts), ...further]) {
     const { move, ...basis } = suggestion;
     const draft = draftMove(fault, move, basis);
     if (draft !== null && !offers.some((earlier) => covers(earlier.draft, draft)))
@@ -85,7 +85,7 @@ function suspectsOf(fault: Fault): string[] {
 }
 
 /** Sizes are doubled: the guard would not let a larger step be undone. */
-function movesOn(fault: Fault, workloadId: string, trials: readonly PlanTrial[]): Suggestion[] {
+function movesOn(fault: Fault, workloadId: string, attempts: readonly Decision[]): Suggestion[] {
   const { cause, facts, services, topology, onsetMs } = fault;
   const when = (holds: boolean, source: MoveBasis['source'], reason: string, move: Move): Suggestion[] =>
     holds ? [{ move, source, why: templated(reason, workloadId) }] : [];
@@ -107,10 +107,10 @@ function movesOn(fault: Fault, workloadId: string, trials: readonly PlanTrial[])
   const isBusy =
     (!wasKilled && cpuLimitEvidence(services, workloadId) !== null) ||
     own?.condition?.field?.path.endsWith('.limits.cpu') === true;
-  // The samples after a failed trial still describe the higher limit.
-  const wasBusy = trials.some(
-    ({ plan, result }) =>
-      result === 'failed' && plan.playbook === 'move-cpu' && plan.steps[0]?.action.target.id === workloadId,
+  // The samples after a failed attempt still describe the higher limit.
+  const wasBusy = attempts.some(
+    ({ plan, outcome }) =>
+      outcome?.result === 'failed' && plan.playbook === 'move-cpu' && plan.steps[0]?.action.target.id === workloadId,
   );
   return [
     ...when(wasKilled || losesProcesses, 'fact', reasons.killed, raise('memory')),

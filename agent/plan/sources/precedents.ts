@@ -6,7 +6,7 @@ import type { Plan } from '../../../model/plan.ts';
 import type { ManualRepair, UndoMove } from '../../../model/plans/moves.ts';
 import { causesByElimination } from '../../analyze/services/repair-aftermath.ts';
 import { showsFault } from '../../analyze/signals/meaning.ts';
-import type { PlanTrial } from '../../knowledge/attempts.ts';
+import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { knowledgeRetentionMs } from '../../knowledge/summaries.ts';
 import type { Fault } from '../moves/fault.ts';
 import { explainsWhy, workloadsBehind } from '../moves/workload-facts.ts';
@@ -18,7 +18,7 @@ import type { Situation } from '../situation.ts';
 
 /* The one memory of what has ended a fault before: an operator's change by hand, or an approved proposal. */
 
-type Success = ManualRepair | PlanTrial;
+type Success = ManualRepair | Decision;
 
 export interface Precedent {
   /** What is to be repeated. */
@@ -41,17 +41,17 @@ export const isByHand = (success: Success): success is ManualRepair => 'move' in
 const keyOfRepair = ({ move }: ManualRepair): string => JSON.stringify({ ...move, to: 0 });
 
 /** What ended this fault before, the latest first. */
-export function precedentsOf({ agent, incident, fault, trials, nowMs }: Situation): Precedent[] {
+export function precedentsOf({ agent, incident, fault, attempts, nowMs }: Situation): Precedent[] {
   const repairs = agent.knowledge.repairs.filter((repair) => fault !== null && fitsRepair(fault, repair));
   const context = lazily(() => proposalContext(agent, incident.id, nowMs));
-  return precedentsIn(trials, repairs, nowMs).filter(
+  return precedentsIn(attempts, repairs, nowMs).filter(
     ({ original }) => isByHand(original) || fitsProposal(context(), original),
   );
 }
 
 /** The last word on a change counts: a rejection or a failure cancels its successes. */
 export function precedentsIn(
-  trials: readonly PlanTrial[],
+  attempts: readonly Decision[],
   repairs: readonly ManualRepair[],
   nowMs: number,
 ): Precedent[] {
@@ -59,7 +59,7 @@ export function precedentsIn(
     ...repairs.map(
       (repair): Lesson => ({ key: keyOfRepair(repair), atMs: repair.atMs, from: repair, hasHelped: true }),
     ),
-    ...trials.flatMap((trial) => lessonOf(trial, repairs, trials)),
+    ...attempts.flatMap((attempt) => lessonOf(attempt, repairs, attempts)),
   ]
     .filter(({ atMs }) => nowMs - atMs < knowledgeRetentionMs)
     .sort((a, b) => a.atMs - b.atMs)
@@ -75,16 +75,18 @@ export function precedentsIn(
   });
 }
 
-function lessonOf(trial: PlanTrial, repairs: readonly ManualRepair[], all: readonly PlanTrial[]): Lesson[] {
-  const { plan, answer, result, hasActed, relapsed, wasUndone } = trial;
-  const isRefused = answer === 'rejected' || answer === 'revoked';
-  if (!isRefused && (result === null || !hasActed)) return [];
-  const about = { atMs: plan.atMs, from: trial };
-  const hasSucceeded = !isRefused && result === 'succeeded' && !wasUndone;
+function lessonOf(attempt: Decision, repairs: readonly ManualRepair[], all: readonly Decision[]): Lesson[] {
+  const { plan, approval, outcome, actions, relapsed } = attempt;
+  const isRefused = approval?.state === 'rejected' || approval?.state === 'revoked';
+  if (!isRefused && (outcome === null || actions.size === 0)) return [];
+  const about = { atMs: plan.atMs, from: attempt };
+  const hasSucceeded = !isRefused && outcome?.result === 'succeeded' && outcome.undone !== 'undone';
   const repair = repairs.find(({ incidentId }) => incidentId === plan.move?.learntFrom);
   // A repeat that brought relief for a while, or that an engine could not make, says nothing against the operator.
   if (repair !== undefined)
-    return relapsed || result === 'error' ? [] : [{ ...about, key: keyOfRepair(repair), hasHelped: hasSucceeded }];
+    return relapsed || outcome?.result === 'error'
+      ? []
+      : [{ ...about, key: keyOfRepair(repair), hasHelped: hasSucceeded }];
   if (plan.proposal === undefined) return [];
   // A patch is offered only once its old values are back, and they explain a relapse.
   const hasLasted = patchReviewOf(plan) === null ? !relapsed : !all.some((later) => corrects(later, plan));
@@ -94,8 +96,8 @@ function lessonOf(trial: PlanTrial, repairs: readonly ManualRepair[], all: reado
 }
 
 /** Whether a later patch had to change a value that an earlier one set, which was therefore not enough. */
-function corrects({ plan, hasActed, result }: PlanTrial, earlier: Plan): boolean {
-  if (plan.proposal === undefined || !hasActed || result === null || plan.atMs <= earlier.atMs) return false;
+function corrects({ plan, actions, outcome }: Decision, earlier: Plan): boolean {
+  if (plan.proposal === undefined || actions.size === 0 || outcome === null || plan.atMs <= earlier.atMs) return false;
   const [next, first] = [patchReviewOf(plan), patchReviewOf(earlier)];
   if (next === null || next.object !== first?.object) return false;
   return next.diff.some(({ field, before }) => first.diff.some((set) => set.field === field && set.after === before));
@@ -130,7 +132,7 @@ function fitsRepair(fault: Fault, repair: ManualRepair): boolean {
   return hasCause && (hasAll || 2 * shared.length >= symptoms.length);
 }
 
-function fitsProposal(context: ProposalContext | ProposalRefusal, { plan }: PlanTrial): boolean {
+function fitsProposal(context: ProposalContext | ProposalRefusal, { plan }: Decision): boolean {
   if (isProposalRefusal(context) || !context.signals.some((signal) => showsFault(signal, 'any'))) return false;
   const { kind, entity } = causeOf(context, []);
   // Without a diagnosis, only the symptoms tell faults apart.

@@ -2,7 +2,6 @@ import type { Incident } from '../../../model/incident.ts';
 import { patchRequestOf } from '../../../model/patches/patch-review.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { minuteMs } from '../../../model/time.ts';
-import type { PlanTrial } from '../../knowledge/attempts.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
 import type { StepLog } from '../../step-log.ts';
 import { submitProposal, whyClosedToProposals } from '../proposals/admit.ts';
@@ -12,7 +11,7 @@ import { submitPatchProposal } from '../proposals/patch-proposal.ts';
 import { isProposalRefusal } from '../proposals/refusal.ts';
 import type { AgentStateForProposals } from '../proposals/scope.ts';
 import { openProposalsOf } from '../proposals/state.ts';
-import { ownTrialsOf, type Situation, situationOf } from '../situation.ts';
+import { ownAttemptsOf, type Situation, situationOf } from '../situation.ts';
 import { evidenceKindOf } from './evidence.ts';
 import { isByHand, precedentsOf } from './precedents.ts';
 
@@ -47,7 +46,7 @@ export function repeatProposals(
     const situation = situationOf(agent, incident, nowMs);
     if (situation === null || !wantsProposal(situation)) continue;
     const proposed = precedentsOf(situation).flatMap(({ original }) => (isByHand(original) ? [] : original));
-    for (const trial of proposed.slice(0, offersMax)) submitAgain(situation, log, trial);
+    for (const attempt of proposed.slice(0, offersMax)) submitAgain(situation, log, attempt);
   }
 }
 
@@ -60,9 +59,9 @@ function wantsProposal(situation: Situation): boolean {
   } = situation;
   if (trust === 'pushed' || waitsFor != null || whyClosedToProposals(agent, id, nowMs) !== null) return false;
   if (mayAct(last) || openProposalsOf(agent.proposals, agent.knowledge, id).length > 0) return false;
-  const offered = ownTrialsOf(situation).filter(({ plan }) => plan.proposal?.remembered);
+  const offered = ownAttemptsOf(situation).filter(({ plan }) => plan.proposal?.remembered);
   // Only an offer that the cluster overtook is repeated, not one that was denied or ignored.
-  return offered.length < offersMax && offered.every(({ answer }) => answer === 'withdrawn');
+  return offered.length < offersMax && offered.every(({ approval }) => approval?.state === 'withdrawn');
 }
 
 /** Whether the rules' decision is running, awaiting approval, or only temporarily denied. */
@@ -73,17 +72,17 @@ function mayAct(decision: Decision | null): boolean {
   return decision.verdict?.effect !== 'deny' || decision.verdict.retryAfterMs !== null;
 }
 
-function submitAgain(situation: Situation, log: StepLog, { id, plan, endedAtMs }: PlanTrial): void {
+function submitAgain(situation: Situation, log: StepLog, { id, plan, outcome }: Decision): void {
   const { agent, incident, nowMs } = situation;
   const context = proposalContext(agent, incident.id, nowMs);
-  if (plan.proposal === undefined || endedAtMs === null || isProposalRefusal(context)) return;
+  if (plan.proposal === undefined || outcome === null || isProposalRefusal(context)) return;
   const { source, steps } = plan.proposal;
   const proposer = { source, by: null, remembered: id };
   const unasked = { dryRun: false, caller: null };
   const patch = patchRequestOf(plan);
   if (patch !== null) {
     submitPatchProposal(agent, log, { incidentId: incident.id, patch, proposer, reason: null, ...unasked }, nowMs);
-  } else if (incident.openedAtMs - endedAtMs >= reliefMsMin) {
+  } else if (incident.openedAtMs - outcome.atMs >= reliefMsMin) {
     const again = compileProposal(context, { steps, clears: null, reason: null }, proposer);
     if (!isProposalRefusal(again)) submitProposal(agent, { plan: again, ...unasked }, nowMs);
   }

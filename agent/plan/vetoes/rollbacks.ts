@@ -44,10 +44,10 @@ function whileRollbackWaits(why: string, mustWait: (workloadId: string, situatio
 }
 
 /** One bad version can cause several incidents, and is rolled back once. */
-export const rollbackIsRunning: Veto = whileRollbackWaits(phrase('a rollback is already running'), (id, { trials }) =>
-  trials.some(
-    ({ plan, hasActed, result }) =>
-      hasActed && result === null && targetsOfAction(plan, 'workload.rollback').includes(id),
+export const rollbackIsRunning: Veto = whileRollbackWaits(phrase('a rollback is already running'), (id, { attempts }) =>
+  attempts.some(
+    ({ plan, actions, outcome }) =>
+      actions.size > 0 && outcome === null && targetsOfAction(plan, 'workload.rollback').includes(id),
   ),
 );
 

@@ -11,7 +11,7 @@ import { openIncidents } from '../../knowledge/incident-queries.ts';
 import type { Veto } from '../candidate.ts';
 import { membersOf, workloadsBehind } from '../moves/workload-facts.ts';
 import { openProposalsOf } from '../proposals/state.ts';
-import { ownTrialsOf } from '../situation.ts';
+import { ownAttemptsOf } from '../situation.ts';
 
 /** The move may come later: samples need time to show a fault's cause, or the effect of a change. */
 export const tooEarly: Veto = ({ effect, evidence }, situation) => {
@@ -38,7 +38,7 @@ export const tooEarly: Veto = ({ effect, evidence }, situation) => {
   const [proposed] = evidence === 'guess' ? openProposalsOf(agent.proposals, agent.knowledge, incident.id) : [];
   const awaited = incident.waitsFor ?? other?.id ?? proposed?.id;
   if (awaited !== undefined) return templated(phrase('{0} may end this fault too'), awaited);
-  const judgedAtMs = Math.max(...ownTrialsOf(situation).map(({ endedAtMs }) => endedAtMs ?? 0));
+  const judgedAtMs = Math.max(...ownAttemptsOf(situation).map(({ outcome }) => outcome?.atMs ?? 0));
   const sinceMs = Math.max(onsetMs, judgedAtMs, nowMs - settlesMs);
   const started = [...related].find((id) =>
     membersOf(fault, id).some(

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { trialOf } from '../../../agent/knowledge/attempts.ts';
 import type { Decision } from '../../../agent/knowledge/knowledge-types.ts';
 import { alreadyTried } from '../../../agent/plan/vetoes/already-tried.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
@@ -23,14 +22,12 @@ function ended(spec: ActionSpec, result: 'succeeded' | 'failed' | 'error'): Deci
 }
 
 const isOffered = (past: Decision[], spec: ActionSpec, nowMs: number, events: ClusterEvent[] = []) =>
-  keptBy(alreadyTried, [planOf(spec)], { trials: past.map(trialOf), nowMs }, { monitor: { events } }).length === 1;
+  keptBy(alreadyTried, [planOf(spec)], { attempts: past, nowMs }, { monitor: { events } }).length === 1;
 
 test('failed shedding is repeated only a cooldown after its outcome, and after five minutes at the latest', () => {
   const past = [ended(shed(0.5), 'failed')];
   expect([1_000, 119_999, 120_000].map((ms) => isOffered(past, shed(0.3), ms))).toEqual([false, false, true]);
-  expect(
-    keptBy(alreadyTried, [planOf(shed(0.5), 3_600_000)], { trials: past.map(trialOf), nowMs: 300_000 }),
-  ).toHaveLength(1);
+  expect(keptBy(alreadyTried, [planOf(shed(0.5), 3_600_000)], { attempts: past, nowMs: 300_000 })).toHaveLength(1);
 });
 
 test('a success, another target and a restart do not wait', () => {

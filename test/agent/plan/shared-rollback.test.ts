@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planTrialsOf } from '../../../agent/knowledge/attempts.ts';
+import { attemptsOf } from '../../../agent/knowledge/attempts.ts';
 import type { Knowledge } from '../../../agent/knowledge/knowledge-types.ts';
 import { rollbackIsRunning } from '../../../agent/plan/vetoes/rollbacks.ts';
 import { actionOn, planFor, testCluster } from '../guard/fixture.ts';
@@ -18,7 +18,7 @@ function leftFor(id: string, calls: string[], outcome: object | null = null): st
   const drafts = [rollback('worker'), actionOn('node.cordon', 'node-1'), actionOn('person.page', 'test')].map(
     (action) => planFor([action], testCluster(), { incidentId: 'INC-2' }),
   );
-  return keptBy(rollbackIsRunning, drafts, { trials: planTrialsOf(knowledge) }).map(
+  return keptBy(rollbackIsRunning, drafts, { attempts: attemptsOf(knowledge) }).map(
     ({ steps }) => steps[0]!.action.name,
   );
 }

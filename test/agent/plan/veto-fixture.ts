@@ -11,7 +11,7 @@ export function keptBy(veto: Veto, plans: readonly Plan[], known: object = {}, o
   const empty = {
     last: null,
     fault: null,
-    trials: [],
+    attempts: [],
     blamedChanges: [],
     incident: { id: plans[0]?.incidentId },
     nowMs: 0,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planTrialsOf } from '../../../../agent/knowledge/attempts.ts';
+import { attemptsOf } from '../../../../agent/knowledge/attempts.ts';
 import { openIncidents } from '../../../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../../../agent/knowledge/knowledge-types.ts';
 import { precedentsIn } from '../../../../agent/plan/sources/precedents.ts';
@@ -21,7 +21,7 @@ function crashesAt(...times: string[]) {
 const proposals = (run: ProposalRun) => [...run.knowledge.decisions.values()].filter(({ plan }) => plan.proposal);
 
 const remembered = (knowledge: Pick<Knowledge, 'decisions'>, nowMs: number) =>
-  precedentsIn(planTrialsOf(knowledge), [], nowMs);
+  precedentsIn(attemptsOf(knowledge), [], nowMs);
 
 function repairedOnce(againAt: string) {
   const run = crashesAt('2m', againAt);
