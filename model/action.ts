@@ -6,6 +6,7 @@ import type { RollbackChange } from './changes/rollback-change.ts';
 import type { ActionId, DecisionId, EntityKey, IncidentId } from './entity.ts';
 import type { ExperimentState } from './plans/experiment-state.ts';
 import type { ExpectedMove } from './plans/state-after.ts';
+import type { WorkBefore } from './plans/work-before.ts';
 import type { Statement } from './statement.ts';
 
 /**
@@ -53,6 +54,10 @@ export interface Action {
   /** What the target got done before a scale-out, which has to improve on it. */
   readonly throughput?: Throughput;
   readonly experiment?: ExperimentState;
+  /** Only on a plan's first call. */
+  readonly workBefore?: readonly WorkBefore[];
+  /** This undo takes back a plan that made the work worse. */
+  readonly isWorse?: true;
   /** For an action with a lasting effect: whether the cluster already showed that effect. Absent in older journals. */
   readonly wasInForce?: boolean;
   /** The chart or manifest from which the action makes its target drift. */

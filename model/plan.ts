@@ -85,8 +85,8 @@ export interface PlanStep {
    * back needs a new plan.
    */
   readonly commits?: true;
-  /** Never stored. The executor tells the guard by it that `undo` ends an experiment that has begun. */
-  readonly endsExperiment?: true;
+  /** Never stored. The executor tells the guard by it that `undo` takes back a failed plan, or ends an experiment that has begun. */
+  readonly isReturn?: true;
 }
 
 /** The `playbook` of a plan that applies a finding's own fix. */

@@ -3,10 +3,11 @@ import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import type { PlanStep } from '../../model/plan.ts';
 import type { ExperimentState } from '../../model/plans/experiment-state.ts';
 import type { Verdict } from '../../model/verdict.ts';
-import { currentActionSpec, currentPlanStep, type ExecutionTransitionContext } from './execution.ts';
+import { currentActionSpec, currentPlanStep, type ExecutionTransitionContext, isReturn } from './execution.ts';
 
 /** Asks the guard about the call that is due. One that only ends what has begun is judged as an undo. */
-export function verdictOnNextCall({ execution, context }: ExecutionTransitionContext): Verdict {
+export function verdictOnNextCall(turn: ExecutionTransitionContext): Verdict {
+  const { execution, context } = turn;
   const { plan, purpose, experiment } = execution;
   const step = currentPlanStep(execution);
   const asUndo = (more: Partial<PlanStep> | null) =>
@@ -14,8 +15,8 @@ export function verdictOnNextCall({ execution, context }: ExecutionTransitionCon
   // Starting the instance, for example, undoes the stop of a half-done restart (docs/adr/0004).
   if (purpose === 'finish') return asUndo(halfDoneActionAndUndo(step.action));
   const isAfterCanary = experiment?.finding !== undefined && purpose === 'apply';
-  if (experiment?.stage === 'return' || (isAfterCanary && takesNoMore(step, experiment, context.inventory ?? null)))
-    return asUndo({ undo: currentActionSpec(execution), endsExperiment: true });
+  if (isReturn(turn) || (isAfterCanary && takesNoMore(step, experiment, context.inventory ?? null)))
+    return asUndo({ undo: currentActionSpec(execution), isReturn: true });
   return purpose === 'apply' ? context.checkGuard(plan, purpose, step) : asUndo(null);
 }
 

@@ -90,6 +90,12 @@ export interface EffectMeasurement {
   hit: boolean;
 }
 
+/** Since when the replicas that a plan has started have all been ready, and whether some of them have no health check. */
+export interface Serving {
+  readonly sinceMs: number;
+  readonly isUnchecked: boolean;
+}
+
 /** The state of one running plan. Only the executor changes it. */
 export interface Execution {
   readonly plan: Plan;
@@ -154,6 +160,7 @@ export interface Execution {
   verifiedBy?: Outcome['verifiedBy'];
   /** Since when all the capacity that the plan added has been measured at work. */
   scaledOutAtMs: number | null;
+  serving: Serving | null;
   experiment: ExperimentState | null;
   /** Since when the replicas of the experiment's present stage have been ready, or some have failed. */
   settled: { readonly sinceMs: number; readonly hasFailures: boolean; isJudged?: true } | null;
@@ -240,6 +247,7 @@ export function createExecution(plan: Plan, nowMs: number): Execution {
     watch: unwatched,
     work: [],
     scaledOutAtMs: null,
+    serving: null,
     experiment: null,
     settled: null,
   };
@@ -314,3 +322,10 @@ export function callResultDetail({ detail }: ActionCallResult): Statement {
 /** Whether a plan runs without an operator's approval or order. */
 export const isUnattended = ({ execution: { plan }, context }: ExecutionTransitionContext): boolean =>
   context.approvedUntilMs === undefined && chooserOf(plan) !== 'person';
+
+/** Whether the call that is due takes back an experiment, an unattended plan that failed, or any plan that did harm. */
+export function isReturn(turn: ExecutionTransitionContext): boolean {
+  const { purpose, failure, experiment } = turn.execution;
+  if (purpose !== 'undo' || failure === null) return false;
+  return experiment?.stage === 'return' || failure.isWorse === true || isUnattended(turn);
+}

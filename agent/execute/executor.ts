@@ -16,6 +16,7 @@ import {
   reasonWithDetail,
 } from './execution.ts';
 import { watchWholeExperiment } from './experiment/gates.ts';
+import { takeBackIfWorkFails } from './judge/new-failures.ts';
 import { handleLateResponse } from './late-responses.ts';
 import { sendDueExecutionRequest } from './requests.ts';
 import {
@@ -165,6 +166,7 @@ export function onExecutionTick(executions: Executions, decisionId: DecisionId, 
   if (execution.waitsUntilMs === null || context.nowMs < execution.waitsUntilMs) {
     return runTurn(executions, execution, context, (turn) => {
       watchWholeExperiment(turn);
+      if (executions.has(decisionId)) takeBackIfWorkFails(turn);
       if (executions.has(decisionId)) undoProposalIfRegressed(turn);
     });
   }

@@ -51,7 +51,7 @@ interface PagingClocks {
   readonly nowMs: number;
   /** How long this agent has been the leader. */
   readonly ledMs: number;
-  /** How long `isUnattended` has held. */
+  /** How long `isUnhandled` has held. */
   readonly unattendedMs: number;
 }
 
@@ -122,7 +122,7 @@ function awaitsApprovedRepair({ knowledge }: PagingRuleScope, incident: Incident
 }
 
 /** Whether an incident needs a person, whatever it does to work, while no plan is under way for it or for its cause. */
-export function isUnattended({ knowledge, monitor }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
+export function isUnhandled({ knowledge, monitor }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
   const decision = lastDecision(knowledge, incident);
   // A plan that is still checking its preconditions does not count as under way.
   if (incident.waitsFor != null || (decision?.outcome === null && decision.actions.size > 0)) return false;

@@ -29,7 +29,7 @@ import { followUpNotice } from './follow-up-notice.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
-import { isUnattended, leavesPageToRule, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
+import { isUnhandled, leavesPageToRule, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
 
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
 const renewMs = 60_000;
@@ -132,7 +132,14 @@ export function pageAfterAction(
   // The reader may have had no page about this incident, so the page says what fails before what became of the action.
   const next = [notification.title, ...notification.text];
   const text = incident.resolvedAtMs === null ? describeIncidentForPage(agent, incident, nowMs, { next }) : next;
-  return toEscalationPage(agent, { ...notification, title: pageTitleOf(agent, incident), text }, incident, nowMs);
+  const page = { ...notification, title: pageTitleOf(agent, incident), text };
+  const due = toEscalationPage(agent, page, incident, nowMs);
+  // Whoever has had a page, or has acknowledged one, does not know yet that a change could not be taken back.
+  const outcome = notification.decisionId && agent.knowledge.decisions.get(notification.decisionId)?.outcome;
+  return (
+    due ??
+    (outcome?.undone === 'undo-failed' ? { ...page, rung: 1, to: pageRecipientsOf(agent.guard.policy, 1) } : null)
+  );
 }
 
 /**
@@ -162,7 +169,7 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
   const { knowledge, calls } = agent;
   const status = pagingStatusOf(agent, incident);
   const isMuted = isMutedOrSilenced(knowledge, incident.id, nowMs);
-  const isAlone = !isMuted && isUnattended(agent, incident, nowMs);
+  const isAlone = !isMuted && isUnhandled(agent, incident, nowMs);
   status.aloneSinceMs = isAlone ? Math.min(status.aloneSinceMs ?? nowMs, nowMs) : null;
   calls.attention.set(incident.id, status);
   const ledMs = Math.abs(nowMs - (calls.firstStepAtMs ?? nowMs));

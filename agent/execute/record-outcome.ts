@@ -1,12 +1,15 @@
 import { isPagingAction } from '../../model/actions.ts';
+import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Outcome, type OutcomeResult, wasNotEnough } from '../../model/outcome.ts';
-import { isPatchPlan } from '../../model/plan.ts';
+import { isPatchPlan, type Plan } from '../../model/plan.ts';
+import { returnOf } from '../../model/plans/experiment.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
+import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { totalWork } from '../../model/telemetry/sli.ts';
 import { comparisonOf, describeSliChange } from '../analyze/slis/sli-change.ts';
 import { wasVerificationInterrupted } from '../knowledge/exits.ts';
-import { currentPlanStep, type Execution, type ExecutionTransitionContext } from './execution.ts';
+import { currentPlanStep, type Execution, type ExecutionTransitionContext, isUnattended } from './execution.ts';
 import { withExperiment } from './experiment/outcome.ts';
 import { confirmsRepair } from './judge/trial-work.ts';
 import { checkPlanPredictions } from './prediction-checks.ts';
@@ -39,17 +42,13 @@ export function finishStoppedExecution(turn: ExecutionTransitionContext): void {
   finishExecution(turn, done === 0 ? 'error' : 'inconclusive', undoneSteps > 0 ? 'undone' : 'not-needed', why);
 }
 
-/**
- * Records a decision's outcome, and notifies operators if the plan did not succeed. If the undo failed, the targets are
- * quarantined (held until an operator releases them). A playbook can also ask for quarantine after an inconclusive
- * result.
- */
-export function finishExecution(
+/** Ends an execution with its outcome, and tells nobody. */
+export function recordOutcome(
   turn: ExecutionTransitionContext,
   result: OutcomeResult,
   undone: Outcome['undone'],
   why: Statement,
-): void {
+): Outcome {
   const { execution, executions, context, records } = turn;
   const { decisionId, incidentId } = execution.plan;
   executions.running.delete(decisionId);
@@ -66,6 +65,22 @@ export function finishExecution(
     ...(result === 'succeeded' ? proofOf(execution, why) : { why }),
   });
   records.push(outcome);
+  return outcome;
+}
+
+/**
+ * Records a decision's outcome, and notifies operators if the plan did not succeed. If the undo failed, the targets are
+ * quarantined (held until an operator releases them). A playbook can also ask for quarantine after an inconclusive
+ * result.
+ */
+export function finishExecution(
+  turn: ExecutionTransitionContext,
+  result: OutcomeResult,
+  undone: Outcome['undone'],
+  why: Statement,
+): void {
+  const { execution } = turn;
+  const outcome = recordOutcome(turn, result, undone, why);
   if (result === 'succeeded' || execution.actionsSent === 0 || wasVerificationInterrupted({ why })) return;
   // The next plan follows at once, and the incident pages if there is none.
   if (wasNotEnough({ why })) return;
@@ -79,11 +94,24 @@ export function finishExecution(
   // manual change.
   const isInconclusive = result === 'inconclusive' && execution.stopWhy === null;
   const shouldHold = isInconclusive && execution.plan.verification.inconclusive === 'hold';
-  if (undone === 'undo-failed' || shouldHold) quarantine(turn, why);
-  pageAboutOutcome(turn, result, undone, outcome.why);
+  const endsTrials = undone === 'undo-failed' && isUnattended(turn) && canBeUndone(execution.plan);
+  const held = undone === 'undo-failed' || shouldHold ? quarantine(turn, why, endsTrials) : [];
+  pageAboutOutcome(turn, outcome, endsTrials ? howTrialsResume(held) : []);
 }
 
-function quarantine({ execution, context, records }: ExecutionTransitionContext, why: Statement): void {
+const canBeUndone = (plan: Plan): boolean => plan.steps.some((step) => returnOf(step, plan) !== null);
+
+const howTrialsResume = (held: readonly EntityRef[]): Statement[] => [
+  templated(phrase('The agent makes no further trial until you have checked this change, and released its target:')),
+  ...held.map((entity) => statement('command', { command: shellQuote(['homeostat', 'release', entityKey(entity)]) })),
+];
+
+/** @returns the targets that are now held */
+function quarantine(
+  { execution, context, records }: ExecutionTransitionContext,
+  why: Statement,
+  endsTrials: boolean,
+): EntityRef[] {
   const { decisionId, incidentId } = execution.plan;
   const left = [...execution.applied, execution.stepIndex].map((index) =>
     currentPlanStep({ ...execution, stepIndex: index }),
@@ -103,23 +131,23 @@ function quarantine({ execution, context, records }: ExecutionTransitionContext,
       incidentId,
       mode: null,
       untilMs: context.nowMs + quarantineMs,
-      why: statement('quarantined', { why }),
+      why: statement('quarantined', { why, ...(endsTrials && { endsTrials }) }),
     });
   }
+  return [...targets.values()];
 }
 
 function pageAboutOutcome(
   { execution, requests }: ExecutionTransitionContext,
-  result: OutcomeResult,
-  undone: Outcome['undone'],
-  why: Statement,
-) {
+  { result, undone, why }: Outcome,
+  next: readonly Statement[],
+): void {
   const { decisionId, incidentId, playbook, summary } = execution.plan;
   const title = statement('plan-ended', { decision: decisionId, result, undone, summary });
   const isWorse = execution.failure?.isWorse || execution.experiment?.finding?.result === 'worse';
   const severity = undone === 'undo-failed' || isWorse ? 1 : result === 'failed' ? 3 : 2;
   const reason = { rule: playbook, code: 'PLAN_NOT_SUCCEEDED' } as const;
-  requests.push({ type: 'notify', note: { severity, title, text: [why], incidentId, decisionId, reason } });
+  requests.push({ type: 'notify', note: { severity, title, text: [why, ...next], incidentId, decisionId, reason } });
 }
 
 const slisShownMax = 4;

@@ -9,8 +9,7 @@ import { createExecution, currentPlanStep, enterExecutionPhase, reasonWithDetail
 import { failureOf } from './experiment/outcome.ts';
 import { trackUnansweredCall } from './late-responses.ts';
 import { readBackTimeoutMs, sendDueExecutionRequest } from './requests.ts';
-import { isUndoStage } from './staged-undo.ts';
-
+import { isStage } from './scaling-stages.ts';
 import {
   beginCompletingHalfDoneStep,
   beginPlanStep,
@@ -60,7 +59,7 @@ function rebuildExecution(decision: Decision, nowMs: number): Execution {
     // Use a set to avoid counting a step twice. A step that stopped halfway has a second action that completes it.
     if (purpose !== 'undo') execution.applied = [...new Set(execution.applied).add(execution.stepIndex)];
     // This undo stopped halfway, so its plan step still counts as applied.
-    else if (ok === false || isUndoStage({ spec }, currentPlanStep(execution))) continue;
+    else if (ok === false || isStage({ spec }, currentPlanStep(execution))) continue;
     else execution.applied.splice(execution.applied.lastIndexOf(execution.stepIndex), 1);
     execution.undoneSteps += purpose === 'undo' ? 1 : 0;
   }
@@ -103,7 +102,9 @@ const isUndo = ({ purpose }: Action) => purpose === 'undo';
  * interrupted.
  */
 function failureBeforeUndo(execution: Execution, actions: readonly Action[]): Execution['failure'] {
-  return { result: hasRunToEnd(execution.plan, actions) ? 'failed' : 'error', why: statement('taken-up-while-undone') };
+  const why = statement('taken-up-while-undone');
+  if (lastOf(actions).isWorse) return { result: 'failed', why, isWorse: true };
+  return { result: hasRunToEnd(execution.plan, actions) ? 'failed' : 'error', why };
 }
 
 /** Continues an execution from its last journalled call. */
@@ -116,8 +117,10 @@ function continueFrom(turn: ExecutionTransitionContext, last: Action): void {
     return;
   }
   const stage = execution.experiment?.stage;
-  const goesOn = last.state === 'answered' && last.resumable && execution.purpose === 'apply';
-  if (goesOn || (stage === 'canary' && last.ok && last.purpose === 'apply') || (stage === 'return' && !last.ok)) {
+  const hasMore = last.purpose === 'apply' && (stage === 'canary' || isStage(last, currentPlanStep(execution)));
+  // A refused undo that has not ended its plan was about to be sent again.
+  const goesOn = last.resumable || (last.purpose === 'undo' && last.state === 'refused');
+  if (last.ok ? hasMore : goesOn || stage === 'return') {
     beginPlanStep(execution, execution.stepIndex, context.nowMs);
     return;
   }

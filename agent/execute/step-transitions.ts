@@ -12,16 +12,17 @@ import {
   type Execution,
   type ExecutionTransitionContext,
   enterExecutionPhase,
+  isReturn,
   planConditionsWithTargets,
   reasonWithDetail,
 } from './execution.ts';
-import { awaitCanary, nextStageOf, wasReturnLost } from './experiment/gates.ts';
+import { awaitCanary, nextStageOf } from './experiment/gates.ts';
 import { baselineOf } from './experiment/readings.ts';
 import { goalOf } from './judge/read-trial.ts';
 import { trackUnansweredCall } from './late-responses.ts';
 import { finishAfterUndo, finishExecution, finishStoppedExecution } from './record-outcome.ts';
 import { actionCallTimeoutMs, hasCallTimedOut, latencyOfStep, responseDeadlineMs, stepTimeoutMs } from './requests.ts';
-import { allowedUndoStage, isUndoStage, undoStageMs } from './staged-undo.ts';
+import { allowedUndoStage, awaitScaleOutStage, isStage, nextScaleOutStage, undoStageMs } from './scaling-stages.ts';
 import { reversalOf } from './unattended-notice.ts';
 import {
   beginCompletingHalfDoneStep,
@@ -65,7 +66,8 @@ export const checkGuardAndAct: ExecutionTransition = (turn) => {
     execution.nextAtMs = context.nowMs + retryDelayMs;
     return;
   }
-  if (awaitCanary(turn) || awaitObservationPeriod(turn) || waitForPreviousStepConditions(turn)) return;
+  if (awaitCanary(turn) || awaitScaleOutStage(turn)) return;
+  if (awaitObservationPeriod(turn) || waitForPreviousStepConditions(turn)) return;
   if (isNoLongerNeeded(turn)) {
     nextStep(turn);
     return;
@@ -153,20 +155,22 @@ function requestAction(
   turn: ExecutionTransitionContext,
   epoch: number,
   { unavailableMax }: Verdict,
-  spec = currentActionSpec(turn.execution),
+  spec = nextScaleOutStage(turn) ?? currentActionSpec(turn.execution),
 ): void {
   const { execution, executions, context, requests } = turn;
   const step = currentPlanStep(execution);
   if (spec === null) throw new Error(`step ${step.id} has nothing to ${execution.purpose}`);
   if (execution.purpose === 'apply') recordEffectBaselines(execution, context);
-  goalOf(execution, context);
+  const { call } = execution;
+  const { workBefore = [] } = goalOf(execution, context) ?? {};
   const moves = context.inventory ? expectedMovesOf(spec, context.inventory) : [];
   execution.moves.push(...moves);
-  const throughput = execution.purpose === 'apply' && throughputBaselineOf(execution.plan, spec, context);
+  const throughput =
+    execution.purpose === 'apply' && (call?.throughput ?? throughputBaselineOf(execution.plan, spec, context));
   execution.experiment = hasChangedNothing(execution) ? baselineOf(execution.plan, context) : nextStageOf(execution);
   execution.settled = null;
+  execution.serving = null;
   execution.actionsSent += 1;
-  const { call } = execution;
   const action: Action = {
     type: 'action',
     id: `${execution.plan.decisionId}.${execution.actionsSent}` as ActionId,
@@ -184,6 +188,8 @@ function requestAction(
     ...(moves.length > 0 && { moves }),
     ...(throughput && { throughput }),
     ...(execution.experiment && { experiment: execution.experiment }),
+    ...(call === null && workBefore.length > 0 && { workBefore }),
+    ...(execution.purpose === 'undo' && execution.failure?.isWorse && { isWorse: true }),
     ...stateBefore(spec, context.inventory),
     ...driftSourceOf(spec, context.inventory),
     ...reversalOf(spec, context.inventory),
@@ -247,8 +253,9 @@ export const onStepSucceeded: ExecutionTransition = (turn, detail) => {
   const { execution, context } = turn;
   recordCallState(turn, 'answered', true, detail);
   execution.lastEffectAtMs = context.nowMs;
-  if (execution.call !== null && isUndoStage(execution.call, currentPlanStep(execution))) {
-    beginPlanStep(execution, execution.stepIndex, context.nowMs + undoStageMs);
+  if (execution.call !== null && isStage(execution.call, currentPlanStep(execution))) {
+    markApplied(execution);
+    beginPlanStep(execution, execution.stepIndex, context.nowMs + (execution.purpose === 'undo' ? undoStageMs : 0));
     return;
   }
   if (execution.purpose === 'undo') {
@@ -291,6 +298,16 @@ export const onStepRefused: ExecutionTransition = (turn, detail) => {
   if (execution.purpose === 'undo') finishAfterUndo(turn, 'undo-failed', why);
   else failExecution(turn, { result: 'error', why });
 };
+
+/** Whether a refused return never reached the engine, as after a crash, and has time for another call. */
+function wasReturnLost(turn: ExecutionTransitionContext): boolean {
+  const { execution, context } = turn;
+  return (
+    isReturn(turn) &&
+    (execution.phase === 'reading-back' || hasCallTimedOut(turn)) &&
+    context.nowMs < execution.stepBeganAtMs + stepTimeoutMs(currentPlanStep(execution), context)
+  );
+}
 
 /** Fails the plan after a partial effect. The step is undone as if it had been fully applied. */
 export const failPartialStep: ExecutionTransition = (turn, detail) => {

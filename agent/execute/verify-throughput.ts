@@ -3,8 +3,12 @@ import type { ActionSpec } from '../../model/actions.ts';
 import { clearThroughputGainRatio, type Throughput } from '../../model/capacity/throughput.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import { secondMs } from '../../model/time.ts';
+import { compareWork } from '../analyze/slis/compare-work.ts';
+import { goodPerMsOf, readSli, workStepsOf } from '../analyze/slis/read-sli.ts';
 import { capacitySetBy } from '../monitor/throughput.ts';
 import type { Execution, ExecutionContext } from './execution.ts';
+import { workScopeOf } from './experiment/readings.ts';
 
 /* A scale-out against a backlog must raise throughput or shrink the backlog, whatever its playbook expects. */
 
@@ -50,17 +54,42 @@ export function readScaleOut(execution: Execution, action: Action, context: Exec
   execution.scaledOutAtMs = isComplete ? (execution.scaledOutAtMs ?? context.nowMs) : null;
   // Partitions seldom divide evenly, so a quarter of the proportional gain is enough.
   const gainMin = clearThroughputGainRatio * Math.min(1, after.capacity / before.capacity - 1);
-  const value = after.keepsUp || after.perS > before.perS * (1 + gainMin);
+  const { beforePerS, afterPerS, isWorse } = countedPaceOf(execution, target.id, context) ?? {
+    beforePerS: before.perS,
+    afterPerS: after.perS,
+    isWorse: false,
+  };
+  const value = !isWorse && (after.keepsUp || afterPerS > beforePerS * (1 + gainMin));
   const why = statement(value ? 'scale-out-helped' : 'scale-out-did-not-help', {
     what: before.step === undefined ? target.id : `${target.id} (${before.step.name})`,
     from: before.capacity,
     to: after.capacity,
-    beforePerS: before.perS,
-    afterPerS: after.perS,
+    beforePerS,
+    afterPerS,
   });
   const finalAtMs = Math.max(
     execution.lastEffectAtMs + scaleOutWarmUpMs,
     (execution.scaledOutAtMs ?? Number.POSITIVE_INFINITY) + measuredMsMin,
   );
   return { value, why, isFinal: context.nowMs >= finalAtMs };
+}
+
+/**
+ * The good jobs per second of a workload, before a plan and since. A queue also drains when its jobs fail, so its rate stands
+ * in only where nothing counts them. That is so for every streaming job.
+ */
+function countedPaceOf({ goal, lastEffectAtMs }: Execution, workloadId: string, context: ExecutionContext) {
+  const scope = workScopeOf(context);
+  const before = goal?.workBefore.find(
+    ({ sli, work }) =>
+      sli.workloadId === workloadId && sli.unit === 'jobs' && sli.isTrusted && sli.source !== 'rate' && work,
+  );
+  const after = scope && before && readSli(scope, before.sli, { sinceMs: lastEffectAtMs });
+  if (!after?.work || !scope || !before) return null;
+  const steps = workStepsOf(scope, before.sli).filter(({ fromMs }) => fromMs >= lastEffectAtMs);
+  return {
+    beforePerS: secondMs * before.goodPerMs,
+    afterPerS: secondMs * goodPerMsOf(steps),
+    isWorse: compareWork(before.work, after.work) === 'worse',
+  };
 }

@@ -15,7 +15,7 @@ import { readTrial } from './judge/read-trial.ts';
 import { readRegression } from './judge/regression.ts';
 import type { Conditions, Ending, Judged, Judgement } from './judge/trial.ts';
 import { isPredictedEffectMet } from './prediction-checks.ts';
-import { finishExecution } from './record-outcome.ts';
+import { finishExecution, recordOutcome } from './record-outcome.ts';
 import { withReadTimeMs } from './requests.ts';
 import { failExecution, undoTemporaryChanges } from './undo.ts';
 import { readEffects } from './verify-effects.ts';
@@ -113,8 +113,9 @@ function conditionsOf({ execution, context }: ExecutionTransitionContext, holds:
 }
 
 /** Carries out what the judge has decided. */
-function endTrial(turn: ExecutionTransitionContext, { result, why, verifiedBy, isWorse }: Ending): void {
+function endTrial(turn: ExecutionTransitionContext, ending: Ending): void {
   const { execution } = turn;
+  const { result, why, verifiedBy, isWorse, hasRecovered } = ending;
   const isTemporary = execution.plan.verification.afterwards === 'undo' && execution.stopWhy === null;
   execution.verifiedBy = verifiedBy;
   if (result === 'failed' && !isWorse && returnsAfterFailure(turn, why)) return;
@@ -122,6 +123,7 @@ function endTrial(turn: ExecutionTransitionContext, { result, why, verifiedBy, i
   // A merged pull request is not undone, because that would need another one.
   else if (result === 'failed' && !execution.wasProposed)
     failExecution(turn, { result, why, ...(isWorse && { isWorse }) });
+  else if (hasRecovered) recordOutcome(turn, result, 'not-needed', why);
   else finishExecution(turn, result, 'not-needed', why);
 }
 

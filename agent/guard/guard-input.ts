@@ -106,3 +106,7 @@ function failedAdditions({ plan: { footprint }, purpose, facts }: HypotheticalGu
   if (purpose !== 'undo' || footprint.members.length === 0) return new Set();
   return facts.unhealthyInstances.difference(new Set(footprint.members));
 }
+
+/** Whether the executor is returning from a plan. No limit on pace, health or budget binds that. */
+export const isTakingBack = ({ purpose, plan }: Pick<GuardInput, 'purpose' | 'plan'>): boolean =>
+  purpose === 'undo' && plan.steps.every(({ isReturn }) => isReturn);

@@ -6,7 +6,7 @@ import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import { type DecisionId, type EntityKey, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { ClusterEvent } from '../../model/observation.ts';
 import type { Plan } from '../../model/plan.ts';
-import { unmetConditionOf } from '../../model/plans/plan-evidence.ts';
+import { type GrantKind, unmetConditionOf } from '../../model/plans/plan-evidence.ts';
 import { type ControlRecord, createControlRecord } from '../../model/record.ts';
 import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
 import type { Signal } from '../../model/signal.ts';
@@ -44,6 +44,7 @@ import { decideVerdict, decideVerdictWithoutHints } from './decide.ts';
 import { hasNewDanger } from './evidence/dangers.ts';
 import { establishEvidence } from './evidence/establish-evidence.ts';
 import { whyPlanUnconfirmed } from './evidence/unconfirmed.ts';
+import { inputOfReturn } from './evidence/way-back.ts';
 import type { ClusterFacts } from './facts.ts';
 import { suspectNodesOf } from './faulty-nodes.ts';
 import { nodeSourceFacts, onlyAwaitsNodes } from './limits/nodes.ts';
@@ -126,13 +127,16 @@ export function evaluatePlan(
   if (read === null) return null;
   const approval = agent.knowledge.decisions.get(plan.decisionId)?.approval ?? null;
   const { policy, mode } = agent.guard;
-  const evidenceWith = (trials: boolean) => lazily(() => establishEvidence(agent, plan, read, { nowMs, trials }));
+  const narrowed = (domain: TeamDomain) => policyOfTeam(policy, domain);
+  const platform = policyOfPlatform(policy, agent.guard.platformLimits);
+  const input = { plan, purpose, facts: read, policy, mode, nowMs, approval, stepIds, narrowed, platform };
+  const checksOfReturn = (kind: GrantKind) => decideVerdictWithoutHints(inputOfReturn(input, kind)).checks;
+  const evidenceWith = (trials: boolean) =>
+    lazily(() => establishEvidence(agent, plan, read, { nowMs, trials, checksOfReturn }));
   const facts = grantsTrials(policy)
     ? { ...read, evidence: evidenceWith(true), evidenceWithoutTrials: evidenceWith(false) }
     : { ...read, evidence: evidenceWith(false) };
-  const narrowed = (domain: TeamDomain) => policyOfTeam(policy, domain);
-  const platform = policyOfPlatform(policy, agent.guard.platformLimits);
-  return decide({ plan, purpose, facts, policy, mode, nowMs, approval, stepIds, narrowed, platform });
+  return decide({ ...input, facts });
 }
 
 /** The checks that currently block a plan. */

@@ -12,7 +12,7 @@ import { limitAppliesToRecovery } from '../policy/recovery-limits.ts';
 import { type Effect, effectsOf, hasEffect } from './effects.ts';
 import { checksAnsweredFor } from './evidence/autonomy-table.ts';
 import type { ClusterFacts } from './facts.ts';
-import type { GuardContext } from './guard-input.ts';
+import { type GuardContext, isTakingBack } from './guard-input.ts';
 import { isPlannedScaleToZero } from './limits/capacity-policy.ts';
 import { isPersonAtWork } from './limits/operator-activity.ts';
 import { isPatchUnderWay } from './limits/patching.ts';
@@ -127,7 +127,7 @@ export interface Waiver {
     | 'left-to-capacity'
     | 'left-to-patching'
     | 'undoes-what-fails'
-    | 'ends-experiment'
+    | 'takes-back'
     | 'proven-instead';
 }
 
@@ -156,12 +156,12 @@ export const limitWaivers = {
     when: 'it undoes a change set, and replaces the instances of at most one workload that has not failed since',
     applies: undoesWhatFails,
   },
-  // The replicas that an undo has broken must not block its return.
-  endOfExperiment: {
-    kinds: ['remediation', 'proposal'],
-    code: 'ends-experiment',
-    when: 'it ends an experiment that has begun',
-    applies: ({ purpose, plan }) => purpose === 'undo' && plan.steps.every(({ endsExperiment }) => endsExperiment),
+  // The harm that a plan has done must not block its return.
+  takingBack: {
+    kinds: ['remediation', 'proposal', 'give-back'],
+    code: 'takes-back',
+    when: 'it takes back an unattended or harmful plan, or ends an experiment',
+    applies: isTakingBack,
   },
   proven: {
     kinds: ['remediation', 'give-back'],

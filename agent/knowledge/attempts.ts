@@ -43,8 +43,12 @@ export const attemptsOf = ({ decisions }: Pick<Knowledge, 'decisions'>): Decisio
 export const changesMadeBy = (decision: Decision): Action[] =>
   appliedStepsOf(decision)
     .filter(({ spec }) => !actionDoes(spec, spec.target.kind, 'reads', 'prepares'))
-    // Only a step's first call knows the state before it.
-    .map((last) => decision.actions.values().find(({ stepId }) => stepId === last.stepId) ?? last);
+    // Only a step's first call knows the state before it, and only its last how far a scale-out went.
+    .map((last) => ({
+      ...last,
+      ...decision.actions.values().find(({ stepId }) => stepId === last.stepId),
+      spec: last.spec,
+    }));
 
 /** Whether the agent changed something that nobody approved. Capacity plans and patch rollouts have their own reports. */
 export function isUnattendedChange(decision: Decision): boolean {

@@ -154,17 +154,27 @@ function windowOf(sli: Sli, steps: readonly WorkPeriod[], eventsMin = window.eve
 
 const fails = (counts: WorkCounts, usual: UsualWork): boolean => badRatioOf(counts) >= failingAbove(usual.badRatio);
 
-/** Whether the good work of these steps is below the usual, by more than so many standard deviations of chance. */
-function hasGoodWorkFallen(steps: readonly WorkPeriod[], { goodPerMs }: UsualWork, deviations: number): boolean {
-  const expected = goodPerMs * ((steps.at(-1)?.toMs ?? 0) - (steps[0]?.fromMs ?? 0));
-  return sumWork(steps).good < Math.min(fewerLines.ratio * expected, expected - deviations * Math.sqrt(expected));
+const lengthMsOf = (steps: readonly WorkPeriod[]): number => (steps.at(-1)?.toMs ?? 0) - (steps[0]?.fromMs ?? 0);
+
+/** The pace of good work in these steps; 0 if there are none. */
+export const goodPerMsOf = (steps: readonly WorkPeriod[]): number =>
+  lengthMsOf(steps) > 0 ? sumWork(steps).good / lengthMsOf(steps) : 0;
+
+/** Whether the good work of these steps is below a share of some pace, and by more than so many standard deviations of chance. */
+export function hasGoodWorkFallen(
+  steps: readonly WorkPeriod[],
+  goodPerMs: number,
+  { ratio, deviations }: { readonly ratio: number; readonly deviations: number },
+): boolean {
+  const expected = goodPerMs * lengthMsOf(steps);
+  return sumWork(steps).good < Math.min(ratio * expected, expected - deviations * Math.sqrt(expected));
 }
 
 /** An outsider can add lines to a log, but cannot remove them. A trusted log is therefore bad only if good lines are missing. */
 function restsOnAddedLines({ sli, steps, usual, endMs, isStale }: Evidence): boolean {
   if (!sli.isTrusted || !isLogSli(sli) || isStale) return false;
   const within = (ms: number) => steps.filter(({ toMs }) => toMs > endMs - ms);
-  return !fewerLines.overMs.some((ms) => hasGoodWorkFallen(within(ms), usual, fewerLines.deviations));
+  return !fewerLines.overMs.some((ms) => hasGoodWorkFallen(within(ms), usual.goodPerMs, fewerLines));
 }
 
 function failing({ sli, steps, usual, isStale }: Evidence): Verdict | null {
@@ -265,7 +275,8 @@ function goodOrUnknown(evidence: Evidence): Verdict {
   if (lull !== null && (isAfterChange || lull.counts.good < goodMin)) return unknown('too-little', lull.sinceMs);
   if (counts.good < needed || (fails(counts, usual) && (isAfterChange || counts.bad > 1))) return unknown('too-little');
   // A log line counts no failures, so the lines that are missing may be failed jobs.
-  if (sli.source === 'log' && hasGoodWorkFallen(recent, usual, 2)) return unknown('too-little');
+  if (sli.source === 'log' && hasGoodWorkFallen(recent, usual.goodPerMs, { ...fewerLines, deviations: 2 }))
+    return unknown('too-little');
   if (isAfterChange) {
     const usualRatio = usual.badRatio || 0;
     const isNoBetter = failedRatio !== null && badRatioOf(counts) > usualRatio + (failedRatio - usualRatio) / 5;

@@ -38,6 +38,8 @@ const callersFollowMs = 40 * secondMs;
 export const watchMsMax = 90 * secondMs;
 /** With this much work, a replica that fails half of it stands out from ones that fail none. */
 const workToShowHarm = 15;
+/** Less work does not show that the unchanged replicas fail as before. */
+const controlMin = 5;
 
 const texts: Readonly<Record<ExperimentResult, string>> = {
   better: phrase('the undo helped'),
@@ -65,7 +67,7 @@ function compareStates(reading: ExperimentReading): ExperimentFinding | null {
   const compared = isCanary ? work.filter(({ control }) => control !== undefined) : work;
   const hasOwnWork = compared.some(({ tried }) => totalWork(tried) > 0);
   // A canary that answers nothing counts nothing, so then only its callers show the harm.
-  const worse = (hasOwnWork ? compared : work).find((sample) => differenceOf(sample) === 'worse');
+  const worse = (hasOwnWork ? compared : work).find(isWorse);
   if (worse) return findingOf('worse', worse);
   if (down.tried > 0) {
     if (watchedMs < readinessShowsMs) return null;
@@ -103,6 +105,14 @@ const referenceOf = ({ control, counts }: WorkSample): PeriodWork =>
 
 const differenceOf = (sample: WorkSample) =>
   compareWork(sample.isUnmeasured ? null : referenceOf(sample), sample.tried);
+
+/** The unchanged replicas do little work in a few seconds. While they fail as before, the minute before adds to their counts. */
+function isWorse(sample: WorkSample): boolean {
+  const { counts, control, tried, isUnmeasured } = sample;
+  if (differenceOf(sample) === 'worse') return true;
+  if (control === undefined || isUnmeasured || compareWork(counts, tried) !== 'worse') return false;
+  return totalWork(control) >= controlMin && badRatioOf(control) < (badRatioOf(counts) + badRatioOf(tried)) / 2;
+}
 
 const hasRecoveredAlone = ({ counts, control }: WorkSample): boolean =>
   control !== undefined && compareWork(counts, control) === 'better' && badRatioOf(control) <= badRatioOf(counts) / 10;

@@ -10,8 +10,9 @@ import type { Statement } from '../../../model/statement.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { migrationBefore } from '../../knowledge/briefing/dangers.ts';
-import { currentPlanStep, type Execution, type ExecutionTransitionContext, isUnattended } from '../execution.ts';
-import { hasCallTimedOut, stepTimeoutMs, withReadTimeMs } from '../requests.ts';
+import { type Execution, type ExecutionTransitionContext, isUnattended } from '../execution.ts';
+import { whyNotInPlace } from '../judge/trial-evidence.ts';
+import { withReadTimeMs } from '../requests.ts';
 import { failExecution } from '../undo.ts';
 import { compareExperiment, findingOf, watchMsMax } from './compare.ts';
 import { failureOf } from './outcome.ts';
@@ -65,7 +66,8 @@ export function watchWholeExperiment(turn: ExecutionTransitionContext): void {
   const scope = settled?.isJudged ? null : workScopeOf(context);
   const reading = scope && readExperiment(turn, experiment, scope);
   const finding = reading && compareExperiment(reading);
-  if (!reading || !finding) return;
+  // Whoever has changed the target since then owns it, also if the agent was away and saw no event.
+  if (!reading || !finding || whyNotInPlace(execution, scope.topology) !== null) return;
   // What happens later is no longer the undo's doing. After a dependency's outage, its harm may still have to show.
   const isFinal = isUnproven(finding.result) && !reading.outage;
   if (execution.settled && (reading.watchedMs >= watchMsMax || isFinal)) execution.settled.isJudged = true;
@@ -109,13 +111,3 @@ export const nextStageOf = ({ experiment, purpose }: Execution): ExperimentState
   experiment?.stage === 'canary' && (experiment.finding || purpose === 'undo')
     ? { ...experiment, stage: 'whole' }
     : experiment;
-
-/** Whether a refused return never reached the engine, as after a crash, and has time for another call. */
-export function wasReturnLost(turn: ExecutionTransitionContext): boolean {
-  const { execution, context } = turn;
-  return (
-    execution.experiment?.stage === 'return' &&
-    (execution.phase === 'reading-back' || hasCallTimedOut(turn)) &&
-    context.nowMs < execution.stepBeganAtMs + stepTimeoutMs(currentPlanStep(execution), context)
-  );
-}

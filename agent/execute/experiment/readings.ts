@@ -20,7 +20,7 @@ import { failingAveragesOf, workBetween } from '../judge/trial-work.ts';
 import type { ExperimentReading, WorkSample } from './compare.ts';
 
 /** Without a health check, a replica counts as ready before it listens, and its callers fail meanwhile. */
-const uncheckedStartMs = 15 * secondMs;
+export const uncheckedStartMs = 15 * secondMs;
 
 export function workScopeOf({ inventory, telemetry, nowMs }: ExecutionContext): ServiceScope | null {
   const monitor = telemetry?.analysis.context?.monitor;

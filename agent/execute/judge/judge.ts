@@ -186,6 +186,13 @@ function judgeSteadyState(trial: TrialReadings, readings: readonly HealthReading
     const why = templated(phrase('the work had recovered before the action began'));
     return { result: 'inconclusive', why, excuses: true, isFinal: true };
   }
+  if (trial.lateRecoveryMs !== null) {
+    const late = phrase(
+      'the work recovered only {0} s after the replicas were ready, so the fault may have passed by itself',
+    );
+    const why = templated(late, Math.round(trial.lateRecoveryMs / secondMs));
+    return { result: 'inconclusive', why, excuses: true, isFinal: true, hasRecovered: true };
+  }
   const seconds = Math.round(steadyMs / secondMs);
   const shown = [
     ...readings
@@ -292,9 +299,10 @@ export function conclude(plan: Plan, judgement: Judgement | null, conditions: Co
   const { holds, isDue, met, unmet } = conditions;
   const notMet = (detail: Statement) =>
     ({ result: 'failed', why: reasonWithDetail('VERIFY_NOT_MET', detail) }) as const;
-  const { result, why, verifiedBy = 'effect', isFinal, isWorse, excuses } = judgement ?? {};
+  const { result, why, verifiedBy = 'effect', isFinal, isWorse, excuses, hasRecovered } = judgement ?? {};
   if (holds && result === 'succeeded') return { result, why: met, verifiedBy };
   if (why && isWorse) return { result: 'failed', why: reasonWithDetail('STEP_REGRESSED', why), isWorse };
+  if (why && hasRecovered) return { result: 'inconclusive', why, hasRecovered };
   if (why && isFinal) return result === 'failed' ? notMet(why) : { result: 'inconclusive', why };
   if (!isDue) return null;
   if (unmet.length > 0 && !excuses) return notMet(statement('each', { all: unmet }));

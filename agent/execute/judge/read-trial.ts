@@ -9,6 +9,7 @@ import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { callsForRepair } from '../../plan/moves/fault.ts';
 import type { Execution, ExecutionContext } from '../execution.ts';
+import { lateRecoveryMsOf } from './late-recovery.ts';
 import { outageAround } from './outage.ts';
 import type { TrialReadings } from './trial.ts';
 import {
@@ -24,6 +25,7 @@ import {
 } from './trial-evidence.ts';
 import { type TrialGoal, trialGoalOf } from './trial-goal.ts';
 import { confirmsRepair, readTrialWork, type TrialWork } from './trial-work.ts';
+import { badSlisIn } from './work-before.ts';
 
 export function healthScopeOf({ inventory, nowMs, telemetry }: ExecutionContext): HealthScope | null {
   return inventory ? { topology: topologyOf(inventory), nowMs, telemetry } : null;
@@ -32,7 +34,19 @@ export function healthScopeOf({ inventory, nowMs, telemetry }: ExecutionContext)
 /** Fixes what a plan has to achieve: before its first action, or when a restarted agent takes it up. */
 export function goalOf(execution: Execution, context: ExecutionContext): TrialGoal | null {
   const scope = execution.goal === null ? healthScopeOf(context) : null;
-  if (scope !== null) execution.goal = trialGoalOf(execution.plan, scope, context.knowledge);
+  if (scope === null) return execution.goal;
+  const goal = trialGoalOf(execution.plan, scope, context.knowledge);
+  const decision = context.knowledge?.decisions.get(execution.plan.decisionId);
+  const [first] = decision?.actions.values() ?? [];
+  const analyzed = scope.telemetry?.analysis.context;
+  execution.goal = goal;
+  if (first === undefined || !analyzed) return goal;
+  // What a restarted agent measures now is already the plan's doing.
+  const { id, atMs, workBefore = [] } = first;
+  const fixedAtMs = Math.min(goal.fixedAtMs, decision?.intendedAtMs.get(id) ?? atMs);
+  const onsetMs = Math.min(goal.onsetMs ?? fixedAtMs, fixedAtMs);
+  const badSlis = first.workBefore ? badSlisIn(analyzed, workBefore) : goal.badSlis;
+  execution.goal = { ...goal, fixedAtMs, onsetMs, workBefore, badSlis };
   return execution.goal;
 }
 
@@ -43,7 +57,7 @@ function withCurrentSignals(goal: TrialGoal, { knowledge }: ExecutionContext): T
 
 /** Collects all that the judge reads; null without an inventory. */
 export function readTrial(execution: Execution, context: ExecutionContext, holds: boolean): TrialReadings | null {
-  const { plan, watch, lastEffectAtMs } = execution;
+  const { plan, watch, serving, lastEffectAtMs } = execution;
   const [scope, goal] = [healthScopeOf(context), goalOf(execution, context)];
   if (scope === null || goal === null) return null;
   const { topology, nowMs } = scope;
@@ -61,6 +75,7 @@ export function readTrial(execution: Execution, context: ExecutionContext, holds
   ];
   const workOf = (workingIds: readonly string[]) =>
     healthOf(scope, { workingIds, onsetMs: goal.onsetMs ?? nowMs }, lastEffectAtMs);
+  const analyzed = scope.telemetry?.analysis.context;
   const beside = faultsBeside(goal, scope, context);
   const readyAtMs = Math.max(...health.map(({ of, sinceMs = 0 }) => (of === 'replicas' ? sinceMs : 0)));
   return {
@@ -81,6 +96,7 @@ export function readTrial(execution: Execution, context: ExecutionContext, holds
     hasFaultReturned: hasFaultReturned(goal, scope, Math.max(lastEffectAtMs, readyAtMs)),
     targetWork: workOf(goal.changedIds),
     hasRateRecovered: !work.hadRecovered && workOf(goal.hurtIds).readings.some(({ isCounted }) => isCounted),
+    lateRecoveryMs: analyzed && serving ? lateRecoveryMsOf(analyzed, goal, work, serving) : null,
     lastingFault: describeFirst(lastingFaultsOf(plan, goal, beside)),
     laterFault: describeFirst(beside.filter(({ sinceMs, clearedAtMs }) => sinceMs > lastEffectAtMs && !clearedAtMs)),
   };

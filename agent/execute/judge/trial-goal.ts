@@ -1,6 +1,7 @@
 import { type ActionSpec, bringsInstanceUp } from '../../../model/actions.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import type { Plan } from '../../../model/plan.ts';
+import type { WorkBefore } from '../../../model/plans/work-before.ts';
 import { isContainmentPlan } from '../../../model/security/containment-kinds.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { minuteMs } from '../../../model/time.ts';
@@ -19,6 +20,7 @@ import { externalCauses } from '../../knowledge/relapse.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { actionsOf, isHoldingAction, isRemedy, isScaling, takesOutOfService } from '../plan-purpose.ts';
 import { symptomsOf, type TrialKnowledge } from './trial-symptoms.ts';
+import { workBeforeOf } from './work-before.ts';
 
 /** What a plan has to achieve, whoever made it. It is fixed before the first action. A playbook may only demand more. */
 export interface TrialGoal extends HealthSubject {
@@ -33,6 +35,8 @@ export interface TrialGoal extends HealthSubject {
   readonly fixedAtMs: number;
   /** The SLIs that were bad then, by id. */
   readonly badSlis: ReadonlyMap<string, SliReading>;
+  /** Those SLIs and the ones within the plan's reach, as the journal keeps them. */
+  readonly workBefore: readonly WorkBefore[];
   /** The workloads whose requests or tasks did not go well then. */
   readonly hurtIds: readonly string[];
   /** Only log text or pushed telemetry showed the fault. */
@@ -59,7 +63,7 @@ export function trialGoalOf(plan: Plan, scope: HealthScope, knowledge?: TrialKno
   const rivalIds = actions.some(isScaling)
     ? [...withAllCallers(topology, [...withAllCallees(topology, changedIds)])]
     : [];
-  const fault = faultBefore(plan, { changedIds, signals, onsetMs }, scope, knowledge);
+  const fault = faultBefore(plan, { changedIds, rivalIds, signals, onsetMs }, scope, knowledge);
   const common = { changedIds, rivalIds, onsetMs, ...fault };
   // An operator may know of a fault before any signal shows it.
   const isOnHealthy =
@@ -130,7 +134,12 @@ function steadyMsOfRepair(plan: Plan, changedIds: readonly string[], { topology,
 /** What showed the fault before the plan. */
 function faultBefore(
   plan: Plan,
-  { changedIds, signals, onsetMs }: { changedIds: readonly string[]; signals: readonly Signal[]; onsetMs: number },
+  {
+    changedIds,
+    rivalIds,
+    signals,
+    onsetMs,
+  }: Required<Pick<TrialGoal, 'changedIds' | 'rivalIds' | 'signals' | 'onsetMs'>>,
   scope: HealthScope,
   knowledge: TrialKnowledge | undefined,
 ) {
@@ -150,10 +159,12 @@ function faultBefore(
   const instanceIds = actionsOf(plan).flatMap(({ target }) => (target.kind === 'instance' ? target.id : []));
   const wasReady =
     healthOf(scope, instanceIds.length > 0 ? { instanceIds } : { completeIds: changedIds }).state === 'good';
+  const badSlis = new Map(readings.filter(({ state }) => state === 'bad').map((reading) => [reading.sli.id, reading]));
   return {
     before: topology,
     fixedAtMs: nowMs,
-    badSlis: new Map(readings.filter(({ state }) => state === 'bad').map((reading) => [reading.sli.id, reading])),
+    badSlis,
+    workBefore: context ? workBeforeOf(context, badSlis, [...changedIds, ...rivalIds], onsetMs) : [],
     hurtIds: ids.filter((id) => healthOf(scope, { workingIds: [id], onsetMs }).state === 'bad'),
     restsOnText: wasReady && !signals.some((signal) => showsFault(signal) && !isTextSignal(signal)),
     needsMoreThanReadiness: wasReady && isRemedy(plan),

@@ -34,6 +34,8 @@ export interface TrialReadings {
   readonly targetWork: Health;
   /** The rates of a workload that was hurt show good work. */
   readonly hasRateRecovered: boolean;
+  /** For how long the fault outlasted the plan, if the work has recovered too late for the plan to be the reason. */
+  readonly lateRecoveryMs: number | null;
   /** A fault in the plan's application that began before the plan and goes on, and one that has begun since. */
   readonly lastingFault: Statement | null;
   readonly laterFault: Statement | null;
@@ -49,6 +51,8 @@ export interface Judgement {
   readonly isFinal?: boolean;
   /** The work is worse than before the plan. */
   readonly isWorse?: true;
+  /** The work is good again, so nobody needs a page. */
+  readonly hasRecovered?: true;
   /** Conditions that are not met do not count against the plan. */
   readonly excuses?: boolean;
   /** The result needs until then to show, even past the plan's deadline. */
@@ -70,6 +74,6 @@ export interface Conditions {
   readonly isDue: boolean;
 }
 
-export interface Ending extends Pick<Judgement, 'result' | 'verifiedBy' | 'isWorse'> {
+export interface Ending extends Pick<Judgement, 'result' | 'verifiedBy' | 'isWorse' | 'hasRecovered'> {
   readonly why: Statement;
 }

@@ -17,7 +17,6 @@ import {
 import { isNotMigrating, showsNoMigration } from './migration.ts';
 import {
   cameBeforeHarm,
-  canReturn,
   dependenciesWereWell,
   fitsItsPeers,
   isNotRedeployed,
@@ -48,6 +47,7 @@ import {
 } from './shared-conditions.ts';
 import { isStateless, restartsNoStore } from './stateless.ts';
 import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './trial-costs.ts';
+import { hasWayBack, noReturnHasFailed } from './way-back.ts';
 
 /*
  * The one answer to "may this run without a person?". A plan may if its row's `always` holds, and its `proof` or its `trial`
@@ -72,6 +72,7 @@ export interface Row {
 }
 
 const everyTrial: Conditions = { harm: isHarmMeasured, outside: outsideServicesAreWell, bounded: hasTrialsLeft };
+const wayBack: Conditions = { 'way-back': hasWayBack, 'no-failed-return': noReturnHasFailed };
 
 const checksOfTrust = ['origin', 'evidence', 'rehearsal'];
 const checksOfChange = [
@@ -124,6 +125,7 @@ const restart: Row = {
     'no-long-task': runsNoLongTask,
     dependencies: dependenciesAreUp,
     'one-replica': restartsOneReplica,
+    'no-failed-return': noReturnHasFailed,
   },
   answers: checksOfChange,
   // The measured time without progress replaces the wait.
@@ -144,7 +146,7 @@ const undo: Row = {
     peers: fitsItsPeers,
     dependencies: dependenciesWereWell,
     'first-undo': isNotRedeployed,
-    experiment: canReturn,
+    ...wayBack,
     record: hasNotFailed('regression'),
     confirmed: measuresAreConfirmed,
   },
@@ -156,6 +158,7 @@ const undo: Row = {
 const everyIncrease: Conditions = {
   stateless: isStateless,
   'no-scale-down': wasNotScaledDown,
+  ...wayBack,
   record: hasNotFailed('saturation'),
   confirmed: measuresAreConfirmed,
 };

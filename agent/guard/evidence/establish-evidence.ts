@@ -7,6 +7,7 @@ import {
   provableActions,
   provenKindOf,
 } from '../../../model/plans/plan-evidence.ts';
+import type { GuardCheck } from '../../../model/verdict.ts';
 import type { AnalysisState } from '../../analyze/analysis-state.ts';
 import { activeSignals } from '../../analyze/run-detectors.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
@@ -35,6 +36,8 @@ interface EvidenceQuery {
   readonly nowMs: number;
   /** Whether the policy grants bounded trials. A plan that is not proven is then measured as one. */
   readonly trials: boolean;
+  /** The guard's checks of the plan's return, had it run on this kind of evidence. */
+  readonly checksOfReturn: (kind: GrantKind) => readonly GuardCheck[];
 }
 
 /** Measures a plan's row of the table, and adds the condition on who chose it. Undefined if the table has no row for it. */
@@ -42,7 +45,7 @@ export function establishEvidence(
   sources: EvidenceSources,
   plan: Plan,
   facts: ClusterFacts,
-  { nowMs, trials }: EvidenceQuery,
+  { nowMs, trials, checksOfReturn }: EvidenceQuery,
 ): PlanEvidence | undefined {
   const decision = sources.knowledge.decisions.get(plan.decisionId);
   // A plan's first action removes its own evidence. The journal's then holds, also after a crash of the agent.
@@ -50,9 +53,10 @@ export function establishEvidence(
     const evidence = decision.verdict?.evidence;
     return trials || evidence?.kind !== 'trial' ? evidence : undefined;
   }
-  const given = evidenceCaseOf(sources, plan, facts, nowMs);
-  const row = rowOf(plan.kind, given);
+  const observed = evidenceCaseOf(sources, plan, facts, nowMs);
+  const row = rowOf(plan.kind, observed);
   if (row === undefined) return undefined;
+  const given = { ...observed, checksOfReturn: () => checksOfReturn(row.kind) };
   const fits = (kind: GrantKind) => plan.steps.every(({ action }) => provableActions[kind].includes(action.name));
   const always = lazily(() => measure(row.always, given));
   const evidenceOf = (kind: GrantKind, conditions: readonly EvidenceCondition[]): PlanEvidence => ({
@@ -80,7 +84,7 @@ function evidenceCaseOf(
   plan: Plan,
   facts: ClusterFacts,
   nowMs: number,
-): EvidenceCase {
+): Omit<EvidenceCase, 'checksOfReturn'> {
   const topology = topologyOf(facts.inventory);
   const actions = plan.steps.map(({ action }) => action);
   const effects = effectsOf(actions, facts.inventory);

@@ -7,6 +7,7 @@ import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Sli } from '../../../model/telemetry/sli.ts';
 import { secondMs } from '../../../model/time.ts';
+import type { GuardCheck } from '../../../model/verdict.ts';
 import type { KnownInstances } from '../../analyze/detectors/instance-state.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { isTaskQueueBehind } from '../../analyze/services/symptoms.ts';
@@ -31,13 +32,15 @@ export interface EvidenceCase extends ServiceScope {
   readonly instances: readonly Instance[];
   readonly facts: Pick<
     ClusterFacts,
-    'inventory' | 'history' | 'ledger' | 'causeSinceMs' | 'recordResetsAtMs' | 'unconfirmedMeasures'
+    'inventory' | 'history' | 'holds' | 'ledger' | 'causeSinceMs' | 'recordResetsAtMs' | 'unconfirmedMeasures'
   >;
   readonly journal: JournalFacts;
   readonly known: KnownInstances;
   readonly replicas: ReplicaHistory;
   /** The raised signals that rest on no text. */
   readonly signals: readonly Signal[];
+  /** What the guard would answer if the plan had run, and had to be taken back. */
+  readonly checksOfReturn: () => readonly GuardCheck[];
 }
 
 export type ConditionResult = Omit<EvidenceCondition, 'name'>;

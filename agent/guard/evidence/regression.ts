@@ -2,7 +2,7 @@ import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
-import { isExperiment, namesLogin, returnOf } from '../../../model/plans/experiment.ts';
+import { namesLogin } from '../../../model/plans/experiment.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Sli } from '../../../model/telemetry/sli.ts';
@@ -324,8 +324,3 @@ export const isNotRedeployed: ConditionTest = (given) => {
     ? met(phrase('it has not been undone before'))
     : dangerous(unmet(phrase('{0} has undone this before, and it is in place again'), `${earlier.decisionId}`));
 };
-
-export const canReturn: ConditionTest = ({ plan, topology }) =>
-  isExperiment(plan, topology.inventory) && plan.steps.every((step) => returnOf(step, plan) !== null)
-    ? met(phrase('it is taken back unless work gets better'))
-    : unmet(phrase('it could not be taken back'));

@@ -8,7 +8,7 @@ import type { UnreachableIntegration } from '../../monitor/unreachable-integrati
 import { failedCheck, passedCheck } from '../check.ts';
 import { disruptionOf } from '../disruption.ts';
 import { hasEffect } from '../effects.ts';
-import type { GuardContext } from '../guard-input.ts';
+import { type GuardContext, isTakingBack } from '../guard-input.ts';
 import { hostVeto } from './host-readiness.ts';
 import { rolloutBudgetVeto } from './rollouts.ts';
 import { unmatchedMemberVeto } from './unmatched.ts';
@@ -20,6 +20,8 @@ const name = 'objections';
 const responseTimeoutMs = 15_000;
 /** Retry interval for an unresponsive integration. */
 const retryMs = 2_000;
+/** These vetoes only pace changes. The others protect data or running work, and so bind a return too. */
+const budgetCodes: readonly Veto['code'][] = ['DISRUPTION_BUDGET', 'OVERLAPPING_BUDGETS'];
 
 /**
  * Blocks a plan if an integration vetoes disrupting one of its running instances. An integration that is unreachable,
@@ -32,6 +34,7 @@ export function checkVetoes(context: GuardContext): GuardCheck {
   const veto = facts.inventory.objections?.find(
     ({ instanceId, code, of, exceptRollouts, exceptHandovers, onlyAgainst }) =>
       running.has(instanceId) &&
+      !(isTakingBack(context) && budgetCodes.includes(code)) &&
       (onlyAgainst === undefined || context.actions.some(({ name }) => onlyAgainst.includes(name))) &&
       !(exceptRollouts && context.oneByOne.has(instanceId)) &&
       !(code === 'NOT_REPEATABLE' && onlyIsolatesNonServingWorkload(context, of.id)) &&
@@ -39,7 +42,7 @@ export function checkVetoes(context: GuardContext): GuardCheck {
   );
   if (veto !== undefined) return failedCheck(name, 'deny', 'GUARD_OBJECTION', describeVeto(veto));
   const other =
-    rolloutBudgetVeto(context) ??
+    (isTakingBack(context) ? null : rolloutBudgetVeto(context)) ??
     hostVeto(context) ??
     managedTopicVeto(context) ??
     unmatchedMemberVeto(context, running);

@@ -23,6 +23,8 @@ export function countedRepairOf(
   const move = moveOf(plan, topologyOf(monitor.inventory));
   if (outcome?.result !== 'succeeded' || outcome.verifiedBy !== 'work' || move === null) return null;
   const [changedAtMs = plan.atMs] = intendedAtMs.values();
+  // An agent that was restarted since then has not seen whether the recovery followed promptly.
+  if (watch.sinceMs > changedAtMs) return null;
   const seenBefore = (keys: ReadonlyMap<string, number>) =>
     [...keys].flatMap(([key, atMs]) => (atMs <= changedAtMs ? key : []));
   return {

@@ -6,6 +6,16 @@ export const experimentTexts = {
     '{0}이(가) 재시작 후 작업을 끝내지 못해 다른 레플리카는 재시작하지 않았습니다',
   'a dependency of {0} has failed since the change: {1}': '변경 이후 {0}의 의존 서비스에 장애가 있었습니다: {1}',
   'no dependency of {0} has failed since the change': '변경 이후 {0}의 의존 서비스에 장애가 없었습니다',
+  'more work fails at {0}: {1} since this plan, {2} before': '{0}에서 실패가 늘었습니다: 이 계획 이후 {1}, 이전 {2}',
+  'the added replicas of {0} are not ready': '{0}에 추가한 레플리카가 준비되지 않았습니다',
+  'the work recovered only {0} s after the replicas were ready, so the fault may have passed by itself':
+    '레플리카가 준비되고 {0}초가 지나서야 회복했으므로 장애가 저절로 끝났을 수 있습니다',
+  'The agent makes no further trial until you have checked this change, and released its target:':
+    '이 변경을 확인하고 대상의 보류를 해제할 때까지 에이전트는 더 시도하지 않습니다:',
+  'the guard would refuse to take it back: {0}: {1}': '가드가 되돌리기를 거부할 것입니다: {0}: {1}',
+  'no change is left that could not be taken back': '되돌리지 못한 변경이 남아 있지 않습니다',
+  'a change of {0} could not be taken back; check it, and then run `{1}`':
+    '{0}의 변경을 되돌리지 못했습니다. 확인한 뒤 `{1}`을(를) 실행하세요',
   'the undo helped': '되돌리기가 효과가 있었습니다',
   'the undo made it worse': '되돌린 뒤 더 나빠졌습니다',
   'the earlier state fails alike, so the change is not the cause':
@@ -24,7 +34,8 @@ export const experimentTexts = {
   'if more work fails afterwards than in the minute before, the agent restores the present state':
     '이후 실패하는 작업이 직전 1분보다 많으면 에이전트가 현재 상태로 복원합니다',
   '{0} has tried going back, and did not find it better': '{0}에서 되돌려 보았으나 나아지지 않았습니다',
-  '{0}; waived, because it ends an experiment that has begun': '{0}; 이미 시작한 실험을 끝내는 것이므로 면제됩니다',
+  '{0}; waived, because it takes back or ends a change that has begun':
+    '{0}; 이미 시작한 변경을 되돌리거나 끝내는 것이므로 면제됩니다',
   'going back was tried, and not found better': '되돌려 보았으나 나아지지 않음',
   'automatic, if it makes things worse': '더 나빠지면 자동으로 실행',
 };

@@ -30,7 +30,7 @@ const endings = {
     t`stopped after ${done} of ${steps} steps: ${why}`,
   'taken-up-while-undone': () => t`resumed while it was being undone`,
   'undo-ended': ({ why }: { why: string }) => t`undo: ${why}`,
-  quarantined: ({ why }: { why: string }) => t`quarantined: ${why}`,
+  quarantined: ({ why }: { why: string; endsTrials?: boolean }) => t`quarantined: ${why}`,
   'call-taken': () => t`the call was accepted`,
   'conditions-met': ({ met, wanted, found }: { met: number; wanted: number; found: readonly string[] }) =>
     [t`${met} of ${wanted} conditions met`, ...groupedBySubject(found)].join('; '),

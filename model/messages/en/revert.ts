@@ -16,7 +16,7 @@ export const revertMessages = {
     t`sets ${path} from ${from ?? t`(unset)`} back to ${to ?? t`(unset)`}`,
   'restarts-readers': ({ workloads }: { workloads: readonly string[] }) =>
     t`replaces the instances of ${workloads.join(', ')} one by one`,
-  'ends-experiment': ({ why }: { why: string }) => t`${why}; waived, because it ends an experiment that has begun`,
+  'takes-back': ({ why }: { why: string }) => t`${why}; waived, because it takes back or ends a change that has begun`,
   'proven-instead': ({ why }: { why: string }) => t`${why}; the proven evidence answers that`,
   'undoes-what-fails': ({ why }: { why: string }) =>
     t`${why}; the limit does not hold back the undo of what fails already`,

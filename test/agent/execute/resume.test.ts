@@ -73,20 +73,17 @@ test('an undo continues with the steps that are left', () => {
   ]);
 });
 
-test('an undo that stopped halfway leaves its targets in quarantine', () => {
+test('an undo that was interrupted between two replicas goes on', () => {
   const run = twoSteps()
     .succeed(2)
     .given(reads(false))
     .poll(60_000)
     .facts()
     .answer('partial', { resumable: true })
-    .restart();
-  expect(run.last.records).toMatchObject([
-    { result: 'failed', undone: 'undo-failed' },
-    { entity: { id: 'w1' } },
-    { entity: { id: 'w2' } },
-  ]);
-  expect(run.asks).toEqual(['notify']);
+    .restart()
+    .succeed(2);
+  expect(run.sent.slice(2)).toEqual(['undo s2', 'undo s2', 'undo s1']);
+  expect(run.outcome).toMatchObject({ result: 'failed', undone: 'undone' });
 });
 
 test('a step that was interrupted between two replicas goes on', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isUnattended } from '../../../agent/execute/paging-rule.ts';
+import { isUnhandled } from '../../../agent/execute/paging-rule.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { incident } from '../../views/records.ts';
 import { Line } from '../pipeline/line.ts';
@@ -10,7 +10,7 @@ const queriedOnly = monitor.integrations.map((one) => ({ ...one, trust: 'queried
 const stall = { severity: 3, trust: 'queried', entity: { kind: 'queue', id: 'shipping' } } as const;
 
 const needsPerson = (change: Partial<Incident>, integrations = monitor.integrations) =>
-  isUnattended({ ...agent, monitor: { ...monitor, integrations } }, { ...incident, ...stall, ...change }, 0);
+  isUnhandled({ ...agent, monitor: { ...monitor, integrations } }, { ...incident, ...stall, ...change }, 0);
 
 test.each([
   ['a SEV3 of a stage', true, {}],

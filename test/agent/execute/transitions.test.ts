@@ -58,7 +58,8 @@ const table: readonly (readonly [ExecutionPhase, 'apply' | 'undo', 1 | 2, Execut
   ['acting', 'undo', 1, 'unknown', 'reading-back', 'read-back'],
   ['acting', 'undo', 1, 'silence', 'reading-back', 'read-back'],
   ['reading-back', 'undo', 1, 'ok', 'failed undone', 'notify'],
-  ['reading-back', 'undo', 1, 'refused', 'failed undo-failed', 'notify'],
+  // The return never reached the engine, so it is sent again.
+  ['reading-back', 'undo', 1, 'refused', 'checking', ''],
   ['reading-back', 'undo', 2, 'unknown', 'reading-back', ''],
 ];
 
