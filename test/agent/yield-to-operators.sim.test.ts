@@ -33,7 +33,7 @@ describe("an operator's restart of an unhealthy instance", () => {
     expect(agent.ofType('incident').at(-1)?.state).toBe('resolved');
   });
 
-  test('makes the agent wait for the quiet period and show why, then act if the fault persists', () => {
+  test('makes the agent ask during the quiet period and show why, then act if the fault persists', () => {
     const faults = `[${crash('2m')}, ${manualAction('125s', 'instance.restart')}, ${crash('150s')}]`;
     const agent = startAgent({ limits, faults });
     agent.runForMs(4 * 60_000);
@@ -43,8 +43,8 @@ describe("an operator's restart of an unhealthy instance", () => {
     const [incident] = buildOverview(knowledge, status, agent.world.clock.nowMs()).openIncidents;
     expect(incident!.blockedBy[0]).toMatchObject({
       rule: 'personChange',
-      why: expect.stringMatching(/^a person restarted worker-3 1 min \d+ s ago; left alone until 08:05:\d\d$/),
-      freedBy: expect.stringMatching(/waiting until 2026-01-05 08:05:\d\d UTC$/),
+      why: 'a person restarted worker-3',
+      freedBy: expect.stringMatching(/^homeostat approve /),
     });
     agent.runForMs(3 * 60_000);
     expect(ownEffects(agent)).toEqual(['instance.restart worker-3']);
@@ -59,11 +59,10 @@ describe("an operator's restart of an unhealthy instance", () => {
       crash('5m'),
     ];
     const agent = startAgent({ limits, faults: `[${crash('2m')}, ${tries.join(', ')}]` });
-    agent.runForMs(6 * 60_000);
-    const reasons = agent.ofType('verdict').flatMap(({ rule, why }) => (rule === 'personChange' ? [why] : []));
-    const untilMs = between(Date.parse('2026-01-05T08:07Z'), Date.parse('2026-01-05T08:08Z'));
-    expect(reasons.at(-1)).toMatchObject({ code: 'left-to-person', values: { untilMs } });
+    agent.runForMs(6.9 * 60_000);
     expect(ownEffects(agent)).toEqual([]);
+    agent.runForMs(2 * 60_000);
+    expect(ownEffects(agent)).toEqual(['instance.restart worker-3']);
   });
 
   test('is remembered after an agent restart', () => {
