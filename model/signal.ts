@@ -217,6 +217,21 @@ export interface Signal {
   readonly harm?: true;
   /** For the kind `condition`: the fault with its explanation. */
   readonly condition?: ReportedCondition;
+  /** For the kind `activity-stopped` of a workload. */
+  readonly stop?: RecordedStop;
+}
+
+/** What a restarted agent needs in order to go on waiting for output that has stopped. It holds no log text. */
+export interface RecordedStop {
+  /** The workload whose log or usage showed the output. */
+  readonly seenInId: string;
+  readonly kind: 'read' | 'write' | 'handover' | 'progress' | 'usage';
+  /** The usual rates of what has stopped, of all lines that show work, and of error lines. */
+  readonly meterPerS: number;
+  readonly allLinesPerS: number;
+  readonly errorsPerS: number;
+  readonly isPartial?: true;
+  readonly demand: { readonly witnessId?: string; readonly isFromText?: true; readonly share?: number };
 }
 
 /** Longer than a burst or a deploy, and leaves a minute of three to measure and to page. Just under eight polls of 15 s. */

@@ -135,7 +135,7 @@ export function hasResumed(
     const stillFails = isBack(activity.errors, 2 * errorsPerS + (1 - ratio) * duePerS, periods);
     return stillFails ? isBack(meters[0], ratio * meterPerS, periods) : isBack(activity.output, 0);
   }
-  if (isBack(meters[0], demandRatio.fallen * duePerS)) return true;
+  if (isBack(kind === 'usage' ? activity.cpu : meters[0], demandRatio.fallen * duePerS)) return true;
   if (kind === 'usage' || isBack(activity.errors, 2 * errorsPerS + stoppedRatio * meterPerS)) return false;
   return isBack(activity.output, allLinesPerS - meterPerS / 2) || worksWithoutLogging(scope, id, activity, sinceMs);
 }

@@ -52,7 +52,7 @@ export interface ActivityState {
 export const createActivityState = (): ActivityState => ({ silences: new Map(), findings: [], checkedPeriod: 0 });
 
 const activityDetectorName = 'activity';
-/** Without demand, a stop is followed for as long as the time before it is kept. */
+/** How long a stop is followed outside an incident. Without demand, that is as long as the time before it is kept. */
 const followedMs = { withDemand: 24 * hourMs, without: 14 * minuteMs };
 /** A stop whose demand is unknown is news only if the output has run for this share of the time. */
 const alwaysOnShare = 0.9;
@@ -83,6 +83,7 @@ export function findStoppedActivity(context: AnalysisContext, state: ActivitySta
   const period = periodAt(nowMs - 2 * secondMs);
   if (period === state.checkedPeriod) return state.findings;
   state.checkedPeriod = period;
+  resumeSilences(context, state);
   for (const id of state.silences.keys()) if (!topology.workloads.get(id)?.desired) state.silences.delete(id);
   const ofReplicas: Finding[] = [];
   for (const { id, desired } of monitor.activity.workloads.size > 0 ? topology.workloads.values() : []) {
@@ -97,6 +98,22 @@ export function findStoppedActivity(context: AnalysisContext, state: ActivitySta
   const bySubject = new Map(reported.map((silence) => [silence.subjectId, silence]));
   state.findings = [...bySubject.values().map(findingOf), ...ofReplicas];
   return state.findings;
+}
+
+/** Takes up the stops of the incidents that were open when the agent started. Its meters hold nothing from before them. */
+function resumeSilences({ exclusions, monitor }: AnalysisContext, { silences }: ActivityState): void {
+  for (const { stop, entity, sinceMs, atMs, range, harm } of exclusions?.symptoms.values() ?? []) {
+    // Only a detector that clears a signal gives it a range. A restart of the agent records it as cleared without one.
+    if (!stop || range || atMs >= (monitor.beganAtMs ?? 0) || silences.has(stop.seenInId)) continue;
+    const { seenInId, demand, ...rates } = stop;
+    const usualPerS = stop.kind === 'usage' ? Number.NaN : stop.meterPerS;
+    silences.set(seenInId, {
+      stopped: { ...rates, sinceMs, usualPerS, meters: [], outages: [] },
+      seenInId,
+      subjectId: entity.id,
+      demand: { ...demand, state: harm ? 'continues' : 'unknown' },
+    });
+  }
 }
 
 const lacksReplicas = (context: AnalysisContext, id: string): boolean =>
@@ -145,13 +162,14 @@ function follow(context: AnalysisContext, { silences }: ActivityState, id: strin
   activity.stall = { fromMs: stopped.sinceMs, toMs: context.nowMs };
 }
 
-const hasEnded = (
-  context: AnalysisContext,
-  { stopped, seenInId, demand }: Silence,
-  activity: WorkloadActivity,
-): boolean =>
-  context.nowMs - stopped.sinceMs > followedMs[demand.state === 'continues' ? 'withDemand' : 'without'] ||
-  hasResumed(context, seenInId, activity, stopped, demand.state === 'continues' ? demand.share : 1);
+/** The stop behind an open incident ends only when the output returns. */
+function hasEnded(context: AnalysisContext, silence: Silence, activity: WorkloadActivity): boolean {
+  const { stopped, seenInId, subjectId, demand } = silence;
+  const continues = demand.state === 'continues';
+  const isOpen = context.exclusions?.symptoms.has(`activity-stopped:${entityKey(workloadRef(subjectId))}`);
+  const hasExpired = context.nowMs - stopped.sinceMs > followedMs[continues ? 'withDemand' : 'without'];
+  return (hasExpired && !isOpen) || hasResumed(context, seenInId, activity, stopped, continues ? demand.share : 1);
+}
 
 function newSilence(context: AnalysisContext, id: string, activity: WorkloadActivity): Silence | null {
   const stopped = stoppedActivityOf(context, id, activity);
@@ -254,12 +272,15 @@ function describeStop({ stopped: { kind, usualPerS, isPartial }, seenInId, subje
 }
 
 function findingOf(silence: Silence): Finding {
-  const { stopped, subjectId, demand } = silence;
+  const { stopped, seenInId, subjectId } = silence;
+  const { kind, sinceMs, meterPerS, allLinesPerS, errorsPerS, isPartial } = stopped;
+  const { state, ...demand } = silence.demand;
+  const stop = { seenInId, kind, meterPerS, allLinesPerS, errorsPerS, ...(isPartial && { isPartial }), demand };
   const [what, entity] = [describeStop(silence), workloadRef(subjectId)];
-  if (demand.state !== 'continues') return stopFinding(entity, stopped.sinceMs, templated(texts.unknown, what));
+  if (state !== 'continues') return { ...stopFinding(entity, sinceMs, templated(texts.unknown, what)), stop };
   const { witnessId = subjectId } = demand;
   const why = witnessId === subjectId ? templated(texts.due, what) : templated(texts.witnessed, what, witnessId);
-  return { ...stopFinding(entity, stopped.sinceMs, why), harm: true };
+  return { ...stopFinding(entity, sinceMs, why), stop, harm: true };
 }
 
 const stopFinding = (entity: EntityRef, sinceMs: number, explanation: Statement): Finding => ({

@@ -46,6 +46,7 @@ export function checkTelemetryRecovery(
     const isReporting = seriesOfEntity(context.monitor.series, entity).some((id) => isSeriesFresh(context, id));
     return isReporting ? 'recovered' : statement('awaits-samples', { entity: entity.id, metric: null });
   }
+  if (kind === 'activity-stopped' && entity.kind === 'instance') return silentReplicaRecovery(context, signal);
   if (kind === 'bad-work') return workRecovery(context, signal);
   const [{ resources }] = recoveryMeasurementsFor(all, signal);
   if (exhaustionOfSignal(signal) !== undefined) return resourceRecovery(context, resources, signal);
@@ -123,6 +124,17 @@ function promptInjectionRecovery(all: RecoveryMeasurementsBySource, signal: Sign
       );
     });
   return isOngoing ? statement('awaits-condition', { entity: entity.id, kind }) : 'recovered';
+}
+
+/** A replica's silence is no longer found once the time before it has left the meters, or the agent has restarted. */
+function silentReplicaRecovery(
+  { monitor, topology }: AnalysisContext,
+  { entity, kind, sinceMs }: Signal,
+): RecoveryStatus {
+  const { workloadId = '', startedAtMs } = topology.instances.get(entity.id) ?? {};
+  const meter = monitor.activity.of(workloadId)?.replicas.get(entity.id);
+  const isBack = meter === undefined || Math.max(meter.amount.lastAtMs, startedAtMs ?? 0) > sinceMs;
+  return isBack ? 'recovered' : statement('awaits-condition', { entity: entity.id, kind });
 }
 
 /** Failures also end when the counts stop. An SLI that is gone for good cannot be waited for. */

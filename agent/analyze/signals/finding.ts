@@ -25,6 +25,7 @@ export interface Finding {
   readonly trust?: Signal['trust'];
   readonly harm?: true;
   readonly condition?: ReportedCondition;
+  readonly stop?: Signal['stop'];
 }
 
 /** The inputs available to every detector. */

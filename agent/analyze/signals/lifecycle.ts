@@ -66,6 +66,7 @@ function raiseOrUpdate(track: Track, id: string, finding: Finding, nowMs: number
   const numbers = finding.numbers === undefined ? {} : { numbers: finding.numbers };
   const trust = finding.trust === undefined ? {} : { trust: finding.trust };
   const harm = finding.harm && { harm: finding.harm };
+  const stop = finding.stop && { stop: finding.stop };
   const old = track.signal;
   if (old === null) {
     if (nowMs - track.firstFoundMs < delaysOf(id)[0]) return null;
@@ -86,6 +87,7 @@ function raiseOrUpdate(track: Track, id: string, finding: Finding, nowMs: number
       ...numbers,
       ...trust,
       ...harm,
+      ...stop,
       ...(finding.condition && { condition: finding.condition }),
     };
   }
@@ -93,7 +95,7 @@ function raiseOrUpdate(track: Track, id: string, finding: Finding, nowMs: number
   const hasSeverityChanged = severity !== old.severity || (finding.harm && !old.harm);
   const hasScoreGrown = score >= scoreGrowth * old.score && nowMs - old.atMs >= updateEveryMs;
   if (!hasSeverityChanged && !hasScoreGrown) return null;
-  return { ...old, atMs: nowMs, score, severity, model, explanation, ...numbers, ...harm };
+  return { ...old, atMs: nowMs, score, severity, model, explanation, ...numbers, ...harm, ...stop };
 }
 
 /**
