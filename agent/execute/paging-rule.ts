@@ -19,6 +19,7 @@ import {
 } from '../knowledge/blocks.ts';
 import { isIncidentStillUnhealthy } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { Decision } from '../knowledge/knowledge-types.ts';
 import { adviceOf } from '../knowledge/model-advice.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
 import { isModelReading, type Planner } from '../plan/planner-state.ts';
@@ -59,6 +60,7 @@ interface PagingClocks {
  * The rule that pages: why an incident calls for a person now, or null if it does not.
  * 1. A break-in and a SEV1 page at once. So does an action that made things worse, through `pageAfterAction`.
  * 2. Harm pages after 90 s. A model that may choose a trial can put that off to 150 s, and an unattended trial to 5 min.
+ *    An agent that repairs on proof pages at once if the guard has seen a danger in its repair, which waiting does not remove.
  * 3. What else needs a person pages after 50 s in which nobody has worked on it.
  * 4. Nobody is paged again while a repair that they have approved is being judged.
  */
@@ -81,7 +83,8 @@ export function reasonToPage(
   const isBeingPlanned = () =>
     !decision?.verdict &&
     (Math.abs(nowMs - incident.openedAtMs) < planningMs || mayChooseTrial(scope, incident, harmSinceMs ?? 0, nowMs));
-  if (hasHarmLasted && !isTrialAwaited() && !isBeingPlanned()) return 'harm';
+  const isHarmDue = hasHarmLasted || (harmSinceMs !== null && repairsOnProof(scope) && needsApprover(decision));
+  if (isHarmDue && !isTrialAwaited() && !isBeingPlanned()) return 'harm';
 
   if (unattendedMs < unattendedMsMax) return null;
   // Proving a cause takes longer than 50 s, so an agent that repairs on proof has the whole time of rule 2.
@@ -163,6 +166,9 @@ function mayChooseTrial(scope: PagingRuleScope, { id }: Incident, harmSinceMs: n
   const hasJustReplied = Math.abs(nowMs - (adviceOf(scope.knowledge, id)?.atMs ?? -Infinity)) < planningMs;
   return (hasJustReplied || isModelReading(scope.planner, id)) && repairsOnProof(scope);
 }
+
+const needsApprover = (decision: Decision | null | undefined): boolean =>
+  decision?.approval?.state === 'requested' && decision.verdict?.dangers !== undefined;
 
 function repairsOnProof({ knowledge, guard: { policy, mode = policy.mode, stop } }: PagingRuleScope): boolean {
   if (stop || knowledge.paused !== null || (mode !== 'guarded' && mode !== 'autonomous')) return false;

@@ -2,6 +2,7 @@ import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Instance, Inventory } from '../../model/inventory.ts';
 import { parseAccessLine } from '../../model/logs/access-line.ts';
+import { type Progress, progressIn } from '../../model/logs/progress-lines.ts';
 import type { ActivityReading, LogLine, MetricSample } from '../../model/observation.ts';
 import { isHealthPath } from '../../model/telemetry/http-work.ts';
 import type { TrustLevel } from '../../model/telemetry/trust.ts';
@@ -44,6 +45,8 @@ export class Activity {
   readonly readings = new Map<EntityKey, ActivityReading[]>();
   /** The last line that was neither an error nor about a health check. */
   readonly loggedAtMs = new Map<EntityKey, number>();
+  /** The last line that a hung process would not write. */
+  readonly progress = new Map<EntityKey, { readonly atMs: number; readonly kind: Progress }>();
   /** The last line that mentioned a migration, by workload, since its instance may be replaced. */
   readonly migratedAtMs = new Map<EntityKey, number>();
   /** The same for all that an engine does not list as an instance, such as a container that runs once. */
@@ -133,14 +136,21 @@ export class Activity {
     const isNews = atMs - (this.loggedAtMs.get(entityKey(entity)) ?? 0) >= secondMs;
     // A backdated line must not erase a later one.
     const note = (times: Map<EntityKey, number>, key: EntityKey) => times.set(key, Math.max(atMs, times.get(key) ?? 0));
-    if (isNews && severity !== 'error' && severity !== 'fatal' && !isHealthCheck(text))
-      note(this.loggedAtMs, entityKey(entity));
+    if (severity !== 'error' && severity !== 'fatal') {
+      if (isNews && !isHealthCheck(text)) note(this.loggedAtMs, entityKey(entity));
+      this.#noteProgress(entityKey(entity), text, atMs);
+    }
     if (mentionsMigration(text)) note(this.migratedAtMs, `workload/${workloadId}`);
+  }
+
+  #noteProgress(key: EntityKey, text: string, atMs: number): void {
+    const kind = atMs - (this.progress.get(key)?.atMs ?? 0) >= secondMs ? progressIn(text) : null;
+    if (kind !== null) this.progress.set(key, { atMs, kind });
   }
 
   /** What is remembered of each entity, so that it can expire with the entity. */
   get byEntity(): readonly Map<EntityKey, unknown>[] {
-    return [this.readings, this.loggedAtMs, this.migratedAtMs, this.workloads, this.counted];
+    return [this.readings, this.loggedAtMs, this.progress, this.migratedAtMs, this.workloads, this.counted];
   }
 }
 

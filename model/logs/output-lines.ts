@@ -63,11 +63,13 @@ function templateOf(text: string): LineTemplate {
   return { key: words.slice(0, limits.words).join(' ').slice(0, limits.keyChars) };
 }
 
+/** An indented line continues another, as in a stack trace. */
+export const isRoutineLine = (text: string): boolean => /^\s|^(at|File) /.test(text) || routineWords.test(text);
+
 /** The kind of a line that is not a request. */
 export function lineKindOf(line: string): LineKind {
   const text = line.slice(0, limits.lineChars);
   if (logLevelOf(text) === 'warning' || errorLinesOf([{ atMs: 0, text }]).length > 0) return 'error';
-  // An indented line continues another, as in a stack trace.
-  if (/^\s|^(at|File) /.test(text) || routineWords.test(text)) return 'routine';
+  if (isRoutineLine(text)) return 'routine';
   return handoverWords.test(text) ? 'handover' : 'progress';
 }

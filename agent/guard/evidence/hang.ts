@@ -2,8 +2,7 @@ import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { ActivityReading } from '../../../model/observation.ts';
-import type { Statement } from '../../../model/statement.ts';
-import { statement } from '../../../model/statement.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import { median } from '../../analyze/detectors/statistics.ts';
@@ -24,9 +23,10 @@ import {
   replicasIn,
   trustedSlisThrough,
   unmet,
+  unobserved,
   wholeSeconds,
 } from './evidence-case.ts';
-import { undiminishedTrafficOf } from './traffic.ts';
+import { reportsNoProgress, undiminishedTrafficOf } from './long-task.ts';
 
 /** A failed health check has already taken several tries, so a shorter time without progress will do. */
 const quietMsOf = ({ ready }: Instance): number => (ready === false ? 10 * secondMs : recentMs);
@@ -133,7 +133,7 @@ export function coresUsedBy(instance: Instance, given: EvidenceCase): number {
 
 export const usesNoCpu = ofEachInstance((instance, given) => {
   const [cores, coresMax] = [coresUsedBy(instance, given), Math.min(idleCores, (instance.cpuLimitCores ?? 1) / 10)];
-  if (Number.isNaN(cores)) return unmet(phrase('the CPU use of {0} is not measured'), instance.id);
+  if (Number.isNaN(cores)) return unobserved(phrase('the CPU use of {0} is not measured'), instance.id);
   return (cores < coresMax ? met : unmet)(
     phrase('{0} uses {1} cores; idle is below {2}'),
     instance.id,
@@ -159,7 +159,7 @@ export const movesNoData = ofEachInstance((instance, given) => {
   if (readingsOf(instance, given).every(({ ioBytes }) => ioBytes === undefined))
     return met(phrase('the engine reports no I/O for {0}, so its CPU use decides'), instance.id);
   const bytesPerS = bytesPerSOf(instance, given);
-  if (Number.isNaN(bytesPerS)) return unmet(phrase('the I/O of {0} is not measured now'), instance.id);
+  if (Number.isNaN(bytesPerS)) return unobserved(phrase('the I/O of {0} is not measured now'), instance.id);
   return (bytesPerS < idleBytesPerS ? met : unmet)(
     phrase('{0} moves {1} KiB/s; idle is below {2}'),
     instance.id,
@@ -168,29 +168,29 @@ export const movesNoData = ofEachInstance((instance, given) => {
   );
 });
 
-export const logsNoProgress = ofEachInstance((instance, { monitor, facts, nowMs }) => {
-  const loggedAtMs = monitor.activity.loggedAtMs.get(entityKey(refOf(instance)));
-  if (loggedAtMs === undefined) return met(phrase('no progress was seen in the log of {0}'), instance.id);
+/** A proof takes any line but an error or a health check as a sign of life. A trial looks only for progress. */
+export const logsNoProgress = ofEachInstance((instance, given) => {
+  const { monitor, facts, nowMs } = given;
+  const loggedAtMs = monitor.activity.loggedAtMs.get(entityKey(refOf(instance))) ?? -Infinity;
   // What has logged during its fault is alive, and may only be between two lines.
   const quietMs = loggedAtMs > facts.causeSinceMs ? minuteMs : quietMsOf(instance);
-  return (nowMs - loggedAtMs >= quietMs ? met : unmet)(
-    phrase('{0} last logged progress {1} s ago'),
-    instance.id,
-    wholeSeconds(nowMs - loggedAtMs),
-  );
+  return nowMs - loggedAtMs >= quietMs
+    ? reportsNoProgress(instance, given)
+    : unmet(phrase('{0} last logged progress {1} s ago'), instance.id, wholeSeconds(nowMs - loggedAtMs));
 });
 
-/** What shows that an instance is at work, though it may finish nothing; null if nothing that is measured does. */
-export function signOfActivity(instance: Instance, given: EvidenceCase): Statement | null {
+/** The use of CPU or I/O that shows an instance to be at work, though it may finish nothing; null if none is measured. */
+export function signOfLoad(instance: Instance, given: EvidenceCase): Statement | null {
   const own = { ...given, instances: [instance] };
-  // Heartbeats and polls go on whether or not work gets done.
-  const outputAtMs = given.monitor.activity.of(instance.workloadId)?.output.amount.lastAtMs ?? given.nowMs;
-  const signs = [
-    coresUsedBy(instance, given) >= idleCores && usesNoCpu(own),
-    bytesPerSOf(instance, given) >= idleBytesPerS && movesNoData(own),
-    given.nowMs - outputAtMs < recentMs && logsNoProgress(own),
-  ];
-  return signs.flatMap((sign) => (sign && !sign.holds ? sign.why : []))[0] ?? null;
+  if (coresUsedBy(instance, given) >= idleCores) return usesNoCpu(own).why;
+  return bytesPerSOf(instance, given) >= idleBytesPerS ? movesNoData(own).why : null;
+}
+
+/** The same, or else a recent line of progress. */
+export function signOfActivity(instance: Instance, given: EvidenceCase): Statement | null {
+  const agoMs = given.nowMs - (given.monitor.activity.progress.get(entityKey(refOf(instance)))?.atMs ?? -Infinity);
+  const logged = templated(phrase('{0} last logged progress {1} s ago'), instance.id, wholeSeconds(agoMs));
+  return signOfLoad(instance, given) ?? (agoMs < recentMs ? logged : null);
 }
 
 export const hostIsWell = ofEachInstance(({ nodeId, workloadId }, { topology, signals, facts }) => {

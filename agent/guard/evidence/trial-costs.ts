@@ -9,7 +9,6 @@ import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { isUndoEffect } from '../effects.ts';
 import {
   type ConditionTest,
-  dangerous,
   describeSliReading,
   type EvidenceCase,
   met,
@@ -18,9 +17,9 @@ import {
   trustedSlisThrough,
   unmet,
 } from './evidence-case.ts';
-import { finishesNoWork, signOfActivity } from './hang.ts';
+import { finishesNoWork, signOfLoad } from './hang.ts';
+import { isFoundStopped, mayRunLongTask, reportsNoProgress, undiminishedTrafficOf } from './long-task.ts';
 import { hasWatchedLongEnough } from './shared-conditions.ts';
-import { undiminishedTrafficOf } from './traffic.ts';
 import { undoneChangesOf } from './undone-changes.ts';
 
 /* What a trial would cost if it were wrong, where no condition of a proof measures that. */
@@ -69,14 +68,14 @@ function transferInFrontOf(workloadId: string, given: EvidenceCase): Statement |
 /** A replica that is busy and neither finishes nor fails its work may be in the middle of a long task. */
 export const runsNoLongTask = ofEachInstance((instance, given) => {
   const { id, workloadId } = instance;
-  const sign = failsCountedWork(workloadId, given)
-    ? null
-    : (signOfActivity(instance, given) ??
-      undiminishedTrafficOf(instance, given, ['sent', 'received']) ??
-      transferInFrontOf(workloadId, given));
-  return sign === null
-    ? met(phrase('{0} shows no sign of a long task'), id)
-    : dangerous(unmet(phrase('a long task may be in progress: {0}'), sign));
+  const none = met(phrase('{0} shows no sign of a long task'), id);
+  if (failsCountedWork(workloadId, given)) return none;
+  const sign =
+    signOfLoad(instance, given) ??
+    undiminishedTrafficOf(instance, given, ['sent', 'received']) ??
+    (isFoundStopped(instance, given) ? null : transferInFrontOf(workloadId, given));
+  const reported = sign === null ? reportsNoProgress(instance, given) : mayRunLongTask(sign);
+  return reported.holds ? none : reported;
 });
 
 const namesFailure = /error|fail|refused|reset|time(d )?out|unreachable|unavailable|\b(429|5\d\d)\b/i;

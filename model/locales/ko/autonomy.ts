@@ -31,6 +31,9 @@ export const autonomyTexts = {
     '{0}의 네트워크 전송량은 {1} KiB/s이며, 정상일 때는 {2} KiB/s였습니다',
   '{0} moves {1} KiB/s; idle is below {2}': '{0}의 I/O는 {1} KiB/s입니다. 유휴 기준은 {2} 미만입니다',
   'no progress was seen in the log of {0}': '{0}의 로그에서 진행을 보지 못했습니다',
+  'the log of {0} has not been read lately': '{0}의 로그를 최근에 읽지 못했습니다',
+  '{0} has been seen silent for {1} s, and a long task may report only every {2} s':
+    '{0}의 로그가 없는 것을 확인한 시간은 {1}초이며, 긴 작업은 {2}초에 한 번만 보고할 수도 있습니다',
   '{0} last logged progress {1} s ago': '{0}의 마지막 진행 로그는 {1}초 전입니다',
   'the change of {0} was not recorded': '{0}의 변경이 기록되지 않았습니다',
   '{0} was created, deleted or scaled, which may be meant to last':
