@@ -1,4 +1,5 @@
 import type { Profile } from '../config/profile.ts';
+import type { Probe } from '../config/sli.ts';
 import type { CommandResult } from '../model/command.ts';
 import type { UserCause } from '../model/conditions/user-cause.ts';
 import type { ClusterId } from '../model/entity.ts';
@@ -19,7 +20,7 @@ import { createKnowledge, type Knowledge } from './knowledge/knowledge.ts';
 import { restoreCachedOutputs } from './knowledge/model-outputs.ts';
 import { createExpiryState, type ExpiryState } from './monitor/absences.ts';
 import { createPatchExposureTimer, type PatchExposureTimer } from './monitor/exposure.ts';
-import { createMonitor, type Monitor } from './monitor/monitor.ts';
+import { createMonitor, type Monitor, type MonitorOptions } from './monitor/monitor.ts';
 import type { DeclaredDependencies } from './monitor/service-edges.ts';
 import { createPatchingState, type PatchingState } from './patching/state.ts';
 import type { AgentStateForPlanner } from './plan/planner-scope.ts';
@@ -34,7 +35,10 @@ export type AgentOptions = AgentStateForPlanner['options'] & {
   readonly causes?: readonly UserCause[] | undefined;
   readonly dependencies?: DeclaredDependencies | undefined;
   readonly applications?: Monitor['applications'] | undefined;
-  readonly roles?: Monitor['roles'] | undefined;
+  readonly roles?: MonitorOptions['roles'];
+  readonly guessedRoles?: MonitorOptions['guessedRoles'];
+  /** The probes that an earlier `init` chose. `status` names those that are not sent. */
+  readonly unreviewedProbes?: readonly Probe[];
   readonly sliSettings?: Monitor['sliSettings'] | undefined;
   readonly profiles?: readonly Profile[] | undefined;
   readonly queriedSeriesMax?: number;

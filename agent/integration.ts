@@ -268,6 +268,8 @@ export interface IntegrationContext {
   readonly sloMetrics?: readonly string[];
   /** Whether a URL leads to a host port that the container behind this name does not hold now. */
   readonly isUnboundAddress?: ((name: string, url: URL) => boolean) | undefined;
+  /** Whether the emergency stop is engaged. The integration then sends no request to the owner's application. */
+  readonly isStopped?: (() => boolean) | undefined;
   readonly kept: IntegrationStateStore;
   /** An encrypted store for its change history, which may be large. Other replicas do not adopt it. */
   readonly changeStore?: IntegrationStateStore;

@@ -10,6 +10,7 @@ import { compileUserCause } from './causes.ts';
 import { withClusterSelector } from './cluster-selector.ts';
 import type { CustomActionDeclaration } from './custom-actions.ts';
 import type { ValidationError } from './document.ts';
+import { withGuesses } from './init-guesses.ts';
 import { compileIntegration, customSeriesNames, type IntegrationConfig, type IntegrationKind } from './integrations.ts';
 import { compileBudgets } from './llm-budgets.ts';
 import type { LlmServerConfig } from './model-server.ts';
@@ -19,6 +20,7 @@ import { type OutboundSettings, withResolvedPaths } from './outbound.ts';
 import { type ConfigContext, readConfig } from './read-config.ts';
 import { configSchema, type RawConfig } from './schema.ts';
 import type { ApiScope } from './scopes.ts';
+import type { SliEntry } from './sli.ts';
 import { compileSlo, withUniqueIds } from './slo.ts';
 import { sloServerErrors, sloWarnings } from './slo-warnings.ts';
 import { compilePostgres, type StoreConfig } from './store.ts';
@@ -101,9 +103,11 @@ export interface Config extends CustomModelSettings {
   readonly runbooks: readonly string[];
   readonly integrations: readonly IntegrationConfig[];
   readonly slos: readonly Slo[];
-  readonly slis?: RawConfig['slis'];
+  readonly slis?: readonly SliEntry[];
   readonly applications?: RawConfig['applications'];
   readonly roles?: RawConfig['roles'];
+  /** The keys of `roles` that `init` guessed, and the owner has not confirmed. */
+  readonly guessedRoles?: readonly string[];
   readonly causes?: readonly UserCause[];
   /** Their file paths stay as written, so that replicas in other folders agree on the definitions. */
   readonly actions?: readonly CustomActionDeclaration[];
@@ -155,7 +159,7 @@ export function parseConfig(text: string, fileName: string, context: ConfigConte
       problems: [{ code: 'CONFIG_VALUE', message: translated(message), where: read.where(path), hint }],
     };
   }
-  const config = compileConfig(read.value, resolve(fileName), context.kinds);
+  const config = withGuesses(compileConfig(read.value, resolve(fileName), context.kinds), read.guesses);
   const located = ({ path, ...error }: ValidationError) => ({ ...error, where: read.where(path) });
   const servers = config.integrations.flatMap(({ kind, name, settings }) => {
     const setting = context.kinds.find((known) => known.kind === kind)?.evaluatesSlosWith;

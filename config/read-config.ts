@@ -2,6 +2,7 @@ import type { Document } from 'yaml';
 import { t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import { type ParsedDocument, parseDocumentWithSchema } from './document.ts';
+import { type InitGuesses, initGuessesIn } from './init-guesses.ts';
 import { configLimits } from './input-limits.ts';
 import type { IntegrationKind } from './integrations.ts';
 import { convertLegacyConfig, yamlKeyOf } from './legacy-format.ts';
@@ -21,10 +22,12 @@ export function readConfig(
   fileName: string,
   { kinds, overrides = [] }: ConfigContext,
 ):
-  | (ParsedDocument<RawConfig> & { readonly warnings: readonly Problem[] })
+  | (ParsedDocument<RawConfig> & { readonly warnings: readonly Problem[]; readonly guesses: InitGuesses })
   | { readonly ok: false; readonly problems: readonly Problem[] } {
   let oldKeys: string[] = [];
+  let guesses: InitGuesses = { roles: [], probes: [] };
   const convert = (document: Document) => {
+    guesses = initGuessesIn(document, text);
     const names = kinds.map(({ kind }) => kind);
     oldKeys = convertLegacyConfig(document, names).map((pair) => `\`${yamlKeyOf(pair)}:\``);
   };
@@ -37,5 +40,5 @@ export function readConfig(
     where: read.where(['integrations']),
     hint: t`homeostat config migrate rewrites the file`,
   };
-  return { ...read, warnings: oldKeys.length === 0 ? [] : [warning] };
+  return { ...read, guesses, warnings: oldKeys.length === 0 ? [] : [warning] };
 }

@@ -139,7 +139,10 @@ const sliSchema = z
     params: { hint: 'label: result' },
   });
 
-export type SliEntry = z.output<typeof sliSchema>;
+export type SliEntry = z.output<typeof sliSchema> & {
+  /** An earlier `init` chose this probe, and the owner has not accepted it. */
+  readonly isUnreviewed?: true;
+};
 
 /** Without the query, which may hold a secret. */
 const pathnameOf = ({ url, path = '/' }: ProbeSettings): string =>
@@ -173,14 +176,21 @@ export const applicationsSchema = z
     { message: phrase('names a workload twice'), params: { hint: phrase('put each workload into one application') } },
   );
 
-export interface Probe extends ProbeSettings {
+export interface Probe extends ProbeSettings, Pick<SliEntry, 'isUnreviewed'> {
   readonly workload: string;
   readonly name: string;
 }
 
 export const probesIn = (entries: readonly SliEntry[] = []): Probe[] =>
   entries.flatMap((entry) =>
-    entry.probe && entry.enabled ? { ...entry.probe, workload: entry.workload, name: sliNameOf(entry) } : [],
+    entry.probe && entry.enabled
+      ? {
+          ...entry.probe,
+          workload: entry.workload,
+          name: sliNameOf(entry),
+          ...(entry.isUnreviewed && { isUnreviewed: true }),
+        }
+      : [],
   );
 
 const anyOf = (listed: SliEntry['bad']): string | undefined => (Array.isArray(listed) ? listed.join('|') : listed);
@@ -192,7 +202,7 @@ export const metricSlisIn = (entries: readonly SliEntry[] = []): MetricSli[] =>
 
 export const sliSettingsOf = (entries: readonly SliEntry[] = []): SliSettings => ({
   disabled: entries.flatMap((entry) => (entry.enabled ? [] : { workload: entry.workload, name: sliNameOf(entry) })),
-  probed: probesIn(entries).map((probe) => ({
+  probed: probesIn(entries.filter(({ isUnreviewed }) => !isUnreviewed)).map((probe) => ({
     workload: probe.workload,
     path: pathnameOf(probe),
     everyMs: probe.every,

@@ -120,3 +120,6 @@ function ignoringError(work: () => void, ...ignoredCodes: readonly string[]): vo
     if (!ignoredCodes.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
 }
+
+/** Whether the emergency stop is engaged in this state directory. */
+export const hasStopFile = ({ stateDir }: Pick<Config, 'stateDir'>): boolean => existsSync(stateFiles(stateDir).stop);

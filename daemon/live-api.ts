@@ -32,6 +32,7 @@ import { onCallPageText, onCallPageTitle } from '../views/on-call-page-text.ts';
 import { liveQueryContext } from '../views/query/query-context.ts';
 import { readAccessOf } from '../views/query/read-access.ts';
 import { currentSourceProblems, type SourceProblem, sourcesView } from '../views/sources.ts';
+import { unreviewedProbes, unreviewedRoles } from './discovery/unreviewed.ts';
 import { entityQueries } from './entity-queries.ts';
 import type { LeaderStatus } from './ha/leader-status.ts';
 import { measuredStatusOf } from './measured-status.ts';
@@ -255,6 +256,9 @@ function statusOf(
   const warnings = [
     ...warningsOf(agent).map((warning) =>
       escapeForDisplay(redactText(renderStatement(statement('warning', { warning }))), 500),
+    ),
+    ...[...unreviewedRoles(monitor, nowMs), ...unreviewedProbes(monitor, agent.options.unreviewedProbes ?? [])].map(
+      ({ says, fix }) => `${says}; ${fix}`,
     ),
     ...diskWarnings(knowledge, nowMs),
     ...nodeGroupViews(knowledge, nowMs).flatMap(({ unused }) =>

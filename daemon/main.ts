@@ -9,7 +9,7 @@ import type { Config } from '../config/config.ts';
 import { usableProfiles } from '../config/profile-files.ts';
 import { withoutAdoptedSuggestions } from '../config/profile-suggestions.ts';
 import { probesIn, sliSettingsOf } from '../config/sli.ts';
-import { openStateDir } from '../config/state-files.ts';
+import { hasStopFile, openStateDir } from '../config/state-files.ts';
 import { recordIncidentChartsAndNarratives } from '../investigate/incidents/follow-incidents.ts';
 import { withFindings } from '../investigate/incidents/page-findings.ts';
 import { investigationOptions } from '../investigate/investigation-options.ts';
@@ -203,9 +203,10 @@ function observe(
   ports: IntegrationPorts,
   api: () => Pick<LiveAgentApi, 'acting'>,
 ) {
-  const looks = new Looks(lookTargetsOf(config, integrations, ports), ports, () => api().acting());
+  const stoppable = { ...ports, isStopped: () => hasStopFile(config) || Boolean(api().acting()?.guard.stop) };
+  const looks = new Looks(lookTargetsOf(config, integrations, ports), stoppable, () => api().acting());
   const recorder = new Recorder(ports.clock);
-  const probed = withProbes(integrated, probesIn(config.slis), ports, () => api().acting()?.monitor);
+  const probed = withProbes(integrated, probesIn(config.slis), stoppable, () => api().acting()?.monitor);
   const onProblem = (problem: string) => logger.error({ source: 'series-search' }, redactText(problem));
   const search = startSeriesSearch({ config, integrations }, ports, () => api().acting(), onProblem);
   const observed = recorder.watch(search.watch(looks.watch(withPseudonymizedSecrets(names, probed))));
@@ -278,6 +279,8 @@ export function agentOptionsOf(
     dependencies: config.dependencies,
     applications: config.applications,
     roles: config.roles,
+    guessedRoles: config.guessedRoles,
+    unreviewedProbes: probesIn(config.slis).filter(({ isUnreviewed }) => isUnreviewed),
     sliSettings: sliSettingsOf(config.slis),
     profiles: withoutAdoptedSuggestions(
       usableProfiles(config.profiles),

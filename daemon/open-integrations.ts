@@ -21,7 +21,7 @@ import type { IntegrationConfig } from '../config/integrations.ts';
 import { allowedLooks } from '../config/looks.ts';
 import { pathResolverFor } from '../config/resolve-path.ts';
 import { metricSlisIn } from '../config/sli.ts';
-import { stateFiles } from '../config/state-files.ts';
+import { hasStopFile, stateFiles } from '../config/state-files.ts';
 import type { ObjectSource } from '../investigate/tools/fetch-objects.ts';
 import { isConditionTypeACause } from '../model/conditions/condition.ts';
 import { phrase } from '../model/messages/language.ts';
@@ -67,6 +67,7 @@ export interface IntegrationPorts {
   readonly calls: ApiCallBudget;
   readonly past?: PastTime;
   readonly isUnboundAddress?: IntegrationCheckContext['isUnboundAddress'];
+  readonly isStopped?: IntegrationCheckContext['isStopped'];
 }
 
 /** Thrown if none of the configured integrations could be opened. */
@@ -98,6 +99,7 @@ export function configuredIntegrations(config: Config, integrations: readonly In
 
 export function integrationContextOf(config: Config, ports: IntegrationPorts): Omit<IntegrationCheckContext, 'signal'> {
   return {
+    isStopped: () => hasStopFile(config),
     ...ports,
     clusterId: config.cluster.id,
     profileFolders: config.profiles,

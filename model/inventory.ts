@@ -106,11 +106,17 @@ export interface Workload extends WorkloadStateFacts, RehearsedRollback {
   readonly carriesNoService?: true;
   /** It runs a program whose profile has `holdsData`, with or without a volume. */
   readonly isDataStore?: true;
-  /** The configuration gives it a role without data. */
+  /** The configuration or a label gives it a role without data. */
   readonly isDeclaredStateless?: true;
+  /** `init` guessed that role, and the owner has not confirmed it. */
+  readonly isRoleGuessed?: true;
+  /** The volumes that another workload can write to as well. */
+  readonly sharedVolumes?: readonly string[];
+  /** Nothing shows that it is a service, so running it again may repeat its work. */
+  readonly mayBeJob?: true;
   /** Its profile says that a restart may lose data, even with a volume. */
   readonly keepsDataInMemory?: true;
-  /** Its command has a switch that its profile lists in `runsOnceWith`. */
+  /** Its profile, name, command, queues or rollout strategy show that it must not run twice. */
   readonly isSingleton?: true;
   /** The replica count that the owner declared; never the number of running instances. */
   readonly desired: number;

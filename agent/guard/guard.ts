@@ -351,12 +351,16 @@ export function newlyOpenedBreakerRecords(
   });
 }
 
+/** The collectors need a few rounds to hear from an application again. */
+const answersResumeMs = 10_000;
+
 /**
  * Records whether the emergency stop file exists, and journals when it appears. Removing the file does not resume the
  * agent: an operator must also run `resume`.
  */
 export function applyEmergencyStop(agent: AgentStateForGuard, log: StepLog, nowMs: number, why: string | null): void {
   const isNew = why !== null && agent.guard.stop === null;
+  if (why !== agent.guard.stop) agent.monitor.unaskedUntilMs = why === null ? nowMs + answersResumeMs : Infinity;
   agent.guard.stop = why;
   if (!isNew) return;
   const last = agent.knowledge.controls.findLast(({ event }) => event === 'stop-engaged' || event === 'resumed');

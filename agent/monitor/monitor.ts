@@ -20,7 +20,7 @@ import type { IntegrationCapabilities } from '../integration.ts';
 import { Activity } from './activity.ts';
 import type { EntityAliases } from './aliases.ts';
 import { CallMap } from './calls/call-map.ts';
-import type { DeclaredRoles } from './declared-roles.ts';
+import type { DeclaredRoles, RoleSettings } from './declared-roles.ts';
 import { FatalLogLines } from './fatal-log-lines.ts';
 import { InstanceCountBaseline } from './instance-count-baseline.ts';
 import { ListedEntities } from './listed-entities.ts';
@@ -49,6 +49,7 @@ export interface MonitorOptions {
   readonly dependencies?: DeclaredDependencies | undefined;
   readonly applications?: Monitor['applications'] | undefined;
   readonly roles?: DeclaredRoles | undefined;
+  readonly guessedRoles?: RoleSettings['guessed'] | undefined;
   readonly sliSettings?: SliSettings | undefined;
   readonly profiles?: readonly Profile[] | undefined;
   readonly maxSeries?: number;
@@ -90,7 +91,7 @@ export interface Monitor extends TelemetryStore {
   readonly dependencies: DeclaredDependencies;
   /** The workloads of each application that the owner names, by any of their names. */
   readonly applications: Readonly<Record<string, readonly string[]>>;
-  readonly roles: DeclaredRoles;
+  readonly roles: RoleSettings;
   readonly sliSettings: SliSettings;
   /** The period up to which each SLI of log lines has been counted. */
   readonly countedLogPeriods: Map<TrustedLogSli, number>;
@@ -100,6 +101,8 @@ export interface Monitor extends TelemetryStore {
   readonly signsOfLife: Map<string, number>;
   /** The last error that each engine's collector reported. */
   readonly problems: Map<string, { readonly text: string; readonly atMs: number }>;
+  /** Until then, an application may be silent only because the emergency stop has ended the agent's requests to it. */
+  unaskedUntilMs: number;
   /** Time of the first observation; null before that. */
   beganAtMs: number | null;
   /** What engines report, and nothing else. */
@@ -181,13 +184,14 @@ export function createMonitor(options: MonitorOptions): Monitor {
     causes: new UserCauses(options.causes),
     dependencies: options.dependencies ?? {},
     applications: options.applications ?? {},
-    roles: options.roles ?? {},
+    roles: { declared: options.roles ?? {}, guessed: options.guessedRoles ?? [] },
     sliSettings: options.sliSettings ?? { disabled: [], probed: [] },
     countedLogPeriods: new Map(),
     signsOfLife: new Map(),
     problems: new Map(),
     fatalLines: new FatalLogLines(options.integrations),
     logRedactor: new LogRedactor(),
+    unaskedUntilMs: -Infinity,
     beganAtMs: null,
     engineInventory: null,
     inventory: null,

@@ -4,7 +4,7 @@ import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { type EntityAliases, findEntityAliases, toAgentIds } from './aliases.ts';
-import { type DeclaredRoles, roleMarker } from './declared-roles.ts';
+import { type RoleSettings, roleMarker } from './declared-roles.ts';
 import { membersManagedOnlyByEngine, withMembersManagedOnlyByEngine } from './engine-owned-members.ts';
 import { instancesWithProfiles } from './match-members.ts';
 import { joinServices } from './match-services.ts';
@@ -18,7 +18,7 @@ interface Renamed extends MembershipState {
   readonly parts: Map<string, SourceInventorySnapshot>;
   readonly programs: { readonly profiles: readonly Profile[] };
   readonly dependencies: DeclaredDependencies;
-  readonly roles: DeclaredRoles;
+  readonly roles: RoleSettings;
   matches: ReadonlyMap<string, EntityAliases>;
   aliases: ReadonlyMap<string, EntityAliases>;
 }

@@ -214,7 +214,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
     );
   },
   async open(given, { clock, timer, past, calls, pathOf, memoryBytes, kept, profileFolders, ...measures }) {
-    const { sloMetrics, slos = [], metricSlis, isUnboundAddress } = measures;
+    const { sloMetrics, slos = [], metricSlis, isUnboundAddress, isStopped } = measures;
     const { loadProfiles } = await import('../../config/profile-files.ts');
     const loaded = loadProfiles(profileFolders);
     if (!loaded.ok) return loaded;
@@ -239,6 +239,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
             metricSlis,
             findLimits,
             isUnboundAddress,
+            isStopped,
           })
         : createPrometheusServerReader({
             server: { url, ...access },

@@ -45,6 +45,7 @@ export interface DirectScrapeSource extends Pick<PrometheusSource, 'profiles' | 
   /** Memory limit of the whole process. */
   readonly memoryBytes?: number | undefined;
   readonly isUnboundAddress?: IntegrationContext['isUnboundAddress'];
+  readonly isStopped?: IntegrationContext['isStopped'];
 }
 
 const facts = new Set([
@@ -135,6 +136,8 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
   const answering = () => targets.flatMap(({ reader, failure }) => (failure === null ? reader : []));
   return {
     async readInventory(signal) {
+      if (source.isStopped?.())
+        return { ok: false, why: t`nothing is scraped under the emergency stop`, fix: 'homeostat resume' };
       // If another call is already scraping a target, that target is skipped and its previous values are used.
       await scrapeAll(source, targets, signal);
       const problems = targets.flatMap(({ failure }) => failure ?? []);

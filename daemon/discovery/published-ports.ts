@@ -1,14 +1,16 @@
+import { proxyAmong, storeAmong } from '../../agent/guard/evidence/stateless.ts';
 import { instancesWithProfiles } from '../../agent/monitor/match-members.ts';
 import { parseAccessLine } from '../../model/logs/access-line.ts';
 import type { LogLine } from '../../model/observation.ts';
-import { isHealthPath, isOtherProtocolPort } from '../../model/telemetry/http-work.ts';
+import { isHealthPath, isOtherProtocolPort, isPlainReadPath } from '../../model/telemetry/http-work.ts';
 import { lacksHostPort } from '../probes/unbound-ports.ts';
 import type { JoinedScans } from './join-scans.ts';
-import { proxyRunBy, storeRunBy } from './roles.ts';
 import type { Stack, StackService } from './stack.ts';
 
 export interface PublishedPort {
   readonly service: StackService;
+  /** The proxy that the service runs, if any. */
+  readonly proxy: string | undefined;
   /** Inside the container. */
   readonly port: number;
   readonly isDynamic: boolean;
@@ -16,13 +18,10 @@ export interface PublishedPort {
   readonly isUnbound: boolean;
   /** What its clients request most. Log text chose it, so it is requested only with the owner's consent. */
   readonly commonPath: string | undefined;
+  /** What its declared health check requests, if that may show work. The owner has already accepted this request. */
+  readonly checkedPath: string | undefined;
 }
 
-/** Without ids, tokens or files. */
-const plainPath = /^(\/([a-z][a-z_-]{0,23}|v\d)){0,4}\/?$/;
-/** Some applications change things on a GET. */
-const changesSomething =
-  /(?<![a-z])(log[_-]?(out|off)|sign[_-]?out|delete|remove|reset|purge|flush|clear|drop|stop|shutdown|quit|restart|reload|create|add|new|send|enqueue|submit|run|trigger|update|set|buy|pay|checkout|admin)(?![a-z])/;
 const requestsMin = 3;
 
 /** The published ports that may speak HTTP. Nothing is sent to find them. */
@@ -32,11 +31,12 @@ export function publishedPortsOf({ monitor, logs }: JoinedScans, { services }: S
     const replicas = byWorkload.get(service.id) ?? [];
     const bindings = replicas.flatMap(({ profile }) => profile.published);
     const profiles = replicas.map(({ profile }) => profile);
-    if (bindings.length === 0 || (storeRunBy(service, profiles) && !isExporter(service))) return [];
+    if (bindings.length === 0 || (storeAmong(service.programs, profiles) && !isExporter(service))) return [];
     const pathIn = (id: string) =>
       commonPathIn(logs.filter(({ entity }) => byWorkload.get(id)?.some(({ instance }) => instance.id === entity.id)));
+    const proxy = proxyAmong(service.programs, profiles);
     // A proxy that keeps no access log passes on the requests that its backend logs.
-    const commonPath = [service.id, ...(proxyRunBy(service) ? service.dependsOn : [])].map(pathIn).find(Boolean);
+    const commonPath = [service.id, ...(proxy ? service.dependsOn : [])].map(pathIn).find(Boolean);
     return [...Map.groupBy(bindings, ({ containerPort }) => containerPort)].flatMap(([port, own]) =>
       port === undefined ||
       isOtherProtocolPort(port) ||
@@ -44,10 +44,14 @@ export function publishedPortsOf({ monitor, logs }: JoinedScans, { services }: S
         ? []
         : {
             service,
+            proxy,
             port,
             isDynamic: own.some(({ isDynamic }) => isDynamic),
             isUnbound: lacksHostPort(monitor, service.id, port),
             commonPath,
+            checkedPath: profiles
+              .map(({ httpCheck }) => httpCheck)
+              .find((check) => check?.port === port && !isHealthPath(check.path))?.path,
           },
     );
   });
@@ -58,8 +62,7 @@ export const isExporter = ({ id }: StackService): boolean => /exporter$/.test(id
 function commonPathIn(lines: readonly LogLine[]): string | undefined {
   const paths = lines.flatMap(({ text }) => {
     const { method, path, status } = parseAccessLine(text) ?? {};
-    const isRead = method === 'GET' && status === 200 && path && plainPath.test(path) && !changesSomething.test(path);
-    return isRead && !isHealthPath(path) ? path : [];
+    return method === 'GET' && status === 200 && path && isPlainReadPath(path) ? path : [];
   });
   const [most = []] = [...Map.groupBy(paths, (path) => path).values()].sort((a, b) => b.length - a.length);
   return most.length >= requestsMin ? most[0] : undefined;

@@ -1,5 +1,6 @@
 import type { Integration, IntegrationCheckFinding } from '../../agent/integration.ts';
 import type { Config } from '../../config/config.ts';
+import { hasStopFile } from '../../config/state-files.ts';
 import { looksFor, takeLook } from '../../investigate/looks/take-look.ts';
 import { idsNamed } from '../../model/cluster/entity-alias.ts';
 import { t } from '../../model/messages/language.ts';
@@ -15,7 +16,7 @@ const databaseClient = /\b(psql|mysql|mariadb|(redis|valkey)-cli)\b/;
 export async function checkLooks(config: Config, kinds: readonly Integration[]): Promise<IntegrationCheckFinding[]> {
   const calls = callBudget(config.ownLimits.callsPerMinute, systemTime.clock);
   const targetOf = lookTargetsOf(config, kinds, { ...systemTime, calls });
-  if (targetOf === null) return [];
+  if (targetOf === null || hasStopFile(config)) return [];
   const { monitor } = await readCluster(config, kinds);
   const { inventory } = monitor;
   if (inventory === null) return [];

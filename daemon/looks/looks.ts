@@ -32,6 +32,7 @@ export class Looks {
   }
 
   readonly take = async (look: LookName, id: string, askedBy: string): Promise<LookResult> => {
+    if (this.#time.isStopped?.()) return cannotLook(t`the emergency stop is engaged`);
     const monitor = this.#acting()?.monitor;
     const target = monitor && this.#targets?.(monitor, id);
     if (!target?.allowed.includes(look) || !this.#emitters.has(target.source))
@@ -65,7 +66,7 @@ export class Looks {
   async #lookAtIncidents(source: string): Promise<void> {
     const agent = this.#acting();
     const topology = agent?.analysis.context?.topology;
-    if (!agent || !topology) return;
+    if (!agent || !topology || this.#time.isStopped?.()) return;
     const { knowledge, monitor } = agent;
     for (const incident of openIncidents(knowledge)) {
       const diagnosis = knowledge.diagnoses.get(incident.id);

@@ -1,6 +1,7 @@
 import { instancesWithProfiles } from '../../agent/monitor/match-members.ts';
 import type { Monitor } from '../../agent/monitor/monitor.ts';
-import type { ProbeSettings } from '../../config/sli.ts';
+import type { Probe, ProbeSettings } from '../../config/sli.ts';
+import { idNamed } from '../../model/cluster/entity-alias.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 
@@ -12,6 +13,16 @@ export interface ProbeTarget {
 }
 
 const replicasMax = 10;
+
+/** Whether the owner has written or accepted a probe, or has declared the same request as a health check. */
+export function isAccepted(monitor: Monitor, { isUnreviewed, workload, port, path }: Probe): boolean {
+  if (!isUnreviewed) return true;
+  const id = idNamed([monitor.observedInventory ?? {}], 'workload', workload);
+  return instancesWithProfiles(monitor).some(
+    ({ instance, profile: { httpCheck } }) =>
+      instance.workloadId === id && httpCheck?.port === port && httpCheck?.path === path,
+  );
+}
 
 /** Where a probe goes now. The addresses come from an engine, never from telemetry. */
 export function probeTargets(

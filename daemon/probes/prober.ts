@@ -6,7 +6,7 @@ import { idNamed } from '../../model/cluster/entity-alias.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import type { WorkObservation } from '../../model/observation.ts';
-import { type ProbeTarget, probeTargets } from './probe-targets.ts';
+import { isAccepted, type ProbeTarget, probeTargets } from './probe-targets.ts';
 import { type ProbeAnswer, type ProbeTime, sendProbe } from './send-probe.ts';
 import { lacksHostPort } from './unbound-ports.ts';
 
@@ -37,7 +37,7 @@ export class Prober {
   /** Rounds may overlap. A target that has not answered yet is left out, so that it delays no other. */
   async round(monitor: Monitor): Promise<void> {
     const { observedInventory: inventory } = monitor;
-    if (inventory === null) return;
+    if (inventory === null || !isAccepted(monitor, this.#probe)) return;
     const nowMs = this.#ports.clock.nowMs();
     const id = idNamed([inventory], 'workload', this.#probe.workload);
     if (id === undefined) return this.#report(t`no single workload has this name`);

@@ -2,7 +2,7 @@ import type { Monitor } from '../../agent/monitor/monitor.ts';
 import type { Collector } from '../../agent/ports.ts';
 import type { Probe } from '../../config/sli.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
-import type { OpenedIntegrations } from '../open-integrations.ts';
+import type { IntegrationPorts, OpenedIntegrations } from '../open-integrations.ts';
 import { Prober, probeSource } from './prober.ts';
 import type { ProbeTime } from './send-probe.ts';
 
@@ -13,7 +13,7 @@ import type { ProbeTime } from './send-probe.ts';
 export function withProbes(
   opened: OpenedIntegrations,
   probes: readonly Probe[],
-  { clock, timer }: ProbeTime,
+  { clock, timer, isStopped }: ProbeTime & Pick<IntegrationPorts, 'isStopped'>,
   monitorOf: () => Monitor | undefined,
 ): OpenedIntegrations {
   if (probes.length === 0) return opened;
@@ -25,7 +25,8 @@ export function withProbes(
         const prober = new Prober(probe, { clock, timer, emit, report });
         const task = startRepeatingTask({ clock, timer, intervalMs: probe.every }, async () => {
           const monitor = monitorOf();
-          if (monitor) prober.round(monitor).catch((error: Error) => report(error.message));
+          if (isStopped?.()) prober.stop();
+          else if (monitor) prober.round(monitor).catch((error: Error) => report(error.message));
         });
         stops.push(task.end, () => prober.stop());
       }

@@ -35,6 +35,7 @@ export async function exportIncident(
     dependencies = {},
     applications,
     roles,
+    guessedRoles,
     sliSettings,
   }: AgentOptions,
   policy?: Policy,
@@ -62,7 +63,7 @@ export async function exportIncident(
     batches += lines.length;
     parts.push(await pack(lines));
   }
-  const agent = { clusterId, integrations, slos, causes, dependencies, applications, roles, sliSettings };
+  const agent = { clusterId, integrations, slos, causes, dependencies, applications, roles, guessedRoles, sliSettings };
   const omittedLabels = [...unread].slice(0, omittedLabelsMax).map(labelDigestOf);
   const head = await pack([
     JSON.stringify({ format: recordingFormat, version: 1, incidentId: id, ...about, batches, agent, omittedLabels }),

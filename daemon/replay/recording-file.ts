@@ -19,7 +19,15 @@ export interface Recording {
   readonly toMs: number;
   readonly agent: Pick<
     AgentOptions,
-    'clusterId' | 'integrations' | 'slos' | 'causes' | 'dependencies' | 'applications' | 'roles' | 'sliSettings'
+    | 'clusterId'
+    | 'integrations'
+    | 'slos'
+    | 'causes'
+    | 'dependencies'
+    | 'applications'
+    | 'roles'
+    | 'guessedRoles'
+    | 'sliSettings'
   >;
   /** Reads the file again, a line at a time. */
   batches(): AsyncIterable<RecordedBatch> | Iterable<RecordedBatch>;
@@ -57,6 +65,7 @@ const headSchema = z
       dependencies: z.record(z.string(), names),
       applications: z.record(z.string(), names).optional(),
       roles: z.record(z.string(), z.enum(workloadRoles)).optional(),
+      guessedRoles: names.optional(),
       sliSettings: z
         .object({
           disabled: z.array(z.object({ workload: z.string(), name: z.string() })),

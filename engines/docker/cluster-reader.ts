@@ -25,6 +25,7 @@ import {
   toDockerInventory,
   toMetricsEndpoint,
 } from './inventory.ts';
+import { LayerFiles } from './layer-files.ts';
 import { ContainerLifecycles } from './lifecycles.ts';
 import { memoryKillConditions } from './memory-kills.ts';
 import { MountedConfigs } from './mounted-configs.ts';
@@ -53,6 +54,7 @@ export interface DockerClusterReader {
   readonly lifecycles: ContainerLifecycles;
   /** What these have read shows in the edges of later snapshots. */
   readonly configs: MountedConfigs;
+  readonly layers: LayerFiles;
   /** Set if containers may be replaced. */
   readonly readCopies: ReturnType<typeof copiedFileWatch> | null;
   read(signal: AbortSignal): Promise<DockerReadResult>;
@@ -92,12 +94,13 @@ export function dockerClusterReader(
     removed: new RemovedContainers(store),
     lifecycles: new ContainerLifecycles(store && storeSection(store, 'lifecycles'), shutdownGraceMs, revisions),
     configs: new MountedConfigs(docker, clock, (file) => changeHistory?.recordFile(file)),
+    layers: new LayerFiles(docker, clock, changeHistory, versions),
     versions,
     addresses: new Map(),
     members: null,
     ignored: new Set(),
   };
-  const { history, removed, lifecycles, configs, addresses } = memory;
+  const { history, removed, lifecycles, configs, layers, addresses } = memory;
   const swarm = new SwarmServicePoller(label);
   versions?.remember(changeHistory?.replacedContainers(clock.nowMs()) ?? []);
   return {
@@ -106,6 +109,7 @@ export function dockerClusterReader(
     removed,
     lifecycles,
     configs,
+    layers,
     read: inTurn(async (signal) => {
       const observedAtMs = clock.nowMs();
       try {
@@ -161,7 +165,7 @@ function inTurn(read: DockerClusterReader['read']): DockerClusterReader['read'] 
   };
 }
 
-interface ReaderState extends Pick<DockerClusterReader, 'history' | 'removed' | 'lifecycles' | 'configs'> {
+interface ReaderState extends Pick<DockerClusterReader, 'history' | 'removed' | 'lifecycles' | 'configs' | 'layers'> {
   readonly versions: ContainerVersionHistory | undefined;
   readonly addresses: Map<string, string>;
   /** The monitored containers in the last snapshot; null before the first snapshot. */
@@ -224,7 +228,7 @@ function applySnapshot(memory: ReaderState, snapshot: DockerSnapshot, observedAt
 }
 
 function partOf(memory: ReaderState, snapshot: DockerSnapshot, nowMs: number): InventoryPart {
-  const { history, removed, lifecycles, configs, versions, members } = memory;
+  const { history, removed, lifecycles, configs, layers, versions, members } = memory;
   const containers = members ?? [];
   const lastAddressOf = (container: ContainerInspectInfo) => lifecycles.lastAddressOf(container);
   const missed = removed.missed(containers);
@@ -232,10 +236,16 @@ function partOf(memory: ReaderState, snapshot: DockerSnapshot, nowMs: number): I
   const part = toDockerInventory({ ...snapshot, containers }, history, missed, lastAddressOf, (one) =>
     configs.hostDigestsOf(one),
   );
+  const layerFactsOf = layers.factsAmong(containers);
   const seen = part.instances!.map((listed, i) => {
     const container = containers[i]!;
     const state = history.keepsExiting(container, nowMs) ? 'crash-looping' : listed.state;
-    const instance = { ...listed, state, ...lifecycles.stateOf(container, snapshot.containers, nowMs) };
+    const instance = {
+      ...listed,
+      state,
+      ...layerFactsOf(container),
+      ...lifecycles.stateOf(container, snapshot.containers, nowMs),
+    };
     return { instance, killsAtMs: history.survivedKillsAtMs(container, nowMs) };
   });
   const instances = seen.map(({ instance }) => instance);

@@ -43,6 +43,8 @@ export interface DockerCollectorOptions {
   readonly versions?: ContainerVersionHistory | undefined;
   /** Records what was changed; without it the inventory lists no changes. */
   readonly changes?: DockerChangeHistory;
+  /** While this is true, no worker is asked for its metrics. */
+  readonly isStopped?: (() => boolean) | undefined;
 }
 
 export interface DockerCollector extends Collector {
@@ -57,6 +59,8 @@ export interface DockerCollector extends Collector {
 const snapshotTimeoutMs = 5_000;
 /** Spreads the reads of mounted files, so that they leave the API call budget to the inventory. */
 const configReadsPerPoll = 4;
+/** The engine walks a container's whole image to list what it has written. */
+const layerTimeoutMs = 30_000;
 /** A read stops this long before the caller's timeout, so that its result still arrives in time. */
 const answerMarginMs = 100;
 
@@ -115,10 +119,12 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
       const snapshots = startRepeatingTask(pollSchedule(options), () => pollOnce(watch));
       const scrapeWorkers = createWorkerScraper();
       const metrics = startRepeatingTask(pollSchedule(options), async () => {
+        if (options.isStopped?.()) return;
         const deadline = AbortSignal.any([signal, AbortSignal.timeout(snapshotTimeoutMs)]);
         emit(await scrapeWorkers(reader.endpoints(), options.clock.nowMs(), deadline));
       });
       const configs = startRepeatingTask(pollSchedule(options), () => readConfigs(watch));
+      const layers = startRepeatingTask(pollSchedule(options), () => listLayers(watch));
       const onEvent = (event: DockerEvent): void => {
         if (handleEvent(watch, event)) snapshots.now();
       };
@@ -127,7 +133,7 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
       stopWatching = () => {
         ending.abort();
         endEvents();
-        for (const part of [snapshots, metrics, configs, stats]) part.end();
+        for (const part of [snapshots, metrics, configs, layers, stats]) part.end();
         saveLogCursors(options, logs.end());
       };
     },
@@ -199,6 +205,9 @@ async function readConfigs({ options, reader, latency, signal }: Watch): Promise
   ]);
 }
 
+const listLayers = ({ reader, signal }: Watch): Promise<void> =>
+  reader.layers.listDue(reader.containers(), AbortSignal.any([signal, AbortSignal.timeout(layerTimeoutMs)]));
+
 /**
  * Records one Docker event and emits the matching cluster event.
  * @returns true if the event concerns this cluster, so that the inventory may have changed
@@ -220,17 +229,19 @@ function handleEvent({ options, reader, emit }: Watch, event: DockerEvent): bool
  * just omitted.
  */
 async function readFreshFacts(
-  { clock }: DockerCollectorOptions,
+  { clock, isStopped }: DockerCollectorOptions,
   reader: DockerClusterReader,
   stats: ContainerStatsStreams,
   request: FreshFactsRequest,
 ): Promise<FreshFactsResponse> {
   const signal = AbortSignal.timeout(Math.max(1, request.timeoutMs - answerMarginMs));
+  const workloadIds = request.entities.flatMap(({ kind, id }) => (kind === 'workload' ? id : []));
+  await reader.layers.listNow(reader.containers(), workloadIds, AbortSignal.timeout(Math.ceil(request.timeoutMs / 2)));
   const seen = await reader.read(signal);
   if (!seen.ok) return { ok: false, code: 'DOCKER_UNREACHABLE', message: seen.why };
   const named = new Set(request.entities.filter(({ kind }) => kind === 'instance').map(({ id }) => id));
   const running = reader.containers().filter((one) => one.State.Running && named.has(containerInstanceIdOf(one)));
-  const reachable = reader.endpoints().filter(({ instanceId }) => named.has(instanceId));
+  const reachable = reader.endpoints().filter(({ instanceId }) => named.has(instanceId) && !isStopped?.());
   // The snapshot ages while a sample is awaited.
   const sampling = AbortSignal.any([signal, AbortSignal.timeout(snapshotTimeoutMs)]);
   const [frames, work] = await Promise.all([

@@ -91,7 +91,7 @@ export const dockerIntegration: Integration<typeof settings> = {
     const { checkDocker } = await import('./check.ts');
     return checkDocker(given.socketPath, labelOf(given, clusterId), signal);
   },
-  async open(given, { clusterId, clock, timer, calls, kept: store, changeStore }) {
+  async open(given, { clusterId, clock, timer, calls, kept: store, changeStore, isStopped }) {
     const [{ dockerCollector }, { dockerActuator }, { ContainerVersionHistory }, { DockerChangeHistory }] =
       await Promise.all([
         import('./docker-collector.ts'),
@@ -102,7 +102,15 @@ export const dockerIntegration: Integration<typeof settings> = {
     const versions = given.rollback ? new ContainerVersionHistory() : undefined;
     const changes = new DockerChangeHistory(changeStore ?? null, given.rollback === true);
     const shared = { label: labelOf(given, clusterId), address: { socketPath: given.socketPath }, versions, changes };
-    const collector = dockerCollector({ ...shared, clock, timer, calls, store, shutdownGraceMs: given.shutdownGrace });
+    const collector = dockerCollector({
+      ...shared,
+      clock,
+      timer,
+      calls,
+      store,
+      isStopped,
+      shutdownGraceMs: given.shutdownGrace,
+    });
     const { lastAddressOf, removed, lifecycles } = collector;
     const actuator = dockerActuator({ ...shared, lastAddressOf, removed, lifecycles });
     return { ok: true, collector, actuator };

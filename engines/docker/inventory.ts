@@ -17,6 +17,7 @@ import {
 } from './container.ts';
 import { learnContainerSecrets } from './container-secrets.ts';
 import type { ContainerHistory } from './history.ts';
+import { showsServiceSigns } from './one-shot.ts';
 import { dockerHostAddressesOf, toContainerProfile } from './profile.ts';
 import { dockerScaleRangeOf } from './scale-range.ts';
 import { containerAliases, containerEdges, type MountedHostsOf } from './services.ts';
@@ -187,6 +188,7 @@ function toWorkloads(containers: readonly ContainerSettings[], missed: readonly 
       pace: { ...oneAtATime, resizesInPlace: true, allowsCanary: true },
       scaleRange: dockerScaleRangeOf(own, gone),
       ...storedDataOfContainers([...own, ...gone]),
+      ...(own.length + gone.length === 1 && !showsServiceSigns(newest, containers) && { mayBeJob: true }),
       labels: {},
     };
   });
@@ -220,11 +222,13 @@ export interface ContainerMetricsEndpoint {
 export function toMetricsEndpoint(container: ContainerInspectInfo, address: string | null): ContainerMetricsEndpoint {
   const labels = container.Config.Labels;
   const port = Number(labels[homeostatContainerLabels.metricsPort]);
+  // Only a label is the owner's consent to a request.
+  const isLabelledWorker = labels[homeostatContainerLabels.role] === 'worker';
   return {
     instanceId: containerInstanceIdOf(container),
     run: `${container.Id} ${container.State.StartedAt}`,
     address,
-    metricsPort: Number.isInteger(port) ? port : containerRoleOf(container) === 'worker' ? 8080 : null,
+    metricsPort: Number.isInteger(port) ? port : isLabelledWorker ? 8080 : null,
   };
 }
 

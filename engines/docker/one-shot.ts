@@ -1,6 +1,8 @@
 import type { ContainerInspectInfo } from 'dockerode';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { Instance } from '../../model/inventory.ts';
 import {
+  type ContainerSettings,
   composeServiceOf,
   containerInstanceIdOf,
   containerRoleOf,
@@ -12,6 +14,7 @@ import {
   swarmTaskLabel,
 } from './container.ts';
 import { interimRoleOf } from './replace/interim-names.ts';
+import { hostsInSettings } from './services.ts';
 
 /*
  * Infers whether a container is a long-running service or a run-once task, which Docker does not record
@@ -58,11 +61,43 @@ export function classifyContainerLifecycle(
   const declared = Config.Labels[homeostatContainerLabels.lifecycle];
   if (declared === 'service' || declared === 'one-shot') return declared;
   if (evidence.all.some((other) => awaitsCompletion(other, container))) return 'one-shot';
-  const exitedByItself = State.Status === 'exited' && State.ExitCode <= ownExitCodeMax && !evidence.wasStopped;
-  if (!exitedByItself || State.OOMKilled || isService(container)) return 'service';
-  if (seemsLongRunning(container, evidence)) return State.ExitCode === 0 ? 'unsure' : 'service';
+  if (State.Status !== 'exited' || isService(container)) return 'service';
+  const hasSigns = showsServiceSigns(container, evidence.all) || hasRunningReplica(container, evidence.all);
+  if (State.ExitCode > ownExitCodeMax || State.OOMKilled || evidence.wasStopped) return hasSigns ? 'service' : 'unsure';
+  if (seemsLongRunning(container, evidence)) return State.ExitCode !== 0 && hasSigns ? 'service' : 'unsure';
   return State.ExitCode === 0 && !isReplicated(container, evidence.all) ? 'one-shot' : 'unsure';
 }
+
+const calledHostsOf = memoizeWeak((all: readonly ContainerSettings[]) => new Set(all.flatMap(hostsInSettings)));
+const containersByImage = memoizeWeak((all: readonly ContainerSettings[]) =>
+  Map.groupBy(all, ({ Config }) => Config.Image),
+);
+
+/**
+ * Whether the settings of a container, or of those around it, show that it is meant to keep running. Otherwise it may be a
+ * job. An image that several services share exposes the port of only one of them.
+ */
+export function showsServiceSigns(container: ContainerSettings, all: readonly ContainerSettings[]): boolean {
+  const { Config, HostConfig } = container;
+  const { lifecycle, desired, role } = homeostatContainerLabels;
+  const exposesToo = (port: string) => (other: ContainerSettings) =>
+    containerWorkloadIdOf(other) !== containerWorkloadIdOf(container) && port in (other.Config.ExposedPorts ?? {});
+  const isOwnPort = (port: string) => !containersByImage(all).get(Config.Image)?.some(exposesToo(port));
+  return (
+    (HostConfig.RestartPolicy?.Name || 'no') !== 'no' ||
+    Config.Labels[lifecycle] === 'service' ||
+    [desired, role].some((label) => label in Config.Labels) ||
+    (Config.Healthcheck?.Test?.[0] ?? 'NONE') !== 'NONE' ||
+    Object.keys(HostConfig.PortBindings ?? {}).length > 0 ||
+    Object.keys(Config.ExposedPorts ?? {}).some(isOwnPort) ||
+    [Config.Labels[dockerComposeLabels.service] ?? '', lastingNameOf(container)].some((name) =>
+      calledHostsOf(all).has(name),
+    )
+  );
+}
+
+const hasRunningReplica = (container: ContainerInspectInfo, all: readonly ContainerInspectInfo[]): boolean =>
+  all.some((other) => other.State.Running && containerWorkloadIdOf(other) === containerWorkloadIdOf(container));
 
 /** Workers may all exit with code 0 when their broker fails, as Celery's do. */
 function isReplicated({ Config }: ContainerInspectInfo, all: readonly ContainerInspectInfo[]): boolean {
@@ -92,12 +127,11 @@ function seemsLongRunning(
   { all, engineUpSinceMs }: ContainerLifecycleEvidence,
 ): boolean {
   const beforeEngineMs = (engineUpSinceMs ?? 0) - (parseDockerTimeMs(container.State.FinishedAt) ?? 0);
-  const isPeer = (other: ContainerInspectInfo) => containerWorkloadIdOf(other) === containerWorkloadIdOf(container);
   return (
     homeostatContainerLabels.role in container.Config.Labels ||
     lastRunDurationMs(container) >= longRunMs ||
     (beforeEngineMs >= 0 && beforeEngineMs <= rebootMs) ||
-    all.some((other) => other.State.Running && isPeer(other))
+    hasRunningReplica(container, all)
   );
 }
 

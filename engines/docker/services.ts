@@ -81,7 +81,7 @@ export function containerEdges(
   return distinct(edges);
 }
 
-function hostsInSettings({ Config: { Env, Entrypoint, Cmd } }: ContainerSettings): string[] {
+export function hostsInSettings({ Config: { Env, Entrypoint, Cmd } }: ContainerSettings): string[] {
   return [...(Env ?? []), [Entrypoint ?? [], Cmd ?? []].flat().join(' ')].flatMap(hostsInSetting);
 }
 

@@ -1,6 +1,9 @@
+import { posix } from 'node:path';
+import { knownPrograms } from '../../model/cluster/known-programs.ts';
 import { isStatelessRole } from '../../model/cluster/stored-data.ts';
 import type { WorkloadStateFacts } from '../../model/plans/state-after.ts';
-import { isDataPath } from '../shared/data-paths.ts';
+import { isDataPath, volumeContentOf } from '../shared/data-paths.ts';
+import { containerImageBaseName } from '../shared/instance-profile.ts';
 import { type ContainerSettings, homeostatContainerLabels } from './container.ts';
 
 type Mount = ContainerSettings['Mounts'][number];
@@ -18,9 +21,15 @@ function dataMountsOf({ Mounts, Config }: ContainerSettings): Mount[] {
   });
 }
 
-const namesOf = (mounts: readonly Mount[]): string[] => [
-  ...new Set(mounts.map((mount) => (isAnonymousVolume(mount) ? mount.Destination : mount.Name || mount.Source))),
-];
+const nameOf = (mount: Mount): string => (isAnonymousVolume(mount) ? mount.Destination : mount.Name || mount.Source);
+const namesOf = (mounts: readonly Mount[]): string[] => [...new Set(mounts.map(nameOf))];
+
+/** The folder of a container's start script, unless the program also works there, and the pages that a proxy serves. */
+function isSuppliedTo({ Config: { Entrypoint, Cmd, WorkingDir, Image } }: ContainerSettings, path: string): boolean {
+  if (knownPrograms.proxies.test(containerImageBaseName(Image))) return /\/(www|html)\/?$/.test(path);
+  const scripts = [Entrypoint, Cmd].flatMap((command) => [command ?? []].flat()[0] ?? []);
+  return path !== WorkingDir && !path.endsWith('/app') && scripts.some((script) => posix.dirname(script) === path);
+}
 
 /** The volumes of these containers, running or not, that a volume plugin does not store elsewhere. */
 export const localVolumesOfContainers = (containers: readonly ContainerSettings[]): string[] =>
@@ -29,7 +38,16 @@ export const localVolumesOfContainers = (containers: readonly ContainerSettings[
 export function storedDataOfContainers(containers: readonly ContainerSettings[]): WorkloadStateFacts {
   const mounts = containers.flatMap(dataMountsOf);
   const deletedOnScaleIn = namesOf(mounts.filter(isAnonymousVolume));
-  return { dataVolumes: namesOf(mounts), ...(deletedOnScaleIn.length > 0 && { deletedOnScaleIn }) };
+  const contents = [...Map.groupBy(mounts, nameOf)].flatMap(([name, own]) => {
+    const paths = own.map(({ Destination }) => Destination);
+    const content = volumeContentOf(name, paths, (path) => containers.every((one) => isSuppliedTo(one, path)));
+    return content ? [[name, content] as const] : [];
+  });
+  return {
+    dataVolumes: namesOf(mounts),
+    ...(contents.length > 0 && { volumeContents: Object.fromEntries(contents) }),
+    ...(deletedOnScaleIn.length > 0 && { deletedOnScaleIn }),
+  };
 }
 
 /** Docker removes a container that was started with `--rm` when it exits, together with its anonymous volumes. */

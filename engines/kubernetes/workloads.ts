@@ -160,6 +160,8 @@ function toWorkload(
     ...(rollout && { rollout }),
     ...(pending && { pending }),
     ...(awaitsReadiness && { awaitsReadiness }),
+    // Its owner accepts downtime at each rollout, so that two pods never run together.
+    ...(spec.strategy?.type === 'Recreate' && spec.replicas === 1 && { isSingleton: true }),
     ...(sources.length > 0 && { sources }),
     ...(sameDefect && { sameDefect }),
     domainId: metadata.namespace ?? '',

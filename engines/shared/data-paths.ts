@@ -1,3 +1,5 @@
+import type { VolumeContent } from '../../model/plans/state-after.ts';
+
 /** Sockets, devices, kernel interfaces, logs, caches and configuration, by the Filesystem Hierarchy Standard. */
 const notData = /^\/(dev|proc|sys|run|tmp|etc|lib\/modules|var\/(run|log|cache|lock))(\/|$)|\.sock$/;
 
@@ -13,3 +15,40 @@ const mayStoreRecords = /data|db\b|sql|stor(e|age)|raft|kafka|redpanda|pulsar|ke
 /** Whether a directory that a container mounts at this path may hold an application's data. In doubt it does. */
 export const isDataPath = (path: string): boolean =>
   !notData.test(path) && (!besideProgram.test(path) || mayStoreRecords.test(path));
+
+const scratchFolder = /^\/(dev|proc|sys|run|var\/(run|lock))(\/|$)|\/([._]*(te?mp|logs?|pids?)|[\w.-]*caches?_*)(\/|$)/;
+const scratchFile = /\.(pid|sock|socket|lock|tmp|swp|py[co])$|\/\.\w+_history$|\/(docker-init|nohup\.out)$/;
+const logFile = /\.log([.-][\d-]+)?(\.gz)?$/;
+const recordFile = /\.(db|sqlite3?|rdb|aof|mdb|duckdb)(-\w+)?$/;
+/** Code and certificates come from the owner, so a mounted copy is never the only one. */
+const suppliedPath =
+  /\/(scripts?|bin|templates?|static|certs|certificates|docker-entrypoint[\w.-]*)\/?$|\.(conf|cfg|cnf|ini|ya?ml|toml|properties|env|sh|py|js|rb|php|pem|crt|key)$/;
+const settingsWord = /(^|[/._-])(etc|conf|configs?|settings|keys?|secrets?)($|[/._-])/;
+
+/**
+ * What a volume holds, as far as its name and the paths at which it is mounted show. Undefined if it may hold records.
+ * @param isSupplied tells further paths whose files the container only runs or serves
+ */
+export function volumeContentOf(
+  name: string,
+  paths: readonly string[],
+  isSupplied: (path: string) => boolean = () => false,
+): VolumeContent | undefined {
+  if (paths.length === 0 || paths.some((path) => mayStoreRecords.test(path) && !/\/docker-entry/.test(path)))
+    return undefined;
+  if (paths.every((path) => scratchFolder.test(path) || suppliedPath.test(path) || isSupplied(path)))
+    return 'replaceable';
+  const isOfSettings = settingsWord.test(name.replace(/^.*\//, '')) || paths.every((path) => settingsWord.test(path));
+  return isOfSettings ? 'settings' : undefined;
+}
+
+/**
+ * Whether a file that a container wrote to its own layer may be missed in its successor. Scratch files are not, and neither
+ * are the settings that an entrypoint writes at each start.
+ */
+export function isDataFile(path: string): boolean {
+  const folder = path.replace(/[^/]*$/, '');
+  if (scratchFolder.test(path) || scratchFile.test(path)) return false;
+  if (logFile.test(path)) return mayStoreRecords.test(folder);
+  return !folder.startsWith('/etc/') || recordFile.test(path);
+}

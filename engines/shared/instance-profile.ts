@@ -1,4 +1,5 @@
 import { networkInterfaces } from 'node:os';
+import { roleWords, wordsIn } from '../../model/cluster/known-programs.ts';
 import type { InstanceProfile } from '../../model/cluster/membership.ts';
 import { isSecretSetting } from '../../model/secrets/names.ts';
 
@@ -92,10 +93,12 @@ export function countsIn(command: readonly string[], variables: readonly string[
 export function switchesIn(command: readonly string[]): Pick<InstanceProfile, 'switches'> {
   const words = command.flatMap((argument) => argument.split(/[\s;&|'"]+/));
   const isFlag = (word = '') => /^(-[A-Za-z]|--[a-z][a-z-]{1,40})$/.test(word);
-  const isSubcommand = (word: string, before = '') =>
-    /^[a-z]{2,12}$/.test(word) && !isFlag(before) && !isSecretSetting(before);
-  const switches = words.filter((word, i) => isFlag(word) || (i > 0 && isSubcommand(word, words[i - 1])));
+  const isValue = (i: number) => isFlag(words[i - 1]) || isSecretSetting(words[i - 1] ?? '');
+  const switches = words.filter((word, i) => isFlag(word) || (i > 0 && /^[a-z]{2,12}$/.test(word) && !isValue(i)));
   switches.push(...words.flatMap((word, i) => (isFlag(word) && words[i + 1] === 'yes' ? `${word}=yes` : [])));
+  // Of a longer subcommand or a script, such as `schedule:work` or `cron.py`, only a scheduler's word is kept.
+  const named = words.filter((word, i) => /^[a-z./][a-z_:./-]*$/.test(word) && !isValue(i));
+  switches.push(...named.flatMap((word) => wordsIn(baseNameOf(word))).filter((word) => roleWords.scheduler.test(word)));
   return switches.length === 0 ? {} : { switches: [...new Set(switches)] };
 }
 

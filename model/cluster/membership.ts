@@ -71,6 +71,8 @@ export interface InstanceProfile {
   /** Its owner has given it the role `worker` or `gateway`. */
   readonly isMarkedStateless?: true;
   readonly hasHttpCheck?: true;
+  /** What its health check requests of the instance itself, if that is a plain GET. */
+  readonly httpCheck?: { readonly port: number; readonly path: string };
   /** An argument or variable sets the heap size, which then does not follow the memory limit. */
   readonly hasFixedHeap?: true;
 }

@@ -20,6 +20,18 @@ export const isDataStore = (workload: DataFacts | undefined): boolean =>
 export const workloadHoldsData = (workload: DataFacts | undefined): boolean =>
   isDataStore(workload) || (workload?.dataVolumes?.length ?? 0) > 0;
 
+/** Whether the owner, and not only `init`, has said that a workload holds no data and may run again. */
+export const isConfirmedStateless = (workload: Workload | undefined): boolean =>
+  workload?.isDeclaredStateless === true && !workload.isRoleGuessed;
+
+/** The volumes that may hold a workload's records: those that only it writes to, and those that it shares. */
+export function storageOf({ dataVolumes = [], sharedVolumes = [], volumeContents = {} }: Workload) {
+  return {
+    own: dataVolumes.filter((volume) => !sharedVolumes.includes(volume) && volumeContents[volume] !== 'replaceable'),
+    shared: sharedVolumes.filter((volume) => volumeContents[volume] === undefined),
+  };
+}
+
 export const isDataDurable = ({ dataVolumes = [], keepsDataInMemory }: Workload): boolean =>
   dataVolumes.length > 0 && !keepsDataInMemory;
 

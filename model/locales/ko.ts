@@ -73,6 +73,7 @@ import { repairTexts } from './ko/repair.ts';
 import { restoreTexts } from './ko/restore.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
 import { riskTexts } from './ko/risks.ts';
+import { roleTexts } from './ko/roles.ts';
 import { runbookTexts } from './ko/runbooks.ts';
 import { safeDefaultTexts } from './ko/safe-defaults.ts';
 import { screenTexts } from './ko/screens.ts';
@@ -107,6 +108,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...experimentTexts,
   ...moveTexts,
   ...sliTexts,
+  ...roleTexts,
   ...draftedProfileTexts,
   ...autonomyTexts,
   ...chaosTexts,

@@ -35,6 +35,9 @@ export interface NodeStateFacts {
   readonly scheduling?: NodeScheduling;
 }
 
+/** `replaceable`: scratch space, code or certificates. A program may keep its database among its own `settings`. */
+export type VolumeContent = 'replaceable' | 'settings';
+
 export interface WorkloadStateFacts {
   /** Absent if the engine replaces one instance at a time. */
   readonly pace?: WorkloadPace;
@@ -42,9 +45,11 @@ export interface WorkloadStateFacts {
   readonly scaleRange?: ScaleRange;
   /** The persistent volumes that its instances can write to, also while none runs. Absent if the engine does not say. */
   readonly dataVolumes?: readonly string[];
+  /** Those of `dataVolumes` whose paths or names show that they hold no records. */
+  readonly volumeContents?: Readonly<Record<string, VolumeContent>>;
   /** The volumes that the engine deletes together with a replica that a scale-in removes. */
   readonly deletedOnScaleIn?: readonly string[];
-  /** Set for a stateful workload whose only volumes are deleted whenever an instance is replaced. */
+  /** The volumes that may hold data, and are deleted whenever an instance is replaced. */
   readonly ephemeralData?: readonly string[];
   /** References that dangle now, so that no new instance can start. */
   readonly missingReferences?: readonly NamedReference[];
@@ -65,6 +70,11 @@ export interface InstanceStateFacts {
   readonly localVolume?: string;
   /** A volume whose deletion is pending, and waits only for this instance to let go of it. */
   readonly deletedOnExit?: string;
+  /**
+   * A few of the files that it has written to its own layer, apart from scratch space. An undo or a scale-in discards them,
+   * and a restart keeps them. Null if they were not listed. Absent if nothing could discard the layer, or the engine has none.
+   */
+  readonly layerFiles?: readonly string[] | null;
   /** Something that changed since the instance started and may keep a replacement from starting, by the engine's name. */
   readonly replacementRisk?: string;
   /** Set if a scheduler chooses the node of each replacement, also after a restart. */

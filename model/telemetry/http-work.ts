@@ -16,3 +16,12 @@ const otherProtocolPorts = new Set([
 ]);
 
 export const isOtherProtocolPort = (port: number): boolean => otherProtocolPorts.has(port);
+
+/** Without ids, tokens or files. */
+const plainPath = /^(\/([a-z][a-z_-]{0,23}|v\d)){0,4}\/?$/;
+const changesSomething =
+  /(?<![a-z])(log[_-]?(out|off)|sign[_-]?out|delete|remove|reset|purge|flush|clear|drop|stop|shutdown|quit|restart|reload|create|add|new|send|enqueue|submit|run|trigger|update|set|buy|pay|checkout|admin)(?![a-z])/;
+
+/** Whether a path is worth suggesting for a probe. Only its owner knows whether a GET of it changes something. */
+export const isPlainReadPath = (path: string): boolean =>
+  plainPath.test(path) && !changesSomething.test(path) && !isHealthPath(path);

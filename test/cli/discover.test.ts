@@ -19,7 +19,7 @@ import { composeContainer } from '../engines/docker/container.ts';
 import { createCliTestBench } from './fixture.ts';
 
 const service = (name: string, command: string, ...Env: string[]) =>
-  composeContainer(name, { config: { Cmd: [command], Env } });
+  composeContainer(name, { config: { Cmd: [command], Env }, hostConfig: { RestartPolicy: { Name: 'always' } } });
 const usesRedis = 'BROKER=redis://:hunter2secret@cache:6379';
 const shop = [
   service('proxy', 'nginx', 'UPSTREAM=api:80'),

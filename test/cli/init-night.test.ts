@@ -25,7 +25,10 @@ interface Service {
 
 async function initFor(services: Record<string, Service>, policy = 'autonomous', flags = '') {
   const containers = Object.entries(services).map(([name, { command = 'app', calls, mounts = [] }]) => ({
-    ...composeContainer(name, { config: { Cmd: [command], Env: calls ? [`PEER_URL=tcp://${calls}:7000`] : [] } }),
+    ...composeContainer(name, {
+      hostConfig: { RestartPolicy: { Name: 'always' } },
+      config: { Cmd: [command], Env: calls ? [`PEER_URL=tcp://${calls}:7000`] : [] },
+    }),
     Mounts: mounts as never,
   }));
   const info = { name: 'host', cpuCores: 1, memoryBytes: 1e9, labels: {}, upSinceMs: null };
@@ -58,7 +61,7 @@ const shop: Record<string, Service> = {
 test('init writes each role with its reason, and leaves a doubtful one to the owner', async () => {
   const { config, text } = await initFor(shop);
   expect(config.roles).toEqual({ web: 'worker', mailer: 'worker', db: 'storage' });
-  expect(text).toMatch(/mailer: worker # it fetches its own work/);
+  expect(text).toMatch(/mailer: worker # it fetches its own work.* \[guess]$/m);
   expect(text).toMatch(/# gallery: taken to hold data, because it may be called, and writes to the folder/);
   expect(text).toMatch(/# spooler: taken to hold data, because it writes to the volume shop_spool/);
   expect(text).toMatch(/# broker: taken to hold data, because it serves a protocol that is not known/);

@@ -23,7 +23,7 @@ const metrics =
 /** A project of one service, whose published port leads to a real server with these pages. */
 async function shopWith(
   pages: Record<string, string>,
-  { command = 'app', port = 80, logged = 3, status = 'running', path = '/orders' } = {},
+  { command = 'app', port = 80, logged = 3, status = 'running', path = '/orders', check = 'true' } = {},
 ) {
   const requested: string[] = [];
   const server = createServer(({ url = '' }, response) => {
@@ -32,7 +32,8 @@ async function shopWith(
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const PortBindings = { [`${port}/tcp`]: [{ HostPort: String((server.address() as AddressInfo).port) }] };
-  const containers = [composeContainer('web', { status, config: { Cmd: [command] }, hostConfig: { PortBindings } })];
+  const settings = { Cmd: [command], Healthcheck: { Test: ['CMD-SHELL', check] } };
+  const containers = [composeContainer('web', { status, config: settings, hostConfig: { PortBindings } })];
   const info = { name: 'host', cpuCores: 1, memoryBytes: 1e9, labels: {}, upSinceMs: null };
   const inventory = toDockerInventory({ info, containers }, containerHistory());
   const line = {
@@ -113,17 +114,31 @@ test('with --probe alone, a path from the log is requested only after a person h
 });
 
 test.each([
-  ['/orders', ['/orders', '/'], '/orders'],
-  ['/orders', ['/'], '/'],
-  ['/cache/flush', ['/cache/flush', '/'], '/'],
-])('for a night, with %s in the log and %j served, init probes %s', async (path, served, probed) => {
-  const { init, config, requested } = await shopWith(Object.fromEntries(served.map((one) => [one, ''])), { path });
-  await init('--policy autonomous --no-scrape');
-  expect(config()).toMatchObject({
-    roles: { web: 'worker' },
-    slis: [{ probe: { path: probed } }, { ...accessLog, trusted: true }],
-  });
-  expect(requested).not.toContain('/cache/flush');
+  ['true', []],
+  ['curl -f http://localhost/health', []],
+  ['curl -X POST http://localhost/items', []],
+  ['curl -f http://localhost:81/items', []],
+  ['curl -f http://localhost/items', ['/items']],
+])('for a night, with the health check `%s`, init requests and probes only %j', async (check, paths) => {
+  const { init, config, requested } = await shopWith({ '/': '', '/orders': '', '/items': '' }, { check });
+  expect((await init('--policy autonomous')).stdout).toContain('--probe-path web=/orders');
+  expect([requested, config().slis?.flatMap(({ probe }) => probe?.path ?? [])]).toEqual([paths, paths]);
+  expect(config()).toMatchObject({ roles: { web: 'worker' }, guessedRoles: ['web'] });
+});
+
+test.each([
+  ['{ workload: web, probe: { port: 80, path: /orders } }', 'true', false],
+  ['{ workload: web, probe: { port: 80, path: /orders }, enabled: true }', 'true', true],
+  ['{ workload: web, probe: { port: 80, path: /orders } }', 'wget -qO- http://127.0.0.1/orders', true],
+])('in a file of release 0.7.0, doctor sends %s beside the health check `%s`: %s', async (entry, check, isSent) => {
+  const { init, config, io, requested } = await shopWith({ '/orders': '' }, { check, logged: 0 });
+  await init('--no-probe');
+  const heading = '# Check these roles: only a worker or a gateway is restarted, undone or scaled unattended.';
+  const findings = await checkMeasuredWork(
+    io,
+    config((text) => `${text}\n${heading}\nslis:\n  - ${entry}\n`),
+  );
+  expect([requested.length > 0, findings.some(({ fix }) => fix?.includes('enabled: true'))]).toEqual([isSent, !isSent]);
 });
 
 test.each([{ port: 5432 }, { command: 'redis-server' }, { command: 'mongod' }])(
@@ -155,11 +170,12 @@ test.each(['web', 'web=/healthz', 'wob=/orders'])('--probe-path %s is a usage er
 });
 
 test.each([
-  [{ policy: 'autonomous' }, 'policy'],
-  [{ policy: 'autonomous', probe: false }, null],
-  [{ policy: 'ask' }, null],
-])('with %j and no terminal, the consent to probe is %s', async (options, consent) => {
-  expect(await consentOf({ ...createTestIo('.', [], false), ask: null }, options, 'probe', '')).toBe(consent);
+  [{ policy: 'autonomous' }, '', null],
+  [{ policy: 'autonomous' }, 'y', 'answer'],
+  [{ probe: true }, '', 'flag'],
+])('with %j and the answer "%s", the consent to probe is %s', async (options, answer, consent) => {
+  const io = { ...createTestIo('.', [], false), ask: async () => answer };
+  expect(await consentOf(io, options, 'probe', '')).toBe(consent);
 });
 
 test.each([

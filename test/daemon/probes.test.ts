@@ -8,9 +8,11 @@ import { createMonitor } from '../../agent/monitor/monitor.ts';
 import { createDirectScrapeReader } from '../../collectors/prometheus/scrape-reader.ts';
 import { parseConfig } from '../../config/config.ts';
 import { probeSchema } from '../../config/sli.ts';
+import { Looks } from '../../daemon/looks/looks.ts';
 import { Prober } from '../../daemon/probes/prober.ts';
 import { sendProbe } from '../../daemon/probes/send-probe.ts';
 import { isUnboundAddress } from '../../daemon/probes/unbound-ports.ts';
+import { withProbes } from '../../daemon/probes/with-probes.ts';
 import { containerHistory } from '../../engines/docker/history.ts';
 import { dockerIntegration } from '../../engines/docker/integration.ts';
 import { toDockerInventory } from '../../engines/docker/inventory.ts';
@@ -33,14 +35,14 @@ async function serve(answer: (response: ServerResponse) => void) {
 
 const answering = (status: number) => serve((response) => response.writeHead(status, { location: '/other' }).end());
 
-function probing(port = 80, path = '/orders') {
+function probing(port = 80, path = '/orders', isUnreviewed?: true) {
   const time = new SimulationKernel(60_000);
   const { trust, owns } = dockerIntegration;
   const monitor = createMonitor({ clusterId: 'shop', integrations: [{ name: 'docker', trust, owns, actions: [] }] });
   const problems: string[] = [];
   const counted: string[] = [];
   const prober = new Prober(
-    { ...probeSchema.parse({ port, path }), workload: 'web', name: 'orders' },
+    { ...probeSchema.parse({ port, path }), workload: 'web', name: 'orders', ...(isUnreviewed && { isUnreviewed }) },
     {
       clock: time,
       timer: time,
@@ -191,4 +193,41 @@ it('neither probes nor scrapes a host port while its container does not hold it'
   expect(await observe(container({ status: 'exited' }), other)).toEqual(lacking);
   expect(await observe(disconnected)).toEqual(lacking);
   expect(await observe(container(), container({ name: 'shop-web-2', status: 'exited' }))).toEqual(held);
+});
+
+it('sends an unreviewed probe only if the health check makes the same request', async () => {
+  const [{ container, paths }, { round }] = [await answering(200), probing(80, '/orders', true)];
+  expect([await round(container()), paths]).toEqual([[], []]);
+  const Healthcheck = { Test: ['CMD', 'curl', '-f', 'http://localhost/orders'] };
+  expect(await round(container({ config: { Healthcheck } }))).toEqual(['shop-web-1 good']);
+});
+
+it('neither probes, scrapes nor inspects under the emergency stop, and goes on after it', async () => {
+  const [{ container, paths, url }, { time, monitor, round }] = [await answering(200), probing()];
+  await round(container());
+  paths.length = 0;
+  let isEngaged = true;
+  const ports = { clock: time, timer: time, isStopped: () => isEngaged };
+  const probe = { ...probeSchema.parse({ port: 80, path: '/orders' }), workload: 'web', name: 'orders' };
+  const { collectors } = withProbes({ roles: [], collectors: [] } as never, [probe], ports, () => monitor);
+  const counted = Promise.withResolvers();
+  collectors[0]?.start(counted.resolve, expect.unreachable);
+  onTestFinished(() => collectors[0]?.stop());
+  const access = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
+  const reader = createDirectScrapeReader({ scrape: { web: [`${url}metrics`] }, access, ...ports });
+  async function requestedInNextRound() {
+    await reader.readInventory(new AbortController().signal);
+    time.runUntilMs(time.nowMs() + 2_000);
+    if (!isEngaged) await counted.promise;
+    return paths.splice(0);
+  }
+  expect(await requestedInNextRound()).toEqual([]);
+  const looks = new Looks(
+    () => expect.unreachable(),
+    ports,
+    () => ({ monitor }) as never,
+  );
+  expect(await looks.take('space', 'shop-web-1', 'test')).toMatchObject({ problem: expect.stringContaining('stop') });
+  isEngaged = false;
+  expect(await requestedInNextRound()).toEqual(['/metrics', '/orders']);
 });

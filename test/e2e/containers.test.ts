@@ -89,7 +89,7 @@ describe.runIf(canRun('docker', 'example-image'))('containers of a Compose proje
     create('task', 'exit 137', ['com.docker.swarm.task.id=a']);
     create('import', 'exit 2');
     create('report', 'until [ -e /tmp/done ]; do sleep 1; done');
-    for (const service of ['db', 'web']) create(service, serves);
+    for (const service of ['db', 'web']) create(service, serves, [], ['--expose', service === 'db' ? '5432' : '80']);
     for (const service of ['broker', 'hung']) create(service, stopsSlowly, [], checked);
     docker(
       'start',

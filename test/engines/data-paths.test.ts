@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isDataPath } from '../../engines/shared/data-paths.ts';
+import { isDataFile, isDataPath } from '../../engines/shared/data-paths.ts';
 
 test("code, logs and configuration in a program's own folder are no data", () => {
   const paths = ['dags', 'logs', 'config', 'plugins/'].map((name) => `/opt/airflow/${name}`);
@@ -11,4 +11,18 @@ test('a path that may hold records stays data', () => {
     `/opt/airflow /opt/airflow/dags/out /opt/airflow/logs.db /opt/kafka/logs /opt/data/logs /opt/rocketmq/logs
     /config /app/config /app /logs /data/plugins /var/lib/app/logs`.split(/\s+/);
   expect(paths.filter(isDataPath)).toEqual(paths);
+});
+
+test('scratch files and generated settings in a container’s layer are no data', () => {
+  const paths = `/tmp/upload.bin /run/app.pid /var/run/app.sock /var/cache/nginx/body/1 /var/log/app/out /app/server.pid
+    /app/logs/today /app/out.log.1 /app/__pycache__/main.cpython-311.pyc /root/.cache/pip/x /etc/nginx/conf.d/default.conf
+    /var/www/storage/framework/cache/a /app/tmp`.split(/\s+/);
+  expect(paths.filter(isDataFile)).toEqual([]);
+});
+
+test('every other file in a container’s layer is data', () => {
+  const paths =
+    `/app/data/orders.sqlite /app/uploads/a.png /orders.json /etc/app/users.db /data/000003.log /app/catalog/1
+    /app/blog/post.md /app/templates/new.html /srv/audit-log/1`.split(/\s+/);
+  expect(paths.filter(isDataFile)).toEqual(paths);
 });

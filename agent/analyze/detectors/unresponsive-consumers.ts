@@ -34,7 +34,8 @@ const freshCadences = 3;
  * restarted peer resumes the queue.
  */
 export function findUnresponsiveConsumers(context: AnalysisContext, raised: () => readonly Signal[]): Finding[] {
-  const { series } = context.monitor;
+  const { series, unaskedUntilMs } = context.monitor;
+  if (context.nowMs < unaskedUntilMs) return [];
   let hungBefore: ReadonlySet<string> | undefined;
   return flatMap(context.inventory.instances, (instance): Finding[] => {
     const sinceMs = unresponsiveSinceMs(series, instance, context.nowMs);

@@ -1,11 +1,20 @@
 import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
-import { type Statement, templated } from '../../../model/statement.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { slisBeside } from '../../analyze/slis/bad-work.ts';
 import { whyMeasuresUnconfirmed } from '../../monitor/drafted-profiles.ts';
 import { replicasIn } from './evidence-case.ts';
 import { holdsNoData, type WorkloadMeasures } from './stateless.ts';
+
+/** A role that the owner has set permits a restart, but no earlier version on a volume of the workload's own. */
+function whyRoleForbids(kind: ProvableKind, id: string, scope: ServiceScope, requests: boolean): Statement | null {
+  const { mayBeJob, dataVolumes: volumes = [] } = scope.topology.workloads.get(id) ?? {};
+  if (kind === 'crash' && !mayBeJob) return null;
+  const stateless = holdsNoData(id, scope, requests);
+  if (!stateless.holds) return stateless.why;
+  return kind === 'regression' && volumes[0] ? statement('older-version-on-data', { workload: id, volumes }) : null;
+}
 
 /** What a workload lacks, whatever its fault, for the guard to prove a kind of evidence; null if nothing. */
 function whyUnprovable(
@@ -14,9 +23,8 @@ function whyUnprovable(
   scope: ServiceScope,
   { requests, jobs }: WorkloadMeasures,
 ): Statement | null {
-  if (kind === 'crash') return null;
-  const stateless = holdsNoData(id, scope, requests);
-  if (!stateless.holds) return stateless.why;
+  const byRole = whyRoleForbids(kind, id, scope, requests);
+  if (byRole || kind === 'crash') return byRole;
   const unconfirmed = whyMeasuresUnconfirmed(scope.monitor, [{ kind: 'workload', id }]);
   // The other kinds can be confirmed when the fault comes.
   if (unconfirmed && kind === 'saturation') return unconfirmed;
@@ -34,7 +42,7 @@ const hasTrustedSliBeside = (scope: ServiceScope, id: string): boolean =>
 
 /** Whether a workload meets the conditions of a bounded trial that do not depend on the fault. */
 function mayBeTried(kind: ProvableKind, id: string, scope: ServiceScope, { requests }: WorkloadMeasures): boolean {
-  if (kind === 'crash' || !holdsNoData(id, scope, requests).holds) return false;
+  if (kind === 'crash' || whyRoleForbids(kind, id, scope, requests)) return false;
   return hasTrustedSliBeside(scope, id);
 }
 

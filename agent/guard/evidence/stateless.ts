@@ -1,7 +1,18 @@
+import type { Profile } from '../../../config/profile.ts';
 import { identifiesServer, recognize } from '../../../config/profile-recognition.ts';
-import type { InstanceProfile } from '../../../model/cluster/membership.ts';
-import { isDataStore, workloadHoldsData } from '../../../model/cluster/stored-data.ts';
+import { knownPrograms, roleWords } from '../../../model/cluster/known-programs.ts';
+import type { InstanceProfile, WorkloadRole } from '../../../model/cluster/membership.ts';
+import {
+  isConfirmedStateless,
+  isDataStore,
+  isMountedFolder,
+  isStatelessRole,
+  storageOf,
+} from '../../../model/cluster/stored-data.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
+import type { InventoryPart, Workload } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
 import { isLogSli } from '../../../model/telemetry/sli.ts';
 import { answersRequests, type ServiceScope } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf } from '../../analyze/services/service-graph.ts';
@@ -9,10 +20,22 @@ import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { trustLevelOfIntegration } from '../../integration.ts';
 import { areRequestsDrafted } from '../../monitor/drafted-profiles.ts';
 import { profiledIn } from '../../monitor/match-members.ts';
+import { describingWordsOf } from '../../monitor/program-facts.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
-import { type ConditionResult, dangerous, met, ofEachWorkload, unmet } from './evidence-case.ts';
+import { declaredSurgeOf } from '../run-once.ts';
+import {
+  type ConditionResult,
+  dangerous,
+  met,
+  ofEachWorkload,
+  replicasIn,
+  unmet,
+  unobserved,
+} from './evidence-case.ts';
 
-const httpPorts = [80, 443, 8000, 8080, 8443];
+/* Whether a workload may be restarted, replaced or copied without loss. The guard and `init` both ask `judgeRole`. */
+
+const httpPorts = [80, 443, 3000, 5000, 8000, 8080, 8081, 8443, 8888];
 
 /** Which work of a workload metrics or probes count. */
 export interface WorkloadMeasures {
@@ -28,48 +51,174 @@ export function measuresOf(id: string, scope: ServiceScope): WorkloadMeasures {
   };
 }
 
+const profiledByWorkload = memoizeWeak((part: InventoryPart) =>
+  Map.groupBy(profiledIn(part), ({ instance }) => instance.workloadId),
+);
+
 export const instanceProfilesOf = ({ monitor }: ServiceScope, id: string): InstanceProfile[] =>
   [...monitor.parts.values()]
     .filter(({ source }) => trustLevelOfIntegration(monitor.integrations, source) === 'engine')
-    .flatMap(({ part }) => profiledIn(part).filter(({ instance }) => instance.workloadId === id))
+    .flatMap(({ part }) => profiledByWorkload(part).get(id) ?? [])
     .map(({ profile }) => profile);
 
-export const isClient = (id: string, { topology }: ServiceScope): boolean =>
+const isClient = (id: string, { topology }: ServiceScope): boolean =>
   calleesOf(topology, id).length + queuesReadBy(topology, id).length > 0;
 
 /** Whether anything may call a workload. The port of a client is taken to serve only its metrics and health checks. */
-export const servesOthers = (id: string, scope: ServiceScope): boolean =>
+const servesOthers = (id: string, scope: ServiceScope): boolean =>
   callersOf(scope.topology, id).length > 0 ||
   instanceProfilesOf(scope, id).some(
     ({ published, ports }) => published.length > 0 || (ports.length > 0 && !isClient(id, scope)),
   );
 
+/** What is known of a workload beside its inventory. `init` reads more from its scan than the running agent may trust. */
+export interface RoleClues {
+  /** Its requests are counted, which identifies its protocol. */
+  readonly countsRequests: boolean;
+  readonly finishesJobs?: boolean;
+  /** The default is the programs that its image and command name. */
+  readonly programs?: readonly Profile[];
+}
+
 /**
- * Whether a workload is known to be no data store. A server that speaks an unknown protocol may keep data in memory.
- * @param countsRequests whether metrics or probes count its requests, which identifies its protocol
+ * The role is null if only the owner can tell. The doubt is then that the workload may hold `data`, that it may `repeat` its
+ * work, or that nothing shows what it does.
+ */
+export type RoleJudgement = { readonly why: Statement } & (
+  | { readonly role: WorkloadRole; readonly doubt?: undefined }
+  | { readonly role: null; readonly doubt: 'data' | 'repeat' | 'protocol' | 'work' }
+);
+
+interface Subject extends Required<RoleClues> {
+  readonly workload: Workload;
+  readonly scope: ServiceScope;
+  readonly processes: readonly InstanceProfile[];
+}
+
+const knownAs = (kind: keyof typeof knownPrograms, programs: readonly Profile[], all: readonly InstanceProfile[]) =>
+  [...programs.map(({ name }) => name), ...all.flatMap((process) => process.programs)].find((name) =>
+    knownPrograms[kind].test(name),
+  );
+
+export const storeAmong = (programs: readonly Profile[], processes: readonly InstanceProfile[]): string | undefined =>
+  programs.find(({ holdsData }) => holdsData)?.name ?? knownAs('stores', [], processes);
+
+export const proxyAmong = (programs: readonly Profile[], processes: readonly InstanceProfile[] = []) =>
+  knownAs('proxies', programs, processes);
+
+const isNamed = (kind: keyof typeof roleWords, { workload, processes }: Subject): boolean =>
+  describingWordsOf(workload, processes[0]).some((word) => roleWords[kind].test(word));
+
+const decided = (role: WorkloadRole, ...why: Parameters<typeof templated>): RoleJudgement => ({
+  role,
+  why: templated(...why),
+});
+const undecided = (
+  doubt: NonNullable<RoleJudgement['doubt']>,
+  ...why: Parameters<typeof templated>
+): RoleJudgement => ({
+  role: null,
+  doubt,
+  why: templated(...why),
+});
+
+/** The role that the evidence supports. The owner's word settles every doubt, and a guess of `init` only that of the protocol. */
+export function judgeRole(workload: Workload, scope: ServiceScope, clues: RoleClues): RoleJudgement {
+  const { id, role } = workload;
+  if (!isStatelessRole(role)) return decided(role, phrase('the engine reports this role'));
+  const processes = instanceProfilesOf(scope, id);
+  const isConfirmed = isConfirmedStateless(workload) || processes.some(({ isMarkedStateless }) => isMarkedStateless);
+  if (isConfirmed && !workload.isDataStore) return decided(role, phrase('its owner has set its role'));
+  const recognized = processes.flatMap((process) => recognize(scope.monitor.programs.profiles, process));
+  // A draft cannot tell a store from a client that runs on the same program, so it gives way to a declared role.
+  const { programs = recognized.filter(({ draft }) => !(draft && workload.isDeclaredStateless)) } = clues;
+  const store = storeAmong(programs, processes);
+  if (store !== undefined || workload.isDataStore)
+    return decided('storage', phrase('it runs the data store {0}'), store ?? id);
+  const subject = { finishesJobs: false, ...clues, programs, workload, scope, processes };
+  return storageDoubtOf(subject) ?? repeatDoubtOf(subject) ?? evidenceOf(subject);
+}
+
+/** Of the services that share a volume, those that may be called keep its data. Their workers and proxies only use it. */
+function storageDoubtOf(subject: Subject): RoleJudgement | null {
+  const { workload, scope, processes, programs, countsRequests } = subject;
+  const { own, shared } = storageOf(workload);
+  const [volume] = [...own, ...(workload.ephemeralData ?? [])];
+  if (volume !== undefined)
+    return isMountedFolder(volume)
+      ? undecided('data', phrase('it writes to the folder {0}'), volume)
+      : undecided('data', phrase('it writes to the volume {0}'), volume);
+  const isPublished = processes.some(({ published }) => published.length > 0);
+  const mayBeCalled =
+    countsRequests || servesOthers(workload.id, scope) || processes.some(({ ports }) => ports.length > 0);
+  const onlyUses = proxyAmong(programs, processes) !== undefined || (isNamed('worker', subject) && !isPublished);
+  return shared[0] !== undefined && mayBeCalled && !onlyUses
+    ? undecided('data', phrase('it may be called, and writes to the folder {0}'), shared[0])
+    : null;
+}
+
+function repeatDoubtOf({ workload, scope, countsRequests }: Subject): RoleJudgement | null {
+  const { isSingleton, desired, mayBeJob } = workload;
+  if (isSingleton && desired <= 1 && !declaredSurgeOf(workload, scope.topology.inventory))
+    return undecided('repeat', phrase('its name, command, queue or rollout strategy shows that it must run only once'));
+  return mayBeJob && !countsRequests
+    ? undecided('repeat', phrase('it has no restart policy, port or health check, so it may be a job'))
+    : null;
+}
+
+/** A server that speaks an unknown protocol may keep data in memory. */
+function evidenceOf(subject: Subject): RoleJudgement {
+  const { workload, scope, processes, programs, countsRequests } = subject;
+  const { id, role } = workload;
+  const proxy = proxyAmong(programs, processes);
+  if (proxy !== undefined) return decided('gateway', phrase('it runs the proxy {0}'), proxy);
+  const isServer = countsRequests || servesOthers(id, scope);
+  if (isClient(id, scope) && !isServer) return decided(role, phrase('it fetches its own work, and nothing calls it'));
+  const speaksHttp = ({ hasHttpCheck, ports }: InstanceProfile) =>
+    hasHttpCheck || (ports.length > 0 && ports.every((port) => httpPorts.includes(port)));
+  if (countsRequests || processes.some(speaksHttp))
+    return decided(role, phrase('it answers requests, and has no storage of its own'));
+  if (isNamed('worker', subject) || (isNamed('server', subject) && isClient(id, scope)))
+    return decided(role, phrase('its name or command says that it does work, and it has no storage of its own'));
+  const isKnown = programs.some(identifiesServer) || knownAs('converters', [], processes) !== undefined;
+  if (isKnown || (isServer ? workload.isRoleGuessed : runsAsService(subject)))
+    return decided(role, phrase('it runs as a service, and has no storage of its own'));
+  return isServer
+    ? undecided('protocol', phrase('it serves a protocol that is not known, and may keep data in memory'))
+    : undecided('work', phrase('nothing shows what it does'));
+}
+
+/** For a workload that nothing calls. Where replicas have no restart policies, their controller makes them replaceable. */
+const runsAsService = ({ workload: { id, desired }, scope, processes, finishesJobs }: Subject): boolean =>
+  finishesJobs ||
+  desired > 1 ||
+  scope.monitor.work.list().some(({ workloadId }) => workloadId === id) ||
+  replicasIn(scope, id).some(({ ready }) => ready !== null) ||
+  processes.every(
+    ({ restartsOnFailure, calledHosts, queues }) => restartsOnFailure === undefined || calledHosts || queues,
+  );
+
+/**
+ * Whether a workload has a role that lets it be restarted, replaced or copied.
+ * @param countsRequests whether metrics or probes count its requests
  */
 export function holdsNoData(
   id: string,
   scope: ServiceScope,
   countsRequests = measuresOf(id, scope).requests,
 ): ConditionResult {
-  const { topology, monitor } = scope;
-  const workload = topology.workloads.get(id);
-  if (isDataStore(workload) || workload?.ephemeralData) return unmet(phrase('{0} is a data store'), id);
-  if (workloadHoldsData(workload))
-    return unmet(phrase('{0} can write to the volume {1}'), id, `${workload?.dataVolumes?.[0]}`);
-  const profiles = instanceProfilesOf(scope, id);
-  const isIdentified = (profile: InstanceProfile) =>
-    profile.isMarkedStateless ||
-    profile.hasHttpCheck ||
-    (profile.ports.length > 0 && profile.ports.every((port) => httpPorts.includes(port))) ||
-    recognize(monitor.programs.profiles, profile).some(identifiesServer);
-  return !servesOthers(id, scope) ||
-    workload?.isDeclaredStateless ||
-    (countsRequests && !areRequestsDrafted(monitor, id)) ||
-    profiles.some(isIdentified)
-    ? met(phrase('{0} is no data store, and has no data volume'), id)
-    : unmet(phrase('{0} serves an unidentified protocol; if it holds no data, label it with the role `worker`'), id);
+  const workload = scope.topology.workloads.get(id);
+  const clues = { countsRequests: countsRequests && !areRequestsDrafted(scope.monitor, id) };
+  const judged = workload && judgeRole(workload, scope, clues);
+  if (judged?.role === null)
+    return (judged.doubt === 'work' ? unobserved : unmet)(
+      phrase('the role of {0} is undecided, because {1}; set or confirm it under `roles`'),
+      id,
+      judged.why,
+    );
+  return judged && isStatelessRole(judged.role)
+    ? met(phrase('{0} holds no data, because {1}'), id, judged.why)
+    : unmet(phrase('{0} is a data store'), id);
 }
 
 export const isStateless = ofEachWorkload(holdsNoData);

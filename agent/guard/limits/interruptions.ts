@@ -1,4 +1,5 @@
 import type { RestartRisk } from '../../../model/actions/restart-risk.ts';
+import { isConfirmedStateless } from '../../../model/cluster/stored-data.ts';
 import { entityKey } from '../../../model/entity.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
@@ -65,12 +66,16 @@ function checkRisks(context: GuardContext): GuardCheck[] {
     : [failedCheck('restartRisk', 'ask', 'GUARD_RESTART_RISK', statement('restart-risk', { risk }))];
 }
 
-function takesRisk(effect: Effect, { kind, entity }: RestartRisk, { facts }: GuardContext): boolean {
-  if (kind === 'may-be-one-shot') return isStoppedOrStarted(effect);
+function takesRisk(effect: Effect, risk: RestartRisk, { facts }: GuardContext): boolean {
+  const { kind, entity } = risk;
+  const { instances, workloads } = indexInventory(facts.inventory);
+  if (risk.kind === 'may-be-one-shot') {
+    const isService = isConfirmedStateless(workloads.get(instances.get(entity.id)?.workloadId ?? ''));
+    return isStoppedOrStarted(effect) && !(isService && risk.exitCode !== 0);
+  }
   // A restore names its own savepoint.
   if (kind === 'restart-drops-state') return hasEffect(effect, 'interrupts') && !hasEffect(effect, 'reverts');
-  if (kind === 'job-is-lost' && indexInventory(facts.inventory).instances.get(entity.id)?.state === 'stopped')
-    return false;
+  if (kind === 'job-is-lost' && instances.get(entity.id)?.state === 'stopped') return false;
   return hasEffect(effect, 'interrupts', 'stops', 'starts', 'evicts', 'removes');
 }
 

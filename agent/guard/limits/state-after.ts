@@ -6,6 +6,7 @@ import type { GuardContext } from '../guard-input.ts';
 import {
   checkDeletedVolumes,
   checkEphemeralData,
+  checkLayerFiles,
   checkOlderVersions,
   checkPendingDeletions,
 } from '../state-after/data.ts';
@@ -30,6 +31,7 @@ export function checkStateAfter(context: GuardContext): GuardCheck[] {
     checkReferences,
     checkOlderVersions,
     checkEphemeralData,
+    checkLayerFiles,
     checkSources,
     checkEarlyRollbacks,
     checkRolloutConsequences,

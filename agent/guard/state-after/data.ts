@@ -1,6 +1,7 @@
 import type { ChangeTrait } from '../../../model/changes/recorded-change.ts';
 import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import type { Workload } from '../../../model/inventory.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import { keepsVersionOnData } from '../../../model/plans/state-after.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
@@ -10,6 +11,13 @@ import { affectedIds, hasEffect } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { changesRevertedBy } from '../limits/reverts.ts';
 import { replacedInstances } from './evictions.ts';
+
+const texts = {
+  written: phrase('{0} has written {1} outside its volumes, and removing that container deletes those files'),
+  unlisted: phrase(
+    'the files that {0} has written outside its volumes could not be listed, and removing it deletes them',
+  ),
+};
 
 /** Denies a scale-in that deletes volumes. An undo may still remove the replicas that it added and that never started. */
 export function checkDeletedVolumes({ effects, facts, plan, purpose }: GuardContext): GuardCheck[] {
@@ -48,6 +56,20 @@ export function checkEphemeralData(context: GuardContext): GuardCheck[] {
     if (volumes === undefined) return [];
     const why = statement('ephemeral-data-lost', { workload, volumes });
     return failedCheck(`stateAfter.ephemeral.${workload}`, 'ask', 'GUARD_DATA_LOSS', why);
+  });
+}
+
+/** Asks before an undo or a scale-in removes a container that has written data to its own layer, or may have. */
+export function checkLayerFiles({ effects, facts }: GuardContext): GuardCheck[] {
+  const { instances } = indexInventory(facts.inventory);
+  const reverting = new Set(effects.flatMap((effect) => (hasEffect(effect, 'reverts') ? effect.action : [])));
+  const discarding = effects.filter((effect) => reverting.has(effect.action) || hasEffect(effect, 'removes'));
+  return affectedIds(discarding, 'instance', 'interrupts', 'removes').flatMap((id) => {
+    const files = instances.get(id)?.layerFiles;
+    if (files === undefined || files?.length === 0) return [];
+    const name = `stateAfter.layer.${id}`;
+    if (files === null) return failedCheck(name, 'ask', 'GUARD_STATE_UNKNOWN', templated(texts.unlisted, id));
+    return failedCheck(name, 'ask', 'GUARD_DATA_LOSS', templated(texts.written, id, files.join(', ')));
   });
 }
 

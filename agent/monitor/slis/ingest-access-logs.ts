@@ -7,7 +7,8 @@ import { applicationOf } from './applications.ts';
 import { ingestWork } from './ingest-work.ts';
 
 export function countAccessLine(monitor: Monitor, line: LogLine, trust: TrustLevel, nowMs: number): void {
-  const probeCount = (path: string, withinMs: number) => probesReaching(monitor, line.entity, path, withinMs);
+  const probeCount = (path: string, withinMs: number) =>
+    monitor.unaskedUntilMs === Infinity ? 0 : probesReaching(monitor, line.entity, path, withinMs);
   telemetryStoreFor(monitor, trust).accessLogs.observe(line, nowMs, probeCount);
 }
 

@@ -130,7 +130,8 @@
 {{- end -}}
 {{- $defaults := dict "cluster" (dict "id" .Release.Name) -}}
 {{- with include "homeostat.ownMemory" . }}{{ $_ := set $defaults "ownLimits" (dict "memory" .) }}{{ end -}}
-{{- merge $fixed (deepCopy .Values.config) $defaults | toYaml -}}
+{{- /* Values keep no comments, so every role without data counts as a guess. The owner confirms one with a label. */ -}}
+{{- regexReplaceAll "(?m)^  \\S+: (worker|gateway)$" (merge $fixed (deepCopy .Values.config) $defaults | toYaml) "${0} # [guess]" -}}
 {{- end -}}
 
 {{/* Permissions: `see` to read, and `act` for the actions that a policy rule can allow. */}}

@@ -1,8 +1,11 @@
 import type { IntegrationCheckFinding } from '../../../agent/integration.ts';
 import type { Config } from '../../../config/config.ts';
 import { probesIn, sliNameOf } from '../../../config/sli.ts';
+import { hasStopFile } from '../../../config/state-files.ts';
 import { type JoinedScans, serviceIdOf } from '../../../daemon/discovery/join-scans.ts';
 import { surveySlis } from '../../../daemon/discovery/survey-slis.ts';
+import { unreviewedProbes, unreviewedRoles } from '../../../daemon/discovery/unreviewed.ts';
+import { isAccepted } from '../../../daemon/probes/probe-targets.ts';
 import { tryProbe } from '../../../daemon/probes/try-probe.ts';
 import { scrapeIntegrationOnce } from '../../../daemon/scan-integrations.ts';
 import { t, translated } from '../../../model/messages/language.ts';
@@ -22,10 +25,15 @@ const finding = (result: 'ok' | 'WARN', says: string, fix: string | null = null)
 
 /** Tries each probe, and lists the SLIs. To have none is no warning, so that an older configuration still passes. */
 export async function checkSlis(config: Config, scans: readonly Scan[], joined: JoinedScans) {
+  const { monitor, nowMs } = joined;
+  const [probes, isStopped] = [probesIn(config.slis), hasStopFile(config)];
+  const sent = probes.filter((probe) => !isStopped && isAccepted(monitor, probe));
   const [tried, scraped] = await Promise.all([
-    Promise.all(probesIn(config.slis).map((probe) => tryProbe(joined.monitor, probe))),
+    Promise.all(sent.map((probe) => tryProbe(monitor, probe))),
     Promise.all(
-      scans.map(({ integration, settings, context }) => scrapeIntegrationOnce(integration, settings, context)),
+      (isStopped ? [] : scans).map(({ integration, settings, context }) =>
+        scrapeIntegrationOnce(integration, settings, context),
+      ),
     ),
   ]);
   const slos = config.slos.filter(isEventSlo);
@@ -38,6 +46,9 @@ export async function checkSlis(config: Config, scans: readonly Scan[], joined: 
     return probe || !enabled || isSeen || slos.some(({ id }) => id === name) ? [] : `${workload}:${name}`;
   });
   const findings = [
+    ...unreviewedRoles(monitor, nowMs).map(({ says, fix }) => ({ ...finding('WARN', says, fix), what: 'roles' })),
+    ...unreviewedProbes(monitor, probes).map(({ says, fix }) => finding('WARN', says, fix)),
+    ...(isStopped && probes.length > 0 ? [finding('ok', t`no probe is sent under the emergency stop`)] : []),
     ...slis.flatMap((sli) => (sli.source === 'probe' ? [] : finding('ok', `${sli.id}: ${presentWorkText(sli)}`))),
     ...sliWarningTexts(slis).map((warning) => finding('WARN', warning)),
     ...tried.map(({ counted: { workload, measure, ...counts }, problem }) => {

@@ -34,6 +34,7 @@ export async function checkMeasuredWork(
     clusterId: config.cluster.id,
     applications: config.applications,
     roles: config.roles,
+    guessedRoles: config.guessedRoles,
     sliSettings: sliSettingsOf(config.slis),
   };
   const joined = joinScans(sources, io.nowMs(), { profiles, ...known });

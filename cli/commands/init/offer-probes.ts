@@ -3,7 +3,7 @@ import type { PublishedPort } from '../../../daemon/discovery/published-ports.ts
 import { tryProbe } from '../../../daemon/probes/try-probe.ts';
 import { t, translated } from '../../../model/messages/language.ts';
 import type { SurveyedSli } from '../../../model/telemetry/metric-survey.ts';
-import { type CliIo, type CliOptions, textOption, usageError } from '../../io.ts';
+import { type CliIo, type CliOptions, usageError } from '../../io.ts';
 import { shortList } from '../../stack-text.ts';
 import type { Discovery } from './discover.ts';
 import { choosesTrials } from './starting-policy.ts';
@@ -21,17 +21,11 @@ export interface Offer {
 
 export const noOffer: Offer = { accepted: [], commented: [], counted: [], notes: [] };
 
-/** A flag decides, then a person. A policy that acts alone needs trusted counts, so it makes yes the default. */
+/** A flag decides, then a person. Neither a policy nor an empty answer is consent. */
 export async function consentOf({ ask }: CliIo, options: CliOptions, flag: 'probe' | 'scrape', question: string) {
   if (options[flag] !== undefined) return options[flag] ? 'flag' : null;
-  const isDefault = textOption(options, 'policy')?.startsWith('autonomous') === true;
-  if (ask === null) return isDefault ? 'policy' : null;
-  const answer = (await ask(`${question} ${isDefault ? '[Y/n]' : '[y/N]'} `)).trim();
-  return /^y(es)?$/i.test(answer) || (isDefault && answer === '') ? 'answer' : null;
+  return /^y(es)?$/i.test((await ask?.(`${question} [y/N] `))?.trim() ?? '') ? 'answer' : null;
 }
-
-export const defaultNote = (flag: string): string =>
-  t`This policy acts alone only on trusted counts, so --${flag} is the default; --no-${flag} declines it.`;
 
 export function probeOf({ service, port }: PublishedPort, path: string): Probe {
   const settings = { ...probeSchema.parse({ port }), path };
@@ -63,14 +57,6 @@ function namedPaths(options: CliOptions, ports: readonly PublishedPort[]): Map<s
   );
 }
 
-/** A path that users request may need a login, which the agent lacks. */
-async function tryInTurn({ monitor }: Discovery['joined'], first: Probe, fallback: Probe) {
-  const tried = await tryProbe(monitor, first);
-  return tried.counted.good > 0 || first.path === fallback.path
-    ? { ...tried, probe: first }
-    : { ...(await tryProbe(monitor, fallback)), probe: fallback };
-}
-
 export async function offerProbes(io: CliIo, options: CliOptions, { joined, ports: all }: Discovery): Promise<Offer> {
   const published = all.filter(({ service }) => !service.isInfrastructure).slice(0, probesMax);
   const named = namedPaths(options, published);
@@ -81,24 +67,27 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
       ...noOffer,
       notes: options.probe && published.length === 0 ? [t`No HTTP port is published, so nothing is probed.`] : [],
     };
-  const suggestionFor = (port: PublishedPort) => probeOf(port, named.get(port.service.id) ?? port.commonPath ?? '/');
-  const suggested = ports.map(suggestionFor);
-  const question = t`Probes confirm repairs. Send a GET every 2 s to ${addressesOf(suggested)}?`;
-  const consent = await consentOf(io, named.size > 0 ? { probe: true, ...options } : options, 'probe', question);
-  if (consent === null) {
-    const note = t`Probes of the published ports are comments in homeostat.yaml; --probe turns them on.`;
-    return { ...noOffer, commented: suggested.map(entryOf), details: [note] };
-  }
+  const suggestionFor = (port: PublishedPort) =>
+    probeOf(port, named.get(port.service.id) ?? port.commonPath ?? port.checkedPath ?? '/');
+  const question = t`Probes confirm repairs. Send a GET every 2 s to ${addressesOf(ports.map(suggestionFor))}?`;
+  const consent = await consentOf(named.size > 0 ? { ...io, ask: null } : io, options, 'probe', question);
+  /** A path from a log is requested only if the owner has named it, or has seen it and said yes. */
+  const acceptedPathOf = (port: PublishedPort) => {
+    if (options.probe === false) return undefined;
+    if (named.has(port.service.id) || consent === 'answer') return suggestionFor(port).path;
+    return (choosesTrials(options) || consent ? port.checkedPath : undefined) ?? (consent ? '/' : undefined);
+  };
   const offers = await Promise.all(
     ports.map(async (port): Promise<Offer> => {
-      const [suggestion, isNamed] = [suggestionFor(port), named.has(port.service.id)];
-      const isChosen = isNamed || consent === 'answer';
-      const first = isChosen || choosesTrials(options) ? suggestion : probeOf(port, '/');
-      const { probe, counted, problem, metrics } = await tryInTurn(
-        joined,
-        first,
-        isChosen ? first : probeOf(port, '/'),
-      );
+      const [suggestion, isNamed, path] = [suggestionFor(port), named.has(port.service.id), acceptedPathOf(port)];
+      if (path === undefined) {
+        const flag = `--probe-path ${suggestion.workload}=${suggestion.path}`;
+        const note = t`${addressesOf([suggestion])} is not probed. If a GET of it changes nothing, uncomment it under \`slis\`, or use ${flag}.`;
+        const isNeeded = choosesTrials(options) && options.probe !== false;
+        return { ...noOffer, commented: [entryOf(suggestion)], [isNeeded ? 'notes' : 'details']: [note] };
+      }
+      const probe = probeOf(port, path);
+      const { counted, problem, metrics } = await tryProbe(joined.monitor, probe);
       if (metrics !== undefined) return noOffer;
       // A guess that fails now may always fail, and would then be an outage for ever.
       const isKept =
@@ -126,6 +115,6 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
     commented: offers.flatMap(({ commented }) => commented),
     counted: offers.flatMap(({ counted }) => counted),
     notes: offers.flatMap(({ notes }) => notes),
-    details: consent === 'policy' ? [defaultNote('probe')] : [],
+    details: offers.flatMap(({ details = [] }) => details),
   };
 }

@@ -1,14 +1,14 @@
 import { pathResolverFor } from '../../../config/resolve-path.ts';
 import type { Probe } from '../../../config/sli.ts';
 import { isExporter, type PublishedPort } from '../../../daemon/discovery/published-ports.ts';
-import { proxyRunBy } from '../../../daemon/discovery/roles.ts';
 import { probeTargets } from '../../../daemon/probes/probe-targets.ts';
 import { tryProbe } from '../../../daemon/probes/try-probe.ts';
 import { scrapeIntegrationOnce } from '../../../daemon/scan-integrations.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { CliIo, CliOptions } from '../../io.ts';
 import type { Discovery } from './discover.ts';
-import { addressesOf, consentOf, defaultNote, noOffer, type Offer, probeOf } from './offer-probes.ts';
+import { addressesOf, consentOf, noOffer, type Offer, probeOf } from './offer-probes.ts';
+import { choosesTrials } from './starting-policy.ts';
 
 const metricsPath = '/metrics';
 const otherMetricsPaths = ['/actuator/prometheus', '/q/metrics'];
@@ -41,11 +41,12 @@ export async function offerScraping(
     return scraping.settingsFor(Object.fromEntries(jobs.filter(([, urls]) => urls.length > 0)));
   };
   const probesOf = (endpoints: typeof guesses) => endpoints.map(({ probe }) => probe);
-  const question = t`Look for metrics at ${addressesOf(probesOf(guesses))}, and scrape those found?`;
+  const question = t`Look for metrics at ${addressesOf(probesOf(guesses))} and at ${otherMetricsPaths.join(', ')}, and scrape those found?`;
   const consent = await consentOf(io, options, 'scrape', question);
   if (consent === null) {
     const note = t`Scraping the published ports is a comment in homeostat.yaml; --scrape looks for their metrics.`;
-    return { ...noOffer, commented: [{ kind, ...settingsFor(guesses) }], details: [note] };
+    const isNeeded = choosesTrials(options) && options.scrape !== false;
+    return { ...noOffer, commented: [{ kind, ...settingsFor(guesses) }], [isNeeded ? 'notes' : 'details']: [note] };
   }
   const tried = await Promise.all(
     guesses.map(async (guess) => {
@@ -59,10 +60,7 @@ export async function offerScraping(
     moving.length > 0 ? t`To have ${addressesOf(probesOf(moving))} scraped, publish a fixed host port.` : [],
     fixed.length > 0 ? t`The agent will scrape ${addressesOf(probesOf(fixed))}.` : [],
   ].flat();
-  const details = [
-    consent === 'policy' ? defaultNote('scrape') : [],
-    tried.flat().length === 0 ? t`No published port serves metrics.` : [],
-  ].flat();
+  const details = tried.flat().length === 0 ? [t`No published port serves metrics.`] : [];
   if (fixed.length === 0) return { ...noOffer, notes, details };
   const given = settingsFor(fixed);
   const counted = await scrapeIntegrationOnce(integration, integration.settings.parse(given), {
@@ -73,7 +71,7 @@ export async function offerScraping(
 
 async function findMetrics({ monitor }: Discovery['joined'], port: PublishedPort): Promise<Probe | null> {
   // A proxy may pass on the metrics of the replicas behind it in turn, whose counters would then jump.
-  const proxy = proxyRunBy(port.service);
+  const { proxy } = port;
   for (const probe of [metricsPath, ...otherMetricsPaths].map((path) => probeOf(port, path))) {
     const { metrics } = await tryProbe(monitor, probe);
     if (metrics?.includes(proxy ? `${proxy}_` : '')) return probe;

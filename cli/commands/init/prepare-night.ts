@@ -1,9 +1,11 @@
+import { guessMark } from '../../../config/init-guesses.ts';
 import { sliSettingsOf, slisSchema } from '../../../config/sli.ts';
 import { type JoinedScans, joinScans } from '../../../daemon/discovery/join-scans.ts';
 import { type SuggestedRole, suggestRoles } from '../../../daemon/discovery/roles.ts';
 import type { StackService } from '../../../daemon/discovery/stack.ts';
 import type { SliSurvey } from '../../../daemon/discovery/survey-slis.ts';
 import { finishedJobWordsOf } from '../../../daemon/discovery/work-lines.ts';
+import { isStatelessRole } from '../../../model/cluster/stored-data.ts';
 import { t } from '../../../model/messages/language.ts';
 import { accessLogName } from '../../../model/telemetry/sli.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
@@ -34,6 +36,7 @@ export function prepareNight({ joined, stack }: Discovery, survey: SliSurvey): N
     clusterId: monitor.clusterId,
     profiles: monitor.programs.profiles,
     roles: Object.fromEntries(roles.flatMap(({ name, role }) => (role === null ? [] : [[name, role]]))),
+    guessedRoles: roles.map(({ name }) => name),
     sliSettings: sliSettingsOf(trustedLogs.map((entry) => ({ ...entry, enabled: true }))),
   };
   return { roles, trustedLogs, joined: joinScans(sources, nowMs, known) };
@@ -42,7 +45,7 @@ export function prepareNight({ joined, stack }: Discovery, survey: SliSurvey): N
 /** A log is trusted only where no metric counts the work. The other lines of a store are its housekeeping. */
 function logEntryFor(
   { id, name: workload, requests, isWorker }: StackService,
-  { role }: SuggestedRole,
+  { role, doubt }: SuggestedRole,
   joined: JoinedScans,
   { slis }: SliSurvey,
 ): LogEntry | undefined {
@@ -50,19 +53,20 @@ function logEntryFor(
   if (requests !== undefined || isWorker || own.some(({ isTrusted }) => isTrusted)) return undefined;
   if (own.some(({ name, good }) => name === accessLogName && good > 0))
     return { workload, name: accessLogName, trusted: true };
-  const log = role === 'worker' ? finishedJobWordsOf(joined, id) : undefined;
+  const log = role === 'worker' || doubt === 'repeat' ? finishedJobWordsOf(joined, id) : undefined;
   return log === undefined ? undefined : { workload, log };
 }
 
 /** The key `roles` of `homeostat.yaml`. */
 export function rolesSection({ roles }: NightSetup): string[] {
-  const lines = roles.map(({ name, role, why }) => {
+  const lines = roles.map(({ name, role, doubt, why }) => {
     const reason = escapeForDisplay(why, 300);
-    return role === null
-      ? `  # ${escapeForDisplay(name, 300)}: ${t`taken to hold data, because ${reason}`}`
-      : `  ${yamlText({ [name]: role })} # ${reason}`;
+    if (role !== null)
+      return `  ${yamlText({ [name]: role })} # ${reason}${isStatelessRole(role) ? ` ${guessMark}` : ''}`;
+    const mayHoldData = doubt === 'data' || doubt === 'protocol';
+    return `  # ${escapeForDisplay(name, 300)}: ${mayHoldData ? t`taken to hold data, because ${reason}` : t`undecided, because ${reason}`}`;
   });
-  const head = t`Check these roles: only a worker or a gateway is restarted, undone or scaled unattended. Reference: docs/guides/unattended.md`;
+  const head = t`Only a worker or a gateway is repaired unattended. To confirm a role, delete its comment. Reference: docs/guides/unattended.md`;
   const key = roles.some(({ role }) => role !== null) ? 'roles:' : '# roles:';
   return roles.length === 0 ? [] : [[`# ${head}`, key, ...lines].join('\n')];
 }

@@ -174,6 +174,11 @@ export class DockerChangeHistory {
     this.#addFile({ workloadId, atMs, by: null }, { path: source, before, after: digest }, startedAtMs);
   }
 
+  /** The paths of the files that Compose copied into a workload's containers. A replacement carries them over. */
+  copiedPathsOf(workloadId: string): string[] {
+    return Object.keys(this.#workloads.get(workloadId)?.copies ?? {});
+  }
+
   /** Records the copied files that differ from those of the workload's last container. */
   recordCopies(container: SeenContainer, copies: Readonly<Record<string, string>>, nowMs: number): void {
     const workloadId = containerWorkloadIdOf(container);

@@ -24,7 +24,7 @@ const bytesMax = 32 * 2 ** 20;
  * program has unpacked, and nothing tells which.
  */
 const olderFilesMax = 256;
-const changeKinds = { added: 1, deleted: 2 };
+export const changeKinds = { added: 1, deleted: 2 };
 /** Go's `fs.ModeType`: none of these bits is set for a regular file. */
 const typeBits = 0x8f28_0000;
 /** Those of devices, pipes and sockets. */
@@ -163,6 +163,10 @@ async function linkOrFolderIn(archive: NodeJS.ReadableStream): Promise<TarFile[]
   }
   return [];
 }
+
+/** Whether a path is known to be a folder, a link, a socket or an empty file. */
+export const hasNoContent = async (handle: Docker.Container, path: string, signal: AbortSignal): Promise<boolean> =>
+  (await statOf(handle, path, signal)).some((stat) => !isFile(stat) || stat.size === 0);
 
 /** Empty if the program has deleted the file meanwhile. */
 async function statOf(handle: Docker.Container, path: string, abortSignal: AbortSignal): Promise<PathStat[]> {

@@ -1,8 +1,9 @@
 import { type LabelRule, matchesNodeChoice, type NodeChoice } from '../../../model/cluster/placement.ts';
 import { isStatelessRole } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
+import type { Workload } from '../../../model/inventory.ts';
 import type { WorkloadStateFacts } from '../../../model/plans/state-after.ts';
-import { isDataPath } from '../../shared/data-paths.ts';
+import { isDataPath, volumeContentOf } from '../../shared/data-paths.ts';
 import type { KubeObjects } from '../cluster-cache.ts';
 import {
   homeostatAnnotationOf,
@@ -49,14 +50,23 @@ const writableVolumesOf = memoizeWeak((spec: PlacedPodSpec) => {
     (mountsOf(one).length > 0 && mountsOf(one).every(({ readOnly }) => readOnly));
   const writable = (spec.volumes ?? []).filter((one) => !isReadOnly(one));
   const atDataPaths = writable.filter((one) => mountsOf(one).some(({ mountPath }) => isDataPath(mountPath)));
+  const nameOf = (one: PodVolume) => one.persistentVolumeClaim?.claimName ?? one.hostPath?.path ?? one.name;
+  const pathsOf = (one: PodVolume) => mountsOf(one).map(({ mountPath }) => mountPath);
+  const contentOf = (one: PodVolume) => volumeContentOf(nameOf(one), pathsOf(one));
+  // What only an init container writes is written again in the next pod.
+  const isWrittenLater = ({ name }: PodVolume) =>
+    spec.containers.some(({ volumeMounts }) => volumeMounts?.some((mount) => mount.name === name && !mount.readOnly));
   return {
-    persistent: writable
-      .filter((one) => !one.hostPath && !transient.some((source) => source in one))
-      .map((one) => one.persistentVolumeClaim?.claimName ?? one.name),
+    persistent: writable.filter((one) => !one.hostPath && !transient.some((source) => source in one)).map(nameOf),
     hostPaths: atDataPaths.flatMap(({ hostPath }) =>
       hostPath && !/Socket|CharDevice/.test(hostPath.type ?? '') ? hostPath.path : [],
     ),
-    ephemeral: atDataPaths.filter(({ emptyDir, ephemeral }) => emptyDir ?? ephemeral).map(({ name }) => name),
+    ephemeral: atDataPaths
+      .filter((one) => (one.emptyDir ?? one.ephemeral) && isWrittenLater(one) && contentOf(one) !== 'replaceable')
+      .map(nameOf),
+    contents: writable.flatMap((one) =>
+      [contentOf(one) ?? []].flat().map((content) => [nameOf(one), content] as const),
+    ),
   };
 });
 
@@ -67,17 +77,25 @@ export function hostDataPathsOf(object: KubernetesObject, owner = object): reado
 }
 
 /** What a controller's pods or a single pod store. It follows from the spec, so it also holds at zero replicas. */
-export function storedDataOf(owner: KubernetesObject, kind: string): WorkloadStateFacts {
-  const { persistent, ephemeral } = writableVolumesOf(cachedTemplateOf(owner).spec);
+export function storedDataOf(
+  owner: KubernetesObject,
+  kind: string,
+): WorkloadStateFacts & Pick<Workload, 'isDeclaredStateless'> {
+  const { persistent, ephemeral, contents } = writableVolumesOf(cachedTemplateOf(owner).spec);
   const claims = claimTemplatesOf(owner);
   const dataVolumes = [...claims, ...persistent, ...hostDataPathsOf(owner)];
+  const known = contents.filter(([name]) => dataVolumes.includes(name));
   const role = homeostatAnnotationOf(owner, 'role');
-  const isStateful = role === undefined ? kind === 'StatefulSet' : !isStatelessRole(role);
+  const isStore = role === undefined ? kind === 'StatefulSet' : !isStatelessRole(role);
+  // A store with a persistent volume keeps its data there.
+  const losesData = ephemeral.length > 0 && (isStore ? dataVolumes.length === 0 : role === undefined);
   const deletes = specOf<ClaimingSpec>(owner).persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete';
   return {
     dataVolumes,
+    ...(known.length > 0 && { volumeContents: Object.fromEntries(known) }),
     ...(deletes && claims.length > 0 && { deletedOnScaleIn: claims }),
-    ...(isStateful && dataVolumes.length === 0 && ephemeral.length > 0 && { ephemeralData: ephemeral }),
+    ...(losesData && { ephemeralData: ephemeral }),
+    ...(isStatelessRole(role) && { isDeclaredStateless: true }),
   };
 }
 

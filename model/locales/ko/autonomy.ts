@@ -79,10 +79,6 @@ export const autonomyTexts = {
   'it depended on {0}, which is gone': '의존하던 {0}이(가) 사라졌습니다',
   'it depends on {0}: {1}': '{0}에 의존합니다: {1}',
   '{0} is a data store': '{0}은(는) 데이터 저장소입니다',
-  '{0} can write to the volume {1}': '{0}은(는) 볼륨 {1}에 쓸 수 있습니다',
-  '{0} is no data store, and has no data volume': '{0}은(는) 데이터 저장소가 아니며 데이터 볼륨이 없습니다',
-  '{0} serves an unidentified protocol; if it holds no data, label it with the role `worker`':
-    '{0}은(는) 식별되지 않은 프로토콜을 제공합니다. 데이터가 없다면 역할 `worker` 레이블을 붙이세요',
   'it has no health check, and its work is not counted': '상태 검사가 없고 작업도 집계되지 않습니다',
   'it has no memory limit, and its demand is not measured': '메모리 한도가 없고 수요도 측정되지 않습니다',
   'it undoes a change set, or a person’s recent change': '변경 묶음이나 사람의 최근 변경을 되돌림',
@@ -177,8 +173,6 @@ export const autonomyTexts = {
   'more memory': '메모리 추가',
   'if the new version crashes or fails its health check': '새 버전이 비정상 종료하거나 상태 검사에 실패하면',
   'taken to hold data, because {0}': '데이터를 보관하는 것으로 봅니다. 이유: {0}',
-  'Check these roles: only a worker or a gateway is restarted, undone or scaled unattended. Reference: docs/guides/unattended.md':
-    '역할을 확인하세요. worker와 gateway만 승인 없이 재시작, 되돌리기, 확장합니다. 참고: docs/guides/unattended.md',
   'Without a model (--llm), only a service that hangs is restarted unattended, not one that answers with errors.':
     '모델(--llm)이 없으면 멈춘 서비스만 승인 없이 재시작하며, 오류로 응답하는 서비스는 재시작하지 않습니다.',
   'Check `roles` in homeostat.yaml: they say which services hold no data, and why.':
@@ -194,15 +188,9 @@ export const autonomyTexts = {
   'the engine reports this role': '엔진이 이 역할을 보고합니다',
   'it runs the data store {0}': '데이터 저장소를 실행합니다: {0}',
   'it writes to the volume {0}': '볼륨에 씁니다: {0}',
-  'it runs {0} only as a client: nothing calls it, and it has no volume':
-    '{0}을(를) 클라이언트로만 실행합니다. 호출하는 곳도 볼륨도 없습니다',
-  'it has no volume, keeps its data in {0}, and is all that the web server {1} calls':
-    '볼륨이 없고 데이터는 {0}에 보관하며, 웹 서버 {1}이(가) 호출하는 유일한 대상입니다',
   'it fetches its own work, and nothing calls it': '작업을 스스로 가져오며, 호출하는 곳이 없습니다',
   'it may be called, and writes to the folder {0}': '호출될 수 있고 폴더에 씁니다: {0}',
   'it runs the proxy {0}': '프록시를 실행합니다: {0}',
-  'it answers requests, and has no volume': '요청에 응답하며 볼륨이 없습니다',
-  'it is no known data store, and has no volume': '알려진 데이터 저장소가 아니며 볼륨이 없습니다',
   'it serves a protocol that is not known, and may keep data in memory':
     '알 수 없는 프로토콜을 제공하며 데이터를 메모리에 둘 수 있습니다',
 };

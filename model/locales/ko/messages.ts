@@ -1033,8 +1033,8 @@ export const statementTexts = {
     '{0} 종료 중, 유예 시간 {1} 남음. 종료될 때까지 기다리세요',
   '{0} is paused, perhaps for a backup, and `limits.restartPaused` is {1}; unpause it if the pause is over':
     '{0} 일시 정지됨(백업 중일 수 있음), `limits.restartPaused`: {1}. 더 멈춰 둘 필요가 없으면 일시 정지를 해제하세요',
-  '{0} exited by itself with code {1} after {2} and may be a one-shot task; approve to run it again, or label it homeostat.lifecycle=service or one-shot':
-    '{0}: {2} 실행 후 코드 {1}(으)로 스스로 종료됨. 일회성 작업일 수 있음. 다시 실행하려면 승인하고, 아니면 homeostat.lifecycle=service 또는 one-shot 레이블을 붙이세요',
+  '{0} exited with code {1} after {2} and may be a one-shot task; approve to run it again, or label it homeostat.lifecycle=service or one-shot':
+    '{0}: {2} 실행 후 코드 {1}(으)로 종료됨. 일회성 작업일 수 있음. 다시 실행하려면 승인하고, 아니면 homeostat.lifecycle=service 또는 one-shot 레이블을 붙이세요',
   '{0} has no high availability, so starting it runs job {1} without its latest state; start it from the last checkpoint yourself, or approve the loss':
     '{0}에 고가용성이 없어, 시작하면 작업 {1}이(가) 최신 상태 없이 실행됨. 마지막 체크포인트에서 직접 시작하거나 유실을 승인하세요',
   'job {0} has {1}, so a restart runs it without its state; approve only if its state may be lost':

@@ -16,28 +16,18 @@ export const probeTexts = {
   'it counts the calls of a client, such as polls, and not finished work':
     '완료된 작업이 아니라 폴링 같은 클라이언트의 호출을 집계합니다',
   'none for {0}': '{0}에는 없음',
-  'probe the published HTTP ports; the default with --policy autonomous':
-    '게시된 HTTP 포트에 프로브 전송, --policy autonomous의 기본값',
   'write the probes only as comments': '프로브를 주석으로만 기록',
-  'probe this path in place of /': '/ 대신 이 경로에 프로브 전송',
-  'scrape the published metrics if no server does; the default with --policy autonomous':
-    '수집 서버가 없으면 게시된 메트릭을 직접 수집, --policy autonomous의 기본값',
   'do not look for published metrics': '게시된 메트릭을 찾지 않음',
-  'This policy acts alone only on trusted counts, so --{0} is the default; --no-{1} declines it.':
-    '이 정책은 신뢰할 수 있는 집계가 있어야 스스로 조치하므로 --{0}이(가) 기본값입니다. 끄려면 --no-{1}을(를) 쓰세요.',
   'name one that does ({0}), or add the probe under `slis` in homeostat.yaml':
     '포트를 게시하는 서비스({0})를 지정하거나 homeostat.yaml의 `slis`에 프로브를 추가하세요',
   'no service named {0} publishes an HTTP port': 'HTTP 포트를 게시하는 {0} 서비스가 없습니다',
   'No HTTP port is published, so nothing is probed.': '게시된 HTTP 포트가 없어 프로브를 보내지 않습니다.',
   'Probes confirm repairs. Send a GET every 2 s to {0}?': '프로브는 복구를 확인합니다. {0}에 2초마다 GET을 보낼까요?',
-  'Probes of the published ports are comments in homeostat.yaml; --probe turns them on.':
-    '게시된 포트의 프로브는 homeostat.yaml에 주석으로 있습니다. --probe로 켤 수 있습니다.',
   '{0} is not probed: {1}.': '{0}에는 프로브를 보내지 않습니다: {1}.',
   'To probe what users request of {0}, edit the comment under `slis`, or use {1}.':
     '사용자가 {0}에 요청하는 경로를 확인하려면 `slis`의 주석을 고치거나 {1}을(를) 쓰세요.',
   'Nothing is scraped: a server has the metrics, or no port is published.':
     '직접 수집하지 않습니다. 서버에 메트릭이 있거나 게시된 포트가 없습니다.',
-  'Look for metrics at {0}, and scrape those found?': '{0}에서 메트릭을 찾아 수집할까요?',
   'Scraping the published ports is a comment in homeostat.yaml; --scrape looks for their metrics.':
     '게시된 포트의 수집 설정은 homeostat.yaml에 주석으로 있습니다. --scrape로 메트릭을 찾을 수 있습니다.',
   'To have {0} scraped, publish a fixed host port.': '{0}을(를) 수집하려면 고정된 호스트 포트를 게시하세요.',

@@ -80,8 +80,7 @@ export const stateAfterTexts: Readonly<Record<string, string>> = {
   'the local volumes of {0} cannot be read': '{0}의 로컬 볼륨을 읽을 수 없습니다',
   'scaling {0} in deletes the volumes of the removed replicas ({1})':
     '{0}을(를) 축소하면 제거되는 레플리카의 볼륨이 삭제됩니다 ({1})',
-  '{0} has no persistent volume; a replaced instance loses the contents of {1}':
-    '{0}에 영구 볼륨이 없어, 교체되는 인스턴스는 {1}의 내용을 잃습니다',
+  'a replaced instance of {0} loses the contents of {1}': '{0}의 교체되는 인스턴스는 {1}의 내용을 잃습니다',
   'an earlier version of {0} would open data that the current one may have migrated (volumes: {1})':
     '현재 버전이 마이그레이션했을 수 있는 데이터를 {0}의 이전 버전이 열게 됩니다 (볼륨: {1})',
   '{0} needs {1}, which would be missing': '{0}에 필요한 {1}이(가) 없는 상태가 됩니다',

@@ -26,7 +26,7 @@ function formatRestartRisk(risk: RestartRisk): string {
   const { id } = risk.entity;
   switch (risk.kind) {
     case 'may-be-one-shot':
-      return t`${id} exited by itself with code ${risk.exitCode} after ${formatRoundedDuration(risk.ranMs)} and may be a one-shot task; approve to run it again, or label it homeostat.lifecycle=service or one-shot`;
+      return t`${id} exited with code ${risk.exitCode} after ${formatRoundedDuration(risk.ranMs)} and may be a one-shot task; approve to run it again, or label it homeostat.lifecycle=service or one-shot`;
     case 'job-starts-empty':
       return t`${id} has no high availability, so starting it runs job ${risk.job} without its latest state; start it from the last checkpoint yourself, or approve the loss`;
     case 'restart-drops-state':

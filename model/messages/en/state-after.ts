@@ -33,7 +33,7 @@ export const stateAfterMessages = {
   'replacement-may-not-start': (it: { workload: string; changed: string }) =>
     t`a new instance of ${it.workload} may not start, because of a change to ${it.changed}`,
   'ephemeral-data-lost': (it: { workload: string; volumes: Names }) =>
-    t`${it.workload} has no persistent volume; a replaced instance loses the contents of ${it.volumes.join(', ')}`,
+    t`a replaced instance of ${it.workload} loses the contents of ${it.volumes.join(', ')}`,
   'older-version-on-data': (it: { workload: string; volumes: Names }) =>
     t`an earlier version of ${it.workload} would open data that the current one may have migrated (volumes: ${it.volumes.join(', ')})`,
   'reference-would-dangle': ({ from, to }: NamedReference) => t`${from} needs ${to}, which would be missing`,

@@ -15,7 +15,7 @@ test('the matrix says for each service what runs alone, and why the rest asks', 
     { services: 'api, nginx, worker', lines: [expect.stringMatching(/^Alone: start.*restart.*undo.*add/)] },
     { services: 'db', lines: [alone, expect.stringMatching(/^Asks: restart.*undo.*add.*data store/)] },
     { services: 'redis', lines: [alone, expect.stringContaining('data store')] },
-    { services: 'tax', lines: [alone, expect.stringContaining('unidentified protocol')] },
+    { services: 'tax', lines: [alone, expect.stringContaining('protocol that is not known')] },
   ]);
   expect(cells.find(({ target, action }) => target === 'db' && action === 'workload.rollback')?.effect).toBe('ask');
 });

@@ -224,7 +224,7 @@ describe('a plan asks, and names the condition that it misses', () => {
         night.change('api', { dataVolumes: ['/data'] });
         breakApi(night.watched, never);
       },
-      /stateless: api can write to the volume/,
+      /stateless: the role of api is undecided, because it writes to the folder/,
     ],
     [
       'if a dependency is down',

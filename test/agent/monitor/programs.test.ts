@@ -125,7 +125,8 @@ test.each([
   ['celery -A tasks beat', true],
   ['celery --app=tasks worker -B', true],
   ['celery -A beat worker', false],
-  ['metronome beat', false],
+  ['metronome beat', true],
+  ['metronome -B', false],
 ])('a workload that runs %s must run once: %s', (command, isSingleton) => {
   expect(workloadsRunning(command.split(' ')).some((workload) => workload.isSingleton)).toBe(isSingleton);
 });

@@ -142,8 +142,8 @@ async function rollbacks(): Promise<void> {
       replicas: 1,
       runs: `mkdir -p /data; echo $RELEASE >/data/opened-by; [ $RELEASE = 1 ] || exit 1; ${serveReadyScript}`,
       spec: { strategy: { type: 'Recreate' } },
-      pod: { volumes: hasClaim ? volumes : [{ name: 'data', emptyDir: {} }] },
-      container: { env: [{ name: 'RELEASE', value: release }], volumeMounts },
+      pod: { volumes: hasClaim ? volumes : [] },
+      container: { env: [{ name: 'RELEASE', value: release }], volumeMounts: hasClaim ? volumeMounts : [] },
     });
   await Promise.all([
     stateful.start(...claimOn(stateful, hostname, 'node-1', { local: { path } }), forge('1', true)),

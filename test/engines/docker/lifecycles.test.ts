@@ -19,6 +19,7 @@ const exited = (exitCode: number, more: ContainerOptions = {}) =>
 const restarts = (Name: string) => ({ hostConfig: { RestartPolicy: { Name } } });
 const alone = { all: [], wasStopped: false, engineUpSinceMs: null };
 const nextDay = { finishedAt: '2026-01-06T08:00:00Z' };
+const exposing = { ExposedPorts: { '8000/tcp': {} } };
 const service = { 'homeostat.lifecycle': 'service' };
 
 test.each([
@@ -45,10 +46,33 @@ test.each([
   ['failed by itself', exited(1), {}, 'unsure'],
   ['exited with 0 after a day', exited(0, nextDay), {}, 'unsure'],
   ['exited with 0 before a reboot', exited(0), { engineUpSinceMs: Date.parse('2026-01-05T08:33:00Z') }, 'unsure'],
-  ['failed after a day', exited(1, nextDay), {}, 'service'],
+  ['failed after a day', exited(1, nextDay), {}, 'unsure'],
+  ['has a port and failed after a day', exited(1, { ...nextDay, config: exposing }), {}, 'service'],
   ['failed beside a running replica', exited(1), { all: [fakeContainer({ labels: compose('migrate') })] }, 'service'],
-  ['was killed', exited(137), {}, 'service'],
-  ['was stopped', exited(0), { wasStopped: true }, 'service'],
+  ['was killed', exited(137), {}, 'unsure'],
+  ['was stopped', exited(0), { wasStopped: true }, 'unsure'],
+  ['was killed and has a restart policy', exited(137, restarts('on-failure')), {}, 'service'],
+  ['was killed and has a role', exited(137, { labels: { 'homeostat.role': 'worker' } }), {}, 'service'],
+  ['was killed and has a health check', exited(137, { config: { Healthcheck: { Test: ['CMD'] } } }), {}, 'service'],
+  ['was killed and has a port', exited(137, { config: exposing }), {}, 'service'],
+  [
+    'was killed and inherits the port of another service',
+    exited(137, { config: exposing }),
+    { all: [fakeContainer({ config: exposing })] },
+    'unsure',
+  ],
+  [
+    'was killed and is called by another service',
+    exited(137),
+    { all: [fakeContainer({ config: { Env: ['PEER=tcp://migrate:7000'] } })] },
+    'service',
+  ],
+  [
+    'was killed beside a running replica',
+    exited(137),
+    { all: [fakeContainer({ labels: compose('migrate') })] },
+    'service',
+  ],
   ['is labelled', exited(0, { labels: service }), { all: [app] }, 'service'],
   ['declares a count', exited(0, { labels: { 'homeostat.desired': '1' } }), {}, 'service'],
   ['has a restart policy', exited(0, restarts('unless-stopped')), {}, 'service'],

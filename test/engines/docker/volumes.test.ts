@@ -15,7 +15,7 @@ const Mounts = [
   { Type: 'bind', Source: '/srv/logs', Destination: '/var/log', RW: true },
   { Type: 'tmpfs', Destination: '/scratch', RW: true },
 ];
-const labelled = (Labels: object) => [{ Mounts, Config: { Labels } } as unknown as ContainerSettings];
+const labelled = (Labels: object) => [{ Mounts, Config: { Labels, Image: 'app' } } as unknown as ContainerSettings];
 
 test('writable volumes and bind mounts hold data', () => {
   expect(storedDataOfContainers(labelled({}))).toEqual({

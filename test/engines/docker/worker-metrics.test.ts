@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { toMetricsEndpoint } from '../../../engines/docker/inventory.ts';
 import { parseWorkerMetrics } from '../../../engines/docker/worker-exposition.ts';
 import { createWorkerScraper } from '../../../engines/docker/worker-metrics.ts';
+import { fakeContainer } from './container.ts';
 
 /** When a container is asked in half an hour of polls, in s. */
 async function askedAtS(serves: (atS: number) => boolean, runAt = (_atS: number) => 'first') {
@@ -28,4 +30,12 @@ test('a container without metrics is asked ever less often, and at once after a 
 test('a container that starts slowly is found, and is asked in every poll once it has served', async () => {
   const asked = await askedAtS((atS) => atS >= 40 && atS < 60);
   expect(asked.filter((atS) => atS >= 50)).toHaveLength(875);
+});
+
+test.each([
+  [{}, null],
+  [{ 'homeostat.role': 'worker' }, 8080],
+  [{ 'homeostat.metrics-port': '9000' }, 9000],
+])('a container with the labels %j is asked for metrics at the port %s', (labels, metricsPort) => {
+  expect(toMetricsEndpoint(fakeContainer({ labels }), '10.0.0.5')).toMatchObject({ metricsPort });
 });

@@ -21,7 +21,7 @@ export const workloadHazards = {
   'instance.restart': [
     lastCopy,
     asked('GUARD_RESUME_POINT', 'A job on the instance loses its state'),
-    asked('GUARD_DATA_LOSS', 'A stateful pod loses data that it keeps in ephemeral volumes'),
+    asked('GUARD_DATA_LOSS', 'A pod loses data that it keeps in ephemeral volumes'),
     killed,
   ],
   'instance.stop': [

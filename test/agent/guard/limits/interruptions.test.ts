@@ -82,6 +82,17 @@ test.each([
   expect(verdictWith({ kind: 'may-be-one-shot', entity: restart.target, exitCode: 1, ranMs: 1 })).toBe('auto any');
 });
 
+test.each([
+  ['no role', {}, 137, 'ask restartRisk'],
+  ['a guessed role', { isDeclaredStateless: true, isRoleGuessed: true }, 137, 'ask restartRisk'],
+  ['a confirmed role', { isDeclaredStateless: true }, 137, 'auto any'],
+  ['a confirmed role', { isDeclaredStateless: true }, 0, 'ask restartRisk'],
+] as const)('a possible job with %s (%j) that exited with %i gets: %s', (_, role, exitCode, verdict) => {
+  const restartRisks = [{ kind: 'may-be-one-shot', entity: restart.target, exitCode, ranMs: 1 } as const];
+  const workloads = factsWith({}, {}).inventory.workloads.map((workload) => ({ ...workload, ...role }));
+  expect(verdictFor({ actions: [restart], facts: factsWith({}, { restartRisks, workloads }) })).toBe(verdict);
+});
+
 describe('an instance that is shutting down', () => {
   const nodeGroups = [
     { id: 'pool', control: { by: 'agent' }, members: [{ id: 'i-1', nodeId: 'node-1' }] },

@@ -191,6 +191,18 @@ describe('stored data', () => {
       expect(checksOf(restart, clusterWith({ worker, 'worker-4': { state } }))).toEqual([]);
   });
 
+  test.each([
+    [['/app/orders.sqlite'], ['GUARD_DATA_LOSS']],
+    [null, ['GUARD_STATE_UNKNOWN']],
+    [[], []],
+  ])('with %j in a container’s own layer, only an action that removes it gets %j', (layerFiles, codes) => {
+    const cluster = clusterWith({ 'worker-4': { layerFiles } });
+    const codesOf = (action: ActionSpec) => checksOf(action, cluster).map((check) => check.split(' ')[2]);
+    const back = actionOn('workload.rollback', 'worker', { toVersion: 'v0' });
+    expect([back, scale(5)].map(codesOf)).toEqual([codes, codes]);
+    expect([restart, scale(7), rollback].flatMap(codesOf)).toEqual([]);
+  });
+
   test('a rollback over a writable volume asks; its undo and a restart do not', () => {
     expect(checksOf(rollback, clusterWith(written))).toEqual(older);
     expect(checksOf(rollback, clusterWith({ gateway: { dataVolumes: [] } }))).toEqual([]);

@@ -1,0 +1,40 @@
+import { judgeRole, measuresOf } from '../../agent/guard/evidence/stateless.ts';
+import type { Monitor } from '../../agent/monitor/monitor.ts';
+import { topologyOf } from '../../agent/monitor/topology.ts';
+import type { Probe } from '../../config/sli.ts';
+import { isStatelessRole } from '../../model/cluster/stored-data.ts';
+import { t } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
+import { escapeForDisplay } from '../../model/text.ts';
+import { isAccepted } from '../probes/probe-targets.ts';
+
+export interface UnreviewedEntry {
+  readonly says: string;
+  readonly fix: string;
+}
+
+/** The roles that `init` guessed and that the evidence does not support now. Their repairs ask. */
+export function unreviewedRoles(monitor: Monitor, nowMs: number): UnreviewedEntry[] {
+  if (monitor.inventory === null) return [];
+  const scope = { monitor, topology: topologyOf(monitor.inventory), nowMs };
+  return monitor.inventory.workloads.flatMap((workload) => {
+    if (!workload.isRoleGuessed) return [];
+    const { role, why } = judgeRole(workload, scope, { countsRequests: measuresOf(workload.id, scope).requests });
+    if (isStatelessRole(role ?? undefined)) return [];
+    const says = t`the guessed role of ${workload.id} is unreviewed, so its repairs ask: ${renderStatement(why)}`;
+    const fix =
+      workload.domainId === undefined
+        ? t`to confirm it, delete the comment behind it under \`roles\`, and restart the agent`
+        : t`to confirm it, give the workload the label ${`homeostat.dev/role=${workload.role}`}`;
+    return { says: escapeForDisplay(says, 500), fix };
+  });
+}
+
+/** The probes that an earlier `init` chose without the owner's consent. They are not sent. */
+export const unreviewedProbes = (monitor: Monitor, probes: readonly Probe[]): UnreviewedEntry[] =>
+  probes
+    .filter((probe) => !isAccepted(monitor, probe))
+    .map(({ workload, port, path }) => ({
+      says: t`the probe ${`${workload}:${port}${path}`} is unreviewed and is not sent, because \`init\` may have guessed its path`,
+      fix: t`if a GET of that path changes nothing, add \`enabled: true\` to its entry under \`slis\`, and restart the agent`,
+    }));
