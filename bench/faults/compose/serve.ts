@@ -114,7 +114,9 @@ class RecordedDocker {
     const nowMs = this.#time.clock.nowMs();
     if (part === 'json') return state;
     // A recording holds only the hashes of mounted files, and no other file.
-    if (part === 'archive' || part === 'changes') throw notFound('file');
+    if (part === 'archive') throw notFound('file');
+    // Nor does it hold what containers wrote, so a replay assumes that they wrote nothing outside their volumes.
+    if (part === 'changes') return [];
     if (part === 'stats' && call.isStream) {
       const frames = statsOf(evidence).filter(([atMs]) => atMs >= nowMs);
       return this.#stream(
