@@ -138,7 +138,7 @@ export interface Monitor extends TelemetryStore {
   /** The newest reading of each disk by serial number, until the analysis consumes it. */
   readonly disks: Map<string, ReceivedDiskReading>;
   readonly looks: RecentLooks;
-  /** The last search of each workload's series. Like `logHistory`, it is shown in the brief and decides nothing. */
+  /** The last search of each workload's series. It is shown in the brief and decides nothing. */
   readonly deviations: Map<EntityKey, DeviationsObservation>;
   readonly logHistory: LogHistory;
   /** Readings of resources in the order of their arrival, until the analysis consumes them. */

@@ -39,7 +39,7 @@ const colours = /\u001b\[[\d;]*m/g;
 const fragment = /^(\s{2,}|\t|at \S+ ?\(|File "|[\])}^~]|During handling of|The above exception)/;
 const exceptionLine = /^(Caused by: )?[\w.$]*(Error|Exception|\.[A-Z]\w+)\b/;
 
-/** What each workload has logged over time, by template. It is only shown, in the brief, and decides nothing. */
+/** What each workload has logged over time, by template. The brief shows it, and the guard reads it only to forbid a repair. */
 export class LogHistory {
   readonly workloads = new Map<EntityKey, WorkloadLog>();
 
