@@ -85,8 +85,8 @@ function objectionIn(replies: readonly ModelAdvice[], { choice }: Plan, topology
     return templated(phrase('the language model has named a risk of this plan'));
   const isChosen = ({ choices }: ModelAdvice) =>
     choice !== undefined && choices.some((chosen) => carriesOut(choice, chosen, topology));
-  const lastWord = replies.findLast((reply) => isChosen(reply) || lists(reply.ruledOut));
-  if (lastWord && !isChosen(lastWord) && choice?.action !== 'start')
+  const lastMention = replies.findLast((reply) => isChosen(reply) || lists(reply.ruledOut));
+  if (lastMention && !isChosen(lastMention) && choice?.action !== 'start')
     return templated(phrase('the language model expects it to do harm'));
   // A model that waits or hands over is warning of what it did not choose. Any other warning covers that until the next reply.
   return warnings.some((reply) => reply.choices[0]?.target === null || reply === replies.at(-1))

@@ -3,8 +3,8 @@ import { phrase } from '../../../model/messages/language.ts';
 import { aftermathMs } from '../../analyze/diagnose/rank-changes.ts';
 import { gracefulExitCodes } from '../../knowledge/exits.ts';
 import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
-import { stoppedWithEngine } from '../limits/recovery.ts';
-import { met, ofEachInstance, unmet } from './evidence-case.ts';
+import { stoppedWithEngine } from '../stopped-with-engine.ts';
+import { met, ofEachInstance, unmet, unobserved } from './evidence-case.ts';
 
 /** Docker gives this code to the containers that it finds dead when it starts, as after a loss of power. */
 const lostWithHostCode = 255;
@@ -24,8 +24,8 @@ export const hasCrashed = ofEachInstance((instance, given) => {
   if (exit.wasRequested || (gracefulExitCodes.has(exit.code) && stoppedBy !== 'failure')) return wasStopped;
   // Only the engine's events tell a crash from a stop that ended in a kill or an error, and they are not kept.
   const isUnseen = exit.atMs < (given.monitor.beganAtMs ?? 0) && stoppedBy !== 'failure';
-  if (isUnseen && exit.code !== lostWithHostCode && !stoppedWithEngine(instance, given))
-    return unmet(phrase('{0} ended before the agent began to watch, so somebody may have stopped it'), id);
+  if (isUnseen && exit.code !== lostWithHostCode && !stoppedWithEngine(instance, given.topology))
+    return unobserved(phrase('{0} ended before the agent began to watch, so somebody may have stopped it'), id);
   return met(phrase('{0} exited with code {1}'), id, exit.code ?? '?');
 });
 

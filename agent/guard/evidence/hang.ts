@@ -71,7 +71,7 @@ export const hasServed = ofEachInstance((instance, given) => {
   const [periods] = goodPeriodsOf(instance, given);
   return periods
     ? met(phrase('{0} has served since its start: {1} counted'), id, Math.round(sum(periods.map(({ good }) => good))))
-    : unmet(phrase('{0} was not seen to serve since its start'), id);
+    : unobserved(phrase('{0} was not seen to serve since its start'), id);
 });
 
 /** A service that has only fallen silent may be waiting for its callers. */

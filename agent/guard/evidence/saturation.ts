@@ -32,6 +32,7 @@ import {
   queueWaitingFor,
   replicasIn,
   unmet,
+  unobserved,
 } from './evidence-case.ts';
 import { coresUsedBy } from './hang.ts';
 import { dependenciesAreWell } from './shared-conditions.ts';
@@ -116,7 +117,7 @@ function demandRose(id: string, given: EvidenceCase): ConditionResult {
           sum(arrivals.map((series) => rateOf(series, true))),
         )
       : [vitalsAt(given, id).demandPerS, usualVitalsOf(id, given).demandPerS];
-  if (Number.isNaN(perS + usualPerS)) return unmet(phrase('the demand on {0} is not measured'), id);
+  if (Number.isNaN(perS + usualPerS)) return unobserved(phrase('the demand on {0} is not measured'), id);
   return (isClearlyAbove(perS, usualPerS) ? met : unmet)(
     phrase('the demand on {0} is {1}/s, and was {2}/s'),
     id,

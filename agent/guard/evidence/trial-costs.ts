@@ -16,6 +16,7 @@ import {
   replicasIn,
   trustedSlisThrough,
   unmet,
+  unobserved,
 } from './evidence-case.ts';
 import { finishesNoWork, signOfLoad } from './hang.ts';
 import { isFoundStopped, mayRunLongTask, reportsNoProgress, undiminishedTrafficOf } from './long-task.ts';
@@ -50,7 +51,7 @@ export const finishesLittleWork = ofEachInstance((instance, given) => {
   const [reading] = readings;
   return reading
     ? unmet(phrase('a restart of {0} would interrupt work; {1}'), instance.id, describeSliReading(reading))
-    : unmet(phrase('no finished work of {0} is counted'), instance.id);
+    : unobserved(phrase('no finished work of {0} is counted'), instance.id);
 });
 
 const failsCountedWork = (workloadId: string, given: EvidenceCase): boolean =>

@@ -7,6 +7,7 @@ import { topologyOf } from '../../monitor/topology.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { hasLastStartFailed, recoveryBatchSize } from '../recovery-pace.ts';
+import { stoppedWithEngine } from '../stopped-with-engine.ts';
 import { onlyRestoresCapacity } from '../waivers.ts';
 
 /*
@@ -56,11 +57,6 @@ export function checkRecoveryPace(context: GuardContext): GuardCheck {
 
 /** Replicas that exit within this time of each other count as stopped together. */
 const togetherMs = 60_000;
-/**
- * If a node comes back up within this time after an instance exited, the instance is assumed to have stopped because of
- * the reboot.
- */
-const backWithinMs = 15 * 60_000;
 
 /**
  * Requires approval to start a workload whose replicas all shut down gracefully, as that may have been deliberate.
@@ -72,7 +68,7 @@ export function checkDeliberateShutdown(context: GuardContext): GuardCheck {
   const topology = topologyOf(context.facts.inventory);
   const stopped = context.blast.workloads.find((id) => {
     const members = topology.instancesOfWorkload.get(id) ?? [];
-    return members.length > 1 && stoppedTogether(members) && !members.every((one) => stoppedWithEngine(one, context));
+    return members.length > 1 && stoppedTogether(members) && !members.every((one) => stoppedWithEngine(one, topology));
   });
   if (stopped === undefined) return passedCheck(name, statement('not-stopped-as-a-whole'));
   return failedCheck(name, 'ask', 'GUARD_ORDERLY_STOP', statement('stopped-as-a-whole', { workload: stopped }));
@@ -83,14 +79,4 @@ function stoppedTogether(members: readonly Instance[]): boolean {
   if (!ends.every((end) => end !== undefined && gracefulExitCodes.has(end.code))) return false;
   const times = ends.map((end) => end!.atMs);
   return Math.max(...times) - Math.min(...times) <= togetherMs;
-}
-
-/** Whether an instance ended shortly before its host or its engine started, as in a reboot. */
-export function stoppedWithEngine(
-  { nodeId, exits }: Instance,
-  { facts }: { readonly facts: Pick<GuardContext['facts'], 'inventory'> },
-): boolean {
-  const upSinceMs = topologyOf(facts.inventory).nodes.get(nodeId ?? '')?.upSinceMs;
-  const endedAtMs = exits.at(-1)!.atMs;
-  return upSinceMs !== undefined && endedAtMs <= upSinceMs && upSinceMs - endedAtMs <= backWithinMs;
 }
