@@ -88,6 +88,16 @@ describe.runIf(canRun('smtp', 'openssl'))('e-mail, through a real SMTP server', 
     expect(await (await startSmtp('none')).receiver({ to }).send()).toMatchObject(result);
   });
 
+  test('a page is retried for a deferred recipient, and not for one who has it', async () => {
+    const { receiver, nextMail } = await startSmtp('none');
+    const { send } = receiver({ to: ['greylisted@example.org', 'a@example.org'] });
+    expect(await send({ id: 'first' })).toMatchObject({ delivered: false, permanent: false });
+    expect(await send({ id: 'first' })).toMatchObject({ delivered: false, detail: expect.stringContaining('451') });
+    await send({ id: 'second', title: 'Another page' });
+    const [first, next] = [await nextMail(), await nextMail()];
+    expect([first.to, next.headers.subject]).toEqual([['a@example.org'], expect.stringContaining('Another page')]);
+  });
+
   test('the login can use a variable or an OAuth token', async () => {
     const { receiver } = await startSmtp('starttls');
     vi.stubEnv('SMTP_PASSWORD', 'right');
