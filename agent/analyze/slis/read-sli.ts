@@ -195,11 +195,15 @@ function failing({ sli, steps, usual, isStale }: Evidence): Verdict | null {
   return { state: 'bad', reason: 'failing', counts, sinceMs };
 }
 
+/** A longer time without work is no chance, and no pause between two batches. */
+export const normalPauseMsMax = ({ perMs, pauseMs }: UsualWork): number =>
+  Math.max(window.minMs, stall.dueMin / perMs, 1.5 * pauseMs);
+
 /** Since when hardly any of the usual work has ended; null if it has, or if too little was due to tell. */
 function lullOf({ scope, sli, all, usual, endMs, isStale }: Evidence): Pick<Verdict, 'counts' | 'sinceMs'> | null {
   // The agent itself sets the pace of probes.
   if (usual.perMs === 0 || (sli.source === 'probe' && !isStale)) return null;
-  const spanMs = Math.max(window.minMs, stall.dueMin / usual.perMs, 1.5 * usual.pauseMs);
+  const spanMs = normalPauseMsMax(usual);
   const fromMs = (isStale ? scope.nowMs : endMs) - spanMs;
   const recent = all.filter(({ toMs }) => toMs > fromMs);
   const isBusy = (periods: readonly WorkPeriod[], overMs: number) =>
@@ -326,7 +330,7 @@ function isFaltering(evidence: Evidence): boolean {
 }
 
 function goodSinceMs({ steps, usual, endMs }: Evidence): number {
-  const pauseMsMax = Math.max(window.minMs, stall.dueMin / usual.perMs, 1.5 * usual.pauseMs);
+  const pauseMsMax = normalPauseMsMax(usual);
   let sinceMs = endMs;
   for (const step of steps.toReversed()) {
     if (sinceMs - step.toMs > pauseMsMax || (step.bad >= failuresMin.ofMost && fails(step, usual))) break;

@@ -11,7 +11,8 @@ import { type Level, levelsOf, recentLevels, recentMs, seriesFor, valuesOf } fro
 import { withAllCallers } from '../../analyze/services/service-graph.ts';
 import { unansweredSinceMs } from '../../analyze/services/unanswered.ts';
 import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
-import { readSli } from '../../analyze/slis/read-sli.ts';
+import { normalPauseMsMax, readSli } from '../../analyze/slis/read-sli.ts';
+import { usualWorkOf } from '../../analyze/slis/usual-work.ts';
 import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import { consumersOf, queuesReadBy } from '../../monitor/topology.ts';
 import {
@@ -34,8 +35,6 @@ const quietMsOf = ({ ready }: Instance): number => (ready === false ? 10 * secon
 const idleCores = 0.02;
 /** The kernel still accepts connections and requests for a frozen process. */
 const idleBytesPerS = 32 * 1_024;
-/** With fewer items due, a pause may be one long task. */
-const dueItemsMin = 10;
 
 const refOf = ({ id }: Instance): EntityRef => ({ kind: 'instance', id });
 
@@ -97,14 +96,14 @@ export const finishesNoWork = ofEachInstance((instance, given) => {
   const measures = goodPeriodsOf(instance, given);
   if (measures.length === 0) return (ready === false ? met : unmet)(phrase('no finished work of {0} is counted'), id);
   const pauses = measures.map((periods) => {
-    const [fromMs = 0, lastFromMs = 0, toMs = 0] = [periods[0]?.fromMs, periods.at(-1)?.fromMs, periods.at(-1)?.toMs];
+    const { fromMs = 0, toMs = 0 } = periods.at(-1) ?? {};
     const pauseMs = given.nowMs - toMs;
     // The next count may still be on its way.
-    const isMeasured = pauseMs >= Math.max(quietMsOf(instance), 2 * (toMs - lastFromMs));
-    return { pauseMs, isMeasured, due: (sum(periods.map(({ good }) => good)) * pauseMs) / (toMs - fromMs) };
+    const isMeasured = pauseMs >= Math.max(quietMsOf(instance), 2 * (toMs - fromMs));
+    return { pauseMs, isMeasured, isUnusual: pauseMs >= normalPauseMsMax(usualWorkOf(periods)) };
   });
   const hasStopped =
-    pauses.every(({ isMeasured }) => isMeasured) && (ready === false || pauses.some(({ due }) => due >= dueItemsMin));
+    pauses.every(({ isMeasured }) => isMeasured) && (ready === false || pauses.some(({ isUnusual }) => isUnusual));
   const pauseS = wholeSeconds(Math.min(...pauses.map(({ pauseMs }) => pauseMs)));
   return (hasStopped ? met : unmet)(phrase('{0} last finished work {1} s ago'), id, pauseS);
 });
