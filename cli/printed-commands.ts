@@ -11,7 +11,7 @@ const names = [
   '(?:incident|plan|patch|outstanding|audit|models|feedback|fleet|policy|hold|store) [a-z][\\w/-]*',
   `(?:release|describe|ask|restart|breaker reset|record reset)(?: (?!-)${word})?`,
   'status|why|approvals|approve|reject|deny|ack|override|(?:un)?mute|(?:un)?silence|pause|resume',
-  'forecast|map|report|alerts|sources|doctor|web|page|chaos risks|config migrate|hosts setup',
+  'forecast|map|report|alerts|sources|doctor|web|page|chaos risks|hosts setup',
 ];
 const knownArguments = [
   String.raw`(?:D|INC)-\d+`,

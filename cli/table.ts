@@ -38,13 +38,6 @@ export function tableText(head: readonly string[], rows: Rows, widths: readonly 
   return table.toString().replace(/ +$/gm, '');
 }
 
-/** Former headings of renamed columns. `--columns` still accepts them, so that scripts keep working. */
-const earlierHeadings: Readonly<Record<string, string>> = {
-  'ACTIVE MODEL': 'SERVES',
-  DELAY: 'LATE BY',
-  INVENTORY: 'PICTURE',
-};
-
 /**
  * Renders a table with the columns selected by `--columns`. English column names work in every language, for scripts.
  */
@@ -55,7 +48,7 @@ export function tableTextWithSelectedColumns(
 ): string {
   if (columns === undefined) return tableText(head, rows);
   const nameOf = (text: string) => text.trim().toLowerCase().replaceAll(' ', '-');
-  const namesOf = (heading: string) => [heading, translated(heading), earlierHeadings[heading] ?? heading].map(nameOf);
+  const namesOf = (heading: string) => [heading, translated(heading)].map(nameOf);
   const indices = columns.map((name) => {
     const index = head.findIndex((one) => namesOf(one).includes(nameOf(name)));
     if (index < 0)

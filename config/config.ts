@@ -168,7 +168,7 @@ export function parseConfig(text: string, fileName: string, context: ConfigConte
   const problems = sloServerErrors(config.slos, servers).map(located);
   if (problems.length > 0) return { ok: false, problems };
   const ofSlos = sloWarnings(read.value.slos.map(compileSlo), customSeriesNames(config.integrations)).map(located);
-  return { ok: true, config, warnings: [...read.warnings, ...ofSlos] };
+  return { ok: true, config, warnings: ofSlos };
 }
 
 /** JSON Schema of `homeostat.yaml`, for editors and the reference. */

@@ -17,8 +17,8 @@ export interface YamlDocumentFormat<Schema extends z.ZodType> {
    * For a file type with several variants, picks the schema that matches the parsed data. If absent, `schema` is used.
    */
   readonly formOf?: (data: unknown) => z.ZodType<z.output<Schema>>;
-  /** Brings a document of an older format up to date, in place. */
-  readonly convert?: (document: Document) => void;
+  /** Is given the document with its comments, which the plain data lacks. */
+  readonly inspect?: (document: Document) => void;
   /** The prefix of problem codes: `CONFIG` gives `CONFIG_UNKNOWN_KEY`. */
   readonly prefix: string;
   /** Default: `documentLimits`. */
@@ -116,7 +116,7 @@ function checkedDocument<Schema extends z.ZodType>(
     }));
     return { ok: false, problems: firstProblems(problems), readable: null, where };
   }
-  format.convert?.(document);
+  format.inspect?.(document);
   const raw = plainDataOf(document, format.limits ?? documentLimits);
   const data = amend(raw);
   const schema = (format.formOf?.(data) ?? format.schema) as z.ZodType<z.output<Schema>>;

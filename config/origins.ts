@@ -17,7 +17,7 @@ export function listConfigValuesWithOrigins(
   fileName: string,
   context: ConfigContext,
 ):
-  | { readonly ok: true; readonly values: readonly ConfigValue[]; readonly warnings: readonly Problem[] }
+  | { readonly ok: true; readonly values: readonly ConfigValue[] }
   | { readonly ok: false; readonly problems: readonly Problem[] } {
   const read = readConfig(text, fileName, context);
   if (!read.ok) return read;
@@ -30,7 +30,7 @@ export function listConfigValuesWithOrigins(
     const fromFile = written.has(key) ? read.where(path) : 'default';
     return { key, value: valueAt(read.value, path), origin: overridden.get(key) ?? fromFile };
   });
-  return { ok: true, values, warnings: read.warnings };
+  return { ok: true, values };
 }
 
 function valueAt(data: unknown, path: readonly PropertyKey[]): unknown {

@@ -1,11 +1,9 @@
 import type { Document } from 'yaml';
-import { t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import { type ParsedDocument, parseDocumentWithSchema } from './document.ts';
 import { type InitGuesses, initGuessesIn } from './init-guesses.ts';
 import { configLimits } from './input-limits.ts';
 import type { IntegrationKind } from './integrations.ts';
-import { convertLegacyConfig, yamlKeyOf } from './legacy-format.ts';
 import { applyConfigOverrides, type ConfigOverride } from './overrides.ts';
 import { configSchema, type RawConfig } from './schema.ts';
 
@@ -22,23 +20,14 @@ export function readConfig(
   fileName: string,
   { kinds, overrides = [] }: ConfigContext,
 ):
-  | (ParsedDocument<RawConfig> & { readonly warnings: readonly Problem[]; readonly guesses: InitGuesses })
+  | (ParsedDocument<RawConfig> & { readonly guesses: InitGuesses })
   | { readonly ok: false; readonly problems: readonly Problem[] } {
-  let oldKeys: string[] = [];
   let guesses: InitGuesses = { roles: [], probes: [] };
-  const convert = (document: Document) => {
+  const inspect = (document: Document) => {
     guesses = initGuessesIn(document, text);
-    const names = kinds.map(({ kind }) => kind);
-    oldKeys = convertLegacyConfig(document, names).map((pair) => `\`${yamlKeyOf(pair)}:\``);
   };
-  const format = { schema: configSchema(kinds), prefix: 'CONFIG', convert, limits: configLimits };
+  const format = { schema: configSchema(kinds), prefix: 'CONFIG', inspect, limits: configLimits };
   const read = parseDocumentWithSchema(text, fileName, format, (raw) => applyConfigOverrides(raw, overrides));
   if (!read.ok) return read;
-  const warning = {
-    code: 'CONFIG_OLD_FORM',
-    message: t`deprecated: ${oldKeys.join(', ')}, read as entries of \`integrations:\``,
-    where: read.where(['integrations']),
-    hint: t`homeostat config migrate rewrites the file`,
-  };
-  return { ...read, guesses, warnings: oldKeys.length === 0 ? [] : [warning] };
+  return { ...read, guesses };
 }

@@ -1,12 +1,6 @@
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { DeliveryWatcher, NotificationMessage, Timer } from '../agent/ports.ts';
-import {
-  legacyPageKey,
-  type OwnProblem,
-  type OwnProblemKey,
-  ownPageKey,
-  ownProblemTypes,
-} from '../model/alerts/own-problem.ts';
+import { type OwnProblem, type OwnProblemKey, ownPageKey, ownProblemTypes } from '../model/alerts/own-problem.ts';
 import { isNotificationDelivered } from '../model/alerts/paging.ts';
 import { type DisplayLanguage, inLanguage, phrase, t, translated } from '../model/messages/language.ts';
 import { minuteMs } from '../model/time.ts';
@@ -121,8 +115,7 @@ export class AgentFaultTracker {
     for (const key of Object.keys(ownProblemTypes) as OwnProblemKey[])
       if (ownProblemTypes[key].severity < 4 && !this.has(key) && (only?.includes(key) ?? true))
         this.#resolveLater(noteOf(key));
-    for (const key of only ? [] : [legacyPageKey, ownPageKey('policy')])
-      this.#resolveLater({ ...noteOf('store'), key });
+    if (!only) this.#resolveLater({ ...noteOf('store'), key: ownPageKey('policy') });
   }
 
   #resolveLater(note: NotificationMessage): void {

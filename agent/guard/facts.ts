@@ -60,8 +60,6 @@ export interface ClusterFacts {
   readonly engineSeverity?: number | undefined;
   /** Set if the targets' measurements may come from a drafted profile that nobody has confirmed. */
   readonly unconfirmedMeasures?: Statement | undefined;
-  /** Value of the deprecated rule variable `drill.ageMs`. */
-  readonly drillAgeMs?: number;
   /** Set on a simulated cluster whose workload the user did not name, so that no advice names it. */
   readonly isWorkloadMadeUp?: boolean;
   /** What a what-if question has invented: the action's parameters, or the cluster too. */

@@ -116,11 +116,6 @@ class LazyRuleFacts implements PolicyRuleVariableValues {
     return { status: rehearsal.status, recoversAlone, sparedMs };
   }
 
-  /** The deprecated rule variable `drill`. It has a finite age only in policy tests that set one. */
-  get drill() {
-    return { ageMs: this.#facts.drillAgeMs ?? Number.POSITIVE_INFINITY };
-  }
-
   get record() {
     this.#record ??= this.#recordOf();
     return this.#record;

@@ -43,7 +43,6 @@ export interface PolicyFixture {
   readonly recordLowerBound: number;
   readonly recordDemoted: boolean;
   readonly recoversAlone: number | null;
-  readonly drillAgeMs: number;
   readonly usedOnTarget: number;
   readonly usedInCluster: number;
   readonly mode: AgentMode;
@@ -85,7 +84,6 @@ export function defaultPolicyFixture(mode: AgentMode, atMs: number): PolicyFixtu
     recordLowerBound: 0.99,
     recordDemoted: false,
     recoversAlone: null,
-    drillAgeMs: 0,
     usedOnTarget: 0,
     usedInCluster: 0,
     mode,
@@ -157,7 +155,6 @@ const setters: Readonly<Record<string, Setter>> = {
   'record.lowerBound': number('recordLowerBound'),
   'record.demoted': flag('recordDemoted'),
   'rehearsal.recoversAlone': number('recoversAlone'),
-  'drill.ageMs': number('drillAgeMs'),
   'budget.usedOnTarget': number('usedOnTarget'),
   'budget.usedInCluster': number('usedInCluster'),
   mode: oneOf('mode', agentModes),

@@ -33,7 +33,6 @@ export const ruleVariables = {
   data: { ageMs: 'double' },
   cluster: { id: 'string', unhealthyRatio: 'double' },
   rehearsal: { status: 'string', recoversAlone: 'double', sparedMs: 'double' },
-  drill: { ageMs: 'double' },
   record: { succeeded: 'double', failed: 'double', lowerBound: 'double' },
   errorBudget: { ratio: 'double' },
 } as const;
@@ -72,7 +71,6 @@ export interface PolicyRuleVariableValues {
    * rehearsed.
    */
   readonly rehearsal: { readonly status: string; readonly recoversAlone: number; readonly sparedMs: number };
-  readonly drill: { readonly ageMs: number };
   readonly record: { readonly succeeded: number; readonly failed: number; readonly lowerBound: number };
   readonly errorBudget: { readonly ratio: number };
   /**

@@ -41,7 +41,7 @@ test('sources lists each data source, its dropped data and the fix', async () =>
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^docker +engine +speaks +2 s +2 s +100 ms +10 of 12 +99 %$/m);
   expect(stdout).toContain('docker: 3 dropped: older than the retention window; reduce the delay at the sender');
-  expect((await bench.run('sources --columns picture,late-by')).stdout).toMatch(/^INVENTORY +DELAY\n/);
+  expect((await bench.run('sources --columns inventory,delay')).stdout).toMatch(/^INVENTORY +DELAY\n/);
 });
 
 test('prints a sign-in link for the web UI', async () => {

@@ -22,7 +22,9 @@ async function load({ env = {}, buildId = 'a', folder = bench.folder } = {}) {
 }
 
 test('the second command gets the same configuration and warnings from the cache', async () => {
-  bench.write('homeostat.yaml', 'version: 1\ncluster: { id: lab }\nengine: { sim: {} }\n');
+  const slo =
+    '{ id: lag, entity: { kind: queue, id: jobs }, metric: queue.oldest-age, below: 5, objective: 99%, window: 30d }';
+  bench.write('homeostat.yaml', `version: 1\ncluster: { id: lab }\nintegrations: [{ kind: sim }]\nslos: [${slo}]\n`);
   const first = await load();
   expect(first.warnings).not.toEqual([]);
   expect(await load()).toStrictEqual({ ...first, isCached: true });

@@ -1,9 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
 import { configJsonSchema, parseConfig } from '../../config/config.ts';
-import { rewriteLegacyConfig } from '../../config/legacy-format.ts';
 import { listConfigValuesWithOrigins } from '../../config/origins.ts';
 import { type ConfigOverride, environmentOverrides } from '../../config/overrides.ts';
 import { parseDurationMs, parseRatio } from '../../config/units.ts';
@@ -158,29 +154,4 @@ test('accepts several integrations of one kind under different names', () => {
     ['east', true],
     ['west', true],
   ]);
-});
-
-test('rewrites a format 1 file to format 2 and preserves its comments', () => {
-  const text = readFileSync(join(import.meta.dirname, 'homeostat', 'old-form.yaml'), 'utf8');
-  const today = rewriteLegacyConfig(text, ['docker', 'nats'])!;
-  expect(today).toBe(`version: 1
-cluster: { id: lab }
-policy: ./policy.yaml                     # what it may do
-
-integrations:
-  - kind: docker
-    label: homeostat.cluster=lab # the cluster
-  - kind: nats
-    monitor: { broker-1: "http://10.0.0.1:8222" }
-
-api: { prt: 7070 }
-`);
-  expect(config(today.replace('prt', 'port')).integrations).toHaveLength(2);
-});
-
-test.each([
-  ['{"version":1,"cluster":{"id":"lab"},"engine":{"sim":{"seed":3}},"api":{"port":1}}', [{ kind: 'sim', seed: 3 }]],
-  ['version: 1\ncluster: { id: lab }\nengine: { docker: {} }', [{ kind: 'docker' }]],
-])('reads the legacy format in any layout: %s', (text, integrations) => {
-  expect(parse(rewriteLegacyConfig(text, ['docker', 'sim'])!)).toMatchObject({ version: 1, integrations });
 });

@@ -28,7 +28,6 @@ const expected: Readonly<Record<string, readonly (readonly [code: string, at: st
   'nats-list.yaml': [['CONFIG_VALUE', '3:39', 'a mapping']],
   'no-integration.yaml': [['CONFIG_VALUE', '3:15', 'it is empty']],
   'not-a-map.yaml': [['CONFIG_VALUE', '1:1', 'a mapping']],
-  'old-form.yaml': [['CONFIG_UNKNOWN_KEY', '12:8', 'did you mean port?']],
   'port-out-of-range.yaml': [['CONFIG_VALUE', '4:14', '65535']],
   'shape-and-meaning.yaml': [
     ['CONFIG_VALUE', '3:44', 'string'],

@@ -106,7 +106,7 @@ test("a healthy start resolves an earlier process's pages, except those of probl
   // Another replica has this one.
   tracker.resolveInherited(['disk']);
   const events = pass(60);
-  expect(events).toEqual(expect.arrayContaining(['close agent', 'close agent-store', 'close agent-database']));
+  expect(events).toEqual(expect.arrayContaining(['close agent-store', 'close agent-database']));
   expect(events.filter((one) => /say|tokens|policy|disk/.test(one))).toEqual([]);
   expect(pass(60)).toEqual(['close agent-disk', 'close agent-policy']);
 });

@@ -23,13 +23,17 @@ export function frozenLines(name: 'names.txt' | 'fields.jsonl'): string[] {
     .split('\n');
 }
 
-/** A working directory with the release's agent (configuration, policy, `.homeostat/`), and its shipped files in `files/`. */
+/**
+ * A working directory with the release's state (`.homeostat/`). The agent's configuration, and the shipped files in
+ * `files/`, are those of the newest release.
+ */
 export function unpackRelease(release: string): CliTestBench {
   const bench = createCliTestBench();
-  const tar = (...args: string[]) =>
-    execFileSync('tar', ['-C', bench.folder, '-xzf', join(import.meta.dirname, release, 'files.tar.gz'), ...args]);
-  tar('--strip-components=1', 'agent');
-  tar('files');
+  const tar = (of: string, ...args: string[]) =>
+    execFileSync('tar', ['-C', bench.folder, '-xzf', join(import.meta.dirname, of, 'files.tar.gz'), ...args]);
+  tar(release, '--strip-components=1', 'agent');
+  tar(newestRelease, '--strip-components=1', 'agent/homeostat.yaml');
+  tar(newestRelease, 'files');
   return bench;
 }
 

@@ -42,13 +42,10 @@ test.each([
   ['I:sort ta\t\n', ['INC-0004', 'INC-0002', 'INC-0001', 'INC-0003']],
 ])('%j lists %j', (typed, wanted) => expect(ids(typed)).toEqual(wanted));
 
-test.each(['required-by', 'rule-that-asks', 'rule'])(
-  '%s names the column of the rule that requires approval',
-  (name) => {
-    expect(ids(`/${name}:mode\n`)).toHaveLength(2);
-    expect(ids(`/${name}:worker-6\n`)).toEqual([]);
-  },
-);
+test.each(['required-by', 'required'])('%s names the column of the rule that requires approval', (name) => {
+  expect(ids(`/${name}:mode\n`)).toHaveLength(2);
+  expect(ids(`/${name}:worker-6\n`)).toEqual([]);
+});
 
 test('sorting by health puts the worst first', () => expect(ids('4:sort health\n')[0]).toBe('instance/broker-2'));
 

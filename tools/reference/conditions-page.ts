@@ -89,7 +89,6 @@ const variables: Readonly<Record<Variable, readonly [means: string, goesOn: stri
   'rehearsal.status': ['whether the plan was rehearsed on the twin', ' == "rehearsed"'],
   'rehearsal.recoversAlone': ['share of rehearsal samples that recover without any action', ' < 0.5'],
   'rehearsal.sparedMs': ['median SLO time that the plan saves in rehearsal', ' > 60000'],
-  'drill.ageMs': ['deprecated: infinite in a running agent, 0 in tests unless set', ' > 0'],
   'record.succeeded': ['successes of this rule and playbook on such targets', ' >= 5'],
   'record.failed': ['failures of this rule and playbook on such targets', ' == 0'],
   'record.lowerBound': ['lower confidence bound of their success rate', ' >= 0.7'],

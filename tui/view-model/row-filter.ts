@@ -34,15 +34,10 @@ export function columnFieldName(title: string): string {
   return (title.toLowerCase().match(/[\p{L}\d]+/gu) ?? []).join('-');
 }
 
-/** Former headings of renamed columns, which filters and `:sort` still accept. */
-const earlierHeadings: Readonly<Record<string, string>> = { 'REQUIRED BY': 'RULE THAT ASKS' };
-
 /** The index of the column with this name, else of the first whose name starts with it; -1 for none. */
 export function findColumnIndex(columns: readonly TableColumn[], name: string): number {
   const wanted = columnFieldName(name);
-  const names = columns.map(({ title }) =>
-    [title, translated(title), earlierHeadings[title] ?? title].map(columnFieldName),
-  );
+  const names = columns.map(({ title }) => [title, translated(title)].map(columnFieldName));
   const exact = names.findIndex((known) => known.includes(wanted));
   return exact >= 0 || wanted === '' ? exact : names.findIndex((known) => known.some((one) => one.startsWith(wanted)));
 }

@@ -178,7 +178,6 @@ function factsOf(fixture: PolicyFixture, action: ActionSpec, inventory: Inventor
     freshlyRead: true,
     dataAgeMs: fixture.dataAgeMs,
     severity: fixture.severity,
-    drillAgeMs: fixture.drillAgeMs,
     unhealthyInstances: unhealthyOf(fixture, action, inventory),
     baselineInstances: inventory.instances.length,
     holds: fixture.held

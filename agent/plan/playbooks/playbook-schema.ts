@@ -252,7 +252,6 @@ const playbookSchema = z.strictObject({
   drill: z
     .strictObject({
       scenario: z.string().describe('a scenario file in the playbook’s folder'),
-      every: durationMsSchema.optional().meta({ deprecated: true, description: 'deprecated and ignored' }),
     })
     .optional()
     .describe('the simulated drill that `playbook run --dry-run` runs'),

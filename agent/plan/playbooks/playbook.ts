@@ -14,7 +14,6 @@ import type { Remedy } from '../../../model/conditions/condition.ts';
 import type { EntityKind } from '../../../model/entity.ts';
 import { type CauseKind, pagedCauses } from '../../../model/incident.ts';
 import type { WorkloadRole } from '../../../model/inventory.ts';
-import { t } from '../../../model/messages/language.ts';
 import type { Problem } from '../../../model/problem.ts';
 import type { SignalKind } from '../../../model/signal.ts';
 import { locateFindings } from '../../policy/lint/finding.ts';
@@ -116,7 +115,7 @@ export interface Playbook {
   readonly tests: readonly PlaybookTest[];
   /** The highest risk class among the playbook's actions. */
   readonly risk: RiskClass;
-  /** Deprecated keys, and conditions that cannot hold, in the playbook's file. */
+  /** Conditions that cannot hold, and other mistakes in the playbook's file. */
   readonly warnings?: readonly Problem[];
 }
 
@@ -149,12 +148,6 @@ export function parsePlaybook(
   const read = parseDocumentWithSchema(text, fileName, { schema: schemaFor(declared, text), prefix: 'PLAYBOOK' });
   const problems = documentProblems(read, (parsed) => validatePlaybook(parsed, customSeries, customActions));
   if (!read.ok || problems.length > 0) return { ok: false, problems };
-  const deprecated = {
-    code: 'PLAYBOOK_DEPRECATED',
-    message: t`drill.every is deprecated and ignored`,
-    where: read.where(['drill', 'every']),
-    hint: t`delete the key, or run homeostat config migrate`,
-  };
   const warnings = [
     ...read.droppedNegations.map((path) => ({
       code: 'PLAYBOOK_INVALID_VALUE',
@@ -162,7 +155,6 @@ export function parsePlaybook(
       ...describeDroppedNegation(),
     })),
     ...locateFindings(playbookFindings(read.value), text, read.where),
-    ...(read.value.drill?.every === undefined ? [] : [deprecated]),
   ];
   return { ok: true, playbook: { ...compile(read.value, fileName, customActions), warnings } };
 }

@@ -4,7 +4,6 @@ import { isSecretSetting } from '../../../model/secrets/names.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import { findConfigFile } from '../../config-file.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult } from '../../io.ts';
-import { printWarnings } from '../../problems.ts';
 import { tableTextWithSelectedColumns } from '../../table.ts';
 
 /** `homeostat config show`. It masks the secrets that a configuration can hold in a URL or a header. */
@@ -12,7 +11,6 @@ export function showConfig(io: CliIo, _args: readonly string[], options: CliOpti
   const { path, text, overrides } = findConfigFile(io);
   const known = listConfigValuesWithOrigins(text, path, { kinds: io.integrations, overrides });
   if (!known.ok) throw new CliError(exitCodes.usage, known.problems);
-  printWarnings(io, known.warnings);
   const origin = options.origin === true;
   const rows = known.values.map((row) => ({ ...row, value: withoutSecret(row.key, row.value) }));
   const values = rows.map(({ key, value, origin: from }) => (origin ? { key, value, origin: from } : { key, value }));

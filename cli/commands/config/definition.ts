@@ -10,12 +10,4 @@ export const configCommands: readonly CliCommandEntry[] = [
     example: 'homeostat config show --origin',
     load: async () => (await import('./config.ts')).showConfig,
   },
-  {
-    name: 'config migrate',
-    args: '[file]',
-    summary: phrase('Rewrite a configuration and its playbooks from an older format, with backups'),
-    options: [['--dry-run', phrase('print the new files and write nothing')]],
-    example: 'homeostat config migrate --dry-run',
-    load: async () => (await import('./migrate.ts')).migrateConfig,
-  },
 ];

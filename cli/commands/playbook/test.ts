@@ -5,7 +5,6 @@ import { dataBytesMax, scenarioLimits } from '../../../config/input-limits.ts';
 import { phrase, t } from '../../../model/messages/language.ts';
 import { readFileArgument } from '../../config-file.ts';
 import { CliError, type CliIo, exitCodes, notFoundError, printResult, usageError } from '../../io.ts';
-import { printWarnings } from '../../problems.ts';
 import { tableTextWithSelectedColumns } from '../../table.ts';
 import { readUserFile } from '../../user-file.ts';
 import { readNamedPlaybooks } from './playbook-files.ts';
@@ -38,7 +37,6 @@ function readFixture(io: CliIo, file: string): string {
   const { text } = readFileArgument(io, file, dataBytesMax);
   const parsed = parsePlaybookFixture(text, file);
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
-  printWarnings(io, parsed.warnings);
   return text;
 }
 

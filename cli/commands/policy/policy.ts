@@ -6,9 +6,7 @@ import type { Policy } from '../../../agent/policy/policy.ts';
 import { compilePolicy, lintPolicy, policyNotes } from '../../../agent/policy/policy-reader.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { loadConfig, readFileArgument } from '../../config-file.ts';
-import { policyDeprecations } from '../../deprecations.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult } from '../../io.ts';
-import { printWarnings } from '../../problems.ts';
 import { padToWidth } from '../../table.ts';
 import { loadConfiguredNames, loadCustomActions } from './configured-names.ts';
 
@@ -19,7 +17,6 @@ import { loadConfiguredNames, loadCustomActions } from './configured-names.ts';
 export function loadNamedPolicy(io: CliIo, file: string | null): Policy {
   const { path, text } = readFileArgument(io, file ?? loadConfig(io).policy);
   const parsed = parsePolicy(text, path, loadCustomActions(io));
-  if (parsed.ok) printWarnings(io, policyDeprecations(parsed.policy, path));
   if (parsed.ok) return withConfiguredNames(parsed.policy, loadConfiguredNames(io));
   throw new CliError(exitCodes.usage, parsed.problems);
 }
@@ -59,7 +56,6 @@ export function testPolicyFile(io: CliIo, args: readonly string[]): number {
   const { path, text } = readFileArgument(io, args[0] ?? loadConfig(io).policy);
   const compiled = compilePolicy(text, path);
   if (!compiled.ok) throw new CliError(exitCodes.usage, compiled.problems);
-  printWarnings(io, policyDeprecations(compiled.policy, path));
   const results = runPolicyTests(withCustomActions(compiled.policy, loadCustomActions(io)));
   const failed = results.filter((result) => !result.ok);
   printResult(io, { examples: results.length, failed: failed.length, results }, () =>

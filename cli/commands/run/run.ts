@@ -12,7 +12,6 @@ import { currentDisplayLanguage, setLanguage, t, translated } from '../../../mod
 import type { Problem } from '../../../model/problem.ts';
 import { toStateDirDiskError } from '../../../stores/journal-error.ts';
 import { loadConfig } from '../../config-file.ts';
-import { policyDeprecations } from '../../deprecations.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, textOption, wholeNumberOption } from '../../io.ts';
 import { journalCliError } from '../../journal.ts';
 import { missingKeyWarnings } from '../../llm-providers.ts';
@@ -31,7 +30,6 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   const loaded = loadAgentFiles(config, integrations);
   if (!loaded.ok) throw new CliError(exitCodes.usage, loaded.problems);
   const { files } = loaded;
-  printWarnings(io, policyDeprecations(files.policy, config.policy));
   printWarnings(io, missingKeyWarnings(io, config));
   for (const { warnings = [] } of files.playbooks) printWarnings(io, warnings);
   const userLanguage = currentDisplayLanguage();

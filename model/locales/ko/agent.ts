@@ -219,8 +219,6 @@ export const agentTexts = {
   'write undo: { reason: ... }': 'undo: { reason: ... } 형식으로 쓰세요',
   'is not a lower-case name with dashes': '이름에는 소문자와 하이픈을 써야 합니다',
   'no plan': '계획 없음',
-  'drill.every is deprecated and ignored': 'drill.every는 지원 중단 예정이며 무시됨',
-  'delete the key, or run homeostat config migrate': '키를 삭제하거나 homeostat config migrate를 실행하세요',
   '{0} must name one of the containments of {1}': '{0}에는 {1}의 봉쇄 대상 중 하나를 지정해야 합니다',
   'contained there: {0}': '봉쇄된 대상: {0}',
   'is not a quantile from p50 to p99.9': 'p50~p99.9 사이의 분위수가 아닙니다',

@@ -327,15 +327,6 @@ export const cliTexts = {
   ORIGIN: '출처',
   'Show the effective configuration': '적용 중인 설정을 보여 줍니다',
   'also where each value came from': '값의 출처도 표시',
-  'Rewrite a configuration and its playbooks from an older format, with backups':
-    '이전 형식의 설정과 플레이북을 백업한 뒤 변환합니다',
-  'print the new files and write nothing': '변환 결과만 출력하고 파일은 쓰지 않음',
-  '{0} would become:': '{0}의 변환 결과:',
-  'rewrote {0}; the previous version is in {1}': '{0} 변환 완료. 이전 버전: {1}',
-  '{0} is up to date': '{0}: 이미 최신 형식임',
-  'the file cannot be rewritten without changing its meaning; nothing was written':
-    '의미를 바꾸지 않고는 파일을 변환할 수 없어 아무것도 쓰지 않음',
-  'edit the file as docs/upgrading.md shows': 'docs/upgrading.md를 참고해 파일을 수정하세요',
   'from a playbook': '플레이북의 계획',
   'no plan of {0} is waiting for approval': '{0}에는 승인을 기다리는 계획이 없습니다',
   'name the decision:': '결정을 지정하세요:',
@@ -1208,10 +1199,6 @@ export const cliTexts = {
     'synchronous_standby_names를 설정하고 동기 스탠바이로만 페일오버하세요',
   'this user may not see which standbys are synchronous': '이 사용자는 어느 스탠바이가 동기인지 볼 권한이 없음',
   'replicated to a synchronous standby': '동기 스탠바이에도 기록됨',
-  'rule {0}: drill.ageMs is deprecated, and always infinite in a running agent':
-    '규칙 {0}: drill.ageMs는 지원 중단 예정이며, 실행 중인 에이전트에서는 항상 무한대임',
-  'remove it from the condition, or use `earned:` to require a track record':
-    '조건에서 제거하거나, 실적을 요구하려면 `earned:`를 사용하세요',
   any: '제한 없음',
   '{0}, or an action': '{0} 또는 조치 이름',
   'is required': '필수',

@@ -119,8 +119,6 @@ export const configTexts = {
   'dates are read in the order {0}; {1} overrides that': '날짜를 {0} 순서로 읽었습니다. {1} 옵션으로 바꿀 수 있습니다',
   'times are read as spreadsheet serial dates': '시각을 스프레드시트 일련 날짜로 읽었습니다',
   'write one JSON object per line': '한 줄에 JSON 객체 하나씩 쓰세요',
-  'instances without `exits` are deprecated; exitCode and killedForMemory are read instead':
-    '`exits`가 없는 인스턴스는 지원 중단 예정임. 대신 exitCode와 killedForMemory를 읽음',
   'is not a name; write letters, digits, dots and dashes': '이름 형식이 아닙니다; 영문자, 숫자, 점, 하이픈만 쓰세요',
   'is reserved for a kind of entity; choose another name': '대상 종류의 이름입니다; 다른 이름을 쓰세요',
   'another integration is also named {0}': '이름이 {0}인 연동이 또 있습니다',
@@ -156,8 +154,6 @@ export const configTexts = {
   'needs `tokenUrl`, `clientId` and either `clientSecretFile` or `clientAssertionFile`; or `serviceAccountFile`':
     '`tokenUrl`, `clientId`와 함께 `clientSecretFile` 또는 `clientAssertionFile`이 필요합니다. 또는 `serviceAccountFile`을 쓰세요',
   'a client certificate and its key must both be set': '인증서와 키는 함께 지정해야 합니다',
-  'deprecated: {0}, read as entries of `integrations:`': '지원 중단 예정: {0}. `integrations:`의 항목으로 읽음',
-  'homeostat config migrate rewrites the file': 'homeostat config migrate로 파일을 변환할 수 있습니다',
   'must be https, unless it is on this machine': '이 머신의 주소가 아니면 https여야 합니다',
   'takes either Socket Mode or HTTP': '소켓 모드와 HTTP 중 하나만 설정해야 합니다',
   'appTokenFile: FILE, or http: { port, signingSecretFile }':

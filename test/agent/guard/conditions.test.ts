@@ -34,7 +34,6 @@ const facts: PolicyRuleVariableValues = {
   diagnosis: { cause: 'instance-crash', confidence: 0.9, signals: 2 },
   data: { ageMs: 1_000 },
   cluster: { id: 'test', unhealthyRatio: 0.1 },
-  drill: { ageMs: 0 },
   rehearsal: { status: 'none', sparedMs: 0, recoversAlone: Number.NaN },
   record: { succeeded: 3, failed: 0, lowerBound: 0.4 },
   errorBudget: { ratio: 1 },

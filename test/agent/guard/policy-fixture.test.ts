@@ -59,7 +59,6 @@ const nonDefaultFacts: PolicyTestFacts = {
   'record.lowerBound': 0.25,
   'record.demoted': 'true',
   'rehearsal.recoversAlone': 0.75,
-  'drill.ageMs': 5_000,
   'budget.usedOnTarget': 2,
   'budget.usedInCluster': 3,
   mode: 'propose',

@@ -103,15 +103,11 @@ test.each([
   expect([facts.isCalled?.('id', name), facts.isCalled?.('workload', name)]).toEqual([expected, expected]);
 });
 
-test('what was not rehearsed or drilled has no number that a rule could accept', () => {
+test('what was not rehearsed has no number that a rule could accept', () => {
   const action = actionOn('workload.scale', 'worker');
   const rehearsal = { status: 'rehearsed', recoversAlone: 0.5, spared: [1, 2, 3] as Interval80 } as Rehearsal;
   expect(factsOf(action, { rehearsal }).rehearsal).toEqual({ status: 'rehearsed', recoversAlone: 0.5, sparedMs: 2 });
   expect(factsOf(action).rehearsal).toEqual({ status: 'none', recoversAlone: unknown, sparedMs: unknown });
-  expect([factsOf(action).drill, factsOf(action, {}, { drillAgeMs: 5 }).drill]).toEqual([
-    { ageMs: Number.POSITIVE_INFINITY },
-    { ageMs: 5 },
-  ]);
 });
 
 test('a reverted object answers for the workload that reads it', () => {
