@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Night } from '../../test/fixtures/task-stack/night.ts';
+import { autonomousPreset } from '../../agent/policy/presets.ts';
+import { entriesOf, startWithModel } from '../../test/agent/plan/model/fixture.ts';
+import { Night, presetPolicy } from '../../test/fixtures/task-stack/night.ts';
 import type { TaskStack } from '../../test/fixtures/task-stack/stack.ts';
 import { askFirstPolicy, WatchedStack } from '../../test/fixtures/task-stack/watch.ts';
 import { type DecisionCase, decisionRows } from './rows.ts';
@@ -9,11 +11,14 @@ type Disturbance = (stack: TaskStack) => unknown;
 
 interface Repairable {
   readonly inject: Disturbance;
+  /** The entries of the menu that would cure it. */
+  readonly cure: RegExp;
   isRepaired(stack: TaskStack): boolean;
 }
 
 const release = (workloadId: string, version: string): Repairable => ({
   inject: (stack) => stack.deploy(workloadId, version),
+  cure: new RegExp(`^(undo|rollback) ${workloadId}\\b`),
   isRepaired: (stack) => stack.workloads.get(workloadId)?.version === 'v1',
 });
 
@@ -23,6 +28,7 @@ const repairable: Record<string, Repairable> = {
   'failing-workers': release('worker', 'failing'),
   'idle-workers': {
     inject: (stack) => [1, 2, 3].map((number) => stack.deaf.add(`worker-${number}`)),
+    cure: /^restart worker$/,
     isRepaired: (stack) => stack.deaf.size === 0,
   },
 };
@@ -37,6 +43,17 @@ const passing: Record<string, Disturbance> = {
 
 const asking = (policy: string) => () => new WatchedStack({ policy }).run(200);
 
+const nightPolicy = presetPolicy(autonomousPreset);
+
+/** The scripted model always chooses the cure of the repairable fault, and overlooks the fault of the dependency. */
+const nightWithModel = ({ cure }: Repairable): WatchedStack =>
+  startWithModel(
+    [(request) => ({ choices: [entriesOf(request).find((entry) => cure.test(entry)) ?? 'hand-over'] })],
+    { policy: nightPolicy },
+    {},
+    (setup) => new Night(setup).watched,
+  ).watched;
+
 /** Each starts a healthy stack under one policy. Under those that ask, every request is approved. */
 const policies = {
   own: asking(
@@ -47,15 +64,18 @@ const policies = {
   ),
   ask: asking(readFileSync(join(import.meta.dirname, 'ask.yaml'), 'utf8')),
   autonomous: () => new Night().watched,
+  night: () => new Night({ policy: nightPolicy }).watched,
+  'night-model': nightWithModel,
 };
 
 function play(
-  start: () => WatchedStack,
-  { inject, isRepaired }: Repairable,
+  start: (fault: Repairable) => WatchedStack,
+  fault: Repairable,
   disturb: Disturbance,
   offsetS: number,
 ): string[] {
-  const watched = start();
+  const { inject, isRepaired } = fault;
+  const watched = start(fault);
   const { stack } = watched;
   const fromMs = watched.kernel.nowMs();
   const [first, second] = offsetS < 0 ? [disturb, inject] : [inject, disturb];

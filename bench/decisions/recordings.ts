@@ -1,16 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { autonomousPreset } from '../../agent/policy/presets.ts';
+import type { Daemon } from '../../daemon/main.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { sum } from '../../model/statistics.ts';
 import { minuteMs } from '../../model/time.ts';
 import { growth } from '../faults/account.ts';
+import { readStoredReplies, replyTextOf } from '../faults/briefs/replies.ts';
+import { standInFor } from '../faults/briefs/stand-in.ts';
 import { readJournal } from '../faults/journal.ts';
 import { lossesOf, readPassed } from '../faults/passed.ts';
 import type { Recording } from '../faults/recording.ts';
 import { hasRecording, readRecording, readTruths, type Truth } from '../faults/recording.ts';
 import { Placebos } from '../faults/replay/placebos.ts';
-import { replayAndRead } from '../faults/replay/replay-case.ts';
+import { type ModelFactory, replayAndRead } from '../faults/replay/replay-case.ts';
 import { scoreJournal, stages } from '../faults/score.ts';
 import { type Agreement, type SliTimeline, scoreAgreement, watchSlis } from '../faults/slis/agreement.ts';
 import { loadStack, type Stack, stackNames } from '../faults/stack.ts';
@@ -56,29 +61,59 @@ async function replay(stack: Stack, truth: Truth): Promise<string[]> {
   ];
 }
 
-/** A recording does not react, so only the rows up to the first unattended action show what would really happen. */
-async function replayUnattended(stack: Stack, { id }: Truth): Promise<string[]> {
+/** Answers with the replies that a blind model gave to this recording, in their order. */
+function storedModel(stack: Stack, id: string): ModelFactory {
+  const replies = [...(readStoredReplies(stack.name)[id] ?? [])];
+  return standInFor(({ question }) => {
+    const reply = question && replies.shift();
+    return reply ? replyTextOf(reply, question) : null;
+  });
+}
+
+/** A recording does not react, so the rows end with the first action that runs unattended. */
+async function replayUnattended(stack: Stack, id: string, preset: string, modelOn?: ModelFactory): Promise<string[]> {
   const recording = readRecording(stack, id);
-  const journal = await replayAndRead(stack, recording, readJournal, undefined, 'autonomous@1');
-  return ['under autonomous@1', ...decisionRows(journal, Math.min(...recording.faultsAtMs))];
+  const hasActed = (daemon: Daemon): boolean =>
+    [...(daemon.acting()?.knowledge.decisions.values() ?? [])].some(
+      ({ plan, actions }) => actions.size > 0 && !isPageOnlyPlan(plan),
+    );
+  const journal = await replayAndRead(
+    stack,
+    { ...recording, endsEarly: hasActed },
+    readJournal,
+    undefined,
+    preset,
+    modelOn,
+  );
+  return [`under ${preset}`, ...decisionRows(journal, Math.min(...recording.faultsAtMs))];
 }
 
 /**
- * Real stacks, on what `init` writes. Nobody approves. A fault is also replayed under `autonomous@1`, unless that preset
- * is labelled as not covering it; the row "would run alone" shows if it begins to.
+ * Real stacks, on what `init` writes. Nobody approves. Each fault is also replayed under `autonomous@2`, without a model
+ * and with one, and under `autonomous@1` unless that preset is labelled as not covering it.
  */
 export function recordingCases(): DecisionCase[] {
   const { uncovered } = readCoverage();
+  const casesOf = (stack: Stack, truth: Truth): DecisionCase[] => {
+    const name = `${stack.name}/${truth.id}`;
+    const asked = { name: `recording/${name}`, play: () => replay(stack, truth) };
+    if (!truth.hurts) return [asked];
+    const proven = { name: `unattended/${name}`, play: () => replayUnattended(stack, truth.id, 'autonomous@1') };
+    return [
+      asked,
+      ...(name in uncovered ? [] : [proven]),
+      { name: `night/${name}`, play: () => replayUnattended(stack, truth.id, autonomousPreset) },
+      {
+        name: `night-model/${name}`,
+        play: () => replayUnattended(stack, truth.id, autonomousPreset, storedModel(stack, truth.id)),
+      },
+    ];
+  };
   return stackNames()
     .map((name) => loadStack(name))
     .flatMap((stack) =>
       readTruths(stack)
         .filter(hasRecording)
-        .flatMap((truth) => {
-          const id = `${stack.name}/${truth.id}`;
-          const unattended = { name: `unattended/${id}`, play: () => replayUnattended(stack, truth) };
-          const asked = { name: `recording/${id}`, play: () => replay(stack, truth) };
-          return truth.hurts && !(id in uncovered) ? [asked, unattended] : [asked];
-        }),
+        .flatMap((truth) => casesOf(stack, truth)),
     );
 }

@@ -60,13 +60,13 @@ export const replayCase = (stack: Stack, recording: Recording): Promise<AgentRec
 /**
  * Runs `init` and then the daemon on a recording, and calls `read` while it still runs. Nobody approves. Replays cannot
  * overlap.
- * @param recording may bring YAML, which is appended to the configuration that `init` writes
+ * @param recording may bring YAML, which is appended to the configuration that `init` writes, and a test that ends the replay
  * @param watch is called every few seconds of the replay, and must not change the agent
  * @throws if the agent asks for something that the replay cannot answer, since its score would then mean nothing
  */
 export async function replayAndRead<Result>(
   stack: Stack,
-  recording: Recording & { readonly addedConfig?: string },
+  recording: Recording & { readonly addedConfig?: string; readonly endsEarly?: (daemon: Daemon) => boolean },
   read: (folder: string, daemon: Daemon) => Result | Promise<Result>,
   watch?: (daemon: Daemon, nowMs: number) => void,
   policy?: string,
@@ -92,11 +92,13 @@ export async function replayAndRead<Result>(
   appendFileSync(join(folder.path, 'homeostat.yaml'), `\n${recording.addedConfig ?? ''}\n`);
   const daemon = await startAgent(folder.path, time, modelOn);
   try {
-    for (let nowMs = time.clock.nowMs(); watch && nowMs < recording.endsAtMs; nowMs += watchEveryMs) {
+    const { endsAtMs, endsEarly } = recording;
+    const isOver = () => endsEarly?.(daemon) === true;
+    for (let nowMs = time.clock.nowMs(); (watch || endsEarly) && nowMs < endsAtMs && !isOver(); nowMs += watchEveryMs) {
       await time.advanceTo(nowMs);
-      watch(daemon, nowMs);
+      watch?.(daemon, nowMs);
     }
-    await time.advanceTo(recording.endsAtMs);
+    if (!isOver()) await time.advanceTo(endsAtMs);
     if (unanswered.size > 0) throw new Error(`the replay cannot answer: ${[...unanswered].join('; ')}`);
     return await read(folder.path, daemon);
   } finally {
