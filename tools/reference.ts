@@ -275,7 +275,7 @@ function reasonCodesPage(): string {
   const rows = Object.entries(reasonCodes).map(([code, means]) => [`\`${code}\``, means]);
   return markdownPage(
     'Reason codes',
-    'Reason codes appear in verdicts and outcomes. They are never renamed or reused.',
+    'Reason codes appear in verdicts and outcomes. A code is never reused, and the changelog announces one that is removed.',
     markdownTable(['Code', 'Description'], rows),
   );
 }
