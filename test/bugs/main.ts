@@ -7,15 +7,15 @@ import { tableText } from '../../cli/table.ts';
 
 /*
  * Mutation test of the campaign: `npm run -s bugs -- [--seeds N] [NAME...]` applies each known bug to a copy of the
- * sources and checks that the campaign finds it within N seeds. A bug whose name begins with `judge-` is looked for by the
- * generated test of the judge, and any other by the whole-system simulation. Exits with 1 if a bug is missed or a patch no longer
+ * sources and checks that the campaign finds it within N seeds. A bug whose name begins with `judge-` or `night-` is looked
+ * for by the campaign of that name, and any other by the whole-system simulation. Exits with 1 if a bug is missed or a patch no longer
  * applies.
  */
 
 const root = resolve(import.meta.dirname, '..', '..');
 const folders = ['model', 'config', 'agent', 'engines', 'collectors', 'net', 'stores', 'views', 'daemon'];
 const simulation = ['sim', 'chaos'];
-const tests = ['test/bugs', 'test/campaign', 'test/fixtures/task-stack'];
+const tests = ['test/bugs', 'test/campaign', 'test/fixtures/task-stack', 'test/night', 'test/agent', 'cli'];
 const copied = [...folders, ...simulation, ...tests, 'investigate', 'playbooks', 'profiles', 'package.json'];
 
 interface BugResult {

@@ -22,6 +22,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   judge: { script: 'test/campaign/judge.ts', countMin: 100 },
   limit: { script: 'test/campaign/limit.ts', countMin: 1 },
   'long-run': { script: 'test/campaign/long-run.ts' },
+  night: { script: 'test/night/main.ts', countMin: 100 },
   parsers: { script: 'test/campaign/parse.ts', countMin: 100_000 },
   past: { script: 'bench/replay/main.ts' },
   patches: { script: 'test/campaign/hostile-patches.ts', countMin: 1_000 },
