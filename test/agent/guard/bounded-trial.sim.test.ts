@@ -179,7 +179,7 @@ describe('a bounded trial', () => {
       night.stack.jobsPerS = 5;
       for (let seconds = 0; seconds < 300 && desired() === 3; seconds++) night.run(1);
       night.stack.failedShares.set('api', failedShare);
-      expect([outcomesIn(night.run(60)), desired()]).toEqual([outcomes, replicas]);
+      expect([outcomesIn(night.run(90)), desired()]).toEqual([outcomes, replicas]);
     },
   );
 
@@ -195,7 +195,7 @@ describe('a bounded trial', () => {
         : [];
     night.stack.jobsPerS = 6.4;
     expect(outcomesIn(night.run(480))).toEqual(['inconclusive']);
-    expect(night.watched.actions).toEqual(['workload.scale worker']);
+    expect(night.stack.workloads.get('worker')?.desired).toBe(6);
   });
 
   test('runs the first choice of the rules without a model', () => {
