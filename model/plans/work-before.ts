@@ -10,7 +10,7 @@ export interface WorkBefore {
   /** The pace of good work in that time, and its usual pace. */
   readonly goodPerMs: number;
   readonly usualGoodPerMs: number;
-  /** Absent unless the SLI was bad. */
+  /** Absent unless the SLI was still bad. */
   readonly fault?: {
     readonly reason: 'failing' | 'stalled' | 'late' | 'catching-up';
     readonly counts: WorkCounts;

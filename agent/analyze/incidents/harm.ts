@@ -1,6 +1,6 @@
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { harmLastsMs, type Signal } from '../../../model/signal.ts';
-import type { Sli, SliState } from '../../../model/telemetry/sli.ts';
+import { type Sli, type SliState, sumWork } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import { hasNoReadyReplica, queuesReadBy } from '../../monitor/topology.ts';
 import { type ServiceScope, serviceDetectorName } from '../services/readings.ts';
@@ -15,9 +15,9 @@ import {
 import { showsFault, showsHarm } from '../signals/meaning.ts';
 import { isAlertSymptom, isPushed, isTextSignal } from '../signals/trust.ts';
 import { applicationStateOf, slisJudging } from '../slis/application-state.ts';
-import { isWorkHarmed, slisBeside } from '../slis/bad-work.ts';
+import { isWorkHarmed, readSliOfSignal, slisBeside } from '../slis/bad-work.ts';
 import { rateSliOf } from '../slis/rate-slis.ts';
-import { readSli } from '../slis/read-sli.ts';
+import { readSli, workStepsOf } from '../slis/read-sli.ts';
 import type { TrackedIncident } from './incident-registry.ts';
 import { workloadsOf } from './lost-work.ts';
 import { onsetMsOf } from './timing.ts';
@@ -51,6 +51,7 @@ export function harmSinceMsOf(
     Math.max(watchedSinceMs, observedSinceMs),
     ...shown.filter(({ harm }) => harm).map(reportedSinceMs),
     uncountedSymptomSinceMs(scope, tracked, faults),
+    inheritedSinceMs(scope, tracked),
   );
   return Number.isFinite(sinceMs) ? sinceMs : null;
 }
@@ -76,6 +77,26 @@ function badWorkSinceMs(scope: ServiceScope, faults: readonly Signal[]): number 
     .map((sli) => readSli(scope, sli, { onsetMs: onsetMsOf(faults) }))
     .filter((reading) => isWorkHarmed(scope, reading));
   return onsetMsOf(bad);
+}
+
+/**
+ * Since when work has been bad that was so before the agent restarted. The agent has lost the usual pace, and may take a stall
+ * for a lull. So only good work ends that harm, and its clock goes on from the signal in the journal.
+ */
+function inheritedSinceMs(scope: ServiceScope, { incident, signals }: TrackedIncident): number {
+  const beganAtMs = scope.monitor.beganAtMs ?? -Infinity;
+  if (incident.openedAtMs >= beganAtMs) return Infinity;
+  const lasts = (signal: Signal): boolean => {
+    const reading = readSliOfSignal(scope, signal);
+    if (reading === undefined || reading.reason === 'unmeasured') return false;
+    const steps = workStepsOf(scope, reading.sli).filter(({ toMs }) => toMs > beganAtMs);
+    return isWorkHarmed(scope, reading) || (steps.length > 0 && sumWork(steps).good === 0);
+  };
+  const inherited = [...signals.values()].filter(
+    ({ kind, sinceMs, clearedAtMs }) =>
+      kind === 'bad-work' && sinceMs < beganAtMs && (clearedAtMs ?? Infinity) >= beganAtMs,
+  );
+  return onsetMsOf(inherited.filter(lasts));
 }
 
 /** Since when a needed workload has had no ready replica, which is since its last replica failed. */

@@ -3,6 +3,7 @@ import { sumWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
+import { isStillFailing } from '../../analyze/slis/bad-work.ts';
 import { goodPerMsOf, readSli, type SliReading, workStepsOf } from '../../analyze/slis/read-sli.ts';
 import { withLoggedFailures } from './logged-failures.ts';
 
@@ -39,7 +40,8 @@ function recordOf(scope: ServiceScope, reading: SliReading, isReached: boolean):
     work: logged ? { ...work, bad: Math.max(work.bad, logged.bad) } : work,
     goodPerMs: goodPerMsOf(steps),
     usualGoodPerMs: usual.goodPerMs || 0,
-    ...(isFault && { fault: { reason, counts, sinceMs } }),
+    // A window may still hold failures that have ended, and a restarted agent could no longer see that.
+    ...(isFault && (reason !== 'failing' || isStillFailing(scope, reading)) && { fault: { reason, counts, sinceMs } }),
   };
 }
 
