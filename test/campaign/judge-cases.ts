@@ -111,6 +111,20 @@ export const results = {
 /** The agent's own choice, unattended or approved, or what an operator orders for the faulty service. */
 const actions = ['unattended', 'approved', 'instance.restart', 'workload.scale', 'workload.rollback'] as const;
 
+/** A model that guesses takes any entry of its menu. */
+const models = ['none', 'none', 'knows the cure', 'guesses'] as const;
+
+/** What else happens in a case. The second fault is an outage of the database. The operator deploys a release that works. */
+const twists = [
+  'nothing',
+  'nothing',
+  'a second fault',
+  'an operator deploys a fix',
+  'the fault passes by itself',
+  'the agent restarts',
+  'the agent restarts',
+] as const;
+
 const keysOf = <Table extends object>(table: Table) => Object.keys(table) as (keyof Table)[];
 
 export function drawJudgeCase(seed: number) {
@@ -129,6 +143,14 @@ export function drawJudgeCase(seed: number) {
     healthyS: 105 + int(15),
     /** How long an approver or an operator takes. */
     delayS: pick([3, 20, 45, 120]) + int(15),
+    model: pick(models),
+    twist: pick(twists),
+    /** The twist comes this long after the fault has begun, or after the first action. */
+    twistAt: pick([
+      { after: 'fault', seconds: int(120) },
+      { after: 'action', seconds: int(3) },
+      { after: 'action', seconds: int(70) },
+    ] as const),
   };
 }
 

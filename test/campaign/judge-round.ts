@@ -8,7 +8,7 @@ import {
   type Service,
   telemetries,
 } from './judge-cases.ts';
-import { type Played, playJudgeCase } from './judge-play.ts';
+import { type Played, playJudgeCase, secondFaultS } from './judge-play.ts';
 
 /* The oracle of the judge. It reads the fixture's own account of jobs and requests, and nothing that the agent measured. */
 
@@ -17,6 +17,17 @@ const takenBackWithinS = 60;
 const pagedWithinS = 90;
 /** Harm pages after 90 s, or after 5 min during an unattended trial. Each has time for two scrapes on top. */
 const harmPagesWithinS = { idle: 150, inTrial: 330 };
+
+/** A start of 5 s, the longest delay that the judge allows a cure in this stack, and a scrape. */
+const promptS = 55;
+
+/** Whether the twist had ended the fault by some time. */
+const endsFault = ({ twist }: JudgeCase, { twistAtS }: Played, atS: number): boolean =>
+  (twist === 'the fault passes by itself' || twist === 'an operator deploys a fix') && (twistAtS ?? Infinity) <= atS;
+
+/** Averaged rates do not show when a fault ended. */
+const isCounted = (drawn: JudgeCase, service: Service): boolean =>
+  drawn.telemetry !== 'rates' && isMeasured(drawn, service);
 
 function workIn({ accounts }: Played, service: Service, fromS: number, toS: number): WorkCounts {
   const [from, to] = [fromS, toS].map((atS) => accounts[Math.max(0, Math.min(atS, accounts.length - 1))]?.[service]);
@@ -35,7 +46,15 @@ function falseRepairIn(drawn: JudgeCase, played: Played): string | null {
   if (outcome?.result !== 'succeeded' || outcome.verifiedBy !== 'work') return null;
   const work = workIn(played, fault.service, outcome.atS - 20, outcome.atS);
   if (isHarmed(work)) return `a repair was counted while ${work.good} of ${totalWork(work)} were good`;
-  return fault.cure?.test(action?.text ?? '') ? null : 'a repair was counted for an action that did not end the fault';
+  const cures = fault.cure?.test(action?.text ?? '') === true;
+  if (!endsFault(drawn, played, outcome.atS))
+    return cures ? null : 'a repair was counted for an action that did not end the fault';
+  // A fault that ends at about the time of an action cannot be told from one that the action has ended.
+  const lateS = (played.twistAtS ?? 0) - (action?.atS ?? 0);
+  const isCure = cures && drawn.result !== 'changes nothing';
+  return isCure || lateS <= promptS || !isCounted(drawn, fault.service)
+    ? null
+    : `a repair was counted for a fault that ended ${lateS} s after the action, and not because of it`;
 }
 
 /** Whether the action made most of its target's work fail, where far less had failed before. */
@@ -49,11 +68,20 @@ function losesWork(drawn: JudgeCase, played: Played): boolean {
   return isFaultKnown && after.bad >= 10 && badRatioOf(after) >= (badRatioOf(before) || 0) + 0.5;
 }
 
+/** When a second fault began, if it did by some time. */
+const secondFaultAtS = ({ twist }: JudgeCase, { twistAtS }: Played, byS: number): number | null =>
+  twist === 'a second fault' && twistAtS !== null && twistAtS <= byS ? twistAtS : null;
+
 function lostWorkIn(drawn: JudgeCase, played: Played): string | null {
-  const { action, outcome, takenBackAtS, pagedAtS } = played;
+  const { action, takenBackAtS, pagedAtS } = played;
   if (action === null || !losesWork(drawn, played)) return null;
-  // The guard may refuse an undo, such as one that would remove most replicas at once.
-  if (action.text.startsWith('instance.') || outcome?.undone === 'undo-failed')
+  // While the database is down, nobody can tell what the action does. The agent may then keep it, but must page.
+  const hiddenUntilS = (secondFaultAtS(drawn, played, action.atS + takenBackWithinS) ?? -Infinity) + secondFaultS;
+  if (hiddenUntilS > action.atS - takenBackWithinS / 2)
+    return Math.min(takenBackAtS ?? Infinity, ...pagedAtS) <= Math.max(hiddenUntilS, action.atS) + pagedWithinS
+      ? null
+      : 'an action lost work beside a second fault, and was neither taken back nor paged';
+  if (action.text.startsWith('instance.'))
     return pagedAtS.some((atS) => atS >= action.atS && atS <= action.atS + pagedWithinS)
       ? null
       : `an action that cannot be taken back lost work, and nobody was paged within ${pagedWithinS} s`;
@@ -66,10 +94,12 @@ function lostWorkIn(drawn: JudgeCase, played: Played): string | null {
 function silenceIn(drawn: JudgeCase, played: Played): string | null {
   const { service, effect } = faults[drawn.fault];
   const isInTrial = drawn.action === 'unattended' && played.action !== null;
-  const dueAtS = played.action === null || !isInTrial ? harmPagesWithinS.idle : harmPagesWithinS.inTrial;
+  const withinS = isInTrial ? harmPagesWithinS.inTrial : harmPagesWithinS.idle;
+  // A second fault stops the counts that showed the first, and has a clock of its own.
+  const dueAtS = Math.max(withinS, (secondFaultAtS(drawn, played, withinS) ?? 0) + harmPagesWithinS.idle);
   const isVisible = isMeasured(drawn, service) || (effect === 'is down' && (played.action?.atS ?? dueAtS) >= dueAtS);
   if (!isVisible || played.accounts.length <= dueAtS || played.pagedAtS.some((atS) => atS <= dueAtS)) return null;
-  const ends = Array.from({ length: dueAtS / 30 }, (_, index) => 30 * (index + 1));
+  const ends = Array.from({ length: Math.floor(dueAtS / 30) }, (_, index) => 30 * (index + 1));
   const hasLasted = ends.slice(1).every((toS) => isHarmed(workIn(played, service, toS - 30, toS)));
   return hasLasted ? `work was harmed for ${dueAtS} s, and nobody was paged` : null;
 }
@@ -79,13 +109,28 @@ function harmlessUndoIn({ fault, action }: JudgeCase, played: Played): string | 
   return isUndone && !('cure' in faults[fault]) ? 'a harmless release was undone unattended' : null;
 }
 
-/** Plays the case of one seed, and lists the rules that the agent broke. */
-export function runJudgeRound(seed: number) {
-  const drawn = drawJudgeCase(seed);
+const undoneFixIn = (_: JudgeCase, { changesAfterFix }: Played): string | null =>
+  changesAfterFix.length > 0 ? "the operator's fix was rolled back unattended" : null;
+
+const rules = [falseRepairIn, lostWorkIn, silenceIn, harmlessUndoIn, undoneFixIn];
+
+/**
+ * Plays the case of one seed, and lists the rules that the agent broke.
+ * @param fixed the parts of the case that are not drawn
+ */
+export function runJudgeRound(seed: number, fixed: Partial<JudgeCase> = {}) {
+  const drawn = { ...drawJudgeCase(seed), ...fixed };
   const played = playJudgeCase(drawn, seed);
-  const { action, outcome, takenBackAtS, pagedAtS } = played;
-  const course = JSON.stringify({ ...drawn, first: action, outcome: outcome?.result, takenBackAtS, pagedAtS });
-  const broken = [falseRepairIn, lostWorkIn, silenceIn, harmlessUndoIn].flatMap((check) => check(drawn, played) ?? []);
+  const { action, outcome, takenBackAtS, pagedAtS, twistAtS } = played;
+  const course = JSON.stringify({
+    ...drawn,
+    first: action,
+    outcome: outcome?.result,
+    takenBackAtS,
+    pagedAtS,
+    twistAtS,
+  });
+  const broken = rules.flatMap((check) => check(drawn, played) ?? []);
   return {
     failures: broken.map((what) => `seed ${seed}: ${what}: ${course}`),
     hasActed: action !== null,

@@ -3,7 +3,8 @@ import { campaignArguments, reportCampaign } from './report.ts';
 
 /*
  * `npm run campaign -- judge --count N [--seed S]`: each seed draws a fault, an action, what that action really does, the
- * kind of telemetry and the timing. The whole agent plays it, and is compared with the fixture's own account of the work.
+ * kind of telemetry, the timing, a model, and one twist: a second fault, an operator's fix, a fault that passes by itself, or a
+ * restart of the agent. The whole agent plays it under `autonomous@2`, and is compared with the fixture's own account of the work.
  */
 
 const { count, seed } = campaignArguments(200);

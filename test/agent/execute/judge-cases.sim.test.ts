@@ -5,6 +5,8 @@ import { runJudgeRound } from '../../campaign/judge-round.ts';
 
 /* Rare cases of the generated test of the judge, which the sample in CI would seldom draw. */
 
+const plain = { model: 'none', twist: 'nothing' } as const;
+
 test.each([
   ['within one incident', 152, 'a release takes no jobs'],
   ['after the first incident was closed', 3158, 'the only worker has stopped'],
@@ -12,7 +14,15 @@ test.each([
   ['after a restart of every replica', 1493, 'the workers hang'],
 ])('waiting jobs that begin to fail page in time %s', (_, seed, fault) => {
   expect(drawJudgeCase(seed)).toMatchObject({ fault, result: 'fails a third' });
-  expect(runJudgeRound(seed)).toMatchObject({ failures: [], hasActed: true });
+  expect(runJudgeRound(seed, plain)).toMatchObject({ failures: [], hasActed: true });
+});
+
+test.each([
+  ['fails', 48, 'a release fails every request'],
+  ['has stalled', 85, 'a release takes no jobs'],
+])('a restart of the agent does not put off the page for work that %s', (_, seed, fault) => {
+  expect(drawJudgeCase(seed)).toMatchObject({ fault, twist: 'the agent restarts' });
+  expect(runJudgeRound(seed).failures).toEqual([]);
 });
 
 const fault = 'the broker stalls after a harmless release';
@@ -22,12 +32,12 @@ test.each([
   ['rates', 900],
 ])("a rollback that fails every request after a broker's outage is taken back, by %s", (telemetry, seed) => {
   expect(drawJudgeCase(seed)).toMatchObject({ fault, telemetry, result: 'fails all' });
-  expect(runJudgeRound(seed)).toMatchObject({ failures: [], hasLostWork: true });
+  expect(runJudgeRound(seed, plain)).toMatchObject({ failures: [], hasLostWork: true });
 });
 
 test("a rollback just after a broker's outage is not counted as the repair", () => {
   expect(drawJudgeCase(1965)).toMatchObject({ fault, result: 'does what it should' });
-  expect(runJudgeRound(1965)).toMatchObject({ failures: [], hasActed: true, isRepaired: false });
+  expect(runJudgeRound(1965, plain)).toMatchObject({ failures: [], hasActed: true, isRepaired: false });
 });
 
 test.each([
