@@ -285,6 +285,7 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
     look: oneOf(lookNames),
     askedBy: isText,
     lines: listOf(isText),
+    ownFiles: optional(listOf(isText)),
     problem: optional(isText),
     findings: listOf(has({ cause: oneOf(lookCauses), summary: isStatement })),
   }),

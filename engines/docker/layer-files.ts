@@ -1,9 +1,11 @@
 import { posix } from 'node:path';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Clock } from '../../agent/ports.ts';
+import { isDataFile } from '../../model/cluster/scratch-space.ts';
 import type { Instance } from '../../model/inventory.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
+import { escapeForDisplay } from '../../model/text.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
-import { isDataFile } from '../shared/data-paths.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
 import type { LazyDockerClient } from './client.ts';
 import { containerWorkloadIdOf } from './container.ts';
@@ -124,7 +126,7 @@ export class LayerFiles {
       if (files.length === reportedMax) break;
       if (!(mayExamine && index < examinedMax && (await hasNoContent(handle, path, signal)))) files.push(path);
     }
-    return files;
+    return files.map((path) => escapeForDisplay(withoutSecrets(path), 200));
   }
 }
 

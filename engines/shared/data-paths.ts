@@ -1,3 +1,4 @@
+import { mayStoreRecords, scratchFolder } from '../../model/cluster/scratch-space.ts';
 import type { VolumeContent } from '../../model/plans/state-after.ts';
 
 /** Sockets, devices, kernel interfaces, logs, caches and configuration, by the Filesystem Hierarchy Standard. */
@@ -9,17 +10,11 @@ const notData = /^\/(dev|proc|sys|run|tmp|etc|lib\/modules|var\/(run|log|cache|l
  */
 const besideProgram =
   /^\/((opt(\/bitnami)?|usr\/(local|share))\/[^/]+\/(dags|plugins|src|logs?|conf|config)|(usr\/src\/)?app\/(src|logs?))\/?$/;
-/** A store may call its records a log, as Kafka does. */
-const mayStoreRecords = /data|db\b|sql|stor(e|age)|raft|kafka|redpanda|pulsar|keeper|mq\b/i;
 
 /** Whether a directory that a container mounts at this path may hold an application's data. In doubt it does. */
 export const isDataPath = (path: string): boolean =>
   !notData.test(path) && (!besideProgram.test(path) || mayStoreRecords.test(path));
 
-const scratchFolder = /^\/(dev|proc|sys|run|var\/(run|lock))(\/|$)|\/([._]*(te?mp|logs?|pids?)|[\w.-]*caches?_*)(\/|$)/;
-const scratchFile = /\.(pid|sock|socket|lock|tmp|swp|py[co])$|\/\.\w+_history$|\/(docker-init|nohup\.out)$/;
-const logFile = /\.log([.-][\d-]+)?(\.gz)?$/;
-const recordFile = /\.(db|sqlite3?|rdb|aof|mdb|duckdb)(-\w+)?$/;
 /** Code and certificates come from the owner, so a mounted copy is never the only one. */
 const suppliedPath =
   /\/(scripts?|bin|templates?|static|certs|certificates|docker-entrypoint[\w.-]*)\/?$|\.(conf|cfg|cnf|ini|ya?ml|toml|properties|env|sh|py|js|rb|php|pem|crt|key)$/;
@@ -40,15 +35,4 @@ export function volumeContentOf(
     return 'replaceable';
   const isOfSettings = settingsWord.test(name.replace(/^.*\//, '')) || paths.every((path) => settingsWord.test(path));
   return isOfSettings ? 'settings' : undefined;
-}
-
-/**
- * Whether a file that a container wrote to its own layer may be missed in its successor. Scratch files are not, and neither
- * are the settings that an entrypoint writes at each start.
- */
-export function isDataFile(path: string): boolean {
-  const folder = path.replace(/[^/]*$/, '');
-  if (scratchFolder.test(path) || scratchFile.test(path)) return false;
-  if (logFile.test(path)) return mayStoreRecords.test(folder);
-  return !folder.startsWith('/etc/') || recordFile.test(path);
 }

@@ -1,6 +1,7 @@
 import { phrase } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';
 import { type Look, type LookTarget, linesOf, optionalStep, rowsOf, shell } from './look-target.ts';
+import { ownFilesIn, ownFilesScript } from './own-files.ts';
 
 export interface Folder {
   /** `working folder`: databases change into their data folder, which need not be a mount. */
@@ -26,6 +27,7 @@ while read -r device path type options rest; do case $path,$options in
 esac; done </proc/mounts
 env | sed -nE 's/^[A-Z_]*(DATA|DATA_?(DIR|PATH))=(\/.*)/\3/p' | while read -r path; do show 'data folder' "$path"; done
 ls -l /proc/[0-9]*/cwd | sed -n 's/.* -> //p' | sort -u | while read -r path; do show 'working folder' "$path"; done
+${ownFilesScript}
 echo end`;
 const folderRow = /^([a-z ]+)\|(\d+) ([1-9]\d*) (\d+) (\d+) (\d+) (\d+)\|(\/.+)/;
 const mountRow = /^\S+ +([1-9]\d*) +\d+ +(\d+) +(\d+)% (\/.*)/;
@@ -40,10 +42,14 @@ export function formatBytes(bytes: number): string {
 
 const isInside = (path: string, folder: string) => `${path}/`.startsWith(`${folder}/`);
 
+const readFolders = (target: LookTarget) => linesOf(target, shell(script), /^end$/);
+
+export const foldersOf = async (target: LookTarget): Promise<Folder[]> => foldersIn(await readFolders(target));
+
 /** The folders to which the container may write data. One that lies inside another is left out, unless it is a mount. */
-export async function foldersOf(target: LookTarget): Promise<Folder[]> {
+function foldersIn(output: readonly string[]): Folder[] {
   const folders: Folder[] = [];
-  for (const [kind = '', ...fields] of rowsOf(await linesOf(target, shell(script), /^end$/), folderRow)) {
+  for (const [kind = '', ...fields] of rowsOf(output, folderRow)) {
     const [blockBytes = 0, blocks = 0, unused = 0, free = 0, inodes = 0, freeInodes = 0] = fields.map(Number);
     const path = fields.at(-1) ?? '';
     const isListed = folders.some((other) => (kind === 'volume' ? other.path === path : isInside(path, other.path)));
@@ -80,7 +86,8 @@ function spaceLine(folder: Folder): string {
 
 export const lookAtSpace: Look = async (target) => {
   const mounts = rowsOf(await linesOf(target, ['df', '-Pk'], mountRow), mountRow);
-  const { value: folders = [], problem } = await optionalStep(foldersOf(target));
+  const { value: output = [], problem } = await optionalStep(readFolders(target));
+  const folders = foldersIn(output);
   const others = mounts
     .filter(([, , , path = '']) => !systemPath.test(path) && !folders.some((folder) => folder.path === path))
     .map(([size, free, used, path = '']): Folder => {
@@ -93,6 +100,7 @@ export const lookAtSpace: Look = async (target) => {
   return {
     lines: all.map(spaceLine),
     findings: isFull ? [{ cause: 'no-space', summary }] : [],
+    ownFiles: ownFilesIn(output),
     ...(problem && { problem }),
   };
 };

@@ -39,10 +39,11 @@ export const cannotLook = (why: string): LookResult => ({
 /** Runs one inspection, and returns its result redacted and bounded. It never throws. */
 export const takeLook = (name: LookName, target: LookTarget): Promise<LookResult> =>
   looks[name](target).then(
-    ({ lines, findings, problem }) => ({
+    ({ lines, findings, ownFiles, problem }) => ({
       ...(problem !== undefined && cannotLook(problem)),
       lines: lines.slice(0, linesMax).map(sanitizeText),
       findings,
+      ...(ownFiles?.length && { ownFiles: ownFiles.map(sanitizeText) }),
     }),
     ({ message }: Error) => cannotLook(message),
   );

@@ -33,6 +33,8 @@ export interface LookResult {
   /** The most important first. */
   readonly lines: readonly string[];
   readonly findings: readonly LookFinding[];
+  /** A few paths that may hold data, and that a replacement of the container would not have. */
+  readonly ownFiles?: readonly string[];
   /** Why it could not look, or not at everything. */
   readonly problem?: string;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { holdsNoData } from '../../agent/guard/evidence/stateless.ts';
+import { holdsNoData, restartsNoStore } from '../../agent/guard/evidence/stateless.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import { parseConfig } from '../../config/config.ts';
 import { usableProfiles } from '../../config/profile-files.ts';
@@ -151,3 +151,28 @@ test('a guess that the evidence supports needs no review, and sets a shared volu
     [],
   ]);
 });
+
+test.each([
+  ['shop', ['/app/orders.sqlite'], false],
+  ['shop', undefined, true],
+  [undefined, ['/app/orders.sqlite'], true],
+])(
+  'in the namespace %s, an instance that writes to %j may be restarted unattended: %s',
+  (domainId, ownFiles, holds) => {
+    const stack = composeStack({ worker: client });
+    const workloads = stack.workloads?.map((workload) => ({ ...workload, ...(domainId && { domainId }) }));
+    const { scope } = watched({ ...stack, ...(workloads && { workloads }) });
+    const entity = { kind: 'instance', id: 'shop-worker-1' } as const;
+    const seen = {
+      kind: 'look',
+      source: 'engine',
+      observedAtMs: Infinity,
+      entity,
+      look: 'space',
+      askedBy: '',
+    } as const;
+    scope.monitor.looks.add({ ...seen, lines: [], findings: [], ...(ownFiles && { ownFiles }) }, 0);
+    const instances = [scope.topology.instances.get(entity.id)];
+    expect(restartsNoStore({ ...scope, workloadIds: ['shop-worker'], instances } as never).holds).toBe(holds);
+  },
+);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { isDataFile, isDataPath } from '../../engines/shared/data-paths.ts';
+import { isDataPath } from '../../engines/shared/data-paths.ts';
+import { isDataFile } from '../../model/cluster/scratch-space.ts';
 
 test("code, logs and configuration in a program's own folder are no data", () => {
   const paths = ['dags', 'logs', 'config', 'plugins/'].map((name) => `/opt/airflow/${name}`);

@@ -241,3 +241,16 @@ test.each([
     'cannot look: DNS, db: getent is not installed in the container; TCP, db: refused',
   );
 });
+
+test('space finds the open files outside volumes, and the volumes that only the image declares', async () => {
+  const output = `overlay 100 50 50 50% /
+open /app/orders.sqlite
+open /data/kept.db
+open /tmp/upload
+open /app/old.db (deleted)
+mount / /
+mount /var/lib/kubelet/pods/a/volumes/data /data
+mount /var/lib/containerd/io.containerd.grpc.v1.cri/containers/${'a'.repeat(64)}/volumes/b /srv/files
+end`;
+  expect((await takeLook('space', printing(output))).ownFiles).toEqual(['/app/orders.sqlite', '/srv/files']);
+});

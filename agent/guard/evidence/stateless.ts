@@ -21,11 +21,13 @@ import { trustLevelOfIntegration } from '../../integration.ts';
 import { areRequestsDrafted } from '../../monitor/drafted-profiles.ts';
 import { profiledIn } from '../../monitor/match-members.ts';
 import { describingWordsOf } from '../../monitor/program-facts.ts';
+import { lookKey } from '../../monitor/recent-looks.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import { declaredSurgeOf } from '../run-once.ts';
 import {
   type ConditionResult,
   dangerous,
+  type EvidenceCase,
   met,
   ofEachWorkload,
   replicasIn,
@@ -221,11 +223,23 @@ export function holdsNoData(
     : unmet(phrase('{0} is a data store'), id);
 }
 
-export const isStateless = ofEachWorkload(holdsNoData);
+/** Kubernetes replaces each pod that a plan interrupts, and cannot list its files. What an inspection found stands in. */
+function losesPodFiles(id: string, { instances, topology, monitor }: EvidenceCase): ConditionResult | undefined {
+  if (topology.workloads.get(id)?.domainId === undefined) return undefined;
+  for (const pod of instances.filter(({ workloadId }) => workloadId === id)) {
+    const { ownFiles, observedAtMs = 0 } = monitor.looks.latest.get(lookKey('space', pod.id)) ?? {};
+    if (ownFiles && observedAtMs >= (pod.startedAtMs ?? 0))
+      return dangerous(
+        unmet(phrase('{0} writes to {1}, which its replacement would not have'), pod.id, ownFiles.join(', ')),
+      );
+  }
+  return undefined;
+}
 
-export const restartsNoStore = ofEachWorkload((id, given) => {
-  const result = holdsNoData(id, given);
-  return isDataStore(given.topology.workloads.get(id))
-    ? dangerous(result, phrase('{0}; a restart loses what it keeps only in memory'))
-    : result;
-});
+export const isStateless = ofEachWorkload((id, given) => losesPodFiles(id, given) ?? holdsNoData(id, given));
+
+export const restartsNoStore = ofEachWorkload((id, given) =>
+  isDataStore(given.topology.workloads.get(id))
+    ? dangerous(holdsNoData(id, given), phrase('{0}; a restart loses what it keeps only in memory'))
+    : (losesPodFiles(id, given) ?? holdsNoData(id, given)),
+);

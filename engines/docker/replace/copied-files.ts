@@ -166,7 +166,7 @@ async function linkOrFolderIn(archive: NodeJS.ReadableStream): Promise<TarFile[]
 
 /** Whether a path is known to be a folder, a link, a socket or an empty file. */
 export const hasNoContent = async (handle: Docker.Container, path: string, signal: AbortSignal): Promise<boolean> =>
-  (await statOf(handle, path, signal)).some((stat) => !isFile(stat) || stat.size === 0);
+  (await statOf(handle, path, signal).catch(() => [])).some((stat) => !isFile(stat) || stat.size === 0);
 
 /** Empty if the program has deleted the file meanwhile. */
 async function statOf(handle: Docker.Container, path: string, abortSignal: AbortSignal): Promise<PathStat[]> {

@@ -10,6 +10,8 @@ export const roleTexts = {
   'its name or command says that it does work, and it has no storage of its own':
     '이름이나 명령으로 보아 작업을 처리하며 자체 저장 공간이 없습니다',
   'it runs as a service, and has no storage of its own': '서비스로 실행되며 자체 저장 공간이 없습니다',
+  '{0} writes to {1}, which its replacement would not have':
+    '{0}이(가) {1}에 쓰고 있으며, 교체하면 이 내용이 없어집니다',
   'nothing shows what it does': '하는 일을 알 수 있는 단서가 없습니다',
   'the role of {0} is undecided, because {1}; set or confirm it under `roles`':
     '{0}의 역할이 정해지지 않았습니다. 이유: {1}. `roles`에서 지정하거나 확인하세요',
