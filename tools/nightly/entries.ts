@@ -92,7 +92,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   budgeted('sat', 4, 'post-mortems', 'postmortems', 1_000),
   budgeted('sat', 2, 'failing steps and undo', 'undo', 50),
   budgeted('sat', 2, 'hostile texts for the investigator', 'hostile', 2_000),
-  fixed('sat', 10, 'replies of a hostile model', `${campaign} advice --all`),
+  fixed('sat', 10, 'replies of a hostile model', `${campaign} advice --count 400`),
   fixed('sat', 8, 'replay of a month', `${campaign} past --days 30`),
   fixed('sat', 5, 'incidents that need no token', `${campaign} tokens`),
 
