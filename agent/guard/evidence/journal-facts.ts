@@ -37,18 +37,28 @@ interface Scope {
 const failedTrialCountsMs = 30 * minuteMs;
 
 export function journalFactsOf(scope: Scope): JournalFacts {
-  const { knowledge, plan } = scope;
-  const { signals, clearedSignals, changesMade, incidents } = knowledge;
+  const { knowledge } = scope;
+  const { signals, clearedSignals, changesMade } = knowledge;
   return {
     signals,
     clearedSignals,
     changesMade,
     kept: lazily(() => keptFactsOf(scope)),
-    symptoms: () =>
-      incidents.get(plan.incidentId)?.signalIds.flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? []) ?? [],
+    symptoms: () => symptomsOf(scope),
     rejectedVersionsOf: (workloadId) => rejectedVersionsOf(knowledge, workloadId),
     earlierTrials: lazily(() => earlierTrialsOf(scope)),
   };
+}
+
+/** A restarted agent raises the signals again as if they had just begun, so each then counts from the incident's first symptom. */
+function symptomsOf({ knowledge, monitor, plan, nowMs }: Scope): Signal[] {
+  const { signals, clearedSignals, incidents, histories } = knowledge;
+  const incident = incidents.get(plan.incidentId);
+  if (incident === undefined) return [];
+  const symptoms = incident.signalIds.flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? []);
+  if (incident.openedAtMs > (monitor.beganAtMs ?? nowMs)) return symptoms;
+  const firstAtMs = histories.get(incident.id)?.firstSymptomAtMs ?? incident.openedAtMs;
+  return symptoms.map((signal) => ({ ...signal, sinceMs: Math.min(signal.sinceMs, firstAtMs) }));
 }
 
 function keptFactsOf({ knowledge, monitor, nowMs }: Scope): RecalledFact[] {

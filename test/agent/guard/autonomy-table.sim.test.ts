@@ -12,7 +12,7 @@ import { recordedChange } from '../recorded-change.ts';
 const policy = presetPolicy('autonomous@2');
 const nowOf = ({ watched }: Night) => watched.kernel.nowMs();
 
-function withModel(replies: Reply[], setup: StackSetup = {}): Night {
+function withModel(replies: Parameters<typeof startWithModel>[0], setup: StackSetup = {}): Night {
   let night!: Night;
   startWithModel(replies, { policy, ...setup }, {}, (all) => {
     night = new Night(all);
@@ -81,6 +81,22 @@ describe('a change that the model chooses to undo', () => {
     const night = play(200);
     expect(night.watched.actions).toEqual([]);
     expect(refusalsIn(night)).toContain('before-harm: no');
+  });
+
+  test.each([
+    ['runs if it came before the harm', 0, ['change.revert api']],
+    ['asks if an operator made it during the outage', 60, []],
+  ])('%s, also after a restart of the agent', (_, outageS, actions) => {
+    const changes: RecordedChange[] = [];
+    let choices = ['hand-over'];
+    const night = withModel([() => ({ choices })], withChanges(changes));
+    breakApi(night.watched, never);
+    const fields = [{ path: 'env.POOL', before: '5', after: '50' }];
+    changes.push(recordedChange('api', { atMs: nowOf(night.run(outageS)), fields }));
+    night.run(160).watched.crashAgent();
+    night.run(10);
+    choices = ['undo api C-api'];
+    expect(night.run(150).watched.actions.slice(0, 1)).toEqual(actions);
   });
 });
 
