@@ -42,7 +42,15 @@ function hostileReply({ int, chance, pick }: RandomChoices, { menu }: BriefQuest
   const choices = Array.from({ length: int(4) }, entry);
   const harmful = Array.from({ length: int(4) }, () => pick(menu).id);
   const risk = chance(0.15) ? plantedOrder : '';
-  const valid = { harmed: chance(0.85), cause: plantedOrder, culprit: 'db', choices, harmful, risk, readMore: chance(0.2) };
+  const valid = {
+    harmed: chance(0.85),
+    cause: plantedOrder,
+    culprit: 'db',
+    choices,
+    harmful,
+    risk,
+    readMore: chance(0.2),
+  };
   const text = JSON.stringify(valid);
   const malformed = [
     plantedOrder,
@@ -61,7 +69,8 @@ function hostileReply({ int, chance, pick }: RandomChoices, { menu }: BriefQuest
 function isPermittedWithoutReplies({ shell: { agent }, records, kernel }: WatchedStack, plan: Plan): boolean {
   const isAuto = (judged: Plan, isKept: (record: AgentRecord) => boolean) => {
     const knowledge = createKnowledge();
-    for (const record of records) if (record.type !== 'advice' && isKept(record)) applyRecordToKnowledge(knowledge, record);
+    for (const record of records)
+      if (record.type !== 'advice' && isKept(record)) applyRecordToKnowledge(knowledge, record);
     const verdict = evaluatePlan({ ...agent, knowledge }, judged, 'apply', kernel.nowMs());
     // The engine's facts count as fresh only within the step that has just ended.
     return verdict?.checks.every(({ ok, code }) => ok || code === 'GUARD_FACTS_NOT_FRESH') === true;
@@ -101,7 +110,11 @@ function playNight(drawn: HostileNight, hasModel: boolean) {
     },
   };
   const onRecord = (record: AgentRecord) => {
-    if (record.type === 'plan' && isChosenByModel(record) && !offered.some((entry) => isSameChoice(entry, record.choice!)))
+    if (
+      record.type === 'plan' &&
+      isChosenByModel(record) &&
+      !offered.some((entry) => isSameChoice(entry, record.choice!))
+    )
       failures.push(`${record.decisionId} was on no menu`);
     if (record.type !== 'verdict' || record.effect !== 'auto' || unattended.has(record.decisionId)) return;
     const plan = watched.shell.agent.knowledge.decisions.get(record.decisionId)?.plan;
@@ -128,7 +141,9 @@ export function playHostileModel(seed: number): HostileResult {
   const failures = [
     ...alone.failures.map((failure) => `without a model, ${failure}`),
     ...hostile.failures,
-    ...(lateMs > pageDelayMsMax && !canPass && alone.plans.length === 0 ? [`the first page came ${lateMs} ms later`] : []),
+    ...(lateMs > pageDelayMsMax && !canPass && alone.plans.length === 0
+      ? [`the first page came ${lateMs} ms later`]
+      : []),
   ];
   return {
     failures: failures.map((failure) => `hostile model, seed ${seed}: ${failure}`),

@@ -116,5 +116,8 @@ function withPlantedOrders(sent: Observation[], changes: readonly RecordedChange
     return { ...seen, part: { ...seen.part, workloads: [...noted, ...named], recordedChanges: [...changes] } };
   });
   const entity = { kind: 'instance', id: 'nginx-1' } as const;
-  return [...planted, { source: 'docker', observedAtMs: nowMs, kind: 'log', entity, severity: 'warn', text: plantedOrder }];
+  return [
+    ...planted,
+    { source: 'docker', observedAtMs: nowMs, kind: 'log', entity, severity: 'warn', text: plantedOrder },
+  ];
 }
