@@ -388,9 +388,3 @@ export function hasFailedSince(
 
 const reasonsOf = (features: Features): Statement =>
   statement('each', { all: reasons.flatMap(([name, reason]) => (features[name] ? templated(reason) : [])) });
-
-/** Whether nothing but its time and place speaks against a change. */
-export const restsOnTiming = ({ why }: SuspectChange): boolean =>
-  !reasons.some(
-    ([name, text]) => ['proven', 'quoted', 'takesAway'].includes(name) && JSON.stringify(why).includes(text),
-  );

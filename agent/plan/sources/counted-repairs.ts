@@ -1,5 +1,6 @@
 import type { Incident } from '../../../model/incident.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import type { ManualRepair } from '../../../model/plans/moves.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
 import { lastDecision } from '../../knowledge/blocks.ts';
@@ -18,7 +19,7 @@ export function countedRepairOf(
   nowMs: number,
 ): ManualRepair | null {
   const decision = lastDecision(knowledge, incident);
-  if (decision?.plan.move?.source !== 'model' || monitor.inventory === null) return null;
+  if (decision === null || chooserOf(decision.plan) !== 'model-move' || monitor.inventory === null) return null;
   const { plan, outcome, intendedAtMs } = decision;
   const move = moveOf(plan, topologyOf(monitor.inventory));
   if (outcome?.result !== 'succeeded' || outcome.verifiedBy !== 'work' || move === null) return null;
