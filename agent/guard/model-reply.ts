@@ -72,12 +72,12 @@ export function riskNamedByModel(
   const others = openIncidents(knowledge)
     .filter(({ id }) => id !== own.id && knowledge.drafts.has(id))
     .filter((other) => applicationOfIncident(monitor, other) === applicationOfIncident(monitor, own));
-  const objections = [own, ...others].map(({ id }) => objectionIn(repliesOf(knowledge, id), plan, topology));
-  return objections.find(Boolean) ?? rememberedRiskOf(knowledge, plan, topology);
+  const risks = [own, ...others].map(({ id }) => riskIn(repliesOf(knowledge, id), plan, topology));
+  return risks.find(Boolean) ?? rememberedRiskOf(knowledge, plan, topology);
 }
 
 /** A later reply does not take a risk back. It takes back only a harmful entry, and only by choosing it. */
-function objectionIn(replies: readonly ModelAdvice[], { choice }: Plan, topology: Topology): Statement | undefined {
+function riskIn(replies: readonly ModelAdvice[], { choice }: Plan, topology: Topology): Statement | undefined {
   const lists = (entries: readonly MenuChoice[]) =>
     choice !== undefined && entries.some((entry) => isAlike(entry, choice, topology));
   const warnings = replies.filter(({ namesRisk }) => namesRisk);
