@@ -5,7 +5,7 @@ import { isRoutineLine, lineTemplateOf } from './output-lines.ts';
 export type Progress = 'partial' | 'some';
 
 const retry = /(?<![a-z])(retr(y|ying|ies|ied)|attempts?|try(ing)? again|reconnect\w*|back(ing)?.?off)(?![a-z])/i;
-const trouble =
+const failure =
   /(?<![a-z]|\b(0|no) )(error|fail|refused|time(d)?.?out|unreachable|unavailable|cannot|can't|could not|unable|exhausted|stuck|blocked|deadlock)|\b(GET|POST|PUT|PATCH|DELETE|status|HTTP)\b\S* (\S+ ){0,3}5\d\d\b/i;
 /** A count of something else than tries, such as "part 3 of 17", "3/17 files" or "40 % done". */
 const counters = [
@@ -24,7 +24,7 @@ const counters = [
 export function progressIn(text: string): Progress | null {
   const { kind } = lineTemplateOf(text);
   if (kind !== undefined) return kind === 'read' || kind === 'write' ? 'some' : null;
-  if (trouble.test(text)) return null;
+  if (failure.test(text)) return null;
   const { done, all = 100 } = counters.map((counter) => counter.exec(text)?.groups).find(Boolean) ?? {};
   if (Number(done) < Number(all)) return 'partial';
   return isRoutineLine(text) || retry.test(text) || errorLinesOf([{ atMs: 0, text }]).length > 0 ? null : 'some';

@@ -940,9 +940,6 @@ export const cliTexts = {
   'LOWER BOUND': '신뢰 하한',
   RESET: '초기화',
   'demoted: needs approval until it is reset': '강등: 초기화 전까지 승인 필요',
-  '{0} has no advice': '{0}에 조언 기록이 없습니다',
-  '{0}: {1}, no model reply to re-evaluate: {2}': '{0}: {1}, 평가할 답변 없음: {2}',
-  '{0}: the advice of {1} was {2}, and is now {3}: {4}': '{0}: {1} 당시 {2}, 현재 {3}: {4}',
   'Replay past telemetry and show what the agent would have reported': '과거 텔레메트리로 에이전트의 판단을 재현합니다',
   'how far back, such as 24h or 90d; default 30d': '조회 기간(예: 24h, 90d). 기본값 30d',
   'Prometheus-compatible server with the telemetry; default: the configured ones':

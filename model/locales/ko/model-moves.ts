@@ -31,10 +31,7 @@ export const modelMoveTexts = {
   'the language model expects it to do harm': '언어 모델은 이 조치가 해를 끼칠 것으로 봅니다',
   'the language model advises against any other action': '언어 모델이 다른 조치를 권하지 않습니다',
   'the model chose: {0}': '모델의 선택: {0}',
-  '{0}, but the reply came too late': '{0}. 그러나 응답이 너무 늦었습니다',
   'another plan for this incident comes first': '이 인시던트의 다른 계획이 먼저입니다',
-  '{0}: the advice of {1} was {2}: {3}. The reply cannot be checked again, because an earlier release or an investigation asked for it.':
-    '{0}: {1}의 조언은 {2} 상태였습니다: {3}. 이전 릴리스나 조사에서 요청한 응답이므로 다시 검사할 수 없습니다.',
   'work is still harmed, and a newer cause points to {0}':
     '작업이 여전히 피해를 입고 있으며, 새로 밝혀진 원인은 {0}을(를) 가리킵니다',
   'most of the application needs {0}, and it still serves':
