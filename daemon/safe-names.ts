@@ -60,10 +60,17 @@ export function createSecretPseudonymizer(key: Buffer): SecretPseudonymizer {
     if (secrets.size > textsMax) secrets.delete(secrets.keys().next().value!);
     return name;
   };
+  const hideInWords = (text: string, field: string, safe: string): string => {
+    const redacted = withoutSecrets(text);
+    if (proseFields.has(field) && redacted === text) return text;
+    // A pseudonym replaces one word, after which the redactor would not recognize the rest of a passphrase.
+    const hasSpacedValue = redacted.split(' ').length < safe.split(' ').length && !/^id$|Id$/.test(field);
+    return hasSpacedValue ? redactName(redacted, replace) : safe;
+  };
   const hideText = (text: string, field: string): string => {
     if (harmless.has(text)) return text;
     const safe = redactName(text, replace);
-    if (safe !== text) return proseFields.has(field) && /\s/.test(text) && withoutSecrets(text) === text ? text : safe;
+    if (safe !== text) return /\s/.test(text) ? hideInWords(text, field, safe) : safe;
     if (harmless.size >= textsMax) harmless.clear();
     harmless.add(text);
     return text;

@@ -35,7 +35,7 @@ export function inventoryView({ conditions: _, recordedChanges: _changes, ...inv
 }
 
 /** The agent keeps labels as they are, because a policy selects by them. */
-const withShownLabels = <Entity extends Pick<Instance, 'labels'>>(entity: Entity): Entity => ({
+export const withShownLabels = <Entity extends Pick<Instance, 'labels'>>(entity: Entity): Entity => ({
   ...entity,
   labels: withoutSecretLabels(entity.labels),
 });

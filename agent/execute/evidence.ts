@@ -1,3 +1,4 @@
+import { LogRedactor } from '../../model/secrets/log-redactor.ts';
 import { withoutConfigSecrets } from '../../model/secrets/secret-patterns.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { redactText } from '../knowledge/redact.ts';
@@ -12,7 +13,8 @@ const readCharsMax = 4_000;
  * truncated secret would not be recognized.
  */
 export function sanitizeEvidenceLines(lines: readonly string[]): string[] {
-  const clean = (line: string) => redactText(withoutConfigSecrets(line.slice(0, readCharsMax)));
+  const output = new LogRedactor();
+  const clean = (line: string) => redactText(withoutConfigSecrets(output.redact('', line.slice(0, readCharsMax))));
   const sanitized = lines.slice(0, linesMax).map((line) => escapeForDisplay(clean(line), lineCharsMax));
   return lines.length > linesMax ? [...sanitized, `… ${lines.length - linesMax} more lines`] : sanitized;
 }

@@ -1,5 +1,6 @@
 import type { ExternalAlert } from '../../model/alerts/external-alert.ts';
-import type { ClusterEvent, InventoryObservation, Observation } from '../../model/observation.ts';
+import { parseRequestLine } from '../../model/logs/access-line.ts';
+import type { ClusterEvent, InventoryObservation, LogLine, Observation } from '../../model/observation.ts';
 import type { LogRedactor } from '../../model/secrets/log-redactor.ts';
 import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 import { withoutColourCodes } from '../../model/strings/colour-codes.ts';
@@ -14,8 +15,9 @@ export function redactObservation(observation: Reported, logs: LogRedactor): Rep
   switch (observation.kind) {
     case 'log': {
       const { entity, text: written } = observation;
-      const text = logs.redact(entity.id, written.includes('\u001b') ? withoutColourCodes(written) : written);
-      return text === written ? observation : { ...observation, text };
+      const plain = written.includes('\u001b') ? withoutColourCodes(written) : written;
+      const text = logs.redact(entity.id, plain);
+      return text === written ? observation : { ...observation, text, ...requestOf(observation, plain) };
     }
     case 'span': {
       const name = withoutSecrets(observation.name);
@@ -35,6 +37,12 @@ export function redactObservation(observation: Reported, logs: LogRedactor): Rep
     default:
       return observation;
   }
+}
+
+/** A request is counted even if a label has taken the place of a field by which it is recognized. */
+function requestOf(line: LogLine, written: string): Pick<LogLine, 'request'> {
+  const request = line.request ?? parseRequestLine(written);
+  return request === undefined ? {} : { request: { ...request, path: request.path && withoutSecrets(request.path) } };
 }
 
 const orNull = (text: string | null): string | null => text && withoutSecrets(text);

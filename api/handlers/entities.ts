@@ -1,4 +1,5 @@
 import { findEntities } from '../../views/impact.ts';
+import { withShownLabels } from '../../views/inventory.ts';
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { onlyEntity, throwNoInventory, throwNotFound } from './reads.ts';
 
@@ -8,7 +9,16 @@ export function entityHandlers({
   const named = (name: string, parameter: string) =>
     onlyEntity(findEntities(agent.inventory() ?? throwNoInventory(), name), name, parameter);
   return {
-    measuredCluster: () => agent.measuredCluster() ?? throwNoInventory(),
+    measuredCluster() {
+      const measured = agent.measuredCluster() ?? throwNoInventory();
+      const { nodes, workloads, instances } = measured.inventory;
+      const shown = {
+        nodes: nodes.map(withShownLabels),
+        workloads: workloads.map(withShownLabels),
+        instances: instances.map(withShownLabels),
+      };
+      return { ...measured, inventory: { ...measured.inventory, ...shown } };
+    },
     traffic: () => agent.traffic?.() ?? throwNoInventory(),
     entities({ query }) {
       if (query.parent) named(query.parent, 'parent');

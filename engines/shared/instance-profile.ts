@@ -2,6 +2,7 @@ import { networkInterfaces } from 'node:os';
 import { roleWords, wordsIn } from '../../model/cluster/known-programs.ts';
 import type { InstanceProfile } from '../../model/cluster/membership.ts';
 import { isSecretSetting } from '../../model/secrets/names.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
 
 /*
  * Functions that Docker and Kubernetes use to describe a container, so that it can be matched to the engine process
@@ -92,9 +93,13 @@ export function countsIn(command: readonly string[], variables: readonly string[
 /** Only a plain word that follows no flag is kept, since any other may be a secret. */
 export function switchesIn(command: readonly string[]): Pick<InstanceProfile, 'switches'> {
   const words = command.flatMap((argument) => argument.split(/[\s;&|'"]+/));
+  // A passphrase consists of plain words.
+  const shown = new Set(command.flatMap((argument) => withoutSecrets(argument).split(/[\s;&|'"]+/)));
   const isFlag = (word = '') => /^(-[A-Za-z]|--[a-z][a-z-]{1,40})$/.test(word);
   const isValue = (i: number) => isFlag(words[i - 1]) || isSecretSetting(words[i - 1] ?? '');
-  const switches = words.filter((word, i) => isFlag(word) || (i > 0 && /^[a-z]{2,12}$/.test(word) && !isValue(i)));
+  const switches = words.filter(
+    (word, i) => isFlag(word) || (i > 0 && /^[a-z]{2,12}$/.test(word) && !isValue(i) && shown.has(word)),
+  );
   switches.push(...words.flatMap((word, i) => (isFlag(word) && words[i + 1] === 'yes' ? `${word}=yes` : [])));
   // Of a longer subcommand or a script, such as `schedule:work` or `cron.py`, only a scheduler's word is kept.
   const named = words.filter((word, i) => /^[a-z./][a-z_:./-]*$/.test(word) && !isValue(i));

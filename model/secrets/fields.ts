@@ -23,16 +23,21 @@ const links: readonly (readonly [Link, RegExp])[] = [
   [
     'assignment',
     sticky(
-      String.raw`${quote}?(?:\]|%5D|>>)?${gap}(?:(?:![=~]|=[=~]|i?like)(?= ?${quote})|=>|:=|->|=|:(?!:)|%3[DA])${gap}|";s:\d{1,5}:`,
+      String.raw`${quote}?(?:\]|%5D|>>| ?#| for [^\s=]{1,100}(?= = ))?${gap}(?:(?:![=~]|=[=~]|i?like)(?= ?${quote})|=>|:=|->|=|:(?!:)|%3[DA])${gap}|";s:\d{1,5}:`,
     ),
   ],
   ['element', sticky(String.raw`${quote}?(?: \w{1,20}="[^"]{0,200}"){0,3}>(?:<!\[CDATA\[)?`)],
   ['list', sticky(String.raw`${quote}?,\s{0,40}|${quote} (?=${quote})|\n {0,40}- |\((?=${quote})`)],
-  ['space', sticky(String.raw`(?: (?:is|was|to|with|provided|used|set|generated|for [^\s:]{1,64})){0,3}:?[ \t]{1,40}`)],
+  [
+    'space',
+    sticky(
+      String.raw`(?: (?:is|was|to|with|provided|used|set|generated|for [^\s:]{1,64})){0,3}[:#]?[ \t]{1,40}(?:\| {1,40})?`,
+    ),
+  ],
 ];
 /** A string may be wrapped, as in Go's `[]string{"a"}`, Rust's `Some("a")` and PHP's `string(1) "a"`. */
 const opening = sticky(
-  String.raw`(?:\[ ?|\[\]string\{|[ubNE]|<<|@|(?:Some|Secret\w{0,8})\(|\s{0,40}string\(\d{1,5}\) |\(string\) \(len=\d{1,5}\) )?(${quote})`,
+  String.raw`(?:\[ ?|\[\]string\{|[ubNE]|<<|@|(?:Some|Secret\w{0,8})\(|\s{0,40}string\(\d{1,5}\) |\(string\) \(len=\d{1,5}\) )?(''(?=\w)|${quote}|\$\$(?=[^$\n]{1,200}\$\$))`,
 );
 
 export interface Field {
@@ -43,6 +48,8 @@ export interface Field {
   readonly linkText: string;
   /** The quotation mark that opens the value. */
   readonly mark: string | undefined;
+  /** The value is the first string of an array. */
+  readonly isArray: boolean;
   /** Where the value begins. */
   readonly from: number;
 }
@@ -61,7 +68,15 @@ export function fieldAt(text: string, stemAt: number, end: number): Field | null
     while (start > Math.max(0, stemAt - 64) && /[\w.-]/.test(text[start - 1]!)) start--;
     const [opened = '', mark] = matchAt(opening, text, end + linkText.length) ?? [];
     const [name, before] = [text.slice(start, end), text.slice(Math.max(0, start - 20), start)];
-    return { name, before, link, linkText, mark, from: end + linkText.length + opened.length };
+    return {
+      name,
+      before,
+      link,
+      linkText,
+      mark,
+      isArray: opened.startsWith('['),
+      from: end + linkText.length + opened.length,
+    };
   }
   return null;
 }
@@ -79,8 +94,8 @@ export function upTo(text: string, end: RegExp): string {
 }
 
 /** The reader of a value that has a marked end, in quotes or in an element. Null for a bare value. */
-export function enclosedReaderOf({ link, linkText, mark }: Field): ((text: string) => string) | null {
-  if (mark !== undefined) return (text) => quotedValue(text, mark);
+export function enclosedReaderOf({ link, linkText, mark, isArray }: Field): ((text: string) => string) | null {
+  if (mark !== undefined) return (text) => (isArray ? quotedItems : quotedValue)(text, mark);
   return link === 'element' || linkText.endsWith('<value>') ? (text) => upTo(text, /<\/|\]\]>|\n/) : null;
 }
 
@@ -95,6 +110,22 @@ function quotedValue(text: string, mark: string): string {
   }
   return text.slice(0, at);
 }
+
+/** From the start of an array's first string to the end of its last. */
+function quotedItems(text: string, mark: string): string {
+  let end = quotedValue(text, mark).length;
+  for (;;) {
+    const between = [`${mark},${mark}`, `${mark}, ${mark}`].find((one) => text.startsWith(one, end));
+    if (between === undefined) return text.slice(0, end);
+    end += between.length + quotedValue(text.slice(end + between.length), mark).length;
+  }
+}
+
+/** Whether the name and a quoted value are a tuple, or a call such as `setPassword("a")`. */
+export const isTupleOrCall = ({ name, before, link, linkText, mark }: Field): boolean =>
+  link === 'list' &&
+  mark !== undefined &&
+  (linkText === '(' ? /(?:^|\.)(?:set|with)/.test(name) : /[({]\\*["']$/.test(before));
 
 /** A separator ends a bare value only before another field, because passwords contain separators too. */
 const bareEnd = /(?<!\\)\s|\n|\\{1,7}["n]|["'`](?!\w)|<\/|%26|[,;&](?:[\s"'\\]|$|[\w. -]{1,40}[=:])/;

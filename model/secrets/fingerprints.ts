@@ -17,7 +17,7 @@ export interface Fingerprint {
 }
 
 const bucketBits = 18;
-const base = 0x9e3779b1;
+const base = 0x9e3779b1 | 0;
 const powers = [1];
 while (powers.length <= fingerprintChars.max) powers.push(Math.imul(powers.at(-1) ?? 1, base));
 
@@ -47,8 +47,25 @@ export function secretFingerprintOf(text: string): Fingerprint {
   };
 }
 
+/** The first position from `from` on whose bucket is used, or -1. Most lines have none, and need no other hash. */
+function nextStartIn(text: string, from: number, isUsed: Int32Array): number {
+  const width = fingerprintChars.min;
+  const leaving = powers[width - 1]! | 0;
+  let window = 0;
+  for (let end = from; end < text.length; end++) {
+    window = (Math.imul(window, base) + text.charCodeAt(end)) | 0;
+    const start = end + 1 - width;
+    if (start < from) continue;
+    const bucket = bucketOf(window);
+    if ((isUsed[bucket >>> 5]! & (1 << bucket)) !== 0) return start;
+    window = (window - Math.imul(text.charCodeAt(start), leaving)) | 0;
+  }
+  return -1;
+}
+
 export class FingerprintIndex {
-  readonly #isUsed = new Uint8Array(2 ** bucketBits);
+  /** One bit for each bucket, so that the table fits in the processor's fastest cache. */
+  readonly #isUsed = new Int32Array(2 ** bucketBits / 32);
   readonly #lengths = new Map<number, number[]>();
   readonly #rolling = new Set<number>();
 
@@ -59,25 +76,18 @@ export class FingerprintIndex {
         bucket,
         [...lengths, length].sort((a, b) => b - a),
       );
-    this.#isUsed[bucket] = 1;
+    this.#isUsed[bucket >>> 5] = (this.#isUsed[bucket >>> 5] ?? 0) | (1 << bucket);
     this.#rolling.add(rolling);
   }
 
   /** The candidates that `confirms` accepts, in order. Those that touch or overlap are joined. */
   spansIn(text: string, confirms: (from: number, to: number) => boolean): [from: number, to: number][] {
     const spans: [number, number][] = [];
-    const { min } = fingerprintChars;
-    const [isUsed, leaving] = [this.#isUsed, powers[min] ?? 0];
-    let hashes: Int32Array | undefined;
-    // The hash of the last `min` characters. Most lines need no other.
-    let window = 0;
-    for (let end = 0; end < text.length; end++) {
-      const from = end + 1 - min;
-      window = (Math.imul(window, base) + text.charCodeAt(end)) | 0;
-      if (from > 0) window = (window - Math.imul(text.charCodeAt(from - 1), leaving)) | 0;
-      const bucket = bucketOf(window);
-      if (isUsed[bucket] === 0 || from < 0) continue;
-      hashes ??= prefixHashesOf(text);
+    const first = nextStartIn(text, 0, this.#isUsed);
+    if (first < 0) return spans;
+    const hashes = prefixHashesOf(text);
+    for (let from = first; from >= 0; from = nextStartIn(text, from + 1, this.#isUsed)) {
+      const bucket = bucketOf(rollingAt(hashes, from, fingerprintChars.min));
       for (const length of this.#lengths.get(bucket) ?? []) {
         const to = from + length;
         const last = spans.at(-1);

@@ -5,6 +5,7 @@ import {
   fieldAt,
   isElementName,
   isInSentence,
+  isTupleOrCall,
   judgedCharsMax,
   matchAt,
   type Span,
@@ -13,7 +14,7 @@ import {
 } from './fields.ts';
 import { isSecretSetting, type Secrecy, secrecyOf, secretStems, upstreamDirective } from './names.ts';
 import { faultWord, leadingWords, linkingWord } from './prose.ts';
-import { isPlaceholder, isSecretValue, looksLikeSecret } from './values.ts';
+import { isPlaceholder, isSecretValue, looksLikeSecret, proseWord } from './values.ts';
 
 /* Finds secrets by their name: a name, a link such as `=`, and a value. */
 
@@ -35,12 +36,12 @@ function secrecyIn(field: Field): Secrecy {
   const isLabel = link === 'assignment' && /^(?:key|phrase|code|answer)$/i.test(name) && /[a-z] $/i.test(before);
   const ofLabel = isLabel ? secrecyOf(before + name) : 'none';
   const secrecy = ofLabel === 'password' || ofLabel === 'secret' ? ofLabel : secrecyOf(name);
-  if (secrecy === 'none' || link === 'pair') return secrecy;
+  if (secrecy === 'none' || link === 'pair' || isTupleOrCall(field)) return secrecy;
   if (link === 'assignment') return /[?&]$/.test(before) && /^(?:key|sig|auth)$/.test(name) ? 'secret' : secrecy;
   if (link === 'element') return isElementName(field) ? secrecy : 'none';
   if (name.startsWith('-') || /^(?:requirepass|masterauth|rootpw|bindpw)$/.test(name)) return secrecy;
   if (/^secrets?$/i.test(name) && linkText === ' ') return 'possible';
-  if (secrecy === 'password' && link === 'space' && mark !== undefined) return secrecy;
+  if ((secrecy === 'password' || before.endsWith(':')) && link === 'space' && mark !== undefined) return secrecy;
   if (secrecy === 'password' || secrecy === 'secret' || /api $/i.test(before)) return 'likely';
   return link === 'space' ? 'possible' : 'none';
 }
@@ -59,7 +60,9 @@ function secretLength(field: Field, rest: string): number {
   const read = readerOf(field, start);
   const value = read(start);
   const words = read === bareValue && link === 'assignment' ? spacedValue(field, secrecy, value, start) : value;
-  if (words.length > value.length && phraseName.test(name) && !faultWord.test(start)) return words.length;
+  // A sentence seldom follows a compound name such as `client_secret` without naming a fault.
+  const isSetting = phraseName.test(name) || (/[a-z][A-Z]|\w[_.-]\w/.test(name) && !proseWord.test(value));
+  if (words.length > value.length && isSetting && !faultWord.test(upTo(start, ends.line))) return words.length;
   const sentenceRest = isInSentence(field) ? start.slice(value.length) : null;
   return isSecretValue({ name, secrecy, value, sentenceRest }) ? Math.max(words.length, read(rest).length) : 0;
 }

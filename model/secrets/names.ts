@@ -6,7 +6,7 @@ export type Secrecy = 'password' | 'secret' | 'likely' | 'possible' | 'none';
 
 /** Every name whose secrecy is not `none` contains one of these. */
 export const secretStems =
-  'pass|pw|psw|psk|secret|token|key|cred|auth|cookie|sig|salt|pepper|sess|jwt|hmac|user\\.info|phrase|mnemonic|answer|bearer|kennwort|senha|contrase';
+  'pass|pw|psw|psk|secret|token|key|cred|auth|cookie|sig|salt|pepper|sess|\\bsid\\b|jwt|hmac|user\\.info|phrase|mnemonic|answer|bearer|kennwort|senha|contrase';
 
 const lastWordOf = (words: string) => new RegExp(`_(?:${words})$`);
 
@@ -32,7 +32,7 @@ const levels: readonly (readonly [Secrecy, RegExp])[] = [
   ['secret', /(?:basic|digest)_?auth_users$/],
   ['likely', /passw(?:or)?d|_(?:secrets?|token|api_?keys?)(?:_|$)|..key$|(?:jsession|phpsess)id$/],
   ['likely', lastWordOf('pass|auth|creds|sig|signature|salt|pepper|jwt|hmac|bearer')],
-  ['possible', lastWordOf('keys?|tokens|session|session_?id')],
+  ['possible', lastWordOf('keys?|tokens|session|session_?id|sid')],
 ];
 
 /** `dbPassword2` becomes `_db_password`. */

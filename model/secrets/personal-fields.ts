@@ -4,6 +4,7 @@ import {
   fieldAt,
   isElementName,
   isInSentence,
+  isTupleOrCall,
   judgedCharsMax,
   matchAt,
   type Span,
@@ -47,7 +48,7 @@ const isStandIn = (value: string): boolean => isPlaceholder(value) || /^(?:\?|\$
 /** A value with a marked end is personal as a whole, unless it is a message about the field. */
 function isPersonalValue({ valueIn }: PersonalKind, value: string): boolean {
   const plain = unescaped(value.slice(0, judgedCharsMax)).trim();
-  return !isStandIn(plain) && !faultWord.test(plain) && !!valueIn(plain, true);
+  return !isStandIn(plain) && !faultWord.test(plain) && !!valueIn(plain);
 }
 
 /** Whether a variable, label or column of this name and value holds personal data. */
@@ -61,7 +62,13 @@ export function isPersonalSetting(name: string, value: string): boolean {
 function isLinked(kind: PersonalKind, field: Field, start: string): boolean {
   const { name, before, link, mark } = field;
   if (link === 'element') return isElementName(field);
-  if (link === 'pair' || link === 'assignment' || name.startsWith('-')) return true;
+  if (
+    link === 'pair' ||
+    link === 'assignment' ||
+    name.startsWith('-') ||
+    (field.linkText === '(' && isTupleOrCall(field))
+  )
+    return true;
   // A list of two is a key with its value, unless it lists keys.
   if (link === 'list') return mark !== undefined && /[[({] ?\\*["':]?$/.test(before) && !/^[a-z_]+\\*["']/.test(start);
   return kind.isFoundInProse === true && !/^\p{L}+(?! \p{Lu}|,? \d|\p{L}|\d)/u.test(start);
@@ -74,7 +81,7 @@ function bareLength(kind: PersonalKind, field: Field, start: string): number {
   if (isStandIn(words.split(' ', 1)[0] ?? '')) return 0;
   if (unescaped(words) !== words) return isPersonalValue(kind, words) ? words.length : 0;
   if (isInSentence(field) && /^[a-z]+ [a-z]+\b/.test(words)) return 0;
-  return kind.valueIn(words, false)?.length ?? 0;
+  return kind.valueIn(words)?.length ?? 0;
 }
 
 export function withoutPersonalFields(text: string): string {
@@ -86,7 +93,11 @@ export function withoutPersonalFields(text: string): string {
     if (!kind || !field) continue;
     const { from } = field;
     const start = text.slice(from, from + judgedCharsMax);
-    if (!isLinked(kind, field, start)) continue;
+    if (!isLinked(kind, field, start)) {
+      // The key's last word may be a key too, as in `billing address`.
+      key.lastIndex = found.index + 1;
+      continue;
+    }
     const read = enclosedReaderOf(field);
     if (read === null) {
       const length = bareLength(kind, field, start);

@@ -7,7 +7,7 @@ export interface PersonalKind {
   /** Alternatives of a regular expression. `_` stands for any separator of words, or for none. */
   readonly keys: string;
   /** The personal value with which the words begin, if any. */
-  readonly valueIn: (words: string, isQuoted: boolean) => string | undefined;
+  readonly valueIn: (words: string) => string | undefined;
   /** Whether the value is recognizable enough to be hidden in a sentence, as in `phone 555 0100 200`. */
   readonly isFoundInProse?: true;
 }
@@ -44,10 +44,10 @@ const nameInCapitals = /^\p{Lu}[\p{Lu}'’.-]*(?:,? \p{Lu}[\p{Lu}'’.-]*){1,3}$
 const caselessName = /^\p{Lo}[\p{Lo}\p{M}]{0,11}(?: [\p{Lo}\p{M}]{1,12}){0,2}(?<![다요])$/u;
 
 /** Two or more capitalized words, or a few letters of a script that has no capitals. */
-function fullNameIn(words: string, isQuoted: boolean): string | undefined {
+function fullNameIn(words: string): string | undefined {
   const found = fullName.exec(words)?.[0];
   if (found?.includes(' ')) return found;
-  return (words.length > 1 && caselessName.test(words)) || (isQuoted && nameInCapitals.test(words)) ? words : undefined;
+  return (words.length > 1 && caselessName.test(words)) || nameInCapitals.test(words) ? words : undefined;
 }
 
 const oneName = new RegExp(`^${namePart}$`, 'u');
@@ -72,13 +72,13 @@ export const personalKinds: readonly PersonalKind[] = [
       `(?:ssn|social_(?:security|insurance)|national_(?:id|identity|insurance)|nino|tax(?:payer)?_(?:id|number|file|code)|` +
       `passport|driv(?:er|er'?s|ing)_licen[cs]e|id_card|identity_(?:card|number)|id_number|personal_(?:id|number)|` +
       `resident_(?:registration|id|number)|medical_record|mrn|nhs|medicare|insurance|aadhaa?r|cpf|dni|bsn|pesel|rrn|personnummer|` +
-      `steuer_id|codice_fiscale|iban|bank_account|(?:account|acct|routing|dl|license)_(?:number|num|no)|sort_code|imei|` +
+      `steuer_id|codice_fiscale|iban|bank_account|(?:account|acct|routing|dl|license)_(?:number|num|no)|sort_code|imei|imsi|iccid|nir|` +
       `(?:tele|cell_|mobile_)?phones?|telefon[eo]?|mobile|msisdn|fax|whatsapp)${number}|` +
       '주민(?:등록)?번호|전화(?:번호)?|휴대폰|연락처|계좌번호|카드번호|여권번호',
     valueIn: codeOf(5),
     isFoundInProse: true,
   },
-  { keys: `(?:tel|cell|sin|tin|itin|nin|nie|nif|nir|contact_number)${number}`, valueIn: codeOf(7) },
+  { keys: `(?:tel|cell|sin|tin|itin|nin|nie|nif|contact_number)${number}`, valueIn: codeOf(7) },
   {
     keys: `(?:(?:credit_|debit_)?card|cc|pan)${number}`,
     valueIn: (words) => /^(?:\d{12,19}|\d{4}(?:[ -]\d{4,6}){2,3})(?![\w-])/.exec(words)?.[0],
@@ -97,9 +97,10 @@ export const personalKinds: readonly PersonalKind[] = [
     keys: 'card_exp(?:iry|iration)?(?:_date)?|(?:zip|post|postal)_code|zip|plz|licen[cs]e_plate|우편번호',
     valueIn: codeOf(2, /^[\dA-Z /-]+$/),
   },
+  { keys: 'salary', valueIn: (words) => /^\d[\d,.]+\d/.exec(words)?.[0] },
   { keys: 'latitude|longitude', valueIn: (words) => /^-?\d{1,3}\.\d{3,}/.exec(words)?.[0] },
   {
-    keys: 'dob|(?:date_of_)?birth(?:_date|day)?|born(?:_on)?|geburtsdatum|naissance|nacimiento|생년월일',
+    keys: 'dob|(?:date_of_)?birth(?:_date|day|_year)?|born(?:_on)?|geburtsdatum|naissance|nacimiento|생년월일',
     valueIn: (words) => [date.exec(words)?.[0]].find((found = '') => digitsOf(found) >= 4),
     isFoundInProse: true,
   },
@@ -108,18 +109,20 @@ export const personalKinds: readonly PersonalKind[] = [
       `(?:first|last|middle|given|family|maiden|sur|fore|legal|real|billing|shipping|${people})_names?|[fl]name|` +
       'name_on_card|card_holder|vorname|nachname|apellidos?|prenom|성명|고객명|' +
       '(?:street|home|billing|shipping|postal|mailing|delivery|residential)_addr(?:ess)?(?:_?[12])?|' +
-      'street(?:_name|_?[12])?|address_(?:line_?)?[12]|strasse|city|birth_?place|place_of_birth',
+      'street(?:_name|_?[12])?|address_(?:line_?)?[12]|strasse|city|birth_?place|place_of_birth|' +
+      '(?:patient|medical|clinical)_(?:diagnosis|condition|history|notes?)|medications?|allergies|religion|ethnicity',
     valueIn: anyWords,
   },
   {
     keys: `${people}|(?:given|family)(?=\\\\*["'])|(?:first|last)(?=\\\\*["'])`,
-    valueIn: (words, isQuoted) => fullNameIn(words, isQuoted) ?? (oneName.test(words) ? words : undefined),
+    valueIn: (words) => fullNameIn(words) ?? (oneName.test(words) ? words : undefined),
     isFoundInProse: true,
   },
   { keys: '(?:full|user|display|nick)?name|user|author|owner|member|cn|nombre|nom|이름', valueIn: fullNameIn },
   {
     keys: 'addr(?:ess)?|adresse|direccion|line_?[12]|(?:ship|bill|deliver)_to|주소',
-    valueIn: (words) => (isStreet(words) ? words : undefined),
+    valueIn: (words) => (isStreet(words) || /^\p{Lo}{4,}\d/u.test(words) ? words : undefined),
+    isFoundInProse: true,
   },
 ];
 

@@ -24,9 +24,10 @@ const passing = (isValid: (compact: string) => boolean) => (found: string) =>
 const longestPassing = (isValid: (compact: string) => boolean) => (found: string) =>
   [found, ...[...found.matchAll(/ /g)].reverse().map(({ index }) => found.slice(0, index))].find(passing(isValid));
 
-/** Some issuers of 16 digits are in no list. */
+/** Some issuers of 16 and 19 digits are in no list. */
 const isCard = (digits: string): boolean =>
-  digits.length >= 13 && (digits.length === 16 ? luhnNumber.default(digits) : creditCard.default(digits));
+  digits.length >= 13 &&
+  (/^(?:\d{16}|6\d{18})$/.test(digits) ? luhnNumber.default(digits) : creditCard.default(digits));
 const idOf = (locale: Parameters<typeof identityCard.default>[1]) =>
   passing((compact) => identityCard.default(compact, locale));
 
@@ -70,9 +71,9 @@ export const hasLongNumber = (text: string): boolean => numberHint.test(text);
 const technicalKey =
   /(?:trace|span|request|offset|size|bytes|seq|sequence|inode|time|nanos|hash)(?:[_.-]?id)?\W{1,4}$/i;
 
-/** `getty@tty1.service` is a systemd unit, and `git@example.org:` and `//app@db.example.org` are logins at a host. */
+/** `getty@tty1.service` is a systemd unit, `logo@2x.png` a file, and `git@example.org:` and `//app@db.example.org` are logins at a host. */
 const email =
-  /(?<![\p{L}\w.%+'-]|:\/\/)(?!git@)[\p{L}\w.%+'-]+(?:@|%40|\\u0040)[\p{L}\w-]+(?:\.[\p{L}\w-]+)*\.(?!service\b|svc\b)[a-z]{2,}\b(?<!\.cluster\.local)(?!:\d{2,5}\b|\.\w)/giu;
+  /(?<![\p{L}\w.%+'-]|:\/\/)(?!git@)[\p{L}\w.%+'-]+(?:@|%40|\\u0040)[\p{L}\w-]+(?:\.[\p{L}\w-]+)*\.(?!(?:service|svc|png|jpe?g|webp|svg)\b)[a-z]{2,}\b(?<!\.cluster\.local)(?!:\d{2,5}\b|\.\w)/giu;
 /** The name in a mail header, as in `Ada Byron <ada@example.org>`. */
 const mailboxName =
   /(?<![\p{L}'-])\p{Lu}[\p{L}'.-]{0,30}(?: \p{Lu}[\p{L}'.-]{0,30}){1,3}(?=\\?"? <\[(?:email|secret)\]>)/gu;

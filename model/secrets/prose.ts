@@ -15,7 +15,7 @@ const lastLinkingWords = new RegExp(`(?:(?:^| )(?:${linkingWords}))+$`);
 
 /** The next field, flag or remark, or the end of what surrounds the value. */
 const wordsEnd =
-  /[\r\n\t]| {2}|\\{1,7}["nrt]|["`](?!\w)| ["'`]|'(?![\p{L}\d])|<\/|[;&|](?= |$|[\w. -]{1,40}=)|[}\]](?!\w)|%26|(?:,? |,)@?[\p{L}_][\p{L}\w.-]{0,40}(?: ?=|:(?!\d\d\b))| (?:[-–—/<[{|#]|\((?!\d+\)))/u;
+  /[\r\n\t]| {2}| HTTP\/|\\{1,7}["nrt]|["`](?!\w)| ["'`]|'(?![\p{L}\d])|<\/|[;&|](?= |$|[\w. -]{1,40}=)|[}\]](?!\w)|%26|(?:,? |,)@?[\p{L}_][\p{L}\w.-]{0,40}(?: ?=|:(?!\d\d\b))| (?:[-–—/<[{|#]|\((?!\d+\)))/u;
 
 /** The words with which `start` begins, up to the next field or the first word of an error message. */
 export function leadingWords(start: string): string {

@@ -30,6 +30,9 @@ const passwordOptions = [
   ['sqlcmd|ipmitool|mosquitto_', '-P ?'],
   ['ldap', '-w '],
   ['htpasswd', '-[a-zA-Z]{0,3}b[a-zA-Z]{0,3} (?:\\S{1,200} ){2}'],
+  ['zip|unzip', '-P '],
+  ['openssl', '-k '],
+  ['smbclient', '-U ?[^\\s%]{1,64}%'],
   ['snmp', '-[cAX] '],
   ['rabbitmqctl', '(?:add_user|change_password) \\S{1,64} '],
 ] as const;
@@ -62,6 +65,15 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
     { find: /()(?<![\w$])\$(?:2[aby]|[156y]|apr1|argon2id?)\$[\w./$=,+]{20,}/g },
   ],
   [
+    /=$/m,
+    // The last line of a key, which arrives without the others if a tail of the log begins there.
+    {
+      find: /^()[A-Za-z\d+/]{6,76}={1,2}$/gm,
+      label: 'key',
+      when: (line) => line.length % 4 === 0 && looksRandom(line, 6),
+    },
+  ],
+  [
     new RegExp(`\\b(?:${tokenPrefixes})`),
     {
       find: new RegExp(`()\\b(?:${tokenPrefixes})[\\w-]{10,}(?:\\.[\\w-]{20,})*`, 'g'),
@@ -74,7 +86,7 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
     /@/,
     // A password may contain an unescaped `@` or `/`, but a port with a path, a query and a digest are none.
     {
-      find: /(:\/\/)(?!\[)[^\s/:"]{0,200}:(?!\d{1,5}[/,?"]|\[secret\]@)(?:(?!:\/\/)[^\s"@]){1,2000}(?:@(?![\w.-]{1,100}:\d{1,5}[/,])(?:(?!:\/\/|\/\w{0,64}\?\w{1,40}=)[^\s"@]){0,100}){0,5}(?=@(?!sha256:))/g,
+      find: /(:\\{0,4}\/\\{0,4}\/)(?!\[)[^\s/:"]{0,200}:(?!\d{1,5}[/,?"]|\[secret\]@)(?:(?!:\/\/)[^\s"@]){1,2000}(?:@(?![\w.-]{1,100}:\d{1,5}[/,])(?:(?!:\/\/|\/\w{0,64}\?\w{1,40}=)[^\s"@]){0,100}){0,5}(?=@(?!sha256:))/g,
     },
     { find: /((?:https?|nats|rediss?):\/\/)[\w.~%-]{8,200}(?=@)/g, when: looksLikeSecret },
     { find: /((?:^|[\s="'])[\w.-]{1,64}:)\S{1,200}?(?=@(?:tcp|unix)\()/g },
@@ -106,7 +118,7 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
     { find: /( (?:-u|--(?:proxy-)?user)[ =]?['"]?(?!\d+:|system:)[\w.@-]{1,64}:)(?!\/\/)[^\s`'"]+/g },
   ],
   [
-    /bearer|basic|identified|auth[ "]|invalid value|비밀번호/i,
+    /bearer|basic|identified|auth[ "]|invalid value|securestring|비밀번호/i,
     {
       find: /((?<!authorization\W{1,9})\bbearer +)[\w.~+/-]{8,}=*/gi,
       label: 'token',
@@ -115,6 +127,7 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
     { find: /(\b(?:(?<![Aa]uthorization\W{1,9})Basic|AUTH(?: PLAIN| LOGIN)?) )[\w+/]{8,}=*/g, when: looksLikeSecret },
     // Redis quotes each word of a command, and its user name is optional.
     { find: /((?:\] |^)"AUTH" (?:"[^"\n]{1,64}" )?")[^"\n]+/gi },
+    { find: /(ConvertTo-SecureString (?:-\w{1,12} ){0,3}\\?["'])[^"'\n]+/gi },
     { find: /(\bidentified (?:with \w{1,40} )?by ['"])[^'"\n]+/gi },
     { find: /(\bIDENTIFIED BY )(?!PASSWORD )[^\s'";]+/g },
     {

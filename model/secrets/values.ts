@@ -18,13 +18,16 @@ export function looksRandom(text: string, charsMin: number): boolean {
 
 const empty =
   /^(?:[^\w\p{L}]{0,3}|\*+|true|false|yes|no|null|nil|none|undefined|\[?(?:redacted|hidden|filtered)\]?|\[(?:secret|token|key|ip|email)\]?\W*|<[a-z _-]+>?)$/iu;
-const variable = /^(?:\$[A-Z_]+|\$[{(][\w.]+[})]?|\{\{.*|%[sv]|\{\d\}?)$/;
+/** After an empty value at the end of a URL, an access log goes on with the protocol. */
+const protocol = /^HTTP\/\d/;
+const variable = /^(?:\$[A-Z_]+|\$\d{1,3}|\$[{(][\w.]+[})]?|\{\{.*|%[sv]|\{\d\}?)$/;
 
 /** Whether the value only stands in for a secret. That it is unset or unexpanded is often the fault. */
-export const isPlaceholder = (value: string): boolean => empty.test(value) || variable.test(value);
+export const isPlaceholder = (value: string): boolean =>
+  empty.test(value) || variable.test(value) || protocol.test(value);
 
 /** Words that begin an error message or continue a sentence. */
-const proseWord = new RegExp(
+export const proseWord = new RegExp(
   '^(?:an?|the|this|is|was|are|has|not|and|or|to|for|from|in|of|with|must|may|does|can|cannot|could|couldn|unable|' +
     'bad|wrong|empty|too|open|read|stat|dial|get|post|context|eof|access|secrets|flag|option|argument|parameter|' +
     'variable|field|value|command)[.:]?$',
@@ -58,7 +61,7 @@ export function isSecretValue({ name, secrecy, value, sentenceRest }: NamedValue
   if (isPlaceholder(value)) return false;
   // Whoever has the id of a web session is logged in.
   if (secrecy === 'possible')
-    return looksRandom(value, 16) || (/sess/i.test(name) && /^(?=.*\d)[a-z\d]{24,}$/i.test(value));
+    return looksRandom(value, 16) || (/sess|sid/i.test(name) && /^(?=.*\d)[a-z\d]{24,}$/i.test(value));
   if (secrecy === 'likely') return looksLikeSecret(value) && !(name === 'PASS' && sentenceRest !== null);
   if (path.test(value) && !looksRandom(value, 10)) return false;
   if (sentenceRest !== null && (proseWord.test(value) || faultWord.test(value))) return false;

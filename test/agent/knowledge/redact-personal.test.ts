@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { redactText } from '../../../agent/knowledge/redact.ts';
 import { redactionForms } from '../../../bench/redaction/forms.ts';
-import { plantedValues, revealsValue } from '../../../bench/redaction/planted.ts';
 import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
 import { LogRedactor } from '../../../model/secrets/log-redactor.ts';
 import { withoutConfigSecrets, withoutLoggedSecrets, withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
+import { plantedValues, revealsValue } from '../../e2e/planted/values.ts';
 
 const lineByLine = (text: string, logs = new LogRedactor()) =>
   text
@@ -58,6 +58,16 @@ test.each([
   '["password"]=> string(4) "«word»"',
   '[["last_name", "«Byron»"], ["id", 7]]',
   "INSERT INTO users (id, name, password) VALUES (1, '«Ada Byron»', '«it''s, (mine)»'), (2, '«Al Kindi»', '«word»') failed",
+  "OrderedDict([('password', '«word»'), ('id', 7)]) setFirstName('«Ada»')",
+  "SET PASSWORD FOR 'app'@'%' = '«word»'; CREATE USER app WITH PASSWORD $$«two words»$$",
+  '{"phones":["«0301234567","0307654321»"],"id":7}',
+  'client_secret: «my little secret»',
+  'billing address «10 Example Street, London» is invalid',
+  'Patient: «BYRON, ADA»; SSN# «912 34 5678» sid=«9f86d081884c7d659a2feaa0c55ad015»',
+  '{"dsn":"postgres:\\/\\/«app:word»@db/shop"} {:jwt-secret "«two words»", :port 80}',
+  '| encryption_key | «9f86d081884c7d659a2feaa0c55ad015» | imsi=«001010123456789»',
+  '"GET /login?password=«word» HTTP/1.1" 500 "GET /find?last_name=«Byron» HTTP/1.1" 200',
+  "conninfo = 'user=app password=''«two words»'' connect_timeout=10'",
   'Key (last_name, id)=(«Byron», 7) already exists.',
   'no order of customer «Ada Byron» was found',
   'card «4111 1111 1111 1111» 500 ms, «3782 822463 10005» and «GB82 WEST 1234 5698 7654 32» EUR',
@@ -78,6 +88,7 @@ test.each([
   '{"last_name":"must not be blank","phone":null} first_name: is required',
   'INSERT INTO users (name, password) VALUES ($1, $2)',
   'git@example.org:shop/web.git, postgres://app@db.example.org/shop and rabbit@mq-0.mq.shop.svc.cluster.local',
+  '"POST /oauth/token HTTP/1.1" 401 "GET /logo@2x.png?token= HTTP/1.1" 404 WHERE password = $2',
   'password: rejected by the server',
   'cache key=orders17a was evicted; velocity=12 zip=gzip pin=v1.2.3',
 ])('%j is left alone', (line) => {

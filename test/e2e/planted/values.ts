@@ -1,5 +1,5 @@
 /** Made-up secrets and personal values, each in a form that real programs write. No value belongs to anybody. */
-import { seededRandom } from '../random.ts';
+import { seededRandom } from '../../../bench/random.ts';
 
 export interface PlantedValue {
   /** One or more lines. */
@@ -70,7 +70,7 @@ const camel = (key: string) => key.replace(/_(.)/g, (_, first: string) => first.
 const pascal = (key: string) => camel(`_${key}`);
 
 /** Each writes a key with its value among other fields. */
-export const notations: Readonly<Record<string, (key: string, value: string) => string>> = {
+const notations: Readonly<Record<string, (key: string, value: string) => string>> = {
   logfmt: (key, value) => `order=4711 ${key}="${value}" attempt=3`,
   bare: (key, value) => `order=4711 ${key}=${value} attempt=3`,
   json: (key, value) => JSON.stringify({ order: 4711, [camel(key)]: value, attempt: 3 }),
