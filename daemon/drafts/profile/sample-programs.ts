@@ -9,6 +9,7 @@ import { recognize } from '../../../config/profile-recognition.ts';
 import { commonLogFormat } from '../../../model/logs/client-noise.ts';
 import { t } from '../../../model/messages/language.ts';
 import { isSecretSetting } from '../../../model/secrets/names.ts';
+import { isPersonalSetting } from '../../../model/secrets/personal-fields.ts';
 import type { SurveyedSli } from '../../../model/telemetry/metric-survey.ts';
 import type { SampledMetric, WorkloadSample } from '../../../model/telemetry/workload-sample.ts';
 import { minuteMs } from '../../../model/time.ts';
@@ -156,7 +157,10 @@ const redactedLabels = (labels: Readonly<Record<string, string>>) =>
   Object.fromEntries(
     Object.entries(labels)
       .filter(([label]) => /^[A-Za-z_]\w*$/.test(label) && redactText(label) === label)
-      .map(([label, value]) => [label, isSecretSetting(label) ? '[secret]' : redactText(value)]),
+      .map(([label, value]) => [
+        label,
+        isSecretSetting(label) || isPersonalSetting(label, value) ? '[secret]' : redactText(value),
+      ]),
   );
 
 /** Without access logs, which clients write and no condition reads. */

@@ -2,6 +2,7 @@ import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import { redactedFileLines } from '../../../model/secrets/file-lines.ts';
 import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
 import { isSecretSetting } from '../../../model/secrets/names.ts';
+import { isPersonalSetting } from '../../../model/secrets/personal-fields.ts';
 import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import type { KubeEvent, KubernetesObject } from '../objects.ts';
 import { isCommentOrBlank } from '../patch/file-settings.ts';
@@ -54,9 +55,10 @@ export function kubeObjectLines(object: KubernetesObject): { declared: string[];
 /** The entries of a ConfigMap as `FILE:LINE "TEXT"`, without comments and secrets. */
 export function kubeFileLines(object: KubernetesObject): string[] {
   return Object.entries(valueAtPath(object, ['data']) ?? {}).flatMap(([key, text]) =>
-    (isSecretSetting(key) ? ['[secret]'] : redactedFileLines(String(text))).flatMap((line, index) =>
-      isCommentOrBlank(line) ? [] : `${key}:${index + 1} ${JSON.stringify(line)}`,
-    ),
+    (isSecretSetting(key) || isPersonalSetting(key, String(text))
+      ? ['[secret]']
+      : redactedFileLines(String(text))
+    ).flatMap((line, index) => (isCommentOrBlank(line) ? [] : `${key}:${index + 1} ${JSON.stringify(line)}`)),
   );
 }
 
