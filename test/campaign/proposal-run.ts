@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { LlmOptions } from '../../agent/plan/model/options.ts';
 import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
@@ -13,19 +15,26 @@ import type { JournalRow } from '../../model/record.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { createSimWorld } from '../../sim/world.ts';
 import { memoryJournal } from '../../stores/journal-memory.ts';
+import { policyOf } from '../agent/guard/fixture.ts';
 import { simAgentFiles } from '../investigations/simulated.ts';
 
 /** In the simulator's policy: `platform` proposes, and `oncall` approves. */
 export const proposer = 'unix:platform';
 export const approver = 'unix:oncall';
 
-/** The built-in playbooks without their triggers, and no generic mitigations, so that the rules can only page. */
+const noGeneralMoves = `  - { id: no-moves, effect: deny, actions: ["*"], when: 'plan.playbook.startsWith("move-") && plan.origin == "rules"', why: Only proposals repair. }`;
+const simPolicyText = readFileSync(join(import.meta.dirname, '../../sim/policy.yaml'), 'utf8');
+
+/** The built-in playbooks without their triggers, and no generic mitigations or general moves, so that the rules can only page. */
 export const untriggeredPlaybooks = {
   playbooks: simAgentFiles.playbooks.map((playbook): Playbook => {
     const { engine, minConfidence, cooldownMs, backOffMs = cooldownMs } = playbook.trigger;
     return { ...playbook, trigger: { causes: [], roles: null, engine, minConfidence, cooldownMs, backOffMs } };
   }),
-  policy: { ...simAgentFiles.policy, genericMitigations: false },
+  policy: {
+    ...policyOf(simPolicyText.replace('\nrules:\n', `\nrules:\n${noGeneralMoves}\n`)),
+    genericMitigations: false,
+  },
 };
 
 export const draftOptions: LlmOptions = {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Integration } from '../../agent/integration.ts';
 import { initCommand } from '../../cli/commands/init/init.ts';
+import { withoutExampleTopic } from '../../cli/commands/init/notify-example.ts';
 import { prometheusIntegration } from '../../collectors/prometheus/integration.ts';
 import { dockerIntegration } from '../../engines/docker/integration.ts';
 import { kubernetesIntegration } from '../../engines/kubernetes/integration.ts';
@@ -143,7 +144,7 @@ test('a script gets the same template whatever is found, and a discovery replace
   const [bare, named] = [await machineWith(shop), await machineWith(shop)];
   expect(await bare.run('init')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('--compose shop') });
   expect(await named.run('init homeostat')).toMatchObject({ exitCode: 0, stderr: '' });
-  expect(bare.written()).toBe(named.written());
+  expect(withoutExampleTopic(bare.written())).toBe(withoutExampleTopic(named.written()));
   expect(await bare.run('init')).toMatchObject({ exitCode: 1 });
   expect(await bare.run('init --compose ""')).toMatchObject({ exitCode: 2 });
   expect(await bare.run('init --discover')).toMatchObject({ exitCode: 0 });

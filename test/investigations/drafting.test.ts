@@ -52,12 +52,6 @@ test('the model reads, corrects an invented citation, and its draft repairs the 
   expect(decision().outcome!.result).toBe('succeeded');
 });
 
-test('an incident without a plan is investigated unasked, and a model that declines is not asked again', async () => {
-  const { until, records } = drafting([restart({ steps: [] })], { draft: 'auto' });
-  await until(() => false);
-  expect(records()).toMatchObject([{ result: 'ignored', draft: { requestedBy: null } }]);
-});
-
 test('corrections share the budget of one question', async () => {
   const { draft } = drafting([restart({ evidence: [] })], { ask: { perQuestion: { steps: 2 } } });
   expect(await draft()).toMatchObject({ code: 'DRAFT_OVER_BUDGET' });

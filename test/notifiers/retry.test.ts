@@ -39,7 +39,7 @@ const notifiers: Record<string, (url: string) => Notifier> = {
   pagerduty: (url) =>
     pagerdutyNotifier({ routingKeyFile: secretFile('key'), apiTokenFile: null, eventsUrl: url, apiUrl: url }, 'lab'),
   jsm: (baseUrl) => jsmNotifier({ apiKeyFile: secretFile('key'), account: null, baseUrl }, 'lab'),
-  ntfy: (url) => ntfyNotifier({ url: `${url}topic` }),
+  ntfy: (url) => ntfyNotifier({ url: `${url}pages` }),
   telegram: (apiUrl) => telegramNotifier({ botTokenFile: secretFile('1:token'), chatId: 1, apiUrl }),
   teams: (url) => teamsNotifier({ url }),
 };
