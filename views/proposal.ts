@@ -1,4 +1,4 @@
-import { isReversible } from '../agent/guard/limits/trust.ts';
+import { isReversible } from '../agent/guard/reversible.ts';
 import { t } from '../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import type { Plan } from '../model/plan.ts';

@@ -44,7 +44,8 @@ test(`under ${policies} random policies no verdict exceeds its cell, and only a 
       const general = offline.get(`${cell.kind === 'workload' ? cell.target : `${cell.kind}/*`} ${cell.action}`)!;
       const rule = scope.policy.rules.find(({ id }) => id === cell.rule);
       const isWritten =
-        rule?.effect === 'auto' && (rule.grants.has(cell.action) || cell.action.startsWith('evidence.'));
+        (rule?.effect === 'auto' || (rule?.effect === 'ask' && cell.action === 'person.page')) &&
+        (rule.grants.has(cell.action) || cell.action.startsWith('evidence.'));
       const isRestricted = verdict.checks.some(
         ({ ok, name }) => !ok && /^(rule\.|earned\.|lint\.|default$)/.test(name),
       );

@@ -6,8 +6,8 @@ import type { GuardCheck } from '../../../model/verdict.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { isWorseThanDoingNothing, unfitTwinObjects } from '../rehearsed.ts';
+import { isReversible } from '../reversible.ts';
 import { checkModelMoves } from './model-moves.ts';
-import { isReversible } from './trust.ts';
 
 /*
  * Denies a plan proposed by an LLM or an MCP client if it is too risky or rehearses badly (docs/adr/0056). Returns no

@@ -1,5 +1,5 @@
 import type { EffectKind } from '../../../model/actions/effects.ts';
-import { type ActionRef, actionEntryOf } from '../../../model/actions.ts';
+import { actionEntryOf } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isCapacityPlan } from '../../../model/plan.ts';
@@ -14,6 +14,7 @@ import { failedCheck, passCheckIfPageOnly, passedCheck } from '../check.ts';
 import { type Effect, hasEffect } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { isWorseThanDoingNothing, unfitTwinObjects } from '../rehearsed.ts';
+import { isReversible } from '../reversible.ts';
 import { acceptsEvidence, evaluatePolicyRules } from '../rules.ts';
 import { onlyRestoresCapacity } from '../waivers.ts';
 
@@ -49,13 +50,6 @@ function unlessAlwaysAsked(actions: GuardContext['actions'], why: Statement): Gu
   const needsApproval = actions.find(({ name }) => actionEntryOf(name).alwaysAsks);
   if (needsApproval === undefined) return passedCheck('mode', why);
   return failedCheck('mode', 'ask', 'GUARD_MODE', statement('always-asks', { action: needsApproval.name }));
-}
-
-export function isReversible(action: ActionRef, hasNoUndo: boolean): boolean {
-  const { inverse, reversible } = actionEntryOf(action);
-  // If undoing an action takes an inverse action, the plan must include that inverse for the action to count as
-  // reversible.
-  return reversible && !(inverse !== null && hasNoUndo);
 }
 
 /**

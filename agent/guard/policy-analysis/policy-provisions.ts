@@ -42,7 +42,7 @@ export function policyProvisions(
   const platform = policyOfPlatform(policy, platformLimits);
   const isExempt = platform === undefined || ('code' in platform && areAllPagingActions([subject.action]));
   const all = [
-    ...ofRulesAndMode(policy, lessAutonomousMode(mode, policy.mode), subject),
+    ...exceptForPages(ofRulesAndMode(policy, lessAutonomousMode(mode, policy.mode), subject), subject),
     ...impliedByContainment(policy, subject),
     restriction(
       'containment.askForDestinations',
@@ -73,6 +73,13 @@ function ofRulesAndMode(policy: Policy, mode: AgentMode, subject: ActionCase): P
     restriction('mode', 'deny', mode === 'observe'),
     restriction('mode', 'ask', alwaysAsks || mode === 'propose' || (mode === 'guarded' && !reversible)),
   ];
+}
+
+/** A page needs no approval under an `ask` rule or a mode. */
+function exceptForPages(provisions: PolicyProvision[], { action }: ActionCase): PolicyProvision[] {
+  if (!areAllPagingActions([action])) return provisions;
+  const isWaived = ({ effect, rule }: PolicyProvision) => effect === 'ask' && !/^(lint|earned)\./.test(rule);
+  return provisions.map((one) => (isWaived(one) ? { ...one, effect: 'auto', restricts: false } : one));
 }
 
 function onlyRestrictions(owner: string, policy: Policy | Statement, subject: ActionCase): PolicyProvision[] {

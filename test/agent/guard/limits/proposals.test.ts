@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { failedCheck } from '../../../../agent/guard/check.ts';
 import { checkAutomatedProposal, isShortLivedDenial } from '../../../../agent/guard/limits/proposals.ts';
-import { checkRehearsal, isReversible } from '../../../../agent/guard/limits/trust.ts';
+import { checkRehearsal } from '../../../../agent/guard/limits/trust.ts';
+import { isReversible } from '../../../../agent/guard/reversible.ts';
 import type { Plan, PlanStep, Proposer } from '../../../../model/plan.ts';
 import { statement, verbatimStatement } from '../../../../model/statement.ts';
 import { asking, denying, guardContextFor, passing } from '../expected-checks.ts';
