@@ -70,6 +70,7 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   e2e('wed', 50, 'hosts', 'hosts'),
   e2e('wed', 25, 'replacing containers', 'replacement-'),
   e2e('wed', 8, 'OpenStack', 'cloud-openstack'),
+  budgeted('wed', 6, 'generated nights without a person', 'night', 5_000),
   budgeted('wed', 2, 'falsified journals', 'tamper', 100_000),
   budgeted('wed', 2, 'falsified databases', 'tamper --postgres', 5_000),
   budgeted('wed', 3, 'killed agents', 'crash', 10_000),
