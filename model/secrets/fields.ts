@@ -6,7 +6,9 @@
 /** A value is judged by its start, and read to its end only if it is hidden. That keeps the time linear. */
 export const judgedCharsMax = 160;
 
-const quote = String.raw`(?:\\{0,7}["'\x60]|&quot;|%22)`;
+/** nginx and the JSON of .NET write a quotation mark by its code. */
+const codedQuote = String.raw`\\{1,4}(?:x|u00)2[27]`;
+const quote = String.raw`(?:\\{0,7}["'\x60]|&quot;|%22|${codedQuote})`;
 const gap = String.raw`(?:[ \t]|\x1b\[[\d;]{0,12}m){0,40}`;
 const sticky = (source: string) => new RegExp(source, 'iy');
 
@@ -27,6 +29,8 @@ const links: readonly (readonly [Link, RegExp])[] = [
     ),
   ],
   ['element', sticky(String.raw`${quote}?(?: \w{1,20}="[^"]{0,200}"){0,3}>(?:<!\[CDATA\[)?`)],
+  // A part of a multipart form.
+  ['element', sticky(String.raw`${quote}(?:\r\n|\\r\\n|\\x0D\\x0A){2}`)],
   ['list', sticky(String.raw`${quote}?,\s{0,40}|${quote} (?=${quote})|\n {0,40}- |\((?=${quote})`)],
   [
     'space',
@@ -39,6 +43,8 @@ const links: readonly (readonly [Link, RegExp])[] = [
 const opening = sticky(
   String.raw`(?:\[ ?|\[\]string\{|[ubNE]|<<|@|(?:Some|Secret\w{0,8})\(|\s{0,40}string\(\d{1,5}\) |\(string\) \(len=\d{1,5}\) )?(''(?=\w)|${quote}|\$\$(?=[^$\n]{1,200}\$\$))`,
 );
+
+const leadingCodedQuote = sticky(codedQuote);
 
 export interface Field {
   readonly name: string;
@@ -66,6 +72,7 @@ export function fieldAt(text: string, stemAt: number, end: number): Field | null
     if (linkText === undefined) continue;
     let start = stemAt;
     while (start > Math.max(0, stemAt - 64) && /[\w.-]/.test(text[start - 1]!)) start--;
+    if (start > 0 && matchAt(leadingCodedQuote, text, start - 1)) start = leadingCodedQuote.lastIndex;
     const [opened = '', mark] = matchAt(opening, text, end + linkText.length) ?? [];
     const [name, before] = [text.slice(start, end), text.slice(Math.max(0, start - 20), start)];
     return {
@@ -82,7 +89,8 @@ export function fieldAt(text: string, stemAt: number, end: number): Field | null
 }
 
 /** Whether the name is that of an XML element, or the value of its attribute, as in `<entry key="password">`. */
-export const isElementName = ({ before }: Field): boolean => /(?:<(?:\w+:)?|(?:name|key)=\\*["'])$/i.test(before);
+export const isElementName = ({ before }: Field): boolean =>
+  /(?:<(?:\w+:)?|(?:name|key)=\\*(?:["']|x22))$/i.test(before);
 
 /** Whether the value could be the next word of a sentence, as in `token: no space left`. */
 export const isInSentence = ({ mark, link, linkText }: Field): boolean =>
@@ -96,7 +104,9 @@ export function upTo(text: string, end: RegExp): string {
 /** The reader of a value that has a marked end, in quotes or in an element. Null for a bare value. */
 export function enclosedReaderOf({ link, linkText, mark, isArray }: Field): ((text: string) => string) | null {
   if (mark !== undefined) return (text) => (isArray ? quotedItems : quotedValue)(text, mark);
-  return link === 'element' || linkText.endsWith('<value>') ? (text) => upTo(text, /<\/|\]\]>|\n/) : null;
+  return link === 'element' || linkText.endsWith('<value>')
+    ? (text) => upTo(text, /<\/|\]\]>|\r?\n|\\r\\n|\\x0D/)
+    : null;
 }
 
 /** A value without its closing quote was truncated, and ends with the line. */
@@ -128,7 +138,7 @@ export const isTupleOrCall = ({ name, before, link, linkText, mark }: Field): bo
   (linkText === '(' ? /(?:^|\.)(?:set|with)/.test(name) : /[({]\\*["']$/.test(before));
 
 /** A separator ends a bare value only before another field, because passwords contain separators too. */
-const bareEnd = /(?<!\\)\s|\n|\\{1,7}["n]|["'`](?!\w)|<\/|%26|[,;&](?:[\s"'\\]|$|[\w. -]{1,40}[=:])/;
+const bareEnd = /(?<!\\)\s|\n|\\{1,7}(?:["n]|x22|u0022)|["'`](?!\w)|<\/|%26|[,;&](?:[\s"'\\]|$|[\w. -]{1,40}[=:])/;
 
 /** One word. It leaves the brackets that close what surrounds the value. */
 export function bareValue(text: string): string {

@@ -125,6 +125,8 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
       when: (it) => !/^[A-Z]?[a-z]{1,14}\.?$/.test(it),
     },
     { find: /(\b(?:(?<![Aa]uthorization\W{1,9})Basic|AUTH(?: PLAIN| LOGIN)?) )[\w+/]{8,}=*/g, when: looksLikeSecret },
+    // Redis takes a user's name before the password.
+    { find: /(\bAUTH [a-z][\w-]{0,63} )[^\s"']{6,}/g, when: looksLikeSecret },
     // Redis quotes each word of a command, and its user name is optional.
     { find: /((?:\] |^)"AUTH" (?:"[^"\n]{1,64}" )?")[^"\n]+/gi },
     { find: /(ConvertTo-SecureString (?:-\w{1,12} ){0,3}\\?["'])[^"'\n]+/gi },

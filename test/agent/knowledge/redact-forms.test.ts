@@ -11,8 +11,15 @@ import { withoutConfigSecrets } from '../../../model/secrets/secret-patterns.ts'
 const multiLine = ['- name: DB_PASS\n  value: §', 'token: |\n  a\n  §\nport: 1', '- --password\n- §'];
 const awkward = ['password="a \\" §"', 'password="cut §', 'password=a,b;c&§', '\x1b[36mtoken\x1b[0m=§'];
 const matchers = ['up{api_key!="§"}', 'up{token=~"§"}', 'password == "§"'];
+const escaped = [
+  String.raw`body={\x22password\x22:\x22§\x22,\x22page\x22:2}`,
+  String.raw`{"body":"{\u0022api_key\u0022:\u0022§\u0022}"}`,
+  String.raw`form-data; name="password"\r\n\r\n§\r\n--end`,
+  String.raw`form-data; name=\x22password\x22\x0D\x0A\x0D\x0A§\x0D\x0A--end`,
+];
+const ownForms = [...multiLine, ...awkward, ...matchers, ...escaped, 'sent AUTH default §'];
 
-test.each([...redactionForms('reported'), ...redactionForms('vendors'), ...multiLine, ...awkward, ...matchers])(
+test.each([...redactionForms('reported'), ...redactionForms('vendors'), ...ownForms])(
   'the secret in %j is hidden, and a second pass changes nothing',
   (form) => {
     for (const redact of [redactText, withoutConfigSecrets]) {
@@ -25,6 +32,12 @@ test.each([...redactionForms('reported'), ...redactionForms('vendors'), ...multi
 
 test.each(redactionForms('ordinary'))('%j is left alone', (line) => {
   expect(redactText(line)).toBe(line);
+});
+
+test('personal data is hidden in a body that nginx has escaped, and the other fields stay', () => {
+  expect(redactText(String.raw`{\x22last_name\x22:\x22Okafor\x22,\x22plan\x22:\x22basic\x22}`)).toBe(
+    String.raw`{\x22last_name\x22:\x22[secret]\x22,\x22plan\x22:\x22basic\x22}`,
+  );
 });
 
 test('the fields around a secret survive, also in nested JSON', () => {
