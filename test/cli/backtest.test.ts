@@ -154,6 +154,16 @@ test.each([[''], ['constant'], ['huge']])('survives a series that is %s', async 
   expect(await backtestDetectCommand(createTestIo(folder, []), ['s.csv'], {})).toBe(0);
 });
 
+test('neither the templates nor their report show a secret of the log', async () => {
+  write('l.log', 'ERROR db failed password=Tr0ub4dor for ann@example.com\n');
+  const out: string[] = [];
+  await backtestLogsCommand(createTestIo(folder, out), ['l.log'], { report: 'out.html' });
+  for (const shown of [out.join(''), readFileSync(join(folder, 'out.html'), 'utf8')]) {
+    expect(shown).toContain('ERROR db failed');
+    expect(shown).not.toMatch(/Tr0ub4dor|ann@/);
+  }
+});
+
 test('a stack trace in a log counts as one line', async () => {
   write('l.log', 'ERROR order 7\nIOException: closed\n\tat a.B.run(B.java:3)\n'.repeat(2));
   const out: string[] = [];

@@ -8,6 +8,7 @@ import {
 import { createLogEventStartDetector } from '../../../collectors/stack-traces.ts';
 import type { FileSeries } from '../../../config/files/series.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
+import { LogRedactor } from '../../../model/secrets/log-redactor.ts';
 import { escapeForDisplay, percentText } from '../../../model/text.ts';
 import { type Html, html } from '../../../views/html/html.ts';
 import { htmlTable } from '../../../views/html/html-report.ts';
@@ -182,11 +183,15 @@ function seasonOf(series: FileSeries, options: CliOptions): number {
 /** Maximum number of log templates printed to the terminal. */
 const templatesShown = 100;
 
-/** Joins multi-line events such as stack traces, as the agent does. */
+/** Redacts the lines and joins multi-line events such as stack traces, as the agent does. */
 function eventsOf(lines: readonly string[]): string[] {
   const starts = createLogEventStartDetector();
   const events: string[] = [];
-  for (const line of lines) events.push(starts(line) ? line : `${events.pop()}\n${line}`);
+  const redactor = new LogRedactor();
+  for (const line of lines) {
+    const text = redactor.redact('file', line);
+    events.push(starts(line) ? text : `${events.pop()}\n${text}`);
+  }
   return events;
 }
 
