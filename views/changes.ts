@@ -110,7 +110,7 @@ export function changeSetsView(
   const reported = [...changesMade.values()].filter(
     ({ trust, atMs }) => trust !== undefined && reader.nowMs - atMs <= dayMs,
   );
-  return [...recorded, ...reported.map(reportedSetOf)].sort((a, b) => b.atMs - a.atMs);
+  return [...recorded, ...reported.map((change) => reportedSetOf(change, reader))].sort((a, b) => b.atMs - a.atMs);
 }
 
 function checkView({ result, isFinal, findings, newLogLines }: ChangeCheck, { seesValues }: ChangeReader) {
@@ -131,9 +131,13 @@ const checkResults: Readonly<Record<ChangeCheck['result'], () => string>> = {
 };
 
 /** A change that a pipeline or a person has posted. */
-function reportedSetOf({ id, atMs, by, entity, what, from, to }: ChangeRecord): ChangeSetView {
+function reportedSetOf(
+  { id, atMs, by, entity, what, from, to }: ChangeRecord,
+  { seesValues }: ChangeReader,
+): ChangeSetView {
   const whyNot = t`it was reported from outside, and no engine has its earlier values`;
-  const diff = diffLines([{ field: renderForDisplay(what), before: from, after: to }]).join('\n');
+  const [before, after] = seesValues ? [from, to] : [null, null];
+  const diff = diffLines([{ field: renderForDisplay(what), before, after }]).join('\n');
   const objects = [{ id, object: entityDisplayName(entity), verb: 'updated', diff, whyNot } as const];
   return { id, atMs, by, objects, undoable: false, whyNot };
 }

@@ -179,9 +179,9 @@ describe.runIf(canRun('openssl'))('doctor, behind a proxy and with a private CA'
     ]);
   });
 
-  test('config show hides a password in a URL, and setting both webhook and webhookUrl is rejected', async () => {
+  test('config show hides the password and the path of a webhook, and setting both webhook and webhookUrl is rejected', async () => {
     const { webhook } = services.settings.notify;
-    expect((await run('config show', { notify: { webhook } })).stdout).toContain('https://agent:[secret]@hook');
+    expect((await run('config show', { notify: { webhook } })).stdout).toContain('"https://hook.corp.test/[secret]"');
     const both = await run('doctor', { notify: { webhook, webhookUrl: webhook.url } });
     expect(both).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('notify.webhookUrl') });
   });

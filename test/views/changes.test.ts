@@ -35,6 +35,16 @@ test('a reader without the scope logs gets no values, and a missing opt-in is na
   ]);
 });
 
+test('the values of a reported change also need the scope logs', () => {
+  const entity = { kind: 'workload', id: 'worker' };
+  const reported = { id: 'R-1', atMs: noonMs, by: 'ci', entity, what: 'port', from: '80', to: '81', trust: 'reported' };
+  const diffFor = (seesValues: boolean) =>
+    changeSetsView({ changesMade: new Map([['R-1', reported as never]]) }, null, { nowMs: noonMs, seesValues })[0]
+      ?.objects[0]?.diff;
+  expect(diffFor(true)).toContain('81');
+  expect(diffFor(false)).toBe('@@ port');
+});
+
 test('what cancels out is no change', () => {
   const atMs = change.atMs + 5_000;
   expect(

@@ -6,7 +6,7 @@ import { findConfigFile } from '../../config-file.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult } from '../../io.ts';
 import { tableTextWithSelectedColumns } from '../../table.ts';
 
-/** `homeostat config show`. It masks the secrets that a configuration can hold in a URL or a header. */
+/** `homeostat config show`. It masks the secrets that a configuration can hold in a URL, a header or a request's body. */
 export function showConfig(io: CliIo, _args: readonly string[], options: CliOptions): number {
   const { path, text, overrides } = findConfigFile(io);
   const known = listConfigValuesWithOrigins(text, path, { kinds: io.integrations, overrides });
@@ -30,8 +30,8 @@ const secretUrlKey = /^notify\b.*\.((ntfy|teams|webhook|heartbeat)\.url|webhookU
 function withoutSecret(key: string, value: unknown): unknown {
   if (typeof value !== 'string') return value;
   if (secretUrlKey.test(key)) return `${new URL(value).origin}/[secret]`;
-  const header = /\.headers\.([^.]+)$/.exec(key)?.[1];
-  if (header !== undefined && isSecretSetting(header)) return '[secret]';
+  const field = /\.(?:headers|extraBody)\.(?:.*\.)?([^.]+)$/.exec(key)?.[1];
+  if (field !== undefined && isSecretSetting(field)) return '[secret]';
   if (!/^https?:\/\//i.test(value)) return value;
   return value
     .replace(/^(https?:\/\/[^/:@]*):[^/]*@/i, '$1:[secret]@')
