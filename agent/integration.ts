@@ -297,7 +297,16 @@ export interface IntegrationCheckContext extends Omit<IntegrationContext, 'kept'
 
 export type ClusterScanContext = Pick<
   IntegrationCheckContext,
-  'clock' | 'timer' | 'pathOf' | 'statusCauses' | 'logCauses' | 'profileFolders' | 'slos' | 'metricSlis' | 'signal'
+  | 'clock'
+  | 'timer'
+  | 'pathOf'
+  | 'statusCauses'
+  | 'logCauses'
+  | 'profileFolders'
+  | 'slos'
+  | 'metricSlis'
+  | 'signal'
+  | 'isStopped'
 > & { readonly clusterId?: ClusterId };
 
 export interface HostSetupRequest extends Pick<IntegrationContext, 'pathOf'> {

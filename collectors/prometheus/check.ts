@@ -7,7 +7,7 @@ import { checkMetricNames } from './check-names.ts';
 import { checkUserQueries } from './check-queries.ts';
 import { callPrometheusApi } from './client.ts';
 import { runPrometheusQueries, runPromqlInstantQuery } from './query.ts';
-import { countScrapedSeries, type DirectScrapeSource } from './scrape-reader.ts';
+import { countScrapedSeries, type DirectScrapeSource, stoppedScrapeFailure } from './scrape-reader.ts';
 import { queriesForMetric } from './selectors.ts';
 import type { PrometheusSeries } from './series.ts';
 import { type PrometheusSource, prometheusPollLookbackMs, queryPrometheusInventory } from './server-reader.ts';
@@ -78,9 +78,13 @@ export async function checkPrometheus(
 
 /** Checks that directly scraped endpoints are reachable and expose recognised series. */
 export async function checkScrapeTargets(
-  source: Pick<DirectScrapeSource, 'scrape' | 'access' | 'profiles'>,
+  source: Pick<DirectScrapeSource, 'scrape' | 'access' | 'profiles' | 'isStopped'>,
   signal: AbortSignal,
 ): Promise<IntegrationCheckFinding[]> {
+  if (source.isStopped?.()) {
+    const { why, fix } = stoppedScrapeFailure();
+    return [{ result: 'WARN', what: 'scrape', says: why, fix }];
+  }
   const endpoints = Object.entries(source.scrape).flatMap(([job, urls]) => urls.map((url) => ({ job, url })));
   return Promise.all(
     endpoints.map(async ({ job, url }): Promise<IntegrationCheckFinding> => {

@@ -184,13 +184,13 @@ export const prometheusIntegration: Integration<typeof settings> = {
   ],
   // The check needs a long timeout: it reads the whole inventory, which takes many requests for thousands of pods.
   checkTimeoutMs: 60_000,
-  async check(given, { signal, pathOf, profileFolders, slos }) {
+  async check(given, { signal, pathOf, profileFolders, slos, isStopped }) {
     const { usableProfiles } = await import('../../config/profile-files.ts');
     const profiles = usableProfiles(profileFolders);
     const { checkScrapeTargets, checkPrometheus } = await import('./check.ts');
     const access = accessFor(given, pathOf);
     const { url, scrape = {}, only = {}, queues, series, resources, findLimits } = given;
-    if (url === undefined) return checkScrapeTargets({ scrape, access, profiles }, signal);
+    if (url === undefined) return checkScrapeTargets({ scrape, access, profiles, isStopped }, signal);
     const source = { server: { url, ...access }, only, profiles, queues, series, resources, findLimits };
     const [findings, problem] = await Promise.all([
       checkPrometheus(source, signal, slos),

@@ -113,6 +113,12 @@ interface ScrapeState {
   tookS: number;
 }
 
+export const stoppedScrapeFailure = (): HttpFailure => ({
+  ok: false,
+  why: t`nothing is scraped under the emergency stop`,
+  fix: 'homeostat resume',
+});
+
 /** Scrapes all targets as Prometheus would, but retains only the previous scrape. */
 export function createDirectScrapeReader(source: DirectScrapeSource): PrometheusMetricsReader {
   const budget = budgetOf(source.memoryBytes);
@@ -136,8 +142,7 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
   const answering = () => targets.flatMap(({ reader, failure }) => (failure === null ? reader : []));
   return {
     async readInventory(signal) {
-      if (source.isStopped?.())
-        return { ok: false, why: t`nothing is scraped under the emergency stop`, fix: 'homeostat resume' };
+      if (source.isStopped?.()) return stoppedScrapeFailure();
       // If another call is already scraping a target, that target is skipped and its previous values are used.
       await scrapeAll(source, targets, signal);
       const problems = targets.flatMap(({ failure }) => failure ?? []);

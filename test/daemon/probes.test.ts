@@ -5,6 +5,8 @@ import type { ContainerInspectInfo } from 'dockerode';
 import { expect, it, onTestFinished } from 'vitest';
 import { ingestObservations } from '../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../agent/monitor/monitor.ts';
+import { checkScrapeTargets } from '../../collectors/prometheus/check.ts';
+import { sampleEndpoints } from '../../collectors/prometheus/scan/sample-workloads.ts';
 import { createDirectScrapeReader } from '../../collectors/prometheus/scrape-reader.ts';
 import { parseConfig } from '../../config/config.ts';
 import { probeSchema } from '../../config/sli.ts';
@@ -222,6 +224,12 @@ it('neither probes, scrapes nor inspects under the emergency stop, and goes on a
     return paths.splice(0);
   }
   expect(await requestedInNextRound()).toEqual([]);
+  const [settings, signal] = [{ scrape: { web: [`${url}metrics`] }, access }, new AbortController().signal];
+  expect(await checkScrapeTargets({ ...settings, ...ports }, signal)).toMatchObject([{ fix: 'homeostat resume' }]);
+  const sampled = sampleEndpoints(settings, { ...ports, signal }, () => true);
+  time.runUntilMs(time.nowMs() + 1);
+  expect(await sampled).toMatchObject({ failures: [{ why: expect.stringContaining('emergency stop') }] });
+  expect(paths).toEqual([]);
   const looks = new Looks(
     () => expect.unreachable(),
     ports,

@@ -11,7 +11,7 @@ import { QueriedProfileSeries } from '../profiles/queried-series.ts';
 import { ProfileSampler } from '../profiles/sampler.ts';
 import { evaluatePromql, rateLimitedPrometheusRequest } from '../query.ts';
 import { labelSelectorToPromqlMatchers } from '../rules.ts';
-import type { DirectScrapeSource } from '../scrape-reader.ts';
+import { type DirectScrapeSource, stoppedScrapeFailure } from '../scrape-reader.ts';
 import type { PrometheusLabels, PrometheusSeries } from '../series.ts';
 import { queryPrometheusInventory } from '../server-reader.ts';
 import type { PrometheusSource } from '../source.ts';
@@ -26,7 +26,7 @@ const scrapeTimeoutMs = 10_000;
 
 const metadataSchema = z.record(z.string(), z.array(z.object({ type: z.string(), help: z.string() }).partial()));
 type Metadata = Map<string, z.output<typeof metadataSchema>[string][number] | undefined>;
-type Context = Pick<ClusterScanContext, 'clock' | 'timer' | 'signal'>;
+type Context = Pick<ClusterScanContext, 'clock' | 'timer' | 'signal' | 'isStopped'>;
 
 interface Target {
   readonly workload: string;
@@ -69,7 +69,7 @@ export async function sampleServer(
 /** Scrapes twice, since a rate needs two samples. */
 export async function sampleEndpoints(
   { scrape, access }: Pick<DirectScrapeSource, 'scrape' | 'access'>,
-  { clock, timer }: Context,
+  { clock, timer, isStopped }: Context,
   isWanted: (workload: string) => boolean,
 ): Promise<WorkloadSamples> {
   const metadata: Metadata = new Map();
@@ -78,6 +78,7 @@ export async function sampleEndpoints(
     const series = new Map<string, PrometheusSeries>();
     for (const waitMs of [0, scrapeGapMs]) {
       await new Promise<void>((resolve) => timer.setAt(clock.nowMs() + waitMs, resolve));
+      if (isStopped?.()) return { ...target, why: stoppedScrapeFailure().why };
       const response = await fetchHttpText(url, access, { signal: AbortSignal.timeout(scrapeTimeoutMs), bytesMax });
       if (!response.ok) return { ...target, why: response.why };
       if (response.statusCode !== 200)
