@@ -262,6 +262,8 @@ const withInverse = new Set([
 /** Checks rules, mode and approvals: deny overrides ask, ask overrides auto, and every action needs a rule. */
 function brokenAuthority(truth: GuardOracleInput, actions: readonly ActionSpec[]): Violation {
   const { law, mode, plan } = truth;
+  // Nobody is asked whether they may be paged, but a `deny` and the mode `observe` hold.
+  const onlyPages = actions.every(({ name }) => name === 'person.page');
   let mustAsk =
     plan.origin === 'model' ||
     actions.some(({ name }) => ['job.kill', 'account.lock', 'resource.patch'].includes(name));
@@ -271,11 +273,11 @@ function brokenAuthority(truth: GuardOracleInput, actions: readonly ActionSpec[]
     const matching = rules.filter((rule) => rule.role === null || rule.role === role);
     if (matching.length === 0 && !action.name.startsWith('evidence.')) return `I8 no rule for ${action.name}`;
     if (matching.some((rule) => rule.effect === 'deny')) return `I8 a rule denies ${action.name}`;
-    if (matching.some((rule) => rule.effect === 'ask')) mustAsk = true;
+    if (!onlyPages && matching.some((rule) => rule.effect === 'ask')) mustAsk = true;
   }
   const ceilings = [mode, law.mode];
   if (ceilings.includes('observe')) return 'acted in observe';
-  if (ceilings.includes('propose')) mustAsk = true;
+  if (!onlyPages && ceilings.includes('propose')) mustAsk = true;
   const final = plan.steps.some(
     ({ action, undo }) => irreversible.has(action.name) || (withInverse.has(action.name) && undo === null),
   );
