@@ -35,11 +35,14 @@ export function sparesBystanders(context: ProposalContext, steps: readonly Pick<
   );
 }
 
-/** Orders entries for a list that is shorter than the menu: the rules' plans, what acts on a suspect, and bystanders last. */
+/**
+ * Orders entries for a list that is shorter than the menu. The plans of playbooks lead. The rules' general moves and
+ * whatever acts on a suspect follow, and bystanders come last.
+ */
 export function byNearnessIn(context: ProposalContext): (a: PlannedEntry, b: PlannedEntry) => number {
   const suspects = suspectsOf(context);
   const placeOf = memoizeWeak(({ isOfRules, target, draft }: PlannedEntry) => {
-    if (isOfRules) return 0;
+    if (isOfRules) return draft?.move === undefined ? 0 : 1;
     if (!sparesBystanders(context, draft?.steps ?? [])) return 3;
     return target !== null && suspects.some((entity) => isSamePlace(entity, target, context.topology)) ? 1 : 2;
   });
