@@ -34,7 +34,11 @@ const repairs: Readonly<Record<string, Repair>> = {
   },
   'service-target-port': { ends: ['service/geocoder', '.spec.ports[0].targetPort', '8417'], caller: 'dispatch' },
   'readiness-port': { ends: ['deploy/wishlist', `${app}.readinessProbe.httpGet.port`, '8080'] },
-  'image-after-rollout': { ends: ['deploy/avatars', `${app}.image`, 'docker.io/homeostat/example:1'], isQuick: true },
+  'image-after-rollout': {
+    ends: ['deploy/avatars', `${app}.image`, 'docker.io/homeostat/example:1'],
+    action: 'change.revert',
+    isQuick: true,
+  },
   'request-too-large': { ends: ['deploy/ranker', `${app}.resources.requests.memory`, '640Mi'] },
   'memory-in-millibytes': { ends: ['deploy/thumbs', `${app}.resources.limits.memory`, '512Mi'] },
   'service-link-variable': { ends: ['deploy/spools', `${pod}.enableServiceLinks`, 'false'], isQuick: true },
