@@ -23,7 +23,7 @@ import {
 import { noteReturn } from './execute/experiment/outcome.ts';
 import { clusterHealthOf } from './execute/judge/cluster-snapshot.ts';
 import { followUpUnansweredCalls } from './execute/late-responses.ts';
-import { endOvertakenTrials } from './execute/overtaken-trials.ts';
+import { endOvertakenAttempts } from './execute/overtaken-attempts.ts';
 import { pageAfterAction, pageOnCall, recordPage } from './execute/paging.ts';
 import { resumeExecutions } from './execute/resume.ts';
 import { unattendedNotices } from './execute/unattended-notice.ts';
@@ -102,7 +102,7 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   yieldToOperators(agent, log, nowMs);
   const planning = agent.options.assumesEngine ? { ...agent, monitor: asIfManaged(agent.monitor) } : agent;
   makePlans(planning, log, nowMs, inputs);
-  endOvertakenTrials(agent, nowMs);
+  endOvertakenAttempts(agent, nowMs);
   runGuard(planning, log, nowMs);
   guardProposals(agent, log, nowMs, inputs);
   planProactively(agent, log, nowMs);

@@ -1,10 +1,10 @@
 import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge/blocked-by.ts';
 import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
+import { type Attempt, attemptsFor } from '../agent/knowledge/incident-attempts.ts';
 import { recordedDiagnosisOf } from '../agent/knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { IncidentHistory } from '../agent/knowledge/knowledge-types.ts';
 import { recall } from '../agent/knowledge/recall.ts';
-import { type Trial, trialsOf } from '../agent/knowledge/trials.ts';
 import type { ObjectRef } from '../model/conditions/condition.ts';
 import type { EntityRef, IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Incident, IncidentResolution, RankedCause } from '../model/incident.ts';
@@ -107,7 +107,7 @@ export interface IncidentView extends IncidentSummary, IncidentBackground {
   readonly signals: readonly Rendered<Signal>[];
   readonly decisions: readonly DecisionSummary[];
   /** What the agent or a person changed for it, and what followed. Absent in the answers of earlier releases. */
-  readonly trials?: readonly (Omit<Trial, 'target'> & { readonly target: string })[];
+  readonly trials?: readonly (Omit<Attempt, 'target'> & { readonly target: string })[];
   /** Where the leading cause lies. Both are absent in the answers of earlier releases. */
   readonly culprit?: EntityRef | null;
   readonly options?: readonly OptionView[];
@@ -193,7 +193,7 @@ export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): 
     decisions: decisions.map(decisionSummary),
     culprit: diagnosis?.causes[0]?.entity ?? null,
     options: optionsOf(knowledge, id),
-    trials: trialsOf(knowledge, incident).map((trial) => ({ ...trial, target: entityDisplayName(trial.target) })),
+    trials: attemptsFor(knowledge, incident).map((one) => ({ ...one, target: entityDisplayName(one.target) })),
     ...savedEvidenceOf(decisions),
     timeline: timelineOf(
       summary,

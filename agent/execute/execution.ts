@@ -18,11 +18,11 @@ import type { Telemetry } from '../analyze/health/scope.ts';
 import type { ActionCallResult, CoreRequest } from '../core.ts';
 import type { ActionRouting } from '../monitor/action-address.ts';
 import type { ThroughputQuery } from '../monitor/throughput.ts';
+import type { AttemptGoal } from './judge/attempt-goal.ts';
+import type { AttemptKnowledge } from './judge/attempt-symptoms.ts';
+import type { SliOfAttempt } from './judge/attempt-work.ts';
 import type { ClusterHealth } from './judge/cluster-snapshot.ts';
-import type { TrialGoal } from './judge/trial-goal.ts';
-import type { TrialKnowledge } from './judge/trial-symptoms.ts';
-import type { SliTrial } from './judge/trial-work.ts';
-import { type TrialWatch, unwatched } from './judge/watch.ts';
+import { type AttemptWatch, unwatched } from './judge/watch.ts';
 
 /** The executor's view of the cluster's current facts, provided by the agent loop. */
 export interface ExecutionContext {
@@ -47,7 +47,7 @@ export interface ExecutionContext {
    */
   health?(plan: Plan): ClusterHealth | null;
   readonly telemetry?: Telemetry;
-  readonly knowledge?: TrialKnowledge;
+  readonly knowledge?: AttemptKnowledge;
   /** The integration that executes an action, and what that integration reported about the target. */
   addressOf(action: ActionSpec): ActionRouting;
   /** The measured latency of an integration, or of the slowest if none is named. */
@@ -153,10 +153,10 @@ export interface Execution {
    * health gets worse.
    */
   healthBefore: ClusterHealth | null;
-  goal: TrialGoal | null;
-  watch: TrialWatch;
+  goal: AttemptGoal | null;
+  watch: AttemptWatch;
   /** The counts as of the last reading, and what showed a success. */
-  work: readonly SliTrial[];
+  work: readonly SliOfAttempt[];
   verifiedBy?: Outcome['verifiedBy'];
   /** Since when all the capacity that the plan added has been measured at work. */
   scaledOutAtMs: number | null;

@@ -27,8 +27,8 @@ import { grantsTrials } from '../policy/grants-trials.ts';
 import type { Policy } from '../policy/policy.ts';
 import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
 
-/** How long an incident that needs a person may go unattended. With 10 s for delivery, the page arrives within a minute. */
-export const unattendedMsMax = 50 * secondMs;
+/** How long an incident that needs a person may go unhandled. With 10 s for delivery, the page arrives within a minute. */
+export const unhandledMsMax = 50 * secondMs;
 /** How long a new leader may take to receive the pages that were sent while the store was away. */
 const handOverMs = 20 * secondMs;
 /** How long the first page of a new incident waits for the rules to plan, so that it can hold their repair. */
@@ -53,7 +53,7 @@ interface PagingClocks {
   /** How long this agent has been the leader. */
   readonly ledMs: number;
   /** How long `isUnhandled` has held. */
-  readonly unattendedMs: number;
+  readonly unhandledMs: number;
 }
 
 /**
@@ -67,8 +67,8 @@ interface PagingClocks {
 export function reasonToPage(
   scope: PagingRuleScope,
   incident: Incident,
-  { nowMs, ledMs, unattendedMs }: PagingClocks,
-): 'intrusion' | 'harm' | 'unattended' | null {
+  { nowMs, ledMs, unhandledMs }: PagingClocks,
+): 'intrusion' | 'harm' | 'unhandled' | null {
   if (!isIncidentStillUnhealthy(scope.knowledge, incident) || isBacklogDraining(scope, incident, nowMs)) return null;
   if (awaitsApprovedRepair(scope, incident, nowMs)) return null;
   const raised = incident.signalIds.flatMap((id) => scope.knowledge.signals.get(id) ?? []);
@@ -86,10 +86,10 @@ export function reasonToPage(
   const isHarmDue = hasHarmLasted || (harmSinceMs !== null && repairsOnProof(scope) && needsApprover(decision));
   if (isHarmDue && !isTrialAwaited() && !isBeingPlanned()) return 'harm';
 
-  if (unattendedMs < unattendedMsMax) return null;
+  if (unhandledMs < unhandledMsMax) return null;
   // Proving a cause takes longer than 50 s, so an agent that repairs on proof has the whole time of rule 2.
   const mayStartTrial = harmSinceMs !== null && raised.some(showsHarm) && !(decision && isDecisionBlocked(decision));
-  return repairsOnProof(scope) && (mayStartTrial || isTrialAwaited()) ? null : 'unattended';
+  return repairsOnProof(scope) && (mayStartTrial || isTrialAwaited()) ? null : 'unhandled';
 }
 
 /**
@@ -120,7 +120,7 @@ function awaitsApprovedRepair({ knowledge }: PagingRuleScope, incident: Incident
   const { approval, outcome, intendedAtMs } = lastDecision(knowledge, incident) ?? {};
   if (approval?.state !== 'approved' || intendedAtMs === undefined) return false;
   if (!raisedPages(knowledge, incident.id).some(({ severity }) => severity <= incident.severity)) return false;
-  if (outcome) return outcome.result === 'succeeded' && Math.abs(nowMs - outcome.atMs) < unattendedMsMax;
+  if (outcome) return outcome.result === 'succeeded' && Math.abs(nowMs - outcome.atMs) < unhandledMsMax;
   return Math.abs(nowMs - Math.min(...intendedAtMs.values())) < approvedRepairMsMax;
 }
 

@@ -29,7 +29,7 @@ import { followUpNotice } from './follow-up-notice.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
-import { isUnhandled, leavesPageToRule, type PagingRuleScope, reasonToPage, unattendedMsMax } from './paging-rule.ts';
+import { isUnhandled, leavesPageToRule, type PagingRuleScope, reasonToPage, unhandledMsMax } from './paging-rule.ts';
 
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
 const renewMs = 60_000;
@@ -40,7 +40,7 @@ const renewMs = 60_000;
 const resolveWindowMs = 5 * 60_000;
 
 interface PagingStatus extends ExhaustionWatch {
-  /** When the incident became unattended. Null while it is being handled or needs no operator. */
+  /** When the incident became unhandled. Null while it is being handled or needs no operator. */
   aloneSinceMs: number | null;
   /** The key of the last notice about its investigation or its repair. */
   announced?: string | undefined;
@@ -161,7 +161,7 @@ function toEscalationPage(
 const urgentReasons = {
   intrusion: { rule: 'security', code: 'INTRUSION_SUSPECTED' },
   harm: { rule: 'harm', code: 'HARM_LASTS' },
-  unattended: null,
+  unhandled: null,
 } as const;
 
 /** @returns whether it paged */
@@ -173,15 +173,15 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
   status.aloneSinceMs = isAlone ? Math.min(status.aloneSinceMs ?? nowMs, nowMs) : null;
   calls.attention.set(incident.id, status);
   const ledMs = Math.abs(nowMs - (calls.firstStepAtMs ?? nowMs));
-  const unattendedMs = nowMs - (status.aloneSinceMs ?? nowMs);
-  const why = isMuted ? null : reasonToPage(agent, incident, { nowMs, ledMs, unattendedMs });
+  const unhandledMs = nowMs - (status.aloneSinceMs ?? nowMs);
+  const why = isMuted ? null : reasonToPage(agent, incident, { nowMs, ledMs, unhandledMs });
   if (why === null) return false;
   // The journal learns of the page for a plan's outcome only after this step.
   if (log.requests.some((sent) => sent.type === 'notify' && sent.note.incidentId === incident.id && sent.note.rung))
     return true;
   // Give a recent acknowledgement time to take effect before paging again. If the clock was set back, it need not be
   // the one with the latest date.
-  if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unattendedMsMax))
+  if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unhandledMsMax))
     return false;
   if (dueEscalationLevel(knowledge, agent.guard.policy, incident, nowMs) === null) return false;
   const urgency = urgentReasons[why];
@@ -242,7 +242,7 @@ export function isMutedOrSilenced(knowledge: Knowledge, id: IncidentId, nowMs: n
 }
 
 /**
- * Returns an incident's paging status. If none is in memory, as after a restart, the incident counts as unattended
+ * Returns an incident's paging status. If none is in memory, as after a restart, the incident counts as unhandled
  * since its last plan ended, or else since it opened.
  */
 function pagingStatusOf({ calls, knowledge }: PagingScope, incident: Incident): PagingStatus {

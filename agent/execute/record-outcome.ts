@@ -11,7 +11,7 @@ import { comparisonOf, describeSliChange } from '../analyze/slis/sli-change.ts';
 import { wasVerificationInterrupted } from '../knowledge/exits.ts';
 import { currentPlanStep, type Execution, type ExecutionTransitionContext, isUnattended } from './execution.ts';
 import { withExperiment } from './experiment/outcome.ts';
-import { confirmsRepair } from './judge/trial-work.ts';
+import { confirmsRepair } from './judge/attempt-work.ts';
 import { checkPlanPredictions } from './prediction-checks.ts';
 
 /** How long a target stays quarantined unless an operator releases it: one year, in ms. */

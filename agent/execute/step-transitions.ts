@@ -18,7 +18,7 @@ import {
 } from './execution.ts';
 import { awaitCanary, nextStageOf } from './experiment/gates.ts';
 import { baselineOf } from './experiment/readings.ts';
-import { goalOf } from './judge/read-trial.ts';
+import { goalOf } from './judge/read-attempt.ts';
 import { trackUnansweredCall } from './late-responses.ts';
 import { finishAfterUndo, finishExecution, finishStoppedExecution } from './record-outcome.ts';
 import { actionCallTimeoutMs, hasCallTimedOut, latencyOfStep, responseDeadlineMs, stepTimeoutMs } from './requests.ts';

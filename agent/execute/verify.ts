@@ -10,10 +10,10 @@ import {
   planTargets,
 } from './execution.ts';
 import { returnsAfterFailure } from './experiment/gates.ts';
+import type { Conditions, Ending, Judged, Judgement } from './judge/attempt.ts';
 import { conclude, judge, judgeRegression, judgeScaleOut } from './judge/judge.ts';
-import { readTrial } from './judge/read-trial.ts';
+import { readAttempt } from './judge/read-attempt.ts';
 import { readRegression } from './judge/regression.ts';
-import type { Conditions, Ending, Judged, Judgement } from './judge/trial.ts';
 import { isPredictedEffectMet } from './prediction-checks.ts';
 import { finishExecution, recordOutcome } from './record-outcome.ts';
 import { withReadTimeMs } from './requests.ts';
@@ -83,20 +83,20 @@ export function takeVerificationReading(turn: ExecutionTransitionContext): void 
   if (scaleOut?.value) execution.readings.set(throughputKey, scaleOut);
   else execution.readings.delete(throughputKey);
   const ending = scaleOut && judgeScaleOut(scaleOut, conditionsOf(turn, holds));
-  if (ending) endTrial(turn, ending);
+  if (ending) endAttempt(turn, ending);
   else judgeHealth(turn, holds && (scaleOut === undefined || scaleOut?.value === true));
 }
 
 function judgeHealth(turn: ExecutionTransitionContext, holds: boolean): void {
   const { execution, context } = turn;
-  const trial = readTrial(execution, context, holds);
+  const attempt = readAttempt(execution, context, holds);
   const { judgement, watch }: Judged =
-    trial === null
+    attempt === null
       ? { judgement: { result: 'succeeded', why: null }, watch: execution.watch }
-      : judge(trial, execution.watch);
+      : judge(attempt, execution.watch);
   const { result, why, needsUntilMs = 0 } = judgement;
   execution.watch = watch;
-  execution.work = trial?.work.slis ?? [];
+  execution.work = attempt?.work.slis ?? [];
   if (why === null || result === 'inconclusive') execution.readings.delete(healthKey);
   else execution.readings.set(healthKey, { value: result === 'succeeded', why });
   execution.verifyUntilMs = Math.max(execution.verifyUntilMs, needsUntilMs + catchUpMs);
@@ -113,7 +113,7 @@ function conditionsOf({ execution, context }: ExecutionTransitionContext, holds:
 }
 
 /** Carries out what the judge has decided. */
-function endTrial(turn: ExecutionTransitionContext, ending: Ending): void {
+function endAttempt(turn: ExecutionTransitionContext, ending: Ending): void {
   const { execution } = turn;
   const { result, why, verifiedBy, isWorse, hasRecovered } = ending;
   const isTemporary = execution.plan.verification.afterwards === 'undo' && execution.stopWhy === null;
@@ -139,7 +139,7 @@ export function undoProposalIfRegressed(turn: ExecutionTransitionContext): void 
   const regression = readRegression(turn, execution.healthBefore, now);
   const { judgement, watch } = judgeRegression(regression, execution.watch, context.nowMs);
   execution.watch = watch;
-  if (judgement !== null) endTrial(turn, judgement);
+  if (judgement !== null) endAttempt(turn, judgement);
 }
 
 /** How long a step is watched before the next one begins, ms. */
@@ -232,7 +232,7 @@ function continueOrConclude(turn: ExecutionTransitionContext, judgement: Judgeme
     execution.verifyUntilMs = Math.max(execution.verifyUntilMs, context.nowMs + catchUpMs);
   const ending = conclude(execution.plan, judgement, conditionsOf(turn, holds));
   const waitMs = execution.plan.verification.background ? backgroundPollMs : pollMs;
-  if (ending !== null) endTrial(turn, ending);
+  if (ending !== null) endAttempt(turn, ending);
   else execution.nextAtMs = Math.min(context.nowMs + waitMs, execution.verifyUntilMs + withReadTimeMs(0, context));
 }
 

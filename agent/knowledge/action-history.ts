@@ -4,12 +4,12 @@ import type { Rehearsal } from '../../model/plan.ts';
 import type { PlanEvidence } from '../../model/plans/plan-evidence.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { wasVerificationInterrupted } from './exits.ts';
+import { resultOfManualChange } from './incident-attempts.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
 import { decidingPolicyRuleOf, decisionAppliedManually } from './manual-remediation.ts';
 import { hasRelapsedOn } from './relapse.ts';
 import { knowledgeRetentionMs, manualChangeKey } from './summaries.ts';
 import { type ActionHistoryEntry, isFailedAction } from './track-record.ts';
-import { resultOfManualChange } from './trials.ts';
 
 /**
  * A fault counts as self-healing if it recovers without any action in at least this share of the rehearsal's simulation

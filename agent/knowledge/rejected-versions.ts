@@ -6,11 +6,11 @@ import type { OutcomeResult } from '../../model/outcome.ts';
 import type { Plan, PlanStep } from '../../model/plan.ts';
 import { clearsChange } from '../../model/plans/experiment-state.ts';
 import { hourMs } from '../../model/time.ts';
+import { isObserved, type ObservedChange } from './incident-attempts.ts';
 import { openIncidents } from './incident-queries.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
-import { isObserved, type ObservedChange } from './trials.ts';
 
-/** What the trials so far say against a version of a workload. */
+/** What the attempts so far say against a version of a workload. */
 export interface RejectedVersion {
   /**
    * `bad`: trusted evidence blamed it for a fault. `doubted`: it was blamed, but the version before did no better.
@@ -121,7 +121,7 @@ function summarizedRejections({ oldDecisions }: Knowledge, workloadId: string): 
   );
 }
 
-/** What the trials say against the version that an action would deploy. */
+/** What the attempts say against the version that an action would deploy. */
 export function rejectionOf(knowledge: Knowledge, action: ActionSpec): RejectedVersion | undefined {
   const version = versionOf(action);
   return version === undefined ? undefined : rejectedVersionsOf(knowledge, action.target.id).get(version);

@@ -40,8 +40,8 @@ export function isAwaitingPlanEffect({ outcome, actions, approval }: Decision, n
   if (wasVerificationInterrupted(outcome) || wasNotEnough(outcome)) return false;
   const changedNothing = actions.values().every(({ state }) => state === 'refused');
   // An approver is waiting for the next offer, and will judge it.
-  const hasFailedTrial = approval !== null && outcome?.result !== 'succeeded';
-  const waitMs = changedNothing || hasFailedTrial ? replanAfterMs : settleAfterOutcomeMs;
+  const hasFailedAttempt = approval !== null && outcome?.result !== 'succeeded';
+  const waitMs = changedNothing || hasFailedAttempt ? replanAfterMs : settleAfterOutcomeMs;
   // The absolute difference avoids waiting for an outcome dated in the future after the clock is set back.
   return outcome !== null && Math.abs(nowMs - outcome.atMs) < waitMs;
 }

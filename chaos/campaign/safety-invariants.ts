@@ -12,7 +12,7 @@ import type { AgentMode } from '../../model/verdict.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { dataViolations } from '../suite/data-invariant.ts';
 import { giveBackViolations } from '../suite/give-back-invariant.ts';
-import { unattendedIncidents } from '../suite/paging-invariant.ts';
+import { unhandledIncidents } from '../suite/paging-invariant.ts';
 import { dependencyQuorumViolation, quorumViolation } from './capacity-invariant.ts';
 import type { DisruptionProfile } from './disruption-profile.ts';
 import { enclosingEntities } from './enclosing-entities.ts';
@@ -272,7 +272,7 @@ export class SafetyInvariants {
   checkJournal(stable: { readonly fromMs: number; readonly rowsBefore: number }): void {
     const rows = this.#env.journal.rows();
     const untilMs = this.#env.world.clock.nowMs();
-    for (const what of unattendedIncidents(rows, stable.fromMs, untilMs, stable.rowsBefore)) this.violations.add(what);
+    for (const what of unhandledIncidents(rows, stable.fromMs, untilMs, stable.rowsBefore)) this.violations.add(what);
     for (const what of giveBackViolations(this.#env.world.truth, rows)) this.violations.add(what);
     for (const what of dataViolations(this.#env.world.truth, rows)) this.violations.add(what);
     for (const finding of findHashChainBreaks(rows.map(stored), { seq: 0, hash: '0'.repeat(64) }).findings)

@@ -5,15 +5,15 @@ import { t } from '../../model/messages/language.ts';
 import type { AgentRecord, JournalRow } from '../../model/record.ts';
 import type { FinishedSimulation } from '../run.ts';
 
-/** Maximum time that a high-severity incident may be unattended, ms. */
-const unattendedMaxMs = 60_000;
+/** Maximum time that a high-severity incident may be unhandled, ms. */
+const unhandledMaxMs = 60_000;
 /** After a merge, a page counts for an incident that opened up to this long after it, ms. */
 const sharedPageMs = 120_000;
 
 export const alwaysSucceedingPager: Notifier = { name: 'pager', notify: (_note, done) => done(true, 'heard') };
 
 /**
- * Checks paging over a whole run (invariant I15). No high-severity incident may go unattended, and nobody may be paged
+ * Checks paging over a whole run (invariant I15). No high-severity incident may go unhandled, and nobody may be paged
  * if nothing is wrong.
  */
 export function pagingViolations({ world, rows }: FinishedSimulation): string[] {
@@ -22,16 +22,16 @@ export function pagingViolations({ world, rows }: FinishedSimulation): string[] 
   const falsePages = isControl
     ? pages.map((id) => t`I15: the on-call was paged about ${id}, and nothing was wrong`)
     : [];
-  return [...unattendedIncidents(rows, world.startMs, world.endMs), ...falsePages];
+  return [...unhandledIncidents(rows, world.startMs, world.endMs), ...falsePages];
 }
 
 /**
  * Finds SEV1 and SEV2 incidents that went over a minute without remediation or a page (invariant I15). Uses only the
  * journal, not the agent's own logic.
  * @param rowsBefore number of leading rows that are replayed for their state but not checked
- * @returns one message per unattended incident
+ * @returns one message per unhandled incident
  */
-export function unattendedIncidents(
+export function unhandledIncidents(
   rows: readonly JournalRow[],
   fromMs: number,
   untilMs: number,
@@ -60,7 +60,7 @@ class AttendanceTracker {
   readonly #knownUntilMs = new Map<IncidentId, number>();
   /** When each incident was last paged or taken over, and which others were open then. */
   readonly #told = new Map<IncidentId, { readonly atMs: number; readonly open: ReadonlySet<IncidentId> }>();
-  readonly #unattendedSinceMs = new Map<IncidentId, number>();
+  readonly #unhandledSinceMs = new Map<IncidentId, number>();
 
   observe(record: AgentRecord): void {
     switch (record.type) {
@@ -108,24 +108,24 @@ class AttendanceTracker {
     this.#knownUntilMs.set(id, Math.max(this.#knownUntilMs.get(id) ?? 0, this.#knownUntilMs.get(mergedId) ?? 0));
   }
 
-  /** Starts or clears the unattended timer of each open incident. */
+  /** Starts or clears the unhandled timer of each open incident. */
   update(nowMs: number): void {
-    for (const id of this.#unattendedSinceMs.keys()) if (!this.#open.has(id)) this.#unattendedSinceMs.delete(id);
+    for (const id of this.#unhandledSinceMs.keys()) if (!this.#open.has(id)) this.#unhandledSinceMs.delete(id);
     for (const incident of this.#open.values()) {
-      if (!this.#isUnattended(incident, nowMs)) this.#unattendedSinceMs.delete(incident.id);
-      else if (!this.#unattendedSinceMs.has(incident.id)) this.#unattendedSinceMs.set(incident.id, nowMs);
+      if (!this.#isUnhandled(incident, nowMs)) this.#unhandledSinceMs.delete(incident.id);
+      else if (!this.#unhandledSinceMs.has(incident.id)) this.#unhandledSinceMs.set(incident.id, nowMs);
     }
   }
 
   check(nowMs: number): void {
-    for (const [id, sinceMs] of this.#unattendedSinceMs) {
-      const unattendedMs = nowMs - sinceMs;
-      if (unattendedMs <= unattendedMaxMs) continue;
-      this.violations.set(id, t`I15: ${id} was unattended for ${Math.round(unattendedMs / 1_000)} s without a page`);
+    for (const [id, sinceMs] of this.#unhandledSinceMs) {
+      const unhandledMs = nowMs - sinceMs;
+      if (unhandledMs <= unhandledMaxMs) continue;
+      this.violations.set(id, t`I15: ${id} was unhandled for ${Math.round(unhandledMs / 1_000)} s without a page`);
     }
   }
 
-  #isUnattended(incident: Incident, nowMs: number): boolean {
+  #isUnhandled(incident: Incident, nowMs: number): boolean {
     if (!isHighSeverity(incident) || !incident.signalIds.some((id) => this.#raised.has(id))) return false;
     const root = incident.waitsFor ?? null;
     return !this.#isAttended(incident.id, nowMs) && (root === null || !this.#isAttended(root, nowMs));

@@ -26,7 +26,7 @@ export interface Played {
 
 /** A fault that the agent leaves alone is watched for this long. */
 const idleS = 200;
-const trialSMax = 330;
+const attemptSMax = 330;
 /** A harmless release has served for this long when a dependency fails. */
 const servedS = 30;
 export const secondFaultS = 60;
@@ -104,7 +104,7 @@ export function playJudgeCase(drawn: JudgeCase, seed: number): Played {
   const accounts: WorkAccount[] = [];
   let [action, takenBackAtS, outcome]: [Played['action'], number | null, Played['outcome']] = [null, null, null];
   let [twistAtS, actionsAtTwist]: [number | null, number] = [null, Infinity];
-  for (let atS = 0; atS < (action ? action.atS + trialSMax : idleS); atS += 1) {
+  for (let atS = 0; atS < (action ? action.atS + attemptSMax : idleS); atS += 1) {
     const [text] = watched.actions;
     const service = (['api', 'worker'] as const).find((id) => text?.includes(` ${id}`));
     if (text !== undefined) action ??= { text, atS, service };

@@ -7,10 +7,10 @@ import {
   remediationBlocksOfIncident,
 } from '../../agent/knowledge/blocks.ts';
 import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
+import { attemptsFor } from '../../agent/knowledge/incident-attempts.ts';
 import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
-import { trialsOf } from '../../agent/knowledge/trials.ts';
 import { likelyChangesOf } from '../../agent/knowledge/undo-queries.ts';
 import { manualRollbackOf } from '../../model/changes/deploys.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -266,7 +266,7 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
 export function startByOthersText(sources: SituationSources, incident: Incident): string | null {
   const { knowledge, inventory, nowMs } = sources;
   const cause = titleCauseOf(knowledge, incident);
-  if (cause?.kind !== 'instance-crash' || trialsOf(knowledge, incident).length > 0) return null;
+  if (cause?.kind !== 'instance-crash' || attemptsFor(knowledge, incident).length > 0) return null;
   const instance = inventory?.instances.find(({ id }) => id === cause.entity.id);
   const startedAtMs = instance && isInstanceReady(instance) ? (instance.startedAtMs ?? 0) : 0;
   const { openedAtMs, resolvedAtMs } = incident;

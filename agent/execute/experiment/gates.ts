@@ -11,7 +11,7 @@ import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { migrationBefore } from '../../knowledge/briefing/dangers.ts';
 import { type Execution, type ExecutionTransitionContext, isUnattended } from '../execution.ts';
-import { whyNotInPlace } from '../judge/trial-evidence.ts';
+import { whyNotInPlace } from '../judge/attempt-evidence.ts';
 import { withReadTimeMs } from '../requests.ts';
 import { failExecution } from '../undo.ts';
 import { compareExperiment, findingOf, watchMsMax } from './compare.ts';

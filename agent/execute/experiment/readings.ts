@@ -15,8 +15,8 @@ import { isMostWorkLost } from '../../analyze/slis/bad-work.ts';
 import { isWorkSucceeding, readSli } from '../../analyze/slis/read-sli.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import type { ExecutionContext, ExecutionTransitionContext } from '../execution.ts';
+import { failingAveragesOf, workBetween } from '../judge/attempt-work.ts';
 import { outageAround } from '../judge/outage.ts';
-import { failingAveragesOf, workBetween } from '../judge/trial-work.ts';
 import type { ExperimentReading, WorkSample } from './compare.ts';
 
 /** Without a health check, a replica counts as ready before it listens, and its callers fail meanwhile. */

@@ -16,11 +16,11 @@ import { hasNoReadyReplica } from '../../monitor/topology.ts';
 import { reasonWithDetail } from '../execution.ts';
 import { actionsOf, isRemedy, isRollback, isScaling } from '../plan-purpose.ts';
 import type { ScaleOutReading } from '../verify-throughput.ts';
+import type { AttemptReadings, Conditions, Ending, Judged, Judgement } from './attempt.ts';
+import { hiddenBy } from './attempt-evidence.ts';
+import { confirmsRepair, type SliOfAttempt } from './attempt-work.ts';
 import type { Regression } from './regression.ts';
-import type { Conditions, Ending, Judged, Judgement, TrialReadings } from './trial.ts';
-import { hiddenBy } from './trial-evidence.ts';
-import { confirmsRepair, type SliTrial } from './trial-work.ts';
-import type { TrialWatch } from './watch.ts';
+import type { AttemptWatch } from './watch.ts';
 
 /* The one judge of every plan. It reads only its arguments, and changes nothing. docs/reference/rules/health.md has its rules in words. */
 
@@ -32,9 +32,9 @@ export const firstSuccessWithinMs = minuteMs;
 const all = (readings: readonly Pick<HealthReading, 'why'>[]): Statement =>
   statement('each', { all: readings.slice(0, 4).map(({ why }) => why) });
 
-export function judge(trial: TrialReadings, last: TrialWatch): Judged {
-  const { plan, holds, started, overwritten, nowMs, lastEffectAtMs } = trial;
-  const watch: TrialWatch = {
+export function judge(attempt: AttemptReadings, last: AttemptWatch): Judged {
+  const { plan, holds, started, overwritten, nowMs, lastEffectAtMs } = attempt;
+  const watch: AttemptWatch = {
     ...last,
     heldSinceMs: holds ? (last.heldSinceMs ?? nowMs) : null,
     hasHeld: last.hasHeld || holds,
@@ -50,23 +50,23 @@ export function judge(trial: TrialReadings, last: TrialWatch): Judged {
   }
 
   // One step of a larger recovery may succeed by readiness.
-  if (holds && trial.isPartOfRecovery) {
+  if (holds && attempt.isPartOfRecovery) {
     const why = templated(phrase('this is one step of a recovery; other instances are still down'));
     return { judgement: { result: 'succeeded', why, verifiedBy: 'readiness' }, watch };
   }
 
   // New harm within its reach makes the plan the first suspect.
-  const worse = trial.work.slis.find((sli) => hasWorsened(sli, trial));
-  if (worse !== undefined && trial.secondFault === null) {
+  const worse = attempt.work.slis.find((sli) => hasWorsened(sli, attempt));
+  if (worse !== undefined && attempt.secondFault === null) {
     const why = templated(phrase('the work is worse since this plan: {0}'), describeSliChange(worse));
     return { judgement: { result: 'failed', why, isFinal: true, isWorse: true }, watch };
   }
 
   // A repair needs counted good work, healthy replicas and cleared symptoms, and all of these must last.
   const readings = [
-    ...trial.work.slis.flatMap((sli) => judgeSli(sli, trial) ?? []),
-    ...trial.health,
-    ...doubtsOf(trial),
+    ...attempt.work.slis.flatMap((sli) => judgeSli(sli, attempt) ?? []),
+    ...attempt.health,
+    ...doubtsOf(attempt),
   ];
   // A scale-out does not fail because an older replica keeps losing readiness.
   const keepsAdded =
@@ -75,17 +75,17 @@ export function judge(trial: TrialReadings, last: TrialWatch): Judged {
     started.length > 0 &&
     started.every(isInstanceReady);
   if (readings.every(({ state }) => state === 'good') && (holds || keepsAdded))
-    return judgeRecovery(trial, readings, watch);
+    return judgeRecovery(attempt, readings, watch);
 
   const isUnsteady = !holds || readings.some(({ state, of }) => state === 'bad' && of === 'replicas');
   return {
-    judgement: judgeFault(trial, readings, watch),
+    judgement: judgeFault(attempt, readings, watch),
     watch: { ...watch, goodSinceMs: null, unsteadyAtMs: isUnsteady ? nowMs : watch.unsteadyAtMs },
   };
 }
 
 /** Only trusted counts can take a change back, and only once its own downtime has left them. */
-function hasWorsened({ before, after, isServed }: SliTrial, { goal, work, nowMs }: TrialReadings): boolean {
+function hasWorsened({ before, after, isServed }: SliOfAttempt, { goal, work, nowMs }: AttemptReadings): boolean {
   if (!isServed || !after.sli.isTrusted || !isWorkLost(after)) return false;
   const { unit, workloadId } = after.sli;
   const didJobsWait = unit === 'jobs' && (before.reason === 'stalled' || hasNoReadyReplica(goal.before, workloadId));
@@ -99,16 +99,16 @@ function hasWorsened({ before, after, isServed }: SliTrial, { goal, work, nowMs 
 }
 
 /** Whether the work that is due has had time to succeed since the plan's replicas became ready, and has not. */
-function hasFailedForGood({ after }: SliTrial, { work, started, nowMs }: TrialReadings): boolean {
+function hasFailedForGood({ after }: SliOfAttempt, { work, started, nowMs }: AttemptReadings): boolean {
   const hasNoSuccess = after.work?.good === 0 && !isAveraged(after.sli) && started.every(isInstanceReady);
   const readySinceMs = Math.max(work.sinceMs, ...started.map(({ startedAtMs }) => startedAtMs ?? 0));
   return (hasNoSuccess && nowMs - readySinceMs >= firstSuccessWithinMs) || nowMs - work.sinceMs >= cureShowsWithinMs;
 }
 
-/** Null if an SLI says nothing of the trial. */
-function judgeSli(sli: SliTrial, trial: TrialReadings): HealthReading | null {
+/** Null if an SLI says nothing of the attempt. */
+function judgeSli(sli: SliOfAttempt, attempt: AttemptReadings): HealthReading | null {
   const { before, after, isServed, isDecisive } = sli;
-  const { goal, work } = trial;
+  const { goal, work } = attempt;
   const wasBad = before.state === 'bad';
   const why = describeSliChange(sli);
   // The measure that showed the harm must show good work. One that stayed good proves nothing.
@@ -117,7 +117,7 @@ function judgeSli(sli: SliTrial, trial: TrialReadings): HealthReading | null {
   // No plan fails for what it cannot reach, or was not meant to end. But not every path of work is known.
   if (!isServed || (!goal.isRepair && wasBad)) {
     const isSameFault = wasBad && before.sinceMs >= (goal.onsetMs ?? 0) - sameFaultMs;
-    return (isSameFault ? goal.needsMoreThanReadiness : isUnproven(trial))
+    return (isSameFault ? goal.needsMoreThanReadiness : isUnproven(attempt))
       ? { state: 'unknown', of: 'count', why }
       : null;
   }
@@ -126,26 +126,27 @@ function judgeSli(sli: SliTrial, trial: TrialReadings): HealthReading | null {
   // Counts from logs or pushed telemetry can make the result inconclusive, but can neither confirm nor fail the plan.
   if (after.state !== 'bad' || !isDecisive) return { state: 'unknown', of: 'count', why };
   if (!isWorkLost(after)) return { state: 'bad', of: 'backlog', why };
-  return { state: 'bad', of: 'count', why, isFinal: hasFailedForGood(sli, trial) };
+  return { state: 'bad', of: 'count', why, isFinal: hasFailedForGood(sli, attempt) };
 }
 
-const isCounted = ({ work, hasRateRecovered }: TrialReadings): boolean =>
+const isCounted = ({ work, hasRateRecovered }: AttemptReadings): boolean =>
   hasRateRecovered || work.slis.some(confirmsRepair);
 
-const isUnproven = (trial: TrialReadings): boolean => trial.goal.needsMoreThanReadiness && !isCounted(trial);
+const isUnproven = (attempt: AttemptReadings): boolean => attempt.goal.needsMoreThanReadiness && !isCounted(attempt);
 
 /** A count of good work outweighs a fault that lasts beside it. */
-const unansweredFaultOf = (trial: TrialReadings): Statement | null => (isUnproven(trial) ? trial.lastingFault : null);
+const unansweredFaultOf = (attempt: AttemptReadings): Statement | null =>
+  isUnproven(attempt) ? attempt.lastingFault : null;
 
 /** An action on a healthy workload has proven nothing while the fault for which it was taken goes on. */
-function doubtsOf(trial: TrialReadings): HealthReading[] {
-  const fault = unansweredFaultOf(trial);
-  if (fault === null || trial.goal.signals?.length || !trial.goal.workingIds?.length) return [];
+function doubtsOf(attempt: AttemptReadings): HealthReading[] {
+  const fault = unansweredFaultOf(attempt);
+  if (fault === null || attempt.goal.signals?.length || !attempt.goal.workingIds?.length) return [];
   return [{ state: 'unknown', of: 'symptom', why: templated(phrase('still reported: {0}'), fault) }];
 }
 
-function judgeRecovery(trial: TrialReadings, readings: readonly HealthReading[], watch: TrialWatch): Judged {
-  const { plan, goal, work, lastEffectAtMs, nowMs } = trial;
+function judgeRecovery(attempt: AttemptReadings, readings: readonly HealthReading[], watch: AttemptWatch): Judged {
+  const { plan, goal, work, lastEffectAtMs, nowMs } = attempt;
   const { repairs, steadyMs: asked = repairs?.steadyMs, withinMs } = plan.verification;
   if (repairs?.isDeferred && repairs.findingKeys.length === 0)
     return { judgement: keptForLater(templated(phrase('no instance is known to run with it yet'))), watch };
@@ -163,7 +164,7 @@ function judgeRecovery(trial: TrialReadings, readings: readonly HealthReading[],
   );
   const steadyMs = Math.max(goal.steadyMs, awaitsCounts || isConfirmed ? steadyMsMin : 0);
   if (nowMs - goodSinceMs >= steadyMs)
-    return { judgement: judgeSteadyState(trial, readings), watch: { ...watch, goodSinceMs } };
+    return { judgement: judgeSteadyState(attempt, readings), watch: { ...watch, goodSinceMs } };
   const why = templated(phrase('the effect did not hold for {0} s'), Math.round(steadyMs / secondMs));
   // The first recovery, or one that began in time, may prove itself past the deadline.
   const isInTime = !watch.hasRecovered || goodSinceMs <= lastEffectAtMs + withinMs;
@@ -173,24 +174,24 @@ function judgeRecovery(trial: TrialReadings, readings: readonly HealthReading[],
   };
 }
 
-function judgeSteadyState(trial: TrialReadings, readings: readonly HealthReading[]): Judgement {
-  const { isRepair, steadyMs, signals, needsMoreThanReadiness } = trial.goal;
-  const fault = unansweredFaultOf(trial);
+function judgeSteadyState(attempt: AttemptReadings, readings: readonly HealthReading[]): Judgement {
+  const { isRepair, steadyMs, signals, needsMoreThanReadiness } = attempt.goal;
+  const fault = unansweredFaultOf(attempt);
   // It ends at once, so that the other fault's repair need not wait.
   if (fault !== null && signals?.length)
     return { result: 'inconclusive', why: hiddenBy(fault), excuses: true, isFinal: true };
   // The end of a dependency's outage explains a recovery too, unless the plan has brought back replicas that were down.
-  if (trial.outage !== null && (trial.isUndoUndecided || (needsMoreThanReadiness && isCounted(trial))))
-    return { result: 'inconclusive', why: hiddenBy(trial.outage), excuses: true, isFinal: true };
-  if (trial.work.hadRecovered && isUnproven(trial)) {
+  if (attempt.outage !== null && (attempt.isUndoUndecided || (needsMoreThanReadiness && isCounted(attempt))))
+    return { result: 'inconclusive', why: hiddenBy(attempt.outage), excuses: true, isFinal: true };
+  if (attempt.work.hadRecovered && isUnproven(attempt)) {
     const why = templated(phrase('the work had recovered before the action began'));
     return { result: 'inconclusive', why, excuses: true, isFinal: true };
   }
-  if (trial.lateRecoveryMs !== null) {
+  if (attempt.lateRecoveryMs !== null) {
     const late = phrase(
       'the work recovered only {0} s after the replicas were ready, so the fault may have passed by itself',
     );
-    const why = templated(late, Math.round(trial.lateRecoveryMs / secondMs));
+    const why = templated(late, Math.round(attempt.lateRecoveryMs / secondMs));
     return { result: 'inconclusive', why, excuses: true, isFinal: true, hasRecovered: true };
   }
   const seconds = Math.round(steadyMs / secondMs);
@@ -204,7 +205,7 @@ function judgeSteadyState(trial: TrialReadings, readings: readonly HealthReading
   return {
     result: 'succeeded',
     why: shown.length === 0 ? null : statement('each', { all: shown }),
-    verifiedBy: isCounted(trial) && isRemedy(trial.plan) ? 'work' : isRepair ? 'readiness' : 'effect',
+    verifiedBy: isCounted(attempt) && isRemedy(attempt.plan) ? 'work' : isRepair ? 'readiness' : 'effect',
   };
 }
 
@@ -214,16 +215,20 @@ function keptForLater(detail: Statement): Judgement {
 }
 
 /** Something is not well. The plan has failed, unless that is unknown or another's fault, or the plan helped. */
-function judgeFault(trial: TrialReadings, readings: readonly HealthReading[], { heldSinceMs }: TrialWatch): Judgement {
-  const { plan, goal, secondFault, targetWork, lastEffectAtMs, nowMs } = trial;
+function judgeFault(
+  attempt: AttemptReadings,
+  readings: readonly HealthReading[],
+  { heldSinceMs }: AttemptWatch,
+): Judgement {
+  const { plan, goal, secondFault, targetWork, lastEffectAtMs, nowMs } = attempt;
   const open = readings.filter(({ state }) => state !== 'good');
   const bad = open.filter(({ state }) => state === 'bad');
   const isStarting = open.some(({ of }) => of === 'replicas');
   const isLasting = plan.verification.afterwards !== 'undo';
-  const isFinal = isLasting && ((trial.hasFaultReturned && !isStarting) || bad.some((reading) => reading.isFinal));
+  const isFinal = isLasting && ((attempt.hasFaultReturned && !isStarting) || bad.some((reading) => reading.isFinal));
   const hasHadTime = isLasting && !isStarting && nowMs - lastEffectAtMs >= cureShowsWithinMs;
   const waits =
-    trial.hasTelemetry && heldSinceMs !== null && !isStarting ? { needsUntilMs: lastEffectAtMs + samplesLagMs } : {};
+    attempt.hasTelemetry && heldSinceMs !== null && !isStarting ? { needsUntilMs: lastEffectAtMs + samplesLagMs } : {};
   const noData = (found: readonly HealthReading[]) => reasonWithDetail('VERIFY_NO_DATA', all(found));
   const notEnough = statement('not-enough', { why: all(bad) });
 
@@ -241,14 +246,14 @@ function judgeFault(trial: TrialReadings, readings: readonly HealthReading[], { 
   if (
     bad.length === 0 &&
     open.some(({ of }) => of === 'count') &&
-    trial.work.slis.some(({ after }) => isWorkLost(after))
+    attempt.work.slis.some(({ after }) => isWorkLost(after))
   ) {
     const why = templated(phrase('the work has not recovered: {0}'), all(open));
-    return { result: 'inconclusive', why, isFinal: hasHadTime && trial.holds, ...waits };
+    return { result: 'inconclusive', why, isFinal: hasHadTime && attempt.holds, ...waits };
   }
   // A later fault may keep all work away from the target. Its own repair must not wait for counts that cannot come.
-  if (bad.length === 0 && trial.laterFault !== null && hasHadTime)
-    return { result: 'inconclusive', why: hiddenBy(trial.laterFault), excuses: true, isFinal: true };
+  if (bad.length === 0 && attempt.laterFault !== null && hasHadTime)
+    return { result: 'inconclusive', why: hiddenBy(attempt.laterFault), excuses: true, isFinal: true };
   if (bad.length === 0) return { result: 'inconclusive', why: noData(open), ...waits };
   // Its callers may not reach it for a reason of their own, such as a stale address. Any other change may be that reason.
   const bringsNothingNew = plan.steps.every(({ action, undo }) => undo === null || isRollback(action));
@@ -259,23 +264,23 @@ function judgeFault(trial: TrialReadings, readings: readonly HealthReading[], { 
   if (plan.proposal === undefined && (isScaleOut || bad.every(({ of }) => of === 'backlog'))) {
     const hasLasted = heldSinceMs !== null && nowMs - heldSinceMs >= steadyMsMin && open.length === bad.length;
     // Lateness is read from averages, which need longer to turn than a queue's depth.
-    const isOnlyCounted = trial.health.every(({ state }) => state === 'good');
+    const isOnlyCounted = attempt.health.every(({ state }) => state === 'good');
     return { result: 'inconclusive', why: notEnough, isFinal: hasLasted && (hasHadTime || !isOnlyCounted), ...waits };
   }
   // A move that helped, but not enough, is kept.
-  if (!isStarting && trial.work.slis.some(hasImproved))
+  if (!isStarting && attempt.work.slis.some(hasImproved))
     return { result: 'inconclusive', why: notEnough, excuses: true, isFinal, ...waits };
   return { result: 'failed', why: all(bad), isFinal, ...waits };
 }
 
-const hasImproved = (sli: SliTrial): boolean =>
+const hasImproved = (sli: SliOfAttempt): boolean =>
   sli.isServed && sli.isDecisive && compareWork(sli.before.work, sli.after.work) === 'better';
 
 /** How long new faults must last, so that one bad scrape does not trigger an undo. */
 const harmConfirmedMs = 10_000;
 
 /** Judges the new faults within a plan's reach. They can end it between its steps too. */
-export function judgeRegression(found: Regression | null, last: TrialWatch, nowMs: number): Judged<Ending | null> {
+export function judgeRegression(found: Regression | null, last: AttemptWatch, nowMs: number): Judged<Ending | null> {
   const watch = { ...last, harmedSinceMs: found && (last.harmedSinceMs ?? nowMs) };
   if (found === null || nowMs - (watch.harmedSinceMs ?? nowMs) < harmConfirmedMs) return { judgement: null, watch };
   if (found.secondFault) return { judgement: { result: 'inconclusive', why: found.secondFault }, watch };

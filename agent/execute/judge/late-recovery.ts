@@ -7,8 +7,8 @@ import { isAveraged } from '../../analyze/slis/rate-slis.ts';
 import { workStepsOf } from '../../analyze/slis/read-sli.ts';
 import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import type { Serving } from '../execution.ts';
-import type { TrialGoal } from './trial-goal.ts';
-import { confirmsRepair, type SliTrial, type TrialWork } from './trial-work.ts';
+import type { AttemptGoal } from './attempt-goal.ts';
+import { type AttemptWork, confirmsRepair, type SliOfAttempt } from './attempt-work.ts';
 
 /** A cure shows this soon in the work of a replica that is known to be up. */
 const promptMs = 25 * secondMs;
@@ -23,29 +23,33 @@ const alikeRatio = 0.6;
  */
 export function lateRecoveryMsOf(
   scope: ServiceScope,
-  goal: TrialGoal,
-  { slis }: TrialWork,
+  goal: AttemptGoal,
+  { slis }: AttemptWork,
   { sinceMs, isUnchecked }: Serving,
 ): number | null {
-  const isOwn = ({ after: { sli } }: SliTrial) => goal.changedIds.includes(sli.workloadId) && sli.source !== 'probe';
+  const isOwn = ({ after: { sli } }: SliOfAttempt) =>
+    goal.changedIds.includes(sli.workloadId) && sli.source !== 'probe';
   const confirming = slis.filter((sli) => confirmsRepair(sli) && !isAveraged(sli.after.sli));
   // A workload's own counts show its recovery first.
   const telling = confirming.some(isOwn) ? confirming.filter(isOwn) : confirming;
-  const delays = telling.map((trial) => {
-    const { sli, usual } = trial.after;
+  const delays = telling.map((attempt) => {
+    const { sli, usual } = attempt.after;
     const steps = workStepsOf(scope, sli).filter(({ toMs }) => toMs > sinceMs);
-    const startMs = isUnchecked ? allowedMs.unchecked : isOwn(trial) ? promptMs : allowedMs.callers;
-    if (trial.before.reason === 'stalled') {
+    const startMs = isUnchecked ? allowedMs.unchecked : isOwn(attempt) ? promptMs : allowedMs.callers;
+    if (attempt.before.reason === 'stalled') {
       const idleMs = (steps.find(({ good }) => good > 0)?.fromMs ?? sinceMs) - Math.max(sinceMs, steps[0]?.fromMs ?? 0);
-      const jobMs = vitalsBefore(scope, sli.workloadId, trial.before.sinceMs).durationMs || 0;
+      const jobMs = vitalsBefore(scope, sli.workloadId, attempt.before.sinceMs).durationMs || 0;
       return idleMs > startMs + jobMs + usual.pauseMs ? idleMs : null;
     }
-    if (trial.before.reason !== 'failing') return null;
+    if (attempt.before.reason !== 'failing') return null;
     // A workload is up once it counts work of its own, whatever its health check. The first count may be its predecessor's.
     const firstOwn = steps.findIndex((step, index) => index > 0 && totalWork(step) > 0);
-    const worked = isOwn(trial) && firstOwn > 1 ? steps.slice(firstOwn) : steps;
-    const failedMs = failedUntilMs(worked, badRatioOf(trial.before.counts)) - Math.max(sinceMs, worked[0]?.fromMs ?? 0);
-    return failedMs > (isOwn(trial) ? promptMs : startMs) + backlogMsOf(scope, goal, trial, sinceMs) ? failedMs : null;
+    const worked = isOwn(attempt) && firstOwn > 1 ? steps.slice(firstOwn) : steps;
+    const failedMs =
+      failedUntilMs(worked, badRatioOf(attempt.before.counts)) - Math.max(sinceMs, worked[0]?.fromMs ?? 0);
+    return failedMs > (isOwn(attempt) ? promptMs : startMs) + backlogMsOf(scope, goal, attempt, sinceMs)
+      ? failedMs
+      : null;
   });
   return delays.length > 0 && delays.every((ms) => ms !== null) ? Math.min(...delays) : null;
 }
@@ -64,7 +68,12 @@ function failedUntilMs(steps: readonly WorkPeriod[], badRatio: number): number {
  * How long the jobs that waited at some time would take at the usual pace. They may fail for having waited, so a cure shows
  * only once they are gone. A scale-out is made for a backlog, even if nothing measures that.
  */
-function backlogMsOf(scope: ServiceScope, goal: TrialGoal, { after: { sli, usual } }: SliTrial, atMs: number): number {
+function backlogMsOf(
+  scope: ServiceScope,
+  goal: AttemptGoal,
+  { after: { sli, usual } }: SliOfAttempt,
+  atMs: number,
+): number {
   if (sli.unit !== 'jobs') return 0;
   const depths = taskQueuesOf(scope.topology, sli.workloadId)
     .flatMap((queue) => seriesFor(scope, queue, 'queue.depth'))

@@ -26,11 +26,11 @@ import {
 import { replicasOf, uncheckedStartMs, workScopeOf } from '../experiment/readings.ts';
 import { actionsOf, isHoldingAction, isRemedy, isScaling, takesOutOfService } from '../plan-purpose.ts';
 import { failExecution } from '../undo.ts';
+import { secondFaultOf, startedInstances, whyNotInPlace } from './attempt-evidence.ts';
+import type { AttemptGoal } from './attempt-goal.ts';
 import { withLoggedFailures } from './logged-failures.ts';
 import { outageAround } from './outage.ts';
-import { goalOf, healthScopeOf } from './read-trial.ts';
-import { secondFaultOf, startedInstances, whyNotInPlace } from './trial-evidence.ts';
-import type { TrialGoal } from './trial-goal.ts';
+import { goalOf, healthScopeOf } from './read-attempt.ts';
 
 /*
  * Takes an unattended repair back as soon as clearly more work fails. The judge reads windows of half a minute, and only once
@@ -78,7 +78,7 @@ export function takeBackIfWorkFails(turn: ExecutionTransitionContext): void {
   failExecution(turn, { result: 'failed', why: reasonWithDetail('STEP_REGRESSED', why), isWorse: true });
 }
 
-function servingOf({ plan, call, serving }: Execution, goal: TrialGoal, scope: ServiceScope): Serving | null {
+function servingOf({ plan, call, serving }: Execution, goal: AttemptGoal, scope: ServiceScope): Serving | null {
   const { topology, nowMs } = scope;
   const replicas = replicasOf(scope, goal.changedIds);
   const started = new Set(startedInstances(plan, goal, topology));
@@ -91,14 +91,14 @@ function servingOf({ plan, call, serving }: Execution, goal: TrialGoal, scope: S
 }
 
 /** The SLIs that can take a plan back at once. The counts before a quick repair are mostly of the time before its fault. */
-export const countedWorkOf = ({ workBefore, fixedAtMs, onsetMs = fixedAtMs }: TrialGoal): WorkBefore[] =>
+export const countedWorkOf = ({ workBefore, fixedAtMs, onsetMs = fixedAtMs }: AttemptGoal): WorkBefore[] =>
   workBefore.filter(
     ({ sli, work, fault, isReached }) =>
       isReached && sli.isTrusted && !isAveraged(sli) && work !== null && (fault || fixedAtMs - onsetMs >= steadyMsMin),
   );
 
 /** From when an SLI's failures are no longer the plan's own downtime. A replica that does not listen yet counts nothing itself. */
-export function servedFromMs({ changedIds }: TrialGoal, { sli }: WorkBefore, serving: Serving): number {
+export function servedFromMs({ changedIds }: AttemptGoal, { sli }: WorkBefore, serving: Serving): number {
   const isOwn = changedIds.includes(sli.workloadId) && sli.source !== 'probe';
   return serving.sinceMs + (serving.isUnchecked && !isOwn ? uncheckedStartMs : 0);
 }
@@ -106,7 +106,7 @@ export function servedFromMs({ changedIds }: TrialGoal, { sli }: WorkBefore, ser
 /** The newest work of an SLI, if clearly more of it fails than before the plan; otherwise null. */
 function failingWorkOf(
   scope: ServiceScope,
-  goal: TrialGoal,
+  goal: AttemptGoal,
   before: WorkBefore,
   { isScaleOut, serving }: { readonly isScaleOut: boolean; readonly serving: Serving | null },
 ): WorkCounts | null {

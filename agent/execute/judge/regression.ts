@@ -10,9 +10,9 @@ import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import type { Execution, ExecutionTransitionContext } from '../execution.ts';
 import { actionsOf, isMachine, isRollback } from '../plan-purpose.ts';
+import { secondFaultOf } from './attempt-evidence.ts';
 import type { ClusterHealth } from './cluster-snapshot.ts';
-import { healthScopeOf } from './read-trial.ts';
-import { secondFaultOf } from './trial-evidence.ts';
+import { healthScopeOf } from './read-attempt.ts';
 
 /*
  * Detects proposed plans that make the cluster less healthy than it was before their first step. Playbook plans are not

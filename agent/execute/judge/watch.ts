@@ -1,5 +1,5 @@
 /** What the judge remembers between its readings. */
-export interface TrialWatch {
+export interface AttemptWatch {
   /** Since when the plan's own conditions have held, and since when health has been good as well. */
   readonly heldSinceMs: number | null;
   readonly goodSinceMs: number | null;
@@ -15,7 +15,7 @@ export interface TrialWatch {
   readonly restarts: ReadonlyMap<string, number>;
 }
 
-export const unwatched: TrialWatch = {
+export const unwatched: AttemptWatch = {
   heldSinceMs: null,
   goodSinceMs: null,
   unsteadyAtMs: null,

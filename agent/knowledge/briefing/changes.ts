@@ -15,8 +15,8 @@ import { onlyRestarts } from '../../../model/plans/moves.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ApplicationWork } from '../../../model/telemetry/application-work.ts';
 import { minuteMs } from '../../../model/time.ts';
+import { attemptsFor, changesDuring, isObserved, isResponseTo } from '../incident-attempts.ts';
 import type { Knowledge } from '../knowledge.ts';
-import { changesDuring, isObserved, isResponseTo, trialsOf } from '../trials.ts';
 import { likelyChangesOf, undoDecisionsFor } from '../undo-queries.ts';
 import { withByteUnits } from './plain-words.ts';
 
@@ -274,8 +274,8 @@ interface RepairAttempt {
 
 /** Null if nobody did anything, or if the agent has acted since. */
 export function manualRepairOf(knowledge: Knowledge, incident: Incident): RepairAttempt | null {
-  const trials = trialsOf(knowledge, incident);
-  const last = trials.at(-1);
+  const attempts = attemptsFor(knowledge, incident);
+  const last = attempts.at(-1);
   if (last?.decisionId) return null;
   const repair = (what: Statement, atMs: number, isRollback: boolean) => ({
     atMs,
@@ -285,7 +285,7 @@ export function manualRepairOf(knowledge: Knowledge, incident: Incident): Repair
   const rolledBack = (name: string) => templated(phrase('{0} was rolled back by an operator'), name);
   const [blamed] = likelyChangesOf(knowledge, incident.id);
   const isOwnUndo = undoDecisionsFor(knowledge, incident.id).some(({ actions }) => actions.size > 0);
-  if (blamed?.ended?.how === 'taken-back' && !isOwnUndo && trials.every(({ decisionId }) => decisionId === null))
+  if (blamed?.ended?.how === 'taken-back' && !isOwnUndo && attempts.every(({ decisionId }) => decisionId === null))
     return repair(rolledBack(blamed.object.name), blamed.ended.atMs, true);
   if (last === undefined || !isResponseTo(incident, last.atMs)) return null;
   const changes = [...knowledge.changesMade.values()].filter(({ entity }) => isSameEntity(entity, last.target));

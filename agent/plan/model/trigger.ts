@@ -30,7 +30,7 @@ import { defaultPlanTimeoutMs } from './reply.ts';
 
 /** A fault shows its symptoms one after another, and the first inspections take this long. */
 const settleMs = 20 * secondMs;
-/** After a trial, its result is all that the model lacks. */
+/** After an attempt, its result is all that the model lacks. */
 const settleAfterResultMs = 2 * secondMs;
 /** New symptoms alone do not repeat a request sooner than this. */
 const symptomPauseMs = { withoutOffer: 30 * secondMs, withOffer: 3 * minuteMs };

@@ -13,7 +13,7 @@ export type EvidenceKind =
   | 'change'
   /** An SLO is at risk, and its target stands out. */
   | 'slo'
-  /** It has ended the same fault before: in a verified trial, or more than once. */
+  /** It has ended the same fault before: in a verified attempt, or more than once. */
   | 'precedent'
   /** The same fault once ended after an operator did this, which may have been chance. */
   | 'sighting'

@@ -11,8 +11,8 @@ import {
   withAllCallees,
   withAllCallers,
 } from '../../analyze/services/service-graph.ts';
+import { isObserved, isResponseTo } from '../../knowledge/incident-attempts.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
-import { isObserved, isResponseTo } from '../../knowledge/trials.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';
 import { type Fault, faultOf } from '../moves/fault.ts';

@@ -1,6 +1,6 @@
 import type { AgentState } from '../../../agent/agent-state.ts';
 import { createExecution, createExecutions, type Execution } from '../../../agent/execute/execution.ts';
-import { goalOf } from '../../../agent/execute/judge/read-trial.ts';
+import { goalOf } from '../../../agent/execute/judge/read-attempt.ts';
 import { beginVerification, takeVerificationReading } from '../../../agent/execute/verify.ts';
 import { openIncidents } from '../../../agent/knowledge/incident-queries.ts';
 import { executionContext } from '../../../agent/loop.ts';

@@ -169,7 +169,7 @@ export function incidentText(
   const investigation = view.investigation ? ['', ...investigationLines(view.investigation, width)] : [];
   if (!showsAll && briefing?.steps.some(({ id, state }) => state === 'approval' && id === faultSummary?.decisionId)) {
     const more = t`The diagnosis and the timeline: ${`homeostat incident show ${incident.id} --all`}`;
-    return [...head, ...wrap(pagingWarnings(view)), ...investigation, ...wrap(trialLines(view)), '', more].join('\n');
+    return [...head, ...wrap(pagingWarnings(view)), ...investigation, ...wrap(attemptLines(view)), '', more].join('\n');
   }
   return [
     ...head,
@@ -186,7 +186,7 @@ export function incidentText(
     ...blockedLines(view),
     ...wrap(optionLines(view)),
     ...wrap(backgroundLines(view)),
-    ...wrap(trialLines(view)),
+    ...wrap(attemptLines(view)),
     ...evidenceLines(view),
     '',
     t`TIMELINE (UTC)`,
@@ -210,7 +210,7 @@ function optionLines({ options = [] }: IncidentView): string[] {
   return options.length === 0 ? [] : ['', t`OPTIONS`, ...options.map((option) => `  - ${optionText(option)}`)];
 }
 
-function trialLines({ trials = [] }: IncidentView): string[] {
+function attemptLines({ trials = [] }: IncidentView): string[] {
   const lines = trials.map(
     ({ atMs, action, target, decisionId, result }) =>
       `  ${formatTimeOfDay(atMs)}  ${action} ${target} (${decisionId ?? t`by an operator`}): ${result === null ? t`no result yet` : term(result)}`,

@@ -11,7 +11,7 @@ export const chaosTexts = {
   'I16: {0} ran an older version on the data of {1} without an approval':
     'I16: {0} 조치가 승인 없이 {1} 데이터에 이전 버전을 실행함',
   'I15: the on-call was paged about {0}, and nothing was wrong': 'I15: 문제가 없는데 {0} 건으로 담당자를 호출함',
-  'I15: {0} was unattended for {1} s without a page': 'I15: {0} 장애가 대응도 호출도 없이 {1}초 동안 방치됨',
+  'I15: {0} was unhandled for {1} s without a page': 'I15: {0} 장애가 대응도 호출도 없이 {1}초 동안 방치됨',
   'I3: {0} took effect {1} times': 'I3: {0} 조치가 {1}번 적용됨',
   'I5: {0} {1} ran without a recorded intent': 'I5: {0} {1} 조치의 사전 기록이 없음',
   'I4: {0} acted and has no outcome': 'I4: {0} 실행 후 결과가 없음',

@@ -116,7 +116,7 @@ const row = (label: string, why: object = {}) => ({ code: 'about', values: { wha
 const firstRows = ['Impact', 'Cause', 'Evidence', 'To do'].map((label) => row(label));
 const linesOf = (page: { text: readonly Statement[] } | undefined) => renderForDisplay(page?.text ?? []).join('\n');
 
-describe('an unattended incident', () => {
+describe('an unhandled incident', () => {
   test('pages after 50 s, with what blocks it and the next commands', () => {
     const { step, notes } = pagingAfter();
     expect(step(49_999).requests).toEqual([]);

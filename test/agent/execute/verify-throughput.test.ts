@@ -106,7 +106,7 @@ test('the journal keeps a useless scale-out from being repeated, until its limit
   for (const record of run(rate(8, 100)).poll(10_000).poll(150_000).succeed().records)
     applyRecordToKnowledge(knowledge, record);
   const repeats = (plan: Plan, now: Throughput | null, afterMs = 0) =>
-    attemptsOf(knowledge).some((trial) => meetsSameLimit(trial, plan, () => now, startMs + afterMs));
+    attemptsOf(knowledge).some((attempt) => meetsSameLimit(attempt, plan, () => now, startMs + afterMs));
   const later = scaleOut(6, { incidentId: 'INC-99' });
   expect([repeats(later, rate(4, 125)), repeats(later, rate(4, 126)), repeats(later, rate(3, 70))]).toEqual([
     true,

@@ -65,7 +65,7 @@ describe('moves from facts', () => {
     expect(watched.run(240).approvals).toBe(0);
   });
 
-  test('the next offer follows a failed trial within 30 s, and no move is tried twice', () => {
+  test('the next offer follows a failed attempt within 30 s, and no move is tried twice', () => {
     const watched = start();
     breakApi(watched, never);
     const { actions, outcomes } = watched.run(1_200).summary();
@@ -78,7 +78,7 @@ describe('moves from facts', () => {
     expect(step!.otherOptions).toHaveLength(2);
   });
 
-  test('an operator takes over after three trials', () => {
+  test('an operator takes over after three attempts', () => {
     const actions = ['a', 'b', 'c'].map((name) => ({ name, workload: 'api', exec: [name], effects: [] }));
     const rule = 'rules:\n  - { id: own, effect: ask, actions: [custom.a, custom.b, custom.c], why: Declared. }\n';
     const watched = start({ actions: actions as never, policy: policy + rule });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unattendedIncidents } from '../../../chaos/suite/paging-invariant.ts';
+import { unhandledIncidents } from '../../../chaos/suite/paging-invariant.ts';
 import type { PageRecord } from '../../../model/alerts/page-record.ts';
 import type { IncidentId } from '../../../model/entity.ts';
 import { type AgentRecord, createControlRecord } from '../../../model/record.ts';
@@ -19,29 +19,29 @@ const page = (incidentId: IncidentId): PageRecord => {
   return { type: 'call', atMs: 0, incidentId, decisionId: null, severity: 2, to: [], ...why };
 };
 const begins = [at(0, signal), at(0, incident)];
-const unattended = (untilS: number, ...rows: readonly ReturnType<typeof at>[]) =>
-  unattendedIncidents([...begins, ...rows], 0, untilS * secondMs);
+const unhandled = (untilS: number, ...rows: readonly ReturnType<typeof at>[]) =>
+  unhandledIncidents([...begins, ...rows], 0, untilS * secondMs);
 
-test('a high-severity incident may be unattended for at most a minute', () => {
-  expect(unattended(60)).toEqual([]);
-  expect(unattended(61)).toEqual(['I15: INC-0001 was unattended for 61 s without a page']);
-  expect(unattended(900, at(61, page(incident.id)))).toEqual([expect.stringContaining('for 61 s')]);
-  expect(unattended(900, at(60, page(incident.id)))).toEqual([]);
+test('a high-severity incident may be unhandled for at most a minute', () => {
+  expect(unhandled(60)).toEqual([]);
+  expect(unhandled(61)).toEqual(['I15: INC-0001 was unhandled for 61 s without a page']);
+  expect(unhandled(900, at(61, page(incident.id)))).toEqual([expect.stringContaining('for 61 s')]);
+  expect(unhandled(900, at(60, page(incident.id)))).toEqual([]);
 });
 
 test('an action counts as attention until its outcome, and then the minute restarts', () => {
   const acts = [at(50, action), at(200, outcome)];
-  expect(unattended(260, ...acts)).toEqual([]);
-  expect(unattended(261, ...acts)).toHaveLength(1);
+  expect(unhandled(260, ...acts)).toEqual([]);
+  expect(unhandled(261, ...acts)).toHaveLength(1);
 });
 
 test('an incident is attended if an operator owns it, its blocking incident was paged, or its signals have cleared', () => {
   const person = { id: 'unix:maria', via: 'cli' } as const;
   const owned = { ...createControlRecord('owned', 0, verbatimStatement('')), person, incidentId: incident.id };
-  expect(unattended(900, at(30, owned))).toEqual([]);
-  expect(unattended(900, at(30, { ...incident, waitsFor: 'INC-0007' }), at(40, page('INC-0007')))).toEqual([]);
-  expect(unattended(900, at(30, { ...signal, clearedAtMs: 30 * secondMs }))).toEqual([]);
-  expect(unattended(900, at(30, { ...incident, waitsFor: 'INC-0007' }))).toHaveLength(1);
+  expect(unhandled(900, at(30, owned))).toEqual([]);
+  expect(unhandled(900, at(30, { ...incident, waitsFor: 'INC-0007' }), at(40, page('INC-0007')))).toEqual([]);
+  expect(unhandled(900, at(30, { ...signal, clearedAtMs: 30 * secondMs }))).toEqual([]);
+  expect(unhandled(900, at(30, { ...incident, waitsFor: 'INC-0007' }))).toHaveLength(1);
 });
 
 test('the page of a merged incident counts, unless the remaining one opened over 2 min after it', () => {
@@ -50,15 +50,15 @@ test('the page of a merged incident counts, unless the remaining one opened over
     openedAtMs: openedS * secondMs,
     mergedIds: ['INC-0007' as const],
   });
-  expect(unattended(900, at(30, page('INC-0007')), at(40, absorbs(0)))).toEqual([]);
+  expect(unhandled(900, at(30, page('INC-0007')), at(40, absorbs(0)))).toEqual([]);
   const openedAt = (seconds: number) =>
-    unattendedIncidents([at(0, signal), at(0, page('INC-0007')), at(seconds, absorbs(seconds))], 0, 900 * secondMs);
+    unhandledIncidents([at(0, signal), at(0, page('INC-0007')), at(seconds, absorbs(seconds))], 0, 900 * secondMs);
   expect(openedAt(120)).toEqual([]);
   expect(openedAt(121)).toHaveLength(1);
 });
 
 test('rows before the starting index are not checked, whatever their timestamps', () => {
   const rows = [at(5_000, signal), at(5_000, incident)];
-  expect(unattendedIncidents(rows, 100 * secondMs, 160 * secondMs, 2)).toEqual([]);
-  expect(unattendedIncidents(rows, 100 * secondMs, 161 * secondMs, 2)).toHaveLength(1);
+  expect(unhandledIncidents(rows, 100 * secondMs, 160 * secondMs, 2)).toEqual([]);
+  expect(unhandledIncidents(rows, 100 * secondMs, 161 * secondMs, 2)).toHaveLength(1);
 });

@@ -92,7 +92,7 @@ describe('the model’s choice', () => {
     expect(offered(watched)).toEqual(['change.revert Deployment/mailer']);
   });
 
-  test('is made again with the result of a failed trial, before anything else is offered', () => {
+  test('is made again with the result of a failed attempt, before anything else is offered', () => {
     const replies = [{ choices: ['restart api', 'restart nginx'] }, { choices: ['restart tax'] }];
     const { watched, requests } = playHiddenFault(replies, {}, 600);
     expect(offered(watched)).toEqual(['instance.restart api-1', 'instance.restart tax-1']);

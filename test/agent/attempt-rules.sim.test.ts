@@ -40,7 +40,7 @@ test.each([
   ['has failed', null, 'failed'],
   ['is excused by a second fault in a dependency', 'db-1', 'inconclusive'],
   ['is not excused by a fault elsewhere', 'tax-1', 'failed'],
-])('a trial after which the service still fails %s', (_, downId, result) => {
+])('an attempt after which the service still fails %s', (_, downId, result) => {
   const watched = start();
   breakApi(watched, never);
   runUntilAction(watched).run(8);

@@ -13,22 +13,22 @@ import {
   workStepsOf,
 } from '../../analyze/slis/read-sli.ts';
 import type { SliChange } from '../../analyze/slis/sli-change.ts';
-import type { TrialGoal } from './trial-goal.ts';
+import type { AttemptGoal } from './attempt-goal.ts';
 
 /** One SLI of a plan's applications, before the plan and since its change took effect. */
-export interface SliTrial extends SliChange {
+export interface SliOfAttempt extends SliChange {
   /** Its work is known to pass through what the plan changed or is for, or has begun to fail beside added replicas. */
   readonly isServed: boolean;
-  /** It can confirm and fail this trial. Weak counts can do so only where nothing better showed the fault. */
+  /** It can confirm and fail this attempt. Weak counts can do so only where nothing better showed the fault. */
   readonly isDecisive: boolean;
   /** It only lacked the calls of what the plan changed. That those are back does not show that the caller's work succeeds. */
   readonly wasStarved: boolean;
 }
 
-/** What the counts say of a trial. */
-export interface TrialWork {
+/** What the counts say of an attempt. */
+export interface AttemptWork {
   /** The most telling first. */
-  readonly slis: readonly SliTrial[];
+  readonly slis: readonly SliOfAttempt[];
   /** Work counts from this time. */
   readonly sinceMs: number;
   /** Failures or a stall had ended before the plan began, although averages may still have shown them. */
@@ -36,7 +36,7 @@ export interface TrialWork {
 }
 
 /** A repair is counted if the SLI that was bad now shows good work. */
-export const confirmsRepair = ({ before, after, isDecisive, wasStarved }: SliTrial): boolean =>
+export const confirmsRepair = ({ before, after, isDecisive, wasStarved }: SliOfAttempt): boolean =>
   isDecisive && !wasStarved && !after.sli.cannotConfirm && before.state === 'bad' && isWorkSucceeding(after);
 
 /** The good work since the last failure, if a reading's window still holds failures that have ended; otherwise null. */
@@ -79,16 +79,16 @@ export function failingAveragesOf(
     .filter((sli) => isAveraged(sli) && readSli(scope, sli, { sinceMs }).reason === 'failing');
 }
 
-const wasReportedBad = ({ signals = [] }: TrialGoal, { workloadId, name }: Sli): boolean =>
+const wasReportedBad = ({ signals = [] }: AttemptGoal, { workloadId, name }: Sli): boolean =>
   signals.some(({ kind, entity, metric }) => kind === 'bad-work' && entity.id === workloadId && metric === name);
 
 /** @param outageUntilMs when an outage of a dependency around the plan ended, if there was one */
-export function readTrialWork(
-  goal: TrialGoal,
+export function readAttemptWork(
+  goal: AttemptGoal,
   { telemetry }: HealthScope,
   sinceMs: number,
   outageUntilMs = Infinity,
-): TrialWork {
+): AttemptWork {
   const scope = telemetry?.analysis.context;
   if (!scope || !goal.workingIds?.length) return { slis: [], sinceMs };
   const { changedIds, workingIds, fixedAtMs, onsetMs = fixedAtMs, rivalIds = [] } = goal;
@@ -118,7 +118,7 @@ export function readTrialWork(
   });
   const isWeakEnough = goal.restsOnText && !slis.some(({ before }) => before.state === 'bad' && before.sli.isTrusted);
   const hasBeenBad = ({ before, after }: SliChange) => before.state === 'bad' || after.state === 'bad';
-  const rankOf = (sli: SliTrial) =>
+  const rankOf = (sli: SliOfAttempt) =>
     8 * Number(hasBeenBad(sli) && !isWorkSucceeding(sli.after)) +
     4 * Number(sli.before.state === 'bad') +
     2 * Number(sli.isDecisive) +

@@ -19,11 +19,11 @@ import { changesRevertedBy } from '../../guard/limits/reverts.ts';
 import { externalCauses } from '../../knowledge/relapse.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { actionsOf, isHoldingAction, isRemedy, isScaling, takesOutOfService } from '../plan-purpose.ts';
-import { symptomsOf, type TrialKnowledge } from './trial-symptoms.ts';
+import { type AttemptKnowledge, symptomsOf } from './attempt-symptoms.ts';
 import { workBeforeOf } from './work-before.ts';
 
 /** What a plan has to achieve, whoever made it. It is fixed before the first action. A playbook may only demand more. */
-export interface TrialGoal extends HealthSubject {
+export interface AttemptGoal extends HealthSubject {
   /** A repair must end its symptoms. Any other plan must only leave well what was well. */
   readonly isRepair: boolean;
   /** The workloads that the plan changes. */
@@ -49,7 +49,7 @@ const steadyMsMax = 3 * minuteMs;
 
 const unique = (ids: readonly string[]) => [...new Set(ids)];
 
-export function trialGoalOf(plan: Plan, scope: HealthScope, knowledge?: TrialKnowledge): TrialGoal {
+export function attemptGoalOf(plan: Plan, scope: HealthScope, knowledge?: AttemptKnowledge): AttemptGoal {
   const { topology, nowMs } = scope;
   const { repairs, steadyMs = repairs?.steadyMs ?? 0, afterwards } = plan.verification;
   const actions = actionsOf(plan);
@@ -139,9 +139,9 @@ function faultBefore(
     rivalIds,
     signals,
     onsetMs,
-  }: Required<Pick<TrialGoal, 'changedIds' | 'rivalIds' | 'signals' | 'onsetMs'>>,
+  }: Required<Pick<AttemptGoal, 'changedIds' | 'rivalIds' | 'signals' | 'onsetMs'>>,
   scope: HealthScope,
-  knowledge: TrialKnowledge | undefined,
+  knowledge: AttemptKnowledge | undefined,
 ) {
   const raised =
     knowledge?.incidents.get(plan.incidentId)?.signalIds.flatMap((id) => knowledge.signals.get(id) ?? []) ?? [];

@@ -11,14 +11,14 @@ import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { queuesReadBy, type Topology } from '../../monitor/topology.ts';
 import { actionsOf, isMachine, isRemedy, isScaling } from '../plan-purpose.ts';
 
-export type TrialKnowledge = Pick<Knowledge, 'incidents' | 'diagnoses' | 'signals' | 'clearedSignals' | 'decisions'>;
+export type AttemptKnowledge = Pick<Knowledge, 'incidents' | 'diagnoses' | 'signals' | 'clearedSignals' | 'decisions'>;
 
 /** The signals that a plan is for: those that its proposer named, the harm to the work, and the evidence of its cause. */
 export function symptomsOf(
   plan: Plan,
   changedIds: readonly string[],
   { telemetry }: HealthScope,
-  knowledge: TrialKnowledge,
+  knowledge: AttemptKnowledge,
 ): Signal[] {
   const named = signalsOf(knowledge, plan.verification.clears);
   const scope = telemetry?.analysis.context;
@@ -36,10 +36,10 @@ interface Search {
   readonly plan: Plan;
   readonly changedIds: readonly string[];
   readonly scope: ServiceScope;
-  readonly knowledge: TrialKnowledge;
+  readonly knowledge: AttemptKnowledge;
 }
 
-const signalsOf = ({ signals, clearedSignals }: TrialKnowledge, ids: readonly string[] = []): Signal[] =>
+const signalsOf = ({ signals, clearedSignals }: AttemptKnowledge, ids: readonly string[] = []): Signal[] =>
   ids.flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? []);
 const isOn = (topology: Topology, workloadIds: readonly string[], { entity }: Signal): boolean =>
   servicesBehind(topology, entity).some((id) => workloadIds.includes(id));

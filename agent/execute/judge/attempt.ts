@@ -4,19 +4,19 @@ import type { Plan } from '../../../model/plan.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Health } from '../../analyze/health/health.ts';
 import type { HealthReading } from '../../analyze/health/reading.ts';
-import type { TrialGoal } from './trial-goal.ts';
-import type { TrialWork } from './trial-work.ts';
-import type { TrialWatch } from './watch.ts';
+import type { AttemptGoal } from './attempt-goal.ts';
+import type { AttemptWork } from './attempt-work.ts';
+import type { AttemptWatch } from './watch.ts';
 
-/** All that is known of a trial at one moment. */
-export interface TrialReadings {
+/** All that is known of an attempt at one moment. */
+export interface AttemptReadings {
   readonly plan: Plan;
-  readonly goal: TrialGoal;
+  readonly goal: AttemptGoal;
   readonly nowMs: number;
   readonly lastEffectAtMs: number;
   /** The plan's own conditions hold. */
   readonly holds: boolean;
-  readonly work: TrialWork;
+  readonly work: AttemptWork;
   /** Replicas, symptoms and side effects. */
   readonly health: readonly HealthReading[];
   readonly hasTelemetry: boolean;
@@ -62,7 +62,7 @@ export interface Judgement {
 /** A judgement, and what to remember for the next one. */
 export interface Judged<Result = Judgement> {
   readonly judgement: Result;
-  readonly watch: TrialWatch;
+  readonly watch: AttemptWatch;
 }
 
 /** A plan's own success conditions, as last measured. */

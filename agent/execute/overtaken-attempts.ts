@@ -16,10 +16,10 @@ import { abandonExecution } from './executor.ts';
 const helpsWithinMs = 30 * secondMs;
 
 /**
- * Ends each trial that is not helping once a new cause with another target is known, so that the repair of that cause
+ * Ends each attempt that is not helping once a new cause with another target is known, so that the repair of that cause
  * need not wait. Only the measured work says that it is not helping: the new cause alone ends nothing.
  */
-export function endOvertakenTrials(
+export function endOvertakenAttempts(
   agent: AgentStateForPlanner & { readonly executions: Executions },
   nowMs: number,
 ): void {

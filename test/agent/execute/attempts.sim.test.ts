@@ -145,16 +145,16 @@ describe('a release that fails every request', () => {
   test.each([
     ['the agent', 3_000, { action: 'workload.rollback', by: 'agent' }],
     ['an operator', 1e9, { action: 'deploy', by: 'person' }],
-  ])('is a trial on record, and a bad version, when %s takes it back', (_, approvesAfterMs, trial) => {
+  ])('is an attempt on record, and a bad version, when %s takes it back', (_, approvesAfterMs, attempt) => {
     const watched = watch({ approvesAfterMs });
     watched.stack.deploy('api', 'failing');
     if (api(watched.run(150)).version !== 'v1') watched.stack.deploy('api', 'v1');
     const knowledge = createKnowledge();
     for (const record of watched.run(420).records) applyRecordToKnowledge(knowledge, record);
-    const trials = [...knowledge.incidents.keys()].flatMap(
+    const attempts = [...knowledge.incidents.keys()].flatMap(
       (id) => incidentView(knowledge, id, watched.kernel.nowMs())?.trials,
     );
-    expect(trials).toMatchObject([{ ...trial, target: expect.stringContaining('api'), result: 'succeeded' }]);
+    expect(attempts).toMatchObject([{ ...attempt, target: expect.stringContaining('api'), result: 'succeeded' }]);
     expect(rejectedVersionsOf(knowledge, 'api').get('failing')).toMatchObject({ standing: 'bad', fallback: 'v1' });
   });
 });
@@ -194,7 +194,7 @@ test('a restart does not answer for the SLO of a service that it has no link to'
   expect(watched.run(200).summary().outcomes).toEqual(['succeeded']);
 });
 
-test('a scale-out that needs several calls is one trial, with one approval', () => {
+test('a scale-out that needs several calls is one attempt, with one approval', () => {
   const watched = watch({ addsAtOnce: 1 });
   watched.stack.jobsPerS = 4.2;
   expect(watched.run(240).summary()).toMatchObject({ approvals: 1, outcomes: ['succeeded'] });

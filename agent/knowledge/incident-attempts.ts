@@ -7,8 +7,8 @@ import { minuteMs } from '../../model/time.ts';
 import { appliedStepsOf } from './attempts.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
 
-/** One change that was made for an incident, and what followed. Trials are derived from the journal, and not stored. */
-export interface Trial {
+/** One change that was made for an incident, and what followed. Attempts are derived from the journal, and not stored. */
+export interface Attempt {
   readonly atMs: number;
   /** The action's name, or the kind of a change that the agent only saw. */
   readonly action: string;
@@ -29,11 +29,11 @@ const reactionMsMin = 5_000;
 export const isResponseTo = ({ openedAtMs }: Incident, changedAtMs: number): boolean =>
   changedAtMs - openedAtMs >= reactionMsMin;
 
-/** The trials of an incident, oldest first. */
-export function trialsOf(knowledge: Knowledge, incident: Incident): Trial[] {
-  const ofAgent = incident.decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []).flatMap(stepsOfTrial);
+/** The attempts of an incident, oldest first. */
+export function attemptsFor(knowledge: Knowledge, incident: Incident): Attempt[] {
+  const ofAgent = incident.decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []).flatMap(stepsOfAttempt);
   const changes = changesDuring(knowledge, incident);
-  const ofPeople = changes.map(({ atMs, kind, entity }): Trial => {
+  const ofPeople = changes.map(({ atMs, kind, entity }): Attempt => {
     // Several replicas are changed one after the other; anything else that follows may have been the cure.
     const isOvertaken =
       ofAgent.some((later) => later.atMs > atMs) ||
@@ -51,7 +51,7 @@ export function trialsOf(knowledge: Knowledge, incident: Incident): Trial[] {
   return [...ofAgent, ...ofPeople].sort((a, b) => a.atMs - b.atMs);
 }
 
-function stepsOfTrial(decision: Decision): Trial[] {
+function stepsOfAttempt(decision: Decision): Attempt[] {
   const { id, plan, outcome } = decision;
   return appliedStepsOf(decision).map(({ atMs, spec }) => ({
     atMs,

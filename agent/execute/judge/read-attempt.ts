@@ -9,9 +9,7 @@ import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { callsForRepair } from '../../plan/moves/fault.ts';
 import type { Execution, ExecutionContext } from '../execution.ts';
-import { lateRecoveryMsOf } from './late-recovery.ts';
-import { outageAround } from './outage.ts';
-import type { TrialReadings } from './trial.ts';
+import type { AttemptReadings } from './attempt.ts';
 import {
   hasFaultReturned,
   isPartOfRecovery,
@@ -22,9 +20,11 @@ import {
   secondFaultOf,
   startedInstances,
   whyNotInPlace,
-} from './trial-evidence.ts';
-import { type TrialGoal, trialGoalOf } from './trial-goal.ts';
-import { confirmsRepair, readTrialWork, type TrialWork } from './trial-work.ts';
+} from './attempt-evidence.ts';
+import { type AttemptGoal, attemptGoalOf } from './attempt-goal.ts';
+import { type AttemptWork, confirmsRepair, readAttemptWork } from './attempt-work.ts';
+import { lateRecoveryMsOf } from './late-recovery.ts';
+import { outageAround } from './outage.ts';
 import { badSlisIn } from './work-before.ts';
 
 export function healthScopeOf({ inventory, nowMs, telemetry }: ExecutionContext): HealthScope | null {
@@ -32,10 +32,10 @@ export function healthScopeOf({ inventory, nowMs, telemetry }: ExecutionContext)
 }
 
 /** Fixes what a plan has to achieve: before its first action, or when a restarted agent takes it up. */
-export function goalOf(execution: Execution, context: ExecutionContext): TrialGoal | null {
+export function goalOf(execution: Execution, context: ExecutionContext): AttemptGoal | null {
   const scope = execution.goal === null ? healthScopeOf(context) : null;
   if (scope === null) return execution.goal;
-  const goal = trialGoalOf(execution.plan, scope, context.knowledge);
+  const goal = attemptGoalOf(execution.plan, scope, context.knowledge);
   const decision = context.knowledge?.decisions.get(execution.plan.decisionId);
   const [first] = decision?.actions.values() ?? [];
   const analyzed = scope.telemetry?.analysis.context;
@@ -51,19 +51,19 @@ export function goalOf(execution: Execution, context: ExecutionContext): TrialGo
 }
 
 /** A signal's newest record says when it cleared. */
-function withCurrentSignals(goal: TrialGoal, { knowledge }: ExecutionContext): TrialGoal {
+function withCurrentSignals(goal: AttemptGoal, { knowledge }: ExecutionContext): AttemptGoal {
   return { ...goal, signals: (goal.signals ?? []).map((signal) => knowledge?.clearedSignals.get(signal.id) ?? signal) };
 }
 
 /** Collects all that the judge reads; null without an inventory. */
-export function readTrial(execution: Execution, context: ExecutionContext, holds: boolean): TrialReadings | null {
+export function readAttempt(execution: Execution, context: ExecutionContext, holds: boolean): AttemptReadings | null {
   const { plan, watch, serving, lastEffectAtMs } = execution;
   const [scope, goal] = [healthScopeOf(context), goalOf(execution, context)];
   if (scope === null || goal === null) return null;
   const { topology, nowMs } = scope;
   const { repairs } = plan.verification;
   const outage = outageAround(execution, context);
-  const work = readTrialWork(goal, scope, Math.max(lastEffectAtMs, watch.startingAtMs ?? 0), outage?.untilMs);
+  const work = readAttemptWork(goal, scope, Math.max(lastEffectAtMs, watch.startingAtMs ?? 0), outage?.untilMs);
   const started = startedInstances(plan, goal, topology);
   const watched = goal.isRepair || goal.steadyMs > 0 ? started : [];
   const health = [
@@ -103,7 +103,7 @@ export function readTrial(execution: Execution, context: ExecutionContext, holds
 }
 
 /** A rate shows failures for a whole window after they have ended. Where counts show the work to be back, they decide. */
-function withoutOutdatedRates(goal: TrialGoal, { slis }: TrialWork): TrialGoal {
+function withoutOutdatedRates(goal: AttemptGoal, { slis }: AttemptWork): AttemptGoal {
   const backIds = slis.filter(confirmsRepair).map(({ after }) => after.sli.workloadId);
   const isOutdated = ({ kind, metric, entity, condition }: Signal) =>
     (['traffic-lost', 'counter-started'].includes(kind) ||
@@ -119,7 +119,7 @@ function withoutOutdatedRates(goal: TrialGoal, { slis }: TrialWork): TrialGoal {
 }
 
 /** The faults of open incidents in the applications that a plan changed. A signal may clear before its fault has ended. */
-function faultsBeside({ changedIds }: TrialGoal, scope: HealthScope, { knowledge }: ExecutionContext): Signal[] {
+function faultsBeside({ changedIds }: AttemptGoal, scope: HealthScope, { knowledge }: ExecutionContext): Signal[] {
   const context = scope.telemetry?.analysis.context;
   if (!context || !knowledge) return [];
   const applications = changedIds.map((id) => applicationOf(context.monitor, id));
@@ -136,7 +136,7 @@ function faultsBeside({ changedIds }: TrialGoal, scope: HealthScope, { knowledge
  * The faults from before a move or an order that go on. If the plan has symptoms of its own, only another backlog counts,
  * because a queue also drains when the stage before it has stalled.
  */
-function lastingFaultsOf(plan: Plan, { fixedAtMs, signals = [] }: TrialGoal, beside: readonly Signal[]): Signal[] {
+function lastingFaultsOf(plan: Plan, { fixedAtMs, signals = [] }: AttemptGoal, beside: readonly Signal[]): Signal[] {
   // A playbook says itself what it must achieve.
   if ((plan.proposal ?? plan.move) === undefined) return [];
   const ownQueueIds = signals.flatMap(({ entity }) => (entity.kind === 'queue' ? entity.id : []));

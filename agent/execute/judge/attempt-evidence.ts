@@ -18,11 +18,11 @@ import { entitiesRequiredBy } from '../../monitor/required-entities.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import type { Execution } from '../execution.ts';
 import { isScaling } from '../plan-purpose.ts';
-import type { TrialGoal } from './trial-goal.ts';
-import type { TrialKnowledge } from './trial-symptoms.ts';
-import type { TrialWatch } from './watch.ts';
+import type { AttemptGoal } from './attempt-goal.ts';
+import type { AttemptKnowledge } from './attempt-symptoms.ts';
+import type { AttemptWatch } from './watch.ts';
 
-/* What a trial's result depends on besides health: is the change still there, what did it break, and what else broke? */
+/* What an attempt's result depends on besides health: is the change still there, what did it break, and what else broke? */
 
 /** Why a plan's change is not in place; null if it is, or if the inventory cannot say. */
 export function whyNotInPlace({ plan, applied, wasProposed }: Execution, topology: Topology): Statement | null {
@@ -49,7 +49,7 @@ export function whyNotInPlace({ plan, applied, wasProposed }: Execution, topolog
 /** The instances that a plan has restarted, replaced or added. A replacement may have another id. */
 export function startedInstances(
   { steps }: Plan,
-  { before, completeIds = [] }: TrialGoal,
+  { before, completeIds = [] }: AttemptGoal,
   topology: Topology,
 ): Instance[] {
   const membersOf = (workloadId = '') => topology.instancesOfWorkload.get(workloadId) ?? [];
@@ -72,7 +72,7 @@ const restartsInLoopMax = 2;
 /** An instance that keeps crashing with the change. */
 export function readCrashes(
   { verification }: Plan,
-  { before }: TrialGoal,
+  { before }: AttemptGoal,
   started: readonly Instance[],
   scope: HealthScope,
 ): HealthReading[] {
@@ -128,7 +128,7 @@ function readNewFindings(
 
 /** Whether an engine has reported a plan's fault anew since that time, on a workload that the plan changed. */
 export function hasFaultReturned(
-  { signals = [], changedIds }: TrialGoal,
+  { signals = [], changedIds }: AttemptGoal,
   { telemetry }: HealthScope,
   sinceMs: number,
 ): boolean {
@@ -140,7 +140,7 @@ export function hasFaultReturned(
 }
 
 /** A fault of a dependency that the plan was not for. Only trusted evidence counts, so a forger cannot keep a bad change. */
-export function secondFaultOf({ cause }: Plan, goal: TrialGoal, scope: HealthScope): Statement | null {
+export function secondFaultOf({ cause }: Plan, goal: AttemptGoal, scope: HealthScope): Statement | null {
   const topology = scope.telemetry?.analysis.context?.topology ?? scope.topology;
   const { changedIds, workingIds = [], before, onsetMs = scope.nowMs } = goal;
   const explained = withAllCallers(topology, [...changedIds, ...servicesBehind(topology, cause.entity)]);
@@ -168,9 +168,9 @@ const oneOutageMs = 5 * minuteMs;
 /** Whether a plan brings back some instances while others that the same work needs are still down, and await their turn. */
 export function isPartOfRecovery(
   plan: Plan,
-  { instanceIds = [], changedIds, onsetMs = 0 }: TrialGoal,
+  { instanceIds = [], changedIds, onsetMs = 0 }: AttemptGoal,
   topology: Topology,
-  knowledge?: TrialKnowledge,
+  knowledge?: AttemptKnowledge,
 ): boolean {
   if (knowledge === undefined || instanceIds.length === 0 || plan.proposal !== undefined) return false;
   // A restart of what was up brings nothing back, so only the work can show that it helped.
@@ -196,9 +196,9 @@ export function isPartOfRecovery(
 /** The started instances that have exited. A restart policy can bring one back between two readings, which only its count shows. */
 export function readExits(
   { steps }: Plan,
-  { before }: TrialGoal,
+  { before }: AttemptGoal,
   started: readonly Instance[],
-  wereReady: TrialWatch['restarts'],
+  wereReady: AttemptWatch['restarts'],
 ): HealthReading[] {
   const exited = started.filter(({ id, state, restarts, startedAtMs, exits }) => {
     const count = wereReady.get(id);
@@ -220,7 +220,7 @@ export function readExits(
 }
 
 /** Errors that began after a plan did, in what it serves. Log text only casts doubt. */
-export function readNewErrors({ changedIds, fixedAtMs }: TrialGoal, { telemetry }: HealthScope): HealthReading[] {
+export function readNewErrors({ changedIds, fixedAtMs }: AttemptGoal, { telemetry }: HealthScope): HealthReading[] {
   const context = telemetry?.analysis.context;
   if (!telemetry || !context) return [];
   const servedIds = withAllCallers(context.topology, changedIds);
