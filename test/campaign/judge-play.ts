@@ -126,7 +126,9 @@ export function playJudgeCase(drawn: JudgeCase, seed: number): Played {
     const ended = action && outcomeOf(watched);
     outcome ??= ended && { ...ended, atS: secondsAt(ended.atMs) };
     const isPaged = watched.records.some(({ type }) => type === 'call');
-    if (outcome && atS > outcome.atS && (isPaged || outcome.result === 'succeeded' || takenBackAtS !== null)) break;
+    // An action that loses work may succeed by readiness, and its page is due later.
+    const isRepaired = outcome?.result === 'succeeded' && results[drawn.result] < 1;
+    if (outcome && atS > outcome.atS && (isPaged || isRepaired || takenBackAtS !== null)) break;
     night.run(1);
   }
   const pages = watched.records.filter((record) => record.type === 'call').filter(isHighSeverity);
