@@ -1,6 +1,7 @@
 import type { Incident } from '../../model/incident.ts';
 import { provenKindOf } from '../../model/plans/plan-evidence.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
+import { isVerdictDueToApproval } from '../../model/verdict.ts';
 import { withAllCallees } from '../analyze/services/service-graph.ts';
 import { endingOf, unattendedRepairsOf } from '../knowledge/attempts.ts';
 import { lastDecision } from '../knowledge/blocks.ts';
@@ -31,8 +32,8 @@ export function awaitsTrial(scope: Scope, incident: Incident, harmSinceMs: numbe
   if (Math.abs(nowMs - sinceMs) >= waitMsMax || haveTrialsEnded(trials)) return false;
   const next = lastDecision(scope.knowledge, incident);
   // A trial that was granted in this step has not sent its first action yet.
-  if (next?.verdict?.effect === 'auto' && provenKindOf(next.verdict.evidence) !== 'none' && next.outcome === null)
-    return true;
+  const granted = next?.outcome === null && next.verdict?.effect === 'auto' ? next.verdict : null;
+  if (granted && !isVerdictDueToApproval(granted) && provenKindOf(granted.evidence) !== 'none') return true;
   const mayBeFollowed = (trial: Decision) =>
     ['failed', 'too-small'].includes(endingOf(trial)) &&
     mayTryAgainAfter(trials, trial) &&

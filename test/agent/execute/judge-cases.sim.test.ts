@@ -25,6 +25,14 @@ test.each([
   expect(runJudgeRound(seed).failures).toEqual([]);
 });
 
+test.each([
+  ['changes nothing', 154],
+  ['fails a third', 229],
+])('an approved rollback that %s does not put off the first page', (result, seed) => {
+  expect(drawJudgeCase(seed)).toMatchObject({ fault: 'a release crashes', action: 'approved', result });
+  expect(runJudgeRound(seed)).toMatchObject({ failures: [], hasActed: true });
+});
+
 const fault = 'the broker stalls after a harmless release';
 
 test.each([
