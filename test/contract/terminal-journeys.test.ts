@@ -5,13 +5,14 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { programPath } from '../e2e/fixture/program.ts';
 import { openTerminal } from '../e2e/fixture/terminal.ts';
 import { canRun } from '../servers/availability.ts';
 
 /* Runs the built program in real terminals, against a daemon whose simulated cluster has lost a worker. */
 
 const root = join(import.meta.dirname, '../..');
-const program = join(root, 'bin/homeostat');
+const program = programPath();
 const pollOptions = { timeout: 90_000, interval: 100 };
 
 function startProduction(): string {

@@ -17,6 +17,7 @@ import { type AgentProcess, type AgentSite, createSite, startAgent } from './fix
 import { type DockerTestCluster, startCluster } from './fixture/cluster.ts';
 import { docker } from './fixture/docker.ts';
 import { isNightly } from './fixture/nightly.ts';
+import { programPath } from './fixture/program.ts';
 import { openTerminal, type TmuxTerminal } from './fixture/terminal.ts';
 import { until } from './fixture/until.ts';
 
@@ -75,7 +76,7 @@ describe.runIf(canRun('docker', 'example-image', 'tmux'))('front ends of one age
       },
     );
     await startAgentOnSite();
-    const program = [process.execPath, join(root, 'bin/homeostat'), 'tui', '--config', site.config];
+    const program = [process.execPath, programPath(), 'tui', '--config', site.config];
     terminal = openTerminal(cluster.id, program, root);
     await onScreen('NEEDS YOU');
   });

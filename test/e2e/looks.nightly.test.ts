@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { startingPolicyText } from '../../cli/commands/init/starting-policy.ts';
 import { canRun } from '../servers/availability.ts';
 import { createSite, startAgent } from './fixture/agent.ts';
+import { programPath } from './fixture/program.ts';
 
 const run = promisify(execFile);
 
@@ -32,7 +33,8 @@ describe.runIf(canRun('docker', 'compose'))('without a model or Prometheus', { t
     const agent = await startAgent(site, { program: ['cli/main.ts', 'run'] });
     onTestFinished(agent.kill);
     await agent.untilReady(120_000);
-    const cli = (...args: string[]) => run(process.execPath, ['cli/main.ts', ...args, '--config', site.config]);
+    const cli = (...args: string[]) =>
+      run(process.execPath, [programPath('cli/main.ts'), ...args, '--config', site.config]);
     const doctor = await cli('doctor').catch((failed: { stdout: string }) => failed);
     expect(doctor.stdout).toMatch(/space, growth, reach/);
     expect(doctor.stdout).toMatch(/sessions, processes, connections, space/);

@@ -5,6 +5,7 @@ import { dockerActuator } from '../../engines/docker/docker-actuator.ts';
 import { applied, declared } from '../custom-actions/fixture.ts';
 import { canRun } from '../servers/availability.ts';
 import { createSite, startAgent } from './fixture/agent.ts';
+import { programPath } from './fixture/program.ts';
 import { until } from './fixture/until.ts';
 
 const id = `own-${process.pid}`;
@@ -92,7 +93,9 @@ test.runIf(canRun('docker'))(
       return agent;
     };
     const cli = (...args: string[]) =>
-      new Promise((done) => execFile(process.execPath, ['cli/main.ts', ...args, '--config', site.config], done));
+      new Promise((done) =>
+        execFile(process.execPath, [programPath('cli/main.ts'), ...args, '--config', site.config], done),
+      );
     const first = await start();
     expect(await cli('plan', 'propose', '--step', 'custom.slow:app')).toMatchObject({ code: 6 });
     const { decisionId, planHash } = await site.untilRecord('plan', 30_000, ({ kind }) => kind === 'proposal');

@@ -12,6 +12,7 @@ import { scratchDir } from '../agent/knowledge/records.ts';
 import { canRun } from '../servers/availability.ts';
 import { pagerDutyAlertsOf, startPager } from '../servers/pager.ts';
 import { until } from '../servers/until.ts';
+import { programPath } from './fixture/program.ts';
 
 /** Starts `homeostat run` with TLS and a damaged model store. */
 async function startSite() {
@@ -31,7 +32,7 @@ async function startSite() {
     `notify: { pagerduty: { routingKeyFile: routing, eventsUrl: "${pager.url}", apiUrl: "${pager.url}" } }\n`,
   ];
   writeFileSync(file('homeostat.yaml'), lines.join('\n'));
-  const child = spawn(process.execPath, [join(packageRoot(), 'dist/cli/main.js'), 'run'], { cwd });
+  const child = spawn(process.execPath, [programPath('dist/cli/main.js'), 'run'], { cwd });
   const exited = once(child, 'exit');
   onTestFinished(async () => void (child.kill() && (await exited)));
   let log = '';

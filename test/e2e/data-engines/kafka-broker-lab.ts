@@ -5,6 +5,7 @@ import { Connection, offsetCommitV9, Producer } from '@platformatic/kafka';
 import { describeConfigs } from '../../../engines/kafka/apis.ts';
 import { configResourceOf, writeConfigs } from '../../../engines/kafka/requests.ts';
 import { dayMs } from '../../../model/time.ts';
+import { programPath } from '../fixture/program.ts';
 import { until } from '../fixture/until.ts';
 import { freePorts, LocalServers, waitTimeoutMs } from './kafka-processes.ts';
 
@@ -64,7 +65,7 @@ async function scan(servers: LocalServers, kafka: object): Promise<string[]> {
     JSON.stringify({ version: 1, cluster: { id: 'kafka' }, integrations: [{ kind: 'kafka', ...kafka }] }),
   );
   const output = await new Promise<string>((resolve) =>
-    execFile(`${root}/bin/homeostat`, ['scan', '--config', config, '-o', 'json'], (_, out) => resolve(out)),
+    execFile(programPath(), ['scan', '--config', config, '-o', 'json'], (_, out) => resolve(out)),
   );
   return (JSON.parse(output).findings ?? []).map(({ type, object }: Record<string, string>) => `${type} ${object}`);
 }

@@ -6,6 +6,7 @@ import { expect, type TestContext } from 'vitest';
 import { startingPolicyText } from '../../../cli/commands/init/starting-policy.ts';
 import { type AgentSite, createSite, startAgent } from '../fixture/agent.ts';
 import { isNightly } from '../fixture/nightly.ts';
+import { programPath } from '../fixture/program.ts';
 import { until } from '../fixture/until.ts';
 
 /** The job queue of `app.sh`, running on some engine with one worker. */
@@ -54,7 +55,7 @@ async function approveRestart(queue: JobQueue, site: AgentSite): Promise<void> {
   const plan = site.records('plan').findLast(({ decisionId }) => decisionId === id);
   expect(plan?.steps.map(({ action }) => `${action.name} ${action.target.id}`)).toEqual([queue.restart]);
   const approve = ['approve', id, '--confirm', id, '--plan', planHash, '--config', site.config];
-  await promisify(execFile)(process.execPath, ['cli/main.ts', ...approve]);
+  await promisify(execFile)(process.execPath, [programPath('cli/main.ts'), ...approve]);
   await site.untilRecord('incident', 300_000, ({ resolvedAtMs }) => resolvedAtMs !== null);
 }
 

@@ -1,8 +1,7 @@
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { IncidentSummary } from '../../../views/incident.ts';
-import { repositoryRoot } from '../kubernetes/cluster.ts';
+import { programPath } from '../fixture/program.ts';
 import { startKubernetesAgent } from '../kubernetes/start-agent.ts';
 import type { CaseOutput } from './score.ts';
 
@@ -11,7 +10,7 @@ export async function startObserver() {
   const policy = '{ version: 1, name: observe-only, mode: observe, timezone: UTC, rules: [] }';
   const agent = await startKubernetesAgent({}, [], { policy });
   const cli = async (...args: string[]) => {
-    const command = [join(repositoryRoot, 'bin/homeostat'), ...args, '--config', agent.config, '--lang', 'en'];
+    const command = [programPath(), ...args, '--config', agent.config, '--lang', 'en'];
     const env = { ...process.env, COLUMNS: '500' };
     // A non-zero exit code can accompany an answer, such as `status` with findings.
     const { stdout } = await promisify(execFile)(process.execPath, command, { env, maxBuffer: 2 ** 26 }).catch(

@@ -7,6 +7,7 @@ import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
 import { checkKubernetes } from '../../../engines/kubernetes/check.ts';
 import { type KubernetesAction, kubernetesActions } from '../../../engines/kubernetes/permissions.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
+import { programPath } from '../fixture/program.ts';
 import { openKubernetesDriver } from './actions.ts';
 import {
   adminShell,
@@ -127,7 +128,7 @@ export function permissionTests(): void {
     after.defer(async () => void (await adminShell(`kubectl delete nodes -l own=${space.name}`)));
     const { path } = after.use(mkdtempDisposableSync(join(tmpdir(), 'values-')));
     await createTargets(space);
-    await adminShell(`./bin/homeostat init ${path} --kubeconfig "$KUBECONFIG" --policy ask --looks --write-namespaces ${space.name}
+    await adminShell(`${programPath()} init ${path} --kubeconfig "$KUBECONFIG" --policy ask --looks --write-namespaces ${space.name}
       helm install homeostat charts/homeostat -n ${home.name} -f ${path}/helm-values.yaml --set nodeSelector.no=such,persistence.enabled=false`);
     after.defer(async () => void (await adminShell(`helm uninstall homeostat -n ${home.name}`)));
     const kubeconfig = kubeconfigWith({ token: await home.kubectl('create token homeostat') });

@@ -2,6 +2,7 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { programPath } from '../fixture/program.ts';
 import { adminShell, appManifest, kubeconfigWith, TestNamespace } from './cluster.ts';
 
 /**
@@ -43,7 +44,9 @@ export function scanTests(): void {
     let runs = 0;
     const run = async () => {
       runs += 1;
-      const [code, ...json] = (await adminShell(`bin/homeostat scan --kubeconfig ${file} -o json && echo 0 || echo $?`))
+      const [code, ...json] = (
+        await adminShell(`${programPath()} scan --kubeconfig ${file} -o json && echo 0 || echo $?`)
+      )
         .split('\n')
         .reverse();
       return { code, ...JSON.parse(json.reverse().join('\n')) };

@@ -6,11 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { type AgentProcess, freePort, openSite, startAgent } from '../fixture/agent.ts';
+import { programPath } from '../fixture/program.ts';
 import { until } from '../fixture/until.ts';
 import { exampleFolder, type TrialFault, type TrialStack } from './stacks.ts';
 import { firstInterval, type Observed, type Reading, twinHorizonMs } from './truth.ts';
 
-const cliSource = join(import.meta.dirname, '../../../cli/main.ts');
+const cliSource = programPath('cli/main.ts');
 const runFile = (stack: TrialStack, name: string) => join(exampleFolder(stack), stack.run, name);
 
 export async function runScript(stack: TrialStack, script = ''): Promise<void> {
@@ -28,7 +29,7 @@ export async function startProposingAgent(stack: TrialStack, out: string): Promi
   writeFileSync(config, stringify({ ...parse(readFileSync(config, 'utf8')), stateDir, api }));
   const site = openSite(config, stateDir, runFile(stack, 'policy.yaml'));
   site.changePolicy((policy) => Object.assign(policy, { mode: 'propose', tests: [] }));
-  return startAgent(site, { program: [cliSource, 'run'] });
+  return startAgent(site, { program: ['cli/main.ts', 'run'] });
 }
 
 /** Runs `chaos capture`, and returns its report. */
