@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Instance, render } from 'ink';
 import { createElement, type FunctionComponent } from 'react';
+import { build } from 'rolldown';
 import { median } from '../agent/analyze/detectors/statistics.ts';
 import { secondMs } from '../model/time.ts';
 import { createTestView, FakeUiSource, largeUiSnapshot, recordedUiSnapshot } from '../test/tui/fixture.ts';
@@ -98,9 +99,11 @@ async function benchKeys(): Promise<BenchRow[]> {
   return rows;
 }
 
-/** Node strips types but does not know JSX, so the component comes from the build. */
+/** Node strips types but does not know JSX. The program's own build will not do, since it holds another copy of React. */
 async function compiledApp(): Promise<FunctionComponent<TuiAppProps>> {
-  const file = join(import.meta.dirname, '..', 'dist', 'tui', 'components', 'app.js');
+  const root = join(import.meta.dirname, '..');
+  const [input, file] = [join(root, 'tui/components/app.tsx'), join(root, 'out/bench/tui-app.js')];
+  await build({ input, platform: 'node', external: /^[@a-z]/, output: { file, codeSplitting: false } });
   return ((await import(pathToFileURL(file).href)) as { TuiApp: FunctionComponent<TuiAppProps> }).TuiApp;
 }
 

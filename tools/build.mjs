@@ -27,14 +27,17 @@ function installDependencies(node) {
   );
 }
 
-/** npm cannot install a part of a lock file, so package.json names only what the build reads meanwhile. */
+/** Large packages that only tests and checks use. Leaving them out only saves time. */
+const testTools = /^(@(biomejs|stryker-mutator|types|vitest)\/|(axe-core|playwright-core|typescript|vitest)$)/;
+
+/** npm cannot install a part of a lock file, so package.json names only what the build may read meanwhile. */
 function installBuildDependencies() {
   const path = join(root, 'package.json');
   const text = readFileSync(path, 'utf8');
-  const { dependencies, devDependencies, optionalDependencies, bundleDependencies } = JSON.parse(text);
-  const joined = JSON.parse(readFileSync(join(root, 'tools/joined-packages.json'), 'utf8'));
-  const names = ['rolldown', ...joined, ...bundleDependencies];
-  const needed = Object.entries({ ...dependencies, ...devDependencies }).filter(([name]) => names.includes(name));
+  const { dependencies, devDependencies, optionalDependencies, peerDependencies } = JSON.parse(text);
+  const needed = Object.entries({ ...dependencies, ...devDependencies }).filter(
+    ([name]) => !testTools.test(name) && !(name in peerDependencies),
+  );
   writeFileSync(path, JSON.stringify({ dependencies: Object.fromEntries(needed), optionalDependencies }));
   installDependencies(process.execPath);
   writeFileSync(path, text);

@@ -1,11 +1,14 @@
 /**
- * `node tools/bundle.ts FOLDER` compiles the program into that folder. Finding, reading and linking some 800 small
- * modules took most of a command's time, so those that commands share are joined into a few files.
+ * `node tools/bundle.ts FOLDER` compiles the program into that folder, with the code that it uses from packages. Only
+ * the `dependencies` and `peerDependencies` of package.json are loaded from node_modules.
+ * Finding, reading and linking some 800 small modules would take most of a command's time, so those that commands share
+ * are joined into a few files.
  */
-import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { build, type Plugin } from 'rolldown';
 import { ko } from '../model/locales/ko.ts';
+import { assertMovable, writeBundledPackages } from './bundled-packages.ts';
 
 const root = join(import.meta.dirname, '..');
 const folder = resolve(process.argv[2] ?? join(root, 'dist'));
@@ -18,13 +21,21 @@ const sharedFiles = {
   yaml: ['node_modules/yaml/dist/index.js'],
   schemas: ['config/config.ts', 'daemon/integrations.ts'],
 };
-/** The packages that short commands load, and the bundler's helpers. All others stay in node_modules. */
-const joinedNames: string[] = JSON.parse(readFileSync(join(root, 'tools/joined-packages.json'), 'utf8'));
-const joinedPackages = new RegExp(`^(${joinedNames.join('|')}|@oxc-project/runtime)(/|$)`);
 const copiedAsWritten = ['web/browser', 'engines/hosts/packages/host', 'api/response-schemas.json'];
 
-const isOurs = (id: string) => /\.tsx?$/.test(id);
 const builtName = (id: string) => relative(root, id).replace(/\.ts$/, '.js');
+
+const { dependencies, peerDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const installedNames = Object.keys({ ...dependencies, ...peerDependencies });
+
+/** A bundled package may need another version than the installed one, so only our own imports are left to Node.js. */
+const installedPackages: Plugin = {
+  name: 'installed-packages',
+  resolveId: {
+    filter: { id: new RegExp(`^(${installedNames.join('|')})(/|$)`) },
+    handler: (id, importer) => (importer?.includes('/node_modules/') ? null : { id, external: true }),
+  },
+};
 
 /** An `import` of a built-in module runs all its lazy getters; those of `node:http` load a second HTTP client. */
 const lazyBuiltIns: Plugin = {
@@ -72,26 +83,24 @@ const ownPaths: Plugin = {
   renderChunk: (code, { fileName }) => code.replaceAll('__DIST__', relative(dirname(fileName), '.')),
 };
 
-function licensesOf(moduleIds: readonly string[]): string {
-  const packages = new Set(moduleIds.flatMap((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id) ?? []));
-  const files = [...packages]
-    .sort()
-    .flatMap((cwd) => globSync('{LICENSE,license}*', { cwd }).map((name) => join(cwd, name)));
-  return files.map((file) => `${file.split('node_modules/').at(-1)}\n\n${readFileSync(file, 'utf8')}`).join('\n\n');
-}
-
 const { output } = await build({
   cwd: root,
-  // The benchmark of the terminal UI imports the second.
-  input: { 'cli/main': 'cli/main.ts', 'tui/components/app': 'tui/components/app.tsx' },
+  input: { 'cli/main': 'cli/main.ts' },
   platform: 'node',
-  external: (id, importer = '') => /^[@a-z]/.test(id) && isOurs(importer) && !joinedPackages.test(id),
-  plugins: [lazyBuiltIns, koreanAsJson, ownPaths],
+  // Bundled packages try to load these, and work without them.
+  external: [/\.node$/, 'cpu-features', 'react-devtools-core'],
+  // This build of the package holds its WebAssembly inline.
+  resolve: { alias: { '@platformatic/wasm-utils': '@platformatic/wasm-utils/bundled' } },
+  plugins: [installedPackages, lazyBuiltIns, koreanAsJson, ownPaths],
+  // By default this is a warning, and the program fails only when it reaches the import.
+  onLog: (level, log, report) => report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
   checks: { pluginTimings: false, ineffectiveDynamicImport: false },
   output: {
     dir: folder,
     chunkFileNames: 'chunks/[name].js',
-    comments: false,
+    comments: { legal: true, annotation: false, jsdoc: false },
+    // Libraries recognize errors and messages by the names of their classes.
+    keepNames: true,
     codeSplitting: {
       groups: Object.entries(sharedFiles).map(([name, modules]) => ({
         name: `shared-${name}`,
@@ -101,5 +110,7 @@ const { output } = await build({
   },
 });
 for (const path of copiedAsWritten) cpSync(join(root, path), join(folder, path), { recursive: true });
-const moduleIds = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
-writeFileSync(join(folder, 'THIRD-PARTY-LICENSES'), licensesOf(moduleIds));
+const chunks = output.filter((file) => file.type === 'chunk');
+for (const { modules } of chunks) assertMovable(modules);
+const moduleIds = chunks.flatMap((chunk) => chunk.moduleIds);
+writeBundledPackages(folder, moduleIds);

@@ -37,24 +37,30 @@ const libraries = [
 ].sort();
 const variant = ssh ? '-ssh' : '';
 
-type Locked = { version: string; integrity: string; license?: string; dev?: true; optional?: true; devOptional?: true };
-const locked: Record<string, Locked & { dependencies?: object }> = readJson('package-lock.json').packages;
-const withDependencies = (name: string): string[] => {
-  const path = `node_modules/${name}`;
-  return [path, ...Object.keys(locked[path]!.dependencies ?? {}).flatMap(withDependencies)];
-};
+type Locked = { version: string; integrity: string; license?: string; dependencies?: object };
+const locked: Record<string, Locked> = readJson('package-lock.json').packages;
+
+/** Where Node.js finds `name` from the package at the lock file's path `from`. */
+function lockPathOf(name: string, from = ''): string {
+  const path = join(from, 'node_modules', name);
+  return path in locked || from === '' ? path : lockPathOf(name, from.slice(0, from.lastIndexOf('node_modules/')));
+}
+
+/** `npm sbom --omit=dev` is not used, because it omits production packages that dev tools also depend on. */
+function withDependencies(names: readonly string[]): string[] {
+  const paths = new Set(names.map((name) => lockPathOf(name)));
+  for (const path of paths)
+    for (const name of Object.keys(locked[path]!.dependencies ?? {})) paths.add(lockPathOf(name, path));
+  return [...paths].sort();
+}
+
 const sdkPackages = Object.keys(readJson('package.json').peerDependencies).filter((name) =>
   name.startsWith('@aws-sdk/'),
 );
-const optedIn = [...(onnx ? ['onnxruntime-web'] : []), ...(aws ? sdkPackages : [])].flatMap(withDependencies);
-/**
- * The production packages, by path, read from the lock file. `npm sbom --omit=dev` is not used, because it omits
- * production packages that dev tools also depend on.
- */
-const packages = Object.entries(locked).filter(
-  ([path, { dev, optional, devOptional }]) =>
-    optedIn.includes(path) || (path !== '' && !dev && !optional && !devOptional),
-);
+const optedIn = [...(onnx ? ['onnxruntime-web'] : []), ...(aws ? sdkPackages : [])];
+/** The packages in the image's node_modules, and those whose code is in dist/, by their paths in the lock file. */
+const installed = withDependencies([...Object.keys(locked['']!.dependencies!), ...optedIn]);
+const bundled: string[] = readJson('dist/bundled-packages.json');
 
 function pack(folder: string, archive: string, ...what: string[]): string {
   const reproducibleFlags = [
@@ -85,7 +91,7 @@ function packBase(folder: string, archive: string): string {
 }
 
 function packProgram(archive: string): string {
-  const needed = packages.map(([path]) => path).filter((path) => !path.includes('/node_modules/'));
+  const needed = installed.filter((path) => !path.includes('/node_modules/'));
   const own = files.filter((path) => !/^(!|examples$|docs$|charts$)/.test(path)).concat('examples/policies');
   // Node.js loads only one build of the ONNX runtime; the others are for browsers.
   const forBrowsers = ['ort-wasm-simd-threaded.*.wasm', 'ort.all.*', 'ort.web*', 'ort.jspi.*'];
@@ -117,7 +123,8 @@ function packImage(archive: string): void {
   pack(work.path, archive, 'manifest.json', 'config.json', ...manifest.Layers);
 }
 
-function toComponent([path, { version, integrity, license }]: [string, Locked]): object {
+function toComponent(path: string): object {
+  const { version, integrity, license } = locked[path]!;
   const name = path.split('node_modules/').at(-1)!;
   const [, bits, digest = ''] = /^sha(\d+)-(\S+)/.exec(integrity) ?? [];
   return {
@@ -146,7 +153,7 @@ function billOfMaterials(archive: string): string {
       name: basename(realpathSync(file)),
       hashes: hashesOf(file),
     })),
-    ...packages.map(toComponent),
+    ...[...new Set([...installed, ...bundled])].sort().map(toComponent),
   ];
   const metadata = { component: { type: 'container', name: 'homeostat', version, hashes: hashesOf(archive) } };
   return JSON.stringify({ bomFormat: 'CycloneDX', specVersion: '1.5', version: 1, metadata, components }, null, 2);

@@ -10,7 +10,9 @@ import { join } from 'node:path';
 export function packOnlyTrackedFiles(root) {
   if (!existsSync(join(root, '.git'))) return;
   const { files } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const { status, stdout } = spawnSync('git', ['ls-files', '-z', '--', ...files], { cwd: root, encoding: 'utf8' });
+  // These lists override the exclusions in `files`. An excluded folder must stay out, but a tracked `*.log` is wanted.
+  const paths = files.filter((path) => !path.includes('*')).map((path) => path.replace(/^!/, ':!'));
+  const { status, stdout } = spawnSync('git', ['ls-files', '-z', '--', ...paths], { cwd: root, encoding: 'utf8' });
   if (status !== 0) return console.warn('git cannot list the tracked files, so a package may include others');
   const lists = new Map();
   for (const [, folder, path] of stdout.matchAll(/([^/\0]+)(\/[^\0]+)/g))

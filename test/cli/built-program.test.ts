@@ -1,12 +1,20 @@
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { packageRoot } from '../../config/package-root.ts';
+import { stateFiles } from '../../config/state-files.ts';
+import { webUiStaticFiles } from '../../web/static-files.ts';
+import { completion, type FakeLlmProvider, serveModel, toolCall } from '../fixtures/models/model-server.ts';
+import { FakeKafka } from '../servers/kafka/fake-kafka.ts';
 import { until } from '../servers/until.ts';
 import { daemonCommandLines } from './daemon-command-lines.ts';
 import { createCliTestBench, splitCommandLine } from './fixture.ts';
+import { installedBytes, installedBytesMax, linkInstallation, packagesLoadedBy } from './installation.ts';
+
+/* Runs the built program with only the files and packages that an installation has. */
 
 const bench = createCliTestBench();
 const path = (name: string) => join(bench.folder, name);
@@ -19,8 +27,7 @@ function node(...args: string[]) {
 }
 
 beforeAll(async () => {
-  for (const name of ['package.json', 'node_modules', 'playbooks', 'profiles', 'agent', 'investigate', 'sim'])
-    symlinkSync(join(packageRoot(), name), path(name));
+  linkInstallation(bench.folder);
   bench.write('policy.yaml', 'version: 1\nname: p\nmode: observe\ntimezone: UTC\nrules: []\n');
   await node(join(packageRoot(), 'tools/bundle.ts'), 'dist');
   daemon = node('dist/cli/main.js', 'run', '--port', '0');
@@ -63,7 +70,7 @@ test.each(['patch status --lang ko', 'outstanding ls -o yaml', 'help --all'])(
   },
 );
 
-test('files that are loaded by path keep their paths, and joined packages their licenses', () => {
+test('files that are loaded by path keep their paths, and bundled packages their licenses', () => {
   const files = [
     'sim/twin/worker.js',
     'chaos/suite/worker.js',
@@ -72,4 +79,91 @@ test('files that are loaded by path keep their paths, and joined packages their 
   ];
   expect(files.filter((file) => !existsSync(path(`dist/${file}`)))).toEqual([]);
   expect(readFileSync(path('dist/THIRD-PARTY-LICENSES'), 'utf8')).toContain('zod/LICENSE');
+});
+
+test('an installation takes at most 260 MB with Node.js', () => {
+  const bytes = installedBytes(path('dist'));
+  expect(bytes).toBeGreaterThan(statSync(process.execPath).size);
+  expect(bytes).toBeLessThanOrEqual(installedBytesMax);
+});
+
+const { peerDependencies } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8'));
+/** Bundled packages ask for these, and either work without them or need them for a feature that we do not use. */
+const extras = [
+  '@node-rs/crc32',
+  'bufferutil',
+  'cpu-features',
+  'pg-native',
+  'protobufjs',
+  'react-devtools-core',
+  'supports-color',
+  'utf-8-validate',
+];
+const mayBeMissing = [...Object.keys(peerDependencies), ...extras];
+
+test('an installation has every package that the program loads, except the optional ones', () => {
+  const require = createRequire(path('dist/cli/main.js'));
+  const isMissing = (name: string) => {
+    try {
+      return !require.resolve(name);
+    } catch {
+      return true;
+    }
+  };
+  const loaded = packagesLoadedBy(path('dist'));
+  expect(loaded).toEqual(expect.arrayContaining(['pino', '@dagrejs/dagre', '@prometheus-io/lezer-promql']));
+  expect(loaded.filter(isMissing)).toEqual(mayBeMissing.toSorted());
+});
+
+test('every file of the bundle loads, unless it needs an optional package', async () => {
+  bench.write(
+    'load.js',
+    `for (const file of process.getBuiltinModule('fs').readdirSync('dist/chunks'))
+       await import('./dist/chunks/' + file).catch((error) => console.log(error.message));`,
+  );
+  const errors = (await node('load.js')).stdout.trim().split('\n');
+  const isOptional = (error: string) => mayBeMissing.some((name) => error.startsWith(`Cannot find package '${name}'`));
+  expect(errors.filter((error) => !isOptional(error))).toEqual([]);
+});
+
+test.each(Object.entries(webUiStaticFiles))('the web UI serves %s', async (name, read) => {
+  const address = readFileSync(stateFiles(bench.folder).address, 'utf8').trim();
+  expect(await (await fetch(`${address}/page/${name}`)).text()).toBe(read());
+});
+
+/** Returns what `doctor` prints for a configuration with these keys, whatever its exit code. */
+async function doctor(keys: object): Promise<string> {
+  const config = { version: 1, cluster: { id: 'other' }, stateDir: 'other', integrations: [{ kind: 'sim' }], ...keys };
+  bench.write('other.yaml', JSON.stringify({ ...config, api: { port: 2 } }));
+  const { stdout } = await node('dist/cli/main.js', 'doctor', '--config', 'other.yaml', '-o', 'json').catch(
+    (failed) => failed,
+  );
+  return stdout;
+}
+
+const toolUse = { type: 'tool_use', id: 'toolu_1', name: 'look', input: {} };
+const providers: Record<string, FakeLlmProvider> = {
+  chat: (request) =>
+    request.body.tools
+      ? completion(request, { tool_calls: [toolCall({})] }, 'tool_calls')
+      : completion(request, { content: '{}' }),
+  anthropic: ({ body }) => ({
+    body: {
+      id: 'msg_1',
+      role: 'assistant',
+      content: [body.tools ? toolUse : { type: 'text', text: '{}' }],
+      usage: { input_tokens: 100, output_tokens: 10 },
+    },
+  }),
+};
+
+test.each(Object.entries(providers))('a model answers through the %s API', async (api, provider) => {
+  const { baseUrl } = await serveModel(provider);
+  expect(await doctor({ llm: { api, baseUrl, model: 'm' } })).toContain('calls tools');
+});
+
+test('the Kafka client reads a cluster', async () => {
+  using kafka = await FakeKafka.start();
+  kafka.addTopic('orders', 3);
+  expect(await doctor({ integrations: [{ kind: 'kafka', brokers: kafka.brokers }] })).toContain('3 brokers');
 });

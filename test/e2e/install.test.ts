@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../daemon/agent-files.ts';
+import { bytesOnDisk, installedBytesMax } from '../cli/installation.ts';
 import { isNightly } from './fixture/nightly.ts';
 
 /** An environment with the host's own Node.js and without the variables of the `npm run` that started the test. */
@@ -54,13 +55,14 @@ async function expectModelsToWarn(homeostat: string, cwd: string): Promise<void>
 // Not registered outside the nightly run, where a skipped test would count as failed.
 if (isNightly) {
   test.each(Object.entries(sources))(
-    'npm install --global from %s gives a command that works in another folder',
+    'npm install --global from %s gives a small installation that works in another folder',
     async (_, sourceIn) => {
       using work = mkdtempDisposableSync(join(tmpdir(), 'homeostat-install-'));
       const [prefix, elsewhere] = [join(work.path, 'prefix'), join(work.path, 'elsewhere')];
       mkdirSync(elsewhere);
       await run(work.path, 'npm', 'install', '--global', '--prefix', prefix, await sourceIn(work.path));
       expect(existsSync(join(prefix, 'lib/node_modules/homeostat/node_modules/onnxruntime-web'))).toBe(false);
+      expect(bytesOnDisk(join(prefix, 'lib'))).toBeLessThanOrEqual(installedBytesMax);
       await run(elsewhere, join(prefix, 'bin/homeostat'), 'demo');
       await expectModelsToWarn(join(prefix, 'bin/homeostat'), elsewhere);
     },
@@ -78,24 +80,27 @@ test('the lock file has every bundled Node.js, and no registry host', () => {
 test.each([
   ['a checkout', ['examples/tour/key.pem', 'docs/README.md', 'playbooks/mine/playbook.yaml', 'sim/scenarios/my.yaml']],
   ['a source archive', []],
-])('a package of %s has only tracked and built files, even without scripts', async (source, untracked) => {
-  using work = mkdtempDisposableSync(join(tmpdir(), 'homeostat-pack-'));
-  const create = (...paths: string[]) => {
-    for (const path of paths.map((relative) => join(work.path, relative))) {
-      mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, '');
-    }
-  };
-  const shipped = ['docs/a/b.md', 'examples/tour/up', 'playbooks/a/playbook.yaml', 'sim/scenarios/a.yaml', 'NOTICE'];
-  create(...shipped, 'sim/world.ts');
-  writeFileSync(join(work.path, 'package.json'), readFileSync(join(packageRoot(), 'package.json')));
-  if (source === 'a checkout') await run(work.path, 'sh', '-c', 'git init && git add .');
-  const { packOnlyTrackedFiles } = await import(join(packageRoot(), 'tools/pack-tracked.mjs'));
-  packOnlyTrackedFiles(work.path);
-  create('dist/main.js', 'examples/tour/.homeostat/tokens.json', 'examples/kubernetes/.run/kubeconfig', ...untracked);
-  // Some versions of npm run `prepare` despite the flag.
-  create('tools/build.mjs');
-  const { stdout } = await run(work.path, 'npm', 'pack', '--dry-run', '--json', '--ignore-scripts');
-  const packed = JSON.parse(stdout)[0].files.map(({ path }: { path: string }) => path);
-  expect(packed.sort()).toEqual([...shipped, 'dist/main.js', 'package.json'].sort());
-});
+])(
+  'a package of %s has only tracked and built files, and no page for contributors, even without scripts',
+  async (source, untracked) => {
+    using work = mkdtempDisposableSync(join(tmpdir(), 'homeostat-pack-'));
+    const create = (...paths: string[]) => {
+      for (const path of paths.map((relative) => join(work.path, relative))) {
+        mkdirSync(dirname(path), { recursive: true });
+        writeFileSync(path, '');
+      }
+    };
+    const shipped = ['docs/a/b.md', 'examples/tour/up', 'playbooks/a/playbook.yaml', 'sim/scenarios/a.yaml', 'NOTICE'];
+    create(...shipped, 'sim/world.ts', 'docs/adr/0001-a.md', 'docs/dev/a.md');
+    writeFileSync(join(work.path, 'package.json'), readFileSync(join(packageRoot(), 'package.json')));
+    if (source === 'a checkout') await run(work.path, 'sh', '-c', 'git init && git add .');
+    const { packOnlyTrackedFiles } = await import(join(packageRoot(), 'tools/pack-tracked.mjs'));
+    packOnlyTrackedFiles(work.path);
+    create('dist/main.js', 'examples/tour/.homeostat/tokens.json', 'examples/kubernetes/.run/kubeconfig', ...untracked);
+    // Some versions of npm run `prepare` despite the flag.
+    create('tools/build.mjs');
+    const { stdout } = await run(work.path, 'npm', 'pack', '--dry-run', '--json', '--ignore-scripts');
+    const packed = JSON.parse(stdout)[0].files.map(({ path }: { path: string }) => path);
+    expect(packed.sort()).toEqual([...shipped, 'dist/main.js', 'package.json'].sort());
+  },
+);
