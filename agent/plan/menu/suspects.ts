@@ -35,17 +35,13 @@ export function sparesBystanders(context: ProposalContext, steps: readonly Pick<
   );
 }
 
-/**
- * Orders entries for a list that is shorter than the menu. The rules' plans and the start of a stopped suspect lead.
- * Whatever else acts on a suspect follows, and bystanders come last.
- */
+/** Orders entries for a list that is shorter than the menu: the rules' plans, what acts on a suspect, and bystanders last. */
 export function byNearnessIn(context: ProposalContext): (a: PlannedEntry, b: PlannedEntry) => number {
   const suspects = suspectsOf(context);
-  const placeOf = memoizeWeak(({ isOfRules, action, target, draft }: PlannedEntry) => {
-    const isOnSuspect = target !== null && suspects.some((entity) => isSamePlace(entity, target, context.topology));
-    if (isOfRules || (action === 'start' && isOnSuspect)) return 0;
+  const placeOf = memoizeWeak(({ isOfRules, target, draft }: PlannedEntry) => {
+    if (isOfRules) return 0;
     if (!sparesBystanders(context, draft?.steps ?? [])) return 3;
-    return isOnSuspect ? 1 : 2;
+    return target !== null && suspects.some((entity) => isSamePlace(entity, target, context.topology)) ? 1 : 2;
   });
   return (a, b) => placeOf(a) - placeOf(b);
 }

@@ -21,7 +21,7 @@ import { scaleOutCeiling } from '../conditions/needed-instances.ts';
 import type { Fault } from '../moves/fault.ts';
 import { mayOnlyRest, onlyReports } from '../moves/victims.ts';
 import { countsMoreWork, isCulprit, isStuck, membersOf, workloadsBehind } from '../moves/workload-facts.ts';
-import { covers } from '../plan-effects.ts';
+import { covers, startsStopped } from '../plan-effects.ts';
 import { finalizePlan } from '../playbooks/bind-playbook.ts';
 import { limitOf } from '../playbooks/limited-container.ts';
 import { ownAttemptsOf, type Situation } from '../situation.ts';
@@ -112,6 +112,13 @@ function movesOn(fault: Fault, workloadId: string, attempts: readonly Decision[]
     ({ plan, outcome }) =>
       outcome?.result === 'failed' && plan.playbook === 'move-cpu' && plan.steps[0]?.action.target.id === workloadId,
   );
+  // The other replicas are busy because one has crashed, so more capacity does not come before its start.
+  const awaitsStart = own?.kind === 'instance-crash' && !attempts.some(({ plan }) => startsStopped(plan));
+  const capacity = [
+    ...when(own?.kind === 'load-surge' || countsMoreWork(fault, workloadId), 'fact', reasons.saturated, scale),
+    ...when(isBusy, 'fact', reasons.throttled, raise('cpu')),
+    ...when(isBusy || wasBusy, 'fact', reasons.saturated, scale),
+  ];
   return [
     ...when(wasKilled || losesProcesses, 'fact', reasons.killed, raise('memory')),
     ...when(
@@ -120,9 +127,7 @@ function movesOn(fault: Fault, workloadId: string, attempts: readonly Decision[]
       reasons.stuck,
       restart,
     ),
-    ...when(own?.kind === 'load-surge' || countsMoreWork(fault, workloadId), 'fact', reasons.saturated, scale),
-    ...when(isBusy, 'fact', reasons.throttled, raise('cpu')),
-    ...when(isBusy || wasBusy, 'fact', reasons.saturated, scale),
+    ...(awaitsStart ? [] : capacity),
     // A service that gets no requests is rarely the one to restart.
     ...(own?.kind === 'traffic-lost'
       ? restartsOf(callersOf(services.topology, workloadId), reasons.stale, workloadId)
