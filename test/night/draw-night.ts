@@ -25,14 +25,15 @@ export interface DrawnNight {
   readonly restartAfterActionS: number | null;
 }
 
-export function drawNight(seed: number): DrawnNight {
+/** @param firstFault the name of the fault with which the night begins; by default it is drawn too */
+export function drawNight(seed: number, firstFault?: string): DrawnNight {
   const { int, chance, pick } = seededChoices(seed);
   const fault = (atS: number): DrawnFault => ({
     name: pick(Object.keys(faults)),
     atS,
     untilS: chance(0.25) ? atS + 40 + int(160) : Infinity,
   });
-  const first = fault(0);
+  const first = { ...fault(0), ...(firstFault && { name: firstFault }) };
   const second = chance(0.3)
     ? [fault(20 + int(160))].filter(({ name }) => name !== first.name && !faults[name]?.needs)
     : [];

@@ -5,6 +5,7 @@ import type { PlanEvidence } from '../../model/plans/plan-evidence.ts';
 import { entriesOf, startWithModel } from '../agent/plan/model/fixture.ts';
 import { seededChoices } from '../campaign/choices.ts';
 import { presetPolicy } from '../fixtures/task-stack/night.ts';
+import type { StackSetup } from '../fixtures/task-stack/watch.ts';
 import type { DrawnNight } from './draw-night.ts';
 import { faults, operatorChanges } from './faults.ts';
 import { models } from './models.ts';
@@ -18,6 +19,7 @@ const worsenedSMax = 90;
 function startWorld(
   { seed, healthyS, model, restartsAtS, hasApprover }: DrawnNight,
   beforeAction: (spec: ActionSpec) => void,
+  more: StackSetup,
 ): World {
   const refuses = (spec: ActionSpec) => {
     beforeAction(spec);
@@ -29,6 +31,7 @@ function startWorld(
     readsBack: true,
     policy: presetPolicy(autonomousPreset),
     ...(hasApprover && { approvesAfterMs: 20_000 }),
+    ...more,
   };
   const beforeS = healthyS + Math.min(0, ...restartsAtS);
   if (model === null) return new World(setup, beforeS);
@@ -57,9 +60,10 @@ export class PlayedNight {
   #failed = 0;
   #hasOperatorActed = false;
 
-  constructor(drawn: DrawnNight) {
+  /** @param setup what the stack and the agent have besides what is drawn */
+  constructor(drawn: DrawnNight, setup: StackSetup = {}) {
     this.#drawn = drawn;
-    this.world = startWorld(drawn, (spec) => this.#judge(spec));
+    this.world = startWorld(drawn, (spec) => this.#judge(spec), setup);
     this.atS = Math.min(0, ...drawn.restartsAtS);
   }
 

@@ -28,10 +28,10 @@ export class World extends Night {
   readonly #changes: RecordedChange[];
   #releases = 1;
 
-  constructor(setup: StackSetup, healthyS: number) {
+  constructor({ tamper: change = (_, sent) => sent, ...setup }: StackSetup, healthyS: number) {
     const [changes, restartRisks]: [RecordedChange[], RestartRisk[]] = [[], []];
-    const tamper: StackSetup['tamper'] = (source, sent) =>
-      sent.map((seen) =>
+    const tamper: StackSetup['tamper'] = (source, sent, nowMs) =>
+      change(source, sent, nowMs).map((seen) =>
         source === 'docker' && seen.kind === 'inventory'
           ? { ...seen, part: { ...seen.part, recordedChanges: [...changes], restartRisks: [...restartRisks] } }
           : seen,
