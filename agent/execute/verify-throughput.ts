@@ -5,7 +5,7 @@ import type { Plan } from '../../model/plan.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { secondMs } from '../../model/time.ts';
 import { compareWork } from '../analyze/slis/compare-work.ts';
-import { goodPerMsOf, readSli, workStepsOf } from '../analyze/slis/read-sli.ts';
+import { readSli } from '../analyze/slis/read-sli.ts';
 import { capacitySetBy } from '../monitor/throughput.ts';
 import type { Execution, ExecutionContext } from './execution.ts';
 import { workScopeOf } from './experiment/readings.ts';
@@ -85,11 +85,10 @@ function countedPaceOf({ goal, lastEffectAtMs }: Execution, workloadId: string, 
       sli.workloadId === workloadId && sli.unit === 'jobs' && sli.isTrusted && sli.source !== 'rate' && work,
   );
   const after = scope && before && readSli(scope, before.sli, { sinceMs: lastEffectAtMs });
-  if (!after?.work || !scope || !before) return null;
-  const steps = workStepsOf(scope, before.sli).filter(({ fromMs }) => fromMs >= lastEffectAtMs);
+  if (!after?.work || !before) return null;
   return {
     beforePerS: secondMs * before.goodPerMs,
-    afterPerS: secondMs * goodPerMsOf(steps),
+    afterPerS: secondMs * (after.goodPerMs ?? 0),
     isWorse: compareWork(before.work, after.work) === 'worse',
   };
 }

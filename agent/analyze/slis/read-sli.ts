@@ -52,6 +52,8 @@ export interface SliReading extends Verdict {
   readonly usual: UsualWork;
   /** Far less work ends than usual, whether or not any is due. */
   readonly hasSlowed: boolean;
+  /** The pace of good work since the change that the query names. */
+  readonly goodPerMs?: number;
 }
 
 export interface SliQuery {
@@ -105,6 +107,7 @@ export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): Sl
     sinceMs: Math.min(scope.nowMs, Math.max(evidence.afterMs, verdict.sinceMs)),
     work: periodOf(evidence, verdict),
     usual: evidence.usual,
+    ...(query.sinceMs !== undefined && { goodPerMs: goodPerMsOf(evidence.steps) }),
     hasSlowed:
       verdict.reason === 'stalled' || (!evidence.isStale && (lullOf(evidence) !== null || hasPaused(evidence))),
   };
