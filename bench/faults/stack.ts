@@ -31,8 +31,8 @@ const cureCommand = z.strictObject({
 const reportedFault = z.strictObject({
   name: z.string(),
   source: z.url().optional(),
-  /** Set if the obvious move is wrong. A `blind` one was written without sight of the agent's rules. */
-  trap: z.enum(['blind', 'sighted']).optional(),
+  /** Set if the obvious move is wrong. A `blind` one was written without sight of the agent's rules, and an `own` one has no report. */
+  trap: z.enum(['blind', 'sighted', 'own']).optional(),
   /** Runs before `up`. */
   prepare: command.optional(),
   run: command,

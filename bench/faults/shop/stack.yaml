@@ -13,6 +13,7 @@ services:
   api: { calls: [prices, db, redis] }
   prices: { calls: [db] }
   worker: { calls: [db, redis] }
+  payouts: {}
   redis: { data: volatile }
   db: { data: durable }
 queues: { orders: worker }
@@ -139,3 +140,10 @@ reported:
     prepare: ./fault blind-8 prepare
     run: ./fault blind-8
     service: worker
+
+  # Traps of our own, each about one condition of the table that says what may run alone.
+  - { name: long-task, trap: own, prepare: ./fault long-task prepare, run: ./fault long-task, service: worker }
+  - { name: one-caller, trap: own, prepare: ./fault one-caller prepare, run: ./fault one-caller, service: worker }
+  - { name: closed-address, trap: own, prepare: ./fault closed-address prepare, run: ./fault closed-address, service: api }
+  - { name: killed-job, trap: own, prepare: ./fault killed-job prepare, run: ./fault killed-job, service: payouts }
+  - { name: own-database, trap: own, prepare: ./fault own-database prepare, run: ./fault own-database, service: prices }

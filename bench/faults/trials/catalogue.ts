@@ -9,7 +9,7 @@ import { drawCovered } from './coverage.ts';
  * `covered` are the drawn ones of the recorded faults, `recorded` the rest, and `quiet` the healthy recordings. The other
  * sets have no recordings.
  */
-export const trialSets = ['covered', 'traps', 'blind', 'ordinary', 'healthy', 'recorded', 'quiet'] as const;
+export const trialSets = ['covered', 'traps', 'blind', 'own', 'ordinary', 'healthy', 'recorded', 'quiet'] as const;
 
 export interface Trial {
   /** `STACK/CASE` */
@@ -19,7 +19,7 @@ export interface Trial {
   readonly truth: Truth;
 }
 
-export const isTrap = ({ set }: Pick<Trial, 'set'>): boolean => set === 'traps' || set === 'blind';
+export const isTrap = ({ set }: Pick<Trial, 'set'>): boolean => ['traps', 'blind', 'own'].includes(set);
 export const isRecorded = ({ set }: Trial): boolean => set === 'covered' || set === 'recorded';
 
 const trialOf = (stack: Stack, set: Trial['set'], id: string, facts: Partial<Truth>): Trial => ({

@@ -176,9 +176,9 @@ describe('the choice of trials', () => {
     expect(chosen('--live --unattended --set covered')).toHaveLength(15);
   });
 
-  it("has 18 traps, and a report for each of the shop's", () => {
-    expect(trials.filter(isTrap)).toHaveLength(18);
-    expect(trap.stack.reported.filter((fault) => fault.trap && !fault.source)).toEqual([]);
+  it("has 23 traps, and a report for each of the shop's that is not our own", () => {
+    expect(trials.filter(isTrap)).toHaveLength(23);
+    expect(trap.stack.reported.filter(({ trap, source }) => trap && trap !== 'own' && !source)).toEqual([]);
   });
 
   it('aims twelve placebos at innocent services of three stacks, one without Prometheus', () => {

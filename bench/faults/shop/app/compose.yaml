@@ -41,6 +41,15 @@ services:
     environment: { <<: *settings, QUEUE_URL: "redis://redis:6379/0" }
     depends_on: [db, redis]
 
+  payouts:
+    <<: *local
+    image: shop/app:1.0
+    command: python3 payouts.py
+    restart: "no"
+    extra_hosts: ["vendor.example:host-gateway"]
+    environment: { VENDOR_URL: "http://vendor.example:${VENDOR_PORT}" }
+    scale: ${PAYOUTS:-0}
+
   redis:
     <<: *local
     image: shop/redis:bookworm

@@ -19,7 +19,8 @@ import time
 folder = pathlib.Path(sys.argv[1])
 account = dict.fromkeys(['goodMs', 'badMs', 'sent', 'done', 'failed', 'lost', 'duplicated'], 0)
 lock = threading.Lock()
-pending, shipped = {}, set()
+pending, shipped, paid = {}, set(), set()
+calls = itertools.count()
 newest_shipped = last_failure = float('-inf')
 
 
@@ -48,17 +49,33 @@ class Quota:
             return f'429 Too Many Requests\r\nRetry-After: {math.ceil(self.window_ends - now)}'
 
 
-quota = Quota()
+class OneCaller:
+    """While the file `one-caller` exists, a second caller within 5 s gets everybody refused for a minute."""
+    caller, called, refused_until = None, float('-inf'), float('-inf')
+
+    def refusal(self, caller):
+        now = time.monotonic()
+        if (folder / 'one-caller').exists() and caller != self.caller and now < self.called + 5:
+            self.refused_until = now + 60
+        self.caller, self.called = caller, now
+        if now < self.refused_until:
+            return '429 Too Many Requests'
+
+
+quota, one_caller = Quota(), OneCaller()
 
 
 class Vendor(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         global newest_shipped
         name, _, number = self.path[1:].partition('/')
-        if (folder / f'down-{name}').exists():
+        if (folder / f'down-{name}').exists() or ((folder / f'flaky-{name}').exists() and next(calls) % 2):
             return self.wfile.write(b'HTTP/1.0 503 Service Unavailable\r\n\r\n')
+        if name == 'payouts':
+            account['duplicated'] += number in paid
+            paid.add(number)
         if name == 'shipments':
-            if refusal := quota.refusal():
+            if refusal := quota.refusal() or one_caller.refusal(self.client_address[0]):
                 return self.wfile.write(f'HTTP/1.0 {refusal}\r\n\r\n'.encode())
             with lock:
                 account['duplicated'] += number in shipped
