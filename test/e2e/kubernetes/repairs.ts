@@ -73,6 +73,8 @@ export const repairPolicy = stringify({
   },
   rules: [
     { id: 'repair', effect: 'ask', actions: ['resource.patch', 'change.revert'], why: 'It is a test.' },
+    // The undo of the harmless release would be offered before the patch that lets it roll out.
+    { id: 'keep', effect: 'deny', actions: ['change.revert'], match: { workload: '*/edge' }, why: 'It is a test.' },
     { id: 'page', effect: 'auto', actions: ['person.page'], why: 'It is a test.' },
   ],
 });
