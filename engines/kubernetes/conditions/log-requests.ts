@@ -17,6 +17,11 @@ import {
  * otherwise (`quiet`).
  */
 const freshMs = { failing: 30_000, suspect: 25_000, quiet: 25_000 } as const;
+/**
+ * A log whose lines have just stopped is read in every round, from up to three pods. The guard tells a hang from a long task
+ * by the silence that has been read, so turns would put off a repair by up to a minute.
+ */
+const newSilence = { fromMs: 10_000, untilMs: 120_000, freshMs: 5_000, pods: 3 } as const;
 /** The most containers of a ready pod whose logs are read. */
 export const containersMax = 3;
 const urgentReadsPerQuiet = 3;
@@ -28,13 +33,16 @@ const urgentReadsPerQuiet = 3;
 export function dueLogRequests(graph: DiagnosisGraph): ContainerLogRequest[] {
   const due = [...graph.workloads.values()].flatMap((workload) => {
     const read = graph.snapshot.logsOf(workload.id);
-    return [...failingLogs(graph, workload), ...readyLogs(workload, read)].flatMap((request) => {
+    const isSilent = read.some((one) => hasFallenSilent(one, graph.nowMs));
+    const ready = readyLogs(workload, read, isSilent ? newSilence.pods : 1);
+    return [...failingLogs(graph, workload), ...ready].flatMap((request) => {
       const same = read.filter((one) => one.container === request.container && one.previous === request.previous);
       const isSuspect = same.some((one) => one.pod === request.pod && hasOngoingErrors(one));
       const last = request.isFailing ? same.find(({ pod }) => pod === request.pod) : same[0];
       const ageMs = graph.nowMs - (last?.askedAtMs ?? 0);
       const rank = request.isFailing ? 'failing' : isSuspect ? 'suspect' : 'quiet';
-      return ageMs < freshMs[rank] ? [] : { request, ageMs, rank, order: Object.keys(freshMs).indexOf(rank) };
+      const isFresh = ageMs < (isSilent && rank === 'quiet' ? newSilence.freshMs : freshMs[rank]);
+      return isFresh ? [] : { request, ageMs, rank, order: Object.keys(freshMs).indexOf(rank) };
     });
   });
   due.sort((a, b) => a.order - b.order || b.ageMs - a.ageMs);
@@ -43,6 +51,14 @@ export function dueLogRequests(graph: DiagnosisGraph): ContainerLogRequest[] {
     (index + 1) % urgentReadsPerQuiet === 0 ? [read, ...quiet.splice(0, 1)] : [read],
   );
   return [...mixed, ...quiet].map(({ request }) => request);
+}
+
+/** Whether a ready container has paused for longer than its last lines took together, and not long ago. */
+function hasFallenSilent({ last, readAtMs, isFailing }: LogExcerpt, nowMs: number): boolean {
+  const [first, newest] = [last[0], last.at(-1)];
+  if (isFailing || first === undefined || newest === undefined) return false;
+  const pauseMsMin = Math.max(newSilence.fromMs, newest.atMs - first.atMs);
+  return readAtMs - newest.atMs > pauseMsMin && nowMs - newest.atMs < newSilence.untilMs;
 }
 
 const requestFor = ({ id, ref }: DiagnosedWorkload, pod: Pod, container: string) => ({
@@ -73,16 +89,18 @@ function failingLogs(graph: DiagnosisGraph, workload: DiagnosedWorkload): Contai
   });
 }
 
-/** Reads one ready pod per workload: the one that logged errors, or else the next in round-robin order. */
-function readyLogs(workload: DiagnosedWorkload, read: readonly LogExcerpt[]): ContainerLogRequest[] {
+/** Reads the ready pod of a workload that logged errors, or else the next pods in round-robin order. */
+function readyLogs(workload: DiagnosedWorkload, read: readonly LogExcerpt[], podsMax: number): ContainerLogRequest[] {
   const ready = workload.pods.filter(isPodReady);
   const [last] = read.filter(({ previous }) => !previous);
   const suspect = ready.find(({ metadata }) => read.some((one) => one.pod === metadata.name && hasOngoingErrors(one)));
-  const pod = suspect ?? ready[(ready.findIndex(({ metadata }) => metadata.name === last?.pod) + 1) % ready.length];
-  if (pod === undefined) return [];
-  const { containerStatuses = [], initContainerStatuses = [] } = pod.status;
-  const running = [...containerStatuses, ...initContainerStatuses].filter(({ state }) => state?.running);
-  return running
-    .slice(0, containersMax)
-    .map(({ name }) => ({ ...requestFor(workload, pod, name), previous: false, isFailing: false }));
+  const next = ready.findIndex(({ metadata }) => metadata.name === last?.pod) + 1;
+  const pods = suspect ? [suspect] : [...ready.slice(next), ...ready.slice(0, next)].slice(0, podsMax);
+  return pods.flatMap((pod) => {
+    const { containerStatuses = [], initContainerStatuses = [] } = pod.status;
+    const running = [...containerStatuses, ...initContainerStatuses].filter(({ state }) => state?.running);
+    return running
+      .slice(0, containersMax)
+      .map(({ name }) => ({ ...requestFor(workload, pod, name), previous: false, isFailing: false }));
+  });
 }
