@@ -1,7 +1,8 @@
+import type { Instance } from '../../../model/inventory.ts';
 import { sum } from '../../../model/statistics.ts';
 import type { WorkMeasure } from '../../../model/telemetry/sli.ts';
-import { logReadUntil } from '../activity/log-coverage.ts';
-import { resolutions } from '../activity/meter.ts';
+import { logReadUntil, readUntil } from '../activity/log-coverage.ts';
+import { periodAt, resolutions } from '../activity/meter.ts';
 import type { WorkloadActivity } from '../activity/workload-activity.ts';
 import { indexInventory } from '../inventory-index.ts';
 import type { Monitor } from '../monitor.ts';
@@ -26,6 +27,17 @@ function linesIn({ templates, loggedMs }: WorkloadActivity, words: string, perio
   return share < watchedShareMin ? null : Math.round(sum(counts) / share);
 }
 
+/**
+ * The period up to which no more lines will be read. The last turn of a replaced replica never comes, and leaving out what
+ * its peers logged meanwhile would date a stall to before the deploy that caused it.
+ */
+function settledUntil(activity: WorkloadActivity, replicas: readonly Instance[], nowMs: number): number {
+  const startsMs = replicas.filter(({ state }) => state === 'running').map(({ startedAtMs }) => startedAtMs ?? 0);
+  const partlyRead = readUntil(activity.loggedMs, nowMs, watchedShareMin) ?? 0;
+  const ofReplaced = Math.min(partlyRead, periodAt(Math.min(nowMs, ...startsMs)));
+  return Math.max(ofReplaced, logReadUntil(activity, replicas, nowMs) ?? 0);
+}
+
 /** Adds the periods that have been read to the SLIs that count a log line. An SLI begins with its first line. */
 export function ingestLogLines(monitor: Monitor, nowMs: number): void {
   const { inventory, countedLogPeriods, sliSettings } = monitor;
@@ -33,9 +45,10 @@ export function ingestLogLines(monitor: Monitor, nowMs: number): void {
     if (sli.words === null || inventory === null) continue;
     const id = workloadIdNamed(monitor, sli.workload);
     const activity = monitor.activity.of(id);
-    const end = activity && logReadUntil(activity, indexInventory(inventory).instancesOfWorkload.get(id) ?? [], nowMs);
-    if (!activity || !end) continue;
+    if (activity === undefined) continue;
+    const end = settledUntil(activity, indexInventory(inventory).instancesOfWorkload.get(id) ?? [], nowMs);
     const counted = countedLogPeriods.get(sli) ?? 0;
+    if (end <= counted) continue;
     for (let period = Math.max(counted, end - periodsKept); period < end; period += 1) {
       const good = linesIn(activity, sli.words, period);
       if (good === null) continue;
