@@ -47,6 +47,8 @@ export class Activity {
   readonly loggedAtMs = new Map<EntityKey, number>();
   /** The last line that a hung process would not write. */
   readonly progress = new Map<EntityKey, { readonly atMs: number; readonly kind: Progress }>();
+  /** The last line of any kind that was not pushed, by workload. It shows that the agent can read that log. */
+  readonly heardAtMs = new Map<EntityKey, number>();
   /** The last line that mentioned a migration, by workload, since its instance may be replaced. */
   readonly migratedAtMs = new Map<EntityKey, number>();
   /** The same for all that an engine does not list as an instance, such as a container that runs once. */
@@ -59,6 +61,11 @@ export class Activity {
 
   of(workloadId: string): WorkloadActivity | undefined {
     return this.workloads.get(`workload/${workloadId}`);
+  }
+
+  /** Whether a workload's log is read: a line has come, or its engine has vouched that there was none. */
+  readsLogOf(workloadId: string): boolean {
+    return this.of(workloadId) !== undefined || this.heardAtMs.has(`workload/${workloadId}`);
   }
 
   addReading(reading: ActivityReading, inventory: Inventory | null, nowMs: number): void {
@@ -140,6 +147,7 @@ export class Activity {
       if (isNews && !isHealthCheck(text)) note(this.loggedAtMs, entityKey(entity));
       this.#noteProgress(entityKey(entity), text, atMs);
     }
+    if (trust !== 'pushed') note(this.heardAtMs, `workload/${workloadId}`);
     if (mentionsMigration(text)) note(this.migratedAtMs, `workload/${workloadId}`);
   }
 
@@ -150,7 +158,15 @@ export class Activity {
 
   /** What is remembered of each entity, so that it can expire with the entity. */
   get byEntity(): readonly Map<EntityKey, unknown>[] {
-    return [this.readings, this.loggedAtMs, this.progress, this.migratedAtMs, this.workloads, this.counted];
+    return [
+      this.readings,
+      this.loggedAtMs,
+      this.progress,
+      this.heardAtMs,
+      this.migratedAtMs,
+      this.workloads,
+      this.counted,
+    ];
   }
 }
 

@@ -225,10 +225,10 @@ export class KubeClusterWatch {
       this.#hasChanged = true;
     }
     const sizes = () => [...this.#usage.volumes].map(([id, { capacityBytes }]) => `${id} ${capacityBytes}`).join();
-    const before = sizes();
+    const [before, bareBefore] = [sizes(), this.#usage.bareLayers];
     const samples = await this.#usage.read(this.#cluster.all('nodes'), this.#members, nowMs);
     emit([...samples, ...this.#usage.activity]);
-    this.#hasChanged ||= sizes() !== before;
+    this.#hasChanged ||= sizes() !== before || this.#usage.bareLayers.symmetricDifference(bareBefore).size > 0;
   }
 
   /**
@@ -358,7 +358,7 @@ export class KubeClusterWatch {
   }
 
   #buildInventory(atMs: number): InventoryPart {
-    const { volumes, kubeletError } = this.#usage;
+    const { volumes, bareLayers, kubeletError } = this.#usage;
     // Diagnose before building the inventory, so that a failed Job is never reported without its cause.
     this.#rediagnose();
     ({ members: this.#members, slots: this.#slots } = assignPodsToReplicaSlots(this.#cluster, this.#slots));
@@ -366,7 +366,7 @@ export class KubeClusterWatch {
     const seen = toKubernetesInventory(
       this.#cluster,
       this.#members,
-      { volumes, certificates: this.#certificates.ends, isPatchDenied: this.#patchRights.isDenied },
+      { volumes, bareLayers, certificates: this.#certificates.ends, isPatchDenied: this.#patchRights.isDenied },
       atMs,
     );
     const kubeletWarnings =

@@ -77,17 +77,22 @@ export function toKubernetesInventory(
   return {
     sites: [...new Set(zones.values())].map((id) => ({ id, kind: 'core' })),
     zones: [...zones].map(([id, siteId]) => ({ id, siteId })),
-    ...withStateFacts(cluster, members, {
-      nodes: nodes.map((node) => toNode(node, transitions.get(node.metadata.name))),
-      workloads: kubeWorkloadsOf(cluster, members, instances, measured.isPatchDenied).map((one) =>
-        withoutExpectedShortfall(
-          withRolloutOutage(one, cluster, podsOf.get(one.id) ?? [], nowMs),
-          byWorkload.get(one.id) ?? [],
-          transitions,
+    ...withStateFacts(
+      cluster,
+      members,
+      {
+        nodes: nodes.map((node) => toNode(node, transitions.get(node.metadata.name))),
+        workloads: kubeWorkloadsOf(cluster, members, instances, measured.isPatchDenied).map((one) =>
+          withoutExpectedShortfall(
+            withRolloutOutage(one, cluster, podsOf.get(one.id) ?? [], nowMs),
+            byWorkload.get(one.id) ?? [],
+            transitions,
+          ),
         ),
-      ),
-      instances,
-    }),
+        instances,
+      },
+      measured.bareLayers,
+    ),
     jobs: lastRuns(cluster.all('jobs')).map(toJob),
     edges: [
       ...members.filter(({ pod }) => pod.spec.nodeName !== undefined).map(runsOn),

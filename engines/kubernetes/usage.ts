@@ -10,6 +10,7 @@ import { type ContainerCpuUse, CpuLimitTracker } from './cpu-limits.ts';
 import { isConditionTrue, type KubeNode, type KubernetesObject, kubeIdOf } from './objects.ts';
 import type { PodWithReplicaSlot } from './pod-members.ts';
 import { parseQuantity } from './quantity.ts';
+import { isLayerBare, type LayerUsage, layerKey } from './state/layers.ts';
 import type { ClusterMeasurements } from './warnings.ts';
 
 export interface KubeUsageOptions {
@@ -39,7 +40,8 @@ interface Metrics extends KubernetesObject {
 interface Summary {
   readonly node: Stats & { readonly nodeName: string };
   readonly pods?: readonly {
-    readonly podRef: Named;
+    readonly podRef: Named & { readonly uid: string };
+    readonly network?: { readonly rxBytes?: number; readonly txBytes?: number };
     readonly containers?: readonly Stats[] | null;
     readonly volume?: readonly { pvcRef?: Named; time: string; availableBytes?: number; capacityBytes?: number }[];
   }[];
@@ -49,6 +51,14 @@ interface Stats {
   readonly name?: string;
   readonly cpu?: { readonly usageNanoCores?: number };
   readonly memory?: { readonly time: string; readonly workingSetBytes?: number };
+  readonly rootfs?: LayerUsage;
+}
+
+/** When a kubelet may be queried next, and what it last reported. */
+interface Kubelet {
+  readonly dueAtMs: number;
+  readonly volumes: ClusterMeasurements['volumes'];
+  readonly bareLayers?: readonly string[];
 }
 
 const requestTimeoutMs = 10_000;
@@ -59,16 +69,15 @@ const kubeletsPerRound = 25;
 const kubeletBackOffMs = 60_000;
 
 /**
- * Reads CPU and memory usage from the metrics API, or else from the kubelets. Volume usage comes only from the
- * kubelets.
+ * Reads CPU and memory usage from the metrics API, or else from the kubelets. The usage of volumes, layers and
+ * the network comes only from the kubelets.
  */
 export class KubeUsageReader {
   readonly #options: KubeUsageOptions;
-  /** Per kubelet: when it may be queried next, and its last volume usage. */
-  #kubelets = new Map<string, { readonly dueAtMs: number; readonly volumes: ClusterMeasurements['volumes'] }>();
+  #kubelets = new Map<string, Kubelet>();
   /** The error if all kubelets failed when they were last queried; otherwise null. */
   kubeletError: string | null = null;
-  /** From the last read, for the pods without a CPU limit. */
+  /** From the last read, the traffic of pods, and the CPU use of those without a limit. */
   activity: readonly ActivityReading[] = [];
   readonly cpuLimits = new CpuLimitTracker();
   /** Per node with a busy container: when its throttling counters may be read next. */
@@ -80,6 +89,10 @@ export class KubeUsageReader {
 
   get volumes(): ClusterMeasurements['volumes'] {
     return new Map(this.#kubelets.values().flatMap(({ volumes }) => volumes));
+  }
+
+  get bareLayers(): ReadonlySet<string> {
+    return new Set(this.#kubelets.values().flatMap(({ bareLayers = [] }) => bareLayers));
   }
 
   async read(
@@ -101,10 +114,13 @@ export class KubeUsageReader {
       known.set(kubeIdOf(pod), [{ kind: 'instance', id }, totalLimitsOf(podContainersOf(pod)).cpuLimitCores]);
     for (const node of nodes)
       known.set(kubeIdOf(node), [{ kind: 'node', id: kubeIdOf(node) }, parseQuantity(node.status.capacity?.cpu)]);
+    const traffic = new Map(summaries.flatMap(trafficIn));
     this.activity = uses.flatMap(({ id, atMs: observedAtMs, cores: cpuCores }): ActivityReading[] => {
       const [entity, limit] = known.get(id) ?? [];
-      const isUnlimited = entity?.kind === 'instance' && !limit && Number.isFinite(observedAtMs + cpuCores);
-      return isUnlimited ? [{ kind: 'activity', source: 'kubernetes', entity, observedAtMs, cpuCores }] : [];
+      const [isUnlimited, ioBytes] = [!limit && Number.isFinite(cpuCores), traffic.get(id)];
+      if (entity?.kind !== 'instance' || Number.isNaN(observedAtMs) || (!isUnlimited && !ioBytes)) return [];
+      const measured = { ...(isUnlimited && { cpuCores }), ...(ioBytes && { ioBytes }) };
+      return [{ kind: 'activity', source: 'kubernetes', entity, observedAtMs, ...measured }];
     });
     const sample = (
       id: string,
@@ -178,9 +194,13 @@ export class KubeUsageReader {
       .sort((a, b) => stateOf(a).dueAtMs - stateOf(b).dueAtMs);
     const asked = due.slice(0, kubeletsPerRound).map(async (node) => {
       this.#kubelets.set(kubeIdOf(node), { ...stateOf(node), dueAtMs: nowMs + kubeletBackOffMs });
-      const summary = await this.#queryKubelet(node);
+      const summary = await this.#queryKubelet(node).catch((error) => {
+        // What its containers have written since the last answer is unknown.
+        this.#kubelets.set(kubeIdOf(node), { ...stateOf(node), bareLayers: [] });
+        throw error;
+      });
       const volumes = new Map(volumesIn(summary).map((one) => [nameOf(one.claim), one]));
-      this.#kubelets.set(kubeIdOf(node), { dueAtMs: nowMs, volumes });
+      this.#kubelets.set(kubeIdOf(node), { dueAtMs: nowMs, volumes, bareLayers: bareLayersIn(summary) });
       return summary;
     });
     const answers = await Promise.allSettled(asked);
@@ -240,6 +260,14 @@ function usesIn({ node, pods = [] }: Summary): Use[] {
   });
   return [use(node.nodeName, [node]), ...pods.map(({ podRef, containers }) => use(nameOf(podRef), containers ?? []))];
 }
+
+const trafficIn = ({ pods = [] }: Summary) =>
+  pods.map(({ podRef, network }) => [nameOf(podRef), (network?.rxBytes ?? 0) + (network?.txBytes ?? 0)] as const);
+
+const bareLayersIn = ({ pods = [] }: Summary): string[] =>
+  pods.flatMap(({ podRef, containers }) =>
+    (containers ?? []).flatMap(({ name, rootfs }) => (isLayerBare(rootfs) ? layerKey(podRef.uid, name) : [])),
+  );
 
 /**
  * The usage of each PVC in a kubelet summary. Used bytes are capacity minus available, so blocks reserved for root

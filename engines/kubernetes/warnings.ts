@@ -20,6 +20,8 @@ export interface ClusterMeasurements {
   readonly isPatchDenied?: (resource: string, namespace?: string) => boolean;
   /** Volume usage by PVC id. */
   readonly volumes: ReadonlyMap<string, { readonly usedBytes: number; readonly capacityBytes: number }>;
+  /** The containers that have written next to nothing to their own layers, by `layerKey`. */
+  readonly bareLayers?: ReadonlySet<string>;
   /** Expiry time in Unix ms of each certificate used to reach Kubernetes, keyed by a name such as `the API server`. */
   readonly certificates: ReadonlyMap<string, number>;
 }

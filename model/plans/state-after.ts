@@ -75,6 +75,8 @@ export interface InstanceStateFacts {
    * and a restart keeps them. Null if they were not listed. Absent if nothing could discard the layer, or the engine has none.
    */
   readonly layerFiles?: readonly string[] | null;
+  /** Set on a pod whose running containers are read-only, or have written next to nothing to their own layers. */
+  readonly hasBareLayer?: true;
   /** Something that changed since the instance started and may keep a replacement from starting, by the engine's name. */
   readonly replacementRisk?: string;
   /** Set if a scheduler chooses the node of each replacement, also after a restart. */

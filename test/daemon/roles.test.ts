@@ -11,7 +11,8 @@ import { containerHistory } from '../../engines/docker/history.ts';
 import { dockerIntegration } from '../../engines/docker/integration.ts';
 import { toDockerInventory } from '../../engines/docker/inventory.ts';
 import { kubernetesIntegration } from '../../engines/kubernetes/integration.ts';
-import type { InventoryPart } from '../../model/inventory.ts';
+import type { Instance, InventoryPart, Workload } from '../../model/inventory.ts';
+import type { LookResult } from '../../model/investigation/look.ts';
 import { composeContainer } from '../engines/docker/container.ts';
 import { inventoryOfObjects, objectMeta } from '../engines/kubernetes/objects.ts';
 
@@ -152,27 +153,36 @@ test('a guess that the evidence supports needs no review, and sets a shared volu
   ]);
 });
 
-test.each([
-  ['shop', ['/app/orders.sqlite'], false],
-  ['shop', undefined, true],
-  [undefined, ['/app/orders.sqlite'], true],
-])(
-  'in the namespace %s, an instance that writes to %j may be restarted unattended: %s',
-  (domainId, ownFiles, holds) => {
-    const stack = composeStack({ worker: client });
-    const workloads = stack.workloads?.map((workload) => ({ ...workload, ...(domainId && { domainId }) }));
-    const { scope } = watched({ ...stack, ...(workloads && { workloads }) });
-    const entity = { kind: 'instance', id: 'shop-worker-1' } as const;
-    const seen = {
-      kind: 'look',
-      source: 'engine',
-      observedAtMs: Infinity,
-      entity,
-      look: 'space',
-      askedBy: '',
-    } as const;
-    scope.monitor.looks.add({ ...seen, lines: [], findings: [], ...(ownFiles && { ownFiles }) }, 0);
-    const instances = [scope.topology.instances.get(entity.id)];
-    expect(restartsNoStore({ ...scope, workloadIds: ['shop-worker'], instances } as never).holds).toBe(holds);
-  },
-);
+interface PodCase {
+  readonly domainId?: string | undefined;
+  readonly pod?: Partial<Instance>;
+  readonly workload?: Partial<Workload>;
+  readonly look?: Partial<LookResult>;
+}
+
+const exitAt = (atMs: number) => ({ exits: [{ atMs, code: 1, reason: 'exited' }] }) as const;
+const database = { ownFiles: ['/app/orders.sqlite'] };
+
+test.each<[string, PodCase, boolean]>([
+  ['a pod of which nothing is known', {}, false],
+  ['a pod whose role is a guess', { workload: { isDeclaredStateless: true, isRoleGuessed: true } }, false],
+  ['a pod whose role the owner has set', { workload: { isDeclaredStateless: true } }, true],
+  ['a pod with a bare layer', { pod: { hasBareLayer: true } }, true],
+  ['a pod in which an inspection found no file', { look: {} }, true],
+  ['a pod whose inspection failed', { look: { problem: 'no shell' } }, false],
+  ['a pod in which an inspection found a database', { look: database, pod: { hasBareLayer: true } }, false],
+  ['a pod that has crashed during the fault', { pod: exitAt(2_000) }, true],
+  ['a pod that crashed before the fault', { pod: exitAt(500) }, false],
+  ['a Docker container with a database, which its restart keeps', { domainId: undefined, look: database }, true],
+])('whether %s may be restarted unattended', (_, given, holds) => {
+  const { domainId, pod, workload, look } = { domainId: 'shop', ...given };
+  const stack = composeStack({ worker: client });
+  const workloads = (stack.workloads ?? []).map((one) => ({ ...one, ...workload, ...(domainId && { domainId }) }));
+  const { scope } = watched({ ...stack, workloads });
+  const entity = { kind: 'instance', id: 'shop-worker-1' } as const;
+  const seen = { kind: 'look', source: 'engine', observedAtMs: Infinity, entity, look: 'space', askedBy: '' } as const;
+  if (look) scope.monitor.looks.add({ ...seen, lines: [], findings: [], ...look }, 0);
+  const instances = [{ ...scope.topology.instances.get(entity.id), ...pod }];
+  const plan = { workloadIds: ['shop-worker'], instances, targets: [], facts: { causeSinceMs: 1_000 } };
+  expect(restartsNoStore({ ...scope, ...plan } as never).holds).toBe(holds);
+});

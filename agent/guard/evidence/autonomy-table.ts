@@ -45,7 +45,7 @@ import {
   measuresAreConfirmed,
   restartsOneReplica,
 } from './shared-conditions.ts';
-import { isStateless, restartsNoStore } from './stateless.ts';
+import { isStateless, losesNoDataOnScaleIn, restartsNoStore } from './stateless.ts';
 import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './trial-costs.ts';
 import { hasWayBack, noReturnHasFailed } from './way-back.ts';
 
@@ -198,7 +198,7 @@ const giveBack: Row = {
   kind: 'saturation',
   of: 'give-back',
   isMove: ({ action }) => sizeSetBy(action) !== undefined,
-  always: { stateless: isStateless },
+  always: { stateless: losesNoDataOnScaleIn },
   proof: { added: returnsProvenAddition },
   answers: [...checksOfChange, 'giveBack'],
 };

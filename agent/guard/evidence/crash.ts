@@ -9,16 +9,17 @@ import { met, ofEachInstance, unmet, unobserved } from './evidence-case.ts';
 /** Docker gives this code to the containers that it finds dead when it starts, as after a loss of power. */
 const lostWithHostCode = 255;
 
-/** The one condition that holds while unknown: starting what is stopped takes nothing away. */
 export const hasCrashed = ofEachInstance((instance, given) => {
   const { id, stoppedBy, startedAtMs, exits } = instance;
   const exit = exits.at(-1);
   const wasStopped = unmet(phrase('{0} did not crash: it was stopped or exited normally'), id);
   if (stoppedBy === 'operator') return wasStopped;
-  if (exit === undefined)
-    return startedAtMs === null && stoppedBy === undefined
+  if (exit === undefined) {
+    if (stoppedBy === 'failure') return met(phrase('the engine reports that {0} has failed'), id);
+    return startedAtMs === null
       ? unmet(phrase('{0} has never run'), id)
-      : met(phrase('{0} is down, and nobody is known to have stopped it'), id);
+      : unobserved(phrase('the engine does not report how {0} ended, so somebody may have stopped it'), id);
+  }
   if (exit.reason === 'out-of-memory' && !exit.wasRequested)
     return met(phrase('{0} was killed at its memory limit'), id);
   if (exit.wasRequested || (gracefulExitCodes.has(exit.code) && stoppedBy !== 'failure')) return wasStopped;

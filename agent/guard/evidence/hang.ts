@@ -27,7 +27,7 @@ import {
   unobserved,
   wholeSeconds,
 } from './evidence-case.ts';
-import { reportsNoProgress, undiminishedTrafficOf } from './long-task.ts';
+import { isFoundStopped, reportsNoProgress, undiminishedTrafficOf } from './long-task.ts';
 
 /** A failed health check has already taken several tries, so a shorter time without progress will do. */
 const quietMsOf = ({ ready }: Instance): number => (ready === false ? 10 * secondMs : recentMs);
@@ -35,6 +35,9 @@ const quietMsOf = ({ ready }: Instance): number => (ready === false ? 10 * secon
 const idleCores = 0.02;
 /** The kernel still accepts connections and requests for a frozen process. */
 const idleBytesPerS = 32 * 1_024;
+
+/** Every read and write costs some CPU time. Where I/O is not measured, only a process below this is seen to make none. */
+const stillCores = 0.001;
 
 const refOf = ({ id }: Instance): EntityRef => ({ kind: 'instance', id });
 
@@ -111,13 +114,18 @@ export const finishesNoWork = ofEachInstance((instance, given) => {
 const readingsOf = (instance: Instance, { monitor }: EvidenceCase): readonly ActivityReading[] =>
   monitor.activity.readings.get(entityKey(refOf(instance))) ?? [];
 
-/** The median leaves out the bursts of a health check that runs inside the container. NaN without two fresh samples. */
-function recentMedian(levels: readonly Level[], instance: Instance, nowMs: number): number {
+/** The samples of the quiet period, and at least two. None without two fresh samples. */
+function quietPeriodOf(levels: readonly Level[], instance: Instance, nowMs: number): Level[] {
   const fresh = levels.filter(({ atMs }) => atMs > (instance.startedAtMs ?? 0) && Math.abs(nowMs - atMs) <= minuteMs);
   const [before, last] = fresh.slice(-2);
-  if (!before || !last || nowMs - last.atMs > Math.max(quietMsOf(instance), 3 * (last.atMs - before.atMs)))
-    return Number.NaN;
-  return median(valuesOf(fresh.filter(({ atMs }) => atMs >= Math.min(before.atMs, nowMs - quietMsOf(instance)))));
+  if (!before || !last || nowMs - last.atMs > Math.max(quietMsOf(instance), 3 * (last.atMs - before.atMs))) return [];
+  return fresh.filter(({ atMs }) => atMs >= Math.min(before.atMs, nowMs - quietMsOf(instance)));
+}
+
+/** The median leaves out the bursts of a health check that runs inside the container. */
+function recentMedian(levels: readonly Level[], instance: Instance, nowMs: number): number {
+  const recent = quietPeriodOf(levels, instance, nowMs);
+  return recent.length === 0 ? Number.NaN : median(valuesOf(recent));
 }
 
 /** The cores that an instance uses; NaN if that is not measured. */
@@ -143,22 +151,23 @@ export const usesNoCpu = ofEachInstance((instance, given) => {
 
 /** The present rate of an instance's I/O; NaN if that is not measured. */
 function bytesPerSOf(instance: Instance, given: EvidenceCase): number {
-  const recent = readingsOf(instance, given).filter(
-    ({ ioBytes, observedAtMs }) => ioBytes !== undefined && given.nowMs - observedAtMs <= quietMsOf(instance),
+  const totals = readingsOf(instance, given).flatMap(({ observedAtMs: atMs, ioBytes: value }) =>
+    value === undefined ? [] : { atMs, value },
   );
+  const recent = quietPeriodOf(totals, instance, given.nowMs);
   const [first, last] = [recent[0], recent.at(-1)];
-  if (!first || !last || first === last) return Number.NaN;
-  return (Math.abs((last.ioBytes ?? 0) - (first.ioBytes ?? 0)) * secondMs) / (last.observedAtMs - first.observedAtMs);
+  return first && last ? (Math.abs(last.value - first.value) * secondMs) / (last.atMs - first.atMs) : Number.NaN;
 }
 
 export const movesNoData = ofEachInstance((instance, given) => {
   // The kernel receives for a frozen process too, so only what it sends refutes a hang.
   const traffic = undiminishedTrafficOf(instance, given, ['sent']);
   if (traffic !== null) return { holds: false, why: traffic };
-  if (readingsOf(instance, given).every(({ ioBytes }) => ioBytes === undefined))
-    return met(phrase('the engine reports no I/O for {0}, so its CPU use decides'), instance.id);
   const bytesPerS = bytesPerSOf(instance, given);
-  if (Number.isNaN(bytesPerS)) return unobserved(phrase('the I/O of {0} is not measured now'), instance.id);
+  if (Number.isNaN(bytesPerS))
+    return coresUsedBy(instance, given) < stillCores || isFoundStopped(instance, given)
+      ? met(phrase('{0} does not run enough to move data'), instance.id)
+      : unobserved(phrase('the I/O of {0} is not measured now'), instance.id);
   return (bytesPerS < idleBytesPerS ? met : unmet)(
     phrase('{0} moves {1} KiB/s; idle is below {2}'),
     instance.id,

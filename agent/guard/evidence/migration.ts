@@ -1,11 +1,22 @@
 import { isDataStore } from '../../../model/cluster/stored-data.ts';
+import type { Instance } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type KeptFact, migrationWarning } from '../../../model/plans/plan-evidence.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { namespaceOf, withAllConnected } from '../../analyze/services/service-graph.ts';
 import { mentionsMigration } from '../../monitor/activity.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
-import { dangerous, type EvidenceCase, met, ofEachWorkload, sawHappen, unmet, unobserved } from './evidence-case.ts';
+import {
+  type ConditionResult,
+  dangerous,
+  type EvidenceCase,
+  met,
+  ofEachWorkload,
+  replicasIn,
+  sawHappen,
+  unmet,
+  unobserved,
+} from './evidence-case.ts';
 import { instanceProfilesOf } from './stateless.ts';
 import { ofEachChange, stopTakesMs, type UndoneChange } from './undone-changes.ts';
 
@@ -22,11 +33,26 @@ const recalledAtMs = ({ journal }: EvidenceCase, workloadId: string): number =>
 const loggedAtMs = ({ monitor }: EvidenceCase, workloadId: string): number =>
   monitor.activity.migratedAtMs.get(`workload/${workloadId}`) ?? -Infinity;
 
-export const isNotMigrating = ofEachWorkload((id, given) =>
-  given.nowMs - Math.max(loggedAtMs(given, id), recalledAtMs(given, id)) < migrationCountsMs
-    ? dangerous(unmet(phrase('the log of {0} mentions a migration'), id))
-    : met(phrase('no log, command or job near {0} mentions a migration'), id),
-);
+const logIsUnread = (id: string) => unobserved(phrase('the log of {0} is not read, so a migration would not show'), id);
+
+export const isNotMigrating = ofEachWorkload((id, given) => {
+  if (given.nowMs - Math.max(loggedAtMs(given, id), recalledAtMs(given, id)) < migrationCountsMs)
+    return dangerous(unmet(phrase('the log of {0} mentions a migration'), id));
+  return given.monitor.activity.readsLogOf(id)
+    ? met(phrase('no log, command or job near {0} mentions a migration'), id)
+    : logIsUnread(id);
+});
+
+/** Why a migration of a changed workload would have gone unseen; undefined if it would not, or if nothing new has run. */
+function blindSpotOf(id: string, { effectAtMs }: UndoneChange, given: EvidenceCase): ConditionResult | undefined {
+  const replicas = replicasIn(given, id);
+  const { desired, pending } = given.topology.workloads.get(id) ?? {};
+  if (replicas.length === 0 && desired !== 0 && !pending)
+    return unobserved(phrase('no replica of {0} is listed, so what it ran after the change is unknown'), id);
+  const hasRun = ({ startedAtMs, exits }: Instance) =>
+    Math.max(startedAtMs ?? 0, exits.at(-1)?.atMs ?? 0) >= effectAtMs - stopTakesMs;
+  return replicas.some(hasRun) && !given.monitor.activity.readsLogOf(id) ? logIsUnread(id) : undefined;
+}
 
 export const showsNoMigration = ofEachChange((change, given) => {
   const logger = loggerOfMigration(change, given);
@@ -34,6 +60,8 @@ export const showsNoMigration = ofEachChange((change, given) => {
     return dangerous(unmet(phrase('the log of {0} mentions a migration'), logger), migrationWarning);
   const name = nameOfMigration(change, given);
   if (name !== undefined) return dangerous(unmet(phrase('{0} may run a migration'), name), migrationWarning);
+  const [blindSpot] = change.workloadIds.flatMap((id) => blindSpotOf(id, change, given) ?? []);
+  if (blindSpot) return blindSpot;
   return wasWatched(change, given)
     ? met(phrase('no log, command or job near {0} mentions a migration'), change.targetId)
     : unobserved(

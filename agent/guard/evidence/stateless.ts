@@ -10,7 +10,7 @@ import {
   storageOf,
 } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
-import type { InventoryPart, Workload } from '../../../model/inventory.ts';
+import type { Instance, InventoryPart, Workload } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { isLogSli } from '../../../model/telemetry/sli.ts';
@@ -23,8 +23,10 @@ import { profiledIn } from '../../monitor/match-members.ts';
 import { describingWordsOf } from '../../monitor/program-facts.ts';
 import { lookKey } from '../../monitor/recent-looks.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
+import { isUndoEffect } from '../effects.ts';
 import { declaredSurgeOf } from '../run-once.ts';
 import {
+  allMet,
   type ConditionResult,
   dangerous,
   type EvidenceCase,
@@ -129,8 +131,8 @@ export function judgeRole(workload: Workload, scope: ServiceScope, clues: RoleCl
   const { id, role } = workload;
   if (!isStatelessRole(role)) return decided(role, phrase('the engine reports this role'));
   const processes = instanceProfilesOf(scope, id);
-  const isConfirmed = isConfirmedStateless(workload) || processes.some(({ isMarkedStateless }) => isMarkedStateless);
-  if (isConfirmed && !workload.isDataStore) return decided(role, phrase('its owner has set its role'));
+  if (isRoleConfirmed(workload, scope) && !workload.isDataStore)
+    return decided(role, phrase('its owner has set its role'));
   const recognized = processes.flatMap((process) => recognize(scope.monitor.programs.profiles, process));
   // A draft cannot tell a store from a client that runs on the same program, so it gives way to a declared role.
   const { programs = recognized.filter(({ draft }) => !(draft && workload.isDeclaredStateless)) } = clues;
@@ -223,23 +225,55 @@ export function holdsNoData(
     : unmet(phrase('{0} is a data store'), id);
 }
 
-/** Kubernetes replaces each pod that a plan interrupts, and cannot list its files. What an inspection found stands in. */
-function losesPodFiles(id: string, { instances, topology, monitor }: EvidenceCase): ConditionResult | undefined {
-  if (topology.workloads.get(id)?.domainId === undefined) return undefined;
-  for (const pod of instances.filter(({ workloadId }) => workloadId === id)) {
-    const { ownFiles, observedAtMs = 0 } = monitor.looks.latest.get(lookKey('space', pod.id)) ?? {};
-    if (ownFiles && observedAtMs >= (pod.startedAtMs ?? 0))
-      return dangerous(
-        unmet(phrase('{0} writes to {1}, which its replacement would not have'), pod.id, ownFiles.join(', ')),
-      );
-  }
-  return undefined;
+const isRoleConfirmed = (workload: Workload, scope: ServiceScope): boolean =>
+  isConfirmedStateless(workload) ||
+  instanceProfilesOf(scope, workload.id).some(({ isMarkedStateless }) => isMarkedStateless);
+
+/** Kubernetes replaces each pod that a plan interrupts, and cannot list its files. Undefined if a pod has none to lose. */
+function lossOfFiles(pod: Instance, workload: Workload, given: EvidenceCase): ConditionResult | undefined {
+  const { id, containers, startedAtMs, exits, version, hasBareLayer } = pod;
+  const look = given.monitor.looks.latest.get(lookKey('space', id));
+  const seen = look && look.observedAtMs >= (startedAtMs ?? 0) ? look : undefined;
+  if (seen?.ownFiles)
+    return dangerous(
+      unmet(phrase('{0} writes to {1}, which its replacement would not have'), id, seen.ownFiles.join(', ')),
+    );
+  // The kubelet gives each run of a container a new layer, so one that the fault makes exit keeps no files anyway.
+  const keepsNoLayer = containers === undefined && exits.some(({ atMs }) => atMs >= given.facts.causeSinceMs);
+  const runsRestoredVersion =
+    version !== workload.version &&
+    version === workload.previousVersion &&
+    given.targets.every((target) => isUndoEffect(target) && target.entity.kind === 'workload');
+  const holdsNone = hasBareLayer || (seen && !seen.problem) || isRoleConfirmed(workload, given);
+  if (holdsNone || keepsNoLayer || runsRestoredVersion) return undefined;
+  return unobserved(
+    phrase(
+      '{0} may have files outside its volumes, which its replacement would not have; if none matter, confirm the role of {1} under `roles`, or set readOnlyRootFilesystem',
+    ),
+    id,
+    workload.id,
+  );
 }
 
-export const isStateless = ofEachWorkload((id, given) => losesPodFiles(id, given) ?? holdsNoData(id, given));
+function losesNoData(id: string, given: EvidenceCase): ConditionResult {
+  const workload = given.topology.workloads.get(id);
+  const pods = given.instances.filter(({ workloadId }) => workloadId === id);
+  const losses = workload?.domainId === undefined ? [] : pods.flatMap((pod) => lossOfFiles(pod, workload, given) ?? []);
+  const byRole = holdsNoData(id, given);
+  return losses.length === 0 ? byRole : allMet([byRole, ...losses]);
+}
 
-export const restartsNoStore = ofEachWorkload((id, given) =>
-  isDataStore(given.topology.workloads.get(id))
-    ? dangerous(holdsNoData(id, given), phrase('{0}; a restart loses what it keeps only in memory'))
-    : (losesPodFiles(id, given) ?? holdsNoData(id, given)),
+export const isStateless = ofEachWorkload(losesNoData);
+
+/** A scale-in may remove any replica. */
+export const losesNoDataOnScaleIn = ofEachWorkload((id, given) =>
+  losesNoData(id, { ...given, instances: replicasIn(given, id) }),
 );
+
+/** An approver must know of a store or an undecided role too, so both are dangers. */
+export const restartsNoStore = ofEachWorkload((id, given) => {
+  const byRole = holdsNoData(id, given);
+  if (isDataStore(given.topology.workloads.get(id)))
+    return dangerous(byRole, phrase('{0}; a restart loses what it keeps only in memory'));
+  return byRole.holds ? losesNoData(id, given) : dangerous(byRole);
+});

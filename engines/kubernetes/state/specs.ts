@@ -29,7 +29,9 @@ interface SpreadConstraint extends PodAffinityTerm {
 }
 
 interface PlacedContainer {
+  readonly name?: string;
   readonly restartPolicy?: string;
+  readonly securityContext?: { readonly readOnlyRootFilesystem?: boolean };
   readonly resources?: { readonly requests?: KubeQuantities; readonly limits?: KubeQuantities };
   readonly ports?: readonly { readonly hostPort?: number; readonly protocol?: string }[];
   readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string; readonly readOnly?: boolean }[];

@@ -14,6 +14,7 @@ import {
 import { type PodWithReplicaSlot, replicaSetVersionOf } from '../pod-members.ts';
 import { nodeProtectionMarkOf } from '../protection.ts';
 import { replicaSetsByDeployment, workloadControllerResources } from '../workloads.ts';
+import { withLayerFact } from './layers.ts';
 import { nodeSchedulingOf } from './pod-placement.ts';
 import { replacementFactsOf } from './replacement.ts';
 import { deselectingServices, newlyBroken, podReferencesOf, resolveReferences } from './resolve.ts';
@@ -37,6 +38,7 @@ export function withStateFacts(
   cluster: SyncedKubeObjects,
   members: readonly PodWithReplicaSlot[],
   given: Entities,
+  bareLayers: ReadonlySet<string> | undefined,
 ): Entities {
   const owners = new Map<string, Owner>();
   for (const name of workloadControllerResources)
@@ -50,7 +52,11 @@ export function withStateFacts(
   const withReplacementFacts = replacementFactsOf(cluster);
   const instances = given.instances.map((one, index) => {
     const [{ pod }, controller] = [members[index]!, owners.get(one.workloadId)?.controller];
-    return withReplacementFacts(withVolumes(one, pod, controller, bound), pod, controller);
+    return withReplacementFacts(
+      withVolumes(withLayerFact(one, pod, bareLayers), pod, controller, bound),
+      pod,
+      controller,
+    );
   });
   const sets = replicaSetsByDeployment(cluster);
   const services = Map.groupBy(cluster.all('services'), ({ metadata }) => metadata.namespace);

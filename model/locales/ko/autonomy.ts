@@ -5,7 +5,15 @@ export const autonomyTexts = {
   '{0} ended before the agent began to watch, so somebody may have stopped it':
     '{0}: 에이전트가 감시를 시작하기 전에 종료되어, 누군가 중지했을 수 있습니다',
   '{0} has never run': '{0}은(는) 실행된 적이 없습니다',
-  '{0} is down, and nobody is known to have stopped it': '{0}이(가) 중단되었고, 중지한 사람은 알려져 있지 않습니다',
+  'the engine reports that {0} has failed': '엔진이 {0}의 실패를 보고합니다',
+  'the engine does not report how {0} ended, so somebody may have stopped it':
+    '엔진이 {0}의 종료 경위를 보고하지 않으므로, 누군가 중지했을 수 있습니다',
+  'the log of {0} is not read, so a migration would not show':
+    '{0}의 로그를 읽지 않으므로 마이그레이션이 있어도 알 수 없습니다',
+  'no replica of {0} is listed, so what it ran after the change is unknown':
+    '{0}의 레플리카가 목록에 없으므로, 변경 후 무엇을 실행했는지 알 수 없습니다',
+  '{0} may have files outside its volumes, which its replacement would not have; if none matter, confirm the role of {1} under `roles`, or set readOnlyRootFilesystem':
+    '{0}의 볼륨 밖에 파일이 있을 수 있으며, 교체하면 사라집니다. 중요한 파일이 없다면 `roles`에서 {1}의 역할을 확정하거나 readOnlyRootFilesystem을 설정하세요',
   '{0} exited with code {1}': '{0}이(가) 코드 {1}(으)로 종료되었습니다',
   'the journal holds no recent change or unfinished plan for {0}':
     '저널에 {0}에 대한 최근 변경이나 끝나지 않은 계획이 없습니다',
@@ -24,8 +32,7 @@ export const autonomyTexts = {
   '{0} last finished work {1} s ago': '{0}의 마지막 작업 완료는 {1}초 전입니다',
   'the CPU use of {0} is not measured': '{0}의 CPU 사용량이 측정되지 않습니다',
   '{0} uses {1} cores; idle is below {2}': '{0}이(가) {1}코어를 사용합니다. 유휴 기준은 {2} 미만입니다',
-  'the engine reports no I/O for {0}, so its CPU use decides':
-    '엔진이 {0}의 I/O를 보고하지 않아 CPU 사용량으로 판단합니다',
+  '{0} does not run enough to move data': '{0}은(는) 데이터를 옮길 만큼 실행되고 있지 않습니다',
   'the I/O of {0} is not measured now': '지금 {0}의 I/O가 측정되지 않습니다',
   '{0} moves {1} KiB/s over the network, and moved {2} KiB/s while it worked':
     '{0}의 네트워크 전송량은 {1} KiB/s이며, 정상일 때는 {2} KiB/s였습니다',
