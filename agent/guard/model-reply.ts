@@ -94,18 +94,27 @@ function riskIn(replies: readonly ModelAdvice[], { choice }: Plan, topology: Top
     : undefined;
 }
 
-/** The same action asks whoever proposes it now. An undo differs from one change to the next, so only its repeat does. */
-function rememberedRiskOf({ repairs }: Knowledge, plan: Plan, topology: Topology): Statement | undefined {
+/**
+ * The same action asks whoever proposes it now, until the owner resets the workload's breaker. An undo differs from one change
+ * to the next, so only its repeat does.
+ */
+function rememberedRiskOf({ repairs, controls }: Knowledge, plan: Plan, topology: Topology): Statement | undefined {
   const isRepeatOf = ({ incidentId, move }: ManualRepair): boolean => {
     if (plan.move?.learntFrom === incidentId) return true;
     if (move.kind === 'undo' || plan.choice === undefined) return false;
     const value = move.kind === 'custom' ? move.name : null;
     return isAlike({ action: move.kind, target: workloadRef(move.workloadId), value }, plan.choice, topology);
   };
-  const risky = repairs.findLast(
-    (repair) => repair.hasNamedRisk && plan.atMs - repair.atMs < knowledgeRetentionMs && isRepeatOf(repair),
-  );
-  return risky && templated(phrase('the language model named a risk of this repair in {0}'), risky.incidentId);
+  const targetIdOf = ({ move }: ManualRepair): string => (move.kind === 'undo' ? move.entity.id : move.workloadId);
+  const isInForce = (repair: ManualRepair): boolean =>
+    plan.atMs - repair.atMs < knowledgeRetentionMs &&
+    !controls.some(
+      ({ event, entity, atMs }) =>
+        event === 'breaker-reset' && entity?.id === targetIdOf(repair) && atMs >= repair.atMs,
+    );
+  const risky = repairs.findLast((repair) => repair.hasNamedRisk && isRepeatOf(repair) && isInForce(repair));
+  const text = phrase('the language model named a risk of this repair in {0}; `homeostat breaker reset {1}` clears it');
+  return risky && templated(text, risky.incidentId, targetIdOf(risky));
 }
 
 export const checkModelRisk = ({ facts: { modelRisk } }: GuardContext): GuardCheck[] =>

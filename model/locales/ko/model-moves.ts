@@ -52,7 +52,8 @@ export const modelMoveTexts = {
     '서버가 응답하지 않았으며 이는 모델의 성능과 무관합니다. 할당량과 로그를 확인한 뒤 다시 시도하세요',
   'choose a more capable model, or remove llm.plans so that the rules plan':
     '더 유능한 모델을 선택하거나, 규칙이 계획하도록 llm.plans를 제거하세요',
-  'the language model named a risk of this repair in {0}': '언어 모델이 {0}에서 이 복구의 위험을 지적했습니다',
+  'the language model named a risk of this repair in {0}; `homeostat breaker reset {1}` clears it':
+    '언어 모델이 {0}에서 이 복구의 위험을 지적했습니다. `homeostat breaker reset {1}`로 해제할 수 있습니다',
   'the model may not plan, because llm.plans is not set': 'llm.plans가 설정되지 않아 모델이 계획할 수 없습니다',
   'the model plans no repair by itself, because llm.plans is not true':
     'llm.plans가 true가 아니므로 모델이 스스로 복구를 계획하지 않습니다',

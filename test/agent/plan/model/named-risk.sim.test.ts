@@ -17,10 +17,19 @@ const risk = 'A restart loses the carts, which are kept only in memory.';
 const restart = { choices: ['restart api'] };
 
 describe('a repair that has worked once is needed again', () => {
-  function repairTwice(replies: Reply[], restartsAgent = false) {
+  function repairTwice(replies: Reply[], restartsAgent = false, resetId?: string) {
     const { watched, requests } = nightWith(replies, { approvesAfterMs: 60_000 });
     breakApi(watched, restartOf('api-1'));
     watched.run(1_500);
+    if (resetId !== undefined) {
+      const command = {
+        type: 'reset-breaker',
+        entity: { kind: 'workload', id: resetId },
+        why: 'it is safe now',
+      } as const;
+      watched.shell.submit({ idempotencyKey: 'reset', person: { id: 'token:local', via: 'cli' }, command }, () => {});
+      watched.run(1);
+    }
     if (restartsAgent) watched.crashAgent();
     breakApi(watched.run(300), restartOf('api-1'));
     watched.run(300);
@@ -38,6 +47,13 @@ describe('a repair that has worked once is needed again', () => {
     ['the model no longer answers', null, false],
   ])('with a risk, it asks again if %s', (_, later, restartsAgent) => {
     expect(repairTwice([{ ...restart, risk }, later], restartsAgent)).toMatchObject({ restarts: 2, approvals: 2 });
+  });
+
+  test.each([
+    ['its workload clears the risk', 'api', 1],
+    ['another workload does not clear the risk', 'worker', 2],
+  ])('resetting the breaker of %s', (_, id, approvals) => {
+    expect(repairTwice([{ ...restart, risk }, restart], true, id)).toMatchObject({ restarts: 2, approvals });
   });
 });
 
