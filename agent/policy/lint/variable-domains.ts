@@ -64,7 +64,7 @@ const fixedDomains: Readonly<Record<string, ValueDomain>> = {
 };
 
 /** Plans that come from no playbook file have these names. */
-const builtInPlanName = /^(proposal|(capacity|patch)-[a-z-]+)$/;
+const builtInPlanName = /^(proposal|move-(restart|scale|cpu|memory|custom|step)|(capacity|patch)-[a-z-]+)$/;
 const isWellFormed = (text: string) => /^[a-z0-9][a-z0-9.-]*$/.test(text);
 
 /** The values of the rule variables. Without `names`, any well-formed cause or playbook may exist. */

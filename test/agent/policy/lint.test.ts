@@ -64,7 +64,7 @@ test.each([
   { when: 'target.workload == "api" && target.workload == "shop/api"' },
   { when: 'target.workload == "api" && target.workload.startsWith("shop/")' },
   { when: 'diagnosis.confidence * 100 > 80 && "tier" in target.labels' },
-  { when: 'target.healthy ? plan.playbook == "proposal" : diagnosis.cause == "lid-jammed"' },
+  { when: 'target.healthy ? plan.playbook == "move-restart" : diagnosis.cause == "lid-jammed"' },
   { when: 'target.role == "broker"', actions: ['*'] },
   { when: 'target.kind == "workload"', actions: ['change.revert'] },
   { match: { role: 'broker' }, actions: ['node.drain'] },
