@@ -1,7 +1,6 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { chooserOf } from '../../model/plans/chooser.ts';
 import { type GrantKind, provenKindOf, unmetConditionOf } from '../../model/plans/plan-evidence.ts';
 import { isContainmentPlan, isEvidenceAction } from '../../model/security/containment-kinds.ts';
 import { statement, templated, verbatimStatement } from '../../model/statement.ts';
@@ -36,7 +35,7 @@ export function evaluatePolicyRules(context: RuleInput): RuleEvaluation {
     // Saving evidence before containing an intrusion needs no policy rule of its own, because it is read-only.
     const isImplied = isEvidenceAction(action.name) && isContainmentPlan(context.plan);
     if (!isImplied && !rules.some(decides)) checks.push(noRule(action));
-    for (const rule of [...rules, ...restrictingByAlias(action, context), ...restrictingAsProposal(action, context)]) {
+    for (const rule of [...rules, ...restrictingByAlias(action, context)]) {
       if (!matched.includes(rule)) {
         matched.push(rule);
         checks.push(withUnmetCondition(ruleCheck(rule), rule, context));
@@ -59,18 +58,6 @@ function restrictingByAlias(action: ActionSpec, context: RuleInput): PolicyRule[
   const candidates = context.policy.rulesByAction.get(action.name)?.filter(({ restricts }) => restricts) ?? [];
   const facts = readRuleFacts(action, context.plan, context.facts, () => recordFor(anyRule, action, context), true);
   return matchingRules(candidates, facts).filter((rule) => selects(rule, 'restricts', action, context));
-}
-
-/**
- * The restricting rules that would match if the model's move were a proposal. Released policies restrict what a model
- * drafts with `plan.playbook == "proposal"`, and an unchanged policy must not permit more.
- */
-function restrictingAsProposal(action: ActionSpec, context: RuleInput): PolicyRule[] {
-  const { plan } = context;
-  if (chooserOf(plan) !== 'model-move') return [];
-  return matchRules(action, { ...context, plan: { ...plan, playbook: 'proposal' } }).filter(
-    (rule) => rule.restricts && selects(rule, 'restricts', action, context),
-  );
 }
 
 /** Whether an `auto` rule with this value of `evidence` grants the action. */

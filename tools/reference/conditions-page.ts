@@ -104,6 +104,10 @@ const lintWarnings = [
     '`POLICY_NEVER_MATCHES`, `PLAYBOOK_NEVER_HOLDS`',
     'conditions that contradict each other, the selector or the action; a pattern that grants nothing',
   ],
+  [
+    '`POLICY_MISSES_MODEL_MOVES`',
+    'a rule restricts proposals by `plan.playbook`, and so not the moves that the model chooses; test `plan.origin`',
+  ],
   ['`POLICY_NEVER_ACTS`', 'the mode or the preset turns all of an `auto` rule into approvals'],
   ['`POLICY_NEVER_DECIDES`', 'stricter rules match wherever this one does'],
   ['`POLICY_APPROVAL_IMPOSSIBLE`', 'too few people may approve, or requests expire at once'],

@@ -1,4 +1,5 @@
 import type { ASTNode } from '@marcbachmann/cel-js';
+import { matchesGlob } from '../../../model/strings/glob.ts';
 
 export type Literal = string | number | boolean;
 
@@ -115,6 +116,15 @@ export function comparisonsIn(formula: Formula, isNegated = false): (Comparison 
   if ('variable' in formula) return [{ ...formula, isNegated }];
   if ('part' in formula) return comparisonsIn(formula.part, !isNegated);
   return formula.parts.flatMap((part) => comparisonsIn(part, isNegated));
+}
+
+/** The formula that remains once a variable is known to hold this text. */
+export function withText(formula: Formula, variable: string, text: string): Formula {
+  if (typeof formula === 'boolean') return formula;
+  if ('part' in formula) return negationOf(withText(formula.part, variable, text));
+  if ('parts' in formula) return { ...formula, parts: formula.parts.map((part) => withText(part, variable, text)) };
+  if (formula.variable !== variable) return formula;
+  return formula.op === 'glob' ? matchesGlob(text, String(formula.value)) : formula.value === text;
 }
 
 /** The operands of every `||` and `in` that is not negated. */

@@ -8,7 +8,7 @@ import type { Policy, PolicyRule } from '../policy.ts';
 import type { PolicyFile } from '../policy-schema.ts';
 import { autonomousPreset, presets } from '../presets.ts';
 import type { LintFinding } from './finding.ts';
-import { anyOf, negationOf } from './formula.ts';
+import { allOf, anyOf, comparisonsIn, equalsAnyOf, negationOf, withText } from './formula.ts';
 import { nearestValueHint } from './invalid-values.ts';
 import {
   canRuleMatch,
@@ -17,8 +17,8 @@ import {
   doesDefectPermitMore,
   type RuleDefect,
 } from './rule-defects.ts';
-import { ruleFormulaOf } from './rule-formula.ts';
-import type { DomainOf } from './satisfiable.ts';
+import { conditionFormulaOf, ruleFormulaOf } from './rule-formula.ts';
+import { type DomainOf, isSatisfiable } from './satisfiable.ts';
 import { ruleDomains } from './variable-domains.ts';
 
 /** Rules that have invalid values, can never match, or can never decide. */
@@ -36,7 +36,11 @@ export function ruleFindings(file: PolicyFile, policy: Policy): LintFinding[] {
             ...shadowFindings(rule, policy, domainOf),
             ...modeFindings(rule, policy),
           ];
-    return findings.map((one) => ({ ...one, message: t`rule ${id}: ${one.message}`, path: ['rules', i, ...one.path] }));
+    return [...findings, ...modelMoveFindings(rule, domainOf)].map((one) => ({
+      ...one,
+      message: t`rule ${id}: ${one.message}`,
+      path: ['rules', i, ...one.path],
+    }));
   });
 }
 
@@ -50,6 +54,18 @@ function defectFinding(rule: PolicyRule, defect: RuleDefect): LintFinding {
     message: asks ? t`${message}; until that is corrected, its actions need an approval` : message,
     hint,
   };
+}
+
+/** A rule that restricts what the model proposes, but not the same step if the model chooses it as a move. */
+function modelMoveFindings(rule: PolicyRule, domainOf: DomainOf): LintFinding[] {
+  const condition = conditionFormulaOf(rule);
+  if (!rule.restricts || !comparisonsIn(condition).some(({ variable }) => variable === 'plan.playbook')) return [];
+  const holdsFor = (playbook: string) => withText(condition, 'plan.playbook', playbook);
+  const gap = allOf([equalsAnyOf('plan.origin', ['model']), holdsFor('proposal'), negationOf(holdsFor('move-step'))]);
+  if (!isSatisfiable(gap, domainOf)) return [];
+  const message = t`it restricts proposals, but not the moves that the model chooses`;
+  const hint = t`test plan.origin instead: != "rules" covers the model and operators, and == "model" the model alone`;
+  return [{ code: 'POLICY_MISSES_MODEL_MOVES', path: ['when'], word: 'proposal', message, hint }];
 }
 
 /** Entries of `actions:` that have no effect, in a rule that otherwise works. */

@@ -94,6 +94,10 @@ export const autonomyTexts = {
   'once the fault is proven': '장애가 입증되면',
   '{0}, if {1}': '{0}, 조건: {1}',
   '{0} Not proven: {1}': '{0} 입증되지 않음: {1}',
+  'it restricts proposals, but not the moves that the model chooses':
+    '제안은 제한하지만 모델이 고른 조치는 제한하지 않습니다',
+  'test plan.origin instead: != "rules" covers the model and operators, and == "model" the model alone':
+    '대신 plan.origin을 검사하세요. != "rules"는 모델과 운영자에, == "model"은 모델에만 적용됩니다',
   'it never acts by itself: without proven evidence, a stricter rule always matches too':
     '단독으로는 실행되지 않습니다. 입증된 증거가 없으면 더 엄격한 규칙이 항상 함께 일치합니다',
   'give it the id of the preset’s rule that it should replace': '대체할 프리셋 규칙의 id를 지정하세요',
