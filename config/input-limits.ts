@@ -8,13 +8,15 @@ const mebibyte = 2 ** 20;
 export interface DocumentLimits {
   readonly bytes: number;
   readonly tokens: number;
+  /** In one list. */
+  readonly items: number;
 }
 
 /** A running agent reads some of these between two steps, such as the policy. */
-export const documentLimits: DocumentLimits = { bytes: 2 * mebibyte, tokens: 50_000 };
+export const documentLimits: DocumentLimits = { bytes: 2 * mebibyte, tokens: 50_000, items: 10_000 };
 /** These two list every workload of a cluster. */
-export const configLimits: DocumentLimits = { bytes: 2 * mebibyte, tokens: 300_000 };
-export const scenarioLimits: DocumentLimits = { bytes: 8 * mebibyte, tokens: 1_000_000 };
+export const configLimits: DocumentLimits = { bytes: 2 * mebibyte, tokens: 300_000, items: 10_000 };
+export const scenarioLimits: DocumentLimits = { bytes: 8 * mebibyte, tokens: 1_000_000, items: 200_000 };
 
 /** Telemetry, logs and recordings. It is just below the longest string of the JavaScript runtime. */
 export const dataBytesMax = 500 * mebibyte;

@@ -59,6 +59,8 @@ function* tokensOf(text: string, limits: DocumentLimits, lineCounter?: LineCount
     const isMapping = open?.type === 'block-map' || (open?.type === 'flow-collection' && open.start.source === '{');
     if (isMapping && open.items.length > keysMax + 1)
       throw tooLarge(t`a mapping has more than the limit of ${keysMax} keys`, open.offset);
+    if ((open?.type === 'block-seq' || open?.type === 'flow-collection') && open.items.length > limits.items + 1)
+      throw tooLarge(t`a list has more than the limit of ${limits.items} items`, open.offset);
   }
   yield* parser.end();
 }

@@ -35,7 +35,8 @@ export function parsePolicy(
     return { ok: false, problems: [{ code: 'POLICY_TOO_LARGE', message, where: compiled.where(['tests']), hint }] };
   }
   const isJudged = (index: number) => customActions !== null || !isCustomActionName(policy.tests[index]?.action ?? '');
-  const failures = runPolicyTests(policy).filter(({ ok, index }) => !ok && isJudged(index));
+  const failuresMax = errorsMax + 1 + tests.filter((_, index) => !isJudged(index)).length;
+  const failures = runPolicyTests(policy, failuresMax).filter(({ ok, index }) => !ok && isJudged(index));
   if (failures.length === 0) return { ok: true, policy };
   const problems = failures.slice(0, errorsMax + 1).map(
     (failure): Problem => ({

@@ -42,11 +42,20 @@ describe.each(Object.entries(parsers))('a %s', (_, parse) => {
 });
 
 test('a long list is refused by its number of tokens, also if aliases make it long', () => {
-  for (const text of [`rules: [${'1,'.repeat(30_000)}]`, `a: &a [${'1,'.repeat(1_000)}]\nb: [${'*a,'.repeat(60)}]`])
+  for (const text of [`rules: [${'[1, 2],'.repeat(9_000)}]`, `a: &a [${'1,'.repeat(1_000)}]\nb: [${'*a,'.repeat(60)}]`])
     expect(parsers.policy!(text).problems).toMatchObject([
       { code: 'POLICY_TOO_LARGE', message: expect.stringContaining('50000') },
     ]);
 });
+
+test.each([`[${'1,'.repeat(140_000)}]`, `\n${'- 1\n'.repeat(140_000)}`])(
+  'a list is refused by its number of items (%#)',
+  (list) => {
+    expect(parsers.configuration!(`slos: ${list}`).problems).toMatchObject([
+      { message: expect.stringContaining('10000 items') },
+    ]);
+  },
+);
 
 test('a policy with 1,000 rules and a configuration with 5,000 workloads are read', () => {
   const rules = lines(1_000, (n) => `  - { id: r${n}, effect: ask, actions: [instance.restart], why: Ask. }`);
@@ -66,6 +75,17 @@ ${lines(count, () => '  - { action: instance.restart, target: web-1, expect: den
   expect(withTests(200)).toBeUndefined();
   expect(withTests(201)).toMatchObject([
     { code: 'POLICY_TOO_LARGE', message: expect.stringContaining('limit of 200') },
+  ]);
+});
+
+test('a lowered mode keeps more tests valid than errors are listed, and a last wrong test is still found', () => {
+  const rule = '{ id: r, effect: ask, actions: [node.drain], why: Ask. }';
+  const approvers = 'people: { oncall: { users: ["unix:maria"] } }\napproval: { from: [oncall] }';
+  const testOf = (effect: string) => `  - { action: node.drain, target: node-1, expect: ${effect} }`;
+  const text = `version: 1\nname: a\ntimezone: UTC\nmode: observe\n${approvers}\nrules: [${rule}]\ntests:\n${lines(120, () => testOf('ask'))}`;
+  expect(parsers.policy!(text).problems).toBeUndefined();
+  expect(parsers.policy!(text + testOf('auto')).problems).toMatchObject([
+    { message: expect.stringMatching(/^test 121 /) },
   ]);
 });
 

@@ -1,6 +1,6 @@
 import { t } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
-import { agentModes } from '../../../model/verdict.ts';
+import { type AgentMode, agentModes } from '../../../model/verdict.ts';
 import type { Policy } from '../../policy/policy.ts';
 import type { PolicyTest } from '../../policy/policy-schema.ts';
 import { decideVerdictWithDangers } from '../decide.ts';
@@ -18,28 +18,47 @@ export interface PolicyTestResult {
 /**
  * Runs the policy's inline tests against the real guard. Lowering `mode` is how operators rein the agent in, so it must
  * never make the file invalid: the tests run in the file's mode or a higher one, whichever fails the fewest.
+ * @param failuresMax no more tests run once this many have failed
  */
-export function runPolicyTests(policy: Policy): PolicyTestResult[] {
-  const failures = (results: readonly PolicyTestResult[]) => results.filter(({ ok }) => !ok).length;
-  let best = policy.tests.map((test, index) => runTest(policy, test, index));
+export function runPolicyTests(policy: Policy, failuresMax = Number.POSITIVE_INFINITY): PolicyTestResult[] {
+  const failed = (results: readonly PolicyTestResult[]) => results.filter(({ ok }) => !ok).map(({ index }) => index);
+  let best = runInMode(policy, policy.mode, policy.tests.keys(), failuresMax);
   for (const mode of agentModes.slice(agentModes.indexOf(policy.mode) + 1)) {
-    if (failures(best) === 0) break;
-    const results = policy.tests.map((test, index) => {
-      const result = runTest({ ...policy, mode }, test, index);
-      if ('mode' in test.facts) return result;
-      return { ...result, why: t`${result.why} (in mode ${mode}; the file sets ${policy.mode})` };
-    });
-    if (failures(results) < failures(best)) best = results;
+    // The failed tests go first, so a mode that mends none of them is given up at once.
+    const known = failed(best);
+    const results = runInMode(policy, mode, new Set([...known, ...policy.tests.keys()]), known.length);
+    if (failed(results).length < known.length) best = results;
   }
-  return best;
+  return best.sort((a, b) => a.index - b.index);
+}
+
+function runInMode(
+  policy: Policy,
+  mode: AgentMode,
+  indexes: Iterable<number>,
+  failuresMax: number,
+): PolicyTestResult[] {
+  // Tests judge the rules as written, so that a lint finding never keeps a file from loading.
+  const asWritten = { ...policy, mode, suspendedBy: new Map() };
+  const results: PolicyTestResult[] = [];
+  let failures = 0;
+  for (const index of indexes) {
+    if (failures >= failuresMax) break;
+    const test = policy.tests[index]!;
+    const result = runTest(asWritten, test, index);
+    if (!result.ok) failures += 1;
+    const isRaised = mode !== policy.mode && !('mode' in test.facts);
+    results.push(
+      isRaised ? { ...result, why: t`${result.why} (in mode ${mode}; the file sets ${policy.mode})` } : result,
+    );
+  }
+  return results;
 }
 
 function runTest(policy: Policy, test: PolicyTest, index: number): PolicyTestResult {
   const name = test.name ?? `${index + 1} (${test.action} ${test.target})`;
-  // Tests judge the rules as written, so that a lint finding never keeps a file from loading.
-  const asWritten = { ...policy, suspendedBy: new Map() };
   const facts = { ...test.facts, at: test.at };
-  const explained = explainPolicyForAction(test.action, test.target, asWritten, facts, decideVerdictWithDangers);
+  const explained = explainPolicyForAction(test.action, test.target, policy, facts, decideVerdictWithDangers);
   if (!explained.ok) {
     const [problem] = explained.problems;
     return { index, name, ok: false, why: problem!.message, hint: problem!.hint };

@@ -8,6 +8,7 @@ export const safeDefaultTexts: Readonly<Record<string, string>> = {
   'the file is larger than the limit of {0} MiB': '파일이 한도인 {0} MiB보다 큽니다',
   'the file has more than the limit of {0} keys, values and punctuation marks':
     '파일의 키, 값, 구두점이 한도인 {0}개를 넘습니다',
+  'a list has more than the limit of {0} items': '목록의 항목이 한도인 {0}개를 넘습니다',
   'a mapping has more than the limit of {0} keys': '매핑의 키가 한도인 {0}개를 넘습니다',
   'the file is nested deeper than the limit of {0} levels': '파일의 중첩이 한도인 {0}단계보다 깊습니다',
   'the file has more than the limit of {0} errors, so the rest are not listed':
