@@ -102,10 +102,7 @@ export type CustomModelEntry = CustomModelSettings['models'][number];
 export type MlflowConfig = NonNullable<CustomModelSettings['mlflow']>;
 export type RetrainConfig = NonNullable<CustomModelSettings['retrain']>;
 
-/**
- * Cross-checks the `models`, `mlflow` and `retrain` blocks. File-based models may share a name, for compatibility with
- * earlier releases.
- */
+/** Cross-checks the `models`, `mlflow` and `retrain` blocks. Only a model from a registry needs a name of its own. */
 export function checkCustomModelSettings({ models, mlflow, retrain }: CustomModelSettings) {
   const unserved = mlflow === undefined ? models.findIndex((entry) => entry.registry !== undefined) : -1;
   if (unserved >= 0) {

@@ -9,7 +9,7 @@ import { withUniqueIds } from './slo.ts';
 
 type Warning = readonly [key: string, message: string, hint: string];
 
-/** SLOs that do not measure what they seem to. They are warnings, because earlier releases load such files. */
+/** SLOs that do not measure what they seem to. They are warnings, so that one such SLO does not stop the agent. */
 export function sloWarnings(written: readonly Slo[], customSeries: readonly string[]): ValidationError[] {
   return withUniqueIds(written).flatMap((slo, index) => {
     const { id } = written[index]!;

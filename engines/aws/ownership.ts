@@ -36,7 +36,7 @@ export function ownershipOf({ group, activities, policies, autoscaled, takeOver 
   const other = isEks ? t`an EKS managed node group` : tags.length > 0 ? 'Cluster Autoscaler' : byPolicy;
   if (other === undefined) return { is: 'agent' };
   if (activities.some(isScaleIn)) return { is: 'autoscaled', other: t`an autoscaler` };
-  // Earlier releases ignored `autoscaled: false`, so by itself it must not begin to permit terminations.
+  // `autoscaled: false` only says that the tags mislead. Terminations need the owner's `takeOver`.
   if (autoscaled === false) return { is: 'grow-only', other };
   // EKS tags every managed group, whether or not an autoscaler is installed.
   const isDiscovered =
