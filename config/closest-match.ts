@@ -1,3 +1,5 @@
+import damerauLevenshtein from 'damerau-levenshtein';
+
 /** The largest edit distance that still counts as a typo. */
 const typoDistanceMax = 2;
 
@@ -44,18 +46,9 @@ export function sortBySimilarity(word: string, known: readonly string[]): string
   return known.toSorted((a, b) => distances.get(a)! - distances.get(b)!);
 }
 
-/** Edit distance after Wagner and Fischer (1974), with a transposition of adjacent characters counted as one edit. */
-export function editDistance(a: string, b: string): number {
-  let before: number[] = [];
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const replaced = row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
-      next.push(Math.min(replaced, row[j]! + 1, next[j - 1]! + 1, isSwap ? before[j - 2]! + 1 : replaced));
-    }
-    [before, row] = [row, next];
-  }
-  return row[b.length]!;
-}
+/** The library's memory grows with the square of the longer word. No name comes near this length. */
+const comparedMax = 256;
+
+/** A transposition of adjacent characters counts as one edit. */
+export const editDistance = (a: string, b: string): number =>
+  damerauLevenshtein(a.slice(0, comparedMax), b.slice(0, comparedMax)).steps;

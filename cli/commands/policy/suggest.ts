@@ -1,4 +1,5 @@
 import { relative } from 'node:path';
+import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 import { parseDocument } from 'yaml';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
 import { expandedPolicyOf } from '../../../agent/policy/expand-preset.ts';
@@ -14,7 +15,6 @@ import { loadConfig, readFileArgument } from '../../config-file.ts';
 import { type CliIo, exitCodes, printResult } from '../../io.ts';
 import { withJournalFile } from '../../journal.ts';
 import { loadNamedPolicy } from './policy.ts';
-import { singleHunkDiff } from './single-hunk-diff.ts';
 
 interface Suggestion extends AutoApprovalCandidate {
   /** A diff of the policy file, for `patch` or `git apply -p0`. */
@@ -23,19 +23,23 @@ interface Suggestion extends AutoApprovalCandidate {
   readonly thenWrong: readonly string[];
 }
 
+const unifiedDiff = { context: 3, headerOptions: FILE_HEADERS_ONLY };
+
 /** `homeostat policy suggest`. Changes nothing; exit code 8 if there is a suggestion to review. */
 export function suggestPolicy(io: CliIo, args: readonly string[]): number {
   const config = loadConfig(io);
   const named = args[0] ?? config.policy;
   const policy = loadNamedPolicy(io, named);
   const { path, text } = readFileArgument(io, named);
+  const name = relative(io.workDir, path);
   const earned = autoApprovalCandidates(withJournalFile(config, readKnowledgeFromStateDir), policy, io.nowMs());
   const suggestions = earned.flatMap((one): Suggestion[] => {
     const changed = enableEarnedAutonomy(withRuleWritten(text, one.rule), one.rule, autoApprovalThreshold);
     if (changed === null) return [];
     const parsed = parsePolicy(changed, path);
     const thenWrong = parsed.ok ? [] : parsed.problems.map(({ message }) => message);
-    return [{ ...one, diff: singleHunkDiff(relative(io.workDir, path), text, changed), thenWrong }];
+    const diff = createTwoFilesPatch(name, name, text, changed, undefined, undefined, unifiedDiff);
+    return [{ ...one, diff, thenWrong }];
   });
   printResult(io, { file: path, suggestions }, suggestionsText);
   return suggestions.length === 0 ? exitCodes.done : exitCodes.findings;

@@ -1,20 +1,16 @@
+import { split } from 'shlex';
 import { isPlainMap } from '../../../model/collections/plain-map.ts';
 import { t } from '../../../model/messages/language.ts';
 import type { AnsibleInventory, AnsibleVariables, Warn } from './inventory.ts';
 import { asMapping } from './yaml.ts';
 
-/** Splits a line into arguments as a shell does, stopping at a comment. */
+/** Splits a line into arguments as a shell does. */
 export function splitShellArgs(text: string): string[] {
-  const args: string[] = [];
-  const word = /\s*((?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+)/y;
-  for (let at = 0; !/^\s*(#|$)/.test(text.slice(at)); at = word.lastIndex) {
-    const found = word.exec(text)?.[1];
-    if (found === undefined) throw new Error(t`a quote is not closed`);
-    const unquote = (_: string, escaped?: string, single?: string, double?: string) =>
-      escaped ?? single ?? double!.replace(/\\(["\\])/g, '$1');
-    args.push(found.replace(/\\(.)|'([^']*)'|"((?:[^"\\]|\\.)*)"/g, unquote));
+  try {
+    return split(text);
+  } catch {
+    throw new Error(t`a quote is not closed`);
   }
-  return args;
 }
 
 function assignment(text: string): [string, string] {
