@@ -12,8 +12,8 @@ export function asUsageError<Result>(read: () => Result): Result {
 }
 
 /**
- * Reads a user-written file, detecting its encoding.
+ * Reads a user-written file.
  * @throws CliError, or a file system error
  */
 export const readUserFile = (path: string, bytesMax = documentLimits.bytes): string =>
-  asUsageError(() => readTextFile(path, { file: path, bytesMax }).text);
+  asUsageError(() => readTextFile(path, { file: path, bytesMax }));

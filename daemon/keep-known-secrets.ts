@@ -1,6 +1,7 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { readApiTokenFile } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
+import { readTextFile } from '../config/files/text-file.ts';
 import { stateFiles } from '../config/state-files.ts';
 import { isPlainMap } from '../model/collections/plain-map.ts';
 import { type KnownForm, knownSecrets } from '../model/secrets/known-secrets.ts';
@@ -66,7 +67,7 @@ export function learnOwnSecrets(config: Config): void {
 /** Empty for a pipe, which reading would drain, and for an unreadable file, which the part that needs it reports. */
 function contentOf(path: string): string {
   try {
-    return statSync(path).isFile() ? readFileSync(path, 'utf8') : '';
+    return statSync(path).isFile() ? readTextFile(path) : '';
   } catch {
     return '';
   }

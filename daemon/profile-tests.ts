@@ -43,7 +43,7 @@ export async function runProfileTest(
   const textOf = (path: string): string[] => {
     const read = readTextOrProblem(resolve(dirname(profile.file), path), dataBytesMax);
     if (!read.ok) failed.push(...read.problems.map(({ where, message }) => `${name}: ${where}: ${message}`));
-    return read.ok ? [read.text.replace(/^\uFEFF/, '')] : [];
+    return read.ok ? [read.text] : [];
   };
   const values = await replayScrapes(profiles, test.scrapes.flatMap(textOf), every);
   const shown = [

@@ -25,7 +25,7 @@ export function writeInvestigationCase(path: string, content: Omit<Investigation
 
 /** @throws Error if the file is not a valid case */
 export function readInvestigationCase(path: string): InvestigationCase {
-  return caseSchema.parse(JSON.parse(readTextFile(path).text));
+  return caseSchema.parse(JSON.parse(readTextFile(path)));
 }
 
 /** Serves a recording through the agent API, as a stand-in for a running agent. */

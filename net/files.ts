@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { decodeText } from '../config/files/encoding.ts';
+import { UnreadableFile } from '../config/files/unreadable-file.ts';
 import { t } from '../model/messages/language.ts';
 import { learnSettingSecrets } from '../model/secrets/learn-secrets.ts';
 import { OutboundError } from './error.ts';
@@ -7,12 +8,12 @@ import { OutboundError } from './error.ts';
 /** @param setting the key that names the file */
 export async function readSettingFile(path: string, setting: string): Promise<string> {
   try {
-    const bytes = await readFile(path);
-    // A file with NUL bytes is probably UTF-16, which Windows PowerShell's `>` writes, so detect its encoding.
-    const text = bytes.includes(0) ? decodeText(bytes, { file: path }).text : bytes.toString();
+    const text = decodeText(await readFile(path), { file: path });
     learnSettingSecrets(setting.replace(/File$/, ''), text);
     return text;
   } catch (error) {
+    if (error instanceof UnreadableFile)
+      throw new OutboundError('file', `${error.message}; ${error.problem.hint}`, { setting });
     const { code, message } = error as NodeJS.ErrnoException;
     throw new OutboundError('file', t`${path} cannot be read (${code ?? message})`, { setting });
   }

@@ -9,14 +9,14 @@ import { type ParsedScenario, parseScenario } from './scenario.ts';
 export function readScenario(file: string): ParsedScenario {
   const readBeside = (name: string, source: FileSource) => {
     try {
-      return readTextFile(join(dirname(file), name), source).text;
+      return readTextFile(join(dirname(file), name), source);
     } catch (error) {
       if (error instanceof UnreadableFile) throw error;
       return null;
     }
   };
   try {
-    return parseScenario(readTextFile(file, { file, bytesMax: scenarioLimits.bytes }).text, file, { readBeside });
+    return parseScenario(readTextFile(file, { file, bytesMax: scenarioLimits.bytes }), file, { readBeside });
   } catch (error) {
     if (error instanceof UnreadableFile) return { ok: false, errors: [error.problem] };
     const { code, message } = error as NodeJS.ErrnoException;

@@ -1,12 +1,13 @@
+import { DateTime } from 'luxon';
 import { hourMs } from '../../model/time.ts';
 
-export type DateOrder = 'dmy' | 'mdy' | 'ymd';
+export const dateOrders = ['dmy', 'mdy', 'ymd'] as const;
+export type DateOrder = (typeof dateOrders)[number];
 
 /** A date from a table cell, parsed but with the order of day and month still undecided. */
 export interface DateCell {
-  readonly parts: readonly [number, number, number];
-  /** The orders of day, month and year in which the cell could be read. */
-  readonly orders: readonly DateOrder[];
+  /** Midnight in Unix ms, or, if that depends on the order of day and month, for each order (NaN if it is no date). */
+  readonly day: number | Readonly<Record<DateOrder, number>>;
   /** Time since midnight; null if the cell has no time of day. */
   readonly clockMs: number | null;
   /** UTC offset; null if the cell names no time zone. */
@@ -30,6 +31,24 @@ export function parseTimeZone(text: string): { offsetMs: number | null; rest: st
   return { offsetMs: offset * hourMs, rest: text.replace(found, ' ') };
 }
 
+/** Returns a function that reads a text, as UTC, in the first of these Luxon formats that fits. It gives NaN if none does. */
+function parserOf(...formats: string[]): (text: string) => number {
+  const options = { zone: 'utc', locale: 'en-US' };
+  const parsers = formats.map((format) => DateTime.buildFormatParser(format, options));
+  const read = (text: string) => parsers.values().map((parser) => DateTime.fromFormatParser(text, parser, options));
+  // A table repeats its days and its times of day, and Luxon takes several times as long as the rest of a row.
+  const known = new Map<string, number>();
+  return (text) => {
+    if (known.size > 100_000) known.clear();
+    if (!known.has(text)) known.set(text, Number(read(text).find(({ year }) => year >= 1_900) ?? Number.NaN));
+    return known.get(text)!;
+  };
+}
+
+const parseClock = parserOf('yyyy H:m:s.u', 'yyyy h:m:s.u a');
+const parseClearDay = parserOf('yyyy M d', 'yyyy MMM d', 'd MMM yy', 'MMM d yy', 'yyyy M');
+const [dmy, mdy, ymd] = [parserOf('d M yy'), parserOf('M d yy'), parserOf('yy M d')];
+
 const clock =
   /(?:(오전|오후|上午|下午|午前|午後|\b[AP]M) ?)?(?<!\d)(\d\d?)(?::(\d\d?)(?::(\d\d?)(?:[.,](\d+))?)?|[시時](?: ?(\d\d?)[분分](?: ?(\d\d?)[초秒])?)?)(?: ?([AP])\.?M\b\.?)?/i;
 
@@ -37,72 +56,45 @@ const clock =
 export function parseTimeOfDay(text: string): { clockMs: number; before: string; after: string } | null {
   const found = clock.exec(text);
   if (found === null) return null;
-  const [hour = 0, minute = 0, second = 0] = [found[2], found[3] ?? found[6], found[4] ?? found[7]].map((part) =>
-    Number(part ?? 0),
-  );
   const half = found[1] ?? found[8];
-  if (hour > 24 || minute > 59 || second > 60) return null;
-  const hours = half === undefined || hour > 12 ? hour : (hour % 12) + (/^(P|오후|下午|午後)/i.test(half) ? 12 : 0);
-  return {
-    clockMs: ((hours * 60 + minute) * 60 + second) * 1_000 + Number((found[5] ?? '').padEnd(3, '0').slice(0, 3)),
-    before: text.slice(0, found.index),
-    after: text.slice(found.index + found[0].length),
-  };
+  const meridiem = half === undefined ? '' : /^(P|오후|下午|午後)/i.test(half) ? ' PM' : ' AM';
+  const time = [found[2], found[3] ?? found[6] ?? 0, found[4] ?? found[7] ?? 0].join(':');
+  const clockMs = parseClock(`1970 ${time}.${found[5]?.slice(0, 3) ?? 0}${meridiem}`);
+  if (Number.isNaN(clockMs)) return null;
+  return { clockMs, before: text.slice(0, found.index), after: text.slice(found.index + found[0].length) };
 }
-
-const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
-const monthName = new RegExp(`\\b(${months.join('|')})[a-z]*`, 'i');
-const filler =
-  /\b(mon|tue|wed|thu|fri|sat|sun)[a-z]*|\([월화수목금토일]\)|[월화수목금토일]요일|(?<=\d)(st|nd|rd|th|T\b)|\bat\b|[년월일年月日@,:_[\]]/gi;
 
 /** Null if the cell is not a date. */
 export function parseDateCell(cell: string): DateCell | null {
   if (cell.length < 6 || cell.length > 80) return null;
   const text = cell
     .normalize('NFKC')
-    .replace(/^'/, '')
-    .replace(
-      /^(\d{4})(\d\d)(\d\d)[T _-](\d\d):?(\d\d):?(\d\d)?/,
-      (_, y, m, d, h, min, s = '00') => `${y}-${m}-${d} ${h}:${min}:${s}`,
-    )
-    .replace(/(?<=\d{4} )(\d\d?)\.(\d\d)(?:\.(\d\d))?$/, (_, h, min, s = '00') => `${h}:${min}:${s}`);
+    .replace(/^'?(\d{4})(\d\d)(\d\d)[T _-](\d\d):?(\d\d):?(\d\d)?/, '$1-$2-$3 $4:$5:$6')
+    .replace(/(?<=:\d\d):(?!\d)/, '')
+    .replace(/(?<=\d{4} )\d\d?(\.\d\d){1,2}$/, (time) => time.replaceAll('.', ':'));
   const { clockMs = null, before = text, after = '' } = parseTimeOfDay(text) ?? {};
   const { offsetMs, rest } = parseTimeZone(after);
   const day = parseDay(`${before} ${rest}`);
-  return day && { ...day, clockMs, offsetMs };
+  return day === null ? null : { day, clockMs, offsetMs };
 }
 
-function parseDay(written: string): Pick<DateCell, 'parts' | 'orders'> | null {
-  const text = written.replace(filler, ' ');
-  const month = months.indexOf(monthName.exec(text)?.[1]?.toLowerCase() ?? '') + 1;
-  const tokens = text.replace(monthName, ' ').match(/[^-/.\s]+/g) ?? [];
-  if (!tokens.every((token) => /^(\d\d?|\d{4})$/.test(token))) return null;
-  const [a = 0, b = 0, c = 0] = tokens.map(Number);
-  const isYearFirst = a > 31 || /[년年]/.test(written);
-  if (month > 0) {
-    if (tokens.length !== 2) return null;
-    return { parts: isYearFirst ? [a, month, b] : [b, month, a], orders: ['ymd'] };
-  }
-  if (tokens.length === 2 && a > 1_900 && /^\d{4}[-/년年]/.test(written)) return { parts: [a, b, 1], orders: ['ymd'] };
-  // `1 234 567` is a number, and `1.2.3` a version.
-  if (
-    tokens.length !== 3 ||
-    !/[-/.년年]/.test(written) ||
-    (!isYearFirst && tokens[2]!.length < 2 && tokens[0]!.length < 2)
-  )
-    return null;
-  return { parts: [a, b, c], orders: isYearFirst ? ['ymd'] : c > 31 ? ['dmy', 'mdy'] : ['dmy', 'mdy', 'ymd'] };
+const filler =
+  /\b(mon|tue|wed|thu|fri|sat|sun)[a-z]*|\([월화수목금토일]\)|[월화수목금토일]요일|(?<=\d)(st|nd|rd|th|T\b)|\bat\b|[-/.'년월일年月日@,:_[\]]/gi;
+
+function parseDay(written: string): DateCell['day'] | null {
+  // `1 234 567` is a number.
+  if (!/[-/.\p{L}]/u.test(written)) return null;
+  const words = written.replace(/(?<!\d)\d\d[년年]/, '20$&').replace(filler, ' ');
+  const text = (words.match(/\d+|[^\d\s]+/g) ?? []).join(' ').replace(/(?<=[a-z]{3})[a-z]+/i, '');
+  const clear = parseClearDay(text);
+  if (!Number.isNaN(clear)) return clear;
+  const day = { dmy: dmy(text), mdy: mdy(text), ymd: ymd(text) };
+  return Object.values(day).some(Number.isFinite) ? day : null;
 }
 
 /** Converts a parsed date to Unix ms, reading its fields in the given order. NaN if the result is not a real date. */
-export function dateCellToEpochMs(
-  { parts, orders, clockMs, offsetMs }: DateCell,
+export const dateCellToEpochMs = (
+  { day, clockMs, offsetMs }: DateCell,
   order: DateOrder,
   defaultOffsetMs = 0,
-): number {
-  const used = orders.length === 1 ? orders[0]! : order;
-  const [year = 0, month = 0, day = 0] = [...'ymd'].map((letter) => parts[used.indexOf(letter)]);
-  const dayMs = Date.UTC(year < 70 ? year + 2_000 : year, month - 1, day);
-  const isReal = month >= 1 && month <= 12 && day <= 31 && new Date(dayMs).getUTCDate() === day;
-  return isReal ? dayMs + (clockMs ?? 0) - (offsetMs ?? defaultOffsetMs) : Number.NaN;
-}
+): number => (typeof day === 'number' ? day : day[order]) + (clockMs ?? 0) - (offsetMs ?? defaultOffsetMs);

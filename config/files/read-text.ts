@@ -9,7 +9,7 @@ export function readTextOrProblem(
   bytesMax = documentLimits.bytes,
 ): { ok: true; text: string } | { ok: false; problems: Problem[] } {
   try {
-    return { ok: true, text: readTextFile(file, { file, bytesMax }).text };
+    return { ok: true, text: readTextFile(file, { file, bytesMax }) };
   } catch (error) {
     if (error instanceof UnreadableFile) return { ok: false, problems: [error.problem] };
     const message = t`cannot be read: ${(error as Error).message}`;

@@ -1,6 +1,6 @@
 import { CsvError, parse } from 'csv-parse/sync';
+import Papa from 'papaparse';
 import { t } from '../../model/messages/language.ts';
-import { parseDateCell } from './date-cell.ts';
 import { parseNumberCell } from './number-cell.ts';
 import { type FileSource, UnreadableFile } from './unreadable-file.ts';
 
@@ -13,7 +13,6 @@ export interface TableRow {
 const separators = ['\t', ';', '|', ','];
 /** The separator used for a single-column file. */
 const noSeparator = '\0';
-const sampleRecords = 100;
 
 /** The records of a CSV text that are not empty. @throws UnreadableFile */
 export function parseCsvRows(written: string, { file }: FileSource): { separator: string; rows: TableRow[] } {
@@ -34,7 +33,7 @@ export function parseCsvRows(written: string, { file }: FileSource): { separator
 const lineOfUnpairedQuote = (text: string): number =>
   1 + text.split(/\r\n|\r|\n/).findIndex((line) => line.split('"').length % 2 === 0);
 
-function split(text: string, delimiter: string, recordsMax = -1): TableRow[] {
+function split(text: string, delimiter: string): TableRow[] {
   const rows: TableRow[] = [];
   parse(text, {
     delimiter,
@@ -43,7 +42,6 @@ function split(text: string, delimiter: string, recordsMax = -1): TableRow[] {
     relax_quotes: true,
     skip_empty_lines: true,
     trim: true,
-    to: recordsMax,
     on_record: (cells: string[], { lines }) => {
       if (cells.some((cell) => cell !== ''))
         rows.push({ line: lines, cells: cells.map((cell) => cell.trim().normalize()) });
@@ -53,40 +51,31 @@ function split(text: string, delimiter: string, recordsMax = -1): TableRow[] {
   return rows;
 }
 
-function sampleOf(text: string, separator: string): TableRow[] {
-  try {
-    return split(text, separator, sampleRecords);
-  } catch (error) {
-    if (error instanceof CsvError) return [];
-    throw error;
-  }
-}
-
 /**
- * Guesses the CSV separator: the one that yields the most numbers and dates. If there are none, picks the separator
- * that occurs in the most rows.
+ * Papa Parse looks for equally wide rows among the first ten. So it is shown the header and the rows below, without
+ * titles, footers, and the commas that belong to a text or a number.
  */
 function separatorOf(text: string): string {
-  const head = text.slice(0, 1_000_000);
-  const scored = separators
-    .filter((separator) => head.includes(separator))
-    .map((separator) => {
-      const rows = sampleOf(text, separator).filter(({ cells }) => cells.length > 1);
-      const typed = rows.flatMap(({ cells }) => cells.filter((cell) => parseNumberCell(cell) ?? parseDateCell(cell)));
-      return { separator, rows, score: typed.join('').length + rows.length };
-    });
-  const best = scored.toSorted((a, b) => b.score - a.score)[0];
-  if (best === undefined) return ',';
-  return best.separator === ',' && isOneColumn(sampleOf(text, noSeparator)) ? noSeparator : best.separator;
+  const head = text.slice(0, 1_000_000).replace(/"[^"]*"/g, (quoted) => quoted.replace(/[\s;|,]/g, ''));
+  const lines = head.split(/[\r\n]+/, 200).map((line) => line.trim());
+  const rows = lines.filter((line) => /[\t;|,]/.test(line));
+  const middle = rows.length >> 1;
+  const header = rows.slice(0, middle + 1).findLastIndex((row) => /^\D*?[\t;|,]/.test(row));
+  const start = header < 0 ? middle : header;
+  const sample = rows
+    .slice(start, Math.max(start + 2, middle))
+    .join('\n')
+    .replace(/, |(?<=\d),(?=\d+(?:[\t;|]|$))/gm, '');
+  const { delimiter } = Papa.parse(sample, { delimitersToGuess: separators, preview: 1 }).meta;
+  return delimiter === ',' && isOneColumn(lines.filter(Boolean)) ? noSeparator : delimiter;
 }
 
 /**
  * Detects a file with one column of numbers that use decimal commas, such as `788,2`. The header must be a single name,
  * and the parts before the commas must not look like increasing timestamps.
  */
-function isOneColumn([header, ...rest]: readonly TableRow[]): boolean {
-  const cells = rest.map(({ cells }) => cells[0]!);
-  if (header === undefined || header.cells[0]!.includes(',') || !cells.every(parseNumberCell)) return false;
+function isOneColumn([header = ',', ...cells]: readonly string[]): boolean {
+  if (header.includes(',') || !cells.every(parseNumberCell)) return false;
   return cells.some(
     (cell, i) => !cell.includes(',') || Number.parseFloat(cell) < Number.parseFloat(cells[i - 1] ?? ''),
   );

@@ -1,6 +1,5 @@
 import { t } from '../../model/messages/language.ts';
 import { parseDateCell, parseTimeOfDay } from './date-cell.ts';
-import type { DecodedText } from './encoding.ts';
 import { isMissingCell, parseNumberCell } from './number-cell.ts';
 import { isJson, parsePrometheusRangeAsTable } from './prometheus-json.ts';
 import { parseCsvRows, type TableRow } from './rows.ts';
@@ -24,9 +23,8 @@ export interface ParsedTable {
  * Parses an exported table. Finds the header and the data rows, and skips title, unit and total rows.
  * @throws UnreadableFile
  */
-export function parseTable({ text: written, inferred }: DecodedText, source: TableSource): ParsedTable {
-  const notes =
-    inferred === null ? [] : [t`read as ${inferred}; ${source.formatOption('encoding', 'NAME')} overrides that`];
+export function parseTable(written: string, source: TableSource): ParsedTable {
+  const notes: string[] = [];
   // Text that was copied from a chat may still have its code fence.
   const text = written.replace(/^```\w*$/gm, '');
   if (isJson(text)) {

@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { t } from '../../model/messages/language.ts';
 import { dataBytesMax, tooManyBytesText } from '../input-limits.ts';
-import { type DecodedText, decodeText } from './encoding.ts';
+import { decodeText } from './encoding.ts';
 import { type FileSource, UnreadableFile } from './unreadable-file.ts';
 
 const decompressors = [
@@ -20,16 +20,20 @@ const otherFormats = [
 ] as const;
 
 /**
- * Reads a file that a user wrote or exported, in whatever encoding, and decompresses gzip and zstd.
+ * Reads a file that a user wrote or exported, and decompresses gzip and zstd.
  * @throws UnreadableFile, or the error of the file system
  */
-export function readTextFile(path: string, source: FileSource = { file: path }, isDamageOk = false): DecodedText {
+export function readTextFile(path: string, source: FileSource = { file: path }): string {
   const bytes = decompressed(readLimitedBytes(path, source), source);
   const format = otherFormats.find(([magic]) => startsWith(bytes, magic))?.[1];
-  if (format === undefined) return decodeText(bytes, source, isDamageOk);
-  const message = t`is a binary ${format} file, not text`;
-  const hint = t`decompress it, or export it as plain text or CSV`;
-  throw new UnreadableFile({ code: 'FILE_NOT_TEXT', message, where: source.file, hint });
+  if (format !== undefined) {
+    const message = t`is a binary ${format} file, not text`;
+    const hint = t`decompress it, or export it as plain text or CSV`;
+    throw new UnreadableFile({ code: 'FILE_NOT_TEXT', message, where: source.file, hint });
+  }
+  const text = decodeText(bytes, source);
+  // The YAML parser does not take a lone CR for a line end.
+  return text.includes('\n') ? text : text.replaceAll('\r', '\n');
 }
 
 /**

@@ -3,6 +3,7 @@ import {
   type DateCell,
   type DateOrder,
   dateCellToEpochMs,
+  dateOrders,
   parseDateCell,
   parseTimeOfDay,
   parseTimeZone,
@@ -41,7 +42,7 @@ export function parseTableTimestamps(table: ParsedTable): TableTimestamps | null
 export function parseInstant(text: string, order?: DateOrder): number {
   if (/^\d+(\.\d+)?$/.test(text)) return toEpochMs(Number(text));
   const date = parseDateCell(text.trim());
-  const readings = date === null ? [] : (order ? [order] : date.orders).map((one) => dateCellToEpochMs(date, one));
+  const readings = date === null ? [] : (order ? [order] : dateOrders).map((one) => dateCellToEpochMs(date, one));
   const distinct = [...new Set(readings.filter(Number.isFinite))];
   return distinct.length === 1 ? distinct[0]! : Number.NaN;
 }
@@ -70,9 +71,9 @@ function datedTimes(table: ParsedTable): TableTimestamps | null {
     ).offsetMs ?? 0;
   const read = (order: DateOrder) =>
     whole.map((date) => (date === null ? Number.NaN : dateCellToEpochMs(date, order, zoneMs)));
-  const unclear = whole.findIndex((date) => date !== null && date.orders.length > 1);
+  const unclear = whole.findIndex((date) => typeof date?.day === 'object');
   if (unclear < 0 || table.source.dateOrder) return { columns, atMs: read(table.source.dateOrder ?? 'ymd') };
-  const readings = bestInterpretations(whole[unclear]!.orders.map((order) => ({ order, atMs: read(order) })));
+  const readings = bestInterpretations(dateOrders.map((order) => ({ order, atMs: read(order) })));
   const { order, atMs } = readings[0]!;
   if (readings.some((other) => other.atMs.some((at, i) => !Object.is(at, atMs[i])))) {
     const hint = t`state the order with ${readings.map((one) => table.source.formatOption('dateOrder', one.order)).join(', ')}`;

@@ -5,7 +5,7 @@ export class UnreadableFile extends Error {
   readonly problem: Problem;
 
   constructor(problem: Problem) {
-    super(problem.message);
+    super(`${problem.where}: ${problem.message}`);
     this.problem = problem;
   }
 }
@@ -27,6 +27,8 @@ export interface FileSource extends FileReadOptions {
   readonly file: string;
   /** The limit on its size, also after decompression. Default: that of data files. */
   readonly bytesMax?: number;
+  /** A log may hold the zeros that a crash leaves, and `skipInvalid` leaves out its lines that have invalid bytes. */
+  readonly isLog?: true;
   /**
    * Formats an option for error hints, as `--date-order dmy` or `load.dateOrder: dmy`. Absent if the user cannot set
    * options.

@@ -1,7 +1,7 @@
-import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { AuthenticationError, Connection, TimeoutError } from '@platformatic/kafka';
 import type { IntegrationContext } from '../../agent/integration.ts';
+import { readTextFile } from '../../config/files/text-file.ts';
 import { callBudgetUsedUpMessage, RequestRejected } from '../../net/rest-client.ts';
 import { KafkaApiUnavailableError, negotiateApiVersions, responseDespitePartialErrors } from './apis.ts';
 import { kafkaSaslOptionsProvider } from './sasl.ts';
@@ -68,8 +68,8 @@ export class BrokerConnections {
     // MSK offers IAM only over TLS.
     const { mskIam, tls = mskIam && {} } = this.#settings;
     if (tls === undefined) return null;
-    const read = (file: string | undefined) => file && readFile(this.#context.pathOf(file), 'utf8');
-    const [ca, cert, key] = await Promise.all([tls.caFile, tls.certFile, tls.keyFile].map(read));
+    const read = (file: string | undefined) => file && readTextFile(this.#context.pathOf(file));
+    const [ca, cert, key] = [tls.caFile, tls.certFile, tls.keyFile].map(read);
     return { ca, cert, key };
   }
 

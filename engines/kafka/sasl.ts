@@ -1,6 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import type { SASLOptions } from '@platformatic/kafka';
 import type { IntegrationContext } from '../../agent/integration.ts';
+import { readTextFile } from '../../config/files/text-file.ts';
 import { gssapiSaslOptions } from './gssapi.ts';
 import type { KafkaSettings } from './settings.ts';
 import { createClientCredentialsTokenProvider, createMskTokenProvider } from './tokens.ts';
@@ -10,7 +10,7 @@ export function kafkaSaslOptionsProvider(
   { scram, plain, oauth, mskIam, kerberos }: KafkaSettings,
   context: Pick<IntegrationContext, 'pathOf' | 'clock'>,
 ): (host: string) => Promise<SASLOptions | null> {
-  const secretIn = (file: string) => async () => (await readFile(context.pathOf(file), 'utf8')).trim();
+  const secretIn = (file: string) => async () => readTextFile(context.pathOf(file)).trim();
   const login = scram ?? (plain && ({ ...plain, mechanism: 'PLAIN' } as const));
   if (login !== undefined) {
     const { mechanism, user: username, passwordFile } = login;

@@ -67,7 +67,7 @@ export async function callTool(
 }
 
 async function fetchFor(
-  { agent, runbooks = [], objects = [], inspectors = new Map(), look, logStore }: ToolSources,
+  { agent, onProblem = () => {}, runbooks = [], objects = [], inspectors = new Map(), look, logStore }: ToolSources,
   call: ToolCall,
   scope: ToolScope,
 ): Promise<PrefetchedText | string> {
@@ -84,7 +84,10 @@ async function fetchFor(
   const addsEvents = tool === 'events' && scope.isDetailed && scope.reader.mayRead(scope.entity);
   if (!addsEvents && !investigationTools[tool].quotes) return nothingFetched;
   if (tool === 'runbooks')
-    return { engineResults: [], runbooks: (await Promise.all(runbooks.map(readRunbooks))).flat() };
+    return {
+      engineResults: [],
+      runbooks: (await Promise.all(runbooks.map((folder) => readRunbooks(folder, onProblem)))).flat(),
+    };
   // Query the engines in English, because the rule-based analysis parses the returned text.
   const heard = (addsEvents ? eventSubjects(scope) : entitiesToQuery(scope)).map(async (entity) => ({
     entity,

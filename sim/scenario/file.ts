@@ -27,7 +27,7 @@ const load = z.strictObject({
     ),
   column: z.coerce.string().optional().describe('column of `file` with the rate; default the last one with numbers'),
   where: z.array(z.string()).optional().describe('`COLUMN=VALUE`: read only these rows of `file`'),
-  encoding: z.string().optional().describe('encoding of `file`, if it is not detected'),
+  encoding: z.string().optional().describe('encoding of `file`, such as cp949; default: UTF-8'),
   decimal: z.enum(['point', 'comma']).optional().describe('decimal mark of `file`, if its numbers are ambiguous'),
   dateOrder: z.enum(['dmy', 'mdy', 'ymd']).optional().describe('order of the dates in `file`, if they are ambiguous'),
   skipInvalid: z.boolean().optional().describe('skip the rows of `file` with an unreadable number or time'),

@@ -27,7 +27,5 @@ export function readRecordedLoad(
   const source = { ...options, file, formatOption };
   const text = readBeside(file, source);
   if (text === null) return [];
-  return readTableSeries(parseTable({ text, inferred: null }, source)).values.filter(
-    (rate) => Number.isFinite(rate) && rate > 0,
-  );
+  return readTableSeries(parseTable(text, source)).values.filter((rate) => Number.isFinite(rate) && rate > 0);
 }

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import pg from 'pg';
+import { readTextFile } from '../../config/files/text-file.ts';
 import { type PostgresUrl, parsePostgresUrl } from '../../config/postgres-url.ts';
 import type { PostgresConfig } from '../../config/store.ts';
 import { postgresTlsAttempts, postgresTlsOptions } from './tls.ts';
@@ -82,7 +82,7 @@ export class PostgresPools {
       application_name: parameters.get('application_name') ?? 'homeostat',
       enableChannelBinding: parameters.get('channel_binding') === 'require',
       ssl: isTls && postgresTlsOptions(parameters, host),
-      ...(passwordFile !== null && { password: async () => readFileSync(passwordFile, 'utf8').trim() }),
+      ...(passwordFile !== null && { password: async () => readTextFile(passwordFile).trim() }),
       ...(!this.isPooler && { statement_timeout: timeoutMs }),
     });
     const pool = new pg.Pool({

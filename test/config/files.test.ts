@@ -2,13 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import iconv from 'iconv-lite';
 import { afterAll, describe, expect, test } from 'vitest';
 import { readLogFileLines } from '../../cli/commands/backtest/data-file.ts';
 import { readSeriesFile } from '../../cli/commands/backtest/series-file.ts';
 import { readCallGraphFile, readServiceMetricsFile } from '../../cli/commands/backtest/services-file.ts';
 import type { CliError, CliOptions } from '../../cli/io.ts';
 import { loadPolicy } from '../../daemon/agent-files.ts';
+import { readRunbooksIn } from '../../investigate/tools/runbooks.ts';
+import { readSecretFile } from '../../net/files.ts';
 import { readScenario } from '../../sim/read-scenario.ts';
 import { createTestIo } from '../cli/io-fixture.ts';
 
@@ -160,8 +161,11 @@ describe('layouts', () => {
     ['units and totals', `Time,p95\nUTC,ms\n${body}Total,6\n,\n`],
     ['a Markdown table', `| Time | p95 |\n|---|---|\n${body.replaceAll(',', ' | ').replace(/.+/g, '| $& |')}`],
     ['a quoted line break', `Time,p95,note\n${body.replaceAll('\n', ',"a\nb; c"\n')}`],
+    ['semicolons in a text', `Time,tags,p95\n${body.replaceAll(',', ',a=1;b=2;c=3;d=4,')}`],
+    ['commas in a text', `Time;tags;p95\n${body.replaceAll(',', ';a,b,c,d;')}`],
+    ['decimal commas, a title and a footer', `Latency, last week\nTime;p95\n${body.replace(/,(.)/g, ';$1,0')}By a,b\n`],
     ['gzip', gzipSync(`Time,p95\n${body}`)],
-    ['UTF-16 and tabs', iconv.encode(`Time,p95\n${body}`.replaceAll(',', '\t'), 'utf-16be')],
+    ['UTF-16 and tabs', Buffer.from(`\uFEFFTime,p95\n${body}`.replaceAll(',', '\t'), 'utf16le').swap16()],
     [
       'Prometheus JSON',
       JSON.stringify({
@@ -207,49 +211,77 @@ describe('layouts', () => {
 });
 
 describe('encodings', () => {
-  test.each([
-    ['cp949', '응답시간 똠방 요청 처리'],
-    ['windows-1252', 'Größe in µs'],
-    ['utf-16', '응답시간'],
-    ['utf-32', '응답시간'],
-  ])('%s is detected', (encoding, name) => {
-    expect(read(iconv.encode(`time,${name}\n1,2\n`, encoding)).column).toBe(name);
-  });
+  const withName = (hex: string) =>
+    Buffer.concat([Buffer.from('Export\ntime,'), Buffer.from(hex, 'hex'), Buffer.from('\n1,2\n')]);
+  const policy =
+    'version: 1\nname: a\nmode: guarded\ntimezone: UTC\nrules:\n  - { id: a, effect: deny, actions: [instance.restart], why: 사람이 먼저 봅니다. }\n';
 
   test.each([
-    ['shift_jis', '応答時間の平均'],
-    ['gbk', '响应时间'],
-    ['windows-1251', 'Задержка'],
-  ])('%s is refused until it is named', (encoding, name) => {
-    const bytes = iconv.encode(`time,${name}\n1,2\n`, encoding);
-    expect(refusal(bytes)).toMatch(/^2 f.csv:1: .*encoding.*--encoding/);
-    expect(read(bytes, { encoding }).column).toBe(name);
+    ['CP949', '8c63b9e6', '똠방'],
+    ['windows-1252', '4772f6df6580', 'Größe€'],
+    ['shift_jis', '899e939a', '応答'],
+    ['gbk', 'cfecd3a6cab1', '响应时'],
+    ['windows-1251', 'c7e0e4e5f0e6eae0', 'Задержка'],
+  ])('%s is refused until it is named', (encoding, hex, name) => {
+    expect(refusal(withName(hex))).toMatch(/^2 f.csv:2: is not valid UTF-8; .*--encoding/);
+    expect(read(withName(hex), { encoding }).column).toBe(name);
   });
 
-  test('a comment in an unknown encoding does not stop a policy', () => {
-    expect(
-      loadPolicy(
-        write(
-          iconv.encode('version: 1\nname: a\ntimezone: UTC\nrules: []\nmode: guarded # Задержка\n', 'windows-1251'),
-          'policy.yaml',
-        ),
-      ).ok,
-    ).toBe(true);
+  test('bytes that are invalid in the named encoding are refused, and so is an unknown name', () => {
+    expect(refusal(withName('b9e6ff'), { encoding: 'cp949' })).toMatch(/^2 f.csv:2: is not valid cp949; .*--encoding/);
+    expect(refusal(withName('61'), { encoding: 'korea' })).toMatch(/the encoding korea is unknown/);
   });
 
-  test('reads a log with a truncated character and NUL bytes from a crash', () => {
+  test('a byte order mark wins over the name, and UTF-16 without one must be named', () => {
+    expect(read(Buffer.from('\uFEFFtime,응답\n1,2\n', 'utf16le'), { encoding: 'cp949' }).column).toBe('응답');
+    const unmarked = Buffer.from('time,v\n1,2\n', 'utf16le');
+    expect(refusal(unmarked)).toMatch(/^2 f.csv:1: .*--encoding/);
+    expect(read(unmarked, { encoding: 'utf-16le' }).values).toEqual([2]);
+  });
+
+  test('a replacement character that the file itself holds is no error', () => {
+    expect(read(withName('61efbfbd')).column).toBe('a\uFFFD');
+  });
+
+  test('a log may hold the zeros of a crash, and its damaged lines are left out on request', () => {
     write(Buffer.concat([Buffer.from('결제 서버\n\0\0\0\0started\n'), Buffer.from('결').subarray(0, 1)]));
-    expect(readLogFileLines(io, 'f.csv', {}).slice(0, 2)).toEqual(['결제 서버', 'started']);
+    expect(() => readLogFileLines(io, 'f.csv', {})).toThrow(
+      expect.objectContaining({
+        problems: [expect.objectContaining({ where: 'f.csv:3', hint: expect.stringContaining('--skip-invalid') })],
+      }),
+    );
+    expect(readLogFileLines(io, 'f.csv', { skipInvalid: true })).toEqual(['결제 서버', 'started']);
   });
 
-  test.each(['cp949', 'utf-16'])('a policy encoded in %s parses the same', (encoding) => {
-    const text =
-      'version: 1\nname: a\nmode: guarded\ntimezone: UTC\nrules:\n  - { id: a, effect: deny, actions: [instance.restart], why: 사람이 먼저 봅니다. }\n';
-    const expected = loadPolicy(write(text, 'policy.yaml'));
+  test.each(['utf8', 'utf16le'] as const)('a policy in %s with a byte order mark parses the same', (encoding) => {
+    const expected = loadPolicy(write(policy, 'policy.yaml'));
     expect(expected.ok).toBe(true);
-    expect(JSON.stringify(loadPolicy(write(iconv.encode(text, encoding), 'policy.yaml')))).toBe(
+    expect(JSON.stringify(loadPolicy(write(Buffer.from(`\uFEFF${policy}`, encoding), 'policy.yaml')))).toBe(
       JSON.stringify(expected),
     );
+  });
+
+  test('a secret may have a byte order mark', async () => {
+    expect(await readSecretFile(write(Buffer.from('\uFEFFs3cret\r\n', 'utf16le')), 'tokenFile')).toBe('s3cret');
+    await expect(readSecretFile(write(Buffer.from('s3cret', 'utf16le')), 'tokenFile')).rejects.toThrow(
+      /f.csv:1: .*UTF-8/,
+    );
+  });
+
+  test('a runbook in another encoding is reported, and the others are read', async () => {
+    write('Größe', 'good.md');
+    write(Buffer.from('Größe', 'latin1'), 'other.md');
+    const problems: string[] = [];
+    expect(await readRunbooksIn([folder], (problem) => problems.push(problem))).toEqual([
+      { file: 'good.md', text: 'Größe' },
+    ]);
+    expect(problems).toEqual([expect.stringMatching(/other.md:1: is not valid UTF-8/)]);
+  });
+
+  test('a policy in another encoding is refused at its line', () => {
+    expect(loadPolicy(write(Buffer.from('version: 1\nname: Größe\n', 'latin1'), 'policy.yaml'))).toMatchObject({
+      problems: [{ where: expect.stringMatching(/policy.yaml:2$/), hint: 'save it as UTF-8' }],
+    });
   });
 });
 

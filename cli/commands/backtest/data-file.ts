@@ -1,6 +1,5 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { DecodedText } from '../../../config/files/encoding.ts';
 import { type ParsedTable, parseTable } from '../../../config/files/table.ts';
 import { readTextFile } from '../../../config/files/text-file.ts';
 import type { TableSource } from '../../../config/files/unreadable-file.ts';
@@ -34,11 +33,11 @@ export function tableSourceFromOptions(file: string, options: CliOptions): Table
   };
 }
 
-function textOf(io: CliIo, source: TableSource, allowsInvalidBytes: boolean): DecodedText {
+function textOf(io: CliIo, source: TableSource): string {
   const path = resolve(io.workDir, source.file);
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
     throw notFoundError('<file>', t`${source.file} is not a regular file`);
-  return readTextFile(path, source, allowsInvalidBytes);
+  return readTextFile(path, source);
 }
 
 /**
@@ -46,8 +45,11 @@ function textOf(io: CliIo, source: TableSource, allowsInvalidBytes: boolean): De
  * @throws CliError
  */
 export function readLogFileLines(io: CliIo, file: string, options: CliOptions): string[] {
-  const { text } = asUsageError(() => textOf(io, tableSourceFromOptions(file, options), true));
-  return text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== '');
+  const text = asUsageError(() => textOf(io, { ...tableSourceFromOptions(file, options), isLog: true }));
+  return text
+    .replaceAll('\0', '')
+    .split(/\r\n|\r|\n/)
+    .filter((line) => line.trim() !== '');
 }
 
 /**
@@ -55,5 +57,5 @@ export function readLogFileLines(io: CliIo, file: string, options: CliOptions): 
  * @throws CliError if the file cannot be parsed or `read` rejects a column
  */
 export function readTableFile<Result>(io: CliIo, source: TableSource, read: (table: ParsedTable) => Result): Result {
-  return asUsageError(() => read(parseTable(textOf(io, source, false), source)));
+  return asUsageError(() => read(parseTable(textOf(io, source), source)));
 }

@@ -2,13 +2,17 @@ import { phrase } from '../../../model/messages/language.ts';
 import type { CliCommandEntry } from '../entry.ts';
 
 const column = ['--column <name>', phrase('column with the values; default: the last numeric column')] as const;
-const encoding = ['--encoding <name>', phrase('encoding of the file, if it is not detected')] as const;
+const encoding = ['--encoding <name>', phrase('encoding of the file, such as cp949; default: UTF-8')] as const;
 const tableOptions = [
   encoding,
   ['--decimal <mark>', phrase('point or comma, if numbers such as 1.234 are ambiguous')],
   ['--date-order <order>', phrase('dmy, mdy or ymd, if dates such as 04/12/2026 are ambiguous')],
   ['--where <column=value...>', phrase('read only the rows with this value')],
   ['--skip-invalid', phrase('treat unreadable numbers and times as missing')],
+] as const;
+const logOptions = [
+  encoding,
+  ['--skip-invalid', phrase('leave out lines with bytes that are not valid in the encoding')],
 ] as const;
 const report = ['--report <file>', phrase('also write an HTML page')] as const;
 
@@ -58,7 +62,7 @@ export const backtestCommands: readonly CliCommandEntry[] = [
     args: '<file...>',
     summary: phrase('Find intrusions in your own syslog, journal JSON or API server audit log'),
     options: [
-      encoding,
+      ...logOptions,
       report,
       ['--policy <file>', phrase('policy file that names the expected privileged workloads')],
     ],
@@ -69,7 +73,7 @@ export const backtestCommands: readonly CliCommandEntry[] = [
     name: 'backtest logs',
     args: '<file...>',
     summary: phrase('Extract log templates from your own log file'),
-    options: [encoding, report],
+    options: [...logOptions, report],
     example: 'homeostat backtest logs worker.log',
     load: async () => (await import('./backtest.ts')).backtestLogsCommand,
   },

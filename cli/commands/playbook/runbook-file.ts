@@ -25,10 +25,11 @@ export function readRunbook(io: CliIo, name: string): string {
       const message = t`${name} has ${stats.size} bytes; a runbook may have ${runbookBytesMax}`;
       throw refusal('RUNBOOK_TOO_LARGE', message, t`split it into one file for each alert`);
     }
-    text = readTextFile(where, { file: where, bytesMax: documentLimits.bytes }).text;
+    text = readTextFile(where, { file: where, bytesMax: documentLimits.bytes });
   } catch (error) {
     if (error instanceof CliError) throw error;
-    if (error instanceof UnreadableFile) throw refusal('RUNBOOK_NOT_TEXT', error.message, markdown);
+    if (error instanceof UnreadableFile)
+      throw new CliError(exitCodes.usage, { ...error.problem, code: 'RUNBOOK_NOT_TEXT' });
     throw refusal('FILE_NOT_READABLE', t`${name} cannot be read: ${(error as NodeJS.ErrnoException).code}`, markdown);
   }
   if (text.trim() === '') throw refusal('RUNBOOK_EMPTY', t`${name} is empty`, markdown);

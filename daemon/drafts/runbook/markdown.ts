@@ -46,7 +46,6 @@ const depthMax = 12;
 export function parseRunbookOutline(text: string, isSection: (heading: string) => boolean): RunbookOutline {
   const blank = (found: string) => found.replace(/[^\n]/g, '');
   const lines = text
-    .replace(/^\uFEFF/, '')
     .replace(/\r\n?/g, '\n')
     .replace(/^---\n[\s\S]*?\n---\n/, blank)
     .replace(/<!--[\s\S]*?(-->|$)/g, blank)

@@ -45,7 +45,7 @@ export async function readInventory(path: string, warn: Warn): Promise<AnsibleIn
 }
 
 function addSource(inventory: AnsibleInventory, file: string, warn: Warn): 'static' | 'dynamic' {
-  const { text } = readTextFile(file);
+  const text = readTextFile(file);
   const isScript = text.startsWith('#!') && ((statSync(file).mode & 0o111) !== 0 || !/^#!.*ansible/.test(text));
   if (isScript || text.startsWith('$ANSIBLE_VAULT')) return 'dynamic';
   const tree = groupTreeOf(file, text);
@@ -105,7 +105,7 @@ export function variablesAt(base: string, warn: Warn): AnsibleVariables {
   const isWanted = (name: string, path: string) =>
     !/^\.|~$/.test(name) && existsSync(path) && (isFolder(path) ? [''] : suffixes).includes(extname(name));
   const read = (file: string): AnsibleVariables => {
-    const { text } = readTextFile(file);
+    const text = readTextFile(file);
     try {
       if (!text.startsWith('$ANSIBLE_VAULT')) return parseAnsibleYaml(text);
       warn(t`${file} is encrypted, so its variables are skipped`);

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { type JetStreamManager, type JsMsg, jetstreamManager, type StreamConfig } from '@nats-io/jetstream';
 import { connect, type NatsConnection, nanos } from '@nats-io/transport-node';
 import type { IntegrationContext } from '../../../agent/integration.ts';
+import { readTextFile } from '../../../config/files/text-file.ts';
 import { resolveHttpAccess } from '../../../net/access.ts';
 import { type GroupHeartbeat, parseHeartbeat } from './messages.ts';
 import type { JetStreamGroupSettings } from './settings.ts';
@@ -41,7 +41,7 @@ export class AgentGroupStreams {
   ): Promise<AgentGroupStreams> {
     const { servers, member } = settings;
     const { user, passwordFile, tokenFile, caFile, certFile, keyFile } = resolveHttpAccess(settings, pathOf);
-    const secret = (file: string) => readFileSync(file, 'utf8').trim();
+    const secret = (file: string) => readTextFile(file).trim();
     const isTls = caFile !== null || certFile !== null || servers.some((server) => server.startsWith('tls:'));
     const connection = await connect({
       servers: [...servers],

@@ -140,7 +140,8 @@ export const cliTexts = {
   '"{0}" is not a valid value': '"{0}"은(는) 올바른 값이 아닙니다',
   '{0} is not a regular file': '파일이 아닙니다: {0}',
   'column with the values; default: the last numeric column': '값이 든 열. 기본값은 마지막 숫자 열',
-  'encoding of the file, if it is not detected': '자동으로 감지되지 않을 때 지정하는 파일 인코딩',
+  'encoding of the file, such as cp949; default: UTF-8': '파일 인코딩(예: cp949). 기본값: UTF-8',
+  'leave out lines with bytes that are not valid in the encoding': '인코딩에 맞지 않는 바이트가 있는 줄을 제외합니다',
   'point or comma, if numbers such as 1.234 are ambiguous':
     '1.234 같은 숫자가 모호할 때의 소수점 기호: point 또는 comma',
   'dmy, mdy or ymd, if dates such as 04/12/2026 are ambiguous':

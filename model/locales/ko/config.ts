@@ -54,7 +54,6 @@ export const configTexts = {
   '{0} characters': '{0}자',
   '{0} entries': '{0}개',
   'the document': '문서',
-  'is not valid UTF-8, and its encoding cannot be detected': '올바른 UTF-8이 아니며 인코딩을 감지할 수 없습니다',
   'no integration evaluates the PromQL of this SLO': '이 SLO의 PromQL을 평가할 연동이 없습니다',
   'add a Prometheus server under `integrations`': '`integrations`에 Prometheus 서버를 추가하세요',
   '`integration` must name the server that evaluates this SLO':
@@ -62,8 +61,8 @@ export const configTexts = {
   'set either `metric` with its bound, or both `errors` and `total`':
     '`metric`과 한계값을 지정하거나 `errors`와 `total`을 모두 지정하세요',
   'leaves no error budget': '오류 예산이 남지 않습니다',
-  'is binary data, not text in UTF-8 or UTF-16': 'UTF-8 또는 UTF-16 텍스트가 아닌 바이너리 데이터입니다',
   'save it as UTF-8, or name its encoding, such as {0}': 'UTF-8로 저장하거나 인코딩을 지정하세요. 예: {0}',
+  'to leave out damaged lines, add {0}': '손상된 줄을 제외하려면 {0} 옵션을 추가하세요',
   'save it as UTF-8': 'UTF-8로 저장하세요',
   'the encoding {0} is unknown': '알 수 없는 인코딩입니다: {0}',
   'is not valid {0}': '올바른 {0} 인코딩이 아닙니다',
@@ -96,7 +95,6 @@ export const configTexts = {
   'has no numeric values in column {0}': '{0} 열에 숫자가 없습니다',
   'a CSV file with a header such as timestamp,value and one row per sample; --column NAME picks a column':
     'timestamp,value 같은 헤더에 샘플당 한 행인 CSV가 필요합니다. 열은 --column NAME으로 고르세요',
-  'read as {0}; {1} overrides that': '{0} 인코딩으로 읽었습니다. {1} 옵션으로 바꿀 수 있습니다',
   'line {0} holds totals and is left out': '{0}번째 줄은 합계 행이므로 제외합니다',
   'a number from 1 to {0}': '1~{0} 사이의 번호',
   '{0} has no column {1}': '{0}에 {1} 열이 없습니다',

@@ -60,7 +60,6 @@ test.each([
   ['bom', Buffer.from(`\uFEFF${runbook}`)],
   ['le', Buffer.from(`\uFEFF${runbook}`, 'utf16le')],
   ['be', Buffer.from(`\uFEFF${runbook}`, 'utf16le').swap16()],
-  ['bare', Buffer.from(runbook, 'utf16le')],
 ])('the encoding %s is read', async (name, bytes) => {
   put(`${name}.md`, bytes);
   expect(JSON.parse((await bench.run(`playbook new --from ${name}.md -o json`)).stdout)).toMatchObject({

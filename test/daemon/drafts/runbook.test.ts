@@ -134,7 +134,7 @@ describe('layouts', () => {
     ],
     [
       'CRLF, a BOM and front matter',
-      `\uFEFF---\r\na: b\r\n---\r\n1. \`${undo}\`\r\n<!-- \`docker stop db\` -->\r\n2. \`${scale}\`\r\n`,
+      `---\r\na: b\r\n---\r\n1. \`${undo}\`\r\n<!-- \`docker stop db\` -->\r\n2. \`${scale}\`\r\n`,
       [4, 6],
     ],
     [

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
+import { decodeText } from '../../../../config/files/encoding.ts';
 import { t } from '../../../../model/messages/language.ts';
 import { OutboundError } from '../../../../net/error.ts';
 import { OutboundHttp } from '../../../../net/http-client.ts';
@@ -75,15 +76,15 @@ async function download(address: string, client: HttpClientSettings, signal: Abo
   return response;
 }
 
-function textOf(bytes: Buffer): string {
+function textOf(bytes: Buffer, file: string): string {
   const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  return new TextDecoder().decode(isGzip ? gunzipSync(bytes, { maxOutputLength: textBytesMax }) : bytes);
+  return decodeText(isGzip ? gunzipSync(bytes, { maxOutputLength: textBytesMax }) : bytes, { file });
 }
 
 /** Parses one record, an array of records, or an OSV API response. Unparsable input yields `[null]`. */
-function recordsIn(read: () => Buffer): unknown[] {
+async function recordsIn({ name, read }: Pick<VulnerabilityFeedFile, 'name' | 'read'>): Promise<unknown[]> {
   try {
-    const json = JSON.parse(textOf(read()));
+    const json = JSON.parse(textOf(await read(), name));
     return [json.vulns ?? json].flat();
   } catch {
     return [null];
@@ -96,9 +97,9 @@ async function readOsv(files: readonly VulnerabilityFeedFile[]): Promise<Vulnera
   let [count, publishedAtMs] = [0, 0];
   for (const file of files) {
     const bytes = await file.read();
-    const entries = isZip(bytes) ? zipEntries(bytes) : [{ name: file.name, read: () => bytes }];
-    for (const { name, read } of entries) {
-      for (const record of isZip(bytes) && !name.endsWith('.json') ? [] : recordsIn(read)) {
+    const entries = isZip(bytes) ? zipEntries(bytes) : [{ name: file.name, read: async () => bytes }];
+    for await (const { name, read } of entries) {
+      for (const record of isZip(bytes) && !name.endsWith('.json') ? [] : await recordsIn({ name, read })) {
         const modifiedAtMs = addOsvRecord(osv, record);
         if (modifiedAtMs === null) unreadable.push(name);
         else publishedAtMs = Math.max(publishedAtMs, modifiedAtMs || file.modifiedAtMs);
@@ -117,7 +118,7 @@ async function readOsv(files: readonly VulnerabilityFeedFile[]): Promise<Vulnera
 async function lastOf(files: readonly VulnerabilityFeedFile[]): Promise<{ text: string; modifiedAtMs: number }> {
   const file = files.at(-1);
   if (file === undefined) throw new Error(t`the folder is empty`);
-  return { text: textOf(await file.read()), modifiedAtMs: file.modifiedAtMs };
+  return { text: textOf(await file.read(), file.name), modifiedAtMs: file.modifiedAtMs };
 }
 
 const kevSchema = z.object({

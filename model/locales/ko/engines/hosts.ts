@@ -78,7 +78,6 @@ export const hostsEngineTexts = {
   'it is not the KEV catalog in JSON: vulnerabilities[].cveID is missing':
     'JSON 형식의 KEV 카탈로그가 아닙니다: vulnerabilities[].cveID가 없습니다',
   'it contains no line of the form cve,epss,percentile': 'cve,epss,percentile 형식의 줄이 없습니다',
-  'the zip archive is truncated': 'zip 파일이 잘려 있습니다',
   'its packages cannot be read: {0}': '패키지를 읽을 수 없습니다: {0}',
   'The package lists of {0} cannot be refreshed or read, so updates may be missing':
     '{0}의 패키지 목록을 갱신하거나 읽을 수 없어 누락된 업데이트가 있을 수 있습니다',

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { VulnerabilityFeeds } from '../../../../engines/hosts/packages/feeds/feeds.ts';
+import { zipEntries } from '../../../../engines/hosts/packages/feeds/zip.ts';
 import { vulnerabilityFeedFindings } from '../../../../engines/hosts/packages/problems.ts';
 import type { VulnerabilityFeedSettings } from '../../../../engines/hosts/packages/settings.ts';
 import { osvRecord } from './fixture.ts';
@@ -89,11 +90,22 @@ test('a feed that grows stale or breaks is reported, and its last content is sti
 test.each<[keyof VulnerabilityFeedSettings, string | Buffer, string]>([
   ['osv', '<html>', 'it contains no OSV record'],
   ['osv', JSON.stringify([shop, { id: 7 }]), '1 of 2 records are unreadable'],
-  ['osv', readFileSync(pathOf('all.zip')).subarray(0, 200), 'the zip archive is truncated'],
+  ['osv', readFileSync(pathOf('all.zip')).subarray(0, 200), 'truncated'],
   ['epss', kev, 'it contains no line of the form'],
 ])('a broken %s feed says why (%#)', async (kind, content, why) => {
   writeFileSync(pathOf('broken'), content);
   expect((await opened({ [kind]: 'broken' })).findings()).toMatchObject([
     { result: 'WARN', says: expect.stringContaining(why) },
   ]);
+});
+
+test('an entry of a zip archive is not inflated beyond the limit, whatever size it states', async () => {
+  const script =
+    "import zipfile\nwith zipfile.ZipFile('bomb.zip', 'w', 8) as z: z.writestr('a.json', ' ' * (2**26 + 1))";
+  execFileSync('python3', ['-c', script], { cwd: folder });
+  const bytes = readFileSync(pathOf('bomb.zip'));
+  const readFirst = async () => (await Array.fromAsync(zipEntries(bytes)))[0]!.read();
+  await expect(readFirst()).rejects.toThrow('a.json is too large');
+  bytes.writeUInt32LE(10, bytes.indexOf('PK\x01\x02') + 24);
+  await expect(readFirst()).rejects.toThrow('too many bytes');
 });
