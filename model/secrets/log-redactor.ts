@@ -6,7 +6,7 @@ const keyLinesMax = 100;
 const writersMax = 1_000;
 
 /** A line that ends with a name, whose value YAML or indented JSON writes on the next line. */
-const nameLine = /^[\s-]{0,40}"?(?:name|key)"?: "?([\w.-]{1,100})"?,?$/i;
+const nameLine = /^[\s-]{0,40}"?(?:name|key)"?: ["']?([\w.-]{1,100})["']?,?$/i;
 const keyLine = /(?:^|\s)(?:[A-Za-z\d+/]{16,}={0,2}|[A-Za-z\d+/]+={1,2})$|^\s*[A-Za-z\d+/=]*$|Proc-Type:|DEK-Info:/;
 
 /** Redacts the lines of logs as they arrive, including the secrets that a program writes over several lines. */

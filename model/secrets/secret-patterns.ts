@@ -3,6 +3,7 @@ import { knownSecrets } from './known-secrets.ts';
 import { withoutNamedSecrets } from './named-values.ts';
 import { withoutPersonalFields } from './personal-fields.ts';
 import { hasLongNumber, withoutEmails, withoutPersonalNumbers } from './personal-shapes.ts';
+import { withoutPositionalSecrets } from './positional-secrets.ts';
 import { withoutRandomStrings, withoutShapedSecrets } from './shapes.ts';
 import { withoutSqlValues } from './sql-values.ts';
 
@@ -34,7 +35,8 @@ function withKnownSecrets(text: string, isConfig: boolean, hide: (text: string) 
 }
 
 function byPattern(text: string, isConfig: boolean, keep?: ReadonlySet<string>): string {
-  const withoutCredentials = withoutNamedSecrets(withoutShapedSecrets(withoutSqlValues(text), isConfig), isConfig);
+  const withoutArguments = withoutPositionalSecrets(withoutSqlValues(text));
+  const withoutCredentials = withoutNamedSecrets(withoutShapedSecrets(withoutArguments, isConfig), isConfig);
   const withoutPeople = withoutEmails(
     withoutPersonalFields(withoutCredentials),
     isConfig ? '[secret]' : '[email]',

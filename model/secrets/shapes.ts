@@ -36,6 +36,8 @@ const passwordOptions = [
   ['snmp', '-[cAX] '],
   ['rabbitmqctl', '(?:add_user|change_password) \\S{1,64} '],
 ] as const;
+/** Between two words of a command that is printed as a list, as in `['redis-cli', '-a', 'x']`. */
+const listGap = String.raw`\\{0,3}["'], ?\\{0,3}["']`;
 const argument = String.raw`(?:"[^"\n]{1,200}"|'[^'\n]{1,200}'|[^\s\x60"'-][^\s\x60"']*)`;
 
 /** Words of a link that grants something to whoever has it. */
@@ -116,6 +118,15 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
       ),
     })),
     { find: /( (?:-u|--(?:proxy-)?user)[ =]?['"]?(?!\d+:|system:)[\w.@-]{1,64}:)(?!\/\/)[^\s`'"]+/g },
+  ],
+  [
+    /["']-[a-zA-Z]|rabbitmqctl/,
+    ...passwordOptions.map(([programs, option]) => ({
+      find: new RegExp(
+        `(\\b(?:${programs})[\\w-]{0,12}(?=${listGap})[^\\n\\]]{0,300}?${listGap}${option.replaceAll(' ', `(?:${listGap})`).replaceAll('\\S', '[^"\']')})(?!-)[^"'\\\\\\n]{1,200}`,
+        'g',
+      ),
+    })),
   ],
   [
     /bearer|basic|identified|auth[ "]|invalid value|securestring|비밀번호/i,

@@ -44,6 +44,18 @@ test('a setting is masked by its name and value', () => {
 test.each([
   'ERROR charge failed name="«Test Customer»" card=«4111111111111111» cvv=«737» ssn=«078-05-1120» iban=«DE89370400440532013000»',
   'passphrase=«correct horse battery staple»',
+  "#0 /app/db.php(12): PDO->__construct('mysql:host=db;d...', 'shop', '«open sesame»', Array)",
+  "#1 /app/a.php(3): mysqli_connect('db', NULL, '«it's, (odd)»', 'shop')",
+  "#2 /app/a.php(9): ldap_bind(Object(LDAP\\Connection), 'cn=admin', '«sesame»')",
+  "#3 [internal function]: Redis->auth('«sesame»')",
+  '{"trace":"DriverManager.getConnection(\\"jdbc:h2:mem\\", \\"sa\\", \\"«sesame»\\")"}',
+  "    smtp.login('mailer', '«sesame»')",
+  "requests.get(url, auth=('bot', '«sesame»')) or auth=HTTPBasicAuth('bot', '«sesame»')",
+  "command: { name: 'auth', args: [ 'default', '«sesame»' ] }",
+  '"command":{"name":"auth","args":["«sesame»"]}',
+  "sent ('AUTH', '«sesame»'), ['auth', '«Xk29fjabc1»'] and ['HELLO', 3, 'AUTH', 'app', '«sesame»']",
+  "Command '['redis-cli', '-h', 'cache', '-a', '«open sesame»', 'ping']' returned non-zero exit status 1",
+  'exec ["mysqldump","-u","root","-p«sesame»","shop"] ["rabbitmqctl","add_user","app","«sesame»"]',
   'passphrase: «the quick brown fox»',
   'login password=«open sesame» was rejected by db',
   'password=«Xk29fjabc1» upstream answered 502',
@@ -87,12 +99,19 @@ test.each([
   'column "first_name" does not exist; missing: ["first_name", "last_name"]',
   '{"last_name":"must not be blank","phone":null} first_name: is required',
   'INSERT INTO users (name, password) VALUES ($1, $2)',
+  "PDO->__construct('sqlite:/data/a.db', 'shop', Object(SensitiveParameterValue)) PDO->query('a', 'b', 'c')",
+  "services: ['auth', 'orders', 'db'] guard=auth('api') login(user, password) at Pool.getConnection(Pool.java:12)",
+  "command: { name: 'get', args: [ 'orders' ] } ['redis-cli', '-p', '6380', 'ping'] ['mysql', '-p', 'shop']",
   'git@example.org:shop/web.git, postgres://app@db.example.org/shop and rabbit@mq-0.mq.shop.svc.cluster.local',
   '"POST /oauth/token HTTP/1.1" 401 "GET /logo@2x.png?token= HTTP/1.1" 404 WHERE password = $2',
   'password: rejected by the server',
   'cache key=orders17a was evicted; velocity=12 zip=gzip pin=v1.2.3',
 ])('%j is left alone', (line) => {
   expect(redactText(line)).toBe(line);
+});
+
+test('the arguments of AUTH are masked on the line after its name', () => {
+  expect(lineByLine("    name: 'auth',\n    args: [ 'app', 'sesame' ]")).toMatch(/\[ 'app', '\[secret\]' \]$/);
 });
 
 test('a key is masked line by line, while errors in between and the lines of other writers stay', () => {
