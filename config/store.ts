@@ -14,7 +14,9 @@ export const postgresSchema = z.strictObject({
       (url) => sslModes.includes(parsePostgresUrl(url)?.parameters.get('sslmode') ?? 'prefer'),
       phrase('has an unknown sslmode; use disable, allow, prefer, require, verify-ca or verify-full'),
     )
-    .describe('a libpq URL, as for `psql`; verified TLS with ?sslmode=verify-full&sslrootcert=FILE'),
+    .describe(
+      'a libpq URL, as for `psql`. For another machine, `sslmode` defaults to `verify-full`; name a private CA with ?sslrootcert=FILE',
+    ),
   passwordFile: z.string().min(1).optional().describe('file that contains only the password; read for each connection'),
 });
 

@@ -1,4 +1,5 @@
 import type { PostgresConfig } from '../../config/store.ts';
+import { t } from '../../model/messages/language.ts';
 import { JournalError } from '../journal-error.ts';
 import { PostgresPools } from './pools.ts';
 
@@ -61,16 +62,18 @@ export function openPostgresDatabase(
 }
 
 /**
- * Errors that a retry cannot fix: a wrong password, a missing database or schema, missing privileges, or a certificate
+ * Errors that a retry cannot fix: a wrong password, a missing database or schema, missing privileges, or a TLS
  * error.
  */
-const permanentErrors = /^(28|3D|3F|42)|CERT|^UNABLE_TO_|^ERR_(SSL|OSSL)_/;
+const permanentErrors = /^(28|3D|3F|42)|^ERR_(SSL|OSSL)_/;
 
 function storeErrorOf(error: NodeJS.ErrnoException, where: string): JournalError {
+  const isUnverified = /CERT|^UNABLE_TO_/.test(error.code ?? '') || error.message.includes('does not support SSL');
   const isRefused =
-    permanentErrors.test(error.code ?? '') ||
-    error.syscall === 'open' ||
-    /^SASL|does not support SSL/.test(error.message);
-  const detail = `${where}: ${error.message || error.code}`;
+    isUnverified || permanentErrors.test(error.code ?? '') || error.syscall === 'open' || /^SASL/.test(error.message);
+  const advice = isUnverified
+    ? t`; give the server a certificate for this host name and add sslrootcert=FILE to url, or add sslmode=prefer if you trust the network`
+    : '';
+  const detail = `${where}: ${error.message || error.code}${advice}`;
   return new JournalError(isRefused ? 'STORE_REFUSED' : 'STORE_UNREACHABLE', detail, error);
 }
