@@ -3,6 +3,8 @@ import type { Timer } from '../agent/ports.ts';
 import { whenJournalDurable } from '../agent/shell.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import type { JournalRow } from '../model/record.ts';
+import { removeJournalCopiesBefore } from '../stores/journal-copies.ts';
+import { catchDiskError } from '../stores/journal-error.ts';
 import type { ErasableJournal } from '../stores/journal-sqlite.ts';
 import { scheduleJournalRetention } from '../stores/watch-retention.ts';
 import type { LeadershipOptions } from './daemon-options.ts';
@@ -39,5 +41,9 @@ export function retainJournal(
     gapMs,
     knowledge: () => knowledge,
     onErased,
+    onSweep(beforeMs) {
+      const failed = catchDiskError(config.stateDir, () => removeJournalCopiesBefore(config.stateDir, beforeMs));
+      if (failed !== null) logger.error({ source: 'retention' }, failed.message);
+    },
   });
 }

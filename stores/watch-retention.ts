@@ -18,6 +18,8 @@ export interface RetentionOptions {
   readonly gapMs: number;
   /** Returns the current state derived from the journal. */
   readonly knowledge: () => Knowledge;
+  /** Called at each sweep with the time before which nothing may be kept. */
+  readonly onSweep?: (beforeMs: number) => void;
   /** Called with the erasure records after an erasure. */
   readonly onErased: (rows: readonly JournalRow[]) => void;
 }
@@ -36,6 +38,7 @@ export function scheduleJournalRetention(journal: ErasableJournal, options: Rete
       const steppedAtMs = knowledge().clockSteps?.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY;
       // Timers count elapsed time, so one that fires far from its time has seen a step.
       if (nowMs - steppedAtMs < clockSettlesMs || Math.abs(nowMs - dueAtMs) > minuteMs) return sweepIn(dayMs, 1, 0);
+      if (fromSeq === 1) options.onSweep?.(nowMs - keepMs - doubtMs);
       const { seq } = journal.head();
       const last = applyJournalRetention(journal, knowledge(), { keepMs, nowMs, fromSeq, doubtMs }).at(-1);
       if (last === undefined) return sweepIn(dayMs, 1, 0);

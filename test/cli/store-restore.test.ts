@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openJournalAnchor } from '../../stores/anchor-file.ts';
@@ -47,6 +47,24 @@ test.each<[string, (path: string) => void]>([
   expect(result).toMatchObject({ rows: 2, lostRows: 1 });
   expect(readdirSync(result.setAside)).toEqual(expect.arrayContaining(['journal.anchor', 'models.db', 'lease.db']));
   expect(await run('audit verify')).toMatchObject({ rows: 2, findings: [] });
+});
+
+test('a restore deletes the rescued copy that it came from, but no other backup', async () => {
+  const { run, file } = await backedUp();
+  await run('store backup rescued-3');
+  rmSync(file('journal.db'));
+  expect(await run('store restore rescued-3 --replace-damaged')).toMatchObject({ rows: 3, lostRows: 0 });
+  expect([existsSync(file('rescued-3')), existsSync(file('kept'))]).toEqual([false, true]);
+});
+
+test('an erasure deletes the copies of the journal, unless it erases nothing', async () => {
+  const { run, file } = await backedUp();
+  const folders = ['rescued-3', 'damaged-a1B2c3', 'damaged-photographs'].map(file);
+  for (const folder of folders) mkdirSync(folder);
+  await run('audit erase --rows 9 --why request --yes');
+  expect(folders.map(existsSync)).toEqual([true, true, true]);
+  expect(await run('audit erase --rows 1 --why request --yes')).toMatchObject({ status: 'erased' });
+  expect(folders.map(existsSync)).toEqual([false, false, true]);
 });
 
 test('never gives up an intact journal', async () => {

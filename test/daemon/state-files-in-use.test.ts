@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test } from 'vitest';
@@ -39,6 +39,23 @@ test.each(['replaced', 'deleted with its anchor'])(
     expect(verifyJournal(saved, file('journal.anchor'))).toMatchObject({ anchored: true, findings: [] });
   },
 );
+
+test('retention deletes a copy of the journal once it is older than audit.keep', async () => {
+  const folders: string[] = [];
+  const prepare = (stateDir: string) => {
+    for (const year of [2028, 2030]) {
+      const folder = join(stateDir, `rescued-${year}`);
+      mkdirSync(folder, { recursive: true });
+      utimesSync(folder, new Date(year, 0), new Date(year, 0));
+      folders.push(folder);
+    }
+  };
+  const setup = { prepare, keys: 'audit: { keep: 365d }' };
+  const lab = await startDaemonLab('[{ kind: toy, workers: 2 }]', [toyIntegration], 0, setup);
+  onTestFinished(lab.close);
+  await lab.pass(70);
+  expect(folders.map(existsSync)).toEqual([false, true]);
+});
 
 test('a journal that is overwritten in place stops the agent', async () => {
   const { file, statusLater } = await start();

@@ -6,6 +6,7 @@ import { t } from '../../../model/messages/language.ts';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { type ErasureResult, eraseJournalRows, eraseSharedJournalRows } from '../../../stores/erasure.ts';
+import { journalCopiesIn, removeJournalCopy } from '../../../stores/journal-copies.ts';
 import { loadConfig } from '../../config-file.ts';
 import { rethrowStoreError } from '../../database.ts';
 import {
@@ -25,6 +26,8 @@ export async function eraseAudit(io: CliIo, _args: readonly string[], options: C
   const config = loadConfig(io);
   const why = requiredOption(options, 'why');
   const rows = selectedRows(io, options);
+  const copies = journalCopiesIn(config.stateDir);
+  if (copies.length > 0) io.log(t`erasing also deletes these copies of the journal: ${copies.join(', ')}`);
   await confirm(io, options);
   const { anchorPath } = config.audit;
   const person = { id: `unix:${userInfo().username}`, via: 'cli' } as const;
@@ -35,8 +38,10 @@ export async function eraseAudit(io: CliIo, _args: readonly string[], options: C
   if (erasure.status === 'busy') throw journalBusyError(config.stateDir);
   if (erasure.status === 'binds') throw rowsInEffectError(erasure.what);
   // Delete the investigation transcripts too, because they quote the journal.
-  if (erasure.status === 'erased')
+  if (erasure.status === 'erased') {
     for (const end of ['', '-wal', '-shm']) rmSync(stateFiles(config.stateDir).investigations + end, { force: true });
+    for (const folder of copies) removeJournalCopy(folder);
+  }
   printResult(io, erasure, () => erasedText(erasure));
   return exitCodes.done;
 }

@@ -6,6 +6,7 @@ import { stateFiles } from '../../../config/state-files.ts';
 import { t } from '../../../model/messages/language.ts';
 import { readJournalAnchor } from '../../../stores/anchor-file.ts';
 import { setDamagedFilesAside } from '../../../stores/damaged-files.ts';
+import { journalCopiesIn, removeJournalCopy } from '../../../stores/journal-copies.ts';
 import { JournalError } from '../../../stores/journal-error.ts';
 import { readLeaseHolder } from '../../../stores/lease-sqlite.ts';
 import { readLeaseStatus } from '../../../stores/postgres/lease.ts';
@@ -72,7 +73,8 @@ export async function storeRestoreCommand(io: CliIo, [path]: readonly string[], 
   const config = loadConfig(io);
   const own = ownFolder(config);
   // Verified first, so that a bad backup moves nothing.
-  const backup = await read(folderAt(resolve(io.workDir, path!)));
+  const folder = resolve(io.workDir, path!);
+  const backup = await read(folderAt(folder));
   const aside = options.replaceDamaged
     ? await Promise.try(setDamagedFilesAside, own).catch(rethrowStoreError(own.stateDir))
     : null;
@@ -80,6 +82,8 @@ export async function storeRestoreCommand(io: CliIo, [path]: readonly string[], 
   const rows = config.store
     ? await withDatabase(config, (database, agent) => transferStateToDatabase(database, agent, backup))
     : await transferStateToFolder(own, backup).catch(rethrowStoreError(own.stateDir));
+  // The journal has its rows again.
+  if (journalCopiesIn(own.stateDir).includes(folder)) removeJournalCopy(folder);
   if (aside === null) return printRowCount(io, rows);
   const lostRows = aside.rows === null ? null : Math.max(0, aside.rows - rows);
   printResult(io, { rows, lostRows, setAside: aside.folder }, () =>

@@ -10,6 +10,9 @@ export const storesTexts = {
   'the journal is closed, or an earlier write failed': '저널이 닫혔거나 앞서 오류가 났습니다',
   'the lease cannot be read': '리스를 읽을 수 없습니다',
   'the database is not responding': '데이터베이스가 응답하지 않음',
+  '; give the server a certificate for this host name and add sslrootcert=FILE to url, or add sslmode=prefer if you trust the network':
+    '; 서버에 이 호스트 이름의 인증서를 두고 url에 sslrootcert=FILE을 추가하거나, 네트워크를 신뢰한다면 sslmode=prefer를 추가하세요',
+  'erasing also deletes these copies of the journal: {0}': '지우면 다음 저널 사본도 삭제됩니다: {0}',
   'the database denies the agent access': '데이터베이스가 에이전트를 거부함',
   'the database lacks rows that the state directory has': '상태 디렉터리에 있는 행이 데이터베이스에 없음',
   'the hash chain of the journal in the database is broken': '데이터베이스의 저널이 검증되지 않음',
