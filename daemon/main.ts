@@ -163,7 +163,9 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   opened.defer(() => leadership.end());
   opened.defer(logUnhandledRejections(logger));
   opened.defer(announceNotifications(api, options));
-  const narrativeLanguage = options.shadows || config.llm?.plans ? null : (config.llm?.language ?? null);
+  // `llm:` alone consents only to questions. With `plans`, the model explains each incident from its brief instead.
+  const narrativeLanguage =
+    config.llm?.investigate && !config.llm.plans && !options.shadows ? config.llm.language : null;
   opened.defer(recordIncidentChartsAndNarratives(api, api.investigator, time, narrativeLanguage));
   opened.defer(() => api.investigator.close());
   // Load the fleet-wide policy limits before becoming active, or a plan taken over from the previous leader would be

@@ -19,7 +19,7 @@ const chartsAtOnceMax = 20;
 /**
  * Saves the metrics of open incidents for their charts, because the agent otherwise keeps them for less than an hour.
  * If an incident's diagnosis is uncertain, also asks the LLM to write an account of it.
- * @param language language in which the LLM writes; null if no LLM is configured
+ * @param language language in which the LLM writes; null if it may not be asked
  * @returns a function that stops polling and waits for pending LLM calls
  */
 export function recordIncidentChartsAndNarratives(
