@@ -50,11 +50,11 @@ export function entityQueries(
       const seen = inventory();
       return seen && entityListView(sourcesOf(seen, clock.nowMs()), query);
     },
-    entity(entity) {
+    entity(entity, knowledge = agent().knowledge) {
       const [seen, nowMs] = [inventory(), clock.nowMs()];
       if (seen === null || !isInInventory(entity, seen)) return null;
       return {
-        ...entityView(agent(), sourcesOf(seen, nowMs), entity),
+        ...entityView(agent(), { ...sourcesOf(seen, nowMs), knowledge }, entity),
         permitted: permittedOn(entity, nowMs),
       };
     },

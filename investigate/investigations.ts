@@ -17,6 +17,7 @@ import type { AskRequest, InvestigationTranscript, Investigator } from '../views
 import type { ToolCall } from '../views/answers/tool-call.ts';
 import type { InvestigationView } from '../views/investigation.ts';
 import { publicReadAccess, type ReadAccess } from '../views/query/read-access.ts';
+import { contextReadBy } from '../views/query/reported-values.ts';
 import { sanitizeText } from '../views/query/sanitize.ts';
 import {
   type IncidentAnnex,
@@ -183,7 +184,7 @@ export class Investigations implements Investigator {
     asked: AskRequest,
     onProgress: (progress: InvestigationProgress) => void,
   ): Promise<InvestigationAnswer> {
-    const context = withNamedHistory(this.#agentApi.queryContext(), asked.text);
+    const context = withNamedHistory(contextReadBy(asked.reader, this.#agentApi.queryContext()), asked.text);
     const conversation = `${asked.reader.id} ${asked.place}`;
     const earlier = asked.follows ? this.store.conversation(conversation).filter((turn) => turn !== null) : [];
     const question = sanitizeText(asked.text.replace(/\s+/g, ' '));

@@ -136,8 +136,11 @@ export interface AgentApi {
   inventory(): Inventory | null;
   /** Null until there is an inventory. */
   entities(query: EntityListQuery): EntityListView | null;
-  /** Null if it is not in the inventory. */
-  entity(entity: EntityRef): EntityView | null;
+  /**
+   * Null if it is not in the inventory.
+   * @param knowledge what the reader may see of the agent's knowledge; by default all
+   */
+  entity(entity: EntityRef, knowledge?: Knowledge): EntityView | null;
   /** Null before the first inventory. */
   measuredCluster(): MeasuredCluster | null;
   /** The rates on a map of the components with these keys, by default the most telling. Null before the first inventory. */

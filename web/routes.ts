@@ -18,6 +18,7 @@ import { entityKinds, type IncidentId } from '../model/entity.ts';
 import { type DisplayLanguage, inLanguage, parseLanguage } from '../model/messages/language.ts';
 import { inTimeZone } from '../model/text.ts';
 import { leadingIncidentId } from '../views/briefing.ts';
+import { agentReadBy } from '../views/query/reported-values.ts';
 import { situationOf } from '../views/situation/situation.ts';
 import { forecastChartData } from './chart-data.ts';
 import { inquiryHandlers } from './inquiry-handlers.ts';
@@ -167,12 +168,17 @@ function screenServer(parts: ApiDependencies, sessions: WebSessions) {
     );
     const reader = readerOf(parts.agent, request.caller);
     const abnormalSeries = parts.agent.abnormalSeries?.(about as IncidentId, reader) ?? [];
+    const seen = () => ({ ...parts, agent: agentReadBy(reader, parts.agent) });
+    const changed = [...parts.agent.knowledge().changesMade.values()].flatMap(({ trust, entity }) =>
+      trust ? entity : [],
+    );
+    const rights = [null, ...changed].map((entity) => reader.mayRead(entity));
     const renderQuoting = (quotedId: IncidentId | undefined) => {
       const newLogLines = quotedId ? parts.agent.newLogLines(quotedId, reader) : [];
       const findings = { investigation, pendingInvestigations, newLogLines, quotedId, abnormalSeries };
-      // All viewers share the cache, but not all may read the findings.
-      return shown(JSON.stringify([language, zone, context.req.path, query, findings]), () =>
-        localized(() => renderScreen(parts, sessions, (props) => screen({ ...props, ...findings }), about, query)),
+      // All viewers share the cache, but not all may read the findings and the values of reported changes.
+      return shown(JSON.stringify([language, zone, context.req.path, query, findings, rights]), () =>
+        localized(() => renderScreen(seen(), sessions, (props) => screen({ ...props, ...findings }), about, query)),
       );
     };
     const expectedId = screen === webHomeScreen ? leadingId : (about as IncidentId);

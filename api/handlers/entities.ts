@@ -1,5 +1,6 @@
 import { findEntities } from '../../views/impact.ts';
 import { withShownLabels } from '../../views/inventory.ts';
+import { agentFor } from '../caller-access.ts';
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { onlyEntity, throwNoInventory, throwNotFound } from './reads.ts';
 
@@ -24,6 +25,8 @@ export function entityHandlers({
       if (query.parent) named(query.parent, 'parent');
       return agent.entities({ ...query, reverse: query.reverse === 'true' }) ?? throwNoInventory();
     },
-    entity: ({ query }) => agent.entity(named(query.entity, 'entity')) ?? throwNotFound('entity', query.entity),
+    entity: ({ query, context }) =>
+      agentFor(agent, context.get('caller')).entity(named(query.entity, 'entity')) ??
+      throwNotFound('entity', query.entity),
   };
 }

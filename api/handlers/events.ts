@@ -4,6 +4,8 @@ import { renderForDisplay } from '../../model/messages/render.ts';
 import type { JournalRow } from '../../model/record.ts';
 import { isoTime } from '../../model/text.ts';
 import { serializeKnowledge } from '../../views/agent-api.ts';
+import { agentReadBy, rowReadBy } from '../../views/query/reported-values.ts';
+import { readerOf } from '../caller-access.ts';
 import { ConcurrencyLimiter } from '../concurrency-limiter.ts';
 import type { ApiDependencies, ApiHandlers, ValidatedRequest } from '../handler.ts';
 import { withRequestLanguage } from '../language.ts';
@@ -54,8 +56,10 @@ async function sendRows(
   { context, query }: ValidatedRequest<'events'>,
 ): Promise<void> {
   const isStillAllowed = context.get('isStillAllowed');
+  const reader = readerOf(agent, context.get('caller'));
   let nextSeq = Math.max(fromSeq, agent.headSeq() + 1 - (query.backlog ?? Number.POSITIVE_INFINITY));
-  if (nextSeq > Math.max(1, fromSeq)) await stream.write(withRequestLanguage(context, () => stateText(agent)));
+  if (nextSeq > Math.max(1, fromSeq))
+    await stream.write(withRequestLanguage(context, () => stateText(agentReadBy(reader, agent))));
   let wake = () => {};
   const isOver = () => stream.aborted || closing.aborted || !isStillAllowed();
   const stopListening = agent.onRow(() => wake());
@@ -76,7 +80,7 @@ async function sendRows(
       wake = resolve;
     });
     await waitForTurn();
-    const rows = firstRows(agent.rows(nextSeq));
+    const rows = firstRows(agent.rows(nextSeq)).map((row) => rowReadBy(reader, row));
     nextSeq = (rows.at(-1)?.seq ?? nextSeq - 1) + 1;
     // Send the whole batch in one write, which is much cheaper than one write per row.
     if (rows.length > 0)

@@ -23,7 +23,7 @@ import { withSituation } from '../../views/situation/situation.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { statusText } from '../../views/status-text.ts';
 import type { ApiCaller } from '../access.ts';
-import { commandFilterOf, investigationsFor, readerOf } from '../caller-access.ts';
+import { agentFor, commandFilterOf, investigationsFor, readerOf } from '../caller-access.ts';
 import type { ApiDependencies, ApiHandlers } from '../handler.ts';
 import { openApiDocument } from '../openapi.ts';
 import { HttpProblem } from '../problems.ts';
@@ -177,7 +177,7 @@ function investigatedHandlers({
   return {
     incident({ id, context }) {
       const sources = sourcesFor(agent, context.get('caller'), clock.nowMs());
-      const view = incidentView(agent.knowledge(), id as IncidentId, sources.nowMs) ?? throwNotFound('incident', id);
+      const view = incidentView(sources.knowledge, id as IncidentId, sources.nowMs) ?? throwNotFound('incident', id);
       const reader = readerOf(agent, context.get('caller'));
       const newLogLines = agent.newLogLines(view.id, reader);
       const abnormalSeries = agent.abnormalSeries?.(view.id, reader) ?? [];
@@ -193,7 +193,7 @@ function investigatedHandlers({
     decision({ id, context }) {
       const sources = sourcesFor(agent, context.get('caller'), clock.nowMs());
       const decisionId = explainedDecisionId(agent.knowledge(), id) ?? throwNotFound('decision', id);
-      const view = decisionView(agent.knowledge(), decisionId, sources.nowMs) ?? throwNotFound('decision', id);
+      const view = decisionView(sources.knowledge, decisionId, sources.nowMs) ?? throwNotFound('decision', id);
       return withModelsReason(withCard(sources, view), investigationsFor(agent, context.get('caller')));
     },
     approvals({ context }) {
@@ -210,11 +210,11 @@ function investigatedHandlers({
 
 function sourcesFor(agent: ApiDependencies['agent'], caller: ApiCaller | null, nowMs: number) {
   const logLinesOf = (id: IncidentId) => agent.newLogLines(id, readerOf(agent, caller));
-  return { ...situationSourcesOf(agent, nowMs), mayUse: commandFilterOf(agent, caller), logLinesOf };
+  return { ...situationSourcesOf(agentFor(agent, caller), nowMs), mayUse: commandFilterOf(agent, caller), logLinesOf };
 }
 
 function overviewFor(agent: ApiDependencies['agent'], caller: ApiCaller | null, nowMs: number): Overview {
-  const overview = overviewOf({ ...agent, mayUse: commandFilterOf(agent, caller) }, nowMs, (id) =>
+  const overview = overviewOf({ ...agentFor(agent, caller), mayUse: commandFilterOf(agent, caller) }, nowMs, (id) =>
     agent.newLogLines(id, readerOf(agent, caller)),
   );
   const lookup = investigationsFor(agent, caller);

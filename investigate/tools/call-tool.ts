@@ -7,6 +7,7 @@ import { type DisplayLanguage, inLanguage } from '../../model/messages/language.
 import type { AgentApi } from '../../views/agent-api.ts';
 import type { ToolCall } from '../../views/answers/tool-call.ts';
 import type { ReadAccess } from '../../views/query/read-access.ts';
+import { contextReadBy } from '../../views/query/reported-values.ts';
 import type { PrefetchedText, ReadingAids, ToolScope } from '../../views/query/tool-scope.ts';
 import { fetchWhatIf } from '../simulate.ts';
 import {
@@ -51,7 +52,7 @@ export async function callTool(
   { reader, by, language, isDetailed }: ToolCaller,
 ): Promise<InvestigationToolCall> {
   const scope = inLanguage(language, () =>
-    resolveToolScope(sources.agent.queryContext(), reader, call, isDetailed, sources.aids),
+    resolveToolScope(contextReadBy(reader, sources.agent.queryContext()), reader, call, isDetailed, sources.aids),
   );
   const resultFrom = (fetched: PrefetchedText | string) =>
     inLanguage(language, () =>
