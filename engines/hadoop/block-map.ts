@@ -3,7 +3,7 @@ import type { Veto } from '../../model/inventory.ts';
 import { type EcPolicy, parseEcPolicy } from './erasure-coding.ts';
 import { countCriticalBlocks, type HdfsBlock, isFsckComplete, parseFsck } from './fsck.ts';
 import { type BlockCountsByDataNodeSet, countBlocksByDataNodeSet } from './layout.ts';
-import { type DataNode, isDataNodeInService, type NameNode } from './name-node.ts';
+import { type DataNode, isDataNodeDrained, isDataNodeInService, type NameNode } from './name-node.ts';
 
 /**
  * `fsck` is skipped if the name service has more blocks than this. A larger scan would load the NameNode and take too
@@ -21,9 +21,12 @@ const scanDegradedEveryMs = 30_000;
 export interface BlockPlacement {
   /**
    * For each DataNode, how many replicated blocks and erasure-coded block groups would become unreadable if it stopped.
-   * Null if unknown.
+   * Null if unknown. `unscanned` if the NameNode reports no risk, which it also does for a file with one replica.
    */
-  readonly needs: { readonly blocks: ReadonlyMap<string, number>; readonly groups: ReadonlyMap<string, number> } | null;
+  readonly needs:
+    | { readonly blocks: ReadonlyMap<string, number>; readonly groups: ReadonlyMap<string, number> }
+    | 'unscanned'
+    | null;
   /** Null if the blocks were not scanned. */
   readonly sets: BlockCountsByDataNodeSet | null;
   /** Erasure coding policies in use; null if block groups exist but their policy is unknown. */
@@ -50,7 +53,7 @@ export class HdfsBlockScanner {
     if (Safemode !== '') return unknown;
     if (TotalBlocks > scannedBlocksMax) {
       const isAtRisk = endangered > 0 || nameNode.MissingECBlockGroups > 0 || dataNodes.some(({ isStale }) => isStale);
-      return isAtRisk ? unknown : { ...unknown, needs: { blocks: new Map(), groups: new Map() } };
+      return isAtRisk ? unknown : { ...unknown, needs: 'unscanned' };
     }
     const serving = new Set(dataNodes.filter(isDataNodeInService).map(({ id }) => id));
     const of = [...serving, endangered > 0, missing > 0, TotalECBlockGroups > 0].join();
@@ -116,13 +119,16 @@ export function dataNodeBlockVetoes(
   dataNodes: readonly DataNode[],
   needs: BlockPlacement['needs'],
 ): Veto[] {
-  return dataNodes.flatMap(({ id: instanceId, isHeard }): Veto[] => {
+  return dataNodes.flatMap((dataNode): Veto[] => {
+    const { id: instanceId, isHeard } = dataNode;
     if (!isHeard) return [];
     if (needs === null) return [{ instanceId, of, code: 'BLOCKS_UNKNOWN', values: {} }];
-    const [blocks, blockGroups] = [needs.blocks.get(instanceId), needs.groups.get(instanceId)];
     // The veto blocks stopping the DataNode, but allows draining or decommissioning it. HDFS copies its blocks
     // elsewhere first in those cases.
     const base = { instanceId, of, exceptHandovers: true } as const;
+    if (needs === 'unscanned')
+      return isDataNodeDrained(dataNode) ? [] : [{ ...base, code: 'BLOCKS_UNKNOWN', values: {} }];
+    const [blocks, blockGroups] = [needs.blocks.get(instanceId), needs.groups.get(instanceId)];
     return [
       ...(blocks ? [{ ...base, code: 'ONLY_REPLICA', values: { blocks } } as const] : []),
       ...(blockGroups ? [{ ...base, code: 'NO_SPARE_PARITY', values: { blockGroups } } as const] : []),

@@ -121,6 +121,10 @@ export type DataNode = ReturnType<typeof dataNodesIn>[number];
 export const isDataNodeInService = ({ isHeard, adminState }: DataNode): boolean =>
   isHeard && adminState === 'In Service';
 
+/** HDFS has finished copying the blocks that only this DataNode held. */
+export const isDataNodeDrained = ({ adminState }: DataNode): boolean =>
+  ['In Maintenance', 'Decommissioned'].includes(adminState);
+
 /** Reads only the DataNode list, which is all that is queried from a Router or a Hadoop 2 NameNode. */
 export const readDataNodes = async (rest: RestClient, signal: AbortSignal): Promise<DataNode[]> =>
   dataNodesIn(await readJmxBean(rest, 'NameNodeInfo', nodeLists, signal));

@@ -15,7 +15,7 @@ import type { NameServiceServers } from './federation.ts';
 import { HdfsHealth } from './health/hdfs-health.ts';
 import { type JournalNode, journalNodeGroup, journalNodesOf, journalQuorumVetoes } from './journal-nodes.ts';
 import { hdfsLayoutOf } from './layout.ts';
-import { type DataNode, isDataNodeInService, type NameNode, readNameNode } from './name-node.ts';
+import { type DataNode, isDataNodeDrained, isDataNodeInService, type NameNode, readNameNode } from './name-node.ts';
 
 /**
  * HDFS counts as unbalanced if DataNodes differ in disk usage by more than this. By default the balancer leaves a
@@ -174,7 +174,7 @@ function membersOf(dataNodes: readonly DataNode[], unlisted: readonly string[]):
       instanceId: one.id,
       online: one.isHeard,
       inSync: isDataNodeInService(one),
-      ...(['In Maintenance', 'Decommissioned'].includes(one.adminState) && { drained: true as const }),
+      ...(isDataNodeDrained(one) && { drained: true as const }),
     }));
   return [...listed, ...unlisted.map((instanceId) => ({ instanceId, online: false, inSync: false }))].sort((a, b) =>
     a.instanceId < b.instanceId ? -1 : 1,

@@ -2,7 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { dataNodeBlockVetoes } from '../../../engines/hadoop/block-map.ts';
 import { countCriticalBlocks, parseFsck } from '../../../engines/hadoop/fsck.ts';
+import type { DataNode } from '../../../engines/hadoop/name-node.ts';
 import { inMemoryIntegrationStore } from '../memory-store.ts';
 import { fakeNameNode, watchHadoop } from './fake-hadoop.ts';
 
@@ -75,6 +77,20 @@ describe('erasure coding', () => {
     const { objected } = await pollServers(await fakeNameNode('members-down', { NameNodeInfo: { TotalBlocks: 1e6 } }));
     expect(objected).toEqual(expect.arrayContaining([1, 2].map((n) => `${dn(n)} BLOCKS_UNKNOWN`)));
   });
+});
+
+test('if there are too many blocks to check, a DataNode may be drained, and stopped only after that', async () => {
+  const { objected } = await pollServers(
+    await fakeNameNode('healthy', { NameNodeInfo: { TotalBlocks: 1e6 } }),
+    await fakeNameNode('healthy', standby),
+  );
+  expect(objected).toEqual([1, 2, 3].map((n) => `${dn(n)} BLOCKS_UNKNOWN`));
+  const states = ['In Service', 'Entering Maintenance', 'In Maintenance'];
+  const dataNodes = states.map((adminState) => ({ id: adminState, adminState, isHeard: true }) as DataNode);
+  expect(dataNodeBlockVetoes({ kind: 'replica-group', id: 'hdfs' }, dataNodes, 'unscanned')).toMatchObject([
+    { instanceId: 'In Service', exceptHandovers: true },
+    { instanceId: 'Entering Maintenance', exceptHandovers: true },
+  ]);
 });
 
 test('a hosts file that the NameNode does not read is restored', async () => {
