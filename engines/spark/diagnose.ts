@@ -76,7 +76,7 @@ export function diagnoseSparkRun(
     const explains = failure ? aliases : [];
     return { ...cause, key: `${job.id}/${cause.key}`, entity: { kind: 'job', id: job.id }, explains, object };
   });
-  const resumesFrom = job.state === 'failed' && sparkResumePointOf(telemetry);
+  const resumesFrom = job.state === 'failed' && sparkResumePointOf(inspected);
   return {
     job: { ...(failure ? withFailure(job, failure, inspected) : job), ...(resumesFrom && { resumesFrom }) },
     conditions,

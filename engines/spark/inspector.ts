@@ -14,6 +14,8 @@ import { readSparkStatus, readStreamingQueries } from './status-api.ts';
 export interface InspectedSparkRun {
   readonly run: SparkRun;
   readonly telemetry: SparkTelemetry;
+  /** Whether `telemetry` is from the driver or an event log. If not, it is empty. */
+  readonly isRead: boolean;
   /** The exception from a failed driver's log; empty if unknown. */
   readonly exception: string;
   /** How the run ended according to its event log; null until the whole log has been read. */
@@ -81,6 +83,7 @@ export class SparkRunInspector {
       return {
         run,
         telemetry: { ...rest, conf: { ...run.conf, ...conf }, exits: [...exits, ...entry.exits] },
+        isRead: entry.telemetry !== null,
         exception: entry.exception ?? '',
         archived: entry.archived,
         isPending: isNew(one),

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { diagnoseSparkRun } from '../../../engines/spark/diagnose.ts';
 import { extractFatalDriverException } from '../../../engines/spark/failures.ts';
+import { SparkRunInspector } from '../../../engines/spark/inspector.ts';
 import type { SparkRun, SparkStage, SparkTelemetry, StreamingQuery } from '../../../engines/spark/run.ts';
 import { checkpointRootKey, relevantSparkConf } from '../../../engines/spark/run.ts';
 import { sparkSettings } from '../../../engines/spark/settings.ts';
@@ -37,6 +38,7 @@ function diagnosed(
   const inspected = {
     run,
     telemetry,
+    isRead: true,
     exception: extractFatalDriverException(log),
     archived: null,
     isPending,
@@ -262,4 +264,22 @@ test.each([
   const queries = names.map((name, i): StreamingQuery => ({ id: `${i}`, runId: `${i}`, name, state: 'failed', batch }));
   const conf = relevantSparkConf(root === null ? [] : [[checkpointRootKey, root]]);
   expect(diagnosed('failed', { conf, queries }).job.resumesFrom).toEqual(point);
+});
+
+test('a failed run is taken for a batch only if it was read', async () => {
+  const job = { id: 'etl', workloadId: '', state: 'failed', attempts: 1, repeatable: true } as const;
+  const object = { kind: 'Pod', namespace: 'data', name: 'etl' };
+  const run: SparkRun = { job, appId: 'spark-1', object, endedAtMs: nowMs, ui: null };
+  const end = { exitCode: 1, endedAtMs: nowMs };
+  const log = {
+    ...end,
+    appId: run.appId,
+    read: async () => ({ ...end, conf: {}, exits: [], stages: [], queries: [] }),
+  };
+  const resumePointWith = async (archive: ReadonlyMap<string, typeof log>) => {
+    const inspected = await new SparkRunInspector(60_000).inspect([run], archive, nowMs);
+    return inspected.map((one) => diagnoseSparkRun(one, limits, nowMs).job.resumesFrom);
+  };
+  expect(await resumePointWith(new Map())).toEqual([{ kind: 'unknown' }]);
+  expect(await resumePointWith(new Map([[run.appId, log]]))).toEqual([undefined]);
 });
