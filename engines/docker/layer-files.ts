@@ -120,7 +120,7 @@ export class LayerFiles {
     const paths = changes.flatMap(({ Path, Kind }) =>
       Kind === changeKinds.deleted || skipped.has(Path) || !isDataFile(Path) ? [] : Path,
     );
-    const mayExamine = hasAllBindSources(container, this.#clock.nowMs());
+    const mayExamine = hasAllBindSources(container);
     const files: string[] = [];
     for (const [index, path] of paths.entries()) {
       if (files.length === reportedMax) break;

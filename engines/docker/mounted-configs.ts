@@ -60,9 +60,7 @@ export class MountedConfigs {
   async read(containers: readonly ContainerInspectInfo[], readsMax: number, signal: AbortSignal): Promise<void> {
     const unread = containers
       .flatMap((container) => this.#configsOf(container).map((config) => ({ container, config })))
-      .filter(
-        ({ container, config }) => this.#isDue(container, config) && hasAllBindSources(container, this.#clock.nowMs()),
-      );
+      .filter(({ container, config }) => this.#isDue(container, config) && hasAllBindSources(container));
     for (const { container, config } of unread.slice(0, readsMax)) {
       if (signal.aborted) return;
       config.lastRead = { startedAt: container.State.StartedAt, atMs: this.#clock.nowMs() };
@@ -109,10 +107,19 @@ export class MountedConfigs {
   }
 }
 
-/** A read makes Docker create each missing source of a bind mount as a directory on the host, as a start does. */
-export function hasAllBindSources({ State, Mounts }: ContainerInspectInfo, nowMs: number): boolean {
-  const hasJustStarted = Math.abs(nowMs - Date.parse(State.StartedAt)) < minuteMs;
-  return hasJustStarted || Mounts.every(({ Type, Source }) => Type !== 'bind' || existsSync(Source));
+/**
+ * A read makes Docker create each missing source of a bind mount as a directory on the host, as a start does. For a bind
+ * that was declared with `--mount`, it fails instead.
+ */
+export function hasAllBindSources({ Mounts, HostConfig }: ContainerInspectInfo): boolean {
+  const isNeverCreated = (target: string) =>
+    HostConfig.Mounts?.some(
+      ({ Target, BindOptions = {} }) =>
+        Target === target && !('CreateMountpoint' in BindOptions && BindOptions.CreateMountpoint),
+    );
+  return Mounts.every(
+    ({ Type, Source, Destination }) => Type !== 'bind' || isNeverCreated(Destination) || existsSync(Source),
+  );
 }
 
 function fileReadOf(container: ContainerInspectInfo, path: string, archive: Buffer): MountedFileRead {

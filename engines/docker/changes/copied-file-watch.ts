@@ -41,7 +41,7 @@ export function copiedFileWatch(docker: LazyDockerClient, history: DockerChangeH
       (attempts.get(member.Id) ?? 0) < attemptsMax &&
       composeServiceOf(member.Config.Labels) !== null &&
       member.State.Status !== 'created' &&
-      hasAllBindSources(member, nowMs);
+      hasAllBindSources(member);
     const container = members.find(isDue);
     if (container === undefined || nowMs < pausedUntilMs) return;
     const beganAtMs = Date.now();

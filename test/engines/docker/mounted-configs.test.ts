@@ -10,7 +10,7 @@ import { type ContainerOptions, composeContainer } from './container.ts';
 const mounting = (paths: readonly string[], options: ContainerOptions = {}) =>
   ({
     ...composeContainer('proxy', options),
-    Mounts: paths.map((path) => ({ Type: 'bind', Source: `/srv${path}`, Destination: path })),
+    Mounts: paths.map((path) => ({ Type: 'bind', Source: import.meta.filename, Destination: path })),
   }) as ContainerInspectInfo;
 
 function archiveOf(files: Readonly<Record<string, string>>): Readable {
@@ -25,14 +25,14 @@ function archiveOf(files: Readonly<Record<string, string>>): Readable {
   return Readable.from([...blocks, Buffer.alloc(1_024)]);
 }
 
-function engine(proxy: ContainerInspectInfo, answer: () => Readable, ageMs = 0) {
+function engine(proxy: ContainerInspectInfo, answer: () => Readable) {
   const asked: string[] = [];
   const getArchive = async ({ path }: { path: string }) => {
     asked.push(path);
     return answer();
   };
   const configs = new MountedConfigs(async () => ({ getContainer: () => ({ getArchive }) }) as unknown as Docker, {
-    nowMs: () => Date.parse(proxy.State.StartedAt) + ageMs,
+    nowMs: () => Date.parse(proxy.State.StartedAt),
   });
   const containers = [proxy, composeContainer('api'), composeContainer('db')];
   const poll = async (signal = new AbortController().signal) => {
@@ -54,12 +54,18 @@ test('a mounted file is read once, gives an edge, and leaves only digests', asyn
   expect(configs.hostDigestsOf(nginx)).toEqual([]);
 });
 
-test('an older container is read only if the sources of its mounts exist, since Docker would create them', async () => {
-  const answer = () => archiveOf({ 'nginx.conf': 'proxy_pass http://api:8000;' });
-  const gone = engine(nginx, answer, 3_600_000);
-  expect([await gone.poll(), gone.asked]).toEqual([[], []]);
-  const present = { ...nginx, Mounts: nginx.Mounts.map((mount) => ({ ...mount, Source: import.meta.filename })) };
-  expect(await engine(present, answer, 3_600_000).poll()).toEqual(['connects-to shop-api']);
+test.each([
+  ['a source that exists', import.meta.filename, [], 1],
+  ['a deleted source', '/srv/gone.conf', [], 0],
+  ['an unseen source that Docker never creates', '/srv/gone.conf', [{}], 1],
+  ['an unseen source that Docker would create', '/srv/gone.conf', [{ BindOptions: { CreateMountpoint: true } }], 0],
+])('a container that has just started, with %s, is read as often as is safe', async (_, Source, declared, reads) => {
+  const Target = '/etc/nginx/nginx.conf';
+  const container = mounting([Target], { hostConfig: { Mounts: declared.map((more) => ({ Target, ...more })) } });
+  const Mounts = container.Mounts.map((mount) => ({ ...mount, Source }));
+  const { asked, poll } = engine({ ...container, Mounts }, () => archiveOf({}));
+  await poll();
+  expect(asked).toHaveLength(reads);
 });
 
 test('of a conf.d, only small text files of configuration count', async () => {
