@@ -5,9 +5,12 @@ import type { FleetStateSource, IntegrationStateStore } from '../agent/ports.ts'
 import type { Config } from '../config/config.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { FleetQueryResult, FleetUpdate } from '../model/cluster/fleet.ts';
+import { dayMs } from '../model/time.ts';
+import type { InvestigationStore } from '../stores/investigations-sqlite.ts';
 import { openJournalReader } from '../stores/journal-sqlite.ts';
 import { openPostgresDatabase, type PostgresDatabase } from '../stores/postgres/database.ts';
 import { createFleetReader, publishFleetReport } from '../stores/postgres/fleet.ts';
+import { exchangeLlmUsage } from '../stores/postgres/llm-usage.ts';
 import { migratePostgresSchema } from '../stores/postgres/migrations.ts';
 import { uploadJournalRows } from '../stores/postgres/uplink.ts';
 import type { AgentApi } from '../views/agent-api.ts';
@@ -32,6 +35,8 @@ export interface FleetLinkOptions extends TimeSource {
    * share, but publishes none.
    */
   readonly acting: () => AgentState | null;
+  /** The store that counts what the model has used, if a model is configured. */
+  readonly llmUsage?: (() => Pick<InvestigationStore<unknown, unknown>, 'settledSince' | 'elsewhere'>) | null;
   readonly onProblem: (problem: string) => void;
 }
 
@@ -90,6 +95,7 @@ export class FleetLink implements FleetStateSource {
 
   async exchange(): Promise<void> {
     const problem = await this.#pull()
+      .then(() => this.#shareLlmUsage())
       .then(() => this.#push())
       .catch((error: Error) => redactText(error.message));
     if (problem !== null && problem !== this.#problem && !this.#isClosed) this.#options.onProblem(problem);
@@ -111,6 +117,14 @@ export class FleetLink implements FleetStateSource {
     if (this.#isClosed || isDeepStrictEqual(update, this.#update)) return;
     this.#update = update;
     this.#cache?.write(update);
+  }
+
+  /** The replicas of an agent have one daily budget, and a pod may have no volume that would remember its share. */
+  async #shareLlmUsage(): Promise<void> {
+    const { config, llmUsage, clock } = this.#options;
+    if (!config.store || !llmUsage || this.#isClosed) return;
+    const [store, fromMs] = [llmUsage(), clock.nowMs() - dayMs];
+    store.elsewhere = await exchangeLlmUsage(this.#database.query, this.#name, store.settledSince(fromMs), fromMs);
   }
 
   /**

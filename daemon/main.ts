@@ -141,6 +141,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
       config,
       ...time,
       acting: () => api.acting(),
+      llmUsage: config.llm && (() => api.investigator.store),
       onProblem: (problem) => onProblem('fleet', problem),
     });
   opened.defer(() => fleet?.close());

@@ -18,6 +18,9 @@ const tables = `
   CREATE TABLE IF NOT EXISTS report (incident TEXT PRIMARY KEY, atMs REAL, text TEXT) STRICT;
   CREATE TABLE IF NOT EXISTS chart (incident TEXT PRIMARY KEY, atMs REAL, text TEXT) STRICT`;
 
+/** What one finished question has used. Its time and number identify it among those of all replicas. */
+export type SettledUsage = LlmUsage & { readonly atMs: number; readonly number: number };
+
 /** Incident numbers begin again with a new journal. */
 const reportKeyOf = ({ id, openedAtMs }: Incident) => `${id}-${openedAtMs}`;
 
@@ -26,6 +29,8 @@ const reportKeyOf = ({ id, openedAtMs }: Incident) => `${id}-${openedAtMs}`;
  * write errors are reported, and a failed read returns nothing.
  */
 export class InvestigationStore<Transcript, Chart> {
+  /** What the agent's other replicas have used in the last 24 h. It counts towards every total. */
+  elsewhere: LlmUsage = { steps: 0, tokens: 0, cost: 0, timeMs: 0 };
   readonly #path: string | null;
   readonly #report: (problem: string) => void;
   /** The questions that have begun in this process and not ended. Their rows hold their maximum cost. */
@@ -69,7 +74,8 @@ export class InvestigationStore<Transcript, Chart> {
   }
 
   spentSince(fromMs: number, what: keyof LlmUsage): number {
-    return Number(this.#rows(`SELECT total(${what}) AS sum FROM question WHERE atMs > ?`, fromMs)[0]?.sum ?? Infinity);
+    const [own] = this.#rows(`SELECT total(${what}) AS sum FROM question WHERE atMs > ?`, fromMs);
+    return Number(own?.sum ?? Infinity) + this.elsewhere[what];
   }
 
   /** Unlike `spentSince`, it leaves out what is only reserved. Null if the file cannot be read. */
@@ -80,7 +86,14 @@ export class InvestigationStore<Transcript, Chart> {
       fromMs,
       JSON.stringify([...this.#running]),
     );
-    return row === undefined ? null : ({ ...row } as unknown as LlmUsage);
+    if (row === undefined) return null;
+    const total = (what: keyof LlmUsage) => Number(row[what]) + this.elsewhere[what];
+    return { steps: total('steps'), tokens: total('tokens'), cost: total('cost'), timeMs: total('timeMs') };
+  }
+
+  settledSince(fromMs: number): SettledUsage[] {
+    const sql = 'SELECT number, atMs, steps, tokens, cost, timeMs FROM question WHERE atMs > ? AND steps > 0';
+    return (this.#rows(sql, fromMs) as unknown as SettledUsage[]).filter(({ number }) => !this.#running.has(number));
   }
 
   transcript(number: number): Transcript | null {

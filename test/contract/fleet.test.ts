@@ -9,6 +9,7 @@ import { builtInIntegrations } from '../../daemon/integrations.ts';
 import { createControlRecord } from '../../model/record.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { createSimWorld, type SimWorld } from '../../sim/world.ts';
+import { InvestigationStore } from '../../stores/investigations-sqlite.ts';
 import { openJournalReader, openSqliteJournal } from '../../stores/journal-sqlite.ts';
 import { openPostgresDatabase, type SqlQuery } from '../../stores/postgres/database.ts';
 import { migratePostgresSchema } from '../../stores/postgres/migrations.ts';
@@ -100,6 +101,37 @@ describe.runIf(canRun('postgres'))('a fleet', () => {
     server = await startPostgres();
   });
   afterAll(() => server.end());
+
+  test('the replicas of an agent count the usage of its model together, once, and for a day', async () => {
+    const { postgres } = await fleet();
+    let nowMs = 100 * hourMs;
+    const start = (agent: string, store = new InvestigationStore(null, expect.fail)) => {
+      const link = new FleetLink({
+        config: { store: { postgres, agent }, stateDir: '' },
+        clock: { nowMs: () => nowMs },
+        timer: { setAt: () => () => {} },
+        acting: () => null,
+        llmUsage: () => store,
+        onProblem: expect.fail,
+      });
+      onTestFinished(() => link.close());
+      const spend = (tokens: number) => {
+        const usage = { steps: 1, tokens, cost: 0.5, timeMs: 9 };
+        store.end(store.begin('ask', nowMs++, { ...usage, tokens: 50_000 }) ?? 0, usage, {});
+      };
+      const spent = () => link.exchange().then(() => store.spentSince(nowMs - 24 * hourMs, 'tokens'));
+      return { store, spend, spent };
+    };
+    const [leader, newPod] = [start('shop'), start('shop')];
+    leader.spend(700);
+    expect([await leader.spent(), await newPod.spent(), await start('other').spent()]).toEqual([700, 700, 0]);
+    nowMs += 20 * hourMs;
+    newPod.spend(50);
+    expect([await newPod.spent(), await start('shop', leader.store).spent()]).toEqual([750, 750]);
+    expect(leader.store.usedSince(0)).toEqual({ steps: 2, tokens: 750, cost: 1, timeMs: 18 });
+    nowMs += 5 * hourMs;
+    expect([await leader.spent(), await newPod.spent()]).toEqual([50, 50]);
+  });
 
   test('an edge partitioned for a day, with faults on both sides, yields one history and repeats no action', {
     timeout: 600_000,
