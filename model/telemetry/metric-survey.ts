@@ -47,6 +47,4 @@ export interface SurveyedSli extends WorkCounts {
   readonly measure: WorkMeasure;
   /** Null if the counts are all since the process began. */
   readonly overMs: number | null;
-  /** The counter of failures that its own counter is assumed to include, if its name leaves that open. */
-  readonly includedFailures?: string;
 }

@@ -193,14 +193,6 @@ test.each([
   ]);
 });
 
-test.each([
-  ['jobs_processed_total', true],
-  ['jobs_succeeded_total', false],
-])('init says that %s is taken to include the failures: %s', async (name, isSaid) => {
-  const { init } = await shopWith({ '/metrics': `${name} 9\njobs_failed_total 0\n` }, { logged: 0 });
-  expect((await init('--scrape')).stdout.includes('add `failures: jobs_failed_total`')).toBe(isSaid);
-});
-
 test('init writes no counter that has never counted', async () => {
   const idle = 'jobs_completed_total 0\njobs_failed_total 0\n';
   const { init, config } = await shopWith({ '/metrics': metrics + idle }, { logged: 0 });

@@ -9,7 +9,7 @@ import { shortList, stackCounts, stackJson, stackSections } from '../../stack-te
 import { suggestedSlos } from './discovered-config.ts';
 import { installationLines } from './installation.ts';
 import { serviceTable } from './service-table.ts';
-import { type DiscoveryWithSlis, includedFailureNotes, sliParagraphs } from './set-up-slis.ts';
+import { type DiscoveryWithSlis, sliParagraphs } from './set-up-slis.ts';
 
 type WrittenInstallation = Omit<Installation, 'text'> & { readonly file: string };
 
@@ -76,7 +76,6 @@ function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: 
       ? []
       : t`${unbound}: The container does not hold its host port, so that port was neither probed nor scraped. Start the container, then add the port under \`slis\` or \`scrape\`.`,
     [probes, scraping].flatMap(({ notes, details = [] }) => (withDetails ? [...details, ...notes] : notes)),
-    includedFailureNotes(found),
     night?.roles.length ? nightNote(llmNotes.length > 0) : [],
     lacking === '' || withDetails
       ? []

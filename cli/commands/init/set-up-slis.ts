@@ -94,14 +94,3 @@ export function sliParagraphs(
       : [],
   ].flat();
 }
-
-/** One note for each counter that is assumed to include its failures, although its name leaves that open. */
-export function includedFailureNotes({ joined, slis }: DiscoveryWithSlis): string[] {
-  const counted = [...joined.sources.flatMap(({ result }) => result.metrics?.slis ?? []), ...slis.scraping.counted];
-  const notes = counted.flatMap(({ measure: { name }, includedFailures: failures }) =>
-    failures !== undefined && slis.survey.slis.some((sli) => sli.name === name)
-      ? t`${name} is taken to include ${failures}. If it counts only successes, add \`failures: ${failures}\` to its entry under \`slis\`.`
-      : [],
-  );
-  return [...new Set(notes)];
-}

@@ -12,7 +12,7 @@ import type { PrometheusLabels, PrometheusSeries } from '../series.ts';
 import type { LabeledPoint } from '../series-snapshot.ts';
 import { scrapeTargetKey } from '../targets.ts';
 import { conventionalSeriesOf, tellsResults, withUnlabelledSuccesses } from './conventional-series.ts';
-import { clientCallLabels, countsClientCalls } from './conventions.ts';
+import { clientCallLabels, countsClientCalls, mayExcludeFailures } from './conventions.ts';
 import type { CounterRead, CounterSource, DeclaredTypes } from './counter-source.ts';
 import type { SliRule } from './sli-rules.ts';
 import { type Subject, subjectLabelsOf, subjectOf } from './sli-subject.ts';
@@ -135,10 +135,12 @@ export class RuleReader {
     const newAfterMs = Math.max(this.#beganAtMs, atMs - backMs + minuteMs);
     const workloads = this.#attribute(context, found, context.counters.keepsLabels(this.#seriesCount));
     return workloads.flatMap(({ evidence, groups }) => {
-      const reports = groups.map(({ workloadId, instanceId, reporter, copy, series }) => {
+      const reports = groups.map(({ workloadId, instanceId, reporter, copy, series: read }) => {
+        const series = evidence.countsFailuresApart ? read.map(endedAsGood) : read;
         const target = this.#targets.get(copy) ?? new TargetCounts();
         this.#targets.set(copy, target);
         const periods = target.advance(series, newAfterMs, this.#peak);
+        evidence.countsFailuresApart ||= target.countsFailuresApart && mayExcludeFailures(this.#rule.name);
         this.#peak = Math.max(this.#peak, ...periods.map(totalWork));
         return { workloadId, instanceId, reporter, series, periods };
       });
@@ -233,6 +235,9 @@ export class RuleReader {
     }
   }
 }
+
+const endedAsGood = <Series extends ResultSeries>(series: Series): Series =>
+  series.result === 'ended' ? { ...series, result: 'good' } : series;
 
 const endpointsOf = memoizeWeak(
   (scrapes: readonly LabeledPoint[]) => new Set(scrapes.map(({ labels }) => labels.endpoint)),

@@ -3,7 +3,6 @@ import type { SurveyedSli } from '../../../model/telemetry/metric-survey.ts';
 import { sumWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { createDirectScrapeReader, type DirectScrapeSource } from '../scrape-reader.ts';
-import { mayExcludeFailures } from './conventions.ts';
 import type { SliReport } from './rule-reader.ts';
 import { countsOf } from './target-counts.ts';
 
@@ -19,9 +18,7 @@ export function surveyedSlisOf(reports: readonly SliReport[], atMs: number): Sur
       periods.length > 0
         ? { ...sumWork(recent), overMs: sum(recent.map(({ fromMs, toMs }) => toMs - fromMs)) }
         : { ...countsOf(series.map((own) => ({ ...own, count: own.points.at(-1)?.value ?? 0 }))), overMs: null };
-    const isAssumed = series.some(({ metric, result }) => result === 'ended' && mayExcludeFailures(metric));
-    const failures = isAssumed ? series.find(({ result }) => result === 'failures') : undefined;
-    return { workload, instance, measure, ...counted, ...(failures && { includedFailures: failures.metric }) };
+    return { workload, instance, measure, ...counted };
   });
 }
 

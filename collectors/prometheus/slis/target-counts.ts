@@ -1,3 +1,4 @@
+import { sum } from '../../../model/statistics.ts';
 import type { WorkResult } from '../../../model/telemetry/results.ts';
 import { totalWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
@@ -59,6 +60,8 @@ type Total = Increase & { readonly key: string };
 const freshProcess = { timesPeak: 1.5, eventsMin: 50, withoutPeak: 300 };
 /** Replicas that take turns at one address show it again within this many scrapes. */
 const doubtedScrapes = 12;
+/** A program may count a failure a moment before its end, so a lead of the failures must grow this often. */
+const leadRisesMin = 3;
 const keptMs = 10 * minuteMs;
 
 /**
@@ -68,6 +71,10 @@ const keptMs = 10 * minuteMs;
 export class TargetCounts {
   /** The time of the last scrape that was read. */
   atMs = -Infinity;
+  /** Its `failures` have outgrown its `ended` work, which therefore cannot include them. */
+  countsFailuresApart = false;
+  /** By how much the failures are ahead of the ended work, the most that they were, and how often that grew. */
+  #lead = { count: 0, max: 0, rises: 0 };
   readonly #counters = new Map<string, SeriesPoint>();
   #intervalMs = defaultPollIntervalMs;
   #total = 0;
@@ -114,9 +121,12 @@ export class TargetCounts {
       this.#counters.clear();
       return isFresh ? { fromMs: Math.max(this.atMs, toMs - this.#intervalMs), toMs, ...totals } : null;
     }
-    const counts = countsOf(
-      scrape.map((own) => ({ ...own, count: Math.max(0, own.count - (this.#counters.get(own.key)?.value ?? 0)) })),
-    );
+    const increases = scrape.map((own) => ({
+      ...own,
+      count: Math.max(0, own.count - (this.#counters.get(own.key)?.value ?? 0)),
+    }));
+    const counts = countsOf(increases);
+    this.#followLead(increases);
     this.#intervalMs = Math.min(toMs - this.atMs, 2 * this.#intervalMs);
     // A restarted counter passes its old total at its own pace, whereas the other replica's is one leap away.
     const fall = this.#fall;
@@ -128,6 +138,18 @@ export class TargetCounts {
     )
       fall.isShared = true;
     return fall?.isShared ? null : { fromMs: this.atMs, toMs, ...counts };
+  }
+
+  #followLead(increases: readonly Increase[]): void {
+    const totalOf = (wanted: SeriesResult) =>
+      sum(increases.map(({ result, count }) => (result === wanted ? count : 0)));
+    const { count: before, max, rises } = this.#lead;
+    const count = before + totalOf('failures') - totalOf('ended');
+    this.#lead =
+      count > 0
+        ? { count, max: Math.max(max, count), rises: rises + Number(count > max) }
+        : { count: 0, max: 0, rises: 0 };
+    this.countsFailuresApart ||= this.#lead.rises >= leadRisesMin;
   }
 
   /** A counter has fallen since the last scrape, or none is left of it. */

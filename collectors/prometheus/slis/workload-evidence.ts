@@ -23,6 +23,8 @@ export class WorkloadEvidence {
   seenAtMs = 0;
   hasSucceeded = false;
   isClient = false;
+  /** Its counter of ended work has proved to count only successes. */
+  countsFailuresApart = false;
   #hasRoute = false;
   #mayHaveChecks = false;
   readonly #values = new Set<string>();

@@ -36,8 +36,6 @@ export const probeTexts = {
   'start the container, or correct its address in `scrape`': '컨테이너를 시작하거나 `scrape`의 주소를 고치세요',
   '{0}: The container does not hold its host port, so that port was neither probed nor scraped. Start the container, then add the port under `slis` or `scrape`.':
     '{0}: 컨테이너가 호스트 포트를 점유하고 있지 않아 그 포트에는 프로브를 보내지도 수집하지도 않았습니다. 컨테이너를 시작한 뒤 `slis`나 `scrape`에 포트를 추가하세요.',
-  '{0} is taken to include {1}. If it counts only successes, add `failures: {2}` to its entry under `slis`.':
-    '{0}에 {1}이(가) 포함된 것으로 봅니다. 성공만 센다면 `slis`의 해당 항목에 `failures: {2}`을(를) 추가하세요.',
   'The agent will scrape {0}.': '에이전트가 {0}을(를) 수집합니다.',
   'No published port serves metrics.': '메트릭을 제공하는 게시된 포트가 없습니다.',
   'What counts as work. `enabled: false` switches an entry off. Reference: docs/reference/rules/slis.md':

@@ -49,6 +49,16 @@ test('failures count while no job succeeds, once the workload has shown a succes
   expect(await slisIn({ mail: [page(50, 0), page(0, 2), page(0, 4)] })).toMatchObject([{ good: 0, bad: 2 }]);
 });
 
+test.each([
+  ['counts only successes once its failures outgrow it', '50/0 52/9 54/18 56/27 60/36', { good: 4, bad: 9 }],
+  ['still does so after a restart', '50/0 52/9 54/18 56/27 1/1 5/10', { good: 4, bad: 9 }],
+  ['counts only successes if single failures add up', '50/0 50/1 50/2 50/3 54/4', { good: 4, bad: 1 }],
+  ['includes failures that are counted a moment earlier', '50/0 55/9 64/18 73/27 82/36', { good: 0, bad: 9 }],
+])('a counter named processed %s', async (_, totals, last) => {
+  const pages = totals.split(' ').map((pair) => pair.replace(/(.+)\//, 'jobs_processed_total $1; jobs_failed_total '));
+  expect(await slisIn({ mail: pages })).toMatchObject([last]);
+});
+
 test('a gauge of one workload does not disqualify the counter of another', async () => {
   const page = (type: string) =>
     growing(`# TYPE jobs_completed_total ${type}; jobs_completed_total 6; jobs_failed_total 4`);
