@@ -52,6 +52,6 @@ test('a slow fsck does not replace the result of one that began later', async ()
   const routine = scanner.read(nameNode, signal, false, 0);
   await scanner.read(nameNode, signal, true, 1);
   slow.resolve('is HEALTHY');
-  expect((await routine).needs?.blocks.get('a')).toBe(1);
-  expect((await scanner.read(nameNode, signal, false, 2)).needs?.blocks.get('a')).toBe(1);
+  expect((await routine).needs).toMatchObject({ blocks: new Map([['a', 1]]) });
+  expect((await scanner.read(nameNode, signal, false, 2)).needs).toMatchObject({ blocks: new Map([['a', 1]]) });
 });

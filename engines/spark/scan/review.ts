@@ -29,7 +29,7 @@ export function reviewSparkApplication(
     spillAbove: Math.min(settings.spillAbove, Math.max(16 * 2 ** 20, totals.shuffledBytes / 10)),
   };
   const { conditions, job } = diagnoseSparkRun(
-    { run, telemetry, exception: '', archived: telemetry, isPending: false, problem: null },
+    { run, telemetry, isRead: true, exception: '', archived: telemetry, isPending: false, problem: null },
     limits,
     nowMs,
   );
