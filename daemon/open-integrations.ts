@@ -99,24 +99,28 @@ export function configuredIntegrations(config: Config, integrations: readonly In
 
 export function integrationContextOf(config: Config, ports: IntegrationPorts): Omit<IntegrationCheckContext, 'signal'> {
   return {
-    isStopped: () => hasStopFile(config),
+    ...integrationEnvironmentOf(config),
     ...ports,
     clusterId: config.cluster.id,
     profileFolders: config.profiles,
     sloMetrics: config.slos.map(({ metric }) => metric),
     memoryBytes: config.ownLimits.memoryBytes,
-    ...integrationEnvironmentOf(config),
   };
 }
 
-export function integrationEnvironmentOf({
-  file,
-  causes = [],
-  slis,
-}: Config): Pick<IntegrationCheckContext, 'pathOf' | 'statusCauses' | 'logCauses' | 'metricSlis'> {
+export function integrationEnvironmentOf(
+  config: Config,
+): Pick<IntegrationCheckContext, 'isStopped' | 'pathOf' | 'statusCauses' | 'logCauses' | 'metricSlis'> {
+  const { file, causes = [], slis } = config;
   const statusCauses = causes.flatMap(({ id, status }) => (status === undefined ? [] : { id, ...status }));
   const logCauses = causes.flatMap(({ id, log }) => (log === undefined ? [] : { id, ...log }));
-  return { pathOf: pathResolverFor(dirname(file)), statusCauses, logCauses, metricSlis: metricSlisIn(slis) };
+  return {
+    isStopped: () => hasStopFile(config),
+    pathOf: pathResolverFor(dirname(file)),
+    statusCauses,
+    logCauses,
+    metricSlis: metricSlisIn(slis),
+  };
 }
 
 export const slosQueriedBy = (name: string, { slos }: Config): EventSlo[] =>

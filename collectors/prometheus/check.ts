@@ -7,7 +7,7 @@ import { checkMetricNames } from './check-names.ts';
 import { checkUserQueries } from './check-queries.ts';
 import { callPrometheusApi } from './client.ts';
 import { runPrometheusQueries, runPromqlInstantQuery } from './query.ts';
-import { countScrapedSeries, type DirectScrapeSource, stoppedScrapeFailure } from './scrape-reader.ts';
+import { countScrapedSeries, type DirectScrapeSource } from './scrape-reader.ts';
 import { queriesForMetric } from './selectors.ts';
 import type { PrometheusSeries } from './series.ts';
 import { type PrometheusSource, prometheusPollLookbackMs, queryPrometheusInventory } from './server-reader.ts';
@@ -81,10 +81,6 @@ export async function checkScrapeTargets(
   source: Pick<DirectScrapeSource, 'scrape' | 'access' | 'profiles' | 'isStopped'>,
   signal: AbortSignal,
 ): Promise<IntegrationCheckFinding[]> {
-  if (source.isStopped?.()) {
-    const { why, fix } = stoppedScrapeFailure();
-    return [{ result: 'WARN', what: 'scrape', says: why, fix }];
-  }
   const endpoints = Object.entries(source.scrape).flatMap(([job, urls]) => urls.map((url) => ({ job, url })));
   return Promise.all(
     endpoints.map(async ({ job, url }): Promise<IntegrationCheckFinding> => {
@@ -94,7 +90,7 @@ export async function checkScrapeTargets(
         url,
         AbortSignal.any([signal, AbortSignal.timeout(scrapeTimeoutMs)]),
       );
-      if (!result.ok) return { result: 'FAIL', what, says: result.why, fix: result.fix };
+      if (!result.ok) return { result: result.isUnsent ? 'WARN' : 'FAIL', what, says: result.why, fix: result.fix };
       const length = result.found;
       if (length > 0) return { result: 'ok', what, says: t`${length} recognised series`, fix: null };
       const fix = t`docs/integrations/prometheus.md lists the exporters that are known`;

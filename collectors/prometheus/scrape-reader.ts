@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { IntegrationContext } from '../../agent/integration.ts';
 import type { ApiCallBudget, Clock } from '../../agent/ports.ts';
 import { t } from '../../model/messages/language.ts';
-import { fetchHttpText, type HttpAccess, type HttpFailure } from '../../net/fetch-text.ts';
+import type { HttpAccess, HttpFailure } from '../../net/fetch-text.ts';
 import { isBrokerHealthGauge } from './broker-conditions.ts';
 import { isConsumerMetric } from './consumers/exporters.ts';
 import { diskSmartMetricNames } from './disks.ts';
@@ -22,13 +22,14 @@ import { scrapedResources } from './resources/scraped-resources.ts';
 import { resourceMetricsOf } from './resources/usage-rows.ts';
 import { metricMappingRules, sourceMetricNamesOfRule } from './rules.ts';
 import { scrapedProfileSeries } from './scrape/profile-series.ts';
+import { requestScrape, type ScrapeAccess, type ScrapeFailure } from './scrape/request-scrape.ts';
 import { type ScrapeMemoryBudget, ScrapeParser } from './scrape/scrape-parser.ts';
 import { ScrapedMetrics } from './scrape/scraped-metrics.ts';
 import type { ScrapedSeries } from './scrape/scraped-series.ts';
 import { SeriesChangeDetector } from './scrape/series-change-detector.ts';
 import type { PrometheusLabels, PrometheusSeries } from './series.ts';
 import { type LabeledPoint, seriesSnapshotAt } from './series-snapshot.ts';
-import type { PrometheusMetricsReader, PrometheusResult } from './server-reader.ts';
+import type { PrometheusMetricsReader } from './server-reader.ts';
 import { isConventionalMetric } from './slis/conventions.ts';
 import { scrapedCounters } from './slis/counter-source.ts';
 import { MetricSlis } from './slis/metric-slis.ts';
@@ -107,17 +108,11 @@ interface ScrapeState {
   readonly reader: ScrapeParser;
   isReading: boolean;
   /** Failure of the last scrape; null if it succeeded. */
-  failure: HttpFailure | null;
+  failure: ScrapeFailure | null;
   /** Start of the last successful scrape; null until the first. */
   succeededAtMs: number | null;
   tookS: number;
 }
-
-export const stoppedScrapeFailure = (): HttpFailure => ({
-  ok: false,
-  why: t`nothing is scraped under the emergency stop`,
-  fix: 'homeostat resume',
-});
 
 /** Scrapes all targets as Prometheus would, but retains only the previous scrape. */
 export function createDirectScrapeReader(source: DirectScrapeSource): PrometheusMetricsReader {
@@ -142,10 +137,11 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
   const answering = () => targets.flatMap(({ reader, failure }) => (failure === null ? reader : []));
   return {
     async readInventory(signal) {
-      if (source.isStopped?.()) return stoppedScrapeFailure();
       // If another call is already scraping a target, that target is skipped and its previous values are used.
       await scrapeAll(source, targets, signal);
       const problems = targets.flatMap(({ failure }) => failure ?? []);
+      const unsent = problems.find(({ isUnsent }) => isUnsent);
+      if (unsent !== undefined) return unsent;
       // If every target fails, report an error instead of marking them all down. The agent has probably lost its own
       // network connection.
       if (problems.length === targets.length && (targets.length > 1 || targets[0]?.succeededAtMs === null))
@@ -201,11 +197,8 @@ async function scrapeAll(
   await Promise.all(started);
 }
 
-async function scrape(
-  { access, calls, clock, isUnboundAddress }: DirectScrapeSource,
-  target: ScrapeState,
-  signal: AbortSignal,
-): Promise<void> {
+async function scrape(source: DirectScrapeSource, target: ScrapeState, signal: AbortSignal): Promise<void> {
+  const { calls, clock, isUnboundAddress } = source;
   const url = new URL(target.url);
   if (isUnboundAddress?.(target.labels.job ?? '', url)) {
     target.failure = {
@@ -225,46 +218,42 @@ async function scrape(
   }
   const beganAtMs = clock.nowMs();
   target.isReading = true;
-  const failure = await readInto(target.reader, access, target.url, { signal, nowMs: beganAtMs });
+  const failure = await readInto(target.reader, source, target.url, { signal, nowMs: beganAtMs });
   target.isReading = false;
   target.tookS = (clock.nowMs() - beganAtMs) / 1_000;
-  target.failure = failure && { ...failure, why: `${target.labels.instance}: ${failure.why}` };
+  target.failure =
+    failure === null || failure.isUnsent ? failure : { ...failure, why: `${target.labels.instance}: ${failure.why}` };
   if (failure === null) target.succeededAtMs = beganAtMs;
 }
 
 async function readInto(
   reader: ScrapeParser,
-  access: HttpAccess,
+  source: ScrapeAccess,
   url: string,
   { signal, nowMs }: { readonly signal: AbortSignal; readonly nowMs: number },
-): Promise<HttpFailure | null> {
+): Promise<ScrapeFailure | null> {
   reader.begin();
-  const response = await fetchHttpText(url, access, {
+  const response = await requestScrape(source, url, {
     signal,
     bytesMax: responseBytesMax,
     onChunk: (chunk) => reader.write(chunk),
   });
-  if (response.ok && response.statusCode === 200) {
+  if (response.ok) {
     reader.commit(nowMs, response.mediaType.startsWith('application/openmetrics-text') ? 1_000 : 1);
     return null;
   }
   reader.abandon();
-  if (!response.ok) return response;
-  return {
-    ok: false,
-    why: t`its metrics endpoint returns ${response.statusCode}`,
-    fix: t`correct its address in \`scrape\``,
-  };
+  return response;
 }
 
 /** Counts the recognised series of one endpoint. */
 export async function countScrapedSeries(
-  source: Pick<DirectScrapeSource, 'access' | 'profiles'>,
+  source: ScrapeAccess & Pick<DirectScrapeSource, 'profiles'>,
   url: string,
   signal: AbortSignal,
-): Promise<PrometheusResult<number>> {
+): Promise<{ readonly ok: true; readonly found: number } | ScrapeFailure> {
   const reader = new ScrapeParser({ wanted: wantedBy(source), targetLabels: {}, budget: budgetOf() });
-  const failure = await readInto(reader, source.access, url, { signal, nowMs: 0 });
+  const failure = await readInto(reader, source, url, { signal, nowMs: 0 });
   return failure ?? { ok: true, found: [...reader.byName.values()].flat().length + reader.overBudget };
 }
 

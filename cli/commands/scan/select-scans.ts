@@ -2,7 +2,6 @@ import type { ClusterScanContext, Integration, LocalStack } from '../../../agent
 import type { Config } from '../../../config/config.ts';
 import type { IntegrationConfig } from '../../../config/integrations.ts';
 import { pathResolverFor } from '../../../config/resolve-path.ts';
-import { hasStopFile } from '../../../config/state-files.ts';
 import { configuredIntegrations, integrationEnvironmentOf, slosQueriedBy } from '../../../daemon/open-integrations.ts';
 import { t } from '../../../model/messages/language.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
@@ -102,7 +101,6 @@ export function configuredScans(config: Config, integrations: readonly Integrati
     ...integrationEnvironmentOf(config),
     profileFolders: config.profiles,
     clusterId: config.cluster.id,
-    isStopped: () => hasStopFile(config),
   };
   return configuredIntegrations(config, integrations).flatMap(({ integration, entry }) =>
     canBeScanned(integration)

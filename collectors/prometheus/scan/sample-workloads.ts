@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import type { ClusterScanContext } from '../../../agent/integration.ts';
-import { t } from '../../../model/messages/language.ts';
 import type { SampledMetric, WorkloadSamples } from '../../../model/telemetry/workload-sample.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { fetchHttpText, formatHttpFailure } from '../../../net/fetch-text.ts';
+import { formatHttpFailure } from '../../../net/fetch-text.ts';
 import { type AlertRule, readAlertRules } from '../alert-rules.ts';
 import { isPlainMetricName } from '../catalog.ts';
 import { parsePrometheusExposition } from '../exposition.ts';
@@ -11,7 +10,8 @@ import { QueriedProfileSeries } from '../profiles/queried-series.ts';
 import { ProfileSampler } from '../profiles/sampler.ts';
 import { evaluatePromql, rateLimitedPrometheusRequest } from '../query.ts';
 import { labelSelectorToPromqlMatchers } from '../rules.ts';
-import { type DirectScrapeSource, stoppedScrapeFailure } from '../scrape-reader.ts';
+import { requestScrape } from '../scrape/request-scrape.ts';
+import type { DirectScrapeSource } from '../scrape-reader.ts';
 import type { PrometheusLabels, PrometheusSeries } from '../series.ts';
 import { queryPrometheusInventory } from '../server-reader.ts';
 import type { PrometheusSource } from '../source.ts';
@@ -78,11 +78,11 @@ export async function sampleEndpoints(
     const series = new Map<string, PrometheusSeries>();
     for (const waitMs of [0, scrapeGapMs]) {
       await new Promise<void>((resolve) => timer.setAt(clock.nowMs() + waitMs, resolve));
-      if (isStopped?.()) return { ...target, why: stoppedScrapeFailure().why };
-      const response = await fetchHttpText(url, access, { signal: AbortSignal.timeout(scrapeTimeoutMs), bytesMax });
+      const response = await requestScrape({ access, isStopped }, url, {
+        signal: AbortSignal.timeout(scrapeTimeoutMs),
+        bytesMax,
+      });
       if (!response.ok) return { ...target, why: response.why };
-      if (response.statusCode !== 200)
-        return { ...target, why: t`its metrics endpoint returns ${response.statusCode}` };
       for (const [, key = '', name = '', text] of response.text.matchAll(/^# (HELP|TYPE) (\S+) (.*)$/gm))
         metadata.set(name, { ...metadata.get(name), [key.toLowerCase()]: text });
       const atMs = clock.nowMs();
