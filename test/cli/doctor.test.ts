@@ -127,14 +127,15 @@ test.each([
 });
 
 test('config show hides the secrets in the URLs of webhooks, in queries, in headers and in bodies', async () => {
-  const headers = 'headers: { Authorization: Bearer hidden, X-Scope-OrgID: shown-tenant }';
+  const headers = 'headers: { Authorization: Bearer sesame, X-Scope-OrgID: shown-tenant }';
   configure(`notify:
-  webhook: { url: "https://hooks.test/T1/hidden", ${headers} }
-  heartbeat: { url: "https://ping.test/hidden" }
-  alertmanagerUrl: "https://alerts.test/shown-path?token=hidden"
-llm: { baseUrl: "http://127.0.0.1:1/v1", model: m, extraBody: { api_key: hidden, user: shown-user } }`);
+  webhook: { url: "https://hooks.test/T1/sesame", ${headers} }
+  heartbeat: { url: "https://ping.test/sesame" }
+  alertmanagerUrl: "https://alerts.test/shown-path?token=sesame"
+llm: { baseUrl: "http://127.0.0.1:1/v1", model: m, apiKeyEnv: SHOWN_KEY, extraBody: { api_key: sesame, user: shown-user } }`);
   const { stdout } = await bench.run('config show -o json');
-  expect(stdout.match(/hidden|shown-\w+/g)?.toSorted()).toEqual(['shown-path', 'shown-tenant', 'shown-user']);
+  expect(stdout).toContain('SHOWN_KEY');
+  expect(stdout.match(/sesame|shown-\w+/g)?.toSorted()).toEqual(['shown-path', 'shown-tenant', 'shown-user']);
 });
 
 test('config show hides the topic of ntfy and the signature of Teams', async () => {

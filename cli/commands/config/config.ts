@@ -1,12 +1,12 @@
 import { listConfigValuesWithOrigins } from '../../../config/origins.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { isSecretSetting } from '../../../model/secrets/names.ts';
+import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import { findConfigFile } from '../../config-file.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult } from '../../io.ts';
 import { tableTextWithSelectedColumns } from '../../table.ts';
 
-/** `homeostat config show`. It masks the secrets that a configuration can hold in a URL, a header or a request's body. */
+/** `homeostat config show`. Its values pass the redactor, since a URL, a header or a request's body may hold a secret. */
 export function showConfig(io: CliIo, _args: readonly string[], options: CliOptions): number {
   const { path, text, overrides } = findConfigFile(io);
   const known = listConfigValuesWithOrigins(text, path, { kinds: io.integrations, overrides });
@@ -27,13 +27,10 @@ export function showConfig(io: CliIo, _args: readonly string[], options: CliOpti
 /** The path of these URLs lets anyone send messages or heartbeats, and read the messages of an ntfy topic. */
 const secretUrlKey = /^notify\b.*\.((ntfy|teams|webhook|heartbeat)\.url|webhookUrl)$/;
 
+/** These keys say where a secret is or how it is sent, although their names suggest that they hold one. */
+const describingKey = /^(?:\w+Env|apiKeyHeader|clientAuth)$/;
+
 function withoutSecret(key: string, value: unknown): unknown {
-  if (typeof value !== 'string') return value;
-  if (secretUrlKey.test(key)) return `${new URL(value).origin}/[secret]`;
-  const field = /\.(?:headers|extraBody)\.(?:.*\.)?([^.]+)$/.exec(key)?.[1];
-  if (field !== undefined && isSecretSetting(field)) return '[secret]';
-  if (!/^https?:\/\//i.test(value)) return value;
-  return value
-    .replace(/^(https?:\/\/[^/:@]*):[^/]*@/i, '$1:[secret]@')
-    .replace(/([?&])([^=&]+)=[^&]*/g, (pair, mark, name) => (isSecretSetting(name) ? `${mark}${name}=[secret]` : pair));
+  if (typeof value === 'string' && secretUrlKey.test(key)) return `${new URL(value).origin}/[secret]`;
+  return redactObjectSecrets(value, (key.split('.').at(-1) ?? '').replace(describingKey, ''));
 }
