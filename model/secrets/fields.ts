@@ -7,7 +7,7 @@
 export const judgedCharsMax = 160;
 
 /** nginx and the JSON of .NET write a quotation mark by its code. */
-const codedQuote = String.raw`\\{1,4}(?:x|u00)2[27]`;
+const codedQuote = String.raw`\\{1,7}(?:x|u00)2[27]`;
 const quote = String.raw`(?:\\{0,7}["'\x60]|&quot;|%22|${codedQuote})`;
 const gap = String.raw`(?:[ \t]|\x1b\[[\d;]{0,12}m){0,40}`;
 const sticky = (source: string) => new RegExp(source, 'iy');
@@ -88,9 +88,10 @@ export function fieldAt(text: string, stemAt: number, end: number): Field | null
   return null;
 }
 
+const elementLead = new RegExp(String.raw`(?:<(?:\w+:)?|(?:name|key)=(?:\\*["']|${codedQuote}))$`, 'i');
+
 /** Whether the name is that of an XML element, or the value of its attribute, as in `<entry key="password">`. */
-export const isElementName = ({ before }: Field): boolean =>
-  /(?:<(?:\w+:)?|(?:name|key)=\\*(?:["']|x22))$/i.test(before);
+export const isElementName = ({ before }: Field): boolean => elementLead.test(before);
 
 /** Whether the value could be the next word of a sentence, as in `token: no space left`. */
 export const isInSentence = ({ mark, link, linkText }: Field): boolean =>
@@ -138,7 +139,9 @@ export const isTupleOrCall = ({ name, before, link, linkText, mark }: Field): bo
   (linkText === '(' ? /(?:^|\.)(?:set|with)/.test(name) : /[({]\\*["']$/.test(before));
 
 /** A separator ends a bare value only before another field, because passwords contain separators too. */
-const bareEnd = /(?<!\\)\s|\n|\\{1,7}(?:["n]|x22|u0022)|["'`](?!\w)|<\/|%26|[,;&](?:[\s"'\\]|$|[\w. -]{1,40}[=:])/;
+const bareEnd = new RegExp(
+  String.raw`(?<!\\)\s|\n|\\{1,7}["n]|(?:${codedQuote}|["'\x60])(?!\w)|</|%26|[,;&](?:[\s"'\\]|$|[\w. -]{1,40}[=:])`,
+);
 
 /** One word. It leaves the brackets that close what surrounds the value. */
 export function bareValue(text: string): string {

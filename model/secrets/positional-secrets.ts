@@ -35,7 +35,7 @@ const callStart = new RegExp(calls.map(({ start }) => `(${start})`).join('|'), '
 
 /** A string, or any other argument such as `NULL` and `Object(Config)`, and then the comma. A line may end inside a string. */
 const argument = new RegExp(
-  String.raw`(\s{0,40}[bu]?(${quote}))(.{0,2000}?)(?:\2(?=\s{0,40}(?:[,)\]]|$))|$)\s{0,40}(,?)|(?:[^,()[\]"'\n]|\([^()\n]{0,200}\)){1,200}(,?)`,
+  String.raw`(\s{0,40}[bu]?(${quote}))(.{0,500}?)(?:\2(?=\s{0,40}(?:[,)\]]|$))|$)\s{0,40}(,?)|(?:[^,()[\]"'\n]|\([^()\n]{0,200}\)){1,200}(,?)`,
   'ym',
 );
 const argumentsMax = 8;

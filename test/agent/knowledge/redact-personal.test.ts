@@ -56,6 +56,8 @@ test.each([
   "sent ('AUTH', '«sesame»'), ['auth', '«Xk29fjabc1»'] and ['HELLO', 3, 'AUTH', 'app', '«sesame»']",
   "Command '['redis-cli', '-h', 'cache', '-a', '«open sesame»', 'ping']' returned non-zero exit status 1",
   'exec ["mysqldump","-u","root","-p«sesame»","shop"] ["rabbitmqctl","add_user","app","«sesame»"]',
+  '<entry key=\\u0022password\\u0022>«sesame»</entry>',
+  'ran \\x27connect password=«Xk29fjabc1»\\x27,retry',
   'passphrase: «the quick brown fox»',
   'login password=«open sesame» was rejected by db',
   'password=«Xk29fjabc1» upstream answered 502',
