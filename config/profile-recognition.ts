@@ -12,6 +12,21 @@ export interface ProgramClues {
 export const matchesAny = (patterns: readonly RegExp[], text: string): boolean =>
   patterns.some((pattern) => pattern.test(text));
 
+/** The engine refuses an expression that is too large. */
+const joinedMax = 50;
+
+/** Fewer patterns that together match the same lines. One that names or refers to its groups stays by itself. */
+export function joinedPatterns(patterns: readonly RegExp[]): RegExp[] {
+  const { alone = [], joinable = [] } = Object.groupBy(patterns, ({ source }) =>
+    /\\[1-9]|\(\?<[^=!]/.test(source) ? 'alone' : 'joinable',
+  );
+  const parts = Map.groupBy(joinable, ({ flags }, index) => `${Math.floor(index / joinedMax)} ${flags}`);
+  const joined = [...parts.values()].map(
+    (part) => new RegExp(part.map(({ source }) => source).join('|'), part[0]?.flags),
+  );
+  return [...joined, ...alone];
+}
+
 /** A draft does not, so it can never hide that a program may hold data. */
 export const identifiesServer = ({ embedded, draft }: Profile): boolean => !embedded && draft === undefined;
 

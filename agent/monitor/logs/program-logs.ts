@@ -1,6 +1,6 @@
 import type { Profile } from '../../../config/profile.ts';
 import type { ProfileCondition } from '../../../config/profile-conditions.ts';
-import { matchesAny } from '../../../config/profile-recognition.ts';
+import { joinedPatterns, matchesAny } from '../../../config/profile-recognition.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { commonLogFormat } from '../../../model/logs/client-noise.ts';
@@ -79,12 +79,19 @@ export class ProgramLogs {
   /** By id. Of two with the same id, that of the earlier profile counts. */
   readonly rules = new Map<string, ProgramRule>();
   readonly services = new Map<EntityKey, ServiceLog>();
+  /** Few lines match any rule, and one search for all of them is several times faster than one for each. */
+  readonly #anyRule: readonly RegExp[];
 
   constructor(profiles: readonly Profile[] = []) {
     this.profiles = profiles;
     for (const profile of profiles)
       for (const condition of profile.conditions)
         if (!this.rules.has(condition.id)) this.rules.set(condition.id, { ...condition, profile });
+    this.#anyRule = joinedPatterns(
+      [...this.rules.values()].flatMap((rule) =>
+        [...sides, 'ends' as const, 'quote' as const].flatMap((list) => rule[list]),
+      ),
+    );
   }
 
   /** @param beganAtMs when the agent began to watch */
@@ -106,7 +113,7 @@ export class ProgramLogs {
     if (!commonLogFormat.test(text)) {
       log.templates.add(timed);
       for (const profile of this.profiles) if (matchesAny(profile.recognize.logs, text)) log.formats.add(profile);
-      for (const rule of this.rules.values()) match(log, rule, timed);
+      if (matchesAny(this.#anyRule, text)) for (const rule of this.rules.values()) match(log, rule, timed);
     }
     log.lines += 1;
   }
