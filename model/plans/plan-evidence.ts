@@ -43,8 +43,8 @@ export type KeptFact =
   /** A workload's log mentions a migration; so does the log of a container that runs once; or the name of what ran does. */
   | { readonly kind: 'migration-log' | 'unlisted-migration-log' | 'migration-name'; readonly id: string }
   | { readonly kind: 'lost-dependency'; readonly id: string; readonly callerId: string }
-  /** The agent was watching while the workload started after this change, so it would have seen a migration. */
-  | { readonly kind: 'watched-start'; readonly id: string; readonly changedAtMs: number };
+  /** The agent watched from `sinceMs` until the workload had started after this change, so it would have seen a migration. */
+  | { readonly kind: 'watched-start'; readonly id: string; readonly changedAtMs: number; readonly sinceMs: number };
 
 export const keptFactKey = (fact: KeptFact): string => Object.values(fact).sort().join(' ');
 

@@ -65,7 +65,8 @@ function* signsSeen({ monitor, guard }: AgentStateForGuard): Generator<Sighting>
 
 /** The changes after which this process has seen a workload start. Only a policy that acts on evidence needs them. */
 function startsWatched({ monitor, guard }: AgentStateForGuard, nowMs: number): Sighting[] {
-  if (!readsEvidence(guard.policy)) return [];
+  const sinceMs = monitor.beganAtMs;
+  if (sinceMs === null || !readsEvidence(guard.policy)) return [];
   const changes = [
     ...monitor.events
       .filter((event) => isRollout(event) && event.entity.kind === 'workload')
@@ -83,7 +84,11 @@ function startsWatched({ monitor, guard }: AgentStateForGuard, nowMs: number): S
       workloadIds
         .filter((id) => hasStarted(id, atMs))
         .map(
-          (id): Sighting => ({ fact: { kind: 'watched-start', id, changedAtMs: atMs }, entity: workloadRef(id), atMs }),
+          (id): Sighting => ({
+            fact: { kind: 'watched-start', id, changedAtMs: atMs, sinceMs },
+            entity: workloadRef(id),
+            atMs,
+          }),
         ),
     );
 }

@@ -1,7 +1,7 @@
 import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { type KeptFact, migrationWarning } from '../../../model/plans/plan-evidence.ts';
+import { migrationWarning } from '../../../model/plans/plan-evidence.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { namespaceOf, withAllConnected } from '../../analyze/services/service-graph.ts';
 import { mentionsMigration } from '../../monitor/activity.ts';
@@ -13,12 +13,11 @@ import {
   met,
   ofEachWorkload,
   replicasIn,
-  sawHappen,
   unmet,
   unobserved,
 } from './evidence-case.ts';
 import { instanceProfilesOf } from './stateless.ts';
-import { ofEachChange, stopTakesMs, type UndoneChange } from './undone-changes.ts';
+import { ofEachChange, stopTakesMs, type UndoneChange, watchedSinceMsOf } from './undone-changes.ts';
 
 /** A pipeline may migrate this long before it deploys. */
 const migratesAheadMs = 5 * minuteMs;
@@ -62,7 +61,7 @@ export const showsNoMigration = ofEachChange((change, given) => {
   if (name !== undefined) return dangerous(unmet(phrase('{0} may run a migration'), name), migrationWarning);
   const [blindSpot] = change.workloadIds.flatMap((id) => blindSpotOf(id, change, given) ?? []);
   if (blindSpot) return blindSpot;
-  return wasWatched(change, given)
+  return watchedSinceMsOf(change, given) !== undefined
     ? met(phrase('no log, command or job near {0} mentions a migration'), change.targetId)
     : unobserved(
         phrase('the agent did not watch {0} start after the change, so it may have migrated'),
@@ -106,13 +105,4 @@ function nameOfMigration(change: UndoneChange, given: EvidenceCase): string | un
       ...ran.filter((id) => workloadIds.some((own) => id.startsWith(namespaceOf(own)))),
     ].find((name) => mentionsMigration(name.replace(applicationOf(monitor, targetId), '')))
   );
-}
-
-/** Whether this process has watched since before the change took effect, or an earlier one saw the workloads start. */
-function wasWatched({ workloadIds, effectAtMs }: UndoneChange, { monitor, journal }: EvidenceCase): boolean {
-  // An engine's event and its history date one change a little differently.
-  const isOfChange = (fact: KeptFact) =>
-    fact.kind === 'watched-start' && Math.abs(fact.changedAtMs - effectAtMs) <= stopTakesMs;
-  const watched = new Set(journal.kept().flatMap((fact) => (isOfChange(fact) ? fact.id : [])));
-  return sawHappen(monitor, effectAtMs) || (watched.size > 0 && workloadIds.every((id) => watched.has(id)));
 }

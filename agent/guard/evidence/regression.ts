@@ -30,6 +30,7 @@ import {
   met,
   ofEachWorkload,
   replicasIn,
+  sawHappen,
   trustedSlisThrough,
   unmet,
   unobserved,
@@ -43,10 +44,13 @@ import {
   type UndoneChange,
   undoneChangesOf,
   undoneStatesOf,
+  watchedSinceMsOf,
 } from './undone-changes.ts';
 
 /** Harm that begins later than this after a change has taken effect is not tied to it by its time. */
 const rightAfterMs = 2 * minuteMs;
+/** Counted work takes this long to show harm that was there when the agent started. */
+const harmShowsWithinMs = minuteMs;
 /** A rollout that takes longer no longer puts off that time. */
 const rolloutMsMax = 5 * minuteMs;
 
@@ -167,15 +171,20 @@ export const isNotStillPreparing = ofEachChange(({ targetId, workloadIds, atMs }
 /** A change that came after the harm began did not cause it, and may be an operator's repair. */
 export const cameBeforeHarm = ofEachChange((change, given) => {
   const atMs = Math.min(...partsOfDeploy(change, given).map((part) => part.atMs));
+  // A rollout may cause symptoms before it is seen. An agent that has restarted since has no counts to tell those from earlier harm.
+  const ownSymptomsMs = sawHappen(given.monitor, change.effectAtMs) ? rolloutSeenWithinMs : stopTakesMs;
   const isHarmAlready = ({ severity, harm, sinceMs, clearedAtMs }: Signal) =>
-    (severity === 'critical' || harm) && sinceMs < atMs - rolloutSeenWithinMs && (clearedAtMs ?? Infinity) > atMs;
-  const wasBad = (id: string) =>
-    trustedSlisThrough(given, id)
-      .map((sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli))
-      .some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
-  return given.journal.symptoms().some(isHarmAlready) || change.workloadIds.some(wasBad)
-    ? dangerous(unmet(phrase('{0} was changed after the harm began, perhaps to repair it'), change.targetId))
-    : met(phrase('{0} was changed before the harm began'), change.targetId);
+    (severity === 'critical' || harm) && sinceMs < atMs - ownSymptomsMs && (clearedAtMs ?? Infinity) > atMs;
+  const before = change.workloadIds
+    .flatMap((id) => trustedSlisThrough(given, id))
+    .map((sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli));
+  const wasBad = before.some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
+  if (wasBad || given.journal.symptoms().some(isHarmAlready))
+    return dangerous(unmet(phrase('{0} was changed after the harm began, perhaps to repair it'), change.targetId));
+  const wasGood = before.length > 0 && before.every(({ state }) => state === 'good');
+  return wasGood || atMs - (watchedSinceMsOf(change, given) ?? atMs) >= harmShowsWithinMs
+    ? met(phrase('{0} was changed before the harm began'), change.targetId)
+    : unobserved(phrase('the agent did not watch {0} before the change, so the harm may be older'), change.targetId);
 });
 
 /** The plan's changes that one run of a deployment tool made together with this one. */

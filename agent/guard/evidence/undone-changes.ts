@@ -100,3 +100,18 @@ export const undoneStatesOf = (given: EvidenceCase): string[] =>
       policyHashOf(`${targetId} ${state}`),
     ),
   );
+
+/** When the process of the agent began that watched a change take effect: this one, or an earlier one that saw the workloads start. */
+export function watchedSinceMsOf(
+  { workloadIds, effectAtMs }: UndoneChange,
+  { monitor, journal }: EvidenceCase,
+): number | undefined {
+  if (sawHappen(monitor, effectAtMs)) return monitor.beganAtMs ?? undefined;
+  // An engine's event and its history date one change a little differently.
+  const starts = journal
+    .kept()
+    .flatMap((fact) =>
+      fact.kind === 'watched-start' && Math.abs(fact.changedAtMs - effectAtMs) <= stopTakesMs ? fact : [],
+    );
+  return workloadIds.every((id) => starts.some((start) => start.id === id)) ? starts[0]?.sinceMs : undefined;
+}

@@ -164,6 +164,8 @@ export const autonomyTexts = {
   'the agent has watched for less than {0} s': '에이전트가 감시한 지 {0}초가 되지 않았습니다',
   'it restarts one replica at a time': '레플리카를 한 번에 하나씩 재시작합니다',
   'it rests on no drafted profile that awaits confirmation': '확인을 기다리는 초안 프로필에 의존하지 않습니다',
+  'the agent did not watch {0} before the change, so the harm may be older':
+    '에이전트가 변경 전의 {0}을(를) 관찰하지 못했으므로 피해가 그보다 먼저 시작되었을 수 있습니다',
   '{0} was changed after the harm began, perhaps to repair it':
     '{0}은(는) 피해가 시작된 뒤에 변경되었으며, 복구하려는 변경일 수 있습니다',
   '{0} was changed before the harm began': '{0}은(는) 피해가 시작되기 전에 변경되었습니다',

@@ -98,6 +98,22 @@ describe('a change that the model chooses to undo', () => {
     choices = ['undo api C-api'];
     expect(night.run(150).watched.actions.slice(0, 1)).toEqual(actions);
   });
+
+  test.each([
+    ['asks if it came just after the agent started, since the harm may be older', 14, false, []],
+    ['still asks then after another restart', 14, true, []],
+    ['runs if the agent had watched for a minute before it', 70, false, ['change.revert api']],
+  ])('%s', (_, watchedS, restartsAgain, actions) => {
+    const changes: RecordedChange[] = [];
+    const night = withModel([() => ({ choices: ['undo api C-api'] })], withChanges(changes));
+    night.watched.crashAgent();
+    const fields = [{ path: 'env.POOL', before: '5', after: '50' }];
+    changes.push(recordedChange('api', { atMs: nowOf(night.run(watchedS)), fields }));
+    breakApi(night.watched, never);
+    if (restartsAgain) night.run(130).watched.crashAgent();
+    expect(night.run(150).watched.actions.slice(0, 1)).toEqual(actions);
+    expect(refusalsIn(night).includes('before-harm: not observed')).toBe(actions.length === 0);
+  });
 });
 
 describe('a release that goes bad 20 min later, and that the model chooses to undo,', () => {
@@ -181,12 +197,13 @@ test('`why` names the conditions that hold in one line, and gives the measuremen
   const lines = view ? decisionText(view).split('\n') : [];
   expect(lines.filter((line) => /^ +(proof|met|unmet) /.test(line))).toEqual([
     expect.stringContaining('no bounded trial'),
+    expect.stringMatching(/unmet +before-harm \(not observed\): the agent did not watch api before/),
     expect.stringMatching(/unmet +no-migration \(not observed\): the agent did not watch api start/),
-    expect.stringMatching(/met +stateless, watched, change, before-harm, [\w, -]+$/),
+    expect.stringMatching(/met +stateless, watched, change, not-preparing, [\w, -]+$/),
   ]);
   const card = buildApprovalCard({ knowledge, nowMs: nowOf(night) }, 'D-1');
   expect(card?.folded.passedChecks).toContainEqual({
-    name: 'before-harm',
-    why: 'api was changed before the harm began',
+    name: 'first-undo',
+    why: 'it has not been undone before',
   });
 });
