@@ -1,4 +1,10 @@
-import type { AgentCommand, CommandRequest, CommandResult, ModelCommand } from '../model/command.ts';
+import {
+  type AgentCommand,
+  type CommandRequest,
+  type CommandResult,
+  type ModelCommand,
+  unsilenceMs,
+} from '../model/command.ts';
 import { type DecisionId, type EntityRef, entityKey, type IncidentId } from '../model/entity.ts';
 import type { Operator } from '../model/plans/approval.ts';
 import { type ControlRecord, createControlRecord } from '../model/record.ts';
@@ -12,7 +18,9 @@ import { runChangeCommand } from './give-back/commands.ts';
 import type { AgentStateForGiveBack } from './give-back/state.ts';
 import { answerApproval, revokeApproval } from './guard/approvals.ts';
 import { explainDecisionBlocks } from './knowledge/blocked-by.ts';
+import { silencedUntilMs } from './knowledge/incident-queries.ts';
 import type { Decision } from './knowledge/knowledge.ts';
+import { activeMuteOf } from './knowledge/notifications.ts';
 import { findEntities } from './monitor/find-entities.ts';
 import { handleLimitOverrideCommand } from './override.ts';
 import { isPatchCommand, runPatchCommand } from './patching/commands.ts';
@@ -122,6 +130,8 @@ function executeCommand(agent: CommandScope, log: StepLog, request: CommandReque
     case 'mute':
     case 'unmute':
       return handleMute(agent, log, command, person, nowMs);
+    case 'resume-incident':
+      return resumeIncident(agent, log, command, person, nowMs);
     case 'own': {
       if (command.offer) return offerHandover(agent, log, request, { ...command, ...command.offer }, nowMs);
       const message = statement('owned-by', { person: person.id, incident: command.incidentId });
@@ -206,6 +216,22 @@ function handleMute(
     command.type === 'mute' ? (['muted', nowMs + command.forMs] as const) : (['unmuted', null] as const);
   log.note({ ...createControlRecord(event, nowMs, verbatimStatement(why)), person, incidentId, untilMs });
   return { ok: true, message: confirmCommand(command, agent, nowMs) };
+}
+
+/** Ends the mute and the silence of an incident, each with its own record. */
+function resumeIncident(
+  agent: CommandScope,
+  log: StepLog,
+  { incidentId, why }: Extract<AgentCommand, { type: 'resume-incident' }>,
+  person: Operator,
+  nowMs: number,
+): Result {
+  const unmute = () => handleMute(agent, log, { type: 'unmute', incidentId, why }, person, nowMs);
+  if (silencedUntilMs(agent.knowledge, incidentId) <= nowMs) return unmute();
+  if (activeMuteOf(agent.knowledge, incidentId, nowMs) !== null) unmute();
+  const untilMs = nowMs + unsilenceMs;
+  log.note({ ...createControlRecord('silenced', nowMs, verbatimStatement(why)), person, incidentId, untilMs });
+  return { ok: true, message: statement('now-unsilenced', { incident: incidentId }) };
 }
 
 /**

@@ -209,8 +209,16 @@ export const apiEndpoints = {
     method: 'post',
     path: '/v1/incidents/:id/unmute',
     scope: 'answer',
-    summary: 'Ends a mute',
+    summary: 'Ends a mute, and leaves a silence in force',
     body: z.strictObject({ why: why.optional() }),
+    answers: command,
+  },
+  resumeIncident: {
+    method: 'post',
+    path: '/v1/incidents/:id/resume',
+    scope: 'answer',
+    summary: 'Ends both the mute and the silence of an incident',
+    body: z.strictObject({ why }),
     answers: command,
   },
   accept: {

@@ -10,6 +10,7 @@ import { createAgentMetrics } from './metrics.ts';
 import { createReloadableTlsServer, type ServedCertificate } from './tls-files.ts';
 import { watchApiTokens } from './tokens.ts';
 import type { AgentTraceExporter } from './traces.ts';
+import { version, versionHeader } from './version.ts';
 
 export interface ApiServerOptions {
   readonly config: Config;
@@ -53,6 +54,7 @@ export async function startApi({ config, agent, clock, webUi }: ApiServerOptions
   const app = createApiApp(parts, watchApiTokens(config.stateDir), webUi);
   const secure = config.api.tls && createReloadableTlsServer(config.api.tls);
   const server: Server = secure?.server ?? createPlainServer();
+  server.on('request', (_request, response) => response.setHeader(versionHeader, version));
   server.on('request', getRequestListener(app.fetch, { overrideGlobalObjects: false }));
   server.maxConnections = connectionsMax;
   server.keepAliveTimeout = keepAliveMs;

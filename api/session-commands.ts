@@ -8,7 +8,7 @@ export const sessionCommands: ReadonlyMap<EndpointName, AgentCommand['type']> = 
   ['override', 'override'],
   ['silence', 'silence'],
   ['mute', 'mute'],
-  ['unmute', 'unmute'],
+  ['resumeIncident', 'resume-incident'],
   ['checkProposal', 'list-moves'],
   ['propose', 'propose'],
   ['proposeChange', 'propose'],

@@ -1,5 +1,4 @@
 import { t, term, translated } from '../model/messages/language.ts';
-import { renderStatement } from '../model/messages/render-statement.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import type { AgentApi } from '../views/agent-api.ts';
@@ -24,7 +23,6 @@ import { onCallHandoverReport, onCallShiftMs } from '../views/reporting/handover
 import { incidentSummaryReport } from '../views/reporting/incident-sheet.ts';
 import type { ReportSheet } from '../views/reporting/sheet.ts';
 import { weeklyReport } from '../views/reporting/week.ts';
-import { roughDuration } from '../views/situation/chart.ts';
 import { withSituation } from '../views/situation/situation.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { blockLines } from '../views/situation/text.ts';
@@ -55,7 +53,6 @@ export function runReadOnlyChatCommand(
     case 'approvals':
       return approvalsMessage(situationSourcesOf(api, nowMs), options);
     case 'incidents':
-    case 'holds':
     case 'outstanding':
       return listMessage(api, command, nowMs);
     case 'changes':
@@ -79,15 +76,11 @@ export function runReadOnlyChatCommand(
   }
 }
 
-function listMessage(api: AgentApi, name: 'incidents' | 'holds' | 'outstanding', nowMs: number): ChatMessage {
+function listMessage(api: AgentApi, name: 'incidents' | 'outstanding', nowMs: number): ChatMessage {
   const { openIncidents, outstanding } = buildOverview(api.knowledge(), api.status(), nowMs);
-  const holds = [...api.knowledge().holds.values()].filter(({ untilMs }) => untilMs > nowMs);
   const rows = {
     incidents: openIncidents.map(
       ({ id, severity, state, headline }) => `${id} SEV${severity} ${term(state)}: ${headline}`,
-    ),
-    holds: holds.map(({ entity, untilMs, personId, why }) =>
-      dotted(entityDisplayName(entity), t`${roughDuration(untilMs - nowMs)} left`, personId, renderStatement(why)),
     ),
     outstanding: outstanding.map(
       (one) => `${one.does}: ${commandReplyText(outstandingChangeText(one, nowMs), 'chat')}`,

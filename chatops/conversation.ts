@@ -29,8 +29,7 @@ import { refusalText } from './refusals.ts';
 import type { ChatTurn } from './turn.ts';
 import { typedAnswer } from './typed-approval.ts';
 
-const yes =
-  /^(?:yes|y|confirm|네|예|확인)(?:,? (pause|resume|approve|release|give-back|accept|hold|adopt|silence|unsilence))?$/;
+const yes = /^(?:yes|y|confirm|네|예|확인)(?:,? (pause|resume|mute|approve|give-back|accept|adopt))?$/;
 const no = /^(no|n|cancel|아니요|아니오|취소)$/;
 
 export const replyPrivately = (turn: ChatTurn, render: () => string): Promise<void> =>

@@ -23,7 +23,7 @@ export function chatHelpMessage(about: string, { declaredActions = [] }: AgentSt
   return {
     ...textChatMessage(t`Homeostat commands`, [
       t`Say what you want done: ${[...orderExamples(), ...declared.slice(0, 3)].join(', ')}`,
-      t`Examples: approve D-12 | ack 42 | hold broker-2 for 2h because disk swap | help hold`,
+      t`Examples: approve D-12 | ack 42 | pause broker-2 for 2h because disk swap | help pause`,
       t`and any question, in English or Korean: why is orders late?`,
     ]),
     facts: [

@@ -139,7 +139,7 @@ function silenceFacts({ knowledge, nowMs }: SituationSources, { id, resolvedAtMs
   const untilMs = silencedUntilMs(knowledge, id);
   return untilMs <= nowMs + unsilenceMs || resolvedAtMs !== null
     ? []
-    : [{ label: t`Silenced`, value: [t`until ${formatTimeOfDay(untilMs)} UTC: no pages and no remediation`] }];
+    : [{ label: t`Muted`, value: [t`until ${formatTimeOfDay(untilMs)} UTC: no pages and no remediation`] }];
 }
 
 /** Who was paged last, and who acknowledged the page. */

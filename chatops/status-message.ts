@@ -1,10 +1,12 @@
 import { t, term } from '../model/messages/language.ts';
-import { escapeForDisplay } from '../model/text.ts';
+import { renderStatement } from '../model/messages/render-statement.ts';
+import { entityDisplayName, escapeForDisplay } from '../model/text.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { restOfSituation } from '../views/briefing.ts';
 import { commandReplyText } from '../views/commands/reply.ts';
 import { overviewOf } from '../views/overview.ts';
 import { rolloutChatLines } from '../views/rollout-text.ts';
+import { roughDuration } from '../views/situation/chart.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
 import { impactText } from '../views/situation/text.ts';
 import { someNames } from '../views/situation/titles.ts';
@@ -20,10 +22,12 @@ import {
   levelIcons,
   stepTitle,
   typedOffers,
+  valueCharsMax,
 } from './card-parts.ts';
 import type { ChatMessage } from './message.ts';
 
 const shownMax = 2;
+const holdsMax = 10;
 
 /** The situation: the leading incident's briefing, then the other causes. */
 export function statusMessage(api: AgentApi, nowMs: number, options: CardOptions): ChatMessage {
@@ -34,6 +38,16 @@ export function statusMessage(api: AgentApi, nowMs: number, options: CardOptions
   const needed = steps.filter(({ needsYou }) => needsYou);
   const shown = [...new Set([...steps.slice(0, 1), ...needed])].slice(0, shownMax);
   const holds = [...sources.knowledge.holds.values()].filter(({ untilMs }) => untilMs > nowMs);
+  const held = holds.slice(0, holdsMax).map(({ entity, untilMs, personId, why }) => {
+    const row = dotted(
+      entityDisplayName(entity),
+      t`${roughDuration(untilMs - nowMs)} left`,
+      personId,
+      renderStatement(why),
+    );
+    return escapeForDisplay(row, valueCharsMax);
+  });
+  const more = holds.length > held.length ? [t`${holds.length - held.length} more are not shown.`] : [];
   const lines = [
     ...agentProblems.slice(0, 4).map((one) => dotted(`⚠ ${commandReplyText(one.text, 'chat')}`, typedOffers(one))),
     ...(rollout === undefined ? [] : rolloutChatLines(rollout)),
@@ -41,7 +55,6 @@ export function statusMessage(api: AgentApi, nowMs: number, options: CardOptions
     dotted(
       t`${status.clusterId}, mode ${term(status.mode)}`,
       needed.length > 0 && t`${needed.length} waiting for an operator`,
-      holds.length > 0 && t`held: ${someNames(holds.map(({ entity }) => entity.id))}`,
       outstanding.length > 0 && t`left changed: ${someNames(outstanding.map(({ does }) => does))}`,
     ),
   ];
@@ -55,6 +68,7 @@ export function statusMessage(api: AgentApi, nowMs: number, options: CardOptions
       ...(briefing ? [] : fact(t`Work`, ...slis.slice(0, shownMax).map(sliText))),
       ...fact(t`Other causes`, someNames(causes.map(({ title, incidentId }) => `${title} (${incidentId})`))),
     ],
+    ...(holds.length > 0 && { lists: [{ heading: t`On hold`, items: [...held, ...more] }] }),
     ...chartAndLink(briefing?.chart ?? impacts.find(({ chart }) => chart)?.chart, options, '/'),
     lines: lines.map((line) => escapeForDisplay(line)),
     buttons: shown

@@ -1,7 +1,9 @@
 import { Command, type CommanderError, Help, Option } from 'commander';
 import { version } from '../api/version.ts';
 import { t, translated } from '../model/messages/language.ts';
+import { describedBy } from '../views/commands/described-by.ts';
 import { hanging, padToWidth } from '../views/plain-text.ts';
+import { stringWidth } from '../views/text-width.ts';
 import {
   type CliCommandEntry,
   type CliOptionEntry,
@@ -33,21 +35,19 @@ export function createCliProgram(host: CliHost, perform: CommandRunner, argv?: r
     .addOption(optionOf(langOption))
     .version(version, '-V, --version', t`output the version number`)
     .addHelpText('after', `${exampleText('homeostat scan')}\n\n${t`All commands: homeostat help --all`}`);
-  const shortForms = cliCommands
-    .filter(({ alias }) => alias !== undefined && !Object.hasOwn(commandGroupDescriptions, alias))
-    .map((entry) => ({ noun: entry.name.split(' ')[0]!, command: leafCommand(entry, entry.alias!, host, perform) }));
-  const parents = Object.entries(commandGroupDescriptions).map(([noun, description]) => ({
-    noun,
-    command:
+  const all = [
+    ...cliCommands.filter(({ name }) => !name.includes(' ')).map((entry) => leafCommand(entry, host, perform)),
+    ...Object.entries(commandGroupDescriptions).map(([noun, description]) =>
       argv?.includes(noun) === false
         ? new Command(noun).description(translated(description))
         : nounCommand(noun, description, host, perform),
-  }));
+    ),
+  ];
   // Commander lists groups, and the commands within them, in the order in which they are added.
   const rank = (command: Command) => gettingStartedCommands.indexOf(command.name());
-  const all = [...shortForms, ...parents].toSorted((a, b) => rank(a.command) - rank(b.command));
+  all.sort((a, b) => rank(a) - rank(b));
   for (const heading of Object.values(helpGroupHeadings)) {
-    for (const { command } of all.filter(({ noun, command }) => helpGroupOf(command.name(), noun) === heading))
+    for (const command of all.filter((one) => helpGroupOf(one.name()) === heading))
       program.addCommand(command.helpGroup(translated(heading)));
   }
   return program
@@ -66,14 +66,9 @@ function formatShortHelp(program: Command, help: Help): string {
 
 /** `homeostat help --all` describes the commands of daily use, and names the others below them. */
 export function printAllCommands(program: Command): void {
-  // Each command of such a group has a short form, which is listed.
-  const longForms = Object.keys(commandGroupDescriptions).filter((noun) =>
-    cliCommands.every(({ name, alias }) => !name.startsWith(`${noun} `) || (alias !== undefined && alias !== noun)),
-  );
   const groups: (readonly [string, readonly string[]])[] = [
     ...Object.entries(relatedCommands).map(([name, others]) => [t`Beside ${name}`, others] as const),
     [t`To test the agent`, specialistCommands],
-    [t`Long forms`, longForms],
   ];
   const named = groups.flatMap(([, names]) => names);
   const formatHelp = (command: Command, help: Help) => {
@@ -92,10 +87,7 @@ function nounCommand(noun: string, description: string, host: CliHost, perform: 
     .description(translated(description))
     .helpCommand('help [command]', t`display help for command`)
     .addHelpText('after', exampleText(entries[0]!.example));
-  for (const entry of entries)
-    parent.addCommand(leafCommand(entry, entry.name.split(' ')[1]!, host, perform), {
-      isDefault: entry.alias === noun,
-    });
+  for (const entry of entries) parent.addCommand(leafCommand(entry, host, perform));
   return parent;
 }
 
@@ -109,8 +101,7 @@ function newCommand(name: string, host: CliHost): Command {
     .configureHelp({
       styleTitle: (title) => titles[title] ?? title,
       optionDescription: ({ description }) => description,
-      // Help contains only English and Korean, so the Unicode width tables need not be loaded.
-      displayWidth: (text) => text.replace(/[가-힣]/g, '  ').length,
+      displayWidth: stringWidth,
     })
     .configureOutput({
       writeOut: (text) => host.stdout.write(text),
@@ -122,14 +113,11 @@ function newCommand(name: string, host: CliHost): Command {
     .showSuggestionAfterError(true);
 }
 
-function leafCommand(entry: CliCommandEntry, name: string, host: CliHost, perform: CommandRunner): Command {
-  const command = newCommand(name, host).description(translated(entry.summary));
-  if (entry.formerVerb !== undefined) command.alias(entry.formerVerb);
+function leafCommand(entry: CliCommandEntry, host: CliHost, perform: CommandRunner): Command {
+  const command = newCommand(entry.name.split(' ').at(-1)!, host).description(translated(entry.summary));
   if (entry.args !== '') command.arguments(entry.args);
   for (const option of [...entry.options, ...globalCliOptions]) command.addOption(optionOf(option));
   if (entry.extraHelp !== undefined) command.addHelpText('after', () => `\n${entry.extraHelp!()}`);
-  if (entry.alias !== undefined)
-    command.addHelpText('after', `\n${t`homeostat ${entry.alias} is short for homeostat ${entry.name}.`}`);
   return command
     .addHelpText('after', exampleText(entry.example))
     .action(() => perform(entry, command.args, command.opts()));
@@ -149,7 +137,7 @@ function optionOf([flags, description]: CliOptionEntry): Option {
 /**
  * Translates a Commander error. Its messages are English only, and the rejected argument has to be parsed out of them.
  */
-export function toUsageError({ code, message }: CommanderError): CliError {
+export function toUsageError({ code, message }: CommanderError, argv: readonly string[]): CliError {
   const what = /'(.*?)'/.exec(message)?.[1];
   const messagesByCode: Record<string, string> = {
     'commander.unknownCommand': t`unknown command '${what}'`,
@@ -158,10 +146,19 @@ export function toUsageError({ code, message }: CommanderError): CliError {
     'commander.optionMissingArgument': t`option '${what}' argument missing`,
     'commander.excessArguments': t`too many arguments for '${what}': ${/got \d+: (.*)\./s.exec(message)?.[1]}`,
   };
-  const suggestion = /\(Did you mean (?:one of )?(.+)\?\)/.exec(message)?.[1];
+  const meant = code === 'commander.unknownCommand' ? commandMeantBy(what!, argv) : undefined;
+  const suggestion = meant ?? /\(Did you mean (?:one of )?(.+)\?\)/.exec(message)?.[1];
   return usageError(
     'command line',
     messagesByCode[code] ?? message,
     suggestion === undefined ? t`add --help` : t`did you mean ${suggestion}?`,
   );
+}
+
+/** Finds a command that was typed after a needless word, or one whose summary has the unknown word. */
+function commandMeantBy(word: string, argv: readonly string[]): string | undefined {
+  const at = argv.indexOf(word);
+  const single = cliCommands.filter(({ name }) => !name.includes(' '));
+  const typed = single.find(({ name }) => name === word || name === argv[at + 1]);
+  return (typed ?? (at === 0 ? describedBy(word, single) : undefined))?.name;
 }

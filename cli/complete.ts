@@ -50,9 +50,7 @@ export async function shellCompletions(
 
 async function completionsAfter(before: readonly string[], prefix: string, read: DaemonReader): Promise<Completion[]> {
   if (before[0] === '--lang' && before.length > 1) return completionsAfter(before.slice(2), prefix, read);
-  const named = cliCommands.find(({ name }) => name === before.slice(0, 2).join(' '));
-  const entry =
-    named ?? cliCommands.find(({ alias = null, formerVerb = null }) => [alias, formerVerb].includes(before[0]!));
+  const entry = cliCommands.find(({ name }) => name === before[0] || name === before.slice(0, 2).join(' '));
   const options = entry === undefined ? [langOption] : [...entry.options, ...globalCliOptions];
   const takingValue = (word = '') =>
     options.find(([flags]) => flags.includes('<') && flags.split(/,? /).includes(word));
@@ -62,10 +60,10 @@ async function completionsAfter(before: readonly string[], prefix: string, read:
   if (prefix.startsWith('-')) return [...options.map(flagCompletion), ['--help']];
   const commands = commandsAfter(before).filter(([word]) => word.startsWith(prefix));
   if (entry === undefined || commands.length > 0) return commands;
-  const given =
-    before.filter((word, i) => !word.startsWith('-') && !takingValue(before[i - 1])).length - (named ? 2 : 1);
-  // Decide what `<id>` means from the command's first word: for `incident show <id>`, complete incident ids.
-  return valuesOf(entry.args.split(' ')[given]?.replace('<id>', `<${entry.name.split(' ')[0]}>`) ?? '', read);
+  const words = entry.name.split(' ');
+  const given = before.filter((word, i) => !word.startsWith('-') && !takingValue(before[i - 1])).length - words.length;
+  // What `<id>` and `[target]` mean depends on the command's first word: `incident show <id>` takes an incident.
+  return valuesOf(entry.args.split(' ')[given]?.replace(/<id>|\[target]/, `<${words[0]}>`) ?? '', read);
 }
 
 const flagCompletion = ([flags, description]: CliOptionEntry): Completion => [
@@ -74,14 +72,10 @@ const flagCompletion = ([flags, description]: CliOptionEntry): Completion => [
 ];
 
 function commandsAfter(before: readonly string[]): Completion[] {
-  const all = cliCommands.flatMap(
-    ({ name, alias = name, summary }) =>
-      [
-        [name, summary],
-        [alias, summary],
-      ] as const,
-  );
-  return [...new Map([...all, ...Object.entries(commandGroupDescriptions)])]
+  return [
+    ...cliCommands.map(({ name, summary }) => [name, summary] as const),
+    ...Object.entries(commandGroupDescriptions),
+  ]
     .filter(([name]) => name.split(' ').slice(0, -1).join() === before.join())
     .map(([name, description]) => [name.split(' ').at(-1)!, translated(description)]);
 }
@@ -113,6 +107,16 @@ async function valuesOf(placeholder: string, read: DaemonReader): Promise<Comple
       return Object.keys((await import('../model/actions.ts')).actionCatalogue).map((action) => [action]);
     case 'incident':
       return (await read<Overview>('/v1/status')).openIncidents.map(({ id, title }) => [id, title]);
+    case 'resume': {
+      const { holds, openIncidents } = await read<Overview>('/v1/status');
+      return [
+        ...holds.map(({ entity, why }) => [entity, why] as const),
+        ...openIncidents.map(({ id, title }) => [id, title] as const),
+      ];
+    }
+    case 'approve':
+    case 'reject':
+    case 'why':
     case 'decision':
       return (await read<Overview>('/v1/status')).needsYou.flatMap(({ id, does, question }) =>
         question ? [[id, does.join(', ')] as const] : [],

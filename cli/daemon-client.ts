@@ -1,5 +1,6 @@
 import { apiAddress } from '../api/address.ts';
 import { findTokenForHumanUser, readApiTokenFile } from '../api/tokens.ts';
+import { versionHeader } from '../api/version.ts';
 import type { Config } from '../config/config.ts';
 import { phrase, t, translated } from '../model/messages/language.ts';
 import { shellQuote } from '../model/strings/shell-quote.ts';
@@ -14,6 +15,7 @@ import {
   repeatWhilePending,
 } from '../net/daemon-client.ts';
 import { type LightResponse, lightFetch } from '../net/light-fetch.ts';
+import { checkDaemonVersion } from './daemon-version.ts';
 import { CliError, exitCodes } from './io.ts';
 
 /** Timeout for a response from the local daemon, in ms. */
@@ -82,6 +84,7 @@ function requestDaemon(
 
 async function parseResponse(config: Config, response: LightResponse): Promise<NonNullable<DaemonResponse>> {
   const body = await readJsonBody(response);
+  checkDaemonVersion(response.headers.get(versionHeader));
   if (response.status === 401 && problemDetailsOf(body).code === 'TOKEN_UNKNOWN') throw wrongDaemonError(config);
   return { status: response.status, body };
 }

@@ -8,15 +8,17 @@ const word = String.raw`(?:(?:'[^'\n]*'|\\')+|"[^"\n]*"|[\w@%+:./=-]*[\w%])`;
 /** The commands that read the configuration. */
 const names = [
   `change (?:ls|undo ${word})`,
-  '(?:incident|plan|patch|outstanding|audit|models|feedback|fleet|policy|hold|store) [a-z][\\w/-]*',
-  `(?:release|describe|ask|restart|breaker reset|record reset)(?: (?!-)${word})?`,
-  'status|why|approvals|approve|reject|deny|ack|override|(?:un)?mute|(?:un)?silence|pause|resume',
-  'forecast|map|report|alerts|sources|doctor|web|page|chaos risks|hosts setup',
+  '(?:incident|plan|patch|outstanding|audit|models|feedback|fleet|policy|store) [a-z][\\w/-]*',
+  `(?:describe|ask|restart|breaker reset|record reset)(?: (?!-)${word})?`,
+  // These two may have no argument, so a plain word counts as one only if the sentence does not go on.
+  String.raw`(?:pause|resume)(?: (?!-)${word}(?=\.?(?:\n|$)| --)| (?=\S*[\d/])(?!-)${word})?`,
+  'status|why|approvals|approve|reject|ack|override|mute',
+  'forecast|map|report|alerts|sources|doctor|web|chaos risks|hosts setup',
 ];
 const knownArguments = [
   String.raw`(?:D|INC)-\d+`,
   `--(?:plan|confirm|for|why|step|set|patch|out|period|load) ${word}`,
-  '--(?:all|open|dry-run|retry)',
+  '--(?:all|open|dry-run|retry|repairs)',
 ];
 /** A command may end in the middle of a sentence. An option is valid before any argument that this leaves out. */
 const printedCommand = new RegExp(
@@ -44,4 +46,4 @@ function configOption(shell: CliIo): string {
 
 /** These print a file, stored data or another program's text, which must stay as it is. */
 export const printsVerbatim = (name: string): boolean =>
-  /^(shell |hosts |playbook |audit export|config (show|migrate)|policy suggest|investigator look|agent mcp)/.test(name);
+  /^(completion|hosts |playbook |audit export|config show|policy suggest|look|mcp)/.test(name);

@@ -4,7 +4,9 @@ import { currentDisplayLanguage, setLanguage, t } from '../model/messages/langua
 import { escapeKeepingNewlines } from '../model/text.ts';
 import { createCliProgram, printAllCommands, toUsageError } from './command-tree.ts';
 import { onlyAsksDaemon } from './daemon-commands.ts';
+import { warnOfOtherDaemonVersion } from './daemon-version.ts';
 import { parseEarlyOptions } from './early-options.ts';
+import { emergencyStopLine } from './emergency-stop-line.ts';
 import { type CliHost, type CliIo, type CliOptions, exitCodes, textOption, usageError } from './io.ts';
 import { checkOutputOptions, isMachineReadable, outputFormatterOf } from './output.ts';
 import { printsVerbatim, withUsableCommands } from './printed-commands.ts';
@@ -29,12 +31,12 @@ export async function runCommandLine(
   const before = currentDisplayLanguage();
   setLanguage(requestedLanguage);
   try {
-    return await runLine(argv, host, integrations, openCache);
+    return await runLine(emergencyStopLine(argv) ?? argv, host, integrations, openCache);
   } catch (error) {
     // Commander also throws for `--help` and `--version`, which succeed. Its other errors are usage errors.
     if (error instanceof CommanderError && error.exitCode === 0) return exitCodes.done;
     if (error instanceof CommanderError && error.code === 'commander.help') return exitCodes.usage;
-    const cliError = error instanceof CommanderError ? toUsageError(error) : toCliError(error);
+    const cliError = error instanceof CommanderError ? toUsageError(error, argv) : toCliError(error);
     if (cliError === null) throw error;
     printProblems(withUsableCommands(await ioOf(host, { output, config }, integrations)), cliError.problems);
     return cliError.exitCode;
@@ -65,7 +67,12 @@ async function runLine(
         const prepared = entry.skipsIntegrations ? io : await prepare(io);
         return handler(printsVerbatim(entry.name) ? prepared : withUsableCommands(prepared), args, options);
       };
-      const io = await ioOf(host, options, integrations);
+      const io = await ioOf(host, options, integrations).catch((error) => {
+        // An invalid filter must not prevent the emergency stop.
+        if (options.now !== true) throw error;
+        return ioOf(host, { ...options, jq: undefined }, integrations);
+      });
+      warnOfOtherDaemonVersion(io);
       if (options.watch === undefined && options.every === undefined) exitCode = await command(io);
       else exitCode = await (await import('./watch.ts')).watchCommandOutput(host, io, options, command);
     },

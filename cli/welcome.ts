@@ -7,7 +7,7 @@ const firstSteps = ['scan', 'init', 'run', 'status', 'demo'];
 /** The text printed by `homeostat` without arguments: what it is and how to start. */
 export function welcomeText(): string {
   const steps = firstSteps.map(
-    (name) => `  homeostat ${name.padEnd(8)} ${translated(cliCommands.find(({ alias }) => alias === name)!.summary)}`,
+    (name) => `  homeostat ${name.padEnd(8)} ${translated(cliCommands.find((entry) => entry.name === name)!.summary)}`,
   );
   return [
     t`Homeostat is an AIOps agent that finds, explains and repairs faults in clusters\nand data pipelines, within a policy that you write.`,

@@ -69,6 +69,8 @@ export type AgentCommand =
   | { readonly type: 'silence'; readonly incidentId: IncidentId; readonly forMs: number; readonly why: string }
   | { readonly type: 'mute'; readonly incidentId: IncidentId; readonly forMs: number; readonly why: string }
   | { readonly type: 'unmute'; readonly incidentId: IncidentId; readonly why: string }
+  /** Ends both a mute and a silence. */
+  | { readonly type: 'resume-incident'; readonly incidentId: IncidentId; readonly why: string }
   | { readonly type: 'accept'; readonly incidentId: IncidentId; readonly why: string }
   /** With `offer`, asks another operator to take over the incident; ownership changes only when they accept. */
   | {

@@ -1,6 +1,8 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 
-export type LightResponse = Pick<Response, 'ok' | 'status' | 'text' | 'body'>;
+export type LightResponse = Pick<Response, 'ok' | 'status' | 'text' | 'body'> & {
+  readonly headers: Pick<Headers, 'get'>;
+};
 
 export interface LightRequest {
   readonly method?: string;
@@ -46,6 +48,7 @@ export async function lightFetch(url: string, { body, signal, ...options }: Ligh
   return {
     status,
     ok: status < 300,
+    headers: { get: (name) => response.headers[name]?.toString() ?? null },
     text: async () => new TextDecoder().decode(Buffer.concat(await Array.fromAsync(chunks()))),
     get body() {
       const reader = chunks();

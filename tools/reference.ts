@@ -127,14 +127,13 @@ function cliPage(): string {
   );
 }
 
-function commandSection({ name, alias, formerVerb, args, summary, options, example }: CliCommandEntry): string {
+function commandSection({ name, args, summary, options, example }: CliCommandEntry): string {
   const usage = `homeostat ${name}${args === '' ? '' : ` ${args}`}`;
   const rows = options.map(([flags, means]) => [`\`${flags}\``, means]);
   const parts = [
     `## ${name}`,
     `${summary}.`,
-    `\`${usage}\`${alias === undefined ? '' : `, for short \`homeostat ${alias}\``}`,
-    ...(formerVerb === undefined ? [] : [`\`${formerVerb}\` is an alias of \`${name.split(' ')[1]}\`.`]),
+    `\`${usage}\``,
     ...(rows.length > 0 ? [markdownTable(['Option', 'Description'], rows)] : []),
   ];
   return [...parts, `\`\`\`sh\n${example}\n\`\`\``].join('\n\n');

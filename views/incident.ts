@@ -66,8 +66,6 @@ export interface IncidentSummary {
     readonly summary?: string;
     readonly suspected?: true;
   }[];
-  /** The first of `causes`, or null. */
-  readonly cause: IncidentSummary['causes'][number] | null;
   /**
    * Unconfirmed causes worth investigating, most likely first. Present only while the diagnosis cannot name a cause.
    */
@@ -98,19 +96,19 @@ export interface IncidentView extends IncidentSummary, IncidentBackground {
   readonly diagnosis: Rendered<Diagnosis> | null;
   /** Its own part of the situation while it is open. Set by the HTTP API. */
   readonly situation?: Pick<Situation, 'atMs' | 'impacts' | 'steps'>;
-  /** Its first screen, while it is open. Absent in the answers of earlier releases. */
+  /** Its first screen, while it is open. */
   readonly briefing?: Briefing;
-  /** What its page says, while it is open. Absent in the answers of earlier releases. */
+  /** What its page says, while it is open. */
   readonly faultSummary?: FaultSummaryView;
   readonly chances: IncidentProbabilities;
   /** Signals that are still raised. */
   readonly signals: readonly Rendered<Signal>[];
   readonly decisions: readonly DecisionSummary[];
-  /** What the agent or a person changed for it, and what followed. Absent in the answers of earlier releases. */
-  readonly trials?: readonly (Omit<Attempt, 'target'> & { readonly target: string })[];
-  /** Where the leading cause lies. Both are absent in the answers of earlier releases. */
-  readonly culprit?: EntityRef | null;
-  readonly options?: readonly OptionView[];
+  /** What the agent or a person changed for it, and what followed. */
+  readonly trials: readonly (Omit<Attempt, 'target'> & { readonly target: string })[];
+  /** Where the leading cause lies. */
+  readonly culprit: EntityRef | null;
+  readonly options: readonly OptionView[];
   readonly timeline: readonly TimelineEntry[];
   /** Evidence saved before each containment action; absent if there is none. */
   readonly savedEvidence?: readonly SavedEvidence[];
@@ -152,7 +150,6 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     ...(condition && { object: condition.object, reason: condition.reason, summary: condition.summary }),
     ...(suspected && { suspected }),
   });
-  const causes = diagnosis?.causes.map(brief) ?? [];
   return renderForDisplay({
     id: incident.id,
     severity: incident.severity,
@@ -164,8 +161,7 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     resolvedAtMs: incident.resolvedAtMs,
     ...(incident.resolution && { resolution: incident.resolution }),
     ...(incident.pendingRecovery && { pendingRecovery: incident.pendingRecovery }),
-    causes,
-    cause: causes[0] ?? null,
+    causes: diagnosis?.causes.map(brief) ?? [],
     ...(diagnosis?.suspects && { suspects: diagnosis.suspects.map(brief) }),
     blockedBy: explainIncidentBlocks(knowledge, incident, nowMs),
     called: [...unsentPages(knowledge, incident.id), ...incidentPages(knowledge, incident.id)],

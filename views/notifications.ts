@@ -73,17 +73,16 @@ function deliveryText({ receiver, status, attempts, retryAtMs, detail }: Notific
 
 /**
  * Warns if the on-call may not know of an incident, because its pages are muted or the last page was not delivered.
- * `muted` and `notifications` are optional because older daemons do not send them.
  */
 export function pagingWarnings(incident: {
   readonly id: IncidentId;
-  readonly muted?: MuteView | null;
-  readonly notifications?: readonly NotificationView[];
+  readonly muted: MuteView | null;
+  readonly notifications: readonly NotificationView[];
 }): string[] {
-  const { id, muted, notifications = [] } = incident;
+  const { id, muted, notifications } = incident;
   if (muted)
     return [
-      t`${id}: pages are muted until ${formatDateTimeWithZone(muted.untilMs)} (${muted.why}); end it with homeostat unmute ${id}`,
+      t`${id}: pages are muted until ${formatDateTimeWithZone(muted.untilMs)} (${muted.why}); end it with homeostat resume ${id}`,
     ];
   const last = notifications.findLast(({ kind }) => kind === 'page');
   return last === undefined || last.delivered

@@ -8,7 +8,7 @@ import type { ControlRecord } from '../model/record.ts';
 const controlEventLabels: Readonly<Partial<Record<ControlRecord['event'], string>>> = {
   held: phrase('put it on hold'),
   released: phrase('ended the hold'),
-  silenced: phrase('silenced it, which stops pages and remediation'),
+  silenced: phrase('muted its pages and repairs'),
   muted: phrase('muted its pages'),
   unmuted: phrase('unmuted its pages'),
   overridden: phrase('overrode a limit'),

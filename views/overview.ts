@@ -9,7 +9,6 @@ import { doneTitleOf } from '../model/plans/plan-title.ts';
 import type { SliStatus } from '../model/telemetry/application-work.ts';
 import { formatAction } from '../model/text.ts';
 import type { AgentApi, AgentStatus } from './agent-api.ts';
-import type { ApprovalView } from './approvals.ts';
 import { isWithinNotice, whatBreaksNext } from './breaks-next/breaks-next.ts';
 import type { UpcomingFailure } from './breaks-next/types.ts';
 import { type Briefing, leadingBriefing } from './briefing.ts';
@@ -58,11 +57,8 @@ export interface Overview {
   readonly situation: Situation;
   /** Of the incident whose step helps most. Absent if none is open. */
   readonly briefing?: Briefing;
-  /**
-   * Approval requests and blocked incidents that need an operator. For older clients, the fields of `question` are
-   * repeated at the top level of each item.
-   */
-  readonly needsYou: readonly (AttentionItem & Partial<Omit<ApprovalView, keyof AttentionItem>>)[];
+  /** Approval requests and blocked incidents that need an operator. */
+  readonly needsYou: readonly AttentionItem[];
   readonly openIncidents: readonly IncidentSummary[];
   readonly holds: readonly { readonly entity: string; readonly untilMs: number; readonly why: string }[];
   /** The agent's changes that are still in force, oldest first. */
@@ -107,7 +103,7 @@ export function buildOverview(
   const rollout = currentRolloutView(knowledge, nowMs);
   const shown = renderForDisplay({
     status,
-    needsYou: itemsNeedingOperator(knowledge, nowMs).map((need) => ({ ...need.question, ...need })),
+    needsYou: itemsNeedingOperator(knowledge, nowMs),
     openIncidents: incidentsView(knowledge, nowMs, (incident) => incident.resolvedAtMs === null),
     holds: holds.map(([entity, { untilMs, why }]) => ({ entity, untilMs, why })),
     outstanding: outstandingView(knowledge, nowMs),

@@ -19,7 +19,7 @@ export interface PolicyMatrixCell extends PolicyCell {
 /** What a policy permits, by target and action. Every front end shows this. */
 export interface PolicyMatrixView {
   readonly cells: readonly PolicyMatrixCell[];
-  /** The everyday moves on each workload. Absent from an agent of an earlier release. */
+  /** The everyday moves on each workload. Absent if no agent was asked. */
   readonly services?: readonly Rendered<MoveOutlook>[];
   /** Null if no agent was asked, and the rows stand for any target of a role or kind. */
   readonly cluster: string | null;

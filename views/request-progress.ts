@@ -38,7 +38,7 @@ export function requestProgressOf({
       outcome.undone === 'not-needed' ? outcomeReason(outcome) : outcomeText(outcome),
       left.length > 0 ? t`Not carried out: ${left.map(({ action }) => formatAction(action)).join(', ')}` : null,
       outcome.undone === 'undo-failed'
-        ? t`The change may be partly made, or still running. Check its target, which stays on hold until released; see "holds".`
+        ? t`The change may be partly made, or still running. Check its target, which stays on hold until it is resumed; see "status".`
         : null,
       ...said
         .filter(({ hit }) => hit !== null)

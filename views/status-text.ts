@@ -232,7 +232,7 @@ function resultText(outcome: Pick<LastAction, 'result' | 'verifiedBy' | 'workTex
 }
 
 /** Each workload of the small applications, and the SLIs of the others. */
-function workLines({ slis = [], workloads = [], status }: Overview, width: number, showsAll: boolean): string[] {
+function workLines({ slis, workloads = [], status }: Overview, width: number, showsAll: boolean): string[] {
   const listed = new Set(workloads.map(({ application }) => application));
   const otherSlis = slis.filter(({ application }) => showsAll || !listed.has(application));
   const unlisted = { ...status, applications: status.applications?.filter(({ name }) => !listed.has(name)) ?? [] };

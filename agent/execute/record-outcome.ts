@@ -103,7 +103,7 @@ const canBeUndone = (plan: Plan): boolean => plan.steps.some((step) => returnOf(
 
 const howTrialsResume = (held: readonly EntityRef[]): Statement[] => [
   templated(phrase('The agent makes no further trial until you have checked this change, and released its target:')),
-  ...held.map((entity) => statement('command', { command: shellQuote(['homeostat', 'release', entityKey(entity)]) })),
+  ...held.map((entity) => statement('command', { command: shellQuote(['homeostat', 'resume', entityKey(entity)]) })),
 ];
 
 /** @returns the targets that are now held */

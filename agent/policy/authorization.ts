@@ -85,6 +85,7 @@ export const roleNeeded: Readonly<Record<AgentCommand['type'], OperatorRole>> = 
   silence: 'operator',
   mute: 'operator',
   unmute: 'operator',
+  'resume-incident': 'operator',
   own: 'operator',
   feedback: 'operator',
   accept: 'operator',

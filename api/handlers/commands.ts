@@ -20,6 +20,7 @@ type CommandNames =
   | 'silence'
   | 'mute'
   | 'unmute'
+  | 'resumeIncident'
   | 'accept'
   | 'giveFeedback'
   | 'stopAfterStep'
@@ -61,6 +62,8 @@ export function apiCommandHandlers({ agent }: ApiDependencies): ApiHandlers<Comm
       submit(context, { type: 'mute', incidentId: requireIncidentId(agent, id), forMs: body.for, why: body.why }),
     unmute: ({ context, id, body }) =>
       submit(context, { type: 'unmute', incidentId: requireIncidentId(agent, id), why: body.why ?? '' }),
+    resumeIncident: ({ context, id, body }) =>
+      submit(context, { type: 'resume-incident', incidentId: requireIncidentId(agent, id), ...body }),
     accept: ({ context, id, body }) =>
       submit(context, { type: 'accept', incidentId: requireIncidentId(agent, id), ...body }),
     giveFeedback: ({ context, id, body: { says, cause = null, why } }) =>

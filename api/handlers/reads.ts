@@ -118,7 +118,7 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
 function printedStatus(view: Overview, { format, width }: { format: string; width: number }): Response {
   const layout = { nowMs: view.situation.atMs, width: Math.max(40, width || Number.POSITIVE_INFINITY) };
   const text = format === 'json' ? JSON.stringify(view, null, 2) : statusText(view, layout);
-  const headers = { 'content-type': 'text/plain; charset=utf-8', 'homeostat-version': version };
+  const headers = { 'content-type': 'text/plain; charset=utf-8' };
   return new Response(`${escapeKeepingNewlines(text)}\n`, { headers });
 }
 

@@ -18,7 +18,7 @@ function incidentRow(row: IncidentSummary) {
 }
 
 export function mcpStatusSummary(
-  { status, needsYou, openIncidents, holds, outstanding = [], lastActions }: Overview,
+  { status, needsYou, openIncidents, holds, outstanding, lastActions }: Overview,
   namespace?: string,
 ): object {
   const shown = openIncidents.filter(

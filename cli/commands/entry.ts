@@ -6,12 +6,8 @@ export type CliOptionEntry = readonly [flags: string, means: string, values?: re
 
 /** One entry of the command table, from which the program, its help and the reference docs are generated. */
 export interface CliCommandEntry {
-  /** Command group and subcommand, such as `policy lint`. */
-  readonly name: `${keyof typeof commandGroupDescriptions} ${string}`;
-  /** One-word short form of the command. */
-  readonly alias?: string;
-  /** An earlier name of the subcommand and of its short form, which goes on working. */
-  readonly formerVerb?: string;
+  /** One word, or a group of `commandGroupDescriptions` and its subcommand, such as `policy lint`. */
+  readonly name: string;
   /** In commander's form: `<id>` is required, `[id]` optional, `<path...>` takes several. */
   readonly args: string;
   readonly summary: string;
@@ -77,18 +73,9 @@ export const globalCliOptions: readonly CliOptionEntry[] = [
 
 /** Descriptions of the command groups (such as `policy` in `policy lint`), in the order of the help. */
 export const commandGroupDescriptions = {
-  agent: phrase('The agent itself: run, watch, pause'),
-  cluster: phrase('Cluster status, history and forecasts'),
   incident: phrase('Incidents'),
-  decision: phrase('Decisions and approval requests'),
   plan: phrase('Propose a remediation, or have the model draft one'),
-  hold: phrase('Holds: entities that the agent must not act on'),
   patch: phrase('Pending updates of hosts, and their rollout'),
-  entity: phrase('Instances, nodes, queues and other entities'),
-  workload: phrase('Workloads: groups of identical instances'),
-  source: phrase('Telemetry sources'),
-  alert: phrase('Your own alert rules'),
-  investigator: phrase('Questions about the cluster'),
   transcript: phrase('Transcripts of investigations'),
   case: phrase('Recorded states of a cluster'),
   audit: phrase('The journal'),
@@ -107,7 +94,6 @@ export const commandGroupDescriptions = {
   chaos: phrase('Fault injection on the simulator'),
   hosts: phrase('Linux hosts that are reached over SSH'),
   config: phrase('Configuration'),
-  shell: phrase('Shell completion'),
 };
 
 export const selectorFlag = [

@@ -129,7 +129,9 @@ export class FaultyCluster {
 
   /** The leading cause of each open incident. */
   open(): (string | undefined)[] {
-    return this.incidents().flatMap(({ resolvedAtMs, cause }) => (resolvedAtMs === null ? [cause?.kind] : []));
+    return this.incidents().flatMap(({ resolvedAtMs, causes: [cause] }) =>
+      resolvedAtMs === null ? [cause?.kind] : [],
+    );
   }
 
   show(): string {

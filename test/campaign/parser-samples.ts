@@ -167,7 +167,7 @@ export const chatMessages = [
   '<@U0BOT> approve 0042 looks right',
   'override INC-0042 30m we know',
   'why D-7',
-  'pause 2h a test',
+  'pause worker-1 2h a test',
 ];
 
 const examples = new URL('../../examples/policies/', import.meta.url);

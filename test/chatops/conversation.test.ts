@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
+import { canRunCommand } from '../../agent/policy/authorization.ts';
 import { confirmWithinMs } from '../../chatops/confirmations.ts';
 import { Conversation } from '../../chatops/conversation.ts';
 import { renderDiscordMessage } from '../../chatops/discord/render.ts';
@@ -11,7 +12,9 @@ import { cliCommands } from '../../cli/commands/index.ts';
 import type { AgentCommand } from '../../model/command.ts';
 import type { AgentApi } from '../../views/agent-api.ts';
 import { type ApprovalView, approvalsView } from '../../views/approvals.ts';
+import { isMuted } from '../../views/commands/hold-back.ts';
 import { parseCommandLine } from '../../views/commands/parse.ts';
+import { resumeTargets } from '../../views/commands/resume-targets.ts';
 import { commandTable } from '../../views/commands/table.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { slackErrorOf } from '../fixtures/slack/rules.ts';
@@ -47,11 +50,21 @@ const parse = (text: string, inventory = night.api.inventory()) =>
   parseCommandLine(text, { frontEnd: 'chat', knowledge: night.api.knowledge(), inventory, nowMs: night.nowMs() });
 
 test.each([
-  ['pause the rollout of worker', 'doubtful', 'moves INC-0003'],
-  ['pause worker', 'doubtful', 'hold worker for 1h'],
-  ['pause for 2h', 'doubtful', 'pause'],
-  ['pause --now', 'doubtful', 'pause'],
-  ['resume orders', 'doubtful', 'release orders'],
+  ['pause the rollout of worker', 'unknown-name', 'pause because WHY'],
+  ['pause worker rollout', 'usage', undefined],
+  ['pause database move', 'unknown-name', 'pause because WHY'],
+  ['pause for 2h', 'usage', 'pause'],
+  ['resume orders', 'ambiguous-name', 'resume replica-group/orders'],
+  ['resume move done', 'no-effect', undefined],
+  ['resume 2', 'no-effect', undefined],
+  ['hold broker-2 for 2h', 'unknown-command', 'pause [ENTITY] [for DURATION] [--now] [because WHY]'],
+  ['holds', 'unknown-command', 'status'],
+  ['silence 2 2h', 'unknown-command', 'mute INCIDENT for DURATION [--repairs] [because WHY]'],
+  ['unmute 2', 'unknown-command', 'resume [ENTITY|INCIDENT] [because WHY]'],
+  ['release broker-2', 'unknown-command', 'resume [ENTITY|INCIDENT] [because WHY]'],
+  ['deny 2', 'unknown-command', undefined],
+  ['agent pause', 'unknown-command', 'pause'],
+  ['incident mute 2 2h', 'unknown-command', 'mute 2 2h'],
   ['aprove 1', 'unknown-command', 'approve 1'],
   ['please approve 2', 'unknown-command', 'approve 2'],
   ["don't approve 1", 'unknown-command', 'reject 1'],
@@ -62,15 +75,15 @@ test.each([
   ['reject 2 would be wrong', 'doubtful', 'reject 2'],
   ['doctor', 'not-here', undefined],
   ['delete worker', 'unknown-command', undefined],
-  ['hold broker-2', 'usage', 'hold broker-2 for 1h'],
-  ['hold broker-2 for 31d', 'usage', undefined],
-  ['hold broker-2 for 1h 30m', 'doubtful', 'hold broker-2 for 1h'],
+  ['pause broker-2', 'usage', 'pause broker-2 for 1h'],
+  ['pause broker-2 for 31d', 'usage', undefined],
+  ['pause broker-2 for 1h 30m', 'doubtful', 'pause broker-2 for 1h'],
   ['mute 2 2h nvm', 'doubtful', 'mute 2 2h'],
-  ['hold brokr-2 2h', 'unknown-name', 'hold broker-2 2h'],
-  ['hold orders 2h', 'ambiguous-name', 'hold replica-group/orders 2h'],
-  ['release broker-2', 'no-effect', undefined],
-  ['silence 1 2h', 'no-effect', 'incidents'],
-  ['silence 99 2h', 'unknown-name', 'incidents'],
+  ['pause brokr-2 2h', 'unknown-name', 'pause broker-2 2h'],
+  ['pause orders 2h', 'ambiguous-name', 'pause replica-group/orders 2h'],
+  ['resume broker-2', 'no-effect', undefined],
+  ['mute 1 2h --repairs', 'no-effect', 'incidents'],
+  ['mute 99 2h --repairs', 'unknown-name', 'incidents'],
   ['override 2 30m', 'usage', 'override 2 30m because WHY'],
   ['1번 승인해줘', 'unknown-command', 'approve 1'],
   ['1번 승인하지 마', 'unknown-command', 'reject 1'],
@@ -101,8 +114,8 @@ test('no text changes anything unless it parses wholly as that command', async (
   const meanings: readonly (readonly [string, object])[] = [
     [`approve ${id}`, { type: 'answer', decisionId: id, answer: 'approve' }],
     [`reject ${id}`, { type: 'answer', decisionId: id, answer: 'deny' }],
-    ['hold broker-2 for 2h', { type: 'hold', entity: { id: 'broker-2' }, forMs: 7_200_000 }],
-    [`silence ${incidentId} 30m`, { type: 'silence', incidentId, forMs: 1_800_000 }],
+    ['pause broker-2 for 2h', { type: 'hold', entity: { id: 'broker-2' }, forMs: 7_200_000 }],
+    [`mute ${incidentId} 30m --repairs`, { type: 'silence', incidentId, forMs: 1_800_000 }],
     [`mute ${incidentId} 2 hours`, { type: 'mute', incidentId, forMs: 7_200_000 }],
     [`ack ${incidentId}`, { type: 'own', incidentId }],
     ['accept 1', { type: 'accept', incidentId: 'INC-0001' }],
@@ -145,7 +158,17 @@ test('no text changes anything unless it parses wholly as that command', async (
   );
 });
 
-test('whatever follows "pause", it never runs unasked, and neither does an approval with unknown words', async () => {
+test('pause --now stops everything, and asks first if more was typed', async () => {
+  const { say, sent } = startChat();
+  await say('pause --now because the cure does harm');
+  for (const line of ['pause broker-2 for 99d --now', 'pause --now if you can?']) {
+    expect(await say(line)).toContain('whole agent');
+    await say('yes');
+  }
+  expect(sent).toMatchObject(Array(3).fill({ type: 'pause', now: true }));
+});
+
+test('whatever else follows "pause", it never runs unasked, and neither does an approval with unknown words', async () => {
   await fc.assert(
     fc.asyncProperty(fc.string({ unit: 'grapheme' }), async (text) => {
       const { say, sent } = startChat();
@@ -160,13 +183,13 @@ test.each([
   ['at the last moment', confirmWithinMs, ['yes', 'yes'], {}, 1],
   ['too late', confirmWithinMs + 1, ['yes'], {}, 0],
   ['after a no', 0, ['no', 'yes'], {}, 0],
-  ['after another message', 0, ['holds', 'yes'], {}, 0],
+  ['after another message', 0, ['status', 'yes'], {}, 0],
   ['for another command', 0, ['confirm resume'], {}, 0],
   ['elsewhere', 0, ['yes'], { conversation: 'b' }, 0],
   ['by someone else', 0, ['yes'], { person: { id: 'token:ci', via: 'cli' } }, 0],
 ] as const)('a pause that is confirmed %s', async (_name, laterMs, lines, session, count) => {
   const chat = startChat();
-  await chat.say('pause database move');
+  await chat.say('pause because database move');
   chat.laterMs = laterMs;
   for (const line of lines) await chat.say(line, session);
   expect(chat.sent).toEqual(Array(count).fill({ type: 'pause', why: 'database move', now: false }));
@@ -176,24 +199,24 @@ test.each([
   'accept ID',
   'accept ID because it is safe',
   'accept 1 plan',
-  'hold broker-2 2h scratch that',
-  'silence ID 1h hmm',
+  'pause broker-2 2h scratch that',
+  'mute ID 1h --repairs hmm',
 ])('%j stops repairs only after a yes', async (text) => {
   const { say, sent } = startChat();
   await say(text.replace('ID', request.incidentId));
   expect(sent).toEqual([]);
   await say('yes');
-  expect(sent).toMatchObject([{ type: text.split(' ')[0] }]);
+  expect(sent).toMatchObject([{ type: { accept: 'accept', pause: 'hold', mute: 'silence' }[text.split(' ')[0]!] }]);
 });
 
-test.each(['*hold broker-2 2h because disk*', 'hold broker-2 —for 2h —why “disk”'])(
+test.each(['*pause broker-2 2h because disk*', 'pause broker-2 —for 2h —why “disk”'])(
   '%j is read as it was typed',
   (text) =>
     expect(parse(text)).toMatchObject({ confirm: null, command: { type: 'hold', forMs: 7_200_000, why: 'disk' } }),
 );
 
 test('every command of the CLI is in the table or is refused by name', () => {
-  const names = cliCommands.flatMap(({ name, alias }) => [name, alias ?? []].flat());
+  const names = cliCommands.map(({ name }) => name);
   for (const { cli } of commandTable)
     if (cli)
       expect(
@@ -232,9 +255,9 @@ test('the command that a reply names ends what was begun, and a viewer begins no
   const { say } = startChat(true);
   const lastEvent = () => night.api.knowledge().controls.findLast(({ person }) => person !== null);
   for (const [line, begun, ended] of [
-    ['보류 broker-2 2시간', 'held', 'released'],
-    ['homeostat incident mute 2 --for 2h --why "known?"', 'muted', 'unmuted'],
-    ['silence 2 2h', 'silenced', 'silenced'],
+    ['일시정지 broker-2 2시간', 'held', 'released'],
+    ['homeostat mute 2 --for 2h --why "known?"', 'muted', 'unmuted'],
+    ['mute 2 2h --repairs', 'silenced', 'silenced'],
   ] as const) {
     const before = lastEvent();
     await say(line, { person: { id: 'token:guest', via: 'cli' } });
@@ -245,4 +268,34 @@ test('the command that a reply names ends what was begun, and a viewer begins no
     expect(lastEvent()!.event).toBe(ended);
     expect(lastEvent()!.untilMs ?? 0).toBeLessThanOrEqual(night.nowMs() + 1);
   }
+});
+
+test('resume ends only what it names, and each effect needs its own role', async () => {
+  const { say } = startChat(true);
+  const state = () => {
+    const knowledge = night.api.knowledge();
+    return [knowledge.paused !== null, knowledge.holds.size > 0, isMuted(knowledge, 'INC-0002', night.nowMs() + 1)];
+  };
+  const restrictions = ['pause', 'yes', 'pause broker-2 2h because disk swap', 'mute 2 2h', 'mute 2 1h --repairs'];
+  for (const line of restrictions) await say(line);
+  expect(state()).toEqual([true, true, true]);
+  expect(await say('status')).toMatch(/On hold.*broker-2.*disk swap/s);
+  await say('resume');
+  expect(state()).toEqual([false, true, true]);
+  for (const line of ['pause', 'yes', 'resume 2']) await say(line);
+  expect(state()).toEqual([true, true, false]);
+  expect(night.api.knowledge().controls.slice(-2)).toMatchObject([{ event: 'unmuted' }, { event: 'silenced' }]);
+  await say('resume broker-2');
+  expect(state()).toEqual([true, false, false]);
+  await say('resume');
+  const types = ['pause', 'hold', 'mute', 'silence', 'resume-incident', 'release', 'resume'] as const;
+  expect(types.filter((type) => !canRunCommand('operator', type))).toEqual(['release', 'resume']);
+});
+
+test('a number that names both an incident and a held entity resumes neither', () => {
+  const namesFor = (isOpen: boolean) =>
+    resumeTargets('2', { heldKeys: ['instance/kafka/2'], inventory: null, isOpen: () => isOpen }).map(
+      ({ name }) => name,
+    );
+  expect([namesFor(true), namesFor(false)]).toEqual([['instance/kafka/2', 'INC-0002'], ['instance/kafka/2']]);
 });

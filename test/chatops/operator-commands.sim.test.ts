@@ -121,7 +121,7 @@ test('pages are muted and unmuted from chat, and status shows it', async () => {
   expect(await replies('mute 1')).toContain('mute 1 for 1h');
   expect(await replies('mute 1 2h known')).toContain('remediation continues');
   expect(await replies('status')).toContain('pages are muted until');
-  await replies('unmute 1');
+  await replies('resume 1');
   expect(await replies('status')).not.toContain('muted');
 });
 
@@ -152,7 +152,7 @@ test('all bot messages come from the message catalogue', async () => {
 
 test('only the sender can confirm a pause with its button, and only once', async () => {
   await startWithPendingApproval();
-  await sendMention(mariaUser, 'pause database move');
+  await sendMention(mariaUser, 'pause because database move');
   const prompt = chat.slack.messages.find((one) => buttonOf(one, 'confirm'))!;
   const isPausedAfterClick = async (user: typeof ivoUser) => {
     await chat.slack.click(prompt, 'confirm', user);
@@ -168,7 +168,7 @@ test('only the sender can confirm a pause with its button, and only once', async
 test('the thread has the details, and a private reply is not hidden in a thread that does not exist', async () => {
   const card = await startWithPendingApproval();
   expect(chat.slack.thread(card).map(messageTextOf).join()).toMatch(/Why.*exit code 1.*Change.*Undo/s);
-  await sendMention(outsiderUser, 'hold worker-1 for 1h');
+  await sendMention(outsiderUser, 'pause worker-1 for 1h');
   expect(chat.parts.agentApi.knowledge().holds.size).toBe(0);
   expect(chat.slack.calls.findLast(({ method }) => method === 'chat.postEphemeral')!.body.thread_ts).toBeUndefined();
 });

@@ -47,7 +47,7 @@ test("while Slack counts several connections, a change needs the cluster's name,
   chat.slack.reportedConnections = 2;
   await chat.startBot();
   expect(chat.problems).toEqual([expect.stringContaining('2 connections')]);
-  for (const text of ['approve 1', 'hold worker-2 1h', 'holds']) expect(await say(text)).toContain(clusterId);
+  for (const text of ['approve 1', 'pause worker-2 1h', 'incidents']) expect(await say(text)).toContain(clusterId);
   expect(await say(`approve 1 looks plausible --cluster ${clusterId}`)).toContain(`yes --cluster ${clusterId}`);
   await say('yes');
   expect([chat.answers(), chat.parts.agentApi.knowledge().holds.size]).toEqual([[], 0]);
@@ -55,7 +55,7 @@ test("while Slack counts several connections, a change needs the cluster's name,
   expect(chat.answers()).toEqual(approved);
   chat.slack.reportedConnections = 1;
   await chat.startBot();
-  await say('hold worker-2 1h', { thread_ts: '1.1', parent_user_id: 'U0IVO' });
+  await say('pause worker-2 1h', { thread_ts: '1.1', parent_user_id: 'U0IVO' });
   expect(chat.parts.agentApi.knowledge().holds.size).toBe(1);
 });
 

@@ -259,7 +259,7 @@ test('a click older than five minutes is rejected', async () => {
 test('rejects write commands outside the listed channels, but allows reads', async () => {
   const chat = await startWithPendingApproval();
   await chat.slack.click(chat.pendingCard(), 'approve', mariaUser, { channel: 'C0RANDOM' });
-  await chat.slack.mention({ user: mariaUser.id }, 'pause deploy', { channel: 'C0RANDOM' });
+  await chat.slack.mention({ user: mariaUser.id }, 'pause because deploy', { channel: 'C0RANDOM' });
   await chat.slack.mention({ user: outsiderUser.id }, 'status', { channel: 'C0RANDOM' });
   await chat.settled();
   expect(chat.slack.ephemerals.map(({ text }) => text)).toEqual(
@@ -282,7 +282,7 @@ test('after a 429, sends nothing until Retry-After has passed, and loses no upda
   const chat = await startWithPendingApproval();
   const card = chat.pendingCard();
   chat.slack.tooFast.set('chat.update', 1);
-  await chat.slack.mention({ user: mariaUser.id }, `deny ${incidentNumberIn(card.text)} deploy first`);
+  await chat.slack.mention({ user: mariaUser.id }, `reject ${incidentNumberIn(card.text)} deploy first`);
   await chat.settled();
   await chat.runForMs(6_000);
   const callsAt429 = chat.slack.calls.length;
@@ -316,7 +316,7 @@ test('a closed approval request loses its buttons immediately, bypassing the edi
   await chat.slack.mention({ user: mariaUser.id }, `own ${incidentNumberIn(card.text)}`);
   await chat.settled();
   expect(buttonOf(card, 'approve')).not.toBeNull();
-  await chat.slack.mention({ user: ivoUser.id }, `deny ${incidentNumberIn(card.text)}`);
+  await chat.slack.mention({ user: ivoUser.id }, `reject ${incidentNumberIn(card.text)}`);
   await chat.settled();
   expect(buttonOf(card, 'approve')).toBeNull();
   expect(messageTextOf(card)).toContain('REJECTED');
@@ -342,7 +342,7 @@ test.each([
   if (isSilenced)
     expect(await agentApi.submit({ idempotencyKey: 'k', person: user, command: silence })).toMatchObject({ ok: true });
   await chat.runForMs(6_000);
-  expect(messageTextOf(card).includes('Silenced')).toBe(isSilenced);
+  expect(messageTextOf(card).includes('Muted')).toBe(isSilenced);
 
   const grown = { ...agentApi.knowledge().incidents.get(incidentId)!, severity: 2, atMs: chat.nowMs } as const;
   const row = { ...rows.at(-1)!, seq: rows.length + 1, atMs: chat.nowMs, record: grown };

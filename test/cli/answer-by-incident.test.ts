@@ -26,8 +26,6 @@ test.each([
   ['approve INC-0001', 'approve'],
   ['approve inc-1 --confirm INC-0001', 'approve'],
   ['reject INC-0001', 'deny'],
-  ['deny INC-0001', 'deny'],
-  ['decision deny INC-0001', 'deny'],
 ])('%s answers the only offer of the incident', async (line, answer) => {
   const agent = await bench.serve();
   await bench.run(line);

@@ -51,14 +51,7 @@ const forge = (record: string) => (file: string) => {
 const readers = ['incident ls', 'why D-1', 'forecast', 'audit ls', 'report', 'record ls', 'models ls'];
 const erase = 'audit erase --rows 1 --why x --yes';
 const start = 'run --port 0';
-const daemonCommands = [
-  'status',
-  'approve D-1',
-  'hold instance/worker-1 --for 2h --why x',
-  'pause x',
-  'resume x',
-  'map',
-];
+const daemonCommands = ['status', 'approve D-1', 'pause instance/worker-1 --for 2h --why x', 'pause', 'resume', 'map'];
 
 const journal = [...readers, 'audit verify', 'audit export', erase, start];
 const cases: readonly (readonly [
@@ -80,8 +73,8 @@ const cases: readonly (readonly [
   ['tokens.json', 'a folder', replaceByFolder, 'TOKENS_INVALID', [...daemonCommands, start]],
   ['api-address', 'other text', overwrite, 'DAEMON_NOT_RUNNING', daemonCommands],
   ['api-address', 'a folder', replaceByFolder, 'DAEMON_NOT_RUNNING', daemonCommands],
-  ['STOP', 'a folder', replaceByFolder, 'STOP_NOT_WRITTEN', ['pause x --now']],
-  ['STOP', 'a folder', replaceByFolder, 'EISDIR', ['resume x']],
+  ['STOP', 'a folder', replaceByFolder, 'STOP_NOT_WRITTEN', ['pause --now']],
+  ['STOP', 'a folder', replaceByFolder, 'EISDIR', ['resume']],
 ];
 
 test.each(cases)(

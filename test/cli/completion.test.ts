@@ -13,10 +13,12 @@ beforeEach(async () => {
 afterEach(() => bench.remove());
 
 test.each([
-  ['hold ""', ['add', 'ls', 'rm']],
-  ['hold worker-1', ['worker-1']],
-  ['hold add --for 2h worker-1', ['worker-1']],
-  ['hold add worker-1 ""', []],
+  ['outstanding ""', ['ls', 'adopt', 'give-back']],
+  ['pause worker-1', ['worker-1']],
+  ['pause --for 2h worker-1', ['worker-1']],
+  ['pause worker-1 ""', []],
+  ['resume ""', ['INC-0001']],
+  ['approve ""', ['D-1']],
   ['--lang ko incident show ""', ['INC-0001']],
   ['status --w', ['--watch']],
   ['status --output=y', ['--output=yaml']],
@@ -56,9 +58,11 @@ test.runIf(canRun('shells', 'tmux')).each([
     tmux('new-session', '-d', '-x', '200', shell);
     try {
       await type(`${setup}; echo REA''DY`, 'Enter', 'READY');
-      await type('homeostat deci', 'Tab', 'homeostat decision');
-      await type('ap', 'Tab', 'decision approve');
-      await type('', 'Tab', 'approve D-1');
+      await type('homeostat outst', 'Tab', 'homeostat outstanding');
+      await type('ad', 'Tab', 'outstanding adopt');
+      await type('', 'C-u', 'READY');
+      await type('homeostat reje', 'Tab', 'homeostat reject');
+      await type('', 'Tab', 'reject D-1');
       await type('--ou', 'Tab', 'D-1 --output');
       await type('text --config homeostat.y', 'Tab', '--config homeostat.yaml');
     } finally {

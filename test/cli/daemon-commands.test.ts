@@ -1,6 +1,9 @@
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { verbatimStatement } from '../../model/statement.ts';
 import { openSqliteLease } from '../../stores/lease-sqlite.ts';
 import { fakeAgent } from '../api/fixture.ts';
@@ -46,7 +49,7 @@ test('sources lists each data source, its dropped data and the fix', async () =>
 
 test('prints a sign-in link for the web UI', async () => {
   await bench.serve();
-  const link = new URL((await bench.run('page')).stdout);
+  const link = new URL((await bench.run('web')).stdout);
   const body = JSON.stringify({ secret: link.hash.replace('#ticket=', '') });
   const headers = { 'content-type': 'application/json' };
   expect((await fetch(new URL('/page/session', link), { method: 'POST', headers, body })).status).toBe(200);
@@ -73,7 +76,7 @@ test('requires --plan and --confirm to approve a high-risk plan from a script', 
 
 test('lists the pending decisions if the given id is not pending', async () => {
   await bench.serve();
-  const { exitCode, stderr } = await bench.run('deny D-7');
+  const { exitCode, stderr } = await bench.run('reject D-7');
   expect(exitCode).toBe(3);
   expect(stderr).toContain('waiting: D-1');
 });
@@ -105,7 +108,7 @@ test('approve exits with 3 for an already approved plan, even if it is still blo
 test('exits with 4 if the agent does not authorize the user', async () => {
   const agent = await bench.serve();
   agent.answerWith({ ok: false, code: 'APPROVAL_NOT_ALLOWED', message: 'not in oncall', hint: 'ask oncall' });
-  const { exitCode, stdout } = await bench.run('deny D-1 -o json');
+  const { exitCode, stdout } = await bench.run('reject D-1 -o json');
   expect(exitCode).toBe(4);
   expect(JSON.parse(stdout)).toEqual({
     error: { code: 'APPROVAL_NOT_ALLOWED', message: 'not in oncall', where: 'api', hint: 'ask oncall' },
@@ -113,22 +116,25 @@ test('exits with 4 if the agent does not authorize the user', async () => {
 });
 
 test.each([
-  ['pause "db move"', { type: 'pause', why: 'db move', now: false }],
-  ['resume "move done"', { type: 'resume', why: 'move done' }],
+  ['pause --why "db move"', { type: 'pause', why: 'db move', now: false }],
+  ['resume --why "move done"', { type: 'resume', why: 'move done' }],
   [
-    'hold worker-1 --for 2h --why "debugging"',
+    'pause worker-1 --for 2h --why "debugging"',
     { type: 'hold', entity: { kind: 'instance', id: 'worker-1' }, forMs: 7_200_000, why: 'debugging' },
   ],
   [
-    'hold queue/orders --for 30m --why x',
+    'pause queue/orders --for 30m --why x',
     { type: 'hold', entity: { kind: 'queue', id: 'orders' }, forMs: 1_800_000, why: 'x' },
   ],
-  ['release worker-1 --why x', { type: 'release', entity: { kind: 'instance', id: 'worker-1' }, why: 'x' }],
+  ['resume worker-1 --why x', { type: 'release', entity: { kind: 'instance', id: 'worker-1' }, why: 'x' }],
   ['incident accept 1 --why retired', { type: 'accept', incidentId: 'INC-0001', why: 'retired' }],
   ['ack 1', { type: 'own', incidentId: 'INC-0001' }],
   ['mute 1 --for 1h --why known', { type: 'mute', incidentId: 'INC-0001', forMs: 3_600_000, why: 'known' }],
-  ['unmute 1', { type: 'unmute', incidentId: 'INC-0001', why: '' }],
-  ['silence 1 --for 1h --why known', { type: 'silence', incidentId: 'INC-0001', forMs: 3_600_000, why: 'known' }],
+  ['resume 1 --why x', { type: 'resume-incident', incidentId: 'INC-0001', why: 'x' }],
+  [
+    'mute 1 --repairs --for 1h --why known',
+    { type: 'silence', incidentId: 'INC-0001', forMs: 3_600_000, why: 'known' },
+  ],
   ['outstanding adopt node-4 --why x', { type: 'adopt-change', change: 'node-4', why: 'x' }],
   ['outstanding give-back D-7 --why x', { type: 'give-back', change: 'D-7', why: 'x' }],
   ['breaker reset worker-2 --why x', { type: 'reset-breaker', entity: { kind: 'instance', id: 'worker-2' }, why: 'x' }],
@@ -152,10 +158,27 @@ test.each([
 });
 
 test.each([
-  ['hold orders --for 2h --why x', 2, 'replica-group/orders or queue/orders'],
-  ['hold nobody --for 2h --why x', 3, 'no nobody'],
-  ['hold worker-1 --for 2 --why x', 2, 'not a duration'],
-  ['hold worker-1 --for 2h', 2, '--why is missing'],
+  ['pause orders --for 2h --why x', 2, 'replica-group/orders or queue/orders'],
+  ['pause nobody --for 2h --why x', 3, 'no nobody'],
+  ['pause worker-1 --for 2 --why x', 2, 'not a duration'],
+  ['pause worker-1 --for 2h', 2, '--why is missing'],
+  ['pause worker-1', 2, '--for is missing; nothing was paused'],
+  ['pause "database move"', 3, 'no database move; nothing was paused'],
+  ['pause ""', 3, 'nothing was paused'],
+  ['pause --for 2h --why x', 2, 'nothing was paused'],
+  ['resume "move done"', 3, 'nothing was resumed'],
+  ['resume ""', 3, 'nothing was resumed'],
+  ['resume node/nobody', 3, 'nothing was resumed'],
+  ['resume INC-0099', 3, 'nothing was resumed'],
+  ['resume orders', 2, 'replica-group/orders or queue/orders'],
+  ['hold worker-1 --for 2h --why x', 2, 'did you mean pause?'],
+  ['release worker-1', 2, 'did you mean resume?'],
+  ['unmute 1', 2, 'did you mean resume?'],
+  ['silence 1 --for 1h --why x', 2, 'did you mean mute?'],
+  ['agent pause', 2, 'did you mean pause?'],
+  ['incident ack 1', 2, 'did you mean ack?'],
+  ['decision approve D-1', 2, 'did you mean approve?'],
+  ['deny D-1', 2, "unknown command 'deny'"],
 ])('rejects `%s` with exit code %i', async (line, exitCode, expectedText) => {
   const agent = await bench.serve();
   const ran = await bench.run(line);
@@ -200,8 +223,45 @@ test('pause --now writes STOP without a daemon, and resume removes it', async ()
   expect(existsSync(stop)).toBe(false);
 });
 
+test.each([
+  'pause worker-1 --for 2h --now',
+  'pause --now database move',
+  'pause --why --now',
+  'pause --now --for',
+  'pause --now --dry-run -o xml --lang xx',
+  'pause --now --jq "]["',
+  'pause --now=true',
+  '--no-input pause --now',
+])('`%s` stops everything', async (line) => {
+  const agent = await bench.serve();
+  expect(await bench.run(line)).toMatchObject({ exitCode: 0 });
+  expect(existsSync(join(bench.folder, 'STOP'))).toBe(true);
+  expect(agent.submitted).toMatchObject([{ command: { type: 'pause', now: true } }]);
+});
+
+test.each(['pause --now --help', 'status --now pause', 'mute 1 --now'])('`%s` stops nothing', async (line) => {
+  await bench.run(line);
+  expect(existsSync(join(bench.folder, 'STOP'))).toBe(false);
+});
+
+test('a daemon of an earlier release is reported once, and pause --now still stops it', async () => {
+  const requests: string[] = [];
+  const older = createServer((request, response) => {
+    requests.push(request.url!);
+    response.end(JSON.stringify({ message: 'done', approvals: [], blockedBy: [] }));
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void older.close());
+  await once(older, 'listening');
+  const env = { HOMEOSTAT_API_PORT: String((older.address() as AddressInfo).port) };
+  const stopped = await bench.run('pause --now -o json', env);
+  expect([JSON.parse(stopped.stdout).daemon, requests]).toEqual([true, ['/v1/pause']]);
+  const { stderr } = await bench.run('approve D-1 --no-input', env);
+  expect(requests.length).toBeGreaterThan(2);
+  expect(stderr.match(/the daemon is an earlier release/g)).toHaveLength(1);
+});
+
 test('a command that needs the daemon explains how to start it', async () => {
-  const { exitCode, stderr } = await bench.run('pause x');
+  const { exitCode, stderr } = await bench.run('pause');
   expect(exitCode).toBe(1);
   expect(stderr).toContain('homeostat run --config');
 });

@@ -94,7 +94,7 @@ test("accepts only a daemon with this configuration's cluster and state director
   expect((await doctor()).findings).toContainEqual(expect.objectContaining(strange));
   ensureApiTokenFile(other.folder);
   expect((await doctor()).findings).toContainEqual(expect.objectContaining(strange));
-  expect(await other.run('pause x', { HOMEOSTAT_API_PORT: port })).toMatchObject({
+  expect(await other.run('pause', { HOMEOSTAT_API_PORT: port })).toMatchObject({
     exitCode: 4,
     stderr: expect.stringContaining('does not belong to'),
   });

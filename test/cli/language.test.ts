@@ -40,11 +40,7 @@ test.each([
 });
 
 test('all help text except command syntax comes from the message catalogue', async () => {
-  const names = [
-    ...investigationToolNames,
-    'help',
-    ...cliCommands.flatMap(({ name, alias, formerVerb }) => [...name.split(' '), alias, formerVerb]),
-  ];
+  const names = [...investigationToolNames, 'help', ...cliCommands.flatMap(({ name }) => name.split(' '))];
   const typed = /^(~|config\.fish).*|(?<=^ {2}|Usage:⟧ )homeostat .*|--[\w-]+|<.*?>|\[.*?\]/gm;
   for (const name of ['', ...Object.keys(commandGroupDescriptions), ...cliCommands.map(({ name }) => name)]) {
     const help = await outputOf(`${name} --help`);
@@ -72,7 +68,6 @@ test.each([
   ['forecast', 'linear'],
   ['map', ''],
   ['map --impact broker-1', ''],
-  ['hold ls', ''],
   ['audit ls', 'agent worker-ask token:local'],
   ['audit verify', ''],
   ['record ls', ''],

@@ -43,38 +43,30 @@ test.each([
 ])('%s', async (line, wanted) => expect(await stdoutOf(line)).toBe(wanted));
 
 test.each([
-  ['pause --now --jq .[', 'syntax error'],
-  ['pause --now --watch', 'unknown option'],
-  ['pause --now --lang fr', 'en, ko'],
+  ['resume --jq .[', 'syntax error'],
+  ['resume --watch', 'unknown option'],
+  ['resume --lang fr', 'en, ko'],
   ['why D-1 --jq .id.x', 'Cannot index'],
   ['incident ls --columns colour', 'incident, sev, age'],
   ['incident ls --columns sev -o json', '--jq'],
   ['report --format md --jq .', '--out'],
   ['status --watch --every 0s', 'not a duration'],
 ])('`%s` is rejected and has no effect', async (line, expectedText) => {
+  await bench.run('pause --now');
   const { exitCode, stdout, stderr } = await bench.run(line);
   expect([exitCode, stdout + stderr]).toEqual([2, expect.stringContaining(expectedText)]);
-  expect(existsSync(join(bench.folder, 'STOP'))).toBe(false);
-});
-
-test.each([
-  ['hold add worker-1 --for 2h --why x', 'hold --for 2h worker-1 --why x'],
-  ['hold rm worker-1', 'release worker-1'],
-  ['decision show D-1', 'why D-1'],
-])('`%s` is equivalent to `%s`', async (long, short) => {
-  await bench.serve();
-  expect(await bench.run(long)).toEqual({ ...(await bench.run(short)), exitCode: 0 });
+  expect(existsSync(join(bench.folder, 'STOP'))).toBe(true);
 });
 
 test('--watch waits for a daemon, prints each change as a JSON line, and exits on Ctrl-C', async () => {
   const main = join(import.meta.dirname, '../../cli/main.ts');
-  const child = spawn(process.execPath, [main, ...'hold ls -w --every 200ms -o json'.split(' ')], {
+  const child = spawn(process.execPath, [main, ...'outstanding ls -w --every 200ms -o json'.split(' ')], {
     cwd: bench.folder,
   });
   onTestFinished(() => void child.kill());
   expect(String(await once(child.stderr, 'data'))).toContain('DAEMON_NOT_RUNNING');
   await bench.serve();
-  expect(String(await once(child.stdout, 'data'))).toBe('{"holds":[]}\n');
+  expect(String(await once(child.stdout, 'data'))).toBe('{"outstanding":[]}\n');
   child.kill('SIGINT');
   expect(await once(child, 'exit')).toEqual([130, null]);
 });

@@ -14,6 +14,7 @@ import { createCliTestBench } from './fixture.ts';
 
 const bench = createCliTestBench();
 let night: Night;
+let afterCommand = async () => {};
 let server: Awaited<ReturnType<typeof startApi>>;
 
 beforeAll(async () => {
@@ -24,7 +25,7 @@ beforeAll(async () => {
   server = await startApi({
     webUi: webUiRoutes,
     config: createApiConfig(bench.folder),
-    agent: night.api,
+    agent: { ...night.api, submit: (request) => night.api.submit(request).finally(afterCommand) },
     clock: night,
   });
   server.announce();
@@ -54,7 +55,7 @@ const screens = ['status', 'approvals', 'forecast', 'ask "what should I do?"', '
 async function followCommands(): Promise<string[]> {
   const incidents = [...night.api.knowledge().incidents.keys()].map((id) => `incident show ${id}`);
   const lines = new Set([...screens, ...incidents].map((line) => `${line} --config night.yaml`));
-  const changesPlans = (line: string) => /^(approve|deny|reject|release|resume|plan propose(?!.*--dry-run))/.test(line);
+  const changesPlans = (line: string) => /^(approve|reject|resume|plan propose(?!.*--dry-run))/.test(line);
   for (const line of lines) if (!changesPlans(line)) for (const next of commandsIn(await paste(line))) lines.add(next);
   return [...lines].filter(changesPlans);
 }
@@ -104,11 +105,11 @@ test('the repaired deploy stays in the list, and the other incidents keep their 
 });
 
 test('the ways out of a hold and of a rejection work', async () => {
-  await run(`deny ${waiting('instance.restart')}`);
-  await run('hold gateway-1 --for 1h --why debugging');
+  await run(`reject ${waiting('instance.restart')}`);
+  await run('pause gateway-1 --for 1h --why debugging');
   await night.playTo(21.7);
   const changes = await followCommands();
-  const wanted = ['release', 'plan propose'].map((verb) => changes.find((line) => line.startsWith(verb)) ?? verb);
+  const wanted = ['resume', 'plan propose'].map((verb) => changes.find((line) => line.startsWith(verb)) ?? verb);
   const exitCodes = [];
   for (const line of wanted) exitCodes.push((await bench.run(line)).exitCode);
   expect(exitCodes, wanted.join('\n')).toEqual([0, 6]);
@@ -117,5 +118,11 @@ test('the ways out of a hold and of a rejection work', async () => {
 test('what chat suggests can be sent in chat', async () => {
   const suggested = [...(await run('chat', 'what should I do?')).matchAll(/ {2}→ (.*)/g)].map(([, line]) => line);
   expect(suggested).not.toEqual([]);
+  // `chat` follows an approved plan to its end, and the night's clock moves only when the test moves it.
+  afterCommand = async () => {
+    const approved = [...night.api.knowledge().decisions.values()].filter((one) => one.approval?.state === 'approved');
+    const isOpen = ({ id }: (typeof approved)[number]) => night.api.knowledge().decisions.get(id)!.outcome === null;
+    for (let minute = 22; minute < 60 && approved.some(isOpen); minute++) await night.playTo(minute);
+  };
   for (const line of suggested) expect(await run('chat', line)).toMatch(/approved|To confirm|^(D|INC)-/);
 });

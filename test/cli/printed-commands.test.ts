@@ -10,7 +10,8 @@ function printed(text: string, more: Partial<CliIo> = {}): string {
 }
 
 test.each([
-  'end it with homeostat release shop/api@.',
+  'end it with homeostat resume shop/api@.',
+  'run homeostat resume@ again, or homeostat pause api --for 6h --why stop@',
   'homeostat map@ lists the inventory',
   "next: homeostat plan propose INC-0001 --step workload.scale:api:+2 --why 'it'\\''s late' --dry-run@",
   'a reset (homeostat breaker reset instance/api-1 --why "repaired"@), or homeostat why D-1 --all@',

@@ -27,7 +27,7 @@ test('without arguments, prints an introduction and the first commands to run', 
   const { exitCode, stdout, stderr } = await bench.run('');
   expect([exitCode, stderr]).toEqual([0, '']);
   for (const name of ['scan', 'init', 'run', 'status', 'demo']) {
-    const { summary } = cliCommands.find((command) => command.alias === name)!;
+    const { summary } = cliCommands.find((command) => command.name === name)!;
     expect(stdout).toMatch(new RegExp(`homeostat ${name} +${summary}\\n`));
   }
 });
@@ -39,7 +39,7 @@ test('the help lists every command once, by task, with those for getting started
     ...[...described.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name),
     ...(named.replace(/^.{21}/gm, '').match(/[a-z]+/g) ?? []),
   ];
-  const all = new Set(['help', ...cliCommands.flatMap(({ name, alias }) => [name.split(' ')[0], alias ?? []].flat())]);
+  const all = new Set(['help', ...cliCommands.map(({ name }) => name.split(' ')[0])]);
   expect(listed.toSorted()).toEqual([...all].toSorted());
   expect(listed.slice(0, gettingStartedCommands.length)).toEqual(gettingStartedCommands);
   expect(stdout.match(/^[A-Z].*:$/gm)).toEqual([
@@ -48,8 +48,8 @@ test('the help lists every command once, by task, with those for getting started
     expect.stringMatching(/^Other commands/),
     'Example:',
   ]);
-  expect(helpGroupOf('new-short-form', 'incident')).toBe(helpGroupHeadings.respond);
-  expect(helpGroupOf('new-noun', 'new-noun')).toBe(helpGroupHeadings.investigate);
+  expect(helpGroupOf('incident')).toBe(helpGroupHeadings.respond);
+  expect(helpGroupOf('new-noun')).toBe(helpGroupHeadings.investigate);
 });
 
 test('the short help lists scan and nine other commands, and a typo of any other is still recognized', async () => {
@@ -58,10 +58,6 @@ test('the short help lists scan and nine other commands, and a typo of any other
   expect(stdout).toContain(`${helpGroupHeadings.first}\n  scan `);
   expect(stdout).toContain('help --all');
   expect((await bench.run('bactest')).stderr).toContain('backtest');
-});
-
-test.each(['page', 'agent page', 'web', 'agent web'])('%s is the command of the web UI', async (name) => {
-  expect((await bench.run(`${name} --help`)).stdout).toContain('sign-in link');
 });
 
 test('a command group without a subcommand lists its subcommands', async () => {

@@ -131,10 +131,10 @@ describe.runIf(canRun('chromium'))('the web UI in Chromium', { timeout: 300_000 
     await press(page, 'Enter');
     await waitForElement(page, '#result', 'worker-3');
     await checkAccessibility(page, 'ask');
-    await page.fill('[name=text]', 'hold broker-2 for 2h');
+    await page.fill('[name=text]', 'pause broker-2 for 2h');
     await press(page, 'Enter');
     await page.click('dialog[open] .go');
-    await waitForElement(page, '#notice', 'release broker-2');
+    await waitForElement(page, '#notice', 'resume broker-2');
     expect(tab.faults).toEqual([]);
   });
 

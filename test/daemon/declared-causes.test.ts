@@ -28,7 +28,7 @@ test('a condition type that only its integration declares is diagnosed, and show
   const [cause, command] = ['A marble is stuck in the hinge of top', "toyctl shake 'the box'"];
   const title = 'The lid of east/Lid/nursery/top is jammed (HingeStuck)';
   expect(await lab.call('/v1/incidents')).toMatchObject({
-    incidents: [{ title, cause: { kind: 'lid-jammed', object: { namespace: 'nursery', name: 'top' } } }],
+    incidents: [{ title, causes: [{ kind: 'lid-jammed', object: { namespace: 'nursery', name: 'top' } }] }],
   });
   const [inventory, records] = [await lab.inventory(), lab.records()];
   const uiSnapshot = withRecords(

@@ -53,7 +53,7 @@ describe.runIf(canRun('small-disk'))('an agent whose state directory is full', (
     await until('somebody is called', 60_000, () => pages.some((page) => page.includes('JOURNAL_FULL')));
     expect(await agent.ready()).toBe(false);
     expect((await agent.cli('doctor')).stdout).toContain('free disk space');
-    expect(await agent.cli('pause', '--now', 'no room')).toMatchObject({ code: 0 });
+    expect(await agent.cli('pause', '--now', '--why', 'no room')).toMatchObject({ code: 0 });
 
     disk.free();
     await agent.untilReady();

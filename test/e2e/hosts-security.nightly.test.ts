@@ -133,7 +133,7 @@ test('the forced command refuses to contain the agent, loopback, root and sshd, 
 test('a flushed block that the agent does not reapply opens an incident', async () => {
   // Hold the host: the egress cause from an earlier test may still be active, and its next block would restore every
   // rule.
-  expect(await site.agent.cli('hold', 'node/host-2', '--for', '10m', '--why', 'test')).toMatchObject({ code: 0 });
+  expect(await site.agent.cli('pause', 'node/host-2', '--for', '10m', '--why', 'test')).toMatchObject({ code: 0 });
   await command('block 600 192.0.2.9');
   await site.hosts.exec(2, 'nft flush table inet homeostat');
   const lost = await site.agent.untilRecord(

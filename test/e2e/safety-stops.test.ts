@@ -96,7 +96,7 @@ describe.runIf(canRun('docker', 'example-image'))('safety stops on a real cluste
 
   test('a held worker is not restarted when it is killed', async () => {
     const agent = await watch();
-    const held = await agent.cli('hold', cluster.container(victim), '--for', '2h', '--why', 'a person looks at it');
+    const held = await agent.cli('pause', cluster.container(victim), '--for', '2h', '--why', 'a person looks at it');
     expect(held).toMatchObject({ code: 0 });
     // Kill a second worker too: once that one is repaired, the agent has had time to act on both.
     const other = cluster.container('worker-3');

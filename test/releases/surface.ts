@@ -34,7 +34,7 @@ export const releaseProbes = [
     'playbook lint',
     'playbook test restart-dead-instance',
   ],
-  ...['chaos ls', 'chaos faults', 'hold worker-1 --for 1h --why frozen', 'why D-999'],
+  ...['chaos ls', 'chaos faults', 'pause worker-1 --for 1h --why frozen', 'why D-999'],
 ];
 
 /** Commands, flags, routes, codes and keys of files, one per line, from the generated reference of a checkout. */
@@ -56,12 +56,8 @@ export function publicNamesIn(checkout: string): string[] {
 }
 
 function commandLines(section: string): string[] {
-  const short = /for short `homeostat ([\w-]+)/.exec(section)?.[1];
   const flags = [...section.matchAll(/^\| `(?:-\w, )?(--[\w-]+)/gm)].map(([, flag]) => ` ${flag}`);
-  const names = [section.split('\n')[0], ...(short === undefined ? [] : [short])];
-  const former = /^`([\w-]+)` is an alias of/m.exec(section)?.[1];
-  if (former !== undefined) names.push(...names.map((name) => name!.replace(/\S+$/, former)));
-  return names.flatMap((name) => ['', ...flags].map((flag) => `command ${name}${flag}`));
+  return ['', ...flags].map((flag) => `command ${section.split('\n')[0]}${flag}`);
 }
 
 function keysOf(schema: unknown, path: string): string[] {

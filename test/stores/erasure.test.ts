@@ -134,7 +134,7 @@ describe('active constraints that block erasure', () => {
       [control('breaker-opened'), control('breaker-reset', { entity: null })],
       ['the breaker on instance/worker-3: because'],
     ],
-    ['a silence', [control('silenced', { untilMs: nowMs + 1 })], ['the silence of INC-0007: because']],
+    ['a silence', [control('silenced', { untilMs: nowMs + 1 })], ['the muted repairs of INC-0007: because']],
     ['no silence that has run out', [control('silenced', { untilMs: nowMs })], []],
     ['no silence without an end', [control('silenced', { untilMs: null })], []],
     ['only the last silence', [control('silenced', { untilMs: nowMs + 9 }), control('silenced', { untilMs: 1 })], []],

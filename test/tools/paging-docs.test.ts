@@ -30,7 +30,7 @@ test('the documented configuration and policy are valid', () => {
 test('the documented CLI commands, chat commands and keys exist', () => {
   const commands = [...page.matchAll(/`homeostat (\w+) /g)].map(([, command]) => command);
   expect(commands.length).toBeGreaterThan(1);
-  for (const command of commands) expect(cliCommands.flatMap(({ name, alias }) => [name, alias])).toContain(command);
+  for (const command of commands) expect(cliCommands.map(({ name }) => name)).toContain(command);
   for (const name of ['ack', 'override']) expect(commandNamed(name)?.frontEnds).toContain('chat');
   expect(defaultKeymap.find(({ action }) => action === 'own')?.keys).toEqual(['o']);
   expect(defaultKeymap.some(({ action }) => action === 'override')).toBe(true);

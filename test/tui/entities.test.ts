@@ -50,10 +50,10 @@ describe('with a hung broker', () => {
     expect(tui.list().selected).toBe('instance/broker-2');
   });
 
-  test.each([':hold worker-1 2h\n', ':describe worker-1\nH\t\ndisk\n'])('%j holds, and H releases', async (keys) => {
+  test.each([':pause worker-1 2h\n', ':describe worker-1\nH\t\ndisk\n'])('%j holds, and H releases', async (keys) => {
     const isHeld = () => night.api.entity({ kind: 'instance', id: 'worker-1' })!.row.isHeld;
     const tui = await opened(keys);
-    expect([isHeld(), tui.text().includes(':release')]).toEqual([true, true]);
+    expect([isHeld(), tui.text().includes(':resume')]).toEqual([true, true]);
     await tui.type(':describe worker-1\nH\t\ndone\n');
     expect(isHeld()).toBe(false);
   });
@@ -64,9 +64,10 @@ test.each([
   [':pause because drill\n\n', {}, 0],
   [':pause because drill\n\t\n', {}, 1],
   [':hol worker-1 2h\n', {}, 0],
-  [':hold worker-1 2h\n', { isReadOnly: true }, 0],
-  [':hold worker-1 2h\n', { isProduction: true }, 0],
-  [':hold worker-1 2h\n\t\n', { isProduction: true }, 1],
+  [':hold worker-1 2h\n', {}, 0],
+  [':pause worker-1 2h\n', { isReadOnly: true }, 0],
+  [':pause worker-1 2h\n', { isProduction: true }, 0],
+  [':pause worker-1 2h\n\t\n', { isProduction: true }, 1],
   [':approve 4\n', {}, 0],
 ])('%j with %j sends %i commands', async (keys, options, count) => {
   const source = new FakeUiSource(day);

@@ -42,7 +42,7 @@ test('the pages of the audit log hold every record once, newest first', async ()
 const type = async (text: string) =>
   (await (await site.asToken('/page/ask', { text })).json()) as { dialog?: string; result?: string };
 
-test.each(['hold broker-2 for 2h', 'release broker-2', 'silence 1 for 5m', 'unsilence 1'])(
+test.each(['pause broker-2 for 2h', 'resume broker-2', 'mute 1 for 5m --repairs', 'resume 1'])(
   '`%s` changes nothing until its dialog is sent',
   async (text) => {
     const before = site.knowledge.controls.at(-1);

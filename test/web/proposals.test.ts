@@ -136,11 +136,11 @@ test('the TUI shows the verdict, then proposes the selected action with the chos
   expect(step).toMatchObject({ action: 'workload.scale', value: '+2' });
 });
 
-test('the TUI mutes an incident, and the web UI then offers to unmute it', async () => {
+test('the TUI mutes an incident, and the web UI then offers to resume it', async () => {
   await openTui()('M', 'tab', 'enter', ...'known', 'enter');
   expect(site.knowledge.controls.at(-1)).toMatchObject({ event: 'muted', person: { via: 'tui' } });
   // Request another language, because the daemon briefly caches a screen that was slow to render.
-  expect(await read('/stories/INC-0001?lang=ko')).toContain('/v1/incidents/INC-0001/unmute');
+  expect(await read('/stories/INC-0001?lang=ko')).toContain('/v1/incidents/INC-0001/resume');
 });
 
 test('an order in the TUI opens its card, which the web UI shows too', async () => {

@@ -164,7 +164,7 @@ const firstHints: readonly KeyAction[] = [
   'back',
   'next-panel',
   'go-logs',
-  'hold',
+  'pause-entity',
   'command',
   'go-help',
   'filter',
@@ -183,7 +183,9 @@ export function keyHintsLine(
   const labels: Partial<Record<KeyAction, string>> = {
     ...(screen === 'moves' && { open: t`pick ` }),
     ...(snapshot.status?.paused != null && { pause: t`resume agent ` }),
-    ...(shownView(ui).entity?.holds.some(({ entity }) => entity === currentRoute(ui).id) && { hold: t`release ` }),
+    ...(shownView(ui).entity?.holds.some(({ entity }) => entity === currentRoute(ui).id) && {
+      'pause-entity': t`resume `,
+    }),
   };
   const hints = availableKeyBindings(
     view.keymap,

@@ -1,5 +1,6 @@
 import { translated } from '../../model/messages/language.ts';
 import { entityDisplayName, escapeForDisplay } from '../../model/text.ts';
+import { isMuted } from '../../views/commands/hold-back.ts';
 import { commandsOf } from '../../views/commands/table.ts';
 import { namespacesOf } from '../../views/entities/namespaces.ts';
 import { entityListKinds } from '../../views/entities/types.ts';
@@ -48,7 +49,7 @@ const lowestPriorityCommands = new Set([
   'evidence',
   'checks',
   'fold',
-  'hold',
+  'pause-entity',
   'adopt',
 ]);
 const priorityOf = (name: string) => (lowestPriorityCommands.has(name) ? 0 : lowPriorityCommands.has(name) ? 1 : 2);
@@ -62,7 +63,7 @@ const aliases = new Map(
     queues: 'topics',
     namespaces: 'ns',
     entity: 'describe',
-    overview: 'status approvals holds outstanding',
+    overview: 'status approvals outstanding',
     map: 'impact',
     incident: 'why',
     propose: 'moves',
@@ -74,7 +75,8 @@ const aliases = new Map(
 function parseCommand(text: string) {
   const [word = '', ...rest] = text.trimStart().split(' ');
   const begun = [...actions.keys()]
-    .filter((name) => name.startsWith(word))
+    // `:hold` is no way to stop the demo's clock.
+    .filter((name) => name.startsWith(word) && (name !== 'hold-time' || word.includes('-') || word === ''))
     .sort((a, b) => priorityOf(b) - priorityOf(a));
   const meant = begun.filter((name) => priorityOf(name) === priorityOf(begun[0]!));
   const action = actions.get(aliases.get(word) ?? word) ?? (meant.length === 1 ? actions.get(meant[0]!)! : null);
@@ -145,8 +147,11 @@ function choicesOf(
   if (action === 'drain') return idsOf(inventory?.nodes);
   if (action === 'go-namespaces') return ['all', ...namespacesOf(inventory)];
   if (action === 'adopt' || action === 'give-back') return outstandingView(knowledge, nowMs).map(({ id }) => id);
-  if (action === 'release')
-    return [...knowledge.holds].flatMap(([key, { untilMs }]) => (untilMs > nowMs ? escapeForDisplay(key) : []));
+  if (action === 'resume')
+    return [
+      ...[...knowledge.holds].flatMap(([key, { untilMs }]) => (untilMs > nowMs ? escapeForDisplay(key) : [])),
+      ...[...knowledge.incidents.keys()].filter((id) => isMuted(knowledge, id, nowMs)),
+    ];
   const first = commandsOf('tui').find(({ name }) => name === action)?.args[0];
   if (action === 'go-incident' || first === 'incident' || first === 'plan')
     return [...knowledge.incidents.keys()].reverse();
@@ -155,7 +160,7 @@ function choicesOf(
       panels.find(({ isFocused }) => isFocused)?.panel.columns.map(({ title }) => columnFieldName(translated(title))) ??
       []
     );
-  if (!['go-logs', 'go-map', 'go-entity', 'hold'].includes(action) || inventory === null) return [];
+  if (!['go-logs', 'go-map', 'go-entity', 'pause'].includes(action) || inventory === null) return [];
   return [
     ...inventory.instances.map(({ id }) => entityDisplayName({ kind: 'instance', id })),
     ...inventory.workloads.map(({ id }) => entityDisplayName({ kind: 'workload', id })),

@@ -6,9 +6,10 @@ import { renderForDisplay } from '../../model/messages/render.ts';
 import { diffTooLong } from '../../model/patches/patch-lines.ts';
 import type { ProposalResult } from '../../model/plans/proposal.ts';
 import { escapeForDisplay } from '../../model/text.ts';
-import { type AgentCommand, activeMuteOf } from '../../views/agent-api.ts';
+import type { AgentCommand } from '../../views/agent-api.ts';
 import { approvalSubjectId, confirmsSubject } from '../../views/approval-confirmation.ts';
 import { approvalsView } from '../../views/approvals.ts';
+import { isMuted } from '../../views/commands/hold-back.ts';
 import { briefConsequences } from '../../views/consequences.ts';
 import { incidentView } from '../../views/incident.ts';
 import { canOverrideIncident } from '../../views/needs-you.ts';
@@ -83,18 +84,18 @@ export function feedbackDialog(id: string, { knowledge }: UiSnapshot): ConfirmDi
   return { ...blank('feedback', buttons), incidentId };
 }
 
-/** Duration of a mute or silence made in the terminal UI, ms. The CLI accepts any duration. */
+/** Duration of a mute made in the terminal UI, ms. The CLI accepts any duration. */
 const muteDurationMs = 3_600_000;
 const muteButtons = {
   mute: phrase('Mute for 1 h'),
-  unmute: phrase('Unmute pages'),
-  silence: phrase('Silence for 1 h'),
+  silence: phrase('Mute repairs too'),
+  resume: phrase('Resume'),
 };
 
 export function muteDialog(id: string, { knowledge, nowMs }: UiSnapshot): ConfirmDialog {
   const incidentId = id as IncidentId;
-  const isMuted = activeMuteOf(knowledge, incidentId, nowMs) !== null;
-  return { ...blank('mute', [isMuted ? muteButtons.unmute : muteButtons.mute, muteButtons.silence]), incidentId };
+  const first = isMuted(knowledge, incidentId, nowMs) ? muteButtons.resume : muteButtons.mute;
+  return { ...blank('mute', [first, muteButtons.silence]), incidentId };
 }
 
 export function requestLlmDraftDialog(incidentId: string): ConfirmDialog {
@@ -205,7 +206,7 @@ function commandOf(
         : { type: 'override', incidentId, lift: { forMs: overrideDurationMs, why: text } };
     case 'mute': {
       const about = { incidentId: incidentId!, why: text };
-      if (buttons[focus] === muteButtons.unmute) return { type: 'unmute', ...about };
+      if (buttons[focus] === muteButtons.resume) return { type: 'resume-incident', ...about };
       return { type: buttons[focus] === muteButtons.mute ? 'mute' : 'silence', ...about, forMs: muteDurationMs };
     }
     case 'propose': {
@@ -301,7 +302,7 @@ function promptLines(
     case 'own':
       return [t`Take ownership of ${incidentId}? Others see the owner; the agent continues as before.`];
     case 'mute':
-      return [t`${incidentId}: a mute stops pages only. A silence stops both pages and remediation.`];
+      return [t`${incidentId}: a mute stops its pages for 1 h, and can stop its repairs too. Resume ends both.`];
     case 'propose': {
       const prompt =
         rehearsed!.effect === 'deny' ? t`The guard would deny this plan` : t`${incidentId}: propose this plan?`;

@@ -171,7 +171,7 @@ function backgroundBlocks({ changedBefore, suspectChanges, alerts, quiet, incide
   ].filter((block) => block.rows.length > 0);
 }
 
-function optionsBlock({ options = [] }: IncidentView): DetailBlock | null {
+function optionsBlock({ options }: IncidentView): DetailBlock | null {
   if (options.every(({ decisionId }) => decisionId !== null)) return null;
   return { title: t`OPTIONS`, rows: options.map((option) => detailBlockRow(3, optionText(option))) };
 }

@@ -36,7 +36,7 @@ export type KeyAction =
   | 'evidence'
   | 'checks'
   | 'fold'
-  | 'hold'
+  | 'pause-entity'
   | 'adopt'
   | 'command'
   | 'pause'
@@ -211,7 +211,7 @@ export const defaultKeymap: Keymap = [
     action: 'command',
     keys: [':'],
     group: 'find',
-    means: phrase('command, Tab completes: :pods, :ns, :ask, :hold'),
+    means: phrase('command, Tab completes: :pods, :ns, :ask, :mute'),
     hintOn: lists,
     hint: phrase('go to '),
   },
@@ -273,7 +273,7 @@ export const defaultKeymap: Keymap = [
     hintOn: ['moves'],
     hint: phrase('model draft '),
   },
-  { action: 'mute', keys: ['M'], group: 'act', means: phrase('mute or silence') },
+  { action: 'mute', keys: ['M'], group: 'act', means: phrase('mute or resume') },
   {
     action: 'override',
     keys: ['O'],
@@ -283,12 +283,12 @@ export const defaultKeymap: Keymap = [
     hint: phrase('override '),
   },
   {
-    action: 'hold',
+    action: 'pause-entity',
     keys: ['H'],
     group: 'act',
-    means: phrase('hold or release an entity'),
+    means: phrase('pause or resume an entity'),
     hintOn: ['overview', 'entity', 'map', ...entityListKinds],
-    hint: phrase('hold '),
+    hint: phrase('pause '),
   },
   {
     action: 'adopt',

@@ -47,7 +47,7 @@ type NavigationAction = Exclude<
   | 'propose'
   | 'command'
   | 'pause'
-  | 'hold'
+  | 'pause-entity'
   | 'adopt'
   | 'copy'
   | 'copy-text'

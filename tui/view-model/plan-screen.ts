@@ -96,7 +96,7 @@ function checksBlock({ folded }: ApprovalCard): DetailBlock {
   return {
     title: folded.summary,
     rows: [
-      ...[...(folded.notes ?? []), hashes, ...folded.conditions].map((text) => detailBlockRow(2, text)),
+      ...[...folded.notes, hashes, ...folded.conditions].map((text) => detailBlockRow(2, text)),
       ...folded.passedChecks.map(({ name, why }) => detailBlockRow(4, styledSpan(`${name}: `, 'good'), why)),
     ],
   };

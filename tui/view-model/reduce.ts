@@ -139,7 +139,7 @@ function reduceAction(ui: UiState, action: KeyAction, snapshot: UiSnapshot, view
     case 'approve':
     case 'reject':
       return withoutEffect(openAnswer(ui, subjectInFocus(ui, snapshot, view).decisionId, action, snapshot));
-    case 'hold':
+    case 'pause-entity':
       return withoutEffect(openHold(ui, subjectInFocus(ui, snapshot, view).entity, snapshot));
     case 'adopt':
       return withoutEffect(openAdopt(ui, rowInFocus(ui, snapshot, view)?.change));

@@ -51,7 +51,7 @@ export function idleActions(panels: readonly FilteredSortedPanel[], snapshot: Ui
     propose: isOpen && !(isAsking && screen === 'overview'),
     evidence: incidentId,
     adopt: row?.change,
-    hold: entity && (screen !== 'overview' || row?.opens?.screen === 'entity'),
+    'pause-entity': entity && (screen !== 'overview' || row?.opens?.screen === 'entity'),
     'go-logs': entity,
     open: screen === 'moves' ? row : row?.opens,
     'next-panel': panels.length > 1 || screen === 'incident',

@@ -42,7 +42,7 @@ export interface UiSnapshot {
   readonly inventory: Inventory | null;
   /** The newest journal rows, oldest first. The source decides how many to retain. */
   readonly rows: readonly JournalRow[];
-  /** As the agent sees it. An older agent sends none, and it is then derived from the journal. */
+  /** As the agent sees it. Until the agent has sent it, it is derived from the journal. */
   readonly situation?: Situation | undefined;
   readonly fleet?: FleetView | null | undefined;
   readonly link: ConnectionStatus;

@@ -30,17 +30,17 @@ export function openHold(ui: UiState, name: string | null, { knowledge, inventor
   const entity =
     name &&
     ((inventory && findEntities(inventory, name)[0]) ?? [...knowledge.holds].find(([key]) => key === name)?.[1].entity);
-  if (!entity) return { ...ui, typed: 'hold ' };
+  if (!entity) return { ...ui, typed: 'pause ' };
   const key = escapeForDisplay(entityKey(entity));
   const hold = (hours: number): AgentCommand => ({ type: 'hold', entity, forMs: hours * hourMs, why: '' });
   const dialog =
     (knowledge.holds.get(entityKey(entity))?.untilMs ?? 0) > nowMs
-      ? choiceDialog(t`Release ${key}? The agent may then act on it again.`, {
-          [phrase('End the hold')]: { type: 'release', entity, why: '' },
+      ? choiceDialog(t`Resume ${key}? The agent may then act on it again.`, {
+          [phrase('Resume')]: { type: 'release', entity, why: '' },
         })
-      : choiceDialog(t`Hold ${key}? The agent will not act on it.`, {
-          [phrase('Hold for 1 h')]: hold(1),
-          [phrase('Hold for 8 h')]: hold(8),
+      : choiceDialog(t`Pause ${key}? The agent will not act on it.`, {
+          [phrase('Pause for 1 h')]: hold(1),
+          [phrase('Pause for 8 h')]: hold(8),
         });
   return { ...ui, dialog };
 }

@@ -45,7 +45,7 @@ export function sparkline({ title, measured, unit, limit }: SituationChart): str
 }
 
 export function foldedLines({ folded }: ApprovalCard, { width }: TextLayout): string[] {
-  const { summary, notes = [], passedChecks, conditions, planHash, policyHash } = folded;
+  const { summary, notes, passedChecks, conditions, planHash, policyHash } = folded;
   return [
     ...(notes.length > 0 ? [t`Also noted`, ...notes.flatMap((note) => hanging('  - ', note, width))] : []),
     summary,

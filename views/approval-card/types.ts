@@ -28,8 +28,8 @@ export interface ApprovalCard {
   readonly folded: {
     /** Such as `35 checks passed`. */
     readonly summary: string;
-    /** The other reasons for asking, and what else the guard and the twin note. Absent in the answers of earlier releases. */
-    readonly notes?: readonly string[];
+    /** The other reasons for asking, and what else the guard and the twin note. */
+    readonly notes: readonly string[];
     readonly passedChecks: readonly { readonly name: string; readonly why: string }[];
     /** In CEL: the checks before the plan, and the expectations after it. */
     readonly conditions: readonly string[];

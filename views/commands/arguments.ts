@@ -24,6 +24,8 @@ export interface CommandArguments {
   /** Where a declared action runs, and with which values. */
   readonly on?: string;
   readonly values?: readonly string[];
+  readonly now?: true;
+  readonly repairs?: true;
   readonly why?: string;
 }
 
@@ -99,11 +101,18 @@ const action: Reader = (words) => {
   return [{ name, values, ...(on && { on }) }, all.split(' ').length];
 };
 
-const readers: Readonly<Record<Exclude<ArgumentKind, 'why'>, Reader>> = {
+/** A name that may be left out. */
+const optionalName: Reader = (words) =>
+  !reasonMark.test(words[0] ?? '') && !/^(for$|--)/i.test(words[0] ?? '') && name(words);
+
+const flags = ['now', 'repairs'] as const;
+
+const readers: Readonly<Partial<Record<ArgumentKind, Reader>>> = {
   incident,
   name,
   duration,
-  entity: name,
+  entity: optionalName,
+  restricted: optionalName,
   target: name,
   change: ([word = '']) => isChangeId(word) && [{ name: word }, 1],
   replicas,
@@ -141,13 +150,16 @@ const reasonMark = /^(because|--why|--reason|--|reason:|why:|사유:?|이유:?)$
 /** As in the HTTP API. */
 const reasonLengthMax = 500;
 
-export function readArguments(entry: CommandEntry, words: readonly string[]): ReadArguments {
-  let args: CommandArguments = {};
+export function readArguments(entry: CommandEntry, typed: readonly string[]): ReadArguments {
+  // As in a shell, a flag may stand anywhere, also after the reason.
+  const flag = flags.find((one) => entry.args.includes(`${one}?`) && typed.includes(`--${one}`));
+  const words = typed.filter((word) => flag === undefined || word !== `--${flag}`);
+  let args: CommandArguments = flag ? { [flag]: true } : {};
   let at = 0;
-  const line = () => [entry.name, ...words.slice(0, at)].join(' ');
+  const line = () => [entry.name, ...words.slice(0, at), ...(flag ? [`--${flag}`] : [])].join(' ');
   for (const arg of entry.args) {
     const kind = arg.replace('?', '') as ArgumentKind;
-    const read = kind !== 'why' && readers[kind](words.slice(at));
+    const read = readers[kind]?.(words.slice(at));
     if (read) [args, at] = [{ ...args, ...read[0] }, at + read[1]];
     else if (kind === arg) return { args, line: line(), missing: kind, loose: words.slice(at) };
   }

@@ -2,33 +2,25 @@ import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { outstandingChanges } from '../../agent/knowledge/outstanding.ts';
 import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { closestMatch } from '../../config/closest-match.ts';
-import { t } from '../../model/messages/language.ts';
+import { t, translated } from '../../model/messages/language.ts';
 import { type ReadArguments, readArguments } from './arguments.ts';
+import { describedBy } from './described-by.ts';
 import { inOrderGrammar } from './order-wording.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import { commandReplyText } from './reply.ts';
 import type { CommandContext } from './resolve.ts';
-import { type CommandEntry, cliOnlyCommands, commandNamed, commandsOf, isWrite, usageOf } from './table.ts';
+import { type CommandEntry, cliOnlyCommands, commandNamed, commandsOf, isOrder, isWrite, usageOf } from './table.ts';
 
 /** A condition, a delay, a second thought, a remark about the command, another addressee or a flag. */
 const hedge =
   /^(and|or|not?|for|in|at|on|then|but|only|is|was|would|will|did|does|should|might|seems|failed)\b|<@|\b(if|unless|until|when|once|after|before|except|later|tomorrow|tonight|maybe|perhaps|not yet|don['’]?t|do not|never|wait|cancel|kidding|jk|nvm|nevermind|nope|oops)\b|(^| )(--|—)\w|지\s?마|말[고아자]|취소|아니|잠깐|나중|내일|아직|안\s?[돼됨해]|[면까]요?( |$)/i;
 const assent =
   /^((looks?|is|it|all|right|good|fine|ok|okay|lgtm|yes|please|thanks|now|go|ahead|to|me|the|agent)[,.!]?( |$))*$|^((all|maintenance|migration|move|upgrade|work|작업|점검) )?(is )?(done|over|finished|fixed|완료)$/i;
-const partOfCluster =
-  /\b(rollouts?|deployments?|jobs?|queues?|alerts?|pages|paging|(auto)?scaling)\b|롤아웃|\b(INC|D)-\d|^\d+$/i;
 
 export const isAssent = (loose: readonly string[]): boolean => assent.test(loose.join(' '));
 
 const namesEntity = (word: string, { inventory }: CommandContext) =>
   inventory !== null && findEntities(inventory, word).length > 0;
-
-/** Without punctuation and Korean particles. Each look-up reads the inventory, hence the limit. */
-const namesIn = (words: readonly string[]) =>
-  words
-    .join(' ')
-    .match(/\w([\w./-]*\w)?/g)
-    ?.slice(0, 12) ?? [];
 
 /** Refuses a write whose further words may change its meaning. */
 export function doubtAbout(entry: CommandEntry, read: ReadArguments, context: CommandContext): RefusedLine | null {
@@ -39,18 +31,6 @@ export function doubtAbout(entry: CommandEntry, read: ReadArguments, context: Co
     return refuseLine('doubtful', t`That reads as a question.`, [line.replace(/[?？]/g, '')]);
   // The note of these two is prose for a colleague.
   if (first === undefined || entry.name === 'handover' || entry.name === 'feedback') return null;
-  if (entry.name === 'pause' || entry.name === 'resume') {
-    const part = namesIn(loose).find((word) => namesEntity(word, context));
-    const narrower = entry.name === 'pause' ? `hold ${part} for 1h` : `release ${part}`;
-    if (part !== undefined || partOfCluster.test(text))
-      return refuseLine(
-        'doubtful',
-        `${t`"${entry.name}" applies to the whole agent, not to "${text.slice(0, 80)}".`} ${actionsHint(context)}`,
-        // A hold would not stop a rollout, but it would stop the agent from rolling it back.
-        [...(part && !partOfCluster.test(text) ? [narrower] : [movesUsage(context)]), line],
-      );
-    if (/^for \D+$/.test(text)) return null;
-  }
   const isSecondTarget =
     /^((INC-|D-|#)?\d|[,&+])/i.test(first) || (!!args.name && loose.length === 1 && namesEntity(first, context));
   if (!isSecondTarget && !hedge.test(text)) return null;
@@ -77,7 +57,7 @@ const actionsHint = (context: CommandContext) =>
 const politeness =
   /^((please|pls|just|ok|okay|yes|now|hey|go ahead and|let['’]?s|i|i want to|(can|could|would|will) you|don['’]?t|do not|never|no|not|maybe),? )+/i;
 const clusterVerb =
-  /^(reboot|roll|revert|undo|cordon|uncordon|kill|delete|remove|purge|start|deploy|fix|disable|enable|turn|set|shut|shutdown|failover|evict|abort|resolve|close|snooze|revoke|freeze)$/;
+  /^(reboot|roll|revert|undo|cordon|uncordon|kill|delete|remove|purge|start|deploy|fix|disable|enable|turn|set|shut|shutdown|failover|evict|abort|resolve|close|snooze|revoke|freeze|deny|hold|release|silence|un(mute|silence|hold|pause))$/;
 const asking = /^(wh(at|y|o|en|ere|ich)|how|is|are|was|does|did|should|can|has|show|list|tell|any)\b/i;
 const koreanAsking =
   /왜|누가|언제|무엇|뭐|어떻|어디|안전|[해어여아]도|면|알려|보여|[했됐]|[나까]요?\??$|대기|목록|횟수/;
@@ -89,11 +69,10 @@ const koreanVerbs: readonly (readonly [RegExp, string])[] = [
   [/롤아웃|삭제/, 'moves'],
   [/승인/, 'approve'],
   [/반려|거절|거부해/, 'reject'],
-  [/해제|풀어/, 'release'],
-  [/보류|홀드/, 'hold'],
+  [/해제|풀어/, 'resume'],
   [/음소거|알림.*꺼/, 'mute'],
   [/재개/, 'resume'],
-  [/정지|중지|중단|멈춰/, 'pause'],
+  [/보류|홀드|정지|중지|중단|멈춰/, 'pause'],
 ];
 
 /**
@@ -128,9 +107,18 @@ export function refuseOrder(text: string, context: CommandContext): RefusedLine 
   const isTopic =
     (word === 'describe' && rest.length > 0) || /^(is|are|was|has|of|at|looks|seems|health)$/.test(rest[0] ?? '');
   if (cliOnlyCommands.includes(word) && !(isAsked || isTopic)) return refuseLine('not-here', onlyInCli(word));
+  const described = describedBy(word, commandsOf(context.frontEnd));
+  if (described && (clusterVerb.test(word) || rest.length === 0))
+    return refuseLine(
+      'unknown-command',
+      `${t`There is no command "${word}".`} ${described.name}: ${translated(described.summary)}.`,
+      [usageOf(described)],
+    );
   if (clusterVerb.test(word))
     return refuseLine('unknown-command', `${t`There is no command "${word}".`} ${actionsHint(context)}`);
   if (asking.test(word) || namesEntity(word, context)) return null;
+  const extra = refuseExtraWord(text);
+  if (extra) return extra;
   const declared = closestMatch(
     word,
     (context.status?.declaredActions ?? []).map(({ name }) => name),
@@ -142,6 +130,14 @@ export function refuseOrder(text: string, context: CommandContext): RefusedLine 
   return /\s|[?？]|\p{Script=Hangul}/u.test(text) ? null : notOne([]);
 }
 
+/** Refuses a write that has one word before it, as in `agent pause`. */
+export function refuseExtraWord(text: string): RefusedLine | null {
+  const [, word = '', ...rest] = text.split(' ');
+  const entry = commandNamed(word);
+  if (entry === undefined || !isWrite(entry) || isOrder(entry) || /[?？]/.test(text)) return null;
+  return refuseLine('unknown-command', t`That is not a command; "help" lists them.`, [completed(entry, rest)]);
+}
+
 export const onlyInCli = (name: string): string =>
   t`"${name}" is not available here; run "homeostat ${name}" in a shell.`;
 
@@ -149,7 +145,7 @@ export const onlyInCli = (name: string): string =>
 function fits(entry: CommandEntry, words: readonly string[], context: CommandContext): boolean {
   const { args, loose } = readArguments(entry, words);
   if (args.name) return args.forMs !== undefined || namesEntity(args.name, context);
-  return loose.length <= (entry.args[0] === 'why?' ? 1 : 0) || (args.incidentId ?? args.decisionId) !== undefined;
+  return loose.length === 0 || (args.incidentId ?? args.decisionId) !== undefined;
 }
 
 /** The command with as much of `words` as it can take. */

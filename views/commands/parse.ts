@@ -1,12 +1,14 @@
 import type { AgentCommand } from '../../model/command.ts';
 import { t } from '../../model/messages/language.ts';
+import { dayMs } from '../../model/time.ts';
 import { waitingDecisions } from '../current-decisions.ts';
 import { type CommandArguments, isChangeId, type ReadArguments, readArguments } from './arguments.ts';
-import { completed, doubtAbout, isAssent, onlyInCli, refuseOrder } from './doubt.ts';
+import { completed, doubtAbout, isAssent, onlyInCli, refuseExtraWord, refuseOrder } from './doubt.ts';
+import { resolvePause, resolveResume } from './hold-back.ts';
 import { resolveOrder } from './order.ts';
 import { inOrderGrammar } from './order-wording.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
-import { type CommandContext, knownEntity, resolveCommand } from './resolve.ts';
+import { type CommandContext, resolveCommand } from './resolve.ts';
 import {
   type CommandEntry,
   cliOnlySubcommands,
@@ -34,6 +36,7 @@ export type ParsedLine =
   | RefusedLine;
 
 const lineLengthMax = 2_000;
+const durationMaxDays = 30;
 
 /** Parses a typed line against the command table. Nothing is guessed: a near miss is refused with a suggestion. */
 export function parseCommandLine(typed: string, context: CommandContext): ParsedLine {
@@ -45,7 +48,7 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
       .replace(/\s+/g, ' ')
       // Copied text keeps its bold or italics, and phones turn two hyphens into a dash.
       .replace(/^(\*{1,2}|_)(\S.*)\1$/, '$2')
-      .replace(/ [—–](for|why|reason) /g, ' --$1 ')
+      .replace(/ [—–](for|why|reason|repairs|now)\b/g, ' --$1')
       .replace(/^help roll back$/i, 'help rollback')
       .replace(/^homeostat /i, '') || 'help';
   if (/^ask ./i.test(text)) return { kind: 'question', text: text.slice('ask '.length) };
@@ -53,7 +56,7 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
   const words = inOrderGrammar(text, context)
     .replace(/^feedback (right|wrong-cause|not-an-incident|undo) (\S+)/, 'feedback $2 $1')
     .split(' ');
-  // Other screens print the CLI's long names, such as `hold rm`, and people paste them.
+  // Other screens print the CLI's names, such as `plan moves`, and people paste them.
   const long = commandTable.findLast(({ cli }) => words.length > 1 && cli === `${words[0]} ${words[1]}`);
   const entry = long ?? commandNamed(words[0]!.toLowerCase().replace(/^(status|help)[?!.]+$/, '$1'));
   const pair = words.slice(0, 2).join(' ');
@@ -62,10 +65,14 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
   const isOtherUndo = entry?.name === 'undo' && !long && !isChangeId(words[1] ?? '');
   if (entry === undefined || isOtherUndo) return refuseOrder(text, context) ?? { kind: 'question', text };
   if (!entry.frontEnds.includes(context.frontEnd)) return refuseLine('not-here', onlyInCli(entry.cli ?? 'chat'));
-  if (isWrite(entry) && /[\r\n]/.test(typed.trim()))
-    return refuseLine('doubtful', t`Send one command at a time, on one line.`);
   const given = words.slice(long ? 2 : 1);
   const read = readArguments(entry, given);
+  // Nothing else in the message may keep the emergency stop from being offered.
+  if (read.args.now) return parseWrite(entry, read, context);
+  if (isWrite(entry) && /[\r\n]/.test(typed.trim()))
+    return refuseLine('doubtful', t`Send one command at a time, on one line.`);
+  if ((read.args.forMs ?? 0) > durationMaxDays * dayMs)
+    return refuseLine('usage', t`The longest duration is ${durationMaxDays} days.`);
   // "run out of disk when?" and "restart count of api?" only begin like orders.
   if (isOrder(entry) && /[?？]$/.test(text) && /^(out|counts?|history|status|of)$/i.test(given[0] ?? ''))
     return { kind: 'question', text };
@@ -74,10 +81,9 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
   if (isWhole && isWrite(entry)) return doubtAbout(entry, read, context) ?? parseWrite(entry, read, context);
   if (isWhole) return { kind: 'call', entry, args: read.args, line: read.line, confirm: null };
   // "why 42" is a command, "why is orders late" is not.
-  if (entry.type === null && entry.name !== 'lang' && given.length > 0) return { kind: 'question', text };
+  if (entry.type === null && entry.name !== 'lang' && given.length > 0)
+    return (entry.name === 'incident' ? refuseExtraWord(text) : null) ?? { kind: 'question', text };
   if (/[가-힣]/.test(words[0]!)) return refuseOrder(text, context) ?? { kind: 'question', text };
-  const entity = entry.name === 'hold' && read.args.name ? knownEntity(read, context) : null;
-  if (entity?.kind === 'refused') return entity;
   const meant = [
     entry.name === 'stop' && /^(|all|everything|(the )?agent)$/i.test(given.join(' '))
       ? 'pause'
@@ -88,20 +94,32 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
 }
 
 function parseWrite(entry: CommandEntry, read: ReadArguments, context: CommandContext): ParsedLine {
-  const command = (isOrder(entry) ? resolveOrder : resolveCommand)(entry, read, context);
+  const command = commandOf(entry, read, context);
   const understood = { entry, args: read.args, line: read.line, confirm: confirmationOf(entry, read, context) };
   if (command === null) return { kind: 'call', ...understood };
   return 'kind' in command ? command : { kind: 'write', command, ...understood };
 }
 
+function commandOf(entry: CommandEntry, read: ReadArguments, context: CommandContext) {
+  const why = read.args.why ?? `from ${context.frontEnd}`;
+  if (entry.name === 'pause') return resolvePause(read, why, context);
+  if (entry.name === 'resume') return resolveResume(read, why, context);
+  return isOrder(entry) ? resolveOrder(entry, read, context) : resolveCommand(entry, read, why, context);
+}
+
 function confirmationOf(
-  { name, confirms }: CommandEntry,
+  { name, confirmsWords }: CommandEntry,
   { line, loose, args }: ReadArguments,
   { knowledge }: CommandContext,
 ): string | null {
   // People say "accept" for "approve", but it does the opposite.
   const [waiting] = name === 'accept' ? waitingDecisions(knowledge, args.incidentId!) : [];
   if (waiting) return t`Close ${args.incidentId} without a repair? To run its plan instead: approve ${waiting.id}`;
-  if (confirms === 'always') return t`Pause the whole agent? It will repair nothing until an approver resumes it.`;
-  return confirms === 'if-wordy' && !isAssent(loose) ? t`Run "${line}" now, with "${args.why}" only as a note?` : null;
+  if (args.now)
+    return loose.length === 0 && !args.name && !args.forMs ? null : t`Stop every action of the whole agent now?`;
+  if (name === 'pause' && args.name === undefined)
+    return t`Pause the whole agent? It will repair nothing until an approver resumes it.`;
+  return (confirmsWords || args.repairs) && !isAssent(loose)
+    ? t`Run "${line}" now, with "${args.why}" only as a note?`
+    : null;
 }

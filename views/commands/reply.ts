@@ -16,17 +16,17 @@ export function commandReplyText(message: string, frontEnd: FrontEnd): string {
   const entries = commandsOf(frontEnd).filter((entry) => !isOrder(entry) || entry.cli !== null);
   const prefix = frontEnd === 'tui' ? ':' : '';
   return message.replace(/\bhomeostat ([a-z-]+)( [a-z][\w-]*)?/g, (all, first: string, second = '') => {
-    const long = entries.findLast(({ cli }) => cli === first + second);
+    const long = entries.findLast(({ cli }) => second !== '' && cli === first + second);
     if (long) return prefix + long.name;
     // A word such as `policy` is also a group of the CLI, with subcommands that exist only there.
     const short = entries.find(
-      ({ name, aliases, cli }) => [name, ...aliases].includes(first) && !cli?.startsWith(first),
+      ({ name, aliases, cli }) => [name, ...aliases].includes(first) && !cli?.startsWith(`${first} `),
     );
-    return short ? prefix + short.name + second : all;
+    return short && first !== 'feedback' ? prefix + short.name + second : all;
   });
 }
 
-/** What a command changed, and how to end it. The agent's own message covers both for a pause, hold, mute or silence. */
+/** What a command changed, and how to end it. The agent's own message covers both for a pause or a mute. */
 export function acceptedReplyLines(
   knowledge: Knowledge,
   command: AgentCommand,
@@ -34,7 +34,7 @@ export function acceptedReplyLines(
   frontEnd: FrontEnd,
 ): string[] {
   const limits = brakes.map(({ state, rule, why }) => `${term(state)}  ${rule}: ${why}`);
-  const marked = message.replace(/\bhomeostat (resume|pause|(release|unmute|unsilence) [!-~]+)/, '`$&`');
+  const marked = message.replace(/\bhomeostat (pause|resume( [!-~]+)?)/, '`$&`');
   return [marked, ...limits, ...sequelOf(knowledge, command)].map((line) =>
     escapeForDisplay(commandReplyText(line, frontEnd)),
   );

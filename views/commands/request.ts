@@ -29,9 +29,10 @@ export function httpRequestOf(command: AgentCommand): { readonly path: string; r
     case 'mute':
     case 'silence':
       return { path: `${incident}/${command.type}`, body: timed(command) };
-    case 'unmute':
+    case 'resume-incident':
+      return { path: `${incident}/resume`, body: { why: command.why } };
     case 'accept':
-      return { path: `${incident}/${command.type}`, body: command.why ? { why: command.why } : {} };
+      return { path: `${incident}/${command.type}`, body: { why: command.why } };
     case 'adopt-change':
     case 'give-back': {
       const { type, ...body } = command;

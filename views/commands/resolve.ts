@@ -1,12 +1,9 @@
 import { recall } from '../../agent/knowledge/recall.ts';
-import { allEntities, findEntities } from '../../agent/monitor/find-entities.ts';
-import { closestMatch } from '../../config/closest-match.ts';
-import { type AgentCommand, unsilenceMs } from '../../model/command.ts';
+import type { AgentCommand } from '../../model/command.ts';
 import { type DecisionId, type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { t } from '../../model/messages/language.ts';
-import { dayMs } from '../../model/time.ts';
-import { type AgentStatus, continuingIncidentOf, type Knowledge, silencedUntilMs } from '../agent-api.ts';
+import { type AgentStatus, continuingIncidentOf, type Knowledge } from '../agent-api.ts';
 import type { ReadArguments } from './arguments.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import type { CommandEntry, FrontEnd } from './table.ts';
@@ -19,44 +16,32 @@ export interface CommandContext {
   readonly nowMs: number;
 }
 
-const durationMaxDays = 30;
-const choicesMax = 4;
+export const choicesMax = 4;
 
 /** Looks up the names in a write. Null if the front end has to complete the command, as with an approval. */
 export function resolveCommand(
   { name }: CommandEntry,
   read: ReadArguments,
+  why: string,
   context: CommandContext,
 ): AgentCommand | RefusedLine | null {
   const { args, line } = read;
   // The grammar has ensured that each command has the arguments that it reads here.
   const { incidentId, forMs, says, cause } = args as Required<typeof args>;
-  const why = args.why ?? `from ${context.frontEnd}`;
-  if (forMs > durationMaxDays * dayMs) return refuseLine('usage', t`The longest duration is ${durationMaxDays} days.`);
   const incident = args.incidentId && recall(context.knowledge, incidentId).incidents.get(incidentId);
   if (args.incidentId && name !== 'feedback' && !incident)
     return refuseLine('unknown-name', t`There is no incident ${incidentId}.`, ['incidents']);
   // A page may bear the id of an incident that has been merged into another since.
   const continuing = name === 'ack' ? continuingIncidentOf(context.knowledge, incidentId) : undefined;
-  if ((name === 'ack' || name === 'silence') && (continuing ?? incident!).resolvedAtMs !== null)
+  if ((name === 'ack' || args.repairs) && (continuing ?? incident!).resolvedAtMs !== null)
     return refuseLine('no-effect', t`${incidentId} is already closed.`, ['incidents']);
   switch (name) {
-    case 'pause':
-      return { type: name, why, now: false };
-    case 'resume':
-      return { type: name, why };
     case 'stop':
       return stopPlan(args.decisionId!, why, context);
     case 'ack':
       return { type: 'own', incidentId: continuing?.id ?? incidentId };
     case 'mute':
-    case 'silence':
-      return { type: name, incidentId, forMs, why };
-    case 'unsilence':
-      return silencedUntilMs(context.knowledge, incidentId) > context.nowMs
-        ? { type: 'silence', incidentId, forMs: unsilenceMs, why }
-        : refuseLine('no-effect', t`${incidentId} is not silenced.`);
-    case 'unmute':
+      return { type: args.repairs ? 'silence' : name, incidentId, forMs, why };
     case 'accept':
       return { type: name, incidentId, why };
     case 'feedback':
@@ -69,12 +54,6 @@ export function resolveCommand(
     case 'adopt':
     case 'give-back':
       return { type: name === 'adopt' ? 'adopt-change' : name, change: args.name!, why };
-    case 'hold':
-    case 'release': {
-      const entity = name === 'hold' ? knownEntity(read, context) : heldEntity(read, context);
-      if (entity.kind === 'refused') return entity;
-      return name === 'hold' ? { type: name, entity, forMs, why } : { type: name, entity, why };
-    }
     default:
       return null;
   }
@@ -89,27 +68,6 @@ function stopPlan(decisionId: DecisionId, why: string, { knowledge }: CommandCon
     t`${decisionId} is neither approved nor running.`,
     approval?.state === 'requested' ? [`reject ${decisionId}`] : [],
   );
-}
-
-export function knownEntity(read: ReadArguments, { inventory }: CommandContext): EntityRef | RefusedLine {
-  const name = read.args.name!;
-  const found = inventory === null ? [] : findEntities(inventory, name);
-  if (found.length > 0) return onlyOne(found, read);
-  const names = (inventory === null ? [] : allEntities(inventory)).map(({ id }) => id.split('/').at(-1)!);
-  const near = closestMatch(name.slice(0, 64), names);
-  return refuseLine('unknown-name', t`The inventory has no "${name.slice(0, 80)}".`, near ? [renamed(read, near)] : []);
-}
-
-/** A hold can outlast its entity, so the inventory is not enough. */
-function heldEntity(read: ReadArguments, { knowledge, inventory, nowMs }: CommandContext): EntityRef | RefusedLine {
-  const name = read.args.name!;
-  const held = [...knowledge.holds.values()].filter(({ untilMs }) => untilMs > nowMs).map(({ entity }) => entity);
-  const known = (inventory === null ? [] : findEntities(inventory, name)).map(entityKey);
-  const found = held.filter((one) =>
-    known.length > 0 ? known.includes(entityKey(one)) : `/${entityKey(one)}`.endsWith(`/${name}`),
-  );
-  if (found.length > 0) return onlyOne(found, read);
-  return refuseLine('no-effect', t`There is no hold on "${name.slice(0, 80)}".`, choices(held, read));
 }
 
 export function onlyOne(found: readonly EntityRef[], read: ReadArguments): EntityRef | RefusedLine {

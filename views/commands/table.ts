@@ -11,6 +11,7 @@ const placeholders = {
   plan: 'INCIDENT|DECISION',
   decision: 'DECISION',
   entity: 'ENTITY',
+  restricted: 'ENTITY|INCIDENT',
   target: 'NAME',
   replicas: 'to|by COUNT',
   action: 'ACTION [on INSTANCE] [NAME=VALUE...]',
@@ -21,6 +22,8 @@ const placeholders = {
   label: feedbackLabels.join('|'),
   language: 'en|ko',
   steps: 'STEP... [because WHY]',
+  now: '--now',
+  repairs: '--repairs',
   why: 'because WHY',
 };
 export type ArgumentKind = keyof typeof placeholders;
@@ -31,14 +34,14 @@ export interface CommandEntry<Name extends string = CommandName> {
   /** The whole grammar, in order. */
   readonly args: readonly (ArgumentKind | `${ArgumentKind}?`)[];
   readonly summary: string;
-  /** Its full name in the CLI. */
+  /** Its name in the CLI. */
   readonly cli: string | null;
   /** Where it can be typed. The TUI and the web UI have screens in place of the other commands. */
   readonly frontEnds: readonly FrontEnd[];
   /** What it asks of the agent, which decides who may run it. */
   readonly type: AgentCommand['type'] | null;
-  /** `if-wordy`: it starts or stops repairs, so words that are not marked as the reason must not be a condition. */
-  readonly confirms: 'never' | 'if-wordy' | 'always';
+  /** It starts or stops repairs, so it asks about words that are not marked as the reason: they may be a condition. */
+  readonly confirmsWords: boolean;
 }
 
 function entry<Name extends string>(
@@ -47,7 +50,17 @@ function entry<Name extends string>(
   summary: string,
   rest: Partial<Omit<CommandEntry<string>, 'name'>>,
 ): CommandEntry<Name> {
-  return { name, args, summary, aliases: [], cli: null, frontEnds: ['chat'], type: null, confirms: 'never', ...rest };
+  return {
+    name,
+    args,
+    summary,
+    aliases: [],
+    cli: null,
+    frontEnds: ['chat'],
+    type: null,
+    confirmsWords: false,
+    ...rest,
+  };
 }
 
 const frontEnds: readonly FrontEnd[] = ['chat', 'tui', 'web'];
@@ -56,33 +69,35 @@ const order = { type: 'propose', frontEnds } as const;
 
 /** What an operator can tell a running agent. */
 export const commandTable = [
-  entry('status', [], phrase('The impact, its causes and the next step'), { cli: 'cluster status', aliases: ['상태'] }),
+  entry('status', [], phrase('The impact, its causes, the next step and the holds'), {
+    cli: 'status',
+    aliases: ['상태'],
+  }),
   entry('incidents', [], phrase('The open incidents'), { cli: 'incident ls' }),
   entry('incident', ['incident'], phrase('The timeline of an incident'), { cli: 'incident show', aliases: ['inc'] }),
   entry('brief', ['incident'], phrase('The facts of an incident, as the language model gets them'), {
     cli: 'incident brief',
   }),
-  entry('approvals', [], phrase('The plans that wait for approval'), { cli: 'decision pending' }),
-  entry('why', ['plan'], phrase('A plan with its evidence and its verdict'), { cli: 'decision show' }),
-  entry('holds', [], phrase('The holds in force'), { cli: 'hold ls' }),
+  entry('approvals', [], phrase('The plans that wait for approval'), { cli: 'approvals' }),
+  entry('why', ['plan'], phrase('A plan with its evidence and its verdict'), { cli: 'why' }),
   entry('outstanding', [], phrase('What the agent has left changed'), { cli: 'outstanding ls' }),
   entry('changes', [], phrase('What was changed in the cluster'), { cli: 'change ls' }),
-  entry('forecast', ['name?'], phrase('What breaks next'), { cli: 'cluster forecast' }),
-  entry('impact', ['name'], phrase('What stops if this entity stops'), { cli: 'cluster map' }),
+  entry('forecast', ['name?'], phrase('What breaks next'), { cli: 'forecast' }),
+  entry('impact', ['name'], phrase('What stops if this entity stops'), { cli: 'map' }),
   entry('policy', ['name?'], phrase('What the policy allows'), { cli: 'policy matrix' }),
-  entry('report', ['name?'], phrase('The last day; or name an incident, handover or week'), { cli: 'cluster report' }),
+  entry('report', ['name?'], phrase('The last day; or name an incident, handover or week'), { cli: 'report' }),
   entry('fleet', [], phrase('All agents that share a database'), { cli: 'fleet status' }),
   entry('moves', ['incident'], phrase('The actions that can be proposed'), { cli: 'plan moves', type: 'list-moves' }),
   entry('approve', ['plan', 'why?'], phrase('Approve a plan'), {
-    cli: 'decision approve',
+    cli: 'approve',
     aliases: ['승인'],
     type: 'answer',
     frontEnds,
-    confirms: 'if-wordy',
+    confirmsWords: true,
   }),
   entry('reject', ['plan', 'why?'], phrase('Reject a plan'), {
-    cli: 'decision reject',
-    aliases: ['deny', '반려', '거절'],
+    cli: 'reject',
+    aliases: ['반려', '거절'],
     type: 'answer',
     frontEnds,
   }),
@@ -93,39 +108,27 @@ export const commandTable = [
     { type: 'stop-after-step' },
   ),
   entry('ack', ['incident', 'why?'], phrase('Take an incident, and stop its escalation'), {
-    cli: 'incident ack',
+    cli: 'ack',
     aliases: ['own', 'acknowledge'],
     type: 'own',
     frontEnds,
   }),
   entry('handover', ['incident', 'person', 'why?'], phrase('Offer an incident to someone else'), { type: 'own' }),
-  entry('mute', ['incident', 'duration', 'why?'], phrase('Stop pages; remediation continues'), {
-    cli: 'incident mute',
-    type: 'mute',
-    frontEnds,
-  }),
-  entry('unmute', ['incident', 'why?'], phrase('End a mute'), { cli: 'incident unmute', type: 'unmute', frontEnds }),
-  entry('silence', ['incident', 'duration', 'why?'], phrase('Stop pages and remediation'), {
-    cli: 'incident silence',
-    confirms: 'if-wordy',
-    type: 'silence',
-    frontEnds,
-  }),
-  entry('unsilence', ['incident', 'why?'], phrase('End a silence'), {
-    cli: 'incident unsilence',
-    confirms: 'if-wordy',
-    type: 'silence',
-    frontEnds,
-  }),
+  entry(
+    'mute',
+    ['incident', 'duration', 'repairs?', 'why?'],
+    phrase('Stop the pages of an incident for a while; with --repairs, silence its repairs too'),
+    { cli: 'mute', type: 'mute', frontEnds },
+  ),
   entry(
     'override',
     ['incident', 'duration?', 'why?'],
     phrase('List the limits that block an incident; with a duration and a reason, lift them'),
-    { cli: 'incident override', type: 'override', frontEnds },
+    { cli: 'override', type: 'override', frontEnds },
   ),
   entry('accept', ['incident', 'why?'], phrase('Close an incident at its current level'), {
     cli: 'incident accept',
-    confirms: 'if-wordy',
+    confirmsWords: true,
     type: 'accept',
     frontEnds,
   }),
@@ -134,23 +137,9 @@ export const commandTable = [
     type: 'feedback',
     frontEnds,
   }),
-  entry('hold', ['entity', 'duration', 'why?'], phrase('Keep the agent from acting on an entity'), {
-    cli: 'hold add',
-    confirms: 'if-wordy',
-    aliases: ['보류'],
-    type: 'hold',
-    frontEnds,
-  }),
-  entry('release', ['entity', 'why?'], phrase('End a hold'), {
-    cli: 'hold rm',
-    aliases: ['unhold'],
-    type: 'release',
-    frontEnds,
-    confirms: 'if-wordy',
-  }),
   entry('adopt', ['name', 'why?'], phrase('Keep a change that the agent made'), {
     cli: 'outstanding adopt',
-    confirms: 'if-wordy',
+    confirmsWords: true,
     type: 'adopt-change',
     frontEnds,
   }),
@@ -158,7 +147,7 @@ export const commandTable = [
     cli: 'outstanding give-back',
     type: 'give-back',
     frontEnds,
-    confirms: 'if-wordy',
+    confirmsWords: true,
   }),
   entry('restart', ['target', 'why?'], phrase('Propose to restart an instance, or all of a workload in turn'), {
     ...order,
@@ -190,20 +179,18 @@ export const commandTable = [
     cli: 'plan draft',
     type: 'draft-plan',
   }),
-  entry('pause', ['why?'], phrase('Pause the whole agent'), {
-    cli: 'agent pause',
-    aliases: ['일시정지'],
-    type: 'pause',
-    frontEnds,
-    confirms: 'always',
-  }),
-  entry('resume', ['why?'], phrase('End a pause'), {
-    cli: 'agent resume',
-    aliases: ['unpause', '재개'],
-    type: 'resume',
-    frontEnds,
-    confirms: 'if-wordy',
-  }),
+  entry(
+    'pause',
+    ['entity?', 'duration?', 'now?', 'why?'],
+    phrase('Stop new plans, or put one entity on hold; --now stops all actions at once'),
+    { cli: 'pause', aliases: ['일시정지'], type: 'pause', frontEnds, confirmsWords: true },
+  ),
+  entry(
+    'resume',
+    ['restricted?', 'why?'],
+    phrase('End a pause, or release only one entity; an operator may also unmute an incident'),
+    { cli: 'resume', aliases: ['재개'], type: 'resume', frontEnds, confirmsWords: true },
+  ),
   entry('lang', ['language'], phrase('Choose the language of replies to you'), { aliases: ['language'] }),
   entry('help', ['name?'], phrase('List the commands, or explain one'), { aliases: ['도움말'] }),
 ];
@@ -211,9 +198,9 @@ export const commandTable = [
 export type CommandName = (typeof commandTable)[number]['name'];
 
 /** The first words of the commands that only the CLI has. The other front ends refuse them by name. */
-export const cliOnlyCommands: readonly string[] = `agent alert alerts audit backtest breaker case chaos chat cluster
-  completion config decision demo describe doctor entity hosts init investigator look map mcp models page patch plan web
-  playbook profile record replay scan shadow shell source sources store transcript tui workload`.split(/\s+/);
+export const cliOnlyCommands: readonly string[] = `alerts audit backtest breaker case chaos chat completion config demo
+  describe doctor hosts init look map mcp models patch plan playbook profile record replay scan shadow sources store
+  transcript tui web`.split(/\s+/);
 
 /** Likewise, where the first word is a command of the table. */
 export const cliOnlySubcommands: readonly string[] = Object.entries({

@@ -72,7 +72,7 @@ export function onCallHandoverReport(
       ...unattendedSections(knowledge, fromMs),
       ...nonEmptySections({
         [phrase('Open incidents')]: open.map((one) => openRow(knowledge, one, nowMs)),
-        [phrase('Active holds, silences and overrides')]: activeControls,
+        [phrase('Active holds, mutes and overrides')]: activeControls,
         [phrase('Outstanding changes')]: outstanding,
         [phrase('Due before Monday')]: due,
         [phrase('Recently resolved')]: ended.slice(-endedMax).map((one) => ({
@@ -108,7 +108,7 @@ function pauseAndHoldRows({ paused, holds }: Knowledge, nowMs: number): AnswerRo
     .map(({ entity, personId, untilMs, why }) => ({
       lead: t`Hold on ${entity.id}.`,
       text: `${byText(personId, untilMs, nowMs)}: ${renderStatement(why)}`,
-      command: `homeostat release ${safeShellArgument(entityKey(entity))} --why "done"`,
+      command: `homeostat resume ${safeShellArgument(entityKey(entity))} --why "done"`,
     }));
   return paused === null ? held : [{ lead: t`The agent is paused.`, text: renderStatement(paused) }, ...held];
 }
@@ -128,7 +128,7 @@ function overrideAndSilenceRows(knowledge: Knowledge, { id }: Incident, nowMs: n
           ? t`Override of ${limits.join(', ')} for ${id}.`
           : event === 'muted'
             ? t`Pages for ${id} are muted.`
-            : t`${id} is silenced: no pages and no remediation.`,
+            : t`${id} is muted: no pages and no remediation.`,
       text: `${byText(person?.id ?? t`somebody`, untilMs!, nowMs)}: ${renderStatement(why)}`,
     }));
   const silence = externalSilenceOf(knowledge, id, nowMs);

@@ -25,8 +25,7 @@ export function faultTitle({ fault, target, alike, factor = 1 }: PlayedFault): s
 
 export function breachText(risk: Risk): string {
   const text = t`${faultTitle(risk)} breaks ${someNames([...risk.slos])}.`;
-  // A daemon of an earlier release sends no `restsOn`.
-  return risk.restsOn ? t`${text} That depends on assumed values: ${risk.restsOn}.` : text;
+  return risk.restsOn === null ? text : t`${text} That depends on assumed values: ${risk.restsOn}.`;
 }
 
 export function lossText({ sloMsLost, sloMsLostNoAgent, repair }: Risk): string {

@@ -238,7 +238,7 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
   // Playbooks skip what is on hold, so no plan exists that the guard could deny.
   const { entity } = titleCauseOf(knowledge, incident) ?? incident;
   if ((knowledge.holds.get(entityKey(entity))?.untilMs ?? 0) > nowMs) {
-    const cli = `homeostat release ${shellQuote(entityKey(entity))}`;
+    const cli = `homeostat resume ${shellQuote(entityKey(entity))}`;
     const commands = [...usableCommands(sources, [{ kind: 'shell', label: t`Command`, cli }]), show];
     const texts = {
       title: t`Investigate: ${title}`,

@@ -205,7 +205,8 @@ document.addEventListener('submit', async (event) => {
 function fieldsOf(form) {
   const data = new FormData(form);
   const steps = data.getAll('steps').flatMap((step) => (step ? JSON.parse(decodeURIComponent(String(step))) : []));
-  return { ...Object.fromEntries(data), ...(data.has('steps') && { steps }) };
+  const now = data.get('now') === 'true';
+  return { ...Object.fromEntries(data), ...(data.has('steps') && { steps }), ...(data.has('now') && { now }) };
 }
 
 document.addEventListener('keydown', (event) => {

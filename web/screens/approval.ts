@@ -10,7 +10,7 @@ import { listHtml } from './screen.ts';
 
 /** @param change a patch rollout's plan, which replaces the lines of the row `change` */
 export function approvalDetails(card: ApprovalCard, change: Html | null): Html {
-  const { summary, notes = [], passedChecks, conditions, planHash, policyHash } = card.folded;
+  const { summary, notes, passedChecks, conditions, planHash, policyHash } = card.folded;
   const folded = [
     ...notes.map((note) => html`${note}`),
     ...passedChecks.map(({ name, why }) => html`<code>${name}</code> ${why}`),

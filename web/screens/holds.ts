@@ -7,9 +7,9 @@ import { coarseDurationText, listHtml, sectionHtml } from './screen.ts';
 export function holdButton(entity: string): Html {
   return dialogButton({
     id: `hold-${entity}`,
-    label: t`Hold`,
+    label: t`Pause repairs`,
     key: 'H',
-    prompt: t`Put ${entity} on hold?`,
+    prompt: t`Pause the repairs of ${entity}?`,
     body: html`<p>${t`The agent will not act on it, even if it fails.`}</p>${durationInputHtml()}${reasonInputHtml()}`,
     path: '/v1/hold',
     sends: { entity },
@@ -20,7 +20,7 @@ export function holdsSection(holds: EntityView['holds'], nowMs: number): Html | 
   const rows = holds.map(({ entity, untilMs, why }) => {
     const release = dialogButton({
       id: `release-${entity}`,
-      label: t`End the hold`,
+      label: t`Resume`,
       prompt: t`Let the agent act on ${entity} again?`,
       body: reasonInputHtml(),
       path: '/v1/release',

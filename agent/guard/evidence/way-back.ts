@@ -28,7 +28,7 @@ export const hasWayBack: ConditionTest = ({ plan, targets, topology, checksOfRet
 export const noReturnHasFailed: ConditionTest = ({ facts }) => {
   const hold = facts.holds.find(({ why }) => why.code === 'quarantined' && why.values.endsTrials);
   if (hold === undefined) return met(phrase('no change is left that could not be taken back'));
-  const command = shellQuote(['homeostat', 'release', entityKey(hold.entity)]);
+  const command = shellQuote(['homeostat', 'resume', entityKey(hold.entity)]);
   return unmet(
     phrase('a change of {0} could not be taken back; check it, and then run `{1}`'),
     hold.entity.id,

@@ -233,7 +233,7 @@ const playbookSchema = z.strictObject({
         .enum(['page', 'hold'])
         .default('page')
         .describe(
-          'an inconclusive verification pages the on-call; `hold` also puts the targets on hold until an operator releases them',
+          'an inconclusive verification pages the on-call; `hold` also puts the targets on hold until an operator resumes them',
         ),
       afterwards: z
         .enum(['keep', 'undo'])

@@ -3,8 +3,7 @@ import { type CliCommandEntry, sinceOption } from '../entry.ts';
 
 export const alertsCommands: readonly CliCommandEntry[] = [
   {
-    name: 'alert review',
-    alias: 'alerts',
+    name: 'alerts',
     args: '',
     summary: phrase('Find noisy, duplicate or late alerts among your own rules, and write improved rules'),
     options: [sinceOption],

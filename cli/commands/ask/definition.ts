@@ -14,8 +14,7 @@ const tools = () =>
 
 export const askCommands: readonly CliCommandEntry[] = [
   {
-    name: 'investigator ask',
-    alias: 'ask',
+    name: 'ask',
     args: '[question...]',
     summary: phrase('Investigate a question, in English or Korean, and show the evidence'),
     options: [
@@ -27,8 +26,7 @@ export const askCommands: readonly CliCommandEntry[] = [
     load: async () => (await import('./ask.ts')).askCommand,
   },
   {
-    name: 'investigator look',
-    alias: 'look',
+    name: 'look',
     args: '<tool> [about]',
     summary: phrase('Run one investigator tool on an entity or an incident'),
     options: [

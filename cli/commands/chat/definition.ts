@@ -3,8 +3,7 @@ import type { CliCommandEntry } from '../entry.ts';
 
 export const chatCommands: readonly CliCommandEntry[] = [
   {
-    name: 'agent chat',
-    alias: 'chat',
+    name: 'chat',
     args: '',
     summary: phrase('Talk to the chat bot in the terminal, one message a line'),
     options: [],

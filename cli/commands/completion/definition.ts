@@ -3,8 +3,7 @@ import type { CliCommandEntry } from '../entry.ts';
 
 export const completionCommands: readonly CliCommandEntry[] = [
   {
-    name: 'shell completion',
-    alias: 'completion',
+    name: 'completion',
     args: '<shell>',
     summary: phrase('Print the script that completes commands and ids in bash, zsh or fish'),
     options: [],

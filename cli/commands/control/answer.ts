@@ -23,6 +23,8 @@ import {
   usageError,
 } from '../../io.ts';
 
+type ServedApproval = ApprovalView & Required<Pick<ApprovalView, 'card'>>;
+
 /** Minimum number of characters of the plan's hash that `--plan` must give. */
 const planPrefixMin = 6;
 
@@ -80,7 +82,7 @@ async function approvalOfIncident(config: Config, id: IncidentId, plan: string |
  * An incident's offer can be replaced between a page and its answer. Unless the incident has had only one offer, an
  * answer without a prompt must therefore name the plan.
  */
-function requireSeenOffer(io: CliIo, id: string, request: ApprovalView, options: CliOptions, verb: Verb): void {
+function requireSeenOffer(io: CliIo, id: string, request: ServedApproval, options: CliOptions, verb: Verb): void {
   if (!isIncidentId(id) || request.isOnlyOffer || textOption(options, 'plan') !== null) return;
   if (!io.json) io.log(approvalRequestText(io, request));
   throw usageError(
@@ -90,13 +92,13 @@ function requireSeenOffer(io: CliIo, id: string, request: ApprovalView, options:
   );
 }
 
-async function readApprovals(config: Config): Promise<readonly ApprovalView[]> {
+async function readApprovals(config: Config): Promise<readonly ServedApproval[]> {
   const listed = await getFromDaemon(config, '/v1/approvals');
   if (listed === null) throw noDaemonError(config);
-  return (responseBodyOrThrow(listed) as { readonly approvals: readonly ApprovalView[] }).approvals;
+  return (responseBodyOrThrow(listed) as { readonly approvals: readonly ServedApproval[] }).approvals;
 }
 
-async function pendingApproval(config: Config, id: DecisionId): Promise<ApprovalView> {
+async function pendingApproval(config: Config, id: DecisionId): Promise<ServedApproval> {
   const approvals = await readApprovals(config);
   const request = approvals.find((approval) => approval.id === id);
   if (request !== undefined) return request;
@@ -136,7 +138,7 @@ async function refusalOf(config: Config, id: DecisionId, open: string): Promise<
   return problems.length === 0 ? null : new CliError(exitCodes.denied, problems);
 }
 
-function checkPlan(request: ApprovalView, plan: string | null): void {
+function checkPlan(request: ServedApproval, plan: string | null): void {
   if (plan === null) return;
   if (plan.length >= planPrefixMin && request.planHash.startsWith(plan)) return;
   throw new CliError(exitCodes.failed, {
@@ -151,7 +153,7 @@ function checkPlan(request: ApprovalView, plan: string | null): void {
  * Interactive users confirm by typing the incident's id; the decision's is accepted too. For a high-risk or severe-risk
  * plan, scripts must pass `--confirm` and `--plan`.
  */
-async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): Promise<void> {
+async function confirm(io: CliIo, request: ServedApproval, options: CliOptions): Promise<void> {
   const confirmed = textOption(options, 'confirm');
   const subjectId = approvalSubjectId(request.incidentId, request.id);
   if (confirmed !== null && !confirmsSubject(confirmed, subjectId) && parsePlanIdArgument(confirmed) !== request.id) {
@@ -178,10 +180,8 @@ async function confirm(io: CliIo, request: ApprovalView, options: CliOptions): P
     throw usageError('answer', t`not approved`, t`nothing was sent`);
 }
 
-function approvalRequestText(io: CliIo, request: ApprovalView, showsAll = false): string {
-  const { id, card, summary, does, patchLines = [], consequences = [], expiresAtMs, leftMs } = request;
-  // A daemon of an earlier release serves no card.
-  if (card === undefined) return [`${id}: ${summary}`, ...does, ...patchLines, ...consequences].join('\n');
+function approvalRequestText(io: CliIo, request: ServedApproval, showsAll = false): string {
+  const { id, card, expiresAtMs, leftMs } = request;
   return [
     // Apart from the card, so that nobody takes the proposer's words for the agent's.
     ...(request.proposal?.source === 'model'
@@ -197,8 +197,7 @@ function approvalRequestText(io: CliIo, request: ApprovalView, showsAll = false)
 
 export async function listApprovals(io: CliIo): Promise<number> {
   const approvals = await readApprovals(loadConfig(io));
-  const textOf = (one: ApprovalView) =>
-    [approvalRequestText(io, one), ...(one.card ? cardCommandLines(one.card) : [])].join('\n');
+  const textOf = (one: ServedApproval) => [approvalRequestText(io, one), ...cardCommandLines(one.card)].join('\n');
   printResult(io, { approvals }, () => approvals.map(textOf).join('\n\n') || t`no plan is waiting for approval`);
   return exitCodes.done;
 }
@@ -208,7 +207,7 @@ interface Answer {
   readonly reason: string | null;
 }
 
-async function sendAnswer(io: CliIo, config: Config, request: ApprovalView, body: Answer): Promise<number> {
+async function sendAnswer(io: CliIo, config: Config, request: ServedApproval, body: Answer): Promise<number> {
   const { message } = await sendDaemonCommand(config, `/v1/approvals/${request.id}/answer`, {
     ...body,
     planHash: request.planHash,

@@ -3,8 +3,7 @@ import { type CliCommandEntry, llmOptions, tuiDisplayOptions } from '../entry.ts
 
 export const demoCommands: readonly CliCommandEntry[] = [
   {
-    name: 'chaos demo',
-    alias: 'demo',
+    name: 'demo',
     args: '',
     summary: phrase('Watch the agent work through a scripted night on a simulated cluster'),
     options: [

@@ -3,8 +3,7 @@ import { type CliCommandEntry, watchOptions } from '../entry.ts';
 
 export const describeCommands: readonly CliCommandEntry[] = [
   {
-    name: 'entity describe',
-    alias: 'describe',
+    name: 'describe',
     args: '<entity>',
     summary: phrase('Query the engines for details of an entity: logs, events, consumers'),
     options: [...watchOptions],

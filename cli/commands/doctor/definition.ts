@@ -3,8 +3,7 @@ import type { CliCommandEntry } from '../entry.ts';
 
 export const doctorCommands: readonly CliCommandEntry[] = [
   {
-    name: 'config check',
-    alias: 'doctor',
+    name: 'doctor',
     args: '',
     summary: phrase('Check the configuration, connections and permissions, and print a fix for each failure'),
     options: [

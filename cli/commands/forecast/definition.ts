@@ -3,8 +3,7 @@ import { type CliCommandEntry, columnsOption, watchOptions } from '../entry.ts';
 
 export const forecastCommands: readonly CliCommandEntry[] = [
   {
-    name: 'cluster forecast',
-    alias: 'forecast',
+    name: 'forecast',
     args: '[entity]',
     summary: phrase('Show what breaks next, soonest first, and the planned capacity'),
     options: [

@@ -76,9 +76,8 @@ interface ForecastLayout extends Pick<CliIo, 'columns'> {
 /** What breaks next, then the forecast series and the capacity plans. */
 export function forecastsText(view: ForecastsView, layout: ForecastLayout = {}): string {
   const { columns, width = Number.POSITIVE_INFINITY, isAll = false } = layout;
-  // Scripts select columns of the table, and a daemon of an earlier release sends no list.
-  if (columns !== undefined || view.breaksNext === undefined)
-    return [seriesTable(view.forecasts, layout), ...capacityTexts(view)].join('\n\n');
+  // Scripts select columns of the table.
+  if (columns !== undefined) return [seriesTable(view.forecasts, layout), ...capacityTexts(view)].join('\n\n');
   const shown = { width, rowsMax: isAll ? Number.POSITIVE_INFINITY : rowsMax, commandForAll: 'forecast --all' };
   const others = otherForecasts(view).length;
   const summary = t`Other series, forecast 1 h ahead: ${others}. List them with homeostat forecast --all`;

@@ -120,12 +120,11 @@ export async function showIncident(io: CliIo, args: readonly string[], options: 
   return exitCodes.done;
 }
 
-/** The summary of an open incident with its next steps. A daemon of an earlier release serves only the briefing. */
+/** The summary of an open incident with its next steps. */
 function summaryLines({ briefing, faultSummary, decisions }: IncidentView, width: number): string[] {
-  if (briefing === undefined) return [];
+  if (briefing === undefined || faultSummary === undefined) return [];
   const notesOf = (step: NextStep) => proposalLines(decisions.find(({ id }) => id === step.id)?.proposal);
   const layout = { width, blocksMax: 1, notesOf };
-  if (faultSummary === undefined) return briefingLines(briefing, layout);
   const { steps, chart } = briefing;
   const stepCommands = steps.flatMap(({ commands }) => commands.map(({ cli }) => cli));
   const explained = faultSummary.rows.flatMap(({ key, label, lines }) => {
@@ -206,11 +205,11 @@ function quotedLines({ newLogLines = [], abnormalSeries = [] }: IncidentView, wi
   ];
 }
 
-function optionLines({ options = [] }: IncidentView): string[] {
+function optionLines({ options }: IncidentView): string[] {
   return options.length === 0 ? [] : ['', t`OPTIONS`, ...options.map((option) => `  - ${optionText(option)}`)];
 }
 
-function attemptLines({ trials = [] }: IncidentView): string[] {
+function attemptLines({ trials }: IncidentView): string[] {
   const lines = trials.map(
     ({ atMs, action, target, decisionId, result }) =>
       `  ${formatTimeOfDay(atMs)}  ${action} ${target} (${decisionId ?? t`by an operator`}): ${result === null ? t`no result yet` : term(result)}`,

@@ -3,8 +3,7 @@ import { type CliCommandEntry, llmOptions, selectorFlag } from '../entry.ts';
 
 export const initCommands: readonly CliCommandEntry[] = [
   {
-    name: 'config init',
-    alias: 'init',
+    name: 'init',
     args: '[folder]',
     summary: phrase('Write a configuration and a policy, by default in mode observe'),
     options: [

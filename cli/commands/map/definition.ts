@@ -3,8 +3,7 @@ import { type CliCommandEntry, watchOptions } from '../entry.ts';
 
 export const mapCommands: readonly CliCommandEntry[] = [
   {
-    name: 'cluster map',
-    alias: 'map',
+    name: 'map',
     args: '',
     summary: phrase('Show the cluster, or what stops if an entity stops'),
     options: [

@@ -24,10 +24,7 @@ export async function clusterMapCommand(io: CliIo, _args: readonly string[], opt
     printResult(io, await read<PipelineView>(`/v1/pipeline?stage=${encodeURIComponent(stage)}`), drawn);
   else {
     const inventory = await read<Inventory>('/v1/inventory');
-    const answer = await getFromDaemon(config, '/v1/pipeline');
-    // A daemon of an earlier release lacks this route.
-    const { stages } =
-      answer === null || answer.status === 404 ? { stages: [] } : (responseBodyOrThrow(answer) as PipelineView);
+    const { stages } = await read<PipelineView>('/v1/pipeline');
     if (stages.length === 0) printResult(io, inventory, inventoryText);
     else printResult(io, { ...inventory, stages }, (all) => `${inventoryText(all)}\n\n${drawn(all)}`);
   }

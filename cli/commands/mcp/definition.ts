@@ -3,8 +3,7 @@ import type { CliCommandEntry } from '../entry.ts';
 
 export const mcpCommands: readonly CliCommandEntry[] = [
   {
-    name: 'agent mcp',
-    alias: 'mcp',
+    name: 'mcp',
     args: '',
     summary: phrase('Serve MCP on stdio: other agents can investigate and propose plans, but not approve them'),
     options: [

@@ -3,8 +3,7 @@ import { type CliCommandEntry, selectorFlag } from '../entry.ts';
 
 export const replayCommands: readonly CliCommandEntry[] = [
   {
-    name: 'cluster replay',
-    alias: 'replay',
+    name: 'replay',
     args: '',
     summary: phrase('Replay past telemetry and show what the agent would have reported'),
     options: [

@@ -3,8 +3,7 @@ import { type CliCommandEntry, sinceOption } from '../entry.ts';
 
 export const reportCommands: readonly CliCommandEntry[] = [
   {
-    name: 'cluster report',
-    alias: 'report',
+    name: 'report',
     args: '[about]',
     summary: phrase('Write a report: on the last day, on one incident, a shift "handover", or the "week"'),
     options: [

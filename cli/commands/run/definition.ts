@@ -3,8 +3,7 @@ import type { CliCommandEntry } from '../entry.ts';
 
 export const runDaemonCommands: readonly CliCommandEntry[] = [
   {
-    name: 'agent run',
-    alias: 'run',
+    name: 'run',
     args: '',
     summary: phrase('Run the agent on the configured cluster, and serve the API'),
     options: [

@@ -3,8 +3,7 @@ import { type CliCommandEntry, llmOptions, selectorFlag } from '../entry.ts';
 
 export const scanCommands: readonly CliCommandEntry[] = [
   {
-    name: 'cluster scan',
-    alias: 'scan',
+    name: 'scan',
     args: '[address-or-path...]',
     summary: phrase('Diagnose a cluster once, without a daemon, and print each fault with its fix'),
     options: [

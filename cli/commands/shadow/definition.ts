@@ -3,8 +3,7 @@ import { type CliCommandEntry, watchOptions } from '../entry.ts';
 
 export const shadowCommands: readonly CliCommandEntry[] = [
   {
-    name: 'agent compare',
-    alias: 'shadow',
+    name: 'shadow',
     args: '',
     summary: phrase('List the decisions in which a --shadow run differs from the active agent'),
     options: [['--for <duration>', phrase('minimum duration of the shadow run; default 24h')], ...watchOptions],

@@ -3,8 +3,7 @@ import { type CliCommandEntry, columnsOption, watchOptions } from '../entry.ts';
 
 export const sourcesCommands: readonly CliCommandEntry[] = [
   {
-    name: 'source ls',
-    alias: 'sources',
+    name: 'sources',
     args: '',
     summary: phrase('Show each telemetry source: delay, completeness and dropped data'),
     options: [columnsOption, ...watchOptions],

@@ -3,8 +3,7 @@ import { type CliCommandEntry, watchOptions } from '../entry.ts';
 
 export const statusCommands: readonly CliCommandEntry[] = [
   {
-    name: 'cluster status',
-    alias: 'status',
+    name: 'status',
     args: '',
     summary: phrase('Show the impact, its causes and the next steps'),
     options: [['--all', phrase('list every impact, and show what does not fit the terminal')], ...watchOptions],

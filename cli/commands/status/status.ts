@@ -10,23 +10,17 @@ import { tableTextWithSelectedColumns } from '../../table.ts';
 import { incidentTable } from '../incident/incident.ts';
 
 export async function statusCommand(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
-  // `--columns` selects from the table of incidents, and a daemon of an earlier release serves no situation.
+  // `--columns` selects from the table of incidents.
   printResult(io, await readOverview(io), (view) =>
-    io.columns || !view.situation
+    io.columns
       ? incidentTable(io, view.openIncidents)
       : statusText(view, textLayoutOf(io, view.situation.atMs), options.all === true),
   );
   return exitCodes.done;
 }
 
-export async function listHolds(io: CliIo): Promise<number> {
-  const { holds } = await readOverview(io);
-  printResult(io, { holds }, () => (holds.length === 0 ? t`nothing is on hold` : holdsTable(io, holds)));
-  return exitCodes.done;
-}
-
 export async function listOutstandingChanges(io: CliIo): Promise<number> {
-  const { outstanding = [] } = await readOverview(io);
+  const { outstanding } = await readOverview(io);
   printResult(io, { outstanding }, () =>
     outstanding.length === 0 ? t`no change is outstanding` : outstandingTable(io, outstanding),
   );
@@ -38,14 +32,6 @@ async function readOverview(io: CliIo): Promise<Overview> {
   const answer = await getFromDaemon(config, '/v1/status');
   if (answer === null) throw noDaemonError(config);
   return responseBodyOrThrow(answer) as Overview;
-}
-
-function holdsTable(io: CliIo, holds: Overview['holds']): string {
-  return tableTextWithSelectedColumns(
-    io,
-    [phrase('ENTITY'), phrase('LEFT'), phrase('WHY')],
-    holds.map((row) => [row.entity, durationText(row.untilMs - io.nowMs()), row.why]),
-  );
 }
 
 function outstandingTable(io: CliIo, changes: Overview['outstanding']): string {

@@ -3,8 +3,7 @@ import { type CliCommandEntry, tuiDisplayOptions } from '../entry.ts';
 
 export const tuiCommands: readonly CliCommandEntry[] = [
   {
-    name: 'agent watch',
-    alias: 'tui',
+    name: 'tui',
     args: '',
     summary: phrase('Open the terminal UI of a running agent: incidents, approvals and forecasts'),
     options: tuiDisplayOptions,

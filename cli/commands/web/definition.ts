@@ -3,9 +3,7 @@ import type { CliCommandEntry } from '../entry.ts';
 
 export const webCommands: readonly CliCommandEntry[] = [
   {
-    name: 'agent web',
-    alias: 'web',
-    formerVerb: 'page',
+    name: 'web',
     args: '',
     summary: phrase('Print a sign-in link for the web UI'),
     options: [],

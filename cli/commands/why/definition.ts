@@ -3,8 +3,7 @@ import { type CliCommandEntry, watchOptions } from '../entry.ts';
 
 export const whyCommands: readonly CliCommandEntry[] = [
   {
-    name: 'decision show',
-    alias: 'why',
+    name: 'why',
     args: '<id>',
     summary: phrase('Explain the plan of an incident or a decision: evidence, verdict and outcome'),
     options: [

@@ -51,7 +51,7 @@ export async function explainDecisionCommand(io: CliIo, args: readonly string[],
 function whyText(view: DecisionView, layout: TextLayout, showsAll: boolean, link: readonly string[]): string {
   const { card } = view;
   if (!card) return decisionText(view, layout.width);
-  const { notes = [], passedChecks } = card.folded;
+  const { notes, passedChecks } = card.folded;
   if (card.expiresAtMs === null && card.blocks.length === 0) {
     const text = decisionText(view, layout.width);
     const folded = { ...card.folded, notes: [] };

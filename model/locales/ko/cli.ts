@@ -12,7 +12,6 @@ export const cliTexts = {
   'Usage:': '사용법:',
   'Options:': '옵션:',
   'Commands:': '명령:',
-  'homeostat {0} is short for homeostat {1}.': 'homeostat {0} 명령은 homeostat {1}의 단축형입니다.',
   '{0} (may be repeated)': '{0} (여러 번 지정 가능)',
   "unknown command '{0}'": "'{0}' 명령은 없습니다",
   "unknown option '{0}'": "'{0}' 옵션은 없습니다",
@@ -377,20 +376,9 @@ export const cliTexts = {
   'Show the limits that block an incident’s remediation, and override those that the policy allows':
     '조치를 막는 제한을 보여 주고, 정책이 허용하는 것은 해제합니다',
   'override for this long, such as 30m; without it, only list the limits': '해제할 기간(예: 30m). 생략하면 조회만',
-  'Stop pages and remediation for an incident for a while; mute stops pages only':
-    '장애의 호출과 자동 조치를 한동안 중지. 호출만 중지하려면 mute',
   'how long, such as 2h': '기간(예: 2h)',
-  'Mute the pages of an incident for a while; remediation continues': '장애의 호출을 한동안 음소거. 자동 조치는 계속됨',
-  'End a mute': '음소거 해제',
-  'Stop new plans; with --now, stop all actions immediately by writing the STOP file':
-    '새 계획을 멈춥니다. --now는 STOP 파일로 모든 조치를 즉시 멈춥니다',
-  'write STOP into the state directory, also without a daemon': '상태 디렉터리에 STOP 기록(데몬 없이도 가능)',
   'with --now: the state directory of the agent; needs no configuration':
     '--now와 함께 사용: 에이전트의 상태 디렉터리. 설정 파일이 필요 없음',
-  'End a pause and remove STOP': '일시 정지를 끝내고 STOP을 지웁니다',
-  'Block actions on an entity for a while; monitoring continues': '대상의 조치를 한동안 보류합니다. 감시는 계속합니다',
-  'List the holds that are in force': '보류 중인 대상을 나열합니다',
-  'End a hold': '보류를 해제합니다',
   'Start a rolling restart of a workload: one member at a time, each once all replicas are in sync':
     '복제본 동기화를 기다려 가며 워크로드 멤버를 하나씩 재시작합니다',
   'Reset the circuit breaker of an entity, so that failed remediations may be retried':
@@ -511,18 +499,9 @@ export const cliTexts = {
   'pass the JSON through this jq filter': 'JSON에 적용할 jq 필터',
   'configuration; default homeostat.yaml, see `config show`': '설정 파일. 기본값 homeostat.yaml(`config show` 참고)',
   'never prompt': '아무것도 묻지 않음',
-  'The agent itself: run, watch, pause': '에이전트 실행, 관제, 일시 정지',
-  'Cluster status, history and forecasts': '클러스터의 현재, 과거, 전망',
   Incidents: '장애',
-  'Decisions and approval requests': '에이전트의 결정과 승인 요청',
   'Propose a remediation, or have the model draft one': '조치를 제안하거나 모델에 초안 요청',
-  'Holds: entities that the agent must not act on': '조치 보류',
   'Pending updates of hosts, and their rollout': '호스트의 대기 중인 업데이트와 롤아웃',
-  'Instances, nodes, queues and other entities': '인스턴스, 노드, 큐 등',
-  'Workloads: groups of identical instances': '같은 역할의 인스턴스 묶음',
-  'Telemetry sources': '텔레메트리 수집원',
-  'Your own alert rules': '기존 알림 규칙',
-  'Questions about the cluster': '클러스터에 관한 질문',
   'Transcripts of investigations': '조사 기록',
   'Recorded states of a cluster': '기록해 둔 클러스터 상태',
   'The journal': '저널',
@@ -538,7 +517,6 @@ export const cliTexts = {
   'Fault injection on the simulator': '시뮬레이터 결함 주입',
   'Linux hosts that are reached over SSH': 'SSH로 접속하는 Linux 호스트',
   Configuration: '설정',
-  'Shell completion': '셸 자동 완성',
   'Close an incident as a false alarm; the same pattern opens no new incident':
     '장애를 닫고, 같은 패턴으로는 다시 열지 않기',
   'Rule out the top cause of an incident, now and when it recurs': '장애의 1순위 원인을 이번과 다음 진단에서 제외',
@@ -1087,7 +1065,6 @@ export const cliTexts = {
   'PATCH ROLLOUT {0}': '패치 롤아웃 {0}',
   DETAIL: '상세',
   '{0} more: homeostat patch status': '외 {0}개: homeostat patch status',
-  'nothing is on hold': '보류 중인 대상이 없습니다',
   'NEEDS YOU ({0})': '응답 필요 ({0})',
   FORECASTS: '전망',
   'ON HOLD': '보류',

@@ -503,15 +503,15 @@ export const statementTexts = {
     '일시 정지: {0}에서 실행 중인 계획만 마치고 새 계획은 시작하지 않습니다. 해제: homeostat resume',
   'resumed: the agent acts on {0} again, in mode {1}; stop it with homeostat pause':
     '재개: {0}에서 {1} 모드로 다시 조치합니다. 정지: homeostat pause',
-  '{0} is held {1}: the agent monitors it but takes no action on it; end it with homeostat release {2}':
-    '{0} 보류, {1}: 관찰만 하고 조치하지 않습니다. 해제: homeostat release {2}',
-  'the members of {0} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold {1} stops it':
-    '정책이 허용하는 범위에서 {0} 멤버를 하나씩 재시작합니다. 확인: homeostat status, 중단: homeostat hold {1}',
-  '{0} is released: the agent may act on it again': '{0} 보류 해제: 에이전트가 다시 조치할 수 있습니다',
-  '{0} is silenced {1}: no pages and no remediation (homeostat mute stops pages only); end it with homeostat unsilence {2}':
-    '{0} 호출 및 자동 조치 중지, {1}(호출만 중지하려면 homeostat mute). 해제: homeostat unsilence {2}',
-  'pages for {0} are muted {1}; remediation continues; end it with homeostat unmute {2}':
-    '{0} 호출 음소거, {1}. 자동 조치는 계속됨. 해제: homeostat unmute {2}',
+  '{0} is held {1}: the agent monitors it but takes no action on it; end it with homeostat resume {2}':
+    '{0} 보류, {1}: 관찰만 하고 조치하지 않습니다. 해제: homeostat resume {2}',
+  'the members of {0} will be restarted one at a time, as far as the policy allows; homeostat status follows it. To stop it: homeostat pause {1} --for 6h --why stop':
+    '정책이 허용하는 범위에서 {0} 멤버를 하나씩 재시작합니다. 확인: homeostat status, 중단: homeostat pause {1} --for 6h --why stop',
+  '{0} is no longer held: the agent may act on it again': '{0} 보류 해제: 에이전트가 다시 조치할 수 있습니다',
+  '{0} is muted {1}: no pages and no remediation; end it with homeostat resume {2}':
+    '{0} 호출 및 자동 조치 중지, {1}. 해제: homeostat resume {2}',
+  'pages for {0} are muted {1}; remediation continues; end it with homeostat resume {2}':
+    '{0} 호출 음소거, {1}. 자동 조치는 계속됨. 해제: homeostat resume {2}',
   'pages for {0} are not muted': '{0} 호출은 음소거 상태가 아님',
   '{0} stops after its current step': '{0} 계획은 현재 단계까지만 실행합니다',
   'the breaker of {0} is closed: the agent may retry the failed remediation':
@@ -754,7 +754,7 @@ export const statementTexts = {
   'the pause: {0}': '일시 정지: {0}',
   'the hold on {0}: {1}': '{0} 보류: {1}',
   'the breaker on {0}: {1}': '{0} 차단기: {1}',
-  'the silence of {0}: {1}': '{0} 호출 및 자동 조치 중지: {1}',
+  'the muted repairs of {0}: {1}': '{0} 호출 및 자동 조치 중지: {1}',
   '{0}, which has no outcome yet': '아직 결과가 없는 {0}',
   '; homeostat record reset {0} lifts it': '; 해제: homeostat record reset {0}',
   '{0}: {1} on {2} at {3}, {4}{5}': '{0}: {3}에 {2} {1}, {4}{5}',
@@ -944,8 +944,7 @@ export const statementTexts = {
     '{2} 복제본 {1}개 중 {0}개 동기화 회복{3}; 그 전까지는 {4}',
   'brings {0} from {1} to {2} of {3} healthy': '{0} 인스턴스 {3}개 중 {2}개 가동; 그 전까지는 {1}개',
   'the previous state of {0} is unknown': '{0}의 이전 상태를 알 수 없음',
-  'an operator silenced the incident, which stops its remediation':
-    '운영자가 장애를 silence 처리하여 자동 조치가 중지됨',
+  'an operator muted the repairs of the incident': '운영자가 이 장애의 자동 조치를 중지함',
   '{0} is resolved': '{0} 종료됨',
   'no playbook applies to the current state of the cluster': '현재 클러스터에 맞는 플레이북이 없음',
   'the on-call is already aware, or is paged through another channel': '담당자가 이미 알고 있거나 다른 경로로 호출됨',
@@ -986,8 +985,8 @@ export const statementTexts = {
   'this process only monitors; send the proposal to the active agent':
     '이 프로세스는 관찰만 합니다. 활성 에이전트에 제안을 보내세요',
   'the agent stopped before the proposal was judged': '제안을 판정하기 전에 에이전트가 중지되었습니다',
-  '{0} is silenced until {1}, which also stops proposals':
-    '{0}은(는) {1}까지 silence 상태이며, 그동안 제안도 중지됩니다',
+  'the repairs of {0} are muted until {1}, which also stops proposals':
+    '{0}의 자동 조치가 {1}까지 중지되어 있으며, 그동안 제안도 중지됩니다',
   '{0} are still open; the limit is {1} per proposer, for one incident or without any':
     '{0}이(가) 아직 열려 있습니다. 한도는 제안자마다 인시던트 하나당, 또는 인시던트 없이 {1}개입니다',
   'wait until one of them is denied or has finished': '그중 하나가 거부되거나 끝날 때까지 기다리세요',

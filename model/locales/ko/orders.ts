@@ -62,6 +62,6 @@ export const orderTexts = {
     '레플리카마다 따로 지정한 뒤 개수를 설정한 곳에서 늘리세요',
   'brings back {0} of the instances of {1}': '{1}의 인스턴스 {0}개를 복구합니다',
   '{0} scaled to {1}': '{0} 레플리카 {1}개',
-  'The change may be partly made, or still running. Check its target, which stays on hold until released; see "holds".':
-    '변경이 일부만 적용되었거나 아직 실행 중일 수 있습니다. 대상을 확인하세요. 해제할 때까지 보류됩니다. "holds"를 참고하세요.',
+  'The change may be partly made, or still running. Check its target, which stays on hold until it is resumed; see "status".':
+    '변경이 일부만 적용되었거나 아직 실행 중일 수 있습니다. 대상을 확인하세요. 재개할 때까지 보류됩니다. "status"를 참고하세요.',
 };

@@ -73,7 +73,7 @@ export const situationTexts = {
   '{0} has about {1} left': '{0} 남은 시간 약 {1}',
   '{0} has no ready instance': '{0} 준비된 인스턴스 없음',
   '{0} in sync: {1} of {2} → {3} of {4}': '{0} 동기화: {1}/{2} → {3}/{4}',
-  '{0} is held until someone releases it: {1}': '{0} 보류 중(해제할 때까지): {1}',
+  '{0} is held until someone resumes it: {1}': '{0} 보류 중(해제할 때까지): {1}',
   '{0} is nearing the limit of its {1}': '{0} {1} 한도 근접',
   '{0} is short of instances': '{0} 인스턴스 부족',
   '{0} left': '{0} 남음',

@@ -50,8 +50,6 @@ export const tuiTexts = {
   'Take ownership': '담당하기',
   'Override for 30 min': '30분간 해제',
   'Mute for 1 h': '1시간 음소거',
-  'Unmute pages': '음소거 해제',
-  'Silence for 1 h': '1시간 모두 중지',
   'Ask the model for a draft': '모델에 초안 요청',
   Propose: '제안',
   'that is not {0}; nothing was sent': '번호가 달라 보내지 않았습니다. 장애 번호는 {0}입니다',
@@ -69,8 +67,8 @@ export const tuiTexts = {
   'The agent is paused: {0}. Resume it?': '에이전트가 일시 정지 중입니다: {0}. 재개할까요?',
   'Take ownership of {0}? Others see the owner; the agent continues as before.':
     '{0} 장애를 담당할까요? 다른 사람에게도 표시되며, 에이전트는 계속 동작합니다.',
-  '{0}: a mute stops pages only. A silence stops both pages and remediation.':
-    '{0}: 음소거는 호출만 멈춥니다. 모두 중지는 호출과 자동 조치를 함께 멈춥니다.',
+  '{0}: a mute stops its pages for 1 h, and can stop its repairs too. Resume ends both.':
+    '{0}: 음소거는 호출을 1시간 멈추며, 자동 조치도 함께 멈출 수 있습니다. 재개는 둘 다 해제합니다.',
   'The guard would deny this plan': '가드가 거부할 계획입니다',
   '{0}: propose this plan?': '{0}: 이 계획을 제안할까요?',
   'Ask the model to draft a plan for {0}?': '모델에 {0}의 계획 초안을 요청할까요?',
@@ -204,7 +202,7 @@ export const tuiTexts = {
   'value ': '값 ',
   'ask for a draft': '초안 요청',
   'model draft ': '모델 초안 ',
-  'mute or silence': '음소거 또는 모두 중지',
+  'mute or resume': '음소거 또는 재개',
   'override its limits': '조치 제한 해제',
   'give feedback': '피드백 남기기',
   'pause or resume the agent': '에이전트 일시 정지/재개',

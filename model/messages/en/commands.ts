@@ -19,16 +19,16 @@ const confirmations = {
   'now-resumed': ({ cluster, mode }: { cluster: string; mode: string }) =>
     t`resumed: the agent acts on ${cluster} again, in mode ${term(mode)}; stop it with homeostat pause`,
   'now-held': ({ target, ...time }: { target: string; untilMs: number; forMs: number }) =>
-    t`${target} is held ${until(time)}: the agent monitors it but takes no action on it; end it with homeostat release ${shellQuote(target)}`,
+    t`${target} is held ${until(time)}: the agent monitors it but takes no action on it; end it with homeostat resume ${shellQuote(target)}`,
   'now-restarting': ({ target }: { target: string }) =>
-    t`the members of ${target} will be restarted one at a time, as far as the policy allows; homeostat status follows it, homeostat hold ${shellQuote(target)} stops it`,
-  'now-released': ({ target }: { target: string }) => t`${target} is released: the agent may act on it again`,
+    t`the members of ${target} will be restarted one at a time, as far as the policy allows; homeostat status follows it. To stop it: homeostat pause ${shellQuote(target)} --for 6h --why stop`,
+  'now-released': ({ target }: { target: string }) => t`${target} is no longer held: the agent may act on it again`,
   'now-silenced': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
-    t`${incident} is silenced ${until(time)}: no pages and no remediation (homeostat mute stops pages only); end it with homeostat unsilence ${incident}`,
+    t`${incident} is muted ${until(time)}: no pages and no remediation; end it with homeostat resume ${incident}`,
   'now-unsilenced': ({ incident }: { incident: string }) =>
-    t`${incident} is no longer silenced: pages and remediation continue`,
+    t`${incident} is no longer muted: pages and remediation continue`,
   'now-muted': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
-    t`pages for ${incident} are muted ${until(time)}; remediation continues; end it with homeostat unmute ${incident}`,
+    t`pages for ${incident} are muted ${until(time)}; remediation continues; end it with homeostat resume ${incident}`,
   'now-unmuted': ({ incident }: { incident: string }) => t`pages for ${incident} are not muted`,
   'now-ends-after-step': ({ decision }: { decision: string }) => t`${decision} stops after its current step`,
   'now-breaker-closed': ({ target }: { target: string }) =>
@@ -70,12 +70,21 @@ const approvalResults = {
   'see-incidents': () => t`homeostat incident ls shows pending approvals`,
 };
 
+/** The words that an operator types for these types of command. */
+const typedAs: Readonly<Record<string, string>> = {
+  hold: 'pause',
+  release: 'resume',
+  silence: 'mute',
+  unmute: 'resume',
+  'resume-incident': 'resume',
+};
+
 /** Reasons why a command was refused. */
 const refusals = {
   'may-not-command': ({ person, role, command }: { person: string; role: string; command: string }) =>
     /^[aeiou]/.test(role)
-      ? t`${person} is an ${term(role)} and may not ${command}`
-      : t`${person} is a ${term(role)} and may not ${command}`,
+      ? t`${person} is an ${term(role)} and may not ${typedAs[command] ?? command}`
+      : t`${person} is a ${term(role)} and may not ${typedAs[command] ?? command}`,
   'see-people': () => t`roles are set in the people section of the policy`,
   'not-open': ({ incident }: { incident: string }) => t`${incident} is not open`,
   'no-such-command': () => t`no such command`,

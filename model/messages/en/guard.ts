@@ -202,7 +202,7 @@ const operatorActivity = {
   'target-held': ({ target, person, leftMs, why }: { target: string; person: string; leftMs: number; why: string }) =>
     // A hold without a person is the agent's own, after a result that it could not verify.
     person === 'unknown'
-      ? t`${target} is held until someone releases it: ${why}`
+      ? t`${target} is held until someone resumes it: ${why}`
       : t`${target} is held by ${formatOperatorId(person)} for ${durationText(leftMs)}: ${why}`,
   'nothing-held': () => t`no affected resource is on hold`,
   'changed-by-person': ({

@@ -24,7 +24,8 @@ export const journalMessages = {
   'binds-pause': ({ why }: { why: string }) => t`the pause: ${why}`,
   'binds-hold': ({ target, why }: { target: string; why: string }) => t`the hold on ${target}: ${why}`,
   'binds-breaker': ({ target, why }: { target: string; why: string }) => t`the breaker on ${target}: ${why}`,
-  'binds-silence': ({ incident, why }: { incident: string; why: string }) => t`the silence of ${incident}: ${why}`,
+  'binds-silence': ({ incident, why }: { incident: string; why: string }) =>
+    t`the muted repairs of ${incident}: ${why}`,
   'binds-open-decision': ({ decision }: { decision: string }) => t`${decision}, which has no outcome yet`,
   'binds-past-action': (it: {
     by: string;

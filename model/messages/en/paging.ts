@@ -41,7 +41,7 @@ const unblockHints: Readonly<Partial<Record<ReasonCode, string>>> = {
 
 /** The command that goes with a hint; null if it needs a name that is not known. */
 export function unblockCommand(code: ReasonCode, incident: string | null, target: string | null): string | null {
-  if (code === 'GUARD_HELD') return target && `homeostat release ${shellQuote(target)}`;
+  if (code === 'GUARD_HELD') return target && `homeostat resume ${shellQuote(target)}`;
   if (code === 'GUARD_BREAKER') return target && `homeostat breaker reset ${shellQuote(target)} --why "repaired"`;
   if (code === 'RECOVERY_PENDING') return incident && `homeostat incident accept ${incident} --why "the new normal"`;
   return code === 'PLAN_NONE' || !(code in unblockHints) ? incident && `homeostat plan moves ${incident}` : null;

@@ -19,7 +19,7 @@ export const planMessages = {
   'unknown-before': ({ target }: { target: string }) => t`the previous state of ${target} is unknown`,
 
   // Why a plan was withdrawn.
-  'incident-silenced': () => t`an operator silenced the incident, which stops its remediation`,
+  'incident-silenced': () => t`an operator muted the repairs of the incident`,
   'incident-over': ({ incident }: { incident: string }) => t`${incident} is resolved`,
   'no-playbook-fits': () => t`no playbook applies to the current state of the cluster`,
   'people-know': () => t`the on-call is already aware, or is paged through another channel`,

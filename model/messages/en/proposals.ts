@@ -48,7 +48,7 @@ const admission = {
   'shadow-takes-no-proposal': () => t`this process only monitors; send the proposal to the active agent`,
   'agent-stopped-first': () => t`the agent stopped before the proposal was judged`,
   'silenced-takes-no-proposal': ({ incident, untilMs }: { incident: string; untilMs: number }) =>
-    t`${incident} is silenced until ${formatDateTimeWithZone(untilMs)}, which also stops proposals`,
+    t`the repairs of ${incident} are muted until ${formatDateTimeWithZone(untilMs)}, which also stops proposals`,
   'too-many-proposals': ({ decisions, max }: { decisions: readonly string[]; max: number }) =>
     t`${listed(decisions)} are still open; the limit is ${max} per proposer, for one incident or without any`,
   'await-approver': () => t`wait until one of them is denied or has finished`,

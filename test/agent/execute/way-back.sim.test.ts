@@ -261,14 +261,14 @@ describe('a return that fails', () => {
       ['failed undo-failed'],
       [atMs],
     ]);
-    expect(sev1sOf(night)[0]?.text).toContain('homeostat release workload/worker');
+    expect(sev1sOf(night)[0]?.text).toContain('homeostat resume workload/worker');
   });
 
   test('ends the trials of other workloads too, also after a restart of the agent', () => {
     const night = playSecondFault(({ watched }) => watched.crashAgent());
     expect(night.watched.actions).not.toContain('instance.restart api-1');
     const conditions = night.verdicts().findLast(({ effect }) => effect === 'ask')?.evidence?.conditions ?? [];
-    expect(conditions.map(({ why }) => renderStatement(why)).join()).toContain('homeostat release workload/worker');
+    expect(conditions.map(({ why }) => renderStatement(why)).join()).toContain('homeostat resume workload/worker');
   });
 
   test('lets trials begin again once its target is released', () => {

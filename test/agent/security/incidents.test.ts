@@ -92,7 +92,7 @@ test('pushed events are at most a SEV3, yield no trusted subjects, and cannot cl
 
 test('guessing does not hide a crash on the same host', () => {
   const harness = started().send(guesses()).run(10).set('shop/web-1', { state: 'stopped', ready: false }).run(20);
-  expect(harness.incidents().map(({ cause }) => cause?.kind)).toEqual(['password-guessing', 'instance-crash']);
+  expect(harness.incidents().map(({ causes }) => causes[0]?.kind)).toEqual(['password-guessing', 'instance-crash']);
 });
 
 test('a new busy unit is an incident after a minute, and accepting it makes its level normal', () => {

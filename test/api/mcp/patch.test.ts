@@ -155,7 +155,7 @@ test("an MCP client's patch is shown whole in every front end, and its reason in
 
 test('a patch that helped is offered again when the fault returns, but only from the same values', async () => {
   const waiting = async () => ((await lab.call('/v1/approvals')) as { approvals: ApprovalView[] }).approvals;
-  await bench.run('deny D-1');
+  await bench.run('reject D-1');
   await lab.pass(60);
   expect((await bench.run(`plan propose --patch ${patch} --set ${field}=1Gi`)).exitCode).toBe(6);
   const { id, planHash, patchLines, incidentId } = (await waiting())[0]!;

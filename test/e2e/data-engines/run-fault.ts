@@ -42,7 +42,7 @@ export async function expectFaultPersists(
   agent: ExampleAgent,
   { begin }: EngineFault,
 ): Promise<void> {
-  await agent.cli('pause', 'to see what heals alone');
+  await agent.cli('pause', '--why', 'to see what heals alone');
   await begin(example);
   await agent.untilRecord('incident', waitTimeoutMs, () => true);
   await example.runLoad(unaidedMs);
