@@ -40,7 +40,7 @@ test('every JSON field of the newest release keeps its type, unless the changelo
     const fits = (key: string, type: string) =>
       key in found
         ? found[key] === type || [type, found[key]].includes('null')
-        : isFieldAnnounced(key, announcedRemovals);
+        : isFieldAnnounced(`${path}.${key}`, announcedRemovals);
     return Object.entries(fields).flatMap(([key, type]) =>
       fits(key, type) ? [] : `${probe}: ${path}.${key} (${type})`,
     );

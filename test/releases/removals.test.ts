@@ -21,6 +21,7 @@ test.each([
   ['route get /v1/old', true],
   ['key policy .limits.older', false],
   ['key policy .limits', false],
+  ['key config .hold', false],
   ['command pause --now', false],
   ['command added', false],
   ['command earlier', false],
@@ -29,5 +30,6 @@ test.each([
 });
 
 test('the changelog lets a JSON field vanish only if it names the field', () => {
-  expect(['title', 'question'].map((key) => isFieldAnnounced(key, removals))).toEqual([true, false]);
+  const paths = ['$.needsYou[].title', '$.needsYou[].question', '$.incidents[].title'];
+  expect(paths.map((path) => isFieldAnnounced(path, removals))).toEqual([true, false, false]);
 });

@@ -13,22 +13,23 @@ export function removalsIn(changelog: string): string[] {
   return removed
     .split(/^- /m)
     .slice(1)
-    .flatMap((item) => [...item.split(/\.\**\s/)[0]!.matchAll(/`(?:homeostat )?([^`]+)`/g)].map(([, span]) => span!));
+    .flatMap((item) => [...item.split(/\.\**\s/)[0]!.matchAll(/`([^`]+)`/g)].map(([, span]) => span!));
 }
 
 export const announcedRemovals = removalsIn(readFileSync(join(packageRoot(), 'CHANGELOG.md'), 'utf8'));
 
 /**
- * Whether a line of names.txt is announced. A command covers its subcommands and flags, and a key the keys below it.
+ * Whether a line of names.txt is announced. A command covers its subcommands and flags, and a key the keys below it. A
+ * name that begins with `homeostat` is only a command, so that it cannot excuse a key of the same name.
  */
 export function isNameAnnounced(line: string, removals: readonly string[]): boolean {
   const name = line.replace(/^(key \S+ \.|route \S+ |exit \d+ |\S+ )/, '');
-  return removals.some(
-    (removed) => name === removed || [' ', '.', '['].some((next) => name.startsWith(removed + next)),
-  );
+  return removals
+    .map((removed) => (line.startsWith('command ') ? removed.replace(/^homeostat /, '') : removed))
+    .some((removed) => name === removed || [' ', '.', '['].some((next) => name.startsWith(removed + next)));
 }
 
-/** Whether a JSON field is announced, by its name alone or at the end of a path such as `needsYou[].title`. */
-export function isFieldAnnounced(key: string, removals: readonly string[]): boolean {
-  return removals.some((removed) => removed.split('.').at(-1) === key);
+/** Whether the JSON field at this path is announced, by its name or by the end of its path, such as `needsYou[].title`. */
+export function isFieldAnnounced(path: string, removals: readonly string[]): boolean {
+  return removals.some((removed) => path.endsWith(`.${removed}`));
 }
