@@ -165,6 +165,8 @@ export interface ActionCall {
   readonly unavailableMax?: number;
   /** Change one replica only. The same action without this changes the others. */
   readonly isCanary?: true | undefined;
+  /** The call takes an earlier action back. No approver has been asked about what that deletes. */
+  readonly isReturn?: true | undefined;
   /** Lets a read-back take back the call's own request, if that has expired and could still take effect later. */
   readonly mayWithdraw?: boolean;
   /** For an owner's action: what to run in the target, from the configuration. */

@@ -144,11 +144,15 @@ function callActuator(
   }
 }
 
-function callOf(action: AddressedAction & Pick<Action, 'experiment'>, timeoutMs: number): ActionCall {
+function callOf(
+  action: AddressedAction & Partial<Pick<Action, 'experiment' | 'purpose'>>,
+  timeoutMs: number,
+): ActionCall {
   const { id, incidentId, spec, epoch, generation, startedAtMs, knownAs, unavailableMax } = action;
   const pace = unavailableMax !== undefined && { unavailableMax };
   const part = action.experiment?.stage === 'canary' && { isCanary: true as const };
-  const call = { actionId: id, incidentId, spec, epoch, generation, startedAtMs, timeoutMs, ...pace, ...part };
+  const back = action.purpose === 'undo' && { isReturn: true as const };
+  const call = { actionId: id, incidentId, spec, epoch, generation, startedAtMs, timeoutMs, ...pace, ...part, ...back };
   return knownAs === undefined ? call : mapActionCallIds(call, toSourceIds(knownAs));
 }
 

@@ -17,7 +17,7 @@ import type { RemovedContainers } from './removed-containers.ts';
 
 /** The state of one action call while it runs. */
 export interface DockerActionCall<Spec extends ActionCall['spec'] = ActionCall['spec']>
-  extends Pick<ActionCall, 'latencyMs' | 'whyNotWrite' | 'isCanary'> {
+  extends Pick<ActionCall, 'latencyMs' | 'whyNotWrite' | 'isCanary' | 'isReturn'> {
   readonly docker: Docker;
   /** The `key=value` label of the cluster's containers. Containers without it are never touched. */
   readonly label: string;

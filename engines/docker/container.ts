@@ -35,9 +35,29 @@ export const homeostatContainerLabels = {
   createdBy: 'homeostat.created-by-action',
   /** Id of the action that created the container, also as a replacement. */
   writtenBy: 'homeostat.written-by-action',
+  /** Set by the return of a failed repair, which must not delete the files of the container that this one replaces. */
+  returned: 'homeostat.returned',
   /** The image's name, if the container was created from its id because the tag had moved. */
   image: 'homeostat.image',
 } as const;
+
+export const isAddedByAgent = ({ Config }: ContainerSettings): boolean =>
+  homeostatContainerLabels.createdBy in Config.Labels;
+
+/** The replica count in a container's label; NaN if it has none. */
+export const labelledReplicasOf = (container: ContainerSettings | undefined): number =>
+  Number(container?.Config.Labels[homeostatContainerLabels.desired]);
+
+/**
+ * The replica count that a workload's labels declare, which is that of its newest container; NaN if there is none. The agent
+ * replaces containers in any order, so after that the added ones still declare the raised count.
+ */
+export function declaredReplicasOf(own: readonly ContainerSettings[]): number {
+  const newest = own.at(-1);
+  const added = newest && writingActionOf(newest) ? own.filter(isAddedByAgent) : [];
+  const counts = [newest, ...added].map(labelledReplicasOf).filter((count) => Number.isInteger(count) && count >= 0);
+  return counts.length === 0 ? Number.NaN : Math.max(...counts);
+}
 
 /** Labels by which Docker Compose identifies its containers. */
 export const dockerComposeLabels = {

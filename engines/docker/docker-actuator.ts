@@ -144,6 +144,7 @@ function callOpener(options: DockerActuatorOptions, docker: LazyDockerClient) {
     lifecycles: options.lifecycles ?? new ContainerLifecycles(),
     latencyMs: call.latencyMs,
     isCanary: call.isCanary,
+    isReturn: call.isReturn,
     whyNotWrite: call.whyNotWrite,
     copiesOf: (workloadId) => options.changes?.copiesOf(workloadId) ?? { paths: [], haveChanged: false },
     notAfterMs,

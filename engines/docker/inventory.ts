@@ -12,6 +12,7 @@ import {
   containerToInstance,
   containerVersionOf,
   containerWorkloadIdOf,
+  declaredReplicasOf,
   homeostatContainerLabels,
   parseDockerTimeMs,
 } from './container.ts';
@@ -19,6 +20,7 @@ import { learnContainerSecrets } from './container-secrets.ts';
 import type { ContainerHistory } from './history.ts';
 import { showsServiceSigns } from './one-shot.ts';
 import { dockerHostAddressesOf, toContainerProfile } from './profile.ts';
+import { isKeptAside } from './replace/interim-names.ts';
 import { dockerScaleRangeOf } from './scale-range.ts';
 import { containerAliases, containerEdges, type MountedHostsOf } from './services.ts';
 import { sourcesOfContainer } from './sources.ts';
@@ -84,7 +86,7 @@ export async function readContainers(
   const first = await inspectAll();
   // A container that is gone may have a successor that the list lacked. Without it, a deploy would look like a removal.
   const inspected = first.includes(null) ? await inspectAll() : first;
-  const containers = inspected.filter((container) => container !== null);
+  const containers = inspected.filter((container) => container !== null).filter((one) => !isKeptAside(one));
   for (const container of containers) learnContainerSecrets(container);
   return containers.sort((a, b) => Date.parse(a.Created) - Date.parse(b.Created) || (a.Name < b.Name ? -1 : 1));
 }
@@ -205,8 +207,8 @@ export function desiredReplicasOf(
   own: readonly ContainerSettings[],
   missed: readonly ContainerSettings[] = [],
 ): number {
-  const declared = Number((own.at(-1) ?? missed[0])?.Config.Labels[homeostatContainerLabels.desired]);
-  return Number.isInteger(declared) && declared >= 0 ? declared : own.length + missed.length;
+  const declared = declaredReplicasOf(own.length > 0 ? own : missed.slice(0, 1));
+  return Number.isNaN(declared) ? own.length + missed.length : declared;
 }
 
 /** Where a container serves its own metrics. */

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Clock } from '../../agent/ports.ts';
 import { isDataFile } from '../../model/cluster/scratch-space.ts';
@@ -8,11 +9,10 @@ import { escapeForDisplay } from '../../model/text.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
 import type { LazyDockerClient } from './client.ts';
-import { containerWorkloadIdOf } from './container.ts';
+import { containerWorkloadIdOf, isAddedByAgent } from './container.ts';
 import { hasAllBindSources } from './mounted-configs.ts';
 import { changeKinds, hasNoContent } from './replace/copied-files.ts';
 import { hostsOf, isGuestOf } from './replace/peers.ts';
-import { isAddedByAgent } from './scale-range.ts';
 import type { ContainerVersionHistory } from './versions.ts';
 
 const reportedMax = 3;
@@ -98,36 +98,45 @@ export class LayerFiles {
 
   async #list(container: ContainerInspectInfo, signal: AbortSignal): Promise<void> {
     const atMs = this.#clock.nowMs();
-    const files = await this.#read(container, signal).catch(() => null);
+    const copied = this.#changes?.copiedPathsOf(containerWorkloadIdOf(container)) ?? [];
+    const files = await this.#docker()
+      .then((docker) => listWrittenFiles(docker, container, copied, signal))
+      .catch(() => null);
     const last = this.#listings.get(container.Id);
     const keepsLast = last && (last.atMs > atMs || (files === null && signal.aborted && atMs - last.atMs < recentMs));
     if (!keepsLast) this.#listings.set(container.Id, { atMs, files });
   }
+}
 
-  async #read(container: ContainerInspectInfo, signal: AbortSignal): Promise<string[]> {
-    const { Id, Mounts, HostConfig } = container;
-    if (HostConfig.ReadonlyRootfs) return [];
-    const handle = (await this.#docker()).getContainer(Id);
-    const answer: unknown = await handle.changes({ abortSignal: signal });
-    // If nothing was written, the engine answers `null`, which the client returns as bytes.
-    const changes: { Path: string; Kind: number }[] = Array.isArray(answer) ? answer : [];
-    const skipped = new Set([
-      ...changes.map(({ Path }) => posix.dirname(Path)),
-      ...(Mounts ?? []).map(({ Destination }) => Destination),
-      ...Object.keys(HostConfig.Tmpfs ?? {}),
-      ...(this.#changes?.copiedPathsOf(containerWorkloadIdOf(container)) ?? []),
-    ]);
-    const paths = changes.flatMap(({ Path, Kind }) =>
-      Kind === changeKinds.deleted || skipped.has(Path) || !isDataFile(Path) ? [] : Path,
-    );
-    const mayExamine = hasAllBindSources(container);
-    const files: string[] = [];
-    for (const [index, path] of paths.entries()) {
-      if (files.length === reportedMax) break;
-      if (!(mayExamine && index < examinedMax && (await hasNoContent(handle, path, signal)))) files.push(path);
-    }
-    return files.map((path) => escapeForDisplay(withoutSecrets(path), 200));
+/** A few of the files that a container has written to its own layer, apart from scratch space and what was copied into it. */
+export async function listWrittenFiles(
+  docker: Docker,
+  container: ContainerInspectInfo,
+  copiedPaths: readonly string[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  const { Id, Mounts, HostConfig } = container;
+  if (HostConfig.ReadonlyRootfs) return [];
+  const handle = docker.getContainer(Id);
+  const answer: unknown = await handle.changes({ abortSignal: signal });
+  // If nothing was written, the engine answers `null`, which the client returns as bytes.
+  const changes: { Path: string; Kind: number }[] = Array.isArray(answer) ? answer : [];
+  const skipped = new Set([
+    ...changes.map(({ Path }) => posix.dirname(Path)),
+    ...(Mounts ?? []).map(({ Destination }) => Destination),
+    ...Object.keys(HostConfig.Tmpfs ?? {}),
+    ...copiedPaths,
+  ]);
+  const paths = changes.flatMap(({ Path, Kind }) =>
+    Kind === changeKinds.deleted || skipped.has(Path) || !isDataFile(Path) ? [] : Path,
+  );
+  const mayExamine = hasAllBindSources(container);
+  const files: string[] = [];
+  for (const [index, path] of paths.entries()) {
+    if (files.length === reportedMax) break;
+    if (!(mayExamine && index < examinedMax && (await hasNoContent(handle, path, signal)))) files.push(path);
   }
+  return files.map((path) => escapeForDisplay(withoutSecrets(path), 200));
 }
 
 function withGuests(hosts: Containers, all: Containers): ContainerInspectInfo[] {

@@ -5,6 +5,7 @@ import {
   composeServiceOf,
   containerInstanceIdOf,
   containerWorkloadIdOf,
+  declaredReplicasOf,
   dockerComposeLabels,
   homeostatContainerLabels,
 } from './container.ts';
@@ -129,8 +130,8 @@ export class RemovedContainers {
 
   #isDeclared(container: ContainerSettings, now: readonly ContainerSettings[]): boolean {
     const own = now.filter((one) => containerWorkloadIdOf(one) === containerWorkloadIdOf(container));
-    const { [homeostatContainerLabels.desired]: desired } = (own.at(-1) ?? container).Config.Labels;
-    if (desired !== undefined) return own.length < Number(desired);
+    const desired = declaredReplicasOf(own.length > 0 ? own : [container]);
+    if (!Number.isNaN(desired)) return own.length < desired;
     const atMs = this.#removedAtMs.get(container.Id);
     if (composeServiceOf(container.Config.Labels) === null || atMs === undefined) return false;
     // The container is not missing if Compose has created another one for the service since the removal.

@@ -1,9 +1,6 @@
 import type { ScaleRange } from '../../model/plans/state-after.ts';
 import { whyContainerNotClonable } from './clone.ts';
-import { type ContainerSettings, homeostatContainerLabels } from './container.ts';
-
-export const isAddedByAgent = ({ Config }: ContainerSettings): boolean =>
-  homeostatContainerLabels.createdBy in Config.Labels;
+import { type ContainerSettings, isAddedByAgent } from './container.ts';
 
 /** The agent removes only containers that it added, and adds only those that are missing or that it can clone. */
 export function dockerScaleRangeOf(

@@ -20,12 +20,14 @@ import {
   containerVersionOf,
   graceMsOf,
   homeostatContainerLabels,
+  isAddedByAgent,
+  labelledReplicasOf,
 } from './container.ts';
 import { desiredReplicasOf } from './inventory.ts';
 import { surveyWrittenFiles } from './replace/copied-files.ts';
+import { discardContainer, keepingOf } from './replace/discard.ts';
 import { putContainers } from './replace/put-container.ts';
 import { patiently, stopGracefully } from './replace/swap.ts';
-import { isAddedByAgent } from './scale-range.ts';
 
 type ScaleCall = DockerActionCall<Extract<ActionSpec, { name: 'workload.scale' }>>;
 
@@ -87,12 +89,15 @@ async function shrink(
   to: number,
 ): Promise<EngineActionResponse> {
   const surplus = own.length - to;
-  const removable = own.filter(isAddedByAgent).slice(-surplus);
+  const removable = own
+    .filter(isAddedByAgent)
+    .sort((a, b) => labelledReplicasOf(a) - labelledReplicasOf(b) || 0)
+    .slice(-surplus);
   if (removable.length < surplus)
     return refusedActionResponse(
       `only ${removable.length} of the ${surplus} surplus instances were added by a scale-out and may be removed`,
     );
-  // A rollback writes the current count on every container, and the removed ones would then count as missing.
+  // The removed containers would count as missing.
   const declared = desiredReplicasOf(own.filter((container) => !removable.includes(container)));
   if (declared > to)
     return refusedActionResponse(
@@ -100,16 +105,21 @@ async function shrink(
     );
   const refusal = refuseIfContainerTerminating(call, removable);
   if (refusal !== null) return refusal;
+  const notes: string[] = [];
   for (const [done, found] of removable.toReversed().entries()) {
     if (done > 0 && !hasTimeForContainer({ ...call, notAfterMs: call.notAfterMs - graceMsOf(found) }))
-      return resumableResponse(`${call.spec.target.id} has ${own.length - done}, and is to have ${to}`);
+      return resumableResponse(
+        [`${call.spec.target.id} has ${own.length - done}, and is to have ${to}`, ...notes].join('; '),
+      );
     await sendDockerMutation(call, () => stopGracefully(call.docker, found));
     // Also after the deadline, or the stopped container would count as a crashed replica.
     call.sent.count += 1;
-    await call.docker.getContainer(found.Id).remove({ v: true, ...patiently() });
+    notes.push(...(await discardContainer(call.docker, found, keepingOf(call, found), { v: true, ...patiently() })));
   }
   return okActionResponse(
-    `${call.spec.target.id} has ${to}: removed ${removable.map(containerInstanceIdOf).join(', ')}`,
+    [`${call.spec.target.id} has ${to}: removed ${removable.map(containerInstanceIdOf).join(', ')}`, ...notes].join(
+      '; ',
+    ),
   );
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, assert, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { EngineActionResponse } from '../../agent/ports.ts';
+import type { ActionCall, EngineActionResponse } from '../../agent/ports.ts';
 import { openIntegrationState } from '../../daemon/integration-state.ts';
 import { checkDocker } from '../../engines/docker/check.ts';
 import { dockerActuator } from '../../engines/docker/docker-actuator.ts';
@@ -56,12 +56,12 @@ function startAgentProcess() {
   const workload = (workloadId: string) =>
     lastPart(watched.observations)?.workloads?.find(({ id }) => id === workloadId);
   /** Calls the actuator as the guard would: with the generation from the latest inventory. */
-  async function apply(spec: ActionSpec, timeoutMs = 30_000) {
+  async function apply(spec: ActionSpec, timeoutMs = 30_000, more: Partial<ActionCall> = {}) {
     last += 1;
     const target = workload(spec.target.id);
     assert(target, `${spec.target.id} is not in the inventory`);
     const about = { actionId: `D-4.${last}`, incidentId: 'INC-0004', epoch: 1, timeoutMs } as const;
-    const call = { ...about, spec, generation: `${target.desired}@${target.version}` };
+    const call = { ...about, spec, generation: `${target.desired}@${target.version}`, ...more };
     const containers = () =>
       docker('ps', '--all', '--filter', `label=${clusterLabel}`, '--format', '{{.ID}} {{.State}}');
     const before = containers();
@@ -84,6 +84,7 @@ function startAgentProcess() {
       apply({ name: 'workload.scale', target: { kind: 'workload', id }, params: { to } }, timeoutMs),
     rollBack: (id: string, toVersion: string) =>
       apply({ name: 'workload.rollback', target: { kind: 'workload', id }, params: { toVersion } }),
+    takeBack: (spec: ActionSpec) => apply(spec, 60_000, { isReturn: true }),
     workload,
   };
 }
@@ -218,6 +219,59 @@ describe.runIf(canRun('docker', 'example-image'))('containers removed externally
       state: 'running',
       env: expect.arrayContaining([`RELEASE=${runningVersion}`]),
     });
+  });
+
+  /** Deploys two versions of a workload with one replica, which may write anywhere. */
+  async function agentAfterRelease(id: string) {
+    const agent = startAgentProcess();
+    for (const version of ['v1', 'v2']) {
+      if (version === 'v2') docker('rm', '-f', nameOf(`${id}-1`));
+      const labels = { 'homeostat.workload': id, 'homeostat.desired': '1', 'homeostat.version': version };
+      const flags = ['--stop-timeout', '1', '--restart', 'always', '--user', '0', '--env', `RELEASE=${version}`];
+      run(`${id}-1`, labels, flags);
+      await agent.until(() => agent.workload(id)?.version === version);
+    }
+    return agent;
+  }
+
+  const namesOf = (id: string) =>
+    docker('ps', '-a', '--filter', `name=${nameOf(id)}`, '--format', '{{.Names}}')
+      .split('\n')
+      .sort();
+
+  test('replicas that were added before a rollback can be removed after it', async () => {
+    const agent = await agentAfterRelease('grown');
+    expect(await agent.scale('grown', 2)).toMatchObject({ status: 'ok' });
+    await agent.until(() => agent.desired('grown') === 2);
+    expect(await agent.rollBack('grown', 'v1')).toMatchObject({ status: 'ok' });
+    await agent.until(() => agent.workload('grown')?.version === 'v1' && agent.desired('grown') === 2);
+    expect(await agent.scale('grown', 1)).toMatchObject({ status: 'ok' });
+    await agent.until(() => agent.desired('grown') === 1);
+    expect(namesOf('grown')).toEqual([nameOf('grown-1')]);
+  });
+
+  test('a return keeps the containers that have written files, and removes the others', async () => {
+    const agent = await agentAfterRelease('writer');
+    const target = { kind: 'workload', id: 'writer' } as const;
+    const write = (name: string) => docker('exec', nameOf(name), 'sh', '-c', 'echo order > /orders.db');
+    const keeps = { status: 'ok', detail: expect.stringContaining('is kept stopped, because it wrote /orders.db') };
+    await agent.scale('writer', 3);
+    await agent.until(() => agent.desired('writer') === 3);
+    write('writer-2');
+    expect(await agent.takeBack({ name: 'workload.scale', target, params: { to: 1 } })).toMatchObject(keeps);
+    await agent.until(() => agent.desired('writer') === 1);
+    write('writer-1');
+    expect(await agent.takeBack({ name: 'workload.rollback', target, params: { toVersion: 'v1' } })).toMatchObject(
+      keeps,
+    );
+    await agent.until(() => agent.workload('writer')?.version === 'v1');
+
+    const [running, ...kept] = namesOf('writer');
+    expect([running, kept.length, agent.desired('writer')]).toEqual([nameOf('writer-1'), 2, 1]);
+    for (const name of kept) {
+      expect(docker('inspect', '-f', '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}}', name)).toBe('exited no');
+      expect(docker('diff', name)).toContain('/orders.db');
+    }
   });
 
   test('doctor asks for the replica count of a service, but not of a one-off container', async () => {

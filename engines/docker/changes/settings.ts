@@ -64,8 +64,17 @@ export const sectionOf = (container: ContainerSettings, section: SettingSection)
 const unlessEmpty = (value: unknown): unknown =>
   !value || (typeof value === 'object' && Object.keys(value).length === 0) ? undefined : value;
 
-const { version, instance, desired, createdBy, writtenBy, image, workload } = homeostatContainerLabels;
-const bookkeepingLabels: readonly string[] = [version, instance, desired, createdBy, writtenBy, image, workload];
+const { version, instance, desired, createdBy, writtenBy, returned, image, workload } = homeostatContainerLabels;
+const bookkeepingLabels: readonly string[] = [
+  version,
+  instance,
+  desired,
+  createdBy,
+  writtenBy,
+  returned,
+  image,
+  workload,
+];
 
 /** The owner's version label, without the revision that the agent appends. */
 export function declaredVersionOf(container: ContainerSettings): string | undefined {

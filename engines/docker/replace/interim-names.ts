@@ -1,3 +1,5 @@
+import type { ContainerInspectInfo } from 'dockerode';
+
 /**
  * A replacement keeps its progress in the containers' names, so that any agent can complete it from a read of the engine.
  * - `new`: created, but perhaps without its networks and files
@@ -13,3 +15,12 @@ export const interimName = (role: InterimRole, name: string): string => `homeost
 export const interimRoleOf = (name: string) => prefix.exec(name)?.[1] as InterimRole | undefined;
 
 export const withoutInterimRole = (name: string): string => name.replace(prefix, '');
+
+const keptPrefix = 'homeostat-kept_';
+
+/** The name of a container that is kept only for its files. The id tells several containers of one replica apart. */
+export const keptName = (name: string, id: string): string => `${keptPrefix}${name}_${id.slice(0, 12)}`;
+
+/** Such a container is no replica, unless somebody has started it again. */
+export const isKeptAside = ({ Name, State }: ContainerInspectInfo): boolean =>
+  Name.startsWith(`/${keptPrefix}`) && !State.Running;

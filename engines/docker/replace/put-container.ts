@@ -19,6 +19,7 @@ import { nullIfNotFound } from '../inventory.ts';
 import { asWrittenAt, ownerIdOf, type TarFile, tarArchiveOf } from '../tar-files.ts';
 import { finishCollidedDeploy } from './collided-deploy.ts';
 import { isOfLifetime, missingBindSourceOf, readCopiedFiles, surveyOf } from './copied-files.ts';
+import { keepingOf } from './discard.ts';
 import { interimName } from './interim-names.ts';
 import { movedToHost } from './peers.ts';
 import { patiently, type SwapPair, type SwapResult, settleSwap } from './swap.ts';
@@ -114,15 +115,18 @@ async function withFiles(call: DockerActionCall, wanted: WantedContainer): Promi
 }
 
 /** Creates a container under an interim name, adds it to `swap`, and gives it its networks and files. */
-async function prepare({ docker, actionId }: DockerActionCall, blueprint: Blueprint, swap: SwapPair[]): Promise<void> {
+async function prepare(call: DockerActionCall, blueprint: Blueprint, swap: SwapPair[]): Promise<void> {
+  const { docker, actionId } = call;
   const { old = null, sibling: source = old } = blueprint;
   const [host] = swap;
-  const marked = withLabels(blueprint.settings, { [homeostatContainerLabels.writtenBy]: actionId });
+  const keeping = old ? keepingOf(call, old) : undefined;
+  const { writtenBy, returned } = homeostatContainerLabels;
+  const marked = withLabels(blueprint.settings, { [writtenBy]: actionId, [returned]: keeping && 'true' });
   const settings = host?.old && host.next ? movedToHost(marked, host.old, host.next.Id) : marked;
   const name = lastingNameOf(settings);
   const interim = interimName('new', name);
   const created = await docker.createContainer({ ...createOptionsOf(settings), name: interim, ...patiently() });
-  swap.push({ name, old, next: { Id: created.id, Name: `/${interim}` } });
+  swap.push({ name, old, next: { Id: created.id, Name: `/${interim}` }, keeping });
   for (const [network, EndpointConfig] of extraNetworksOf(settings))
     await docker.getNetwork(network).connect({ Container: created.id, EndpointConfig, ...patiently() });
   // With its first date, a copy would pass for an unpacked file at the next replacement, and be left behind.

@@ -18,6 +18,7 @@ import {
   containerInstanceIdOf,
   containerStateOf,
   homeostatContainerLabels,
+  isAddedByAgent,
   isContainerReplaceable,
   lastingNameOf,
   withLabels,
@@ -49,10 +50,13 @@ export async function rollContainers(call: DockerActionCall, roll: Roll): Promis
   const { goal, own, members, isDone } = roll;
   // Replace unhealthy containers first, since that costs no capacity.
   const outdated = own.filter((each) => !isDone(each)).sort((a, b) => Number(isHealthy(a)) - Number(isHealthy(b)));
-  // The newest container's label declares the workload's size.
+  // The owner's containers keep the owner's count, so that added replicas can be removed later.
   const { desired } = homeostatContainerLabels;
-  const size = { [desired]: own.at(-1)?.Config.Labels[desired] };
-  const turns = outdated.map((old) => ({ old, settings: withLabels(roll.settingsFor(old), size) }));
+  const owners = own.findLast((container) => !isAddedByAgent(container));
+  const sizeOf = (old: ContainerInspectInfo) => ({
+    [desired]: (isAddedByAgent(old) ? old : owners)?.Config.Labels[desired],
+  });
+  const turns = outdated.map((old) => ({ old, settings: withLabels(roll.settingsFor(old), sizeOf(old)) }));
   const why = await whyNotReplaced(call, outdated, roll);
   const refusal = why === undefined ? refuseIfContainerTerminating(call, outdated) : refusedActionResponse(why);
   if (refusal !== null) return refusal;

@@ -4,8 +4,9 @@ import type { ContainerInspectInfo } from 'dockerode';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import { ignoreDockerNotModified } from '../action-call.ts';
 import { dockerErrorMessage, dockerErrorStatus } from '../client.ts';
-import { containerStateOf, graceMsOf, lastingNameOf, writingActionOf } from '../container.ts';
+import { containerStateOf, graceMsOf, homeostatContainerLabels, lastingNameOf, writingActionOf } from '../container.ts';
 import { nullIfNotFound } from '../inventory.ts';
+import { discardContainer, type Keeping } from './discard.ts';
 import { interimName, interimRoleOf } from './interim-names.ts';
 import { isGuestOf } from './peers.ts';
 
@@ -24,6 +25,7 @@ export interface SwapPair {
   readonly name: string;
   readonly old: ContainerInspectInfo | null;
   readonly next: Pick<ContainerInspectInfo, 'Id' | 'Name'> | null;
+  readonly keeping?: Keeping | undefined;
 }
 
 /** A container, followed by those in its namespaces. They are replaced together or not at all. */
@@ -49,7 +51,9 @@ export function unfinishedSwapsIn(all: readonly ContainerInspectInfo[]): Swap[] 
     // A person has deployed since. Their container stays whatever its state, and the others go once it runs.
     if (named && writingActionOf(named) === undefined)
       return named.State.Running ? [{ name, old: named, next: aside }] : [];
-    return [{ name, old: aside, next: prepared ?? named ?? null }];
+    const next = prepared ?? named ?? null;
+    const isReturn = next !== null && homeostatContainerLabels.returned in next.Config.Labels;
+    return [{ name, old: aside, next, ...(isReturn && { keeping: { copiedPaths: [] } }) }];
   });
   const hostOf = (pair: SwapPair) => pairs.find(({ old }) => old && pair.old && isGuestOf(pair.old, old)) ?? pair;
   return [...Map.groupBy(pairs, hostOf)].map(([host, group]) => [host, ...group.filter((pair) => pair !== host)]);
@@ -153,10 +157,10 @@ async function whyNotRunning(docker: Docker, id: string): Promise<string | undef
 
 /** A failure here is no reason to go back, and the removal is tried again later. Volumes stay. */
 async function removeOld(docker: Docker, swap: Swap): Promise<string> {
-  const remove = ({ old }: SwapPair) => old && docker.getContainer(old.Id).remove(patiently()).catch(nullIfNotFound);
+  const remove = ({ old, keeping }: SwapPair) => (old ? discardContainer(docker, old, keeping, patiently()) : []);
   const done = 'the new container is started';
   return Promise.all(swap.map(remove)).then(
-    () => done,
+    (notes) => [done, ...notes.flat()].join('; '),
     (error) => `${done}, and the old one is not removed yet: ${dockerErrorMessage(error)}`,
   );
 }
