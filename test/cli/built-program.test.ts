@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -166,4 +166,12 @@ test('the Kafka client reads a cluster', async () => {
   using kafka = await FakeKafka.start();
   kafka.addTopic('orders', 3);
   expect(await doctor({ integrations: [{ kind: 'kafka', brokers: kafka.brokers }] })).toContain('3 brokers');
+});
+
+test('the tables of encodings, which load on first use, are in the bundle', async () => {
+  const rows = Array.from({ length: 200 }, (_, minute) => `\n${1_700_000_000 + minute * 60},${minute % 7}`);
+  const column = Buffer.from('8c63b9e6', 'hex');
+  writeFileSync(path('korean.csv'), Buffer.concat([Buffer.from('time,'), column, Buffer.from(rows.join(''))]));
+  const { stdout } = await node('dist/cli/main.js', 'backtest', 'detect', 'korean.csv', '--encoding', 'cp949');
+  expect(stdout).toContain('똠방');
 });
