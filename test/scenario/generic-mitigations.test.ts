@@ -184,6 +184,19 @@ test("load shedding does not block the incident's next plan", () => {
   expect(sent[1]!.incidentId).toBe(sent[0]!.incidentId);
 });
 
+test('while load is shed, a second cause gets another plan than shedding at the same gateway', () => {
+  const faults = [
+    { at: '4m', kind: 'retry-storm', target: 'orders', burst: 2.2, retries: 1 },
+    { at: '5m', kind: 'hot-key', target: 'orders', share: '50%' },
+  ];
+  const cluster = { preset: 'stream-small' };
+  const parsed = parseScenario(stringify({ version: 1, name: 'test', duration: '12m', cluster, faults }), 'test');
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
+  const { rows } = simulateScenario(parsed.scenario, 1, files);
+  const planned = rows.flatMap(({ record }) => (record.type === 'plan' ? record.playbook : []));
+  expect(planned.slice(planned.indexOf('shed-hot-key')).slice(0, 2)).toEqual(['shed-hot-key', 'isolate-hot-key']);
+});
+
 test("every shipped playbook with a cooldown over 10 s has a backoff, its own or the policy's for instances", () => {
   const flat = files.playbooks.filter(
     ({ trigger, steps }) =>
