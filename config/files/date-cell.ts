@@ -59,7 +59,8 @@ export function parseTimeOfDay(text: string): { clockMs: number; before: string;
   const half = found[1] ?? found[8];
   const meridiem = half === undefined ? '' : /^(P|오후|下午|午後)/i.test(half) ? ' PM' : ' AM';
   const time = [found[2], found[3] ?? found[6] ?? 0, found[4] ?? found[7] ?? 0].join(':');
-  const clockMs = parseClock(`1970 ${time}.${found[5]?.slice(0, 3) ?? 0}${meridiem}`);
+  // Luxon knows no leap second.
+  const clockMs = parseClock(`1970 ${time.replace(/:60$/, ':59')}.${found[5]?.slice(0, 3) ?? 0}${meridiem}`);
   if (Number.isNaN(clockMs)) return null;
   return { clockMs, before: text.slice(0, found.index), after: text.slice(found.index + found[0].length) };
 }

@@ -147,6 +147,10 @@ describe('times', () => {
     expect(refusal(`time,v\n${[0, 1, 2].map((i) => `${start}${i},1`).join('\n')}`)).toMatch(/^2 f.csv:2: .*not a date/);
   });
 
+  test('a leap second is read as the second before it', () => {
+    expect(read('time,v\n2016-12-31 23:59:60,1\n').atMs).toEqual([Date.UTC(2016, 11, 31, 23, 59, 59)]);
+  });
+
   test('a first column of measurements is not taken for times', () => {
     expect(read('cpu,mem\n5,1\n3,2\n9,3\n4,4\n').values).toEqual([1, 2, 3, 4]);
   });
