@@ -45,7 +45,7 @@ export function toKubernetesInventory(
   measured: ClusterMeasurements,
   nowMs: number,
 ): InventoryPart {
-  const nodes = cluster.all('nodes');
+  const kubeNodes = cluster.all('nodes');
   const lastEvents = lastEventMessages(cluster.all('events').filter((one) => !isSchedulingEvent(one)));
   const controllers = workloadControllerResources.flatMap((name) => cluster.all(name));
   const allowances = startupAllowancesMs(
@@ -73,26 +73,19 @@ export function toKubernetesInventory(
   const { domains, validationWarnings } = teamDomainsFromNamespaces(cluster.all('namespaces'));
   const services = kubeServiceTopology(cluster, controllers);
   const podsOf = Map.groupBy(members, ({ workloadId }) => workloadId);
-  const zones = new Map(nodes.map((node) => [zoneOf(node), siteOf(node)]));
+  const zones = new Map(kubeNodes.map((node) => [zoneOf(node), siteOf(node)]));
+  const nodes = kubeNodes.map((node) => toNode(node, transitions.get(node.metadata.name)));
+  const workloads = kubeWorkloadsOf(cluster, members, instances, measured.isPatchDenied).map((one) =>
+    withoutExpectedShortfall(
+      withRolloutOutage(one, cluster, podsOf.get(one.id) ?? [], nowMs),
+      byWorkload.get(one.id) ?? [],
+      transitions,
+    ),
+  );
   return {
     sites: [...new Set(zones.values())].map((id) => ({ id, kind: 'core' })),
     zones: [...zones].map(([id, siteId]) => ({ id, siteId })),
-    ...withStateFacts(
-      cluster,
-      members,
-      {
-        nodes: nodes.map((node) => toNode(node, transitions.get(node.metadata.name))),
-        workloads: kubeWorkloadsOf(cluster, members, instances, measured.isPatchDenied).map((one) =>
-          withoutExpectedShortfall(
-            withRolloutOutage(one, cluster, podsOf.get(one.id) ?? [], nowMs),
-            byWorkload.get(one.id) ?? [],
-            transitions,
-          ),
-        ),
-        instances,
-      },
-      measured.bareLayers,
-    ),
+    ...withStateFacts(cluster, members, { nodes, workloads, instances }, measured.bareLayers),
     jobs: lastRuns(cluster.all('jobs')).map(toJob),
     edges: [
       ...members.filter(({ pod }) => pod.spec.nodeName !== undefined).map(runsOn),
@@ -101,7 +94,7 @@ export function toKubernetesInventory(
     ],
     aliases: services.aliases,
     identities: [
-      ...nodes.map(({ metadata: { name } }) => hostIdentity(name)),
+      ...kubeNodes.map(({ metadata: { name } }) => hostIdentity(name)),
       ...members.map((one) => identityOf(one, cluster)),
     ],
     objections: [

@@ -21,7 +21,9 @@ test.each([
 ] as const)('a service with two replicas at their CPU limit %s', (_, facts, isCopied) => {
   let isBusy = false;
   const tamper: StackSetup['tamper'] = (_, sent) =>
-    sent.map((seen) => (isBusy && seen.kind === 'metric' && /^tax-/.test(seen.entity.id) ? { ...seen, value: 1 } : seen));
+    sent.map((seen) =>
+      isBusy && seen.kind === 'metric' && /^tax-/.test(seen.entity.id) ? { ...seen, value: 1 } : seen,
+    );
   const watched = startWith('tax', facts, { tamper });
   watched.stack.scale('tax', 2);
   watched.run(120).stack.taxMs = 6_000;
