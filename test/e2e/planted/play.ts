@@ -104,6 +104,8 @@ async function runOwnAction(agent: AgentProcess, workload: string, outputs: Outp
   const approved = await homeostatIn(home, 'approve', id, '--confirm', id, '--plan', planHash);
   outputs.set('approve', proposed + approved);
   await agent.untilRecord('action', 60_000, (one) => one.decisionId === id && JSON.stringify(one).includes('planted_'));
+  // A fault during its verification would be paged as its failure, without any text of the application.
+  await agent.untilRecord('outcome', 180_000, (one) => one.decisionId === id);
 }
 
 async function readApi(api: Api, agent: AgentProcess, app: PlantedApplication, outputs: Outputs): Promise<void> {
