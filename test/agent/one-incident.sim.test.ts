@@ -87,13 +87,19 @@ describe('a stopped broker whose clients log errors', () => {
     expect(incidents().map(({ resolution }) => resolution)).toEqual(['recovered']);
     expect([sent('page'), sent('resolve')]).toEqual([1, 1]);
     expect(before.headline).toBe('redis has no ready instance; redis-1 crashed');
-    expect(view()).toMatchObject({ headline: before.headline, cause: { kind: 'instance-crash', entity: 'redis-1' } });
+    expect(view()).toMatchObject({
+      headline: before.headline,
+      causes: { 0: { kind: 'instance-crash', entity: 'redis-1' } },
+    });
     expect(view().timeline).toEqual(expect.arrayContaining([...before.timeline]));
   });
 
   test('keeps its confirmed cause however long the errors go on', () => {
     const { view, before } = repaired(400);
-    expect(view()).toMatchObject({ headline: before.headline, cause: { kind: 'instance-crash', entity: 'redis-1' } });
+    expect(view()).toMatchObject({
+      headline: before.headline,
+      causes: { 0: { kind: 'instance-crash', entity: 'redis-1' } },
+    });
   });
 });
 

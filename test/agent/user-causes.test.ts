@@ -38,7 +38,7 @@ function log(faulty: FaultyCluster, text: string, count: number, trust: TrustLev
 test('a log signature opens one suspected incident for the workload, pages, and resolves when the lines stop', () => {
   const faulty = log(started(), 'pool exhausted for password=hunter2', 12);
   expect(faulty.incidents()).toMatchObject([
-    { severity: 3, title: 'shop/web has no free connection', cause: { kind: 'pool-exhausted', suspected: true } },
+    { severity: 3, title: 'shop/web has no free connection', causes: [{ kind: 'pool-exhausted', suspected: true }] },
   ]);
   expect(faulty.pages).toEqual([expect.stringMatching(/wiki.example.*pool exhausted for password=\[secret\]/s)]);
   expect(JSON.stringify(faulty.records)).not.toContain('hunter2');
@@ -64,7 +64,7 @@ test('an alert names its cause, and keeps its trust', () => {
     .observe({ kind: 'alerts', source: 'hook', observedAtMs: faulty.nowMs, alerts, silences: null }, 'pushed')
     .run(90);
   expect(faulty.incidents()).toMatchObject([
-    { severity: 3, title: 'The ledger of node-1 drifts', cause: { kind: 'ledger-drift' } },
+    { severity: 3, title: 'The ledger of node-1 drifts', causes: [{ kind: 'ledger-drift' }] },
   ]);
   expect(faulty.agent.knowledge.incidents.get('INC-0001')!.trust).toBe('pushed');
   expect(faulty.show()).toContain('off by 12');

@@ -21,7 +21,7 @@ test('an abstention ranks its suspects, and names none as the cause', () => {
   expect(confidences).toEqual(confidences.toSorted((a, b) => b - a));
   expect(confidences[0]).toBeLessThan(diagnosisConfidenceMin);
   expect(diagnosis.suspects!.filter(({ evidenceFor }) => evidenceFor.length === 0)).toEqual([]);
-  expect(view()).toMatchObject({ cause: null, suspects: confidences.map((confidence) => ({ confidence })) });
+  expect(view()).toMatchObject({ causes: [], suspects: confidences.map((confidence) => ({ confidence })) });
 });
 
 test('the TUI and the web UI list the suspects', async () => {

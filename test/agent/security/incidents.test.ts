@@ -43,7 +43,7 @@ const started = () => new SecurityHarness().run(4).send([cpu('ssh.service', 0.01
 
 test('password guessing lists its addresses, sends no page, and resolves when it stops', () => {
   const harness = started().send(guesses()).run(10).send(guesses(scanner)).run(10);
-  expect(harness.incidents()).toMatchObject([{ severity: 4, cause: { kind: 'password-guessing' } }]);
+  expect(harness.incidents()).toMatchObject([{ severity: 4, causes: { 0: { kind: 'password-guessing' } } }]);
   expect(harness.subjects()).toEqual([attacker, scanner]);
   expect(harness.run(640).open()).toEqual([]);
   expect(harness.pages).toEqual([]);
@@ -56,7 +56,7 @@ test('guessing, a login, sudo membership and a miner are one SEV1 with a timelin
     .send([acceptedLogin('ann', attacker)])
     .run(4);
   harness.send([addedToSudo('ann')]).spin(40);
-  expect(harness.incidents()).toMatchObject([{ severity: 1, cause: { kind: 'login-after-guessing' } }]);
+  expect(harness.incidents()).toMatchObject([{ severity: 1, causes: { 0: { kind: 'login-after-guessing' } } }]);
   expect(harness.subjects()).toEqual([attacker, 'ann', 'spin.service']);
   expect(harness.show()).toMatch(
     /12 failed logins.*ann logged in from.*added to the group sudo.*spin.service uses 0.90/s,
@@ -85,7 +85,7 @@ test('pushed events are at most a SEV3, yield no trusted subjects, and cannot cl
   const harness = started()
     .send([...guesses(scanner), acceptedLogin('ann', scanner), acceptedLogin('bob', attacker)], 'pushed')
     .run(10);
-  expect(harness.incidents()).toMatchObject([{ severity: 3, cause: { kind: 'login-after-guessing' } }]);
+  expect(harness.incidents()).toMatchObject([{ severity: 3, causes: { 0: { kind: 'login-after-guessing' } } }]);
   expect(harness.subjects()).toEqual([]);
   expect(harness.send(guesses()).run(4).subjects()).toEqual([attacker]);
 });
