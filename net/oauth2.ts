@@ -2,9 +2,9 @@ import { sign } from 'node:crypto';
 import { z } from 'zod';
 import type { OAuth2Settings } from '../config/outbound.ts';
 import { t } from '../model/messages/language.ts';
+import { tryParseJson } from '../model/strings/json.ts';
 import { OutboundError } from './error.ts';
 import { readSecretFile, readSettingFile } from './files.ts';
-import { tryParseJson } from './responses.ts';
 
 /** Posts a form to the token endpoint. */
 export type PostOAuthTokenRequest = (url: string, form: URLSearchParams) => Promise<Response>;

@@ -1,14 +1,7 @@
 import type { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 
-/** Parses JSON; undefined if the text is invalid. */
-export function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
+export { tryParseJson } from '../model/strings/json.ts';
 
 /**
  * Parses `Retry-After`: seconds or a date (RFC 9110, 10.2.3). A date is compared with the response's `Date` header, to

@@ -1,8 +1,8 @@
 import type { z } from 'zod';
 import type { ApiCallBudget } from '../agent/ports.ts';
 import { t } from '../model/messages/language.ts';
+import { tryParseJson } from '../model/strings/json.ts';
 import { fetchHttpText, formatHttpFailure, type HttpAccess, type HttpMethodAndBody } from './fetch-text.ts';
-import { tryParseJson } from './responses.ts';
 
 export interface RestClientOptions {
   /** The server's name in error messages, such as `a JobManager`. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { emptyLoadHistory } from './load-forecast.ts';
 import type { WorkloadLoadMetric } from './load-reading.ts';
 
@@ -53,10 +54,5 @@ export function emptyWorkloadState(gauge: WorkloadLoadMetric): StoredWorkloadSta
 
 /** Returns null for corrupt state or another version's format; the state is then learned again. */
 export function parseWorkloadState(text: string | undefined): StoredWorkloadState | null {
-  try {
-    return schema.safeParse(JSON.parse(text ?? 'null')).data ?? null;
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
+  return schema.safeParse(tryParseJson(text)).data ?? null;
 }

@@ -1,5 +1,6 @@
 import { t } from '../../model/messages/language.ts';
 import type { AgentRecord } from '../../model/record.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { escapeKeepingNewlines } from '../../model/text.ts';
 import {
   contentHashOf,
@@ -108,19 +109,9 @@ const erasureMark = '"event":"erased"';
 /** The range of rows that an erasure record covers, or null for any other record. */
 export function erasedJournalRowRange(recordJson: string): readonly [fromSeq: number, toSeq: number] | null {
   if (!recordJson.includes(erasureMark)) return null;
-  const record = tryParseRecord(recordJson);
-  if (record === null) return null;
-  return record.type === 'control' && record.event === 'erased' ? (record.erasedRows ?? null) : null;
-}
-
-/** Returns null for invalid JSON instead of throwing, because an audited journal may have been tampered with. */
-function tryParseRecord(recordJson: string): AgentRecord | null {
-  try {
-    return JSON.parse(recordJson) as AgentRecord;
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
+  // An audited journal may have been tampered with, so the text may not be JSON.
+  const record = tryParseJson(recordJson) as AgentRecord | null | undefined;
+  return record?.type === 'control' && record.event === 'erased' ? (record.erasedRows ?? null) : null;
 }
 
 /**

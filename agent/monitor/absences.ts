@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type EntityKind, type EntityRef, entityKey } from '../../model/entity.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { dayMs, hourMs, minuteMs } from '../../model/time.ts';
 import { isInInventory } from './inventory-index.ts';
 import { hasInventory, isSourceSilent, type Monitor } from './monitor.ts';
@@ -26,11 +27,7 @@ class Absences {
   #sources = new Map<string, string>();
 
   constructor(stored = '[]') {
-    try {
-      this.#sweeps = new Map(storedSchema.safeParse(JSON.parse(stored)).data);
-    } catch (error) {
-      if (!(error instanceof SyntaxError)) throw error;
-    }
+    this.#sweeps = new Map(storedSchema.safeParse(tryParseJson(stored)).data);
   }
 
   /** Counts one sweep for these entities, forgets all others, and returns the keys of those that have expired. */

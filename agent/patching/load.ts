@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { mean } from '../../model/statistics.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { emptyLoadHistory, LoadForecast } from '../capacity/load-forecast.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { findSeries, lastSampleValue } from '../monitor/series-store.ts';
@@ -13,12 +14,8 @@ const historySchema = z.object({ firstSlot: z.int(), loads: column, usual: colum
 
 /** Restores the load forecast; an unreadable history is learned again. */
 export function restoreHostLoadForecast(learned: ReadonlyMap<string, string>): LoadForecast {
-  try {
-    return new LoadForecast(historySchema.parse(JSON.parse(learned.get(hostLoadHistoryKey) ?? '')));
-  } catch (error) {
-    if (error instanceof SyntaxError || error instanceof z.ZodError) return new LoadForecast(emptyLoadHistory());
-    throw error;
-  }
+  const stored = historySchema.safeParse(tryParseJson(learned.get(hostLoadHistoryKey))).data;
+  return new LoadForecast(stored ?? emptyLoadHistory());
 }
 
 const freshMs = 5 * 60_000;

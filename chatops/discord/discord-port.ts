@@ -1,7 +1,7 @@
 import type { DiscordConfig } from '../../config/config.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { readSecretFile } from '../../net/files.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
-import { tryParseJson } from '../../net/responses.ts';
 import { type ChatMessage, clipText } from '../message.ts';
 import type { ChatDelivery, ChatLocation, ChatPort } from '../port.ts';
 import { renderDiscordForm, renderDiscordMessage } from './render.ts';

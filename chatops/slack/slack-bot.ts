@@ -10,8 +10,8 @@ import {
 import type { Clock } from '../../agent/ports.ts';
 import type { SlackConfig } from '../../config/config.ts';
 import { stateFiles } from '../../config/state-files.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { readSecretFile } from '../../net/files.ts';
-import { tryParseJson } from '../../net/responses.ts';
 import { ChatBot } from '../bot.ts';
 import { type ChatPlatformOptions, PendingTasks, type RunningBot } from '../platform.ts';
 import type { ChatLocation } from '../port.ts';

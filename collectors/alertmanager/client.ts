@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { isAlertSentByHomeostat, toExternalAlert } from '../../model/alerts/alertmanager-alert.ts';
 import type { ExternalAlert, ExternalSilence } from '../../model/alerts/external-alert.ts';
 import { t } from '../../model/messages/language.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { type ClusterSelector, isOfOtherCluster } from '../../model/telemetry/cluster-selector.ts';
 import { fetchHttpText, type HttpFailure } from '../../net/fetch-text.ts';
 import type { HttpEndpoint } from '../prometheus/client.ts';
@@ -99,18 +100,10 @@ async function read<Schema extends z.ZodType>(
   const url = `${server.url.replace(/\/+$/, '')}/api/v2/${path}`;
   const response = await fetchHttpText(url, server, { signal, bytesMax: answerBytesMax });
   if (!response.ok) return response;
-  const parsed = schema.safeParse(parse(response.text));
+  const parsed = schema.safeParse(tryParseJson(response.text));
   if (response.statusCode === 200 && parsed.success) return { ok: true, data: parsed.data };
   const why = t`the response is not from an Alertmanager API (${response.statusCode} to ${path})`;
   return { ok: false, why, fix: t`set \`url\` to the address of its API; for Mimir it ends in \`/alertmanager\`` };
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }
 
 type Matcher = z.output<typeof matcher>;

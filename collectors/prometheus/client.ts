@@ -1,4 +1,5 @@
 import { t } from '../../model/messages/language.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import {
   fetchHttpText,
   type HttpAccess,
@@ -46,7 +47,7 @@ const sizeLimit = /too (many|large|long|big|much)|exceed|limit|timed out|more th
 const rateLimit = /too many (queries|requests|outstanding|concurrent)|rate.?limit|rate exceeded|throttl|concurren/i;
 
 function parseApiResponse({ statusCode, text }: HttpTextResponse, path: string): PrometheusResponse {
-  const envelope = parse(text);
+  const envelope = tryParseJson(text) as Envelope | null | undefined;
   if (envelope?.status === 'success') return partialIn(envelope, path) ?? { ok: true, data: envelope.data };
   const isRefusal = [400, 413, 422].includes(statusCode) || statusCode >= 500;
   // A gateway may report "query too large" outside the `error` field or as plain text, so search the whole body.
@@ -77,11 +78,3 @@ function partialIn({ warnings, isPartial }: Envelope, path: string): HttpFailure
 }
 
 type Envelope = Readonly<Partial<Record<'status' | 'data' | 'error' | 'warnings' | 'isPartial', unknown>>>;
-
-function parse(text: string): Envelope | null {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}

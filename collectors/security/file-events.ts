@@ -1,8 +1,9 @@
 import type { SecurityObservation } from '../../model/observation.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { auditLacksPodSpecs, parseAuditEvent } from './audit-events.ts';
 import { parseFalcoEvent } from './falco-events.ts';
 import { journalSecurityEvents } from './journal-events.ts';
-import { asBoundedString, asJsonArray, asJsonObject, parseJsonOrUndefined } from './json-fields.ts';
+import { asBoundedString, asJsonArray, asJsonObject } from './json-fields.ts';
 import { parseSyslogEvents } from './syslog-events.ts';
 
 const source = 'file';
@@ -37,10 +38,10 @@ export function parseSecurityLogFile(
  * json-pretty` output.
  */
 function recordsOf(lines: readonly string[]): unknown[] {
-  const isDocument = parseJsonOrUndefined(lines[0] ?? '') === undefined && /^\s*[[{]/.test(lines[0] ?? '');
+  const isDocument = tryParseJson(lines[0] ?? '') === undefined && /^\s*[[{]/.test(lines[0] ?? '');
   const texts = isDocument ? lines.join('\n').split(/(?<=\n\})\n(?=\{)/) : [];
-  const documents = texts.map(parseJsonOrUndefined);
-  const values = documents.some((one) => one !== undefined) ? documents : lines.map(parseJsonOrUndefined);
+  const documents = texts.map(tryParseJson);
+  const values = documents.some((one) => one !== undefined) ? documents : lines.map(tryParseJson);
   return values.flatMap((value) =>
     asJsonObject(value).kind === 'EventList' ? asJsonArray(asJsonObject(value).items) : value,
   );

@@ -10,12 +10,3 @@ export const asJsonObject = (value: unknown): JsonFields =>
 export const asJsonArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 export const asBoundedString = (value: unknown, charsMax = 300): string | null =>
   typeof value === 'string' && value !== '' ? value.slice(0, charsMax) : null;
-
-export function parseJsonOrUndefined(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
-}

@@ -1,12 +1,12 @@
 import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Collector } from '../../agent/ports.ts';
 import type { Observation } from '../../model/observation.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import type { LogFilePattern } from '../logs/file-pattern.ts';
 import { LogFilesTailer, type StoredFilePositions } from '../logs/followed-files.ts';
 import { parseAuditEvent } from './audit-events.ts';
 import { parseFalcoEvent } from './falco-events.ts';
-import { parseJsonOrUndefined } from './json-fields.ts';
 import { clusterSecurityObservations } from './observations.ts';
 
 const source = 'security-logs';
@@ -101,7 +101,7 @@ class SecurityLogReader {
     for (const [format, files] of this.#files) {
       const { parse, proof } = formats[format];
       const lines = await linesOf(files);
-      const events = lines.flatMap((line) => parse(parseJsonOrUndefined(line)) ?? []);
+      const events = lines.flatMap((line) => parse(tryParseJson(line)) ?? []);
       const nowMs = clock.nowMs();
       if (events.length < lines.length)
         this.#report(`${lines.length - events.length} lines are not ${format} events in JSON, or longer than 256 KiB`);

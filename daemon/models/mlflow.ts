@@ -3,11 +3,12 @@ import { z } from 'zod';
 import type { MlflowConfig } from '../../config/models.ts';
 import { t } from '../../model/messages/language.ts';
 import type { RegistryVersion } from '../../model/prediction/own-model.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 import { basicAuthHeader } from '../../net/connection.ts';
 import { toOutboundError } from '../../net/error.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
-import { readBodyBytes, tryParseJson } from '../../net/responses.ts';
+import { readBodyBytes } from '../../net/responses.ts';
 import { joinUrlPath } from '../../notifiers/send.ts';
 
 const timeoutMs = 10_000;

@@ -1,7 +1,7 @@
 import { DeleteMessageBatchCommand, type Message, ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import { z } from 'zod';
 import type { Clock } from '../../agent/ports.ts';
-import { tryParseJson } from '../../net/responses.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import type { AwsClients } from './clients.ts';
 
 const interruption = 'EC2 Spot Instance Interruption Warning';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tryParseJson } from '../../net/responses.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { javaExceptionCauseChain, sanitizeErrorLine } from '../shared/error-text.ts';
 import { flinkFailureCauseOf } from './failure-causes.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { z } from 'zod';
-import { tryParseJson } from '../../net/responses.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { RequestRejected } from '../../net/rest-client.ts';
 import type { ActionHandler, PolledEngine } from '../shared/polled-engine.ts';
 import { stripeWidthOf, widestEcPolicy } from './erasure-coding.ts';

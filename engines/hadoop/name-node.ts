@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tryParseJson } from '../../net/responses.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import type { RestClient } from '../../net/rest-client.ts';
 import { RequestRejected } from '../../net/rest-client.ts';
 

@@ -1,4 +1,5 @@
 import { truncateLogText } from '../../collectors/log-text.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import type { HostPollSection, HostPollSectionScript, RunningHostFeature, SshHost } from './feature.ts';
 import type { HostJournalEntry } from './journal-entry.ts';
 
@@ -53,12 +54,14 @@ export function systemdJournalPollSection(
 
 /** Parses one line of `journalctl -o json`; null if it is not a journal entry. */
 export function parseHostJournalEntry(line: string, clockOffsetMs = 0): HostJournalEntry | null {
-  const entry = jsonObject(line);
+  const entry = line.startsWith('{')
+    ? (tryParseJson(line) as Readonly<Record<string, unknown>> | undefined)
+    : undefined;
   // A repeated field is encoded as an array, and is not trusted.
   const text = (name: string) => (typeof entry?.[name] === 'string' ? (entry[name] as string) : null);
   const number = (name: string) => (/^\d{1,18}$/.test(text(name) ?? '') ? Number(text(name)) : null);
   const [cursor, atUs] = [text('__CURSOR'), number('__REALTIME_TIMESTAMP')];
-  if (entry === null || cursor === null || !isCursor.test(cursor) || atUs === null) return null;
+  if (entry === undefined || cursor === null || !isCursor.test(cursor) || atUs === null) return null;
   const bytes = Array.isArray(entry.MESSAGE) ? entry.MESSAGE.filter(Number.isInteger) : [];
   return {
     cursor,
@@ -77,14 +80,4 @@ export function parseHostJournalEntry(line: string, clockOffsetMs = 0): HostJour
       bootId: text('_BOOT_ID'),
     },
   };
-}
-
-function jsonObject(line: string): Readonly<Record<string, unknown>> | null {
-  if (!line.startsWith('{')) return null;
-  try {
-    return JSON.parse(line);
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
 }

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { t } from '../../model/messages/language.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { OutboundError, suggestOutboundFix } from '../../net/error.ts';
 import { OutboundHttp, type OutboundRequest } from '../../net/http-client.ts';
-import { tryParseJson } from '../../net/responses.ts';
 import { callBudgetUsedUpMessage } from '../../net/rest-client.ts';
 import { CloudRequestRejected } from '../shared/cloud-actuator.ts';
 import type { CloudContext } from '../shared/cloud-provider.ts';

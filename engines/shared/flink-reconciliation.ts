@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tryParseJson } from '../../net/responses.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 
 /* What the Flink and Kubernetes integrations must agree on about the Flink operator's resources. */
 

@@ -1,6 +1,6 @@
 import { createParser } from 'eventsource-parser';
 import { z } from 'zod';
-import { tryParseJson } from '../../net/responses.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { LlmFailure, parseLlmErrorBody } from './failure.ts';
 
 /*

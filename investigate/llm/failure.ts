@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { OutboundError } from '../../net/error.ts';
-import { retryAfterMsOf, tryParseJson } from '../../net/responses.ts';
+import { retryAfterMsOf } from '../../net/responses.ts';
 
 /** Why a request to a model gave no usable reply. */
 export class LlmFailure extends Error {

@@ -6,6 +6,7 @@ import type { Inspection } from '../../model/investigation/inspection.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { t } from '../../model/messages/language.ts';
 import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { readableNamespaces } from '../../views/query/read-access.ts';
 import type { ToolScope } from '../../views/query/tool-scope.ts';
 import { listedLogStoreTools, withClient } from '../llm/mcp-client.ts';
@@ -23,7 +24,7 @@ export async function fetchLogStore(
   if (readableNamespaces(scope) !== null)
     return t`The log store cannot be confined to what you may read; use the tool log_search.`;
   const [, name = '', rest] = /^([^\s{]*)(.*)/s.exec(query.trim()) ?? [];
-  const args = parsed(rest || '{}');
+  const args = tryParseJson(rest || '{}');
   if (query.trim() !== '' && !(store.readOnlyTools.includes(name) && isPlainMap(args)))
     return t`Write a tool and its arguments as a JSON object. The tools are: ${store.readOnlyTools.join(', ')}`;
   if (!rest || !isPlainMap(args)) {
@@ -42,7 +43,7 @@ export async function fetchLogStore(
   );
   if (isError) return `${name}: ${texts.join(' ')}`;
   // A server may repeat its structured result as text, or only summarize it there.
-  const inText = texts.map((text) => parsed(text) ?? text);
+  const inText = texts.map((text) => tryParseJson(text) ?? text);
   const values = [...inText, ...(structuredContent && !repeats(structuredContent, inText) ? [structuredContent] : [])];
   // Joined, because a private key spans several lines.
   const lines = withoutSecrets(recordsOf(values).join('\n')).split('\n').filter(Boolean);
@@ -63,14 +64,6 @@ const parametersOf = ({ inputSchema: { properties = {}, required = [] } }: Tool)
   Object.entries(properties).map(
     ([key, schema]) => `${key}${required.includes(key) ? ' (required)' : ''} ${JSON.stringify(schema)}`,
   );
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 type Field = readonly [path: string, value: unknown];
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { contentHashOf } from '../../agent/knowledge/hash-chain.ts';
 import type { AgentReport, FleetQueryResult, FleetUpdate } from '../../model/cluster/fleet.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { escapeForDisplay } from '../../model/text.ts';
 
 const text = z.string().transform((value) => escapeForDisplay(value, 1_000));
@@ -43,11 +44,7 @@ export const platformLimitsVersion = (limits: string | null): string | null =>
 
 /** Returns null if the stored text is not a valid report. */
 export function parseFleetReport({ report }: AgentReport): FleetReport | null {
-  try {
-    return schema.parse(JSON.parse(report));
-  } catch {
-    return null;
-  }
+  return schema.safeParse(tryParseJson(report)).data ?? null;
 }
 
 /**

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { DiskReading } from '../../../model/observation.ts';
 import type { FailurePrediction } from '../../../model/prediction/forecast.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import { hourMs } from '../../../model/time.ts';
 import type { ReceivedDiskReading } from '../../monitor/monitor.ts';
 import type { StepLog } from '../../step-log.ts';
@@ -35,12 +36,7 @@ export function restoreDiskStates(learned: ReadonlyMap<string, string>): DiskSta
 
 /** Parses a disk's stored readings. Returns an empty list if the entry is corrupt. */
 function readingsIn(text: string): DeviceReading[] {
-  try {
-    return storedReadingsSchema.safeParse(JSON.parse(text)).data ?? [];
-  } catch (error) {
-    if (error instanceof SyntaxError) return [];
-    throw error;
-  }
+  return storedReadingsSchema.safeParse(tryParseJson(text)).data ?? [];
 }
 
 const diskOf = (readings: readonly DeviceReading[]): DiskState => ({ readings, hazard: undefined, reportedAtMs: 0 });

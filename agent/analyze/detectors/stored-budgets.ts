@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import { dayMs, minuteMs } from '../../../model/time.ts';
 import type { SloState } from './slo.ts';
 
@@ -20,10 +21,6 @@ export function takeDueSloBudgets(state: SloState, trust: string): { key: string
 
 /** Restores the spent error budgets after a restart. A damaged entry is ignored. */
 export function restoreSloBudgets(state: SloState, trust: string, stored: ReadonlyMap<string, string>): void {
-  try {
-    for (const [id, bad] of schema.safeParse(JSON.parse(stored.get(keyOf(trust)) ?? '[]')).data ?? [])
-      state.byId.set(id, { bad, badSinceMs: null });
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-  }
+  for (const [id, bad] of schema.safeParse(tryParseJson(stored.get(keyOf(trust)))).data ?? [])
+    state.byId.set(id, { bad, badSinceMs: null });
 }

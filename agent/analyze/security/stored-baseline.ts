@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import type { SecurityDetector } from './detector.ts';
 import { WeeklyPeak } from './weekly-peak.ts';
 
@@ -43,12 +44,7 @@ export function restoreSecurityBaseline(
   { vouched: { guessing, requests, egress } }: SecurityDetector,
   text: string,
 ): void {
-  let stored: z.output<typeof schema> | undefined;
-  try {
-    stored = schema.safeParse(JSON.parse(text)).data;
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-  }
+  const stored = schema.safeParse(tryParseJson(text)).data;
   for (const [address, { atMs, accounts }] of stored?.logins ?? [])
     for (const account of accounts) guessing.learn({ address, account }, atMs);
   for (const [key, atMs] of stored?.keys ?? []) guessing.keys.knownSinceMs.set(key, atMs);

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import { dayMs } from '../../../model/time.ts';
 
 /** Traffic history is kept for just over four weeks, which gives four samples of each weekday. */
@@ -46,12 +47,7 @@ export const emptyTrafficHistory = (): TrafficHistory => ({
 
 /** Returns an empty history for corrupt state or another version's format; the history is then learned again. */
 export function parseTrafficHistory(text: string | undefined): TrafficHistory {
-  try {
-    return schema.safeParse(JSON.parse(text ?? 'null')).data ?? emptyTrafficHistory();
-  } catch (error) {
-    if (error instanceof SyntaxError) return emptyTrafficHistory();
-    throw error;
-  }
+  return schema.safeParse(tryParseJson(text)).data ?? emptyTrafficHistory();
 }
 
 interface Sample {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Stage, StageRef } from '../../../model/pipeline/stage.ts';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import { type IntegrationCapabilities, trustLevelOfIntegration } from '../../integration.ts';
 import type { SourceInventorySnapshot } from '../merge-inventory.ts';
@@ -90,11 +91,7 @@ export class Pipeline {
 
   /** Loads the saved schedules. If they are corrupt, they are learned again. */
   restore(learned: ReadonlyMap<string, string>): void {
-    try {
-      this.#stored = new Map(storedSchema.safeParse(JSON.parse(learned.get(storeKey) ?? '[]')).data);
-    } catch (error) {
-      if (!(error instanceof SyntaxError)) throw error;
-    }
+    this.#stored = new Map(storedSchema.safeParse(tryParseJson(learned.get(storeKey))).data);
   }
 
   /** The schedules, if it is time to save them: every minute, or up to every ten for thousands of stages. */

@@ -7,6 +7,7 @@ import {
   unsupportedTranslation,
 } from '../../../model/actions/runbook-command.ts';
 import { t } from '../../../model/messages/language.ts';
+import { tryParseJson } from '../../../model/strings/json.ts';
 
 const dataFlags = ['-d', '--data', '--data-raw', '--data-binary', '--json'];
 const withValue = [
@@ -33,13 +34,14 @@ export function translateCurl(args: readonly string[]): CommandTranslation | nul
     .map((header) => header.split(/: *(.*)/s, 2));
   if (headers.some((pair) => pair.length < 2)) return unsupportedFlagTranslation('--header');
   const data = valuesOf(...dataFlags).join('&');
-  const body = data === '' ? {} : jsonBody(data);
-  if (body === null) return unsupportedTranslation(t`the body of a declared request must be literal JSON`);
+  const body = tryParseJson(data);
+  if (data !== '' && body === undefined)
+    return unsupportedTranslation(t`the body of a declared request must be literal JSON`);
   const http = {
     method: method ?? 'POST',
     url,
     ...(headers.length > 0 && { headers: Object.fromEntries(headers) }),
-    ...body,
+    ...(body !== undefined && { body }),
   };
   const dropped = names.filter((name) => ignored.includes(name));
   const command = {
@@ -48,13 +50,4 @@ export function translateCurl(args: readonly string[]): CommandTranslation | nul
     ...(dropped.length > 0 && { note: t`${dropped.join(' ')} is ignored in the playbook` }),
   };
   return { kind: 'declarable', commands: [command] };
-}
-
-function jsonBody(text: string): { body: unknown } | null {
-  try {
-    return { body: JSON.parse(text) };
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tryParseJson } from '../../../net/responses.ts';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import type { FlinkResource } from './resources.ts';
 
 /** Holds what the agent replaced in `spec.job`, so that going back leaves the spec as it was, after a restart too. */

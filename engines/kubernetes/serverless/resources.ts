@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Serverless } from '../../../model/capacity/serverless.ts';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import type { DesiredField } from '../fields.ts';
 import type { KubeCondition, KubernetesObject } from '../objects.ts';
 
@@ -49,11 +50,7 @@ type WarmUpNote = z.output<typeof noteShape>;
 
 export function warmUpNoteOf({ metadata }: KubernetesObject, noteKey: string): WarmUpNote | undefined {
   const text = metadata.annotations?.[noteKey];
-  try {
-    return text === undefined ? undefined : noteShape.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
+  return noteShape.safeParse(tryParseJson(text)).data;
 }
 
 type Original = Omit<WarmUpNote, 'to'>;

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { otlpIdLengthMax } from '../../../collectors/otlp/entity.ts';
 import { isValidMeasurement, seriesAttributesMax } from '../../../collectors/otlp/observations.ts';
 import { type EntityRef, entityKey, entityKinds } from '../../../model/entity.ts';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import type { MetricPoint } from '../../../model/telemetry/point.ts';
 import { natsSubjectTokenSchema } from './settings.ts';
 
@@ -88,11 +89,5 @@ export const parseHeartbeat = readerOf(beat);
 
 /** A parser that returns null for invalid messages, since any client of the server may have written them. */
 function readerOf<Content>(schema: z.ZodType<Content>): (text: string) => Content | null {
-  return (text) => {
-    try {
-      return schema.parse(JSON.parse(text));
-    } catch {
-      return null;
-    }
-  };
+  return (text) => schema.safeParse(tryParseJson(text)).data ?? null;
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { failureHorizonMs } from '../../../../model/prediction/own-model.ts';
+import { tryParseJson } from '../../../../model/strings/json.ts';
 
 /** One input of the failure model with its outcome, for training. */
 export interface FailureSample {
@@ -117,11 +118,7 @@ export function readFailureSamples(
 
 /** An unreadable chunk is treated as missing. */
 function parseChunk(text: string | undefined): Chunk | null {
-  try {
-    return text === undefined ? null : chunkSchema.parse(JSON.parse(text));
-  } catch {
-    return null;
-  }
+  return chunkSchema.safeParse(tryParseJson(text)).data ?? null;
 }
 
 /**
