@@ -28,7 +28,7 @@ import { ScrapedMetrics } from './scrape/scraped-metrics.ts';
 import type { ScrapedSeries } from './scrape/scraped-series.ts';
 import { SeriesChangeDetector } from './scrape/series-change-detector.ts';
 import type { PrometheusLabels, PrometheusSeries } from './series.ts';
-import { type LabeledPoint, seriesSnapshotAt } from './series-snapshot.ts';
+import { type LabeledPoint, latestSeriesSnapshot } from './series-snapshot.ts';
 import type { PrometheusMetricsReader } from './server-reader.ts';
 import { isConventionalMetric } from './slis/conventions.ts';
 import { scrapedCounters } from './slis/counter-source.ts';
@@ -300,12 +300,12 @@ function buildSnapshot(
     const { job = '', instance = '' } = own[0]!.labels;
     return syntheticSeries(hostCoresMetric, { job, instance }, own.length);
   });
-  const byName = new Map(seriesSnapshotAt(ups, null));
+  const byName = new Map(latestSeriesSnapshot(ups));
   const append = (name: string, ...lists: (readonly LabeledPoint[])[]) =>
     byName.set(name, (byName.get(name) ?? []).concat(...lists));
   for (const [name, lists] of Map.groupBy(known, ([first]) => first?.name))
     if (name !== undefined) append(name, ...lists.map((list) => list.map(newestPointOf)));
-  for (const [name, points] of seriesSnapshotAt(cores, null)) append(name, points);
+  for (const [name, points] of latestSeriesSnapshot(cores)) append(name, points);
   return buildPrometheusSnapshot(byName);
 }
 

@@ -28,7 +28,7 @@ import { seriesToSamples } from './samples.ts';
 import { queriesForMetric } from './selectors.ts';
 import type { PrometheusSeries } from './series.ts';
 import type { SeriesEntityLookups } from './series-entities.ts';
-import { seriesSnapshotAt } from './series-snapshot.ts';
+import { latestSeriesSnapshot } from './series-snapshot.ts';
 import { createServiceReader, type ServiceReader } from './service-reader.ts';
 import { buildPrometheusSnapshot, type PrometheusSnapshot } from './snapshot.ts';
 import { coarseStepMsOf, type PrometheusResult, type PrometheusSource } from './source.ts';
@@ -71,7 +71,7 @@ export async function queryPrometheusInventory(
   const series = first.ok && (hasNewBeans || hasNewExporter) ? await query() : first;
   if (!series.ok) return series;
   if (series.found.length === 0) return { ok: true, found: null };
-  const seriesSnapshot = seriesSnapshotAt(series.found, null);
+  const seriesSnapshot = latestSeriesSnapshot(series.found);
   const completeness = await checkKubeStateMetricsUp(run, seriesSnapshot);
   if (!completeness.ok) return completeness;
   const last = lastInventoryOf(source);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seriesSnapshotAt } from '../../../collectors/prometheus/series-snapshot.ts';
+import { latestSeriesSnapshot } from '../../../collectors/prometheus/series-snapshot.ts';
 import { backfillRanges } from '../../../collectors/prometheus/server-reader.ts';
 import { createPrometheusRestartDetector } from '../../../collectors/prometheus/server-restart.ts';
 import { buildPrometheusSnapshot } from '../../../collectors/prometheus/snapshot.ts';
@@ -29,7 +29,7 @@ test('a missing target counts as removed, unless the server has just restarted',
       ...targets.map((instance) => seriesNamed('up', instance)),
       ...(isRemembered ? [seriesNamed('remembered', '')] : []),
     ];
-    return buildPrometheusSnapshot(seriesSnapshotAt(series, null));
+    return buildPrometheusSnapshot(latestSeriesSnapshot(series));
   };
   const whyNot = createPrometheusRestartDetector();
   expect(whyNot(seen(['a:1', 'b:1', 'c:1'], true))).toBeNull();

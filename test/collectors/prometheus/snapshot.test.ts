@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PrometheusLabels } from '../../../collectors/prometheus/series.ts';
-import { seriesSnapshotAt } from '../../../collectors/prometheus/series-snapshot.ts';
+import { latestSeriesSnapshot } from '../../../collectors/prometheus/series-snapshot.ts';
 import { buildPrometheusSnapshot } from '../../../collectors/prometheus/snapshot.ts';
 
 type Row = readonly [name: string, labels: PrometheusLabels, value?: number];
@@ -11,7 +11,7 @@ function snapshotFrom(...rows: readonly Row[]) {
     labels: { __name__, ...labels },
     points: [{ atMs: 0, value }],
   }));
-  const { part, rules } = buildPrometheusSnapshot(seriesSnapshotAt(series, null));
+  const { part, rules } = buildPrometheusSnapshot(latestSeriesSnapshot(series));
   return {
     ...part,
     rules,
@@ -185,12 +185,4 @@ test('queries a recording rule instead of its raw series if it covers every host
     snapshotFrom(...rows).rules.some(({ sum }) => 'instance:node_cpu_utilisation:rate5m' in sum);
   expect(asked(...hosts, recorded('a:9100'))).toBe(false);
   expect(asked(...hosts, recorded('a:9100'), recorded('b:9100'))).toBe(true);
-});
-
-test('a historical snapshot uses only the samples that were current at that time', () => {
-  const points = [0, 60_000, 120_000].map((atMs) => ({ atMs, value: atMs }));
-  const series = [{ labels: { __name__: 'up' }, points }];
-  expect(seriesSnapshotAt(series, 61_000).get('up')).toMatchObject([{ value: 60_000 }]);
-  expect(seriesSnapshotAt(series, -1).size).toBe(0);
-  expect(seriesSnapshotAt(series, 420_000).size).toBe(0);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parsePrometheusExposition } from '../../../collectors/prometheus/exposition.ts';
 import { seriesToSamples } from '../../../collectors/prometheus/samples.ts';
-import { seriesSnapshotAt } from '../../../collectors/prometheus/series-snapshot.ts';
+import { latestSeriesSnapshot } from '../../../collectors/prometheus/series-snapshot.ts';
 import { buildPrometheusSnapshot } from '../../../collectors/prometheus/snapshot.ts';
 
 /** Lines as a Spark driver serves them at `/metrics/executors/prometheus`, with a space after each comma. */
@@ -19,7 +19,7 @@ test('a Spark driver yields one job, with failed tasks and disk use summed over 
       points: [{ atMs: 1_000, value }],
     }),
   );
-  const { part, names } = buildPrometheusSnapshot(seriesSnapshotAt(series, null));
+  const { part, names } = buildPrometheusSnapshot(latestSeriesSnapshot(series));
   expect(part.jobs).toEqual([{ id: 'nightly', workloadId: 'spark', state: 'running', attempts: 1 }]);
   expect(seriesToSamples(series, names).map(({ name, value }) => `${name} ${value}`)).toEqual([
     'disk.usage 300',

@@ -5,7 +5,7 @@ import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../../agent/monitor/monitor.ts';
 import { readingsAt } from '../../../../collectors/prometheus/resources/readings.ts';
 import { usageRowsOfProfiles } from '../../../../collectors/prometheus/resources/usage-rows.ts';
-import { seriesSnapshotAt } from '../../../../collectors/prometheus/series-snapshot.ts';
+import { latestSeriesSnapshot } from '../../../../collectors/prometheus/series-snapshot.ts';
 import { buildPrometheusSnapshot } from '../../../../collectors/prometheus/snapshot.ts';
 import { profilesOf } from '../../../../collectors/prometheus/source.ts';
 import type { MetricSample } from '../../../../model/observation.ts';
@@ -31,7 +31,7 @@ function warnings(rows: readonly Row[], usageAt: (minute: number) => Usage, from
     labels: { __name__, ...pod, ...labels },
     points: [{ atMs: 0, value }],
   }));
-  const { part, names } = buildPrometheusSnapshot(seriesSnapshotAt(series, null));
+  const { part, names } = buildPrometheusSnapshot(latestSeriesSnapshot(series));
   const [monitor, analysis, found] = [createMonitor({ clusterId: 'test' }), createAnalysis(), new Set<string>()];
   for (let minute = 0; minute <= 20; minute += 0.25) {
     const nowMs = startMs + 60_000 * minute;
