@@ -59,8 +59,8 @@ export function verifyJournal(stateDir: string, anchorPath: string): JournalChec
 }
 
 /** Verifies the hash chain of a journal export. The original journal is not needed. */
-export function verifyJournalExport(lines: Iterable<string>, anchorPath: string | null): JournalCheck {
-  return verifyRows(Iterator.from(lines).map(importJournalLine), anchorPath);
+export function verifyJournalExport(lines: Iterable<string>): JournalCheck {
+  return verifyRows(Iterator.from(lines).map(importJournalLine), null);
 }
 
 function verifyRows(stored: Iterable<StoredJournalRow>, anchorPath: string | null): JournalCheck {

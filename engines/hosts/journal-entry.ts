@@ -19,7 +19,6 @@ export interface HostJournalEntry {
     readonly exe: string | null;
     readonly unit: string | null;
     readonly transport: string | null;
-    readonly loginUid: number | null;
     readonly bootId: string | null;
   };
 }

@@ -76,7 +76,6 @@ export function parseHostJournalEntry(line: string, clockOffsetMs = 0): HostJour
       exe: text('_EXE'),
       unit: text('_SYSTEMD_UNIT'),
       transport: text('_TRANSPORT'),
-      loginUid: number('_AUDIT_LOGINUID'),
       bootId: text('_BOOT_ID'),
     },
   };

@@ -199,7 +199,6 @@ export interface WorkloadController extends KubernetesObject {
     readonly desiredNumberScheduled?: number;
     readonly numberReady?: number;
     readonly numberAvailable?: number;
-    readonly currentRevision?: string;
     readonly updateRevision?: string;
     readonly conditions?: readonly KubeCondition[];
   };
@@ -255,7 +254,6 @@ export interface HorizontalPodAutoscaler extends KubernetesObject {
   };
   readonly status?: {
     readonly currentReplicas?: number;
-    readonly desiredReplicas?: number;
     readonly conditions?: readonly KubeCondition[];
   };
 }

@@ -39,14 +39,13 @@ export const protectionWarning = (protection: Statement): Statement =>
   templated(phrase('the undo removes a protection: {0}'), protection);
 
 /** A suspect with its diff, the evidence against it, and its undo. */
-export function suspectChangeLines(suspect: SuspectChange, fieldsMax = Number.POSITIVE_INFINITY): Statement[] {
+export function suspectChangeLines(suspect: SuspectChange): Statement[] {
   const { isLikely, why } = suspect;
   const fields = shownFieldsOf(suspect);
   const heading = isLikely ? phrase('Likely cause: {0}') : phrase('Also changed: {0}');
   return [
     templated(heading, changeHeading(suspect)),
-    ...fields.slice(0, fieldsMax).map((field) => statement('field-change', field)),
-    ...(fields.length > fieldsMax ? [statement('lines-left-out', { count: fields.length - fieldsMax })] : []),
+    ...fields.map((field) => statement('field-change', field)),
     templated(phrase('  why: {0}'), why),
     ...undoLinesOf(suspect),
   ];

@@ -93,7 +93,7 @@ function checkOfExport(io: CliIo, file: string): JournalCheck {
     }
   };
   try {
-    return verifyJournalExport(lines(), null);
+    return verifyJournalExport(lines());
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     const hint = t`pass a complete file from homeostat audit export`;

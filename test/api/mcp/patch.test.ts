@@ -15,7 +15,6 @@ import { simIntegration } from '../../../sim/integration.ts';
 import { approvalDialog } from '../../../tui/view-model/dialog.ts';
 import { initialUiState } from '../../../tui/view-model/ui-state.ts';
 import type { ApprovalView } from '../../../views/approvals.ts';
-import { patchLinesOf } from '../../../views/patch.ts';
 import { type CliTestBench, createCliTestBench } from '../../cli/fixture.ts';
 import { type DaemonLab, startDaemonLab } from '../../daemon/lab.ts';
 import { createTestView, recordedUiSnapshot, screenText } from '../../tui/fixture.ts';
@@ -150,7 +149,6 @@ test("an MCP client's patch is shown whole in every front end, and its reason in
     expect(text).toMatch(/@@ resources.*- \S*128Mi.*\+ \S*512Mi.*shop\/front.*no new finding/s);
   for (const text of controls) expect(text).not.toContain('trust me');
   for (const text of others) expect(text).toContain('trust me');
-  expect(patchLinesOf(plan, 100)).toEqual([expect.stringContaining('homeostat why D-1')]);
 });
 
 test('a patch that helped is offered again when the fault returns, but only from the same values', async () => {
