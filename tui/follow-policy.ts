@@ -2,6 +2,7 @@ import { t } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import type { PolicyMatrixView } from '../views/policy-matrix.ts';
 import { fetchErrorText } from './api-client.ts';
+import { poll } from './poll.ts';
 import type { TuiDataSource } from './source.ts';
 
 /** The matrix of a large cluster is costly, and seldom changes. */
@@ -9,17 +10,8 @@ const pollIntervalMs = 10_000;
 
 /** Polls the policy matrix, or the reason why there is none; returns a function that stops polling. */
 export function followPolicy(source: TuiDataSource, onRead: (matrix: PolicyMatrixView | string) => void): () => void {
-  let timer: NodeJS.Timeout | undefined;
-  let isOver = false;
-  const read = async () => {
-    const matrix = await source.policyMatrix().catch((error) => escapeForDisplay(fetchErrorText(error)));
-    if (isOver) return;
-    timer = setTimeout(read, pollIntervalMs);
-    onRead(matrix ?? t`no inventory of the cluster yet`);
-  };
-  void read();
-  return () => {
-    isOver = true;
-    clearTimeout(timer);
-  };
+  const read = async () =>
+    (await source.policyMatrix().catch((error) => escapeForDisplay(fetchErrorText(error)))) ??
+    t`no inventory of the cluster yet`;
+  return poll(read, () => pollIntervalMs, onRead);
 }

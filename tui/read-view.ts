@@ -3,6 +3,7 @@ import { escapeForDisplay } from '../model/text.ts';
 import { healthRank } from '../views/entities/health.ts';
 import type { EntityListView } from '../views/entities/types.ts';
 import { fetchErrorText } from './api-client.ts';
+import { poll } from './poll.ts';
 import type { ViewReader } from './source.ts';
 import type { ViewRequest } from './view-model/live-views.ts';
 import type { LiveView } from './view-model/ui-state.ts';
@@ -58,20 +59,7 @@ async function readList(reader: ViewReader, request: ViewRequest & { kind: 'list
 
 /** Polls a view; returns a function that stops polling. */
 export function followView(reader: ViewReader, request: ViewRequest, onRead: (view: LiveView) => void): () => void {
-  let timer: NodeJS.Timeout | undefined;
-  let isOver = false;
-  const read = async () => {
-    const view = await readView(reader, request);
-    if (isOver) return;
-    timer = setTimeout(
-      read,
-      request.kind === 'brief' ? briefIntervalMs : pollIntervalMs * Math.ceil((view.list?.rows.length || 1) / pageRows),
-    );
-    onRead(view);
-  };
-  void read();
-  return () => {
-    isOver = true;
-    clearTimeout(timer);
-  };
+  const intervalMsAfter = (view: LiveView) =>
+    request.kind === 'brief' ? briefIntervalMs : pollIntervalMs * Math.ceil((view.list?.rows.length || 1) / pageRows);
+  return poll(() => readView(reader, request), intervalMsAfter, onRead);
 }
