@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer as createPlainServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
@@ -58,7 +59,7 @@ export async function startApi({ config, agent, clock, webUi }: ApiServerOptions
   server.on('request', getRequestListener(app.fetch, { overrideGlobalObjects: false }));
   server.maxConnections = connectionsMax;
   server.keepAliveTimeout = keepAliveMs;
-  await listen(server, config);
+  await once(server.listen(config.api.port, config.api.host), 'listening');
   const { port } = server.address() as AddressInfo;
   return {
     port,
@@ -72,10 +73,7 @@ export async function startApi({ config, agent, clock, webUi }: ApiServerOptions
       closing.abort();
       removeAddressFile(config, port);
       const cut = setTimeout(() => server.closeAllConnections(), shutdownGraceMs);
-      await new Promise<void>((resolve) => {
-        server.close(() => resolve());
-        server.closeIdleConnections();
-      });
+      await new Promise((resolve) => server.close(resolve));
       clearTimeout(cut);
     },
   };
@@ -92,14 +90,4 @@ async function traceTo(
 ): Promise<AgentTraceExporter> {
   const { exportTraces } = await import('./traces.ts');
   return exportTraces(otel, config.cluster.id, agent);
-}
-
-function listen(server: Server, config: Config): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(config.api.port, config.api.host, () => {
-      server.off('error', reject);
-      resolve();
-    });
-  });
 }

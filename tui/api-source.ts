@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createParser } from 'eventsource-parser';
 import { applyRecordToKnowledge, createKnowledge } from '../agent/knowledge/knowledge.ts';
 import { readAskStream } from '../api/read-progress.ts';
@@ -234,18 +235,8 @@ class ApiSource implements TuiDataSource {
   }
 }
 
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const timer = setTimeout(end, ms);
-    function end(): void {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', end);
-      resolve();
-    }
-    signal.addEventListener('abort', end);
-  });
-}
+/** Ends early, without an error, if the signal aborts. */
+const pause = (ms: number, signal: AbortSignal): Promise<void> => sleep(ms, undefined, { signal }).catch(() => {});
 
 function rejected(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
