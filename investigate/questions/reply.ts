@@ -1,28 +1,27 @@
 import { z } from 'zod';
 import { causeKinds } from '../../model/incident.ts';
-import { extractJsonFromLlmReply, llmReplyLengthMax, stripLlmReasoning } from '../../model/investigation/reply-json.ts';
+import {
+  extractJsonFromLlmReply,
+  llmReplyLengthMax,
+  strictObject,
+  stripLlmReasoning,
+} from '../../model/investigation/reply-json.ts';
 
 /* JSON schema for a string in the LLM's reply. */
 
 const text = (maxLength: number) => ({ type: 'string', maxLength });
 const list = (items: object, maxItems: number) => ({ type: 'array', items, maxItems });
 const orNull = (schema: object) => ({ anyOf: [schema, { type: 'null' }] });
-const object = (properties: object) => ({
-  type: 'object',
-  additionalProperties: false,
-  required: Object.keys(properties),
-  properties,
-});
 const evidence = list(text(120), 3);
 
 /**
  * The JSON schema of the LLM's reply. Every string and list has a maximum length, to stop a small model from repeating
  * itself endlessly.
  */
-export const investigatorReplySchema = object({
-  claims: list(object({ text: text(240), evidence }), 5),
+export const investigatorReplySchema = strictObject({
+  claims: list(strictObject({ text: text(240), evidence }), 5),
   cause: orNull(
-    object({
+    strictObject({
       kind: { type: 'string', enum: causeKinds },
       entity: text(120),
       confidence: { type: 'number' },

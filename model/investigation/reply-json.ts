@@ -33,3 +33,11 @@ export function sanitizeLlmText(text: string): string {
     .replace(/\b[a-z][a-z0-9+.-]*:\/\/\S+/gi, '[link]')
     .trim();
 }
+
+/** The JSON Schema of an object in a reply. OpenAI's strict mode needs every property to be required, and no others. */
+export const strictObject = (properties: object) => ({
+  type: 'object',
+  additionalProperties: false,
+  required: Object.keys(properties),
+  properties,
+});

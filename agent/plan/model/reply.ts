@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { EntityRef } from '../../../model/entity.ts';
-import { extractJsonFromLlmReply } from '../../../model/investigation/reply-json.ts';
+import { extractJsonFromLlmReply, strictObject } from '../../../model/investigation/reply-json.ts';
 import type { BriefQuestion, MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
 
 /** How long the rules wait for a reply, unless `llm.planTimeout` is set. */
@@ -15,13 +15,6 @@ const replyCharsMax = 32_000;
 
 /** `risk` is asked for only where a choice could run unattended. */
 export const replyFields = ['harmed', 'lines', 'cause', 'culprit', 'choices', 'harmful', 'fix', 'readMore'];
-
-const record = (properties: object) => ({
-  type: 'object',
-  additionalProperties: false,
-  required: Object.keys(properties),
-  properties,
-});
 
 /**
  * The JSON Schema of a reply. It uses only what both OpenAI's strict mode and llama.cpp support.
@@ -38,12 +31,12 @@ export function briefReplySchema(
     cause: sentence,
     culprit: { anyOf: [sentence, { type: 'null' }] },
     choices: { type: 'array', items: { type: 'string', enum: menu.map(({ id }) => id) }, maxItems: choicesMax },
-    harmful: { type: 'array', items: record({ entry: { type: 'string' }, why: sentence }), maxItems: listMax },
+    harmful: { type: 'array', items: strictObject({ entry: { type: 'string' }, why: sentence }), maxItems: listMax },
     risk: sentence,
     fix: sentence,
     readMore: { type: 'boolean' },
   };
-  return record(Object.fromEntries(Object.entries(fields).filter(([name]) => only.includes(name))));
+  return strictObject(Object.fromEntries(Object.entries(fields).filter(([name]) => only.includes(name))));
 }
 
 /** Not every server enforces the schema. The fields that decide must be right, and the others may be missing. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { DraftBrief } from '../../../model/investigation/investigated-draft.ts';
-import { extractJsonFromLlmReply } from '../../../model/investigation/reply-json.ts';
+import { extractJsonFromLlmReply, strictObject } from '../../../model/investigation/reply-json.ts';
 import { patchFieldsMax } from '../../../model/patches/resource-patch.ts';
 import { proposalStepsMax } from '../../../model/plans/proposal.ts';
 
@@ -86,12 +86,6 @@ export function parseInvestigatedDraft(text: string) {
 
 const shortText = { type: 'string', maxLength: draftReasonCharsMax };
 const arrayOf = (items: object, maxItems: number) => ({ type: 'array', items, maxItems });
-const record = (properties: object) => ({
-  type: 'object',
-  additionalProperties: false,
-  required: Object.keys(properties),
-  properties,
-});
 
 export function investigatedDraftSchema({
   moves,
@@ -99,7 +93,7 @@ export function investigatedDraftSchema({
   actions,
 }: Pick<DraftBrief, 'moves' | 'mayPatch' | 'actions'>) {
   const textOrNull = { anyOf: [shortText, { type: 'null' }] };
-  return record({
+  return strictObject({
     evidence: arrayOf(shortText, draftEvidenceMax),
     cause: { ...shortText, maxLength: draftCauseCharsMax },
     ruledOut: arrayOf(shortText, draftListMax),
@@ -110,7 +104,10 @@ export function investigatedDraftSchema({
     ...(mayPatch && {
       patch: {
         anyOf: [
-          record({ object: shortText, set: arrayOf({ ...shortText, maxLength: assignmentCharsMax }, patchFieldsMax) }),
+          strictObject({
+            object: shortText,
+            set: arrayOf({ ...shortText, maxLength: assignmentCharsMax }, patchFieldsMax),
+          }),
           { type: 'null' },
         ],
       },
