@@ -2,13 +2,13 @@ import type { Clock, Collector, IntegrationStateStore, Timer } from '../../agent
 import type { EntityRef } from '../../model/entity.ts';
 import type { LogLine, SecurityObservation } from '../../model/observation.ts';
 import { isWaiting } from '../../model/time.ts';
-import { startRepeatingTask } from '../../net/repeat.ts';
 import { parseLogSeverity, requestBeforeCut, truncateLogText } from '../log-text.ts';
 import { journalSecurityEvents } from '../security/journal-events.ts';
 import type { LogFilePattern } from './file-pattern.ts';
 import { LogFilesTailer, type StoredFilePositions } from './followed-files.ts';
 import { SystemdJournalTailer } from './followed-journal.ts';
 import type { SystemdJournalEntry } from './journal-entry.ts';
+import { tailingCollector } from './tailing-collector.ts';
 
 export interface LogSources {
   readonly files: readonly LogFilePattern[];
@@ -47,35 +47,7 @@ const journalRetryMs = 30_000;
 
 /** Collects log lines from files and from the systemd journal. */
 export function logsCollector(options: LogsCollectorOptions): Collector {
-  const { clock, timer, intervalMs = 1_000 } = options;
-  let stop = (): void => {};
-  return {
-    name: source,
-    start(emit, report) {
-      let isStopped = false;
-      const reader = new LogReader(options, (problem) => isStopped || report(problem));
-      const polling = startRepeatingTask({ clock, timer, intervalMs }, async () => {
-        try {
-          const lines = await reader.readNew();
-          if (isStopped) return;
-          if (lines.length > 0) emit(lines);
-          reader.markDelivered();
-        } catch (error) {
-          if (!isStopped) report(`cannot read the logs: ${(error as Error).message}`);
-        }
-      });
-      stop = () => {
-        isStopped = true;
-        polling.end();
-        reader.saveCheckpoint();
-        reader.close();
-      };
-    },
-    stop: () => stop(),
-    // `readFacts` supplies fresh data for the guard's check before an action. The guard does not use log lines, so the
-    // result is empty.
-    readFacts: (_request, done) => void timer.setAt(clock.nowMs(), () => done({ ok: true, observations: [] })),
-  };
+  return tailingCollector(source, options, (report) => new LogReader(options, report));
 }
 
 class LogReader {
@@ -127,6 +99,7 @@ class LogReader {
   }
 
   close(): void {
+    this.saveCheckpoint();
     this.#journal?.end();
     void this.#files.close();
   }

@@ -2,9 +2,9 @@ import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Collector } from '../../agent/ports.ts';
 import type { Observation } from '../../model/observation.ts';
 import { tryParseJson } from '../../model/strings/json.ts';
-import { startRepeatingTask } from '../../net/repeat.ts';
 import type { LogFilePattern } from '../logs/file-pattern.ts';
 import { LogFilesTailer, type StoredFilePositions } from '../logs/followed-files.ts';
+import { tailingCollector } from '../logs/tailing-collector.ts';
 import { parseAuditEvent } from './audit-events.ts';
 import { parseFalcoEvent } from './falco-events.ts';
 import { clusterSecurityObservations } from './observations.ts';
@@ -37,32 +37,7 @@ export function securityLogsCollector(
   patterns: Readonly<Record<Format, readonly LogFilePattern[]>>,
   context: Context,
 ): Collector {
-  const { clock, timer } = context;
-  let stop = (): void => {};
-  return {
-    name: source,
-    start(emit, report) {
-      let isStopped = false;
-      const reader = new SecurityLogReader(patterns, context, (problem) => isStopped || report(problem));
-      const polling = startRepeatingTask({ clock, timer, intervalMs: 1_000 }, async () => {
-        try {
-          const observations = await reader.readNew();
-          if (isStopped) return;
-          emit(observations);
-          reader.markDelivered();
-        } catch (error) {
-          if (!isStopped) report(`cannot read the logs: ${(error as Error).message}`);
-        }
-      });
-      stop = () => {
-        isStopped = true;
-        polling.end();
-        reader.close();
-      };
-    },
-    stop: () => stop(),
-    readFacts: (_request, done) => void timer.setAt(clock.nowMs(), () => done({ ok: true, observations: [] })),
-  };
+  return tailingCollector(source, context, (report) => new SecurityLogReader(patterns, context, report));
 }
 
 class SecurityLogReader {
