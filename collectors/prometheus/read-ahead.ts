@@ -1,4 +1,5 @@
 import type { SteppedTimeRange } from '../../agent/ports.ts';
+import { bisect } from '../../model/collections/bisect.ts';
 import { sum } from '../../model/statistics.ts';
 import type { PrometheusSeries } from './series.ts';
 import type { PrometheusResult } from './source.ts';
@@ -93,12 +94,8 @@ function between<Point extends { readonly atMs: number }>(
   afterMs: number,
   toMs: number,
 ): Point[] {
-  let [from, to] = [0, sorted.length];
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if ((sorted[middle]?.atMs ?? Infinity) <= afterMs) from = middle + 1;
-    else to = middle;
-  }
+  const from = bisect(0, sorted.length, (at) => sorted[at]!.atMs > afterMs);
+  let to = from;
   while ((sorted[to]?.atMs ?? Infinity) <= toMs) to += 1;
   return sorted.slice(from, to);
 }

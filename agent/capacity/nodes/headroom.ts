@@ -12,6 +12,7 @@ import {
   sumResources,
   unitsToCover,
 } from '../../../model/cluster/resources.ts';
+import { bisect } from '../../../model/collections/bisect.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { nodesToMeetHeadroom, requestedBy } from '../../monitor/node-sizes.ts';
@@ -83,13 +84,7 @@ function notFittingElsewhere({ soon, shared }: NodeGroupDemand): HostedInstance[
 
 /** The largest count up to `max` that is ok, given that all below an ok one are ok too. */
 function largestCount(max: number, isOk: (count: number) => boolean): number {
-  let [low, high] = [0, max + 1];
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (isOk(middle)) low = middle;
-    else high = middle;
-  }
-  return low;
+  return bisect(1, max + 1, (count) => !isOk(count)) - 1;
 }
 
 /**

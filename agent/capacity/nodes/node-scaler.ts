@@ -1,3 +1,4 @@
+import { bisect } from '../../../model/collections/bisect.ts';
 import { type BinPackingNode, fitsByBinPacking, type HostedInstance } from '../bin-packing.ts';
 import { peakWithMargin } from '../load-forecast.ts';
 import { clampReplicas, replicasForLoad } from '../replica-count.ts';
@@ -50,13 +51,7 @@ function emptyNodesFor(
     bins.length + count >= spare &&
     fitsByBinPacking([...bins, ...new Array<BinPackingNode>(count).fill(empty)], placeable, spare);
   if (isEnough(0)) return Number(bins.length === 0 && placeable.length > 0);
-  let [low, high] = [0, placeable.length + spare];
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (isEnough(middle)) high = middle;
-    else low = middle;
-  }
-  return high;
+  return bisect(1, placeable.length + spare, isEnough);
 }
 
 /**

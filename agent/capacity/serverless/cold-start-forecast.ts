@@ -1,3 +1,4 @@
+import { bisect } from '../../../model/collections/bisect.ts';
 import { dayMs, minuteMs } from '../../../model/time.ts';
 import type { TrafficHistory, TrafficSpan } from './traffic-history.ts';
 
@@ -44,12 +45,8 @@ const overlapMs = (a: TrafficSpan, b: TrafficSpan): number =>
 
 /** Items that overlap a span. The list must be sorted and free of overlaps. */
 function within<Item extends TrafficSpan>(items: readonly Item[], { fromMs, toMs }: TrafficSpan): Item[] {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (items[middle]!.toMs < fromMs) low = middle + 1;
-    else high = middle;
-  }
+  const low = bisect(0, items.length, (at) => items[at]!.toMs >= fromMs);
+  let high = low;
   while (high < items.length && items[high]!.fromMs <= toMs) high += 1;
   return items.slice(low, high);
 }

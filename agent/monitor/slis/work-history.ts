@@ -1,3 +1,4 @@
+import { bisect } from '../../../model/collections/bisect.ts';
 import { isSameData } from '../../../model/collections/same-data.ts';
 import { type Sli, sumWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
@@ -47,13 +48,7 @@ const stepEndOf = ({ toMs }: WorkPeriod): number => Math.ceil(toMs / stepMs) * s
 
 /** How many of these periods have ended by a time. */
 function countEndedBy(periods: readonly WorkPeriod[], atMs: number): number {
-  let [low, high] = [0, periods.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((periods[middle]?.toMs ?? Infinity) <= atMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return bisect(0, periods.length, (at) => periods[at]!.toMs > atMs);
 }
 
 const endingIn = (periods: readonly WorkPeriod[], afterMs: number, toMs: number): WorkPeriod[] =>
