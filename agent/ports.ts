@@ -4,7 +4,7 @@ import type { ActionName, ActionSpec } from '../model/actions.ts';
 import type { Notification, NotificationMessage, PagedGroup } from '../model/alerts/paging.ts';
 import type { FleetUpdate } from '../model/cluster/fleet.ts';
 import type { CommandResult } from '../model/command.ts';
-import type { ActionId, DecisionId, EntityRef, IncidentId } from '../model/entity.ts';
+import type { ActionId, EntityRef, IncidentId } from '../model/entity.ts';
 import type { DraftBrief, DraftSubjects } from '../model/investigation/investigated-draft.ts';
 import type { ToolFact } from '../model/investigation/investigation.ts';
 import type { Observation } from '../model/observation.ts';
@@ -266,7 +266,6 @@ export interface FleetStateSource {
 }
 
 export interface LanguageModelRequest {
-  readonly decisionId: DecisionId;
   readonly system: string;
   readonly user: string;
   /** JSON Schema of the only acceptable reply. */

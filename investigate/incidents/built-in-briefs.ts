@@ -38,9 +38,7 @@ export async function scoreBuiltInBriefs(
     const question = questionOf(user, culprit);
     const request = { system, user, replySchema: briefReplySchema(question), maxCompletionTokens: briefReplyTokensMax };
     const startMs = clock.nowMs();
-    const answer = await new Promise<LanguageModelResponse>((done) =>
-      model.ask({ ...request, ...limits, decisionId: 'D-0' }, done),
-    );
+    const answer = await new Promise<LanguageModelResponse>((done) => model.ask({ ...request, ...limits }, done));
     const reply = answer.ok ? readBriefReply(answer.reply, question) : { error: answer.code };
     const action = 'error' in reply ? null : (reply.advice.choices[0]?.value ?? null);
     const isCure = cure === null ? action === null : action?.startsWith(cure) === true;

@@ -15,7 +15,6 @@ afterAll(() => server.close());
 afterEach(() => void vi.unstubAllEnvs());
 
 const request: LanguageModelRequest = {
-  decisionId: 'D-1',
   system: 'Choose.',
   user: '{}',
   replySchema: { type: 'object' },

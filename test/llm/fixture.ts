@@ -53,8 +53,7 @@ export function createLlmClients(baseUrl: string, settings: object = {}, skipsMs
     clock,
     investigate: () => investigateBuiltInCase(new LlmInvestigator(llm, time)),
     ask: () => investigations.ask(adminQuestion('why is worker-3 ill?', { follows: false })),
-    advise: () =>
-      new Promise<LanguageModelResponse>((resolve) => model.ask({ ...request, decisionId: 'D-1' }, resolve)),
+    advise: () => new Promise<LanguageModelResponse>((resolve) => model.ask(request, resolve)),
     doctor: () => checkLlm({ ...llm, timeoutMs: 120_000 }),
   };
 }

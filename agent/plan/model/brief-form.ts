@@ -54,7 +54,6 @@ export function briefForm(
   const mayObject = brief.menu.some(({ verdict, target }) => verdict === 'auto' && target !== null);
   const form: DraftForm = {
     request: {
-      decisionId: 'D-0',
       system: systemPromptOf(options, 'plan') + (mayObject ? systemPromptOf(options, 'objection') : ''),
       user: brief.text,
       replySchema: briefReplySchema(question, mayObject ? [...replyFields, 'risk'] : replyFields),

@@ -80,7 +80,6 @@ function formOf(brief: DraftBrief, offer: Offer, options: LlmOptions): DraftForm
   const { steps, whyNoPatch } = offer;
   return {
     request: {
-      decisionId: 'D-0',
       // The investigator writes the prompts, and keeps the budgets.
       system: '',
       user: JSON.stringify({ moves: brief.moves, mayPatch: brief.mayPatch }),

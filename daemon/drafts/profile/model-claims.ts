@@ -57,7 +57,7 @@ const failuresOfOnePrompt = /^(NO_TEXT|REPLY_\w+|HTTP_(400|413|422))$/;
 export async function askForClaims(program: SampledProgram, { model, timeoutMs, readsLogs }: DraftingLlm) {
   const { $schema: _, ...replySchema } = z.toJSONSchema(z.strictObject({ claims: z.array(claimSchema) }));
   const request = { system, user: promptOf(program, readsLogs), replySchema, timeoutMs, maxCompletionTokens };
-  const answer = await new Promise<LanguageModelResponse>((done) => model.ask({ decisionId: 'D-0', ...request }, done));
+  const answer = await new Promise<LanguageModelResponse>((done) => model.ask(request, done));
   const reply = z
     .object({ claims: z.array(z.unknown()) })
     .safeParse(answer.ok && extractJsonFromLlmReply(answer.reply));

@@ -128,7 +128,7 @@ async function choose<Value>(
   { model, ...limits }: RunbookLlm,
 ): Promise<LlmChoice<Value>> {
   const { $schema: _, ...replySchema } = z.toJSONSchema(schema);
-  const request = { decisionId: 'D-0', system: system.join('\n'), user, replySchema, ...limits } as const;
+  const request = { system: system.join('\n'), user, replySchema, ...limits };
   const answer = await new Promise<LanguageModelResponse>((resolve) => model.ask(request, resolve));
   if (!answer.ok) return { ok: false, why: t`the model did not answer: ${answer.code}: ${answer.message}` };
   const parsed = schema.safeParse(extractJsonFromLlmReply(answer.reply));
