@@ -20,7 +20,7 @@ export const nodeHazards = {
     tooMany,
     refused('GUARD_OBJECTION', 'The drain ends halfway, at a pod that two PDBs select'),
     refused('actuator', 'The drain ends halfway, at an eviction that admission control refuses'),
-    stated('Stateless pods lose their `emptyDir` contents'),
+    asked('GUARD_DATA_LOSS', 'A pod loses data that it keeps in ephemeral volumes'),
   ],
   'node.reboot': [quorum, stated('The machine does not boot again, and needs its console')],
   'node.park': [quorum, stated('The remaining nodes cannot carry a sudden peak')],

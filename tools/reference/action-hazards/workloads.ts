@@ -45,7 +45,7 @@ export const workloadHazards = {
   'workload.rollback': [
     olderVersion,
     stated(
-      'Only the pod template goes back, not ConfigMaps or an external database; set `homeostat.dev/rollback: never`',
+      'Only the pod template goes back, not ConfigMaps or an external database. Under the presets, a rollback asks if a log, command or job mentions a migration; for a silent one, set `homeostat.dev/rollback: never`',
       'deployments',
     ),
   ],
