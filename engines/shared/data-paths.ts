@@ -1,4 +1,4 @@
-import { mayStoreRecords, scratchFolder } from '../../model/cluster/scratch-space.ts';
+import { isScratchFolder, mayStoreRecords, namesRecords } from '../../model/cluster/scratch-space.ts';
 import type { VolumeContent } from '../../model/plans/state-after.ts';
 
 /** Sockets, devices, kernel interfaces, logs, caches and configuration, by the Filesystem Hierarchy Standard. */
@@ -13,7 +13,7 @@ const besideProgram =
 
 /** Whether a directory that a container mounts at this path may hold an application's data. In doubt it does. */
 export const isDataPath = (path: string): boolean =>
-  !notData.test(path) && (!besideProgram.test(path) || mayStoreRecords.test(path));
+  namesRecords(path) || (!notData.test(path) && (!besideProgram.test(path) || mayStoreRecords.test(path)));
 
 /** Code and certificates come from the owner, so a mounted copy is never the only one. */
 const suppliedPath =
@@ -31,8 +31,7 @@ export function volumeContentOf(
 ): VolumeContent | undefined {
   if (paths.length === 0 || paths.some((path) => mayStoreRecords.test(path) && !/\/docker-entry/.test(path)))
     return undefined;
-  if (paths.every((path) => scratchFolder.test(path) || suppliedPath.test(path) || isSupplied(path)))
-    return 'replaceable';
+  if (paths.every((path) => isScratchFolder(path) || suppliedPath.test(path) || isSupplied(path))) return 'replaceable';
   const isOfSettings = settingsWord.test(name.replace(/^.*\//, '')) || paths.every((path) => settingsWord.test(path));
   return isOfSettings ? 'settings' : undefined;
 }

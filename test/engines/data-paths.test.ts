@@ -27,3 +27,19 @@ test('every other file in a container’s layer is data', () => {
     /app/blog/post.md /app/templates/new.html /srv/audit-log/1`.split(/\s+/);
   expect(paths.filter(isDataFile)).toEqual(paths);
 });
+
+test('a store’s records are data even in a temporary or log folder', () => {
+  const files = `/tmp/app.db /tmp/app.sqlite-wal /tmp/kafka-logs/meta.properties /tmp/zookeeper/version-2/log.1
+    /data/log/segment-1 /var/log/kafka/orders-0/00000000000000000000.log /app/tmp/storage/ab/cd`.split(/\s+/);
+  expect(files.filter(isDataFile)).toEqual(files);
+  const mounts = ['/tmp/kafka-logs', '/tmp/kraft-combined-logs/', '/tmp/app.db'];
+  expect(mounts.filter(isDataPath)).toEqual(mounts);
+});
+
+test('scratch whose name resembles that of a store is no data', () => {
+  const files = `/var/log/mysql/error.log /var/log/kafka/server.log.1 /data/logs/app.log /app/logs/20270105.log
+    /tmp/hsperfdata_root/1 /tmp/tmp8db2x/part /tmp/librocksdbjni1.so /tmp/db.sock /tmp/kafka-logs/.lock /run/mysqld/mysqld.pid
+    /var/cache/man/index.db /root/.cache/tool/a.sqlite /tmp/metrics/counter_7.db /tmp/gauge_all_7.db`.split(/\s+/);
+  expect(files.filter(isDataFile)).toEqual([]);
+  expect(['/tmp', '/tmp/hsperfdata_app', '/var/log/mysql', '/tmp/db.sock'].filter(isDataPath)).toEqual([]);
+});
