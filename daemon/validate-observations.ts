@@ -286,6 +286,7 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
     askedBy: isText,
     lines: listOf(isText),
     ownFiles: optional(listOf(isText)),
+    writtenFiles: optional(listOf(isText)),
     problem: optional(isText),
     findings: listOf(has({ cause: oneOf(lookCauses), summary: isStatement })),
   }),

@@ -52,7 +52,8 @@ export function lookTargetsOf(
     const subject = entry.isNamed ? createIntegrationIdPrefixer(entry.name, integration.owns).questioned(known) : known;
     if (mayExec?.(subject) === false) return undefined;
     const topology = topologyOf(monitor.inventory);
-    const container = topology.workloads.get(own.instance.workloadId)?.containers?.[0]?.name;
+    const workload = topology.workloads.get(own.instance.workloadId);
+    const container = workload?.containers?.[0]?.name;
     const calleeIds = calleesOf(topology, own.instance.workloadId);
     return {
       id,
@@ -61,6 +62,7 @@ export function lookTargetsOf(
       hidesLockDetails: hidesLockDetails(config.llm, entry),
       programs: recognize(profiles, own.profile).map(({ name }) => name),
       usesHostNetwork: own.profile.usesHostNetwork,
+      losesFilesOnRestart: workload?.domainId !== undefined,
       dependencies: calleeIds.slice(0, dependenciesMax).map((callee) => endpointOf(part, callee)),
       // MySQL names a client as reverse DNS does: `CONTAINER.NETWORK`.
       instanceAt: (address) => instanceAtAddress(part, isIP(address) ? address : address.replace(/\.[^.]*$/, '')),

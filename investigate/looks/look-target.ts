@@ -11,6 +11,8 @@ export interface LookTarget {
   /** The names of the profiles that recognize it. */
   readonly programs: readonly string[];
   readonly usesHostNetwork: boolean;
+  /** A restart replaces a pod, whereas a Docker container keeps its layer. */
+  readonly losesFilesOnRestart?: boolean;
   readonly dependencies: readonly {
     readonly id: string;
     readonly hostName: string | undefined;

@@ -1,7 +1,7 @@
 import { phrase } from '../../model/messages/language.ts';
 import { templated } from '../../model/statement.ts';
 import { type Look, type LookTarget, linesOf, optionalStep, rowsOf, shell } from './look-target.ts';
-import { ownFilesIn, ownFilesScript } from './own-files.ts';
+import { findWrittenFiles, ownFilesIn, ownFilesScript } from './own-files.ts';
 
 export interface Folder {
   /** `working folder`: databases change into their data folder, which need not be a mount. */
@@ -86,7 +86,9 @@ function spaceLine(folder: Folder): string {
 
 export const lookAtSpace: Look = async (target) => {
   const mounts = rowsOf(await linesOf(target, ['df', '-Pk'], mountRow), mountRow);
-  const { value: output = [], problem } = await optionalStep(readFolders(target));
+  const { value: output = [], problem: unread } = await optionalStep(readFolders(target));
+  const { value: writtenFiles = [], problem = unread } =
+    target.losesFilesOnRestart && !unread ? await optionalStep(findWrittenFiles(target, output)) : {};
   const folders = foldersIn(output);
   const others = mounts
     .filter(([, , , path = '']) => !systemPath.test(path) && !folders.some((folder) => folder.path === path))
@@ -101,6 +103,7 @@ export const lookAtSpace: Look = async (target) => {
     lines: all.map(spaceLine),
     findings: isFull ? [{ cause: 'no-space', summary }] : [],
     ownFiles: ownFilesIn(output),
+    writtenFiles,
     ...(problem && { problem }),
   };
 };

@@ -39,11 +39,12 @@ export const cannotLook = (why: string): LookResult => ({
 /** Runs one inspection, and returns its result redacted and bounded. It never throws. */
 export const takeLook = (name: LookName, target: LookTarget): Promise<LookResult> =>
   looks[name](target).then(
-    ({ lines, findings, ownFiles, problem }) => ({
+    ({ lines, findings, ownFiles, writtenFiles, problem }) => ({
       ...(problem !== undefined && cannotLook(problem)),
       lines: lines.slice(0, linesMax).map(sanitizeText),
       findings,
       ...(ownFiles?.length && { ownFiles: ownFiles.map(sanitizeText) }),
+      ...(writtenFiles?.length && { writtenFiles: writtenFiles.map(sanitizeText) }),
     }),
     ({ message }: Error) => cannotLook(message),
   );

@@ -35,6 +35,8 @@ export interface LookResult {
   readonly findings: readonly LookFinding[];
   /** A few paths that may hold data, and that a replacement of the container would not have. */
   readonly ownFiles?: readonly string[];
+  /** A few files that a pod has written outside its volumes. They need not be in use, so an entrypoint may have made them. */
+  readonly writtenFiles?: readonly string[];
   /** Why it could not look, or not at everything. */
   readonly problem?: string;
 }

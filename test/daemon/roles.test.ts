@@ -161,6 +161,7 @@ interface PodCase {
 }
 
 const exitAt = (atMs: number) => ({ exits: [{ atMs, code: 1, reason: 'exited' }] }) as const;
+const upload = { writtenFiles: ['/app/uploads/a.png'] };
 const database = { ownFiles: ['/app/orders.sqlite'] };
 
 test.each<[string, PodCase, boolean]>([
@@ -171,6 +172,12 @@ test.each<[string, PodCase, boolean]>([
   ['a pod in which an inspection found no file', { look: {} }, true],
   ['a pod whose inspection failed', { look: { problem: 'no shell' } }, false],
   ['a pod in which an inspection found a database', { look: database, pod: { hasBareLayer: true } }, false],
+  ['a pod in which an inspection found a closed file', { look: upload, pod: { hasBareLayer: true } }, false],
+  [
+    'a pod with a closed file, whose role the owner has set',
+    { look: upload, workload: { isDeclaredStateless: true } },
+    true,
+  ],
   ['a pod that has crashed during the fault', { pod: exitAt(2_000) }, true],
   ['a pod that crashed before the fault', { pod: exitAt(500) }, false],
   ['a Docker container with a database, which its restart keeps', { domainId: undefined, look: database }, true],

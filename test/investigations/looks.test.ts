@@ -254,3 +254,13 @@ mount /var/lib/containerd/io.containerd.grpc.v1.cri/containers/${'a'.repeat(64)}
 end`;
   expect((await takeLook('space', printing(output))).ownFiles).toEqual(['/app/orders.sqlite', '/srv/files']);
 });
+
+test.each([
+  ['a closed file', '/app/uploads/a.png\n/tmp/part\nsearched', { writtenFiles: ['/app/uploads/a.png'] }],
+  ['nothing in scratch and mounted files', '/tmp/part\n/app/mounted.json\nsearched', {}],
+  ['no proof in a search that was cut short', '/tmp/part', { problem: expect.any(String) }],
+])('in a pod’s own layer, space finds %s', async (_, found, expected) => {
+  const pod = printing(`overlay 100 50 50 50% /\nmount /file /app/mounted.json\n${found}\nend`);
+  const { writtenFiles, problem } = await takeLook('space', { ...pod, losesFilesOnRestart: true });
+  expect({ writtenFiles, problem }).toEqual(expected);
+});

@@ -234,18 +234,17 @@ function lossOfFiles(pod: Instance, workload: Workload, given: EvidenceCase): Co
   const { id, containers, startedAtMs, exits, version, hasBareLayer } = pod;
   const look = given.monitor.looks.latest.get(lookKey('space', id));
   const seen = look && look.observedAtMs >= (startedAtMs ?? 0) ? look : undefined;
-  if (seen?.ownFiles)
-    return dangerous(
-      unmet(phrase('{0} writes to {1}, which its replacement would not have'), id, seen.ownFiles.join(', ')),
-    );
   // The kubelet gives each run of a container a new layer, so one that the fault makes exit keeps no files anyway.
   const keepsNoLayer = containers === undefined && exits.some(({ atMs }) => atMs >= given.facts.causeSinceMs);
   const runsRestoredVersion =
     version !== workload.version &&
     version === workload.previousVersion &&
     given.targets.every((target) => isUndoEffect(target) && target.entity.kind === 'workload');
-  const holdsNone = hasBareLayer || (seen && !seen.problem) || isRoleConfirmed(workload, given);
-  if (holdsNone || keepsNoLayer || runsRestoredVersion) return undefined;
+  const mayLoseLayer = isRoleConfirmed(workload, given) || keepsNoLayer || runsRestoredVersion;
+  const files = seen?.ownFiles ?? (mayLoseLayer ? undefined : seen?.writtenFiles);
+  if (files)
+    return dangerous(unmet(phrase('{0} writes to {1}, which its replacement would not have'), id, files.join(', ')));
+  if (mayLoseLayer || hasBareLayer || (seen && !seen.problem)) return undefined;
   return unobserved(
     phrase(
       '{0} may have files outside its volumes, which its replacement would not have; if none matter, confirm the role of {1} under `roles`, or set readOnlyRootFilesystem',

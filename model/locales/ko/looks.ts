@@ -1,5 +1,7 @@
 /** Looks inside containers, and what else the model may read. */
 export const lookTexts = {
+  'the search for written files needs find, timeout and head, and must end within 6 s and 2,000 files':
+    '기록된 파일을 찾으려면 find, timeout, head가 필요하며, 검색이 6초와 파일 2,000개 이내에 끝나야 합니다',
   'the output is too long': '출력이 너무 깁니다',
   'a session from {0} holds a lock in {1}; sessions that wait: {2}':
     '{0}의 세션이 {1}에서 잠금을 잡고 있습니다. 대기 세션: {2}',
