@@ -44,7 +44,7 @@ export function kafkaFindingsOf(
   settings: KafkaSettings,
   isAccepted: (topic: string) => boolean,
 ) {
-  const { quorum, gaps = {}, brokers, partitions, hidesTopics, usesZooKeeper } = state;
+  const { quorum, gaps = {}, brokers, partitions, hidesTopics, holdersOfHiddenTopics = [], usesZooKeeper } = state;
   const findings = Object.entries(gaps).flatMap(([name, gap]) => (gap ? gapFinding(name as KafkaCapability, gap) : []));
   const add = (result: IntegrationCheckFinding['result'], what: string, message: string, fix: string) =>
     findings.push({ result, what, says: message, fix });
@@ -59,6 +59,10 @@ export function kafkaFindingsOf(
   }
   if (hidesTopics)
     add('WARN', phrase('topics'), t`no topic is visible, so no broker is stopped`, t`grant Describe on the topics`);
+  else if (holdersOfHiddenTopics.length > 0) {
+    const message = t`brokers ${holdersOfHiddenTopics.join(', ')} hold topics that are not visible, so they are not stopped`;
+    add('WARN', phrase('topics'), message, t`grant Describe on the topics`);
+  }
   const blocking = partitions.filter((one) => hasNoSpareReplica(one) && !isAccepted(one.topic));
   // Skip this warning for a single-broker cluster, where every restart means downtime anyway.
   if (blocking.length > 0 && brokers.length > 1) {

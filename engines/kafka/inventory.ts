@@ -96,7 +96,7 @@ export function formatTopicNames(partitions: readonly KafkaPartition[]): string 
  * @param isAccepted whether the operator accepts downtime of a topic during a broker restart
  */
 export function kafkaVetoesOf(
-  { brokers, partitions, quorum, hidesTopics, gaps }: KafkaState,
+  { brokers, partitions, quorum, hidesTopics, holdersOfHiddenTopics, gaps }: KafkaState,
   voters: readonly KraftVoter[] = [],
   isAccepted: (topic: string) => boolean = () => false,
 ): Veto[] {
@@ -116,6 +116,7 @@ export function kafkaVetoesOf(
   const countUp = ({ inSync }: KafkaPartition) => inSync.reduce((sum, id) => sum + Number(up.has(id)), 0);
   const tight = partitions.filter((one) => countUp(one) <= one.minInSync);
   return mayServe.flatMap((broker): Veto[] => {
+    if (holdersOfHiddenTopics?.includes(broker.id)) return vetoesFor([broker], 'PARTITIONS_UNKNOWN');
     const left = (one: KafkaPartition) => countUp(one) - Number(up.has(broker.id));
     const isPermanent = (one: KafkaPartition) => hasNoSpareReplica(one) && left(one) === one.replicas.length - 1;
     const needing = tight.filter(

@@ -2,6 +2,7 @@ import type { metadataV12 } from '@platformatic/kafka';
 import type { Clock } from '../../agent/ports.ts';
 import * as apis from './apis.ts';
 import { type BrokerConnections, BrokerUnreachableError } from './brokers.ts';
+import { HiddenTopics } from './hidden-topics.ts';
 import { type KraftQuorumQueryResult, KraftQuorumReader } from './kraft.ts';
 import { KafkaPartitionReader } from './partitions.ts';
 import { type BrokerProbe, probeBroker } from './probe.ts';
@@ -32,6 +33,7 @@ export class KafkaStateReader {
   readonly #kraft: KraftQuorumReader;
   readonly #zooKeeper: ZooKeeperOutageDetector;
   readonly #partitions: KafkaPartitionReader;
+  readonly #hiddenTopics: HiddenTopics;
   readonly #hasAnswered = new Set<number>();
 
   constructor(brokers: BrokerConnections, settings: KafkaSettings, clock: Clock) {
@@ -41,6 +43,7 @@ export class KafkaStateReader {
     this.#kraft = new KraftQuorumReader(brokers, settings.controllers);
     this.#zooKeeper = new ZooKeeperOutageDetector(brokers, clock);
     this.#partitions = new KafkaPartitionReader(brokers);
+    this.#hiddenTopics = new HiddenTopics(brokers);
   }
 
   /** @param isFresh if true, no cached value from an earlier poll is used */
@@ -66,6 +69,7 @@ export class KafkaStateReader {
     const moves = quorumResult.is !== 'lost' && quorumGap?.why !== 'failed';
     const canQuery = { moves, configs: moves || !isZooKeeper };
     const { partitions, gaps } = await this.#partitions.read(metadata.topics, { through, nowMs, isFresh, canQuery });
+    const visible = new Set(metadata.topics.flatMap(({ name }) => name ?? []));
     const state: KafkaState = {
       through,
       brokers,
@@ -77,6 +81,8 @@ export class KafkaStateReader {
       hasUncappedMinimum: Number(first.versions.get(fetchOfKafka37.key)?.maxVersion) < fetchOfKafka37.version,
       usesZooKeeper: isZooKeeper,
       hidesTopics: partitions.length === 0 && (await this.#mayStorePartitions(first)),
+      holdersOfHiddenTopics:
+        quorumResult.is === 'lost' ? [] : await this.#hiddenTopics.holders(brokers, visible, nowMs),
       gaps: { ...gapsIn(first), ...gaps, quorum: quorumGap },
     };
     return { state, voters };

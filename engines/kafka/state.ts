@@ -81,6 +81,8 @@ export interface KafkaState {
   readonly usesZooKeeper?: boolean;
   /** True if the Kafka user sees no partitions although the brokers may have some. */
   readonly hidesTopics?: boolean;
+  /** The ids of the brokers that store a topic which the Kafka user may not see. */
+  readonly holdersOfHiddenTopics?: readonly number[];
   /** Capabilities that are unavailable to the agent on this cluster. */
   readonly gaps?: UnavailableKafkaCapabilities;
 }

@@ -273,3 +273,10 @@ test.each([
     expect((await poll()).complaints).toEqual(complaints);
   },
 );
+
+test('only a broker that holds a topic which the agent may not describe is kept from stopping', async () => {
+  const { kafka, poll } = await watch({ stored: { 1: ['orders'], 2: ['orders', 'payroll'] } });
+  expect(await poll()).toMatchObject({ objections: ['2 PARTITIONS_UNKNOWN'], doctor: expect.stringMatching(/^WARN/) });
+  kafka.addTopic('payroll', 1);
+  expect(await poll()).toMatchObject({ objections: [], doctor: '' });
+});

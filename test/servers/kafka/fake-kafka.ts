@@ -18,6 +18,8 @@ export class FakeKafka {
   errors: Partial<Record<KafkaApiName, number | 'hangs'>> = {};
   /** Settings of every topic and broker. */
   configs: Record<string, string> = {};
+  /** By broker, the topics that its log directory lists. */
+  stored: Record<number, string[]> = {};
   isBeforeKafka37 = false;
   usesZooKeeper = false;
   controller = 1;

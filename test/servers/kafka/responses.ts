@@ -8,6 +8,7 @@ export type FakePartition = { replicas: number[]; inSync: number[]; adding?: num
 
 interface Served {
   readonly configs: Readonly<Record<string, string>>;
+  readonly stored: Readonly<Record<number, readonly string[]>>;
   readonly controller: number;
   readonly listed: readonly number[];
   readonly voters: readonly { id: number; port: number }[];
@@ -149,7 +150,7 @@ export const fakeKafkaResponses: Partial<Record<KafkaApiName, Respond>> = {
   OffsetFetch: offsetFetch,
   DescribeGroups: describeGroups,
   ListOffsets: listOffsets,
-  DescribeLogDirs: (x, _, { error }) =>
+  DescribeLogDirs: (x, { stored }, { error, broker }) =>
     x
       .i32(0)
       .since(3, () => x.i16(error))
@@ -157,7 +158,9 @@ export const fakeKafkaResponses: Partial<Record<KafkaApiName, Respond>> = {
         x
           .i16(0)
           .string(dir)
-          .structs([])
+          .structs(stored[broker] ?? [], (topic) =>
+            x.string(topic).structs([0], (index) => x.i32(index).i64(1).i64(0).i8(0)),
+          )
           .since(4, () => x.i64(100).i64(90)),
       ),
   ListGroups: (x, { groups, listed }, { broker }) => {

@@ -72,6 +72,8 @@ export const kafkaEngineTexts = {
     '`controllers`를 설정하거나 클러스터에 DescribeConfigs 권한을 부여하세요',
   topics: '토픽',
   'no topic is visible, so no broker is stopped': '보이는 토픽이 없어 브로커를 중지하지 않습니다',
+  'brokers {0} hold topics that are not visible, so they are not stopped':
+    '브로커 {0}에 보이지 않는 토픽이 있어 해당 브로커를 중지하지 않습니다',
   'grant Describe on the topics': '토픽에 Describe 권한을 부여하세요',
   '{0} would fall below min.insync.replicas if any replica stopped, so their brokers are not restarted':
     '{0}에는 여분의 레플리카가 없어 해당 브로커를 재시작하지 않습니다',
