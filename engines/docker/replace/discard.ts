@@ -1,10 +1,11 @@
 import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { DockerActionCall } from '../action-call.ts';
-import { containerWorkloadIdOf, lastingNameOf } from '../container.ts';
+import { dockerErrorMessage } from '../client.ts';
+import { containerWorkloadIdOf, dockerComposeLabels, lastingNameOf } from '../container.ts';
 import { nullIfNotFound } from '../inventory.ts';
 import { listWrittenFiles } from '../layer-files.ts';
-import { keptName } from './interim-names.ts';
+import { keptImageRepository, keptName } from './interim-names.ts';
 
 /** Asks to keep a container that has written files. The copied ones are in its successor too. */
 export interface Keeping {
@@ -16,7 +17,7 @@ export const keepingOf = (call: DockerActionCall, container: ContainerInspectInf
   call.isReturn && { copiedPaths: call.copiesOf(containerWorkloadIdOf(container)).paths };
 
 /**
- * Removes a stopped container, or renames it if it is to be kept for its files.
+ * Removes a stopped container, or renames it and saves it as an image if it is to be kept for its files.
  * @returns a note for the owner if it is kept
  */
 export async function discardContainer(
@@ -40,7 +41,22 @@ export async function discardContainer(
   // With the policy `always`, a restart of the engine would start it again.
   await handle.update({ RestartPolicy: { Name: 'no' }, abortSignal });
   await handle.rename({ name, abortSignal });
+  const saved = await saveAsImage(handle, abortSignal);
   return [
-    `${name} is kept stopped, because it wrote ${files.join(', ')}; copy what you need with docker cp, and remove it`,
+    `${name} is kept stopped, because it wrote ${files.join(', ')}; ${saved}; copy what you need with docker cp, and then remove what was kept`,
   ];
+}
+
+/**
+ * The labels of a container cannot be changed, so the next `compose up` takes a kept one for a surplus replica.
+ * @returns the outcome, in words
+ */
+function saveAsImage(handle: Docker.Container, abortSignal: AbortSignal): Promise<string> {
+  const [repo, tag] = [keptImageRepository, handle.id.slice(0, 12)];
+  // An image inherits the container's labels, and `compose down --rmi` finds a project's images by them.
+  const changes = `LABEL ${dockerComposeLabels.project}=""`;
+  return handle.commit({ repo, tag, changes, abortSignal }).then(
+    () => `its files are also in the image ${repo}:${tag}`,
+    (error) => `Compose may remove it, and it could not be saved as an image: ${dockerErrorMessage(error)}`,
+  );
 }

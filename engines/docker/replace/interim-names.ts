@@ -16,7 +16,8 @@ export const interimRoleOf = (name: string) => prefix.exec(name)?.[1] as Interim
 
 export const withoutInterimRole = (name: string): string => name.replace(prefix, '');
 
-const keptPrefix = 'homeostat-kept_';
+export const keptImageRepository = 'homeostat-kept';
+const keptPrefix = `${keptImageRepository}_`;
 
 /** The name of a container that is kept only for its files. The id tells several containers of one replica apart. */
 export const keptName = (name: string, id: string): string => `${keptPrefix}${name}_${id.slice(0, 12)}`;
