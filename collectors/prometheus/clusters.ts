@@ -6,7 +6,7 @@ import {
   selectorText,
   severalClustersProblem,
 } from '../../model/telemetry/cluster-selector.ts';
-import { minuteMs } from '../../model/time.ts';
+import { minuteMs, secondMs } from '../../model/time.ts';
 import { formatHttpFailure } from '../../net/fetch-text.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import {
@@ -74,6 +74,12 @@ async function severalClustersSince(source: PrometheusSource, period: Period, si
 
 type Period = Omit<SteppedTimeRange, 'stepMs'>;
 
+/** Null if the server cannot be read. */
+async function readTargetLabels(source: PrometheusSource, signal: AbortSignal): Promise<PrometheusLabels[] | null> {
+  const result = await runPrometheusQueries((query) => runPromqlInstantQuery(source, query, signal), queries);
+  return result.ok ? result.found.map(({ labels }) => labels) : null;
+}
+
 /**
  * Null if `only` selects one cluster. A server that cannot be read is left to the caller's other queries to report.
  * @param period a past that will be read too
@@ -83,15 +89,19 @@ export async function findSelectionProblem(
   signal: AbortSignal,
   period?: Period,
 ): Promise<SelectionProblem | null> {
-  const read = async (from: PrometheusSource) => {
-    const result = await runPrometheusQueries((query) => runPromqlInstantQuery(from, query, signal), queries);
-    return result.ok ? result.found.map(({ labels }) => labels) : null;
-  };
-  const selected = await read(source);
-  if (selected === null) return null;
+  const selected = await readTargetLabels(source, signal);
+  return selected && selectionProblemOf(selected, source, signal, period);
+}
+
+async function selectionProblemOf(
+  selected: readonly PrometheusLabels[],
+  source: PrometheusSource,
+  signal: AbortSignal,
+  period?: Period,
+): Promise<SelectionProblem | null> {
   if (selected.length > 0 || Object.keys(source.only).length === 0)
     return severalClustersIn(selected) ?? (period ? severalClustersSince(source, period, signal) : null);
-  const all = await read({ ...source, only: {} });
+  const all = await readTargetLabels({ ...source, only: {} }, signal);
   if (!all?.length) return null;
   const why = t`no target has the labels ${selectorText(source.only)}`;
   const several = severalClustersIn(all);
@@ -103,41 +113,66 @@ export async function findSelectionProblem(
       };
 }
 
-const checkIntervalMs = 5 * minuteMs;
+/** A server that could not be read is asked again soon, since its polls may work at any moment. */
+const checkIntervalsMs = { read: 5 * minuteMs, unread: 15 * secondMs };
 
-/** Keeps reporting a selection problem, since a cluster may join the store at any time. Polling goes on. */
+/**
+ * Checks the selection before the first poll and then regularly, since a cluster may join the store at any time. It keeps
+ * reporting a problem, and withholds all data while that is a mix of several clusters.
+ */
 export function withSelectionCheck(
   collector: Collector,
   { source, ...schedule }: { readonly source: PrometheusSource; readonly clock: Clock; readonly timer: Timer },
 ): Collector {
   let stop = (): void => {};
+  let problem: string | null = null;
+  let isMixed = false;
+  let intervalMs = checkIntervalsMs.unread;
+
+  const check = async (signal: AbortSignal) => {
+    const selected = await readTargetLabels(source, signal);
+    intervalMs = selected === null ? checkIntervalsMs.unread : checkIntervalsMs.read;
+    if (selected === null) return;
+    const found = await selectionProblemOf(selected, source, signal);
+    problem = found && formatHttpFailure({ ok: false, ...found });
+    isMixed = severalClustersIn(selected) !== null;
+  };
+  const startPolling: Collector['start'] = (emit, report) => {
+    let hasOtherProblem = false;
+    // `status` shows only a source's last problem, and only while it is recent.
+    collector.start(
+      (batch) => {
+        if (!isMixed) emit(batch);
+        if (batch[0]?.kind !== 'inventory') return;
+        if (problem !== null && !hasOtherProblem) report(problem);
+        hasOtherProblem = false;
+      },
+      (other) => {
+        hasOtherProblem = true;
+        report(other);
+      },
+    );
+  };
   return {
     ...collector,
     start(emit, report) {
-      let problem: SelectionProblem | null = null;
-      let hasOtherProblem = false;
-      // `status` shows only a source's last problem, and only while it is recent.
-      collector.start(
-        (batch) => {
-          emit(batch);
-          if (batch[0]?.kind !== 'inventory') return;
-          if (problem !== null && !hasOtherProblem) report(formatHttpFailure({ ok: false, ...problem }));
-          hasOtherProblem = false;
-        },
-        (other) => {
-          hasOtherProblem = true;
-          report(other);
-        },
-      );
       const stopping = new AbortController();
-      const task = startRepeatingTask({ ...schedule, intervalMs: checkIntervalMs }, async () => {
-        problem = await findSelectionProblem(source, stopping.signal);
-        if (problem !== null && !stopping.signal.aborted) report(formatHttpFailure({ ok: false, ...problem }));
+      let isPolling = false;
+      const task = startRepeatingTask({ ...schedule, intervalMs: () => intervalMs }, async () => {
+        await check(stopping.signal);
+        if (stopping.signal.aborted) return;
+        if (problem !== null) report(problem);
+        if (!isPolling) startPolling(emit, report);
+        isPolling = true;
       });
       stop = () => {
         stopping.abort();
         task.end();
       };
+    },
+    readFacts(request, done) {
+      if (isMixed) done({ ok: false, code: 'SEVERAL_CLUSTERS', message: problem ?? '' });
+      else collector.readFacts(request, done);
     },
     stop() {
       stop();

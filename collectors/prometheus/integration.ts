@@ -260,16 +260,15 @@ export const prometheusIntegration: Integration<typeof settings> = {
     if (url === undefined) return { ok: true, collector, actuator: null };
     const { withSloEvents } = await import('./slo-events.ts');
     const source = { server: { url, ...access }, only, calls, past: pastAt };
+    const withSlos = withSloEvents(collector, { source, slos, ...schedule });
+    const { withRuleAlerts } = await import('./rule-alerts.ts');
+    // A replay's report compares the agent with these alerts, so it must not be told of them.
+    const whole =
+      given.alertsAreSymptoms && !past?.steps ? withRuleAlerts(withSlos, { source, ...schedule }) : withSlos;
     const { withSelectionCheck } = await import('./clusters.ts');
     const toCheck = past ? null : sourceToCheck(given, pathOf);
-    const checked = toCheck
-      ? withSelectionCheck(collector, { source: { ...toCheck, calls }, clock, timer })
-      : collector;
-    const withSlos = withSloEvents(checked, { source, slos, ...schedule });
-    // A replay's report compares the agent with these alerts, so it must not be told of them.
-    if (!given.alertsAreSymptoms || past?.steps) return { ok: true, collector: withSlos, actuator: null };
-    const { withRuleAlerts } = await import('./rule-alerts.ts');
-    return { ok: true, collector: withRuleAlerts(withSlos, { source, ...schedule }), actuator: null };
+    const checked = toCheck ? withSelectionCheck(whole, { source: { ...toCheck, calls }, clock, timer }) : whole;
+    return { ok: true, collector: checked, actuator: null };
   },
   async scan(given, context) {
     const source = await serverSourceOf(given, context);

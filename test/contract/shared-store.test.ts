@@ -64,13 +64,14 @@ describe.runIf(canRun('prometheus'))('a store with two clusters', () => {
     expect(findings).toContainEqual(expect.objectContaining({ result: 'WARN', what: 'prometheus clusters' }));
   });
 
-  test('a collector goes on polling, and reports the clusters with each poll', async () => {
+  test('a collector passes nothing on, and reports the clusters with each poll', async () => {
     const source = { server: { url, ...access }, only: {} };
     const polling = prometheusCollector({ reader: createPrometheusServerReader(source), clock, timer, intervalMs: 50 });
     const collector = withSelectionCheck(polling, { source, clock, timer });
     onTestFinished(() => collector.stop());
     const { until, problems, observations } = watchCollector(collector, null);
-    await until(() => problems.length > 1 && inventories(observations).length > 1);
+    await until(() => problems.length > 2);
+    expect(inventories(observations)).toEqual([]);
     expect(problems[1]).toContain('cluster=staging');
   });
 

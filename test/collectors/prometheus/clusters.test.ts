@@ -2,10 +2,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import type { Collector } from '../../../agent/ports.ts';
 import { alertmanagerWebhookSchema, alertsObservationOf } from '../../../api/ingest/alertmanager.ts';
 import { checkAlertmanager } from '../../../collectors/alertmanager/check.ts';
 import { readAlertmanagerState } from '../../../collectors/alertmanager/client.ts';
-import { severalClustersIn } from '../../../collectors/prometheus/clusters.ts';
+import { severalClustersIn, withSelectionCheck } from '../../../collectors/prometheus/clusters.ts';
 import { parseConfig } from '../../../config/config.ts';
 import { builtInIntegrations } from '../../../daemon/integrations.ts';
 
@@ -77,4 +78,34 @@ test('polled alerts and silences of another cluster are dropped, and doctor warn
     silences: [{ covers: [{ cluster: 'prod' }] }],
   });
   expect((await checkAlertmanager(server, signal)).at(-1)).toMatchObject({ result: 'WARN', what: 'clusters' });
+});
+
+test.each([
+  [['prod', 'staging'], false],
+  [['prod'], true],
+])('a running agent that reads the clusters %j gets their data: %s', async (clusters, getsData) => {
+  const result = clusters.map((cluster) => ({ metric: nodes({ cluster }), value: [0, '1'] }));
+  const answer = JSON.stringify({ status: 'success', data: { resultType: 'vector', result } });
+  const fake = createServer((_, reply) => reply.end(answer));
+  await once(fake.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => fake.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(fake.address() as AddressInfo).port}`;
+  const server = { url, headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
+  const polled = Promise.withResolvers<void>();
+  const polling: Collector = {
+    name: 'prometheus',
+    start: (emit) => polled.resolve(emit([])),
+    readFacts: (_, done) => done({ ok: true, observations: [] }),
+    stop() {},
+  };
+  const schedule = { clock: { nowMs: () => 0 }, timer: { setAt: () => () => {} } };
+  const collector = withSelectionCheck(polling, { source: { server, only: {} }, ...schedule });
+  const seen = { hasBatch: false, hasFacts: false, isQuiet: true };
+  collector.start(
+    () => (seen.hasBatch = true),
+    () => (seen.isQuiet = false),
+  );
+  await polled.promise;
+  collector.readFacts({} as never, ({ ok }) => (seen.hasFacts = ok));
+  expect(seen).toEqual({ hasBatch: getsData, hasFacts: getsData, isQuiet: getsData });
 });
