@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Clock } from '../../agent/ports.ts';
+import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
 import { minuteMs } from '../../model/time.ts';
 import { configLengthMax, hostDigest, hostsInConfigFile, hostsPerConfigMax } from '../shared/setting-hosts.ts';
 import { dockerErrorStatus, type LazyDockerClient } from './client.ts';
@@ -34,7 +35,7 @@ export interface MountedFileRead {
 /** A container in a crash loop starts every few seconds. */
 const rereadAfterMs = 15_000;
 
-/** Reads each container's mounted configuration after every start, and keeps only digests of it and of its hosts. */
+/** Reads each container's mounted configuration after every start, and keeps only digests of it, its hosts and its secrets. */
 export class MountedConfigs {
   readonly #docker: LazyDockerClient;
   readonly #clock: Clock;
@@ -66,7 +67,9 @@ export class MountedConfigs {
       config.lastRead = { startedAt: container.State.StartedAt, atMs: this.#clock.nowMs() };
       try {
         const archive = await this.#readArchive(container.Id, config.path, signal);
-        config.hosts = hostDigestsIn(archive);
+        const files = configFilesIn(archive);
+        for (const { name, text } of files) learnSettingSecrets(name, text);
+        config.hosts = hostDigestsIn(files);
         config.attemptsLeft = 0;
         this.#onRead(fileReadOf(container, config.path, archive));
       } catch (error) {
@@ -139,9 +142,12 @@ function fileReadOf(container: ContainerInspectInfo, path: string, archive: Buff
   };
 }
 
-function hostDigestsIn(archive: Buffer): string[] {
-  const hosts = [...tarFiles(archive)]
+const configFilesIn = (archive: Buffer) =>
+  [...tarFiles(archive)]
     .filter(({ name, content }) => isConfigFilePath(name) && !content.includes(0))
-    .flatMap(({ content }) => hostsInConfigFile(content.toString()));
+    .map(({ name, content }) => ({ name, text: content.toString() }));
+
+function hostDigestsIn(files: readonly { readonly text: string }[]): string[] {
+  const hosts = files.flatMap(({ text }) => hostsInConfigFile(text));
   return [...new Set(hosts)].slice(0, hostsPerConfigMax).map(hostDigest);
 }

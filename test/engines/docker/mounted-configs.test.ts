@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import { expect, test } from 'vitest';
+import { redactText } from '../../../agent/knowledge/redact.ts';
 import { mountedConfigPaths } from '../../../engines/docker/config-paths.ts';
 import { MountedConfigs } from '../../../engines/docker/mounted-configs.ts';
 import { containerEdges } from '../../../engines/docker/services.ts';
@@ -115,4 +116,10 @@ test('a stream that hangs ends with the deadline', async () => {
   const deadline = new AbortController();
   const { poll } = engine(nginx, () => new Readable({ read: () => deadline.abort() }));
   expect(await poll(deadline.signal)).toEqual([]);
+});
+
+test('a password in a mounted file is masked wherever it is printed, and the other values are not', async () => {
+  const files = { 'app.yaml': 'db:\n  pool: primary-pool7\n  password: mounted-phrase7\n' };
+  await engine(mounting(['/etc/app.yaml']), () => archiveOf(files)).poll();
+  expect(redactText('primary-pool7 refused mounted-phrase7')).toBe('primary-pool7 refused [secret]');
 });
