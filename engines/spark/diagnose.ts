@@ -88,6 +88,8 @@ export function diagnoseSparkRun(
  * because Spark records exit code 0 for many failures.
  */
 function withOutcome({ run: { job, endedAtMs }, telemetry, archived }: InspectedSparkRun): Job {
+  // In client mode, YARN does not see the driver's exit. Its owner may take the run for done, so it is not resubmitted.
+  if (job.state === 'succeeded' && archived?.exitCode) return { ...job, state: 'failed', repeatable: false };
   if (job.state !== 'unknown' || archived === null || endedAtMs === null) return job;
   const hasFailed =
     Boolean(archived.exitCode) || findFatalSparkStage(telemetry, archived.endedAtMs ?? endedAtMs) !== undefined;

@@ -283,3 +283,20 @@ test('a failed run is taken for a batch only if it was read', async () => {
   expect(await resumePointWith(new Map())).toEqual([{ kind: 'unknown' }]);
   expect(await resumePointWith(new Map([[run.appId, log]]))).toEqual([undefined]);
 });
+
+test.each([
+  [1, { state: 'failed', repeatable: false }],
+  [0, { state: 'succeeded' }],
+])('a run that its manager calls succeeded, and whose log has the exit code %d, is %j', async (exitCode, outcome) => {
+  const job = { id: 'etl', workloadId: '', state: 'succeeded', attempts: 1, repeatable: true } as const;
+  const object = { kind: 'Application', namespace: null, name: 'etl' };
+  const run: SparkRun = { job, appId: 'spark-1', object, endedAtMs: nowMs, ui: null };
+  const end = { exitCode, endedAtMs: nowMs };
+  const log = {
+    ...end,
+    appId: run.appId,
+    read: async () => ({ ...end, conf: {}, exits: [], stages: [], queries: [] }),
+  };
+  const inspected = await new SparkRunInspector(60_000).inspect([run], new Map([[run.appId, log]]), nowMs);
+  expect(inspected.map((one) => diagnoseSparkRun(one, limits, nowMs).job)).toMatchObject([outcome]);
+});
