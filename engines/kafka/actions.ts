@@ -169,7 +169,13 @@ function limitClient(cluster: KafkaCluster, userOf: UserOf): ActionHandler<'traf
         bytesPerS === null
           ? clientIdQuotas(quotas, clientId)
           : [quotaEntityToLimit(quotas, clientId, userOf(clientId))];
-      return () => cluster.brokers.change(through, setProducerQuotas(subjects, bytesPerS));
+      return async () => {
+        const others = cluster.stored.clientLimits?.filter((one) => one.clientId !== clientId) ?? [];
+        // A limit is stored from before it is set until after it is removed, so that a crash leaves none unknown.
+        if (bytesPerS !== null) cluster.persist({ clientLimits: [...others, { clientId, bytesPerS }] });
+        await cluster.brokers.change(through, setProducerQuotas(subjects, bytesPerS));
+        if (bytesPerS === null) cluster.persist({ clientLimits: others });
+      };
     },
     isDone: async ({ spec: { params } }) =>
       (clientIdQuotas((await read()).quotas, params.clientId)[0]?.bytesPerS ?? null) === params.bytesPerS,

@@ -7,6 +7,7 @@ import type { StoredConsumerGroup } from '../../collectors/shared/consumers/stor
 import { BrokerConnections } from './brokers.ts';
 import type { ConfigOverride } from './configs.ts';
 import type { NearlyFullDisk } from './health/disks.ts';
+import type { ClientLimit } from './quotas.ts';
 import { KafkaStateReader } from './read-state.ts';
 import { listRunningReassignments, readReplicationThrottles, writeConfigs } from './requests.ts';
 import type { KafkaSettings } from './settings.ts';
@@ -37,6 +38,8 @@ interface StoredClusterState {
   readonly overrides?: readonly ConfigOverride[];
   /** Overrides that something else has replaced. */
   readonly replacedOverrides?: readonly ConfigOverride[];
+  /** The produce quotas that the agent has set. */
+  readonly clientLimits?: readonly ClientLimit[];
   /** By drained broker, the partitions for which it was the preferred leader. */
   readonly drained: Readonly<Record<number, readonly string[]>>;
   /**

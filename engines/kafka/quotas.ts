@@ -21,6 +21,17 @@ interface Quota extends QuotaEntity {
   readonly bytesPerS: number;
 }
 
+export interface ClientLimit {
+  readonly clientId: string;
+  readonly bytesPerS: number;
+}
+
+/** Whether a quota is one of the agent's own limits on a runaway client, which is no fault. */
+export const isOwnQuota = (quota: Quota, limits: readonly ClientLimit[] = []): boolean =>
+  limits.some(
+    ({ clientId, bytesPerS }) => quota.bytesPerS === bytesPerS && clientIdQuotas([quota], clientId).length > 0,
+  );
+
 type DescribedQuotas = Awaited<ReturnType<typeof describeQuotas.send>>;
 
 export async function listProducerQuotas(c: Connection): Promise<Quota[]> {

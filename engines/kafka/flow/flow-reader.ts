@@ -11,6 +11,7 @@ import type { PartitionCommitTracker } from '../../../collectors/shared/consumer
 import type { KafkaCluster } from '../cluster.ts';
 import { isBrokerUp } from '../inventory.ts';
 import { leaderSizesOf, readReplicaSizes } from '../log-dirs.ts';
+import { isOwnQuota } from '../quotas.ts';
 import {
   earliestLocalOffsetTime,
   earliestOffsetTime,
@@ -35,8 +36,6 @@ export class KafkaFlowReader {
   readonly #lags: ConsumerLagTracker;
   readonly #rules: KafkaClientRules;
   readonly #producers = new TransactionalProducers();
-  /** The limit that the agent itself puts on a runaway client, which is no fault. */
-  readonly #ownQuota: number | undefined;
   #starts = new Map<string, number[]>();
   #localStarts = new Map<string, number[]>();
   #sizes = new Map<string, number[]>();
@@ -46,7 +45,6 @@ export class KafkaFlowReader {
 
   constructor(cluster: KafkaCluster, settings: KafkaSettings) {
     const { groups, silencedTopics, throttledTopics } = cluster.stored;
-    this.#ownQuota = settings.clientBytesPerS;
     this.#cluster = cluster;
     this.#lags = new ConsumerLagTracker(settings.groups, groups, silencedTopics, throttledTopics);
     this.#rules = new KafkaClientRules(cluster.brokers);
@@ -89,7 +87,7 @@ export class KafkaFlowReader {
       transactions,
       writtenAtMs: this.#writtenAtMs,
       quotas: this.#rules.quotas,
-      writeQuotas: this.#rules.writeQuotas?.filter(({ bytesPerS }) => bytesPerS !== this.#ownQuota),
+      writeQuotas: this.#rules.writeQuotas?.filter((one) => !isOwnQuota(one, this.#cluster.stored.clientLimits)),
       restrictions: this.#rules.restrictions,
       counters,
     });

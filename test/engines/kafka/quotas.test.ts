@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { quotaEntityToLimit } from '../../../engines/kafka/quotas.ts';
+import { isOwnQuota, quotaEntityToLimit } from '../../../engines/kafka/quotas.ts';
 
 type QuotaEntity = { user?: string | null; clientId?: string | null };
 const limit = (subjects: QuotaEntity[], user?: string) =>
@@ -24,4 +24,13 @@ test.each<[string, QuotaEntity[], string | undefined, string]>([
   ['a user has one who may be its user', [{ user: 'bob' }], undefined, 'quota of user bob'],
 ])('a limit is refused if %s', (_, quotas, user, message) => {
   expect(() => limit(quotas, user)).toThrow(message);
+});
+
+test.each([
+  [{ clientId: 'backfill', bytesPerS: 9 }, true],
+  [{ clientId: 'web', bytesPerS: 9 }, false],
+  [{ clientId: 'backfill', bytesPerS: 1 }, false],
+  [{ user: 'ann', clientId: 'backfill', bytesPerS: 9 }, false],
+])('after the agent has limited a client, the quota %j is its own: %s', (quota, isOwn) => {
+  expect(isOwnQuota(quota, [{ clientId: 'backfill', bytesPerS: 9 }])).toBe(isOwn);
 });
