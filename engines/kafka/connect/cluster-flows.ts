@@ -5,7 +5,7 @@ import type { Stage } from '../../../model/pipeline/stage.ts';
 import { templated, verbatimStatement } from '../../../model/statement.ts';
 import { sanitizeErrorLine } from '../../shared/error-text.ts';
 import { ConnectorFlow } from './connector-flow.ts';
-import { connectorFlowConditions, deadLetterConditions } from './flow-conditions.ts';
+import { connectorFlowConditions, deadLetterConditions, dropRiskConditions } from './flow-conditions.ts';
 import type { ConnectClusterSettings } from './settings.ts';
 import { ConnectTaskMetrics } from './task-metrics.ts';
 import type { ConnectRestClient, ConnectWorkerFault, KafkaConnector } from './workers.ts';
@@ -18,6 +18,7 @@ export class ConnectClusterFlows {
   readonly metrics: ConnectTaskMetrics;
   all: readonly ConnectorFlow[] = [];
   readonly #name: string;
+  readonly #hasExporters: boolean;
   readonly #workers: ConnectRestClient;
   #faultyWorkers: readonly ConnectWorkerFault[] = [];
   #reading: Promise<unknown> | null = null;
@@ -28,6 +29,7 @@ export class ConnectClusterFlows {
     context: Pick<IntegrationContext, 'pathOf' | 'calls'>,
   ) {
     this.#name = cluster.name;
+    this.#hasExporters = cluster.metricsUrls.length > 0;
     this.#workers = workers;
     this.metrics = new ConnectTaskMetrics(cluster, context);
   }
@@ -66,9 +68,16 @@ export class ConnectClusterFlows {
       conditions: [
         ...this.all.flatMap((flow) => connectorFlowConditions(this.#name, flow, brokers, nowMs)),
         ...deadLetterConditions(this.#name, this.all),
+        ...this.uncountedDrops(),
         ...this.#faultyWorkers.flatMap((one) => this.#workerCondition(one)),
       ],
     };
+  }
+
+  /** A sink commits the offsets of the records that it drops, so only its metrics show the loss. */
+  uncountedDrops(): Condition[] {
+    const sinks = this.#hasExporters ? [] : this.all.filter(({ connector }) => connector.config?.isSink);
+    return sinks.flatMap(({ connector }) => dropRiskConditions(this.#name, connector));
   }
 
   async #readDetails(flow: ConnectorFlow, nowMs: number): Promise<void> {

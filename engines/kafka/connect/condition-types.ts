@@ -20,6 +20,12 @@ export const connectConditionTypes: readonly ConditionType[] = [
     severity: 4,
   },
   { id: 'connector-drops-records', title: phrase('The connector * drops its records'), ...failure, severity: 2 },
+  {
+    id: 'connector-may-drop-records',
+    title: phrase('The connector * may drop records unseen'),
+    ...lasting,
+    severity: 4,
+  },
   { id: 'connector-dead-letters', title: phrase('Records of * go to a dead-letter topic'), ...failure },
   { id: 'connector-retrying', title: phrase('The connector * retries and delivers nothing'), ...lasting },
   { id: 'connector-cannot-write', title: phrase('The connector * cannot write to Kafka'), ...lasting },

@@ -53,6 +53,22 @@ export const droppedRecordsFault = ({ name, config }: KafkaConnector, count: num
   loss: { count },
 });
 
+/** For a connector that is set to skip a bad record without keeping a copy. */
+export function dropRiskConditions(cluster: string, connector: KafkaConnector): Condition[] {
+  const { name, config } = connector;
+  if (!config?.toleratesErrors || config.deadLetterTopic) return [];
+  return [
+    connectorCondition(cluster, connector, {
+      type: 'connector-may-drop-records',
+      severity: 4,
+      advisory: true,
+      summary: templated(phrase('Connector {0} drops any record that fails, and keeps no copy'), name),
+      field: tolerance,
+      fix: { text: templated(phrase('Set errors.tolerance=none, or for a sink errors.deadletterqueue.topic.name')) },
+    }),
+  ];
+}
+
 /** The faults of a connector that Connect does not call failed. */
 export function connectorFlowConditions(
   cluster: string,

@@ -184,8 +184,11 @@ export class KafkaConnectMonitor {
       return { result: 'WARN', what, says: t`unsupported: older than version 2.3`, fix: t`upgrade the workers` };
     const failed = this.#failures.length;
     const message = t`${this.#jobs.length} connectors, ${failed} with failures`;
-    return failed === 0
+    if (failed > 0)
+      return { result: 'WARN', what, says: message, fix: t`see the exceptions in GET /connectors?expand=status` };
+    const uncounted = this.flows.uncountedDrops().length;
+    return uncounted === 0
       ? { result: 'ok', what, says: message, fix: null }
-      : { result: 'WARN', what, says: message, fix: t`see the exceptions in GET /connectors?expand=status` };
+      : { result: 'WARN', what, says: t`${uncounted} sinks may drop records unseen`, fix: t`set \`metricsUrls\`` };
   }
 }

@@ -11,7 +11,7 @@ import {
   connectUnreachableCondition,
   unassignedConnectorAndTasks,
 } from './connectors.ts';
-import { connectorCondition, droppedRecordsFault } from './flow-conditions.ts';
+import { connectorCondition, droppedRecordsFault, dropRiskConditions } from './flow-conditions.ts';
 import type { ConnectClusterSettings } from './settings.ts';
 import { ConnectRestClient } from './workers.ts';
 
@@ -53,7 +53,7 @@ async function scanCluster(cluster: ConnectClusterSettings, scan: ClusterScanCon
 }
 
 function* connectorFindings(cluster: string, { connector, metrics }: ConnectorFlow): Generator<Condition> {
-  const { name, config } = connector;
+  const { name } = connector;
   const failure = connectorFailureCondition(cluster, connector, 0);
   if (failure) yield failure;
   else if (unassignedConnectorAndTasks(connector).length > 0)
@@ -64,12 +64,5 @@ function* connectorFindings(cluster: string, { connector, metrics }: ConnectorFl
   const dropped = droppedRecords(connector, metrics);
   if (dropped)
     yield connectorCondition(cluster, connector, { ...droppedRecordsFault(connector, dropped), severity: 2 });
-  else if (config?.toleratesErrors && !config.deadLetterTopic)
-    yield connectorCondition(cluster, connector, {
-      type: 'connector-may-drop-records',
-      severity: 4,
-      summary: templated(phrase('Connector {0} drops any record that fails, and keeps no copy'), name),
-      field: { path: 'errors.tolerance', value: 'all' },
-      fix: { text: templated(phrase('Set errors.tolerance=none, or for a sink errors.deadletterqueue.topic.name')) },
-    });
+  else yield* dropRiskConditions(cluster, connector);
 }

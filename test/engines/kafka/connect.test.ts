@@ -188,3 +188,11 @@ test('two clusters need two names', () => {
   const cluster = { urls: ['http://127.0.0.1:8083'] };
   expect(kafkaConnectSettings.safeParse([cluster, cluster]).error?.message).toContain('same name');
 });
+
+test.each([
+  [{ 'errors.tolerance': 'all' }, 'WARN', [{ type: 'connector-may-drop-records', advisory: true }]],
+  [{ 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'dead' }, 'ok', []],
+])('without metrics, doctor judges a sink with %j as %s', async (config, result, conditions) => {
+  const { poll } = await start({ c: { ...status('RUNNING', 'RUNNING'), info: { type: 'sink', config } } });
+  expect(await poll()).toMatchObject({ findings: [{ result }], part: { conditions } });
+});

@@ -58,6 +58,8 @@ const connectors = {
   'connector-paused': ['paused', 'starved'],
 } as const;
 
+const tolerant = { 'errors.tolerance': 'all' };
+
 const named = (recording: string, name: string) =>
   recorded(`kafka/${recording}`, name, { entity: new RegExp(`(^|/)${name}$`) });
 const casesIn = (recording: string, names: Record<string, readonly [string, string]>): ConditionCases =>
@@ -216,6 +218,11 @@ testConditions('kafka', {
     notStaged,
     ['lasting failures', failedCommits(180)],
     ['one failure', failedCommits(90)],
+  ),
+  'connector-may-drop-records': fakes(
+    notStaged,
+    ['a tolerant sink without metrics', withSink(150, () => ({}), { config: tolerant, hasExporter: false })],
+    ['one with metrics', withSink(150, () => ({}), { config: tolerant })],
   ),
   'connector-unassigned': fakes(
     notStaged,

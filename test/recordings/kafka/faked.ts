@@ -37,23 +37,25 @@ interface Sink {
   readonly isOnDeadWorker?: boolean;
 }
 
-export const withSink = (seconds: number, sinkAt: (second: number) => Sink) => async () => {
-  let sink = sinkAt(0);
-  const dead = await serveResponses(() => undefined);
-  const url = await serveResponses((path) => {
-    const { state = 'RUNNING', metrics = {}, isOnDeadWorker } = sink;
-    const lines = Object.entries(metrics).map(
-      ([name, value]) => `kafka_connect_task_${name}{connector="c",task="0"} ${value}\n`,
-    );
-    const tasks = [{ id: 0, state, worker_id: isOnDeadWorker ? new URL(dead).host : 'worker' }];
-    const status = { connector: { state: 'RUNNING' }, tasks };
-    return path === '/metrics'
-      ? lines.join('')
-      : { c: { topics: ['orders'], status, info: { type: 'sink', config: {} } } };
-  });
-  const connect = [{ urls: [url, dead], metricsUrls: [`${url}/metrics`] }];
-  return withBrokers(seconds, (_, second) => (sink = sinkAt(second)), { connect })();
-};
+export const withSink =
+  (seconds: number, sinkAt: (second: number) => Sink, { config = {}, hasExporter = true } = {}) =>
+  async () => {
+    let sink = sinkAt(0);
+    const dead = await serveResponses(() => undefined);
+    const url = await serveResponses((path) => {
+      const { state = 'RUNNING', metrics = {}, isOnDeadWorker } = sink;
+      const lines = Object.entries(metrics).map(
+        ([name, value]) => `kafka_connect_task_${name}{connector="c",task="0"} ${value}\n`,
+      );
+      const tasks = [{ id: 0, state, worker_id: isOnDeadWorker ? new URL(dead).host : 'worker' }];
+      const status = { connector: { state: 'RUNNING' }, tasks };
+      return path === '/metrics'
+        ? lines.join('')
+        : { c: { topics: ['orders'], status, info: { type: 'sink', config } } };
+    });
+    const connect = [{ urls: [url, dead], metricsUrls: hasExporter ? [`${url}/metrics`] : [] }];
+    return withBrokers(seconds, (_, second) => (sink = sinkAt(second)), { connect })();
+  };
 
 /** A real TLS handshake with a certificate for 100 days, which is judged some days later. */
 export function withCertificate(afterDays: number, host = '127.0.0.1') {
