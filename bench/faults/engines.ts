@@ -42,7 +42,8 @@ const kubernetes: Engine<KubernetesEvidence> = {
   record: recordKubernetes,
   serve: serveKubernetes,
   summarize: summarizeKubernetes,
-  replaySource: (cluster, folder) => ['--kubeconfig', replayKubeconfig(cluster, folder)],
+  // Without `--cluster`, `init` would write a random id, and no two replays would be the same.
+  replaySource: (cluster, folder) => ['--kubeconfig', replayKubeconfig(cluster, folder), '--cluster', 'my-cluster'],
   liveSource: async (copy) => ['--kubeconfig', await liveKubeconfig(copy)],
   operatorAccess: async (copy) => ({
     variables: { PATH: clusterEnvironment().PATH ?? '', KUBECONFIG: await liveKubeconfig(copy) },

@@ -144,7 +144,8 @@ test('a script gets the same template whatever is found, and a discovery replace
   const [bare, named] = [await machineWith(shop), await machineWith(shop)];
   expect(await bare.run('init')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('--compose shop') });
   expect(await named.run('init homeostat')).toMatchObject({ exitCode: 0, stderr: '' });
-  expect(withoutExampleTopic(bare.written())).toBe(withoutExampleTopic(named.written()));
+  const template = (text: string) => withoutExampleTopic(text).replace(/cluster-\w+/g, '');
+  expect(template(bare.written())).toBe(template(named.written()));
   expect(await bare.run('init')).toMatchObject({ exitCode: 1 });
   expect(await bare.run('init --compose ""')).toMatchObject({ exitCode: 2 });
   expect(await bare.run('init --discover')).toMatchObject({ exitCode: 0 });
@@ -161,9 +162,18 @@ test.each(['homeostat.yaml', 'policy.yaml', 'state'])('a template stays once its
 test.each([
   [[], /project=blog.*extends: ask@2/s],
   [['7', '2', 'n'], /project=shop.*extends: observe@2/s],
-  [['0'], /my-cluster.*extends: observe@2/s],
+  [['0'], /id: cluster-.*extends: observe@2/s],
 ])('on a terminal, init follows the answers %j', async (answers, expected) => {
   const { initAnswering, written } = await machineWith([...shop, container('blog')]);
   await initAnswering(answers);
   expect(written()).toMatch(expected);
+});
+
+test('two configurations that name no cluster get different ids', async () => {
+  const writtenId = async () => {
+    const { run, written } = await machineWith([]);
+    await run('init');
+    return /^cluster: .*/m.exec(written())?.[0];
+  };
+  expect(await writtenId()).not.toBe(await writtenId());
 });

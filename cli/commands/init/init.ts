@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
@@ -20,7 +21,9 @@ import { startingPolicyText, withRuleForActions } from './starting-policy.ts';
 import { yamlText } from './yaml-text.ts';
 
 const clusterIdPattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
-const defaultCluster = 'my-cluster';
+/** Agents that share an on-call service need different ids, or one would resolve the other's pages about itself. */
+const randomClusterId = () => `cluster-${randomBytes(3).toString('hex')}`;
+const writtenRandomId = /^cluster: \{ id: (cluster-[\da-f]{6}) /m;
 const discoveryFlags = [
   'discover',
   'learn',
@@ -46,7 +49,7 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
   const discovers = discoveryFlags.some((flag) => flags[flag] !== undefined);
   const options = discovers ? await withSources(io, flags) : flags;
   const project = textOption(options, 'compose')?.match(clusterIdPattern)?.[0];
-  const cluster = textOption(options, 'cluster') ?? project ?? defaultCluster;
+  const cluster = textOption(options, 'cluster') ?? project ?? randomClusterId();
   if (!clusterIdPattern.test(cluster)) {
     throw usageError('--cluster', t`"${cluster}" is not an id`, t`letters, digits, dots and dashes`);
   }
@@ -105,12 +108,14 @@ const configText = (head: string, sections: readonly string[], llm: LlmChoice | 
 
 /** Whether the folder holds exactly what `init` writes by default, and no state, so that replacing it loses nothing. */
 function holdsUnusedTemplate({ integrations }: CliIo, folder: string): boolean {
-  const holds = (name: string, text: string) =>
-    lstatSync(join(folder, name), { throwIfNoEntry: false })?.isFile() === true &&
-    withoutExampleTopic(readFileSync(join(folder, name), 'utf8')) === withoutExampleTopic(text);
+  const textOf = (name: string) =>
+    lstatSync(join(folder, name), { throwIfNoEntry: false })?.isFile() ? readFileSync(join(folder, name), 'utf8') : '';
+  const holds = (name: string, text: string) => withoutExampleTopic(textOf(name)) === withoutExampleTopic(text);
+  const cluster = writtenRandomId.exec(textOf('homeostat.yaml'))?.[1];
   return (
-    holds('policy.yaml', startingPolicyText('observe', defaultCluster, timeZone())) &&
-    holds('homeostat.yaml', configText(headText(defaultCluster, undefined), [templateText(integrations)], null)) &&
+    cluster !== undefined &&
+    holds('policy.yaml', startingPolicyText('observe', cluster, timeZone())) &&
+    holds('homeostat.yaml', configText(headText(cluster, undefined), [templateText(integrations)], null)) &&
     readdirSync(folder).filter((name) => name !== 'profiles').length === 2
   );
 }
