@@ -1,8 +1,6 @@
 import type { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 
-export { tryParseJson } from '../model/strings/json.ts';
-
 /**
  * Parses `Retry-After`: seconds or a date (RFC 9110, 10.2.3). A date is compared with the response's `Date` header, to
  * avoid clock skew.

@@ -1,10 +1,10 @@
 import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Clock } from '../../agent/ports.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { resolveHttpAccess } from '../../net/access.ts';
 import { awsSigner } from '../../net/aws-signer.ts';
 import { fetchHttpText } from '../../net/fetch-text.ts';
 import { parseTokenResponse } from '../../net/oauth2.ts';
-import { tryParseJson } from '../../net/responses.ts';
 import type { KafkaSettings } from './settings.ts';
 
 /* Sources of tokens for SASL/OAUTHBEARER. */

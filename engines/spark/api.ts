@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import type { Translate } from '../../model/messages/language.ts';
-import { tryParseJson } from '../../net/responses.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { findActiveServer, type RestClient } from '../../net/rest-client.ts';
 import { sparkTimeShape } from './status-api.ts';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { sum, upperMedian } from '../../model/statistics.ts';
-import { tryParseJson } from '../../net/responses.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import {
   type ExecutorExit,
   relevantSparkConf,

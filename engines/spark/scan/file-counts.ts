@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { tryParseJson } from '../../../net/responses.ts';
+import { tryParseJson } from '../../../model/strings/json.ts';
 
 export interface SparkFileCount {
   readonly direction: 'read' | 'written';

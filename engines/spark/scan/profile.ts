@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { sum } from '../../../model/statistics.ts';
-import { tryParseJson } from '../../../net/responses.ts';
+import { tryParseJson } from '../../../model/strings/json.ts';
 import { SparkEventReplay, sparkEventName } from '../event-replay.ts';
 import type { SparkConf } from '../run.ts';
 import { type SparkFileCount, SparkSqlFileCounts } from './file-counts.ts';
