@@ -16,8 +16,8 @@ export interface PublishedPort {
   readonly isDynamic: boolean;
   /** No replica holds its host port, so whatever answers there is another program. */
   readonly isUnbound: boolean;
-  /** What its clients request most. Log text chose it, so it is requested only with the owner's consent. */
-  readonly commonPath: string | undefined;
+  /** What its clients request most, or else what its health check names. It is requested only with the owner's consent. */
+  readonly suggestedPath: string | undefined;
   /** What its declared health check requests, if that may show work. The owner has already accepted this request. */
   readonly checkedPath: string | undefined;
 }
@@ -37,6 +37,8 @@ export function publishedPortsOf({ monitor, logs }: JoinedScans, { services }: S
     const proxy = proxyAmong(service.programs, profiles);
     // A proxy that keeps no access log passes on the requests that its backend logs.
     const commonPath = [service.id, ...(proxy ? service.dependsOn : [])].map(pathIn).find(Boolean);
+    const checksOf = (port: number) =>
+      profiles.flatMap(({ httpCheck: check }) => (check?.port === port && !isHealthPath(check.path) ? check : []));
     return [...Map.groupBy(bindings, ({ containerPort }) => containerPort)].flatMap(([port, own]) =>
       port === undefined ||
       isOtherProtocolPort(port) ||
@@ -48,10 +50,8 @@ export function publishedPortsOf({ monitor, logs }: JoinedScans, { services }: S
             port,
             isDynamic: own.some(({ isDynamic }) => isDynamic),
             isUnbound: lacksHostPort(monitor, service.id, port),
-            commonPath,
-            checkedPath: profiles
-              .map(({ httpCheck }) => httpCheck)
-              .find((check) => check?.port === port && !isHealthPath(check.path))?.path,
+            suggestedPath: commonPath ?? checksOf(port)[0]?.path,
+            checkedPath: checksOf(port).find(({ isUncertain }) => !isUncertain)?.path,
           },
     );
   });

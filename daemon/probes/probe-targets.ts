@@ -20,7 +20,7 @@ export function isAccepted(monitor: Monitor, { isUnreviewed, workload, port, pat
   const id = idNamed([monitor.observedInventory ?? {}], 'workload', workload);
   return instancesWithProfiles(monitor).some(
     ({ instance, profile: { httpCheck } }) =>
-      instance.workloadId === id && httpCheck?.port === port && httpCheck?.path === path,
+      instance.workloadId === id && httpCheck?.port === port && httpCheck?.path === path && !httpCheck?.isUncertain,
   );
 }
 

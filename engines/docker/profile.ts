@@ -13,6 +13,7 @@ import {
   switchesIn,
 } from '../shared/instance-profile.ts';
 import { dockerComposeLabels, homeostatContainerLabels } from './container.ts';
+import { httpCheckOf } from './http-check.ts';
 
 /** Label with the comma-separated ids of the servers (such as Kafka brokers) that run in the container, or `none`. */
 const memberLabel = 'homeostat.member';
@@ -66,19 +67,9 @@ export function toContainerProfile(
       (container.HostConfig.RestartPolicy?.Name || 'no') !== 'no' || 'com.docker.swarm.service.id' in Labels,
     mayKeepData: !(homeostatContainerLabels.role in Labels) && (container.Mounts ?? []).some(({ RW }) => RW),
     ...(isStatelessRole(Labels[homeostatContainerLabels.role]) && { isMarkedStateless: true }),
-    ...httpCheckOf(container.Config.Healthcheck?.Test?.join(' ') ?? ''),
+    ...httpCheckOf(container.Config.Healthcheck?.Test ?? []),
     ...(setsHeapSize([Entrypoint ?? [], Cmd ?? [], Env ?? []].flat()) && { hasFixedHeap: true }),
   };
-}
-
-/** A query may hold a secret, and these flags send something other than a plain GET. */
-const ownAddress = /\bhttp:\/\/(?:localhost|127\.0\.0\.1)(?::(\d+))?(\/[\w./-]*)?(?=$|[\s'"])/;
-const otherRequest = /\s(-[a-zA-Z]*[XdFIT]|--(request|data|form|json|head|method|post|spider))/;
-
-function httpCheckOf(command: string): Pick<InstanceProfile, 'hasHttpCheck' | 'httpCheck'> {
-  if (!/https?:\/\/|\b(curl|wget)\b/.test(command)) return {};
-  const [url, port = 80, path = '/'] = ownAddress.exec(command) ?? [];
-  return { hasHttpCheck: true, ...(url && !otherRequest.test(command) && { httpCheck: { port: Number(port), path } }) };
 }
 
 const present = (values: readonly (string | undefined)[]): string[] => [...new Set(values.flatMap((one) => one || []))];

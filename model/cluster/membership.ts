@@ -72,7 +72,12 @@ export interface InstanceProfile {
   readonly isMarkedStateless?: true;
   readonly hasHttpCheck?: true;
   /** What its health check requests of the instance itself, if that is a plain GET. */
-  readonly httpCheck?: { readonly port: number; readonly path: string };
+  readonly httpCheck?: {
+    readonly port: number;
+    readonly path: string;
+    /** The check names the address, but may never request it. That is no consent to a request. */
+    readonly isUncertain?: true;
+  };
   /** An argument or variable sets the heap size, which then does not follow the memory limit. */
   readonly hasFixedHeap?: true;
 }

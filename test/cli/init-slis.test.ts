@@ -119,6 +119,12 @@ test.each([
   ['curl -X POST http://localhost/items', []],
   ['curl -f http://localhost:81/items', []],
   ['curl -f http://localhost/items', ['/items']],
+  ['curl -fsS -m 2 "http://localhost/items" >/dev/null 2>&1 || exit 1', ['/items']],
+  ['wget -q -T 2 -O - http://localhost/items | grep -q ok # http://localhost/orders', ['/items']],
+  ['test -f /index.html || wget -q -O- http://localhost/items', []],
+  ['true # curl http://localhost/items', []],
+  ['echo curl http://localhost/items', []],
+  ['curl -e http://localhost/items http://localhost/health', []],
 ])('for a night, with the health check `%s`, init requests and probes only %j', async (check, paths) => {
   const { init, config, requested } = await shopWith({ '/': '', '/orders': '', '/items': '' }, { check });
   expect((await init('--policy autonomous')).stdout).toContain('--probe-path web=/orders');
@@ -130,6 +136,7 @@ test.each([
   ['{ workload: web, probe: { port: 80, path: /orders } }', 'true', false],
   ['{ workload: web, probe: { port: 80, path: /orders }, enabled: true }', 'true', true],
   ['{ workload: web, probe: { port: 80, path: /orders } }', 'wget -qO- http://127.0.0.1/orders', true],
+  ['{ workload: web, probe: { port: 80, path: /orders } }', 'true || wget -qO- http://127.0.0.1/orders', false],
 ])('in a file of release 0.7.0, doctor sends %s beside the health check `%s`: %s', async (entry, check, isSent) => {
   const { init, config, io, requested } = await shopWith({ '/orders': '' }, { check, logged: 0 });
   await init('--no-probe');
@@ -209,4 +216,9 @@ test('without an engine, doctor lists the scraped SLIs, and warns of a pattern t
     { result: 'ok', says: expect.stringContaining('web:http_requests_total: 8 of 8') },
     { result: 'WARN', says: expect.stringContaining('status=500') },
   ]);
+});
+
+test('an address that a health check only names is suggested', async () => {
+  const { init } = await shopWith({}, { check: 'true || curl http://localhost/items', logged: 0 });
+  expect((await init('--policy autonomous')).stdout).toContain('--probe-path web=/items');
 });

@@ -67,8 +67,7 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
       ...noOffer,
       notes: options.probe && published.length === 0 ? [t`No HTTP port is published, so nothing is probed.`] : [],
     };
-  const suggestionFor = (port: PublishedPort) =>
-    probeOf(port, named.get(port.service.id) ?? port.commonPath ?? port.checkedPath ?? '/');
+  const suggestionFor = (port: PublishedPort) => probeOf(port, named.get(port.service.id) ?? port.suggestedPath ?? '/');
   const question = t`Probes confirm repairs. Send a GET every 2 s to ${addressesOf(ports.map(suggestionFor))}?`;
   const consent = await consentOf(named.size > 0 ? { ...io, ask: null } : io, options, 'probe', question);
   /** A path from a log is requested only if the owner has named it, or has seen it and said yes. */
