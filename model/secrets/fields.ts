@@ -116,11 +116,17 @@ function quotedValue(text: string, mark: string): string {
   for (; at < text.length && text[at] !== '\n'; at++) {
     if (!text.startsWith(mark, at) || text[at - 1] === '\\') continue;
     // SQL and YAML double an apostrophe, and other programs do not escape it at all.
-    if (mark !== "'" || !/['\w]/.test(text[at + 1] ?? '')) break;
-    at++;
+    if (mark === "'" ? !/['\w]/.test(text[at + 1] ?? '') : !isDoubled(text, mark, at)) break;
+    at += 2 * mark.length - 1;
   }
   return text.slice(0, at);
 }
+
+const afterString = /$|[\r\n]|\s[\w.-]{1,40}=/y;
+
+/** Connection strings and CSV double a quote inside a value. Before the next field, the second one closes an outer string. */
+const isDoubled = (text: string, mark: string, at: number): boolean =>
+  text.startsWith(mark, at + mark.length) && !matchAt(afterString, text, at + 2 * mark.length);
 
 /** From the start of an array's first string to the end of its last. */
 function quotedItems(text: string, mark: string): string {
@@ -138,9 +144,12 @@ export const isTupleOrCall = ({ name, before, link, linkText, mark }: Field): bo
   mark !== undefined &&
   (linkText === '(' ? /(?:^|\.)(?:set|with)/.test(name) : /[({]\\*["']$/.test(before));
 
+/** A form nests its keys, as in `user[email]`. Only a connection string has spaces in them, as in `;User Id=`. */
+const nextField = String.raw`&[\w.-]{1,40}(?:(?:\[|%5[Bb])[\w.-]{0,40}(?:\]|%5[Dd])){0,5}=|[,;][\w.-]{1,40} ?[=:]|;[A-Za-z ]{1,40}[=:]`;
+
 /** A separator ends a bare value only before another field, because passwords contain separators too. */
 const bareEnd = new RegExp(
-  String.raw`(?<!\\)\s|\n|\\{1,7}["n]|(?:${codedQuote}|["'\x60])(?!\w)|</|%26|[,;&](?:[\s"'\\]|$|[\w. -]{1,40}[=:])`,
+  String.raw`(?<!\\)\s|\n|\\{1,7}["n]|(?:${codedQuote}|["'\x60])(?!\w)|</|%26|[,;&](?:[\s"'\\]|$)|${nextField}`,
 );
 
 /** One word. It leaves the brackets that close what surrounds the value. */

@@ -27,6 +27,9 @@ const ends = {
   parameters: /(?<!,)\s|[\r\n]|\\[rn]/,
 };
 const scheme = /^(?:bearer|basic|token|digest|negotiate|ntlm|api-?key|oauth|splunk|ssws|bot|\w{0,12}key|aws[\w-]*) +/i;
+/** ODBC doubles a closing brace inside a value, and escapes nothing else. */
+const odbcValue = /^\{(?!\{)(?:[^}\n]|\}\})+\}(?=;)/;
+const bracketedValue = /^(?:\{(?!\w+:)(?:[^{}"\n]|\}\}(?![\s,]))+\}|\[(?:[^[\]"\n]|\]\](?![\s,]))+\])(?![\w$])/;
 const phraseName = /(?:phrase|mnemonic|answer)$/i;
 
 /** A name that is merely followed by a word says less than one that is assigned a value. */
@@ -82,7 +85,7 @@ function readerOf(field: Field, start: string): (text: string) => string {
   const enclosed = enclosedReaderOf(field);
   if (enclosed !== null) return enclosed;
   if (/cookie$/i.test(name) && /^[\w.-]+=/.test(start)) return (text) => upTo(text, ends.cookies);
-  const bracketed = /^(?:\{(?!\w+:)[^{}"\n]+\}|\[[^[\]"\n]+\])(?![\w$])/.exec(start)?.[0];
+  const bracketed = (odbcValue.exec(start) ?? bracketedValue.exec(start))?.[0];
   if (bracketed !== undefined) return () => bracketed;
   const lead = /auth|token/i.test(name) ? (scheme.exec(start)?.[0] ?? '') : '';
   const after = start.slice(lead.length);

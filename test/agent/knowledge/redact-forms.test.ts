@@ -85,3 +85,27 @@ test.each([
 ])('the password %s is hidden whole, and %s is kept', (password, address) => {
   expect(withoutConfigSecrets(`db://app:${password}@${address}`)).toBe(`db://[secret]@${address}`);
 });
+
+test.each([
+  ['pwd=§;uid=sa', '{my}}Qazz;wordTl2!}'],
+  ['pwd=§;uid=sa', '{a{b"c}};Tail6q}'],
+  ['uid=sa;pwd=§', '{my}};Tail6q}'],
+  ['Password="§";uid=sa', 'ab""cd;Tail7q'],
+  ['Password="§";uid=sa', '""ab"" cd""'],
+  [String.raw`{"dsn":"Password=\"§\";uid=sa"}`, String.raw`ab\"\"cd;Tail7q`],
+  ['msg="bad password="§"" level="warn"', 'abc'],
+  ['password=§ user=bob', 'abc&Tail8q'],
+  ['password=§ user=bob', 'abc,Tail8q'],
+  ['password=§ user=bob', 'abc;Tail8q'],
+  ['Password=§;User Id=sa', 'abc'],
+  ['user%5Bpassword%5D=§&user%5Bplan%5D=basic', 'x1'],
+  ['user[password]=§&user[plan]=basic', 'x1'],
+])('in %j, all of the value %j is hidden, and nothing else', (form, value) => {
+  expect(redactText(form.replace('§', value))).toBe(form.replace('§', '[secret]'));
+});
+
+test('each field of a nested form is judged by itself', () => {
+  expect(redactText('user%5Bpassword%5D=x1&user%5Bemail%5D=ann%40example.org&page=2')).toMatch(
+    /^user%5Bpassword%5D=\[secret]&user%5Bemail%5D=\[\w+]&page=2$/,
+  );
+});
