@@ -6,7 +6,7 @@ export type Secrecy = 'password' | 'secret' | 'likely' | 'possible' | 'none';
 
 /** Every name whose secrecy is not `none` contains one of these. */
 export const secretStems =
-  'pass|pw|psw|psk|secret|token|key|cred|auth|cookie|sig|salt|pepper|sess|\\bsid\\b|jwt|hmac|user\\.info|phrase|mnemonic|answer|bearer|kennwort|senha|contrase';
+  '(?:recovery|backup|otp|mfa)[ _.-]?code|pass|pw|psw|psk|secret|token|key|cred|auth|cookie|sig|salt|pepper|sess|\\bsid\\b|jwt|hmac|user\\.info|phrase|mnemonic|answer|bearer|kennwort|senha|contrase';
 
 const lastWordOf = (words: string) => new RegExp(`_(?:${words})$`);
 
@@ -29,6 +29,7 @@ const levels: readonly (readonly [Secrecy, RegExp])[] = [
     /(?:secret|token|credentials?|authorization|cookie|_psk|_secret_id|_key_(?:base|data))$|_(?:account_key|password)_/,
   ],
   ['secret', /(?:api|access|secret|private|account|signing|licen[cs]e|encryption|master|shared|auth|app)_?key$/],
+  ['secret', /_(?:recovery|backup|t?otp|mfa)_?codes?$/],
   ['secret', /(?:basic|digest)_?auth_users$/],
   ['likely', /passw(?:or)?d|_(?:secrets?|token|api_?keys?)(?:_|$)|..key$|(?:jsession|phpsess)id$/],
   ['likely', lastWordOf('pass|auth|creds|sig|signature|salt|pepper|jwt|hmac|bearer')],

@@ -1,4 +1,5 @@
-import { isPlaceholder, looksLikeSecret, looksRandom } from './values.ts';
+import { secrecyOf } from './names.ts';
+import { isPlaceholder, isSecretValue, looksLikeSecret, looksRandom } from './values.ts';
 
 /*
  * Secrets that have no name, and are known by their format or their position. Every repetition is bounded, anchored at
@@ -9,7 +10,8 @@ interface Shape {
   /** The first group is the text before the secret, and the rest of the match is the secret. */
   readonly find: RegExp;
   readonly label?: 'key' | 'token';
-  readonly when?: (secret: string) => boolean;
+  /** `name` is the group of that name, if `find` has one. */
+  readonly when?: (secret: string, name: string) => boolean;
 }
 
 export const privateKeyPattern =
@@ -51,6 +53,17 @@ const opaque = new RegExp(String.raw`${uuid}|(?=[a-z]{0,19}\d)(?=\d{0,19}[a-z])[
 const configuredLink: Shape = {
   find: new RegExp(String.raw`(https?://[^\s"'?]{1,200}/)${uuid}(?![\w-]|/\w)`, 'gi'),
 };
+
+const quote = String.raw`\\{0,7}["']`;
+/** A space in a URL's query. */
+const plus = String.raw`(?:\+|%20)`;
+/** Options and programs that read a password from a pipe. */
+const readsPassword = String.raw`--(?:password|passphrase|token)-stdin|--with-token|passwd --stdin|\bchpasswd|\bsudo -S`;
+
+function isNamedSecret(value: string, name: string): boolean {
+  const secrecy = secrecyOf(name);
+  return secrecy !== 'none' && isSecretValue({ name, secrecy, value, sentenceRest: null });
+}
 
 /** The shapes of a group are tried only on text that matches its hint, which few lines do. */
 const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
@@ -129,6 +142,43 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
     })),
   ],
   [
+    new RegExp(readsPassword),
+    {
+      find: new RegExp(
+        String.raw`(\b(?:echo(?: -[ne]{1,2})?|printf(?: ["']?%s(?:\\n)?["']?)?) (${quote}|))(?:(?<=["'])(?:(?!\2).){1,200}|[^\s|"']{1,200})(?=\2 ?\|[^|;&\n]{0,200}(?:${readsPassword}))`,
+        'g',
+      ),
+    },
+  ],
+  [
+    /(?:\+|%20|%3D)(?:%2[27]|')/i,
+    // SQL in the query of a URL.
+    {
+      find: new RegExp(
+        String.raw`((?:password|identified${plus}(?:with${plus}\w{1,40}${plus})?by)(?:${plus}|%3D){1,4}(%2[27]|'))(?:\2\2|(?!\2)[^\s&"]){1,600}`,
+        'gi',
+      ),
+    },
+  ],
+  [
+    /args beginning with/,
+    // Redis repeats a command that it does not know. The user's name is optional.
+    {
+      find: /(['`](?:auth['`], with args beginning with: |hello['`], with args beginning with: .{1,80}?['`]auth['`],? )['`](?:[^'`\n]{1,64}['`],? ['`])?)(?:[^'`\n]|['`](?=\w))+/gi,
+    },
+  ],
+  [
+    /value\\{0,7}["']? ?[:=]/i,
+    // A pair whose value comes first. A name that has its own value belongs to the next pair.
+    {
+      find: new RegExp(
+        String.raw`(\bvalue(?:${quote})? ?[:=] ?(${quote}))(?:(?!(?<!\\)\2).){1,1000}(?=\2,?\s{0,80}(?:${quote})?(?:name|key)(?:${quote})? ?[:=] ?\2(?<name>[\w.-]{1,100})\2(?!,?\s{0,80}(?:${quote})?value\b))`,
+        'gi',
+      ),
+      when: isNamedSecret,
+    },
+  ],
+  [
     /bearer|basic|identified|auth[ "]|invalid value|securestring|비밀번호/i,
     {
       find: /((?<!authorization\W{1,9})\bbearer +)[\w.~+/-]{8,}=*/gi,
@@ -151,9 +201,10 @@ const groups: readonly (readonly [hint: RegExp, ...shapes: Shape[]])[] = [
 ];
 
 function hide(text: string, { find, label, when }: Shape, isConfig: boolean): string {
-  return text.replace(find, (found: string, lead: string) => {
+  return text.replace(find, (found: string, lead: string, ...rest) => {
     const secret = found.slice(lead.length);
-    return isPlaceholder(secret) || when?.(secret) === false ? found : `${lead}[${(!isConfig && label) || 'secret'}]`;
+    const isKept = isPlaceholder(secret) || when?.(secret, rest.at(-1).name ?? '') === false;
+    return isKept ? found : `${lead}[${(!isConfig && label) || 'secret'}]`;
   });
 }
 

@@ -100,6 +100,18 @@ test.each([
   ['Password=§;User Id=sa', 'abc'],
   ['user%5Bpassword%5D=§&user%5Bplan%5D=basic', 'x1'],
   ['user[password]=§&user[plan]=basic', 'x1'],
+  ['recovery_code=§ user=bob', 'abcd-efgh'],
+  ['backup_codes=§ user=bob', '[11112222, 33334444]'],
+  ['GET /query?q=CREATE+USER+reader+WITH+PASSWORD+%27§%27&db=a', 'Infl8x+Pw'],
+  ['GET /?query=ALTER%20USER%20a%20IDENTIFIED%20BY%20%27§%27 200', 'a%27%27b'],
+  ["ERR unknown command 'AUTH', with args beginning with: '§' ", 'Red9Pwzz'],
+  ['ERR unknown command `auth`, with args beginning with: `app`, `§`, ', 'swordfish'],
+  ["ERR unknown command 'HELLO', with args beginning with: '3' 'AUTH' 'default' '§' 'SETNAME' 'web'", 'Red9Pwzz'],
+  ['[{"value":"§","name":"DB_PASSWORD"},{"value":"eu","name":"REGION"}]', String.raw`Vn9\"Pwzzq`],
+  [String.raw`{\"Value\": \"§\", \"Key\": \"api_token\"}`, 'Vn9Pwzzq'],
+  ['name="REGION" value="eu" name="DB_PASSWORD" value="§"', 'Vn9Pwzzq'],
+  ['echo § | docker login -u bob --password-stdin', 'Dck9Pwzz'],
+  [`printf '%s' "§" | helm registry login r --password-stdin`, 'two words'],
 ])('in %j, all of the value %j is hidden, and nothing else', (form, value) => {
   expect(redactText(form.replace('§', value))).toBe(form.replace('§', '[secret]'));
 });
@@ -108,4 +120,14 @@ test('each field of a nested form is judged by itself', () => {
   expect(redactText('user%5Bpassword%5D=x1&user%5Bemail%5D=ann%40example.org&page=2')).toMatch(
     /^user%5Bpassword%5D=\[secret]&user%5Bemail%5D=\[\w+]&page=2$/,
   );
+});
+
+test.each([
+  'backup_code=0 recovery codes generated',
+  'echo "$TOKEN" | docker login -u bob --password-stdin',
+  'echo start; cat token.txt | docker login -u bob --password-stdin',
+  "ERR unknown command 'HELLO', with args beginning with: '3' ",
+  '{"value":"/run/secrets/db","name":"DB_PASSWORD_FILE"}',
+])('%j holds no secret', (line) => {
+  expect(redactText(line)).toBe(line);
 });
