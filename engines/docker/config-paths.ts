@@ -9,6 +9,9 @@ const secretPath = /secret|credential|passw|token|(?:^|\/)\.[^/]/i;
 
 export const isConfigFilePath = (path: string): boolean => configName.test(path) && !secretPath.test(path);
 
+/** Such a file holds variables. It is read only so that their secrets can be masked. */
+export const isEnvFilePath = (path: string): boolean => /(?:\.env|(?:^|\/)\.env\.[\w.-]+)$/.test(path);
+
 /**
  * The bind-mounted configuration that a container uses: files mounted by themselves, `conf.d` directories, and files
  * that its command or environment names. Other files of a mounted directory may be those of other services.
@@ -21,5 +24,7 @@ export function mountedConfigPaths({ Mounts, Config: { Env, Entrypoint, Cmd } }:
     return [Destination, ...named.filter((path) => path.startsWith(`${Destination}/`))];
   });
   const isWanted = (path: string) => isConfigFilePath(path) || (path.endsWith('/conf.d') && !secretPath.test(path));
-  return [...new Set(paths)].filter(isWanted).sort().slice(0, pathsMax);
+  const sorted = [...new Set(paths)].sort();
+  const envFiles = sorted.filter((path) => isEnvFilePath(path) && !path.startsWith('/run/secrets/'));
+  return [...new Set([...sorted.filter(isWanted), ...envFiles])].slice(0, pathsMax);
 }

@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
+import { parseEnv } from 'node:util';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Clock } from '../../agent/ports.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
 import { minuteMs } from '../../model/time.ts';
 import { configLengthMax, hostDigest, hostsInConfigFile, hostsPerConfigMax } from '../shared/setting-hosts.ts';
 import { dockerErrorStatus, type LazyDockerClient } from './client.ts';
-import { isConfigFilePath, mountedConfigPaths } from './config-paths.ts';
+import { isConfigFilePath, isEnvFilePath, mountedConfigPaths } from './config-paths.ts';
 import type { ContainerSettings } from './container.ts';
 import { tarFiles } from './tar-files.ts';
 
@@ -67,10 +68,14 @@ export class MountedConfigs {
       config.lastRead = { startedAt: container.State.StartedAt, atMs: this.#clock.nowMs() };
       try {
         const archive = await this.#readArchive(container.Id, config.path, signal);
+        config.attemptsLeft = 0;
+        if (isEnvFilePath(config.path) && !isConfigFilePath(config.path)) {
+          learnEnvFileSecrets(archive);
+          continue;
+        }
         const files = configFilesIn(archive);
         for (const { name, text } of files) learnSettingSecrets(name, text);
         config.hosts = hostDigestsIn(files);
-        config.attemptsLeft = 0;
         this.#onRead(fileReadOf(container, config.path, archive));
       } catch (error) {
         config.attemptsLeft = dockerErrorStatus(error) === null ? Math.max(0, config.attemptsLeft - 1) : 0;
@@ -146,6 +151,11 @@ const configFilesIn = (archive: Buffer) =>
   [...tarFiles(archive)]
     .filter(({ name, content }) => isConfigFilePath(name) && !content.includes(0))
     .map(({ name, content }) => ({ name, text: content.toString() }));
+
+function learnEnvFileSecrets(archive: Buffer): void {
+  for (const { content } of tarFiles(archive))
+    for (const [name, value = ''] of Object.entries(parseEnv(content.toString()))) learnSettingSecrets(name, value);
+}
 
 function hostDigestsIn(files: readonly { readonly text: string }[]): string[] {
   const hosts = files.flatMap(({ text }) => hostsInConfigFile(text));

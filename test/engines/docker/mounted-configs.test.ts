@@ -123,3 +123,9 @@ test('a password in a mounted file is masked wherever it is printed, and the oth
   await engine(mounting(['/etc/app.yaml']), () => archiveOf(files)).poll();
   expect(redactText('primary-pool7 refused mounted-phrase7')).toBe('primary-pool7 refused [secret]');
 });
+
+test('a mounted .env file gives its secrets to the redactor, and no edge', async () => {
+  const files = { '.env': 'export SMTP_PASSWORD="Dot9Known pw" # mail\nAPI=http://api:8000\n' };
+  expect(await engine(mounting(['/app/.env']), () => archiveOf(files)).poll()).toEqual([]);
+  expect(redactText('cannot use Dot9Known pw here')).toBe('cannot use [secret] here');
+});
