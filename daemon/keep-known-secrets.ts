@@ -5,7 +5,7 @@ import { readTextFile } from '../config/files/text-file.ts';
 import { stateFiles } from '../config/state-files.ts';
 import { isPlainMap } from '../model/collections/plain-map.ts';
 import { type KnownForm, knownSecrets } from '../model/secrets/known-secrets.ts';
-import { learnSettingSecrets } from '../model/secrets/learn-secrets.ts';
+import { learnObjectSecrets, learnSettingSecrets, learnUrlSecrets } from '../model/secrets/learn-secrets.ts';
 import { isSecretSetting } from '../model/secrets/names.ts';
 import { minuteMs } from '../model/time.ts';
 import type { LeadershipOptions } from './daemon-options.ts';
@@ -58,10 +58,24 @@ export function learnOwnSecrets(config: Config): void {
   };
   // Causes describe log lines, such as `password: rejected`.
   visit({ ...config, causes: [] }, '');
+  for (const { exec = [] } of config.actions ?? [])
+    learnObjectSecrets(exec.map((word) => (typeof word === 'string' ? word : '$PARAMETER')));
+  for (const url of secretUrlsOf(config)) learnUrlSecrets(url);
   for (const [name, value = ''] of Object.entries(process.env))
     if (ownVariable.test(name)) learnSettingSecrets(name, value);
   const read = readApiTokenFile(config.stateDir);
   for (const { secret } of read.ok ? read.tokens : []) learnSettingSecrets('token', secret);
+}
+
+/** Whoever has the path of one of these can send to the receiver. */
+function secretUrlsOf({ notify }: Config): string[] {
+  const urls = [notify, ...Object.values(notify.pagers)].flatMap(({ webhook, ntfy, teams }) => [
+    ...(webhook?.urls ?? []),
+    ...[ntfy, teams].map((one) =>
+      one?.urlFile ? contentOf(one.urlFile) : one?.urlEnv ? process.env[one.urlEnv] : one?.url,
+    ),
+  ]);
+  return [...urls, notify.heartbeat?.url].flatMap((url) => url ?? []);
 }
 
 /** Empty for a pipe, which reading would drain, and for an unreadable file, which the part that needs it reports. */

@@ -44,6 +44,12 @@ export function learnObjectSecrets(value: unknown, name = ''): void {
   }
 }
 
+/** For a URL whose path is all that authorizes a call, as a webhook's is. Parts such as `alerts` stay readable. */
+export function learnUrlSecrets(address: string): void {
+  for (const part of URL.parse(address.trim())?.pathname.split('/') ?? [])
+    if (looksLikeSecret(part) || (part.length >= 16 && /\d/.test(part))) knownSecrets.add(part);
+}
+
 function isSecretAsWhole(name: string, value: string): boolean {
   // `ROUTING_KEY=orders` is hidden where it is set, but that is too little reason to hide its value everywhere.
   const secrecy = secrecyOf(/[a-z]/.test(name) ? name : name.toLowerCase());

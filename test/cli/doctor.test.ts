@@ -145,3 +145,8 @@ test('config show hides the topic of ntfy and the signature of Teams', async () 
   expect(stdout.match(/\.test\/\[secret]/g)).toHaveLength(4);
   expect(stdout).not.toContain('hidden');
 });
+
+test('config show hides a password among the arguments of an action', async () => {
+  configure('actions: [{ name: a, workload: web, exec: [redis-cli, -a, sesame, --password, sesame, shown-word] }]');
+  expect((await bench.run('config show')).stdout.match(/sesame|shown-word/g)).toEqual(['shown-word']);
+});

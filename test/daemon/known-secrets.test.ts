@@ -8,7 +8,7 @@ import { redactText } from '../../agent/knowledge/redact.ts';
 import { parseConfig } from '../../config/config.ts';
 import { openStateDir, stateFiles } from '../../config/state-files.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
-import { keepKnownSecrets } from '../../daemon/keep-known-secrets.ts';
+import { keepKnownSecrets, learnOwnSecrets } from '../../daemon/keep-known-secrets.ts';
 import type { ContainerSettings } from '../../engines/docker/container.ts';
 import { learnContainerSecrets } from '../../engines/docker/container-secrets.ts';
 import { toCachedKubeObject } from '../../engines/kubernetes/conditions/cached-form.ts';
@@ -187,4 +187,27 @@ test("the agent's own secrets are masked before their first use, and a rotated o
   expect(isMasked('Yew2a2bleaf')).toBe(false);
   start()();
   expect(isMasked('Yew2a2bleaf')).toBe(true);
+});
+
+test("the password in an action's command and the path of a receiver's URL are the agent's own secrets", () => {
+  const text = JSON.stringify({
+    version: 1,
+    cluster: { id: 'c' },
+    stateDir: 'state',
+    integrations: [{ kind: 'sim' }],
+    notify: {
+      webhookUrl: 'https://pager.invalid/notifications/Box1a2bleaf',
+      heartbeat: { url: 'https://a.invalid/Box2a2bleaf' },
+    },
+    actions: [{ name: 'dump', workload: 'web', exec: ['dump', '--password', 'Box3a2bleaf'] }],
+  });
+  const parsed = parseConfig(text, '/homeostat.yaml', { kinds: builtInIntegrations });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  learnOwnSecrets(parsed.config);
+  expect(['Box1a2bleaf', 'Box2a2bleaf', 'Box3a2bleaf', 'notifications'].map(isMasked)).toEqual([
+    true,
+    true,
+    true,
+    false,
+  ]);
 });

@@ -1,4 +1,4 @@
-import { listConfigValuesWithOrigins } from '../../../config/origins.ts';
+import { type ConfigValue, listConfigValuesWithOrigins } from '../../../config/origins.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { redactObjectSecrets } from '../../../model/secrets/in-objects.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
@@ -12,7 +12,10 @@ export function showConfig(io: CliIo, _args: readonly string[], options: CliOpti
   const known = listConfigValuesWithOrigins(text, path, { kinds: io.integrations, overrides });
   if (!known.ok) throw new CliError(exitCodes.usage, known.problems);
   const origin = options.origin === true;
-  const rows = known.values.map((row) => ({ ...row, value: withoutSecret(row.key, row.value) }));
+  const rows = withoutSecretArguments(known.values).map((row) => ({
+    ...row,
+    value: withoutSecret(row.key, row.value),
+  }));
   const values = rows.map(({ key, value, origin: from }) => (origin ? { key, value, origin: from } : { key, value }));
   printResult(io, { file: path, values }, () =>
     tableTextWithSelectedColumns(
@@ -22,6 +25,17 @@ export function showConfig(io: CliIo, _args: readonly string[], options: CliOpti
     ),
   );
   return exitCodes.done;
+}
+
+/** Each item of a list is a row, but only the whole command shows which of its arguments is a password. */
+function withoutSecretArguments(rows: readonly ConfigValue[]): ConfigValue[] {
+  const lists = Map.groupBy(rows, ({ key }) => key.replace(/\[\d+\](?:\.param)?$/, ''));
+  return [...lists.values()].flatMap((items) => {
+    if (items.length === 1) return items;
+    const words = items.map(({ value }) => value);
+    const shown = redactObjectSecrets(words, '') as unknown[];
+    return items.map((row, index) => ({ ...row, value: shown[index] }));
+  });
 }
 
 /** The path of these URLs lets anyone send messages or heartbeats, and read the messages of an ntfy topic. */
