@@ -9,6 +9,8 @@ import {
 import type { LlmServerConfig } from '../config/model-server.ts';
 import { t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
+import { isSecretSetting } from '../model/secrets/names.ts';
+import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 import { type CliIo, type CliOptions, textOption, usageError } from './io.ts';
 
 export const llmProviderNames = [...llmProviders.keys()].join(', ');
@@ -23,6 +25,11 @@ export function chooseLlm(name: string, chosenModel: string | null, env: Environ
   if (!/^https?:\/\/[^@\s]+$/.test(baseUrl) || !URL.canParse(baseUrl)) {
     const hint = t`choose one of ${llmProviderNames}, or give the URL of an OpenAI-compatible server, without credentials`;
     throw usageError(provider?.variables?.gateway ?? '--llm', t`unknown model provider`, hint);
+  }
+  const { search, searchParams } = new URL(baseUrl);
+  if (searchParams.keys().some(isSecretSetting) || withoutSecrets(search) !== search) {
+    const hint = t`remove the key from the URL, put it into an environment variable, and name that in \`llm.apiKeyEnv\``;
+    throw usageError(provider?.variables?.gateway ?? '--llm', t`the URL contains a key`, hint);
   }
   const model = chosenModel ?? provider?.model;
   if (model === undefined) throw usageError('--model', t`${name} has no default model`, t`add --${'model'}`);

@@ -222,3 +222,22 @@ test('an address that a health check only names is suggested', async () => {
   const { init } = await shopWith({}, { check: 'true || curl http://localhost/items', logged: 0 });
   expect((await init('--policy autonomous')).stdout).toContain('--probe-path web=/items');
 });
+
+test.each(['web=/x', 'web=/gone', 'web=x', 'web=/x --no-probe --all', 'web=/x -o json'])(
+  'init does not print the token in --probe-path %s',
+  async (value) => {
+    const { init } = await shopWith({ '/x?token=Prb9Pwzz': '' });
+    const printed = await init(`--probe-path ${value.replace(/^\S+/, '$&?token=Prb9Pwzz')}`);
+    expect(JSON.stringify(printed)).not.toContain('Prb9Pwzz');
+  },
+);
+
+test.each([
+  ['key=Llm9Pwzz', 2],
+  ['a=1&api-key=Llm9Pwzz', 2],
+  ['api-version=2024-10-21', 0],
+])('init with %s in the URL of the model exits with %i', async (query, exitCode) => {
+  const result = await (await shopWith({})).init(`--llm http://llm.invalid/v1?${query} --model m`);
+  expect(result).toMatchObject({ exitCode });
+  expect(JSON.stringify(result)).not.toContain('Llm9Pwzz');
+});

@@ -2,6 +2,7 @@ import { type Probe, probeNameOf, probePathSchema, probeSchema, probesMax } from
 import type { PublishedPort } from '../../../daemon/discovery/published-ports.ts';
 import { tryProbe } from '../../../daemon/probes/try-probe.ts';
 import { t, translated } from '../../../model/messages/language.ts';
+import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import type { SurveyedSli } from '../../../model/telemetry/metric-survey.ts';
 import { type CliIo, type CliOptions, usageError } from '../../io.ts';
 import { shortList } from '../../stack-text.ts';
@@ -35,7 +36,7 @@ export function probeOf({ service, port }: PublishedPort, path: string): Probe {
 const entryOf = ({ workload, port, path }: Probe) => ({ workload, probe: { port, path } });
 export const addressesOf = (probes: readonly Probe[]): string =>
   shortList(
-    probes.map(({ workload, port, path }) => `${workload}:${port}${path}`),
+    probes.map(({ workload, port, path }) => `${workload}:${port}${withoutSecrets(path ?? '')}`),
     probesMax,
   );
 
@@ -47,12 +48,16 @@ function namedPaths(options: CliOptions, ports: readonly PublishedPort[]): Map<s
       const [, name = pair, path = ''] = /^([^=]*)=(.*)$/.exec(pair) ?? [];
       const [issue] = probePathSchema.safeParse(path).error?.issues ?? [];
       if (issue)
-        throw usageError('--probe-path', `${pair}: ${translated(issue.message)}`, t`write it like ${'web=/orders'}`);
+        throw usageError(
+          '--probe-path',
+          `${withoutSecrets(pair)}: ${translated(issue.message)}`,
+          t`write it like ${'web=/orders'}`,
+        );
       const found = ports.find(({ service }) => service.name === name || service.id === name);
       if (found) return [found.service.id, path];
       const names = shortList([...new Set(ports.map(({ service }) => service.name))]) || t`none`;
       const hint = t`name one that does (${names}), or add the probe under \`slis\` in homeostat.yaml`;
-      throw usageError('--probe-path', t`no service named ${name} publishes an HTTP port`, hint);
+      throw usageError('--probe-path', t`no service named ${withoutSecrets(name)} publishes an HTTP port`, hint);
     }),
   );
 }
@@ -80,7 +85,7 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
     ports.map(async (port): Promise<Offer> => {
       const [suggestion, isNamed, path] = [suggestionFor(port), named.has(port.service.id), acceptedPathOf(port)];
       if (path === undefined) {
-        const flag = `--probe-path ${suggestion.workload}=${suggestion.path}`;
+        const flag = `--probe-path ${suggestion.workload}=${withoutSecrets(suggestion.path ?? '')}`;
         const note = t`${addressesOf([suggestion])} is not probed. If a GET of it changes nothing, uncomment it under \`slis\`, or use ${flag}.`;
         const isNeeded = choosesTrials(options) && options.probe !== false;
         return { ...noOffer, commented: [entryOf(suggestion)], [isNeeded ? 'notes' : 'details']: [note] };
@@ -92,7 +97,7 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
       const isKept =
         counted.good > 0 || (isNamed && ports.filter(({ service }) => service === port.service).length === 1);
       const hasBetter = suggestion.path !== probe.path;
-      const flag = `--probe-path ${probe.workload}=${hasBetter ? suggestion.path : 'PATH'}`;
+      const flag = `--probe-path ${probe.workload}=${hasBetter ? withoutSecrets(suggestion.path ?? '') : 'PATH'}`;
       const notes = [
         isKept
           ? t`The agent will probe ${addressesOf([probe])}.`

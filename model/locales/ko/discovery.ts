@@ -23,6 +23,9 @@ export const discoveryTexts: Readonly<Record<string, string>> = {
   'Incomplete: {0} could not be read.': '불완전한 결과: {0}을(를) 읽지 못했습니다.',
   'choose one of {0}, or give the URL of an OpenAI-compatible server, without credentials':
     '{0} 중에서 고르거나 OpenAI 호환 서버의 URL을 자격 증명 없이 지정하세요',
+  'the URL contains a key': 'URL에 키가 들어 있습니다',
+  'remove the key from the URL, put it into an environment variable, and name that in `llm.apiKeyEnv`':
+    'URL에서 키를 빼서 환경 변수에 넣고, 그 변수 이름을 `llm.apiKeyEnv`에 지정하세요',
   'unknown model provider': '알 수 없는 모델 제공자입니다',
   '{0} has no default model': '{0}에는 기본 모델이 없습니다',
   'To investigate, {0} at {1} is sent names, metrics, and redacted logs, events, settings and ConfigMaps. Secret objects are never sent.':
