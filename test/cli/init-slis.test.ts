@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -240,4 +240,11 @@ test.each([
   const result = await (await shopWith({})).init(`--llm http://llm.invalid/v1?${query} --model m`);
   expect(result).toMatchObject({ exitCode });
   expect(JSON.stringify(result)).not.toContain('Llm9Pwzz');
+});
+
+test('under the emergency stop, doctor does not ask for an SLI that is configured', async () => {
+  const { init, config, io } = await shopWith({ '/orders': '' }, { logged: 0 });
+  await init('--probe-path web=/orders');
+  writeFileSync(join(io.workDir, 'STOP'), '');
+  expect(await checkMeasuredWork(io, { ...config(), stateDir: io.workDir })).toMatchObject([{ fix: null }]);
 });

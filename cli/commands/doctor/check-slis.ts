@@ -39,11 +39,15 @@ export async function checkSlis(config: Config, scans: readonly Scan[], joined: 
   const slos = config.slos.filter(isEventSlo);
   const withSlo = slos.flatMap(({ entity }) => (entity.kind === 'workload' ? serviceIdOf(joined, entity.id) : []));
   const counted = [...tried.map((probe) => probe.counted), ...scraped.flat()];
-  const { slis, applicationsWithoutSli: lacking } = surveySlis(joined, counted, withSlo);
+  // Nothing was sent under the emergency stop, so a configured SLI that has counted nothing is not missing.
+  const untried = (isStopped ? (config.slis ?? []) : []).flatMap(({ workload, enabled }) =>
+    enabled ? serviceIdOf(joined, workload) : [],
+  );
+  const { slis, applicationsWithoutSli: lacking } = surveySlis(joined, counted, [...withSlo, ...untried]);
   const unseen = (config.slis ?? []).flatMap((entry) => {
     const [{ workload, probe, enabled }, name] = [entry, sliNameOf(entry)];
     const isSeen = slis.some((sli) => sli.name === name && sli.workloadId === serviceIdOf(joined, workload));
-    return probe || !enabled || isSeen || slos.some(({ id }) => id === name) ? [] : `${workload}:${name}`;
+    return probe || isStopped || !enabled || isSeen || slos.some(({ id }) => id === name) ? [] : `${workload}:${name}`;
   });
   const findings = [
     ...unreviewedRoles(monitor, nowMs).map(({ says, fix }) => ({ ...finding('WARN', says, fix), what: 'roles' })),
