@@ -67,9 +67,18 @@ export function documentProblems<Value>(
   return semantic.length === 0 ? found : firstProblems([...found, ...semantic]);
 }
 
+const problemCharsMax = 1_000;
+
+/** A problem quotes the file, in which one name may be megabytes long. What is wrong often follows the name. */
+function clipped(problem: Problem): Problem {
+  const half = problemCharsMax / 2;
+  const clip = (text: string) => (text.length > problemCharsMax ? `${text.slice(0, half)}…${text.slice(-half)}` : text);
+  return { ...problem, message: clip(problem.message), hint: problem.hint && clip(problem.hint) };
+}
+
 /** Sorts problems by their position. Beyond the limit, one last problem says that there are more. */
 export function firstProblems(problems: readonly Problem[]): Problem[] {
-  const sorted = problems.toSorted(byPosition);
+  const sorted = problems.toSorted(byPosition).map(clipped);
   const next = sorted[errorsMax];
   if (next === undefined) return sorted;
   const message = t`the file has more than the limit of ${errorsMax} errors, so the rest are not listed`;

@@ -104,3 +104,10 @@ describe('the policy file of an agent', () => {
     expect(loadPolicy('/dev/zero')).toMatchObject({ problems: [{ code: 'FILE_TOO_LARGE' }] });
   });
 });
+
+test('an error quotes only the ends of a very long name', () => {
+  const text = `version: 1\nname: a\nrules: [{ id: a, effect: ask, actions: [${'a'.repeat(200_000)}] }]\n`;
+  const { problems = [] } = parsers.policy!(text);
+  expect(problems.map(({ code }) => code)).toContain('POLICY_UNKNOWN_ACTION');
+  expect(JSON.stringify(problems).length).toBeLessThan(5_000);
+});
