@@ -69,6 +69,7 @@ export interface DockerClusterReader {
 
 interface ReaderOptions {
   readonly latency?: EngineLatency;
+  readonly scrapesWorkers?: boolean | undefined;
   readonly shutdownGraceMs?: number | undefined;
   readonly versions?: ContainerVersionHistory | undefined;
   readonly changes?: DockerChangeHistory;
@@ -86,7 +87,7 @@ export function dockerClusterReader(
   label: string,
   clock: Clock,
   store: IntegrationStateStore | null,
-  { latency, shutdownGraceMs, versions, changes: changeHistory }: ReaderOptions = {},
+  { latency, scrapesWorkers, shutdownGraceMs, versions, changes: changeHistory }: ReaderOptions = {},
 ): DockerClusterReader {
   const revisions = new ComposeRevisions(store && storeSection(store, 'revisions'));
   const memory: ReaderState = {
@@ -145,7 +146,7 @@ export function dockerClusterReader(
     isIgnored: (containerId) => memory.ignored.has(containerId),
     endpoints: () =>
       (memory.members ?? []).map((container) =>
-        toMetricsEndpoint(container, container.State.Running ? containerAddressOf(container) : null),
+        toMetricsEndpoint(container, container.State.Running ? containerAddressOf(container) : null, scrapesWorkers),
       ),
     lastAddressOf: (instanceId) => addresses.get(instanceId) ?? null,
   };

@@ -43,6 +43,8 @@ export interface DockerCollectorOptions {
   readonly versions?: ContainerVersionHistory | undefined;
   /** Records what was changed; without it the inventory lists no changes. */
   readonly changes?: DockerChangeHistory;
+  /** If false, only a container that names its metrics port is asked for metrics. */
+  readonly scrapesWorkers?: boolean | undefined;
   /** While this is true, no worker is asked for its metrics. */
   readonly isStopped?: (() => boolean) | undefined;
 }

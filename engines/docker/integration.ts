@@ -18,6 +18,12 @@ const settings = z.object({
     .optional()
     .describe('label that selects the containers of the cluster; default `homeostat.cluster=<cluster.id>`'),
   looks: looksSetting,
+  scrapeWorkers: z
+    .boolean()
+    .optional()
+    .describe(
+      'whether a container with the label `homeostat.role=worker` and no `homeostat.metrics-port` is asked for `/metrics` at port 8080; default true',
+    ),
   shutdownGrace: durationMsSchema
     .optional()
     .describe(
@@ -109,6 +115,7 @@ export const dockerIntegration: Integration<typeof settings> = {
       calls,
       store,
       isStopped,
+      scrapesWorkers: given.scrapeWorkers,
       shutdownGraceMs: given.shutdownGrace,
     });
     const { lastAddressOf, removed, lifecycles } = collector;

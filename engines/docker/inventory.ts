@@ -221,11 +221,14 @@ export interface ContainerMetricsEndpoint {
   readonly metricsPort: number | null;
 }
 
-export function toMetricsEndpoint(container: ContainerInspectInfo, address: string | null): ContainerMetricsEndpoint {
+export function toMetricsEndpoint(
+  container: ContainerInspectInfo,
+  address: string | null,
+  scrapesWorkers = true,
+): ContainerMetricsEndpoint {
   const labels = container.Config.Labels;
   const port = Number(labels[homeostatContainerLabels.metricsPort]);
-  // Only a label is the owner's consent to a request.
-  const isLabelledWorker = labels[homeostatContainerLabels.role] === 'worker';
+  const isLabelledWorker = scrapesWorkers && labels[homeostatContainerLabels.role] === 'worker';
   return {
     instanceId: containerInstanceIdOf(container),
     run: `${container.Id} ${container.State.StartedAt}`,

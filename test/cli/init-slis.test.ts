@@ -248,3 +248,9 @@ test('under the emergency stop, doctor does not ask for an SLI that is configure
   writeFileSync(join(io.workDir, 'STOP'), '');
   expect(await checkMeasuredWork(io, { ...config(), stateDir: io.workDir })).toMatchObject([{ fix: null }]);
 });
+
+test('--no-scrape also turns off the requests to containers with the role worker', async () => {
+  const { init, config } = await shopWith({});
+  await init('--no-scrape');
+  expect(config().integrations).toMatchObject([{ settings: { scrapeWorkers: false } }]);
+});

@@ -99,6 +99,8 @@ export async function discover(
         given: {
           ...scan.given,
           ...outcomes[index]?.source?.result.pinned,
+          ...(options.scrape === false &&
+            'scrapeWorkers' in scan.integration.settings.shape && { scrapeWorkers: false }),
           ...(options.looks === true && 'looks' in scan.integration.settings.shape && { looks: [...lookPermissions] }),
         },
       }))

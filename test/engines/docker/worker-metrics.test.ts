@@ -39,3 +39,9 @@ test.each([
 ])('a container with the labels %j is asked for metrics at the port %s', (labels, metricsPort) => {
   expect(toMetricsEndpoint(fakeContainer({ labels }), '10.0.0.5')).toMatchObject({ metricsPort });
 });
+
+test('with scrapeWorkers off, only a container that names its port is asked', () => {
+  const portOf = (labels: Record<string, string>) =>
+    toMetricsEndpoint(fakeContainer({ labels }), '10.0.0.5', false).metricsPort;
+  expect([portOf({ 'homeostat.role': 'worker' }), portOf({ 'homeostat.metrics-port': '9000' })]).toEqual([null, 9000]);
+});
