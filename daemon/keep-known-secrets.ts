@@ -24,10 +24,10 @@ const ownVariable = /^(?:HOMEOSTAT_|OPENAI_|ANTHROPIC_|GEMINI_|AWS_|OS_|OTEL_|PG
  */
 export function keepKnownSecrets({ config, time, logger }: Pick<LeadershipOptions, 'config' | 'time' | 'logger'>) {
   const report = (problem: string) => logger.warn({ source: 'known-secrets' }, problem);
-  const file = openIntegrationState(stateFiles(config.stateDir).secretHashes, 'forms', report);
-  const store = sealedState(file, () => readPseudonymKey(config.stateDir), report);
-  knownSecrets.addForms((store.read() as KnownForm[] | null) ?? []);
-  let savedRevision = knownSecrets.revision;
+  const store = hashStoreOf(config, report);
+  const stored = (store.read() as KnownForm[] | null) ?? [];
+  knownSecrets.addForms(stored);
+  let savedRevision = knownSecrets.forms().length === stored.length ? knownSecrets.revision : null;
   const save = () => {
     if (savedRevision !== knownSecrets.revision) store.write(knownSecrets.forms());
     savedRevision = knownSecrets.revision;
@@ -41,6 +41,20 @@ export function keepKnownSecrets({ config, time, logger }: Pick<LeadershipOption
     stop();
     save();
   };
+}
+
+function hashStoreOf({ stateDir }: Config, report: (problem: string) => void) {
+  const file = openIntegrationState(stateFiles(stateDir).secretHashes, 'forms', report);
+  return sealedState(file, () => readPseudonymKey(stateDir), report);
+}
+
+/**
+ * Call it before the policy and playbooks are loaded, which fixes the text of each declared action for this run.
+ * `keepKnownSecrets` later reports a file that cannot be read.
+ */
+export function recallKnownSecrets(config: Config): void {
+  knownSecrets.addForms((hashStoreOf(config, () => {}).read() as KnownForm[] | null) ?? []);
+  learnOwnSecrets(config);
 }
 
 export function learnOwnSecrets(config: Config): void {

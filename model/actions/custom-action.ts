@@ -1,3 +1,4 @@
+import { knownSecrets } from '../secrets/known-secrets.ts';
 import { shellQuote } from '../strings/shell-quote.ts';
 
 export type CustomActionName = `custom.${string}`;
@@ -65,7 +66,8 @@ export const parameterMark = (name: string): string => `‹${name}›`;
 
 /** The command as it runs with these values. */
 export function customCommandText({ command, kind }: CustomActionDefinition, values: CustomValues): string {
-  return command.replace(/‹(\w+)›/g, (mark, name: string) => {
+  // A secret may have become known since the definition was made.
+  return knownSecrets.mask(command).replace(/‹(\w+)›/g, (mark, name: string) => {
     if (!Object.hasOwn(values, name)) return mark;
     return kind === 'http' ? JSON.stringify(values[name]) : shellQuote(String(values[name]));
   });

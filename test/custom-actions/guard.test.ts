@@ -144,3 +144,8 @@ test('the matrix has it only for its workload', () => {
     { target: 'gateway', effect: 'auto' },
   ]);
 });
+
+test('a plan stays valid when more of its command is masked after a restart', () => {
+  const masked = definitions.map((definition) => ({ ...definition, command: '[secret]' }));
+  expect(verdict({ policy: withCustomActions(policy, masked) })).toBe('auto auto');
+});

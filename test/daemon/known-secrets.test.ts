@@ -8,17 +8,19 @@ import { redactText } from '../../agent/knowledge/redact.ts';
 import { parseConfig } from '../../config/config.ts';
 import { openStateDir, stateFiles } from '../../config/state-files.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
-import { keepKnownSecrets, learnOwnSecrets } from '../../daemon/keep-known-secrets.ts';
+import { keepKnownSecrets, learnOwnSecrets, recallKnownSecrets } from '../../daemon/keep-known-secrets.ts';
 import type { ContainerSettings } from '../../engines/docker/container.ts';
 import { learnContainerSecrets } from '../../engines/docker/container-secrets.ts';
 import { toCachedKubeObject } from '../../engines/kubernetes/conditions/cached-form.ts';
 import type { KubernetesObject } from '../../engines/kubernetes/objects.ts';
+import { customCommandText } from '../../model/actions/custom-action.ts';
 import { redactName } from '../../model/secrets/in-names.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { KnownSecrets, knownSecrets } from '../../model/secrets/known-secrets.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
 import { minuteMs } from '../../model/time.ts';
 import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
+import { declared } from '../custom-actions/fixture.ts';
 
 const isMasked = (value: string) => redactText(`cannot parse ${value} here`) === 'cannot parse [secret] here';
 
@@ -185,6 +187,10 @@ test("the agent's own secrets are masked before their first use, and a rotated o
   // Displacing it stands for a new process.
   for (let count = 0; count < 20_000 && isMasked('Yew2a2bleaf'); count++) knownSecrets.add(`Other#${count}value`);
   expect(isMasked('Yew2a2bleaf')).toBe(false);
+  recallKnownSecrets(config);
+  expect(declared({ name: 'a', workload: 'web', exec: ['echo', 'Yew2a2bleaf'] }).definitions).toMatchObject([
+    { command: 'echo [secret]' },
+  ]);
   start()();
   expect(isMasked('Yew2a2bleaf')).toBe(true);
 });
@@ -210,4 +216,10 @@ test("the password in an action's command and the path of a receiver's URL are t
     true,
     false,
   ]);
+});
+
+test("a secret that becomes known later is masked where an action's command is shown", () => {
+  const [definition] = declared({ name: 'a', workload: 'web', exec: ['echo', 'Fir1a2bleaf'] }).definitions;
+  learnSettingSecrets('PASSWORD', 'Fir1a2bleaf');
+  expect(customCommandText(definition!, {})).toBe('echo [secret]');
 });

@@ -1,3 +1,4 @@
+import type { CustomActionDefinition } from '../../../model/actions/custom-action.ts';
 import { isInDeclaredScope } from '../../../model/actions/custom-action-scope.ts';
 import type { CustomActionSpec } from '../../../model/actions.ts';
 import { isCustomAction } from '../../../model/actions.ts';
@@ -23,11 +24,15 @@ export function checkDeclarations(context: GuardContext): GuardCheck[] {
   ];
 }
 
+/** The hash covers the command. Its text may differ after a restart, when more of its secrets are known and masked. */
+const identityOf = ({ undo, ...own }: CustomActionDefinition): string =>
+  canonicalJson({ ...own, command: null, undo: undo && { ...undo, command: null } });
+
 function violationOf({ name, definition, target, params }: CustomActionSpec, context: GuardContext): Statement | null {
   const { inventory, madeUp } = context.facts;
   const declared = context.policy.customActions?.find((known) => known.name === name);
   if (declared === undefined) return templated(phrase('{0} is not declared under `actions`'), name);
-  if (canonicalJson(definition) !== canonicalJson(context.purpose === 'undo' ? { ...declared, undo: null } : declared))
+  if (identityOf(definition) !== identityOf(context.purpose === 'undo' ? { ...declared, undo: null } : declared))
     return templated(phrase('the declaration of {0} has changed since the plan was made'), name);
   if (madeUp !== 'cluster' && !isInDeclaredScope(declared, target, inventory))
     return templated(phrase('{0} is declared for {1}, not for {2}'), name, declared.workload, target.id);

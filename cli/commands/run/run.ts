@@ -27,6 +27,7 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   const shadows = options.shadow === true;
   const config = shadows ? shadowConfigOf(written) : written;
   const { integrations } = io;
+  (await import('../../../daemon/keep-known-secrets.ts')).recallKnownSecrets(config);
   const loaded = loadAgentFiles(config, integrations);
   if (!loaded.ok) throw new CliError(exitCodes.usage, loaded.problems);
   const { files } = loaded;
