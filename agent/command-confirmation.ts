@@ -1,7 +1,12 @@
 import { type AgentCommand, unsilenceMs } from '../model/command.ts';
+import { type EntityRef, entityKey } from '../model/entity.ts';
+import type { Inventory } from '../model/inventory.ts';
 import { type Statement, statement } from '../model/statement.ts';
 import { entityDisplayName } from '../model/text.ts';
 import type { AgentMode } from '../model/verdict.ts';
+import type { Knowledge } from './knowledge/knowledge.ts';
+import { ancestorsOf } from './monitor/ancestors.ts';
+import { withAliasedHolds } from './monitor/find-entities.ts';
 
 /** The commands that change what the agent may do. Other commands build their own response. */
 export type ControlCommand = Extract<
@@ -23,16 +28,31 @@ export type ControlCommand = Extract<
 >;
 
 interface ConfirmationScope {
-  readonly guard: { readonly mode: AgentMode };
-  readonly monitor: { readonly clusterId: string };
+  readonly guard: { readonly mode: AgentMode; readonly stop: string | null };
+  readonly monitor: { readonly clusterId: string; readonly observedInventory: Inventory | null };
+  readonly knowledge: Knowledge;
+}
+
+/** What keeps the agent off an entity, once it has no hold of its own, and how to end each. */
+export function otherRestraints(
+  { guard, monitor, knowledge }: ConfirmationScope,
+  entity: EntityRef,
+  nowMs: number,
+): Statement[] {
+  const inventory = monitor.observedInventory;
+  const keys = [entity, ...(inventory === null ? [] : ancestorsOf(entity, inventory))].map(entityKey);
+  const holds = [...knowledge.holds.values()]
+    .filter(
+      (hold) =>
+        hold.untilMs > nowMs && withAliasedHolds(inventory, [hold]).some((one) => keys.includes(entityKey(one.entity))),
+    )
+    .map((hold) => statement('still-held', { target: entityKey(hold.entity) }));
+  return (guard.stop ?? knowledge.paused) === null ? holds : [...holds, statement('still-paused')];
 }
 
 /** The confirmation of a control command: what is now in effect, on what, until when, and how to end it. */
-export function confirmCommand(
-  command: ControlCommand,
-  { guard, monitor }: ConfirmationScope,
-  nowMs: number,
-): Statement {
+export function confirmCommand(command: ControlCommand, agent: ConfirmationScope, nowMs: number): Statement {
+  const { guard, monitor } = agent;
   const cluster = monitor.clusterId;
   switch (command.type) {
     case 'pause':
@@ -45,8 +65,11 @@ export function confirmCommand(
     }
     case 'restart-in-turn':
       return statement('now-restarting', { target: command.entity.id });
-    case 'release':
-      return statement('now-released', { target: entityDisplayName(command.entity) });
+    case 'release': {
+      const [target, others] = [entityDisplayName(command.entity), otherRestraints(agent, command.entity, nowMs)];
+      if (others.length === 0) return statement('now-released', { target });
+      return statement('each', { all: [statement('own-hold-ended', { target }), ...others] });
+    }
     case 'silence': {
       const { incidentId, forMs } = command;
       if (forMs <= unsilenceMs) return statement('now-unsilenced', { incident: incidentId });

@@ -11,7 +11,7 @@ import { type ControlRecord, createControlRecord } from '../model/record.ts';
 import { type Statement, statement, verbatimStatement } from '../model/statement.ts';
 import { acceptIncident } from './accept-incident.ts';
 import { applyModelCommand } from './analyze/predict/models/model-command.ts';
-import { type ControlCommand, confirmCommand } from './command-confirmation.ts';
+import { type ControlCommand, confirmCommand, otherRestraints } from './command-confirmation.ts';
 import { type Executions, stopAfterStep } from './execute/executor.ts';
 import { handleIncidentFeedback } from './feedback.ts';
 import { runChangeCommand } from './give-back/commands.ts';
@@ -186,6 +186,15 @@ function handleEntityCommand(
     case 'reset-breaker': {
       const [entity = command.entity, ...others] = resolveEntityName(agent, command.entity);
       if (others.length > 0) return ambiguousEntity(command.entity, [entity, ...others]);
+      if (command.type === 'release' && (agent.knowledge.holds.get(entityKey(entity))?.untilMs ?? 0) <= nowMs) {
+        const all = [statement('not-held', { target: entityKey(entity) }), ...otherRestraints(agent, entity, nowMs)];
+        return {
+          ok: false,
+          code: 'ENTITY_NOT_HELD',
+          message: statement('each', { all }),
+          hint: statement('see-holds'),
+        };
+      }
       return recordAndConfirm(
         command.type === 'release' ? 'released' : 'breaker-reset',
         { ...command, entity },

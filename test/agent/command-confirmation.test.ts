@@ -22,7 +22,6 @@ test.each<[AgentCommand, (now: Situation) => Statement]>([
     ({ nowMs }) =>
       statement('now-held', { target: 'queue/orders', untilMs: nowMs + 3 * 86_400_000, forMs: 3 * 86_400_000 }),
   ],
-  [{ type: 'release', entity: worker3, why: 'x' }, () => statement('now-released', { target: 'worker-3' })],
   [
     { type: 'silence', incidentId: 'INC-0001', forMs: 60_000, why: 'known' },
     ({ nowMs }) => statement('now-silenced', { incident: 'INC-0001', untilMs: nowMs + 60_000, forMs: 60_000 }),
@@ -38,4 +37,23 @@ test.each<[AgentCommand, (now: Situation) => Statement]>([
     ok: true,
     message: renderStatement(confirmation(now)),
   });
+});
+
+const hold = { type: 'hold', entity: worker3, forMs: 60_000, why: 'x' } as const;
+const holdWorkload = { ...hold, entity: { kind: 'workload', id: 'worker' } } as const;
+const stillHeld = statement('still-held', { target: 'workload/worker' });
+
+test.each<[AgentCommand[], boolean, Statement]>([
+  [[hold], true, statement('now-released', { target: 'worker-3' })],
+  [[], false, statement('not-held', { target: 'instance/worker-3' })],
+  [[holdWorkload], false, stillHeld],
+  [[hold, holdWorkload], true, stillHeld],
+  [[hold, { type: 'pause', why: 'x', now: false }], true, statement('still-paused')],
+  [[hold, { type: 'pause', why: 'x', now: true }], true, statement('still-paused')],
+])('a release after %j says what still restrains the entity', (before, ok, said) => {
+  const agent = startAgent();
+  agent.runForMs(60_000);
+  for (const [i, command] of before.entries()) agent.submit('unix:maria', command, `before-${i}`);
+  const result = agent.submit('unix:maria', { type: 'release', entity: worker3, why: 'x' }, 'once');
+  expect(result).toMatchObject({ ok, message: expect.stringContaining(renderStatement(said)) });
 });

@@ -81,7 +81,6 @@ test.each([
   ['mute 2 2h nvm', 'doubtful', 'mute 2 2h'],
   ['pause brokr-2 2h', 'unknown-name', 'pause broker-2 2h'],
   ['pause orders 2h', 'ambiguous-name', 'pause replica-group/orders 2h'],
-  ['resume broker-2', 'no-effect', undefined],
   ['mute 1 2h --repairs', 'no-effect', 'incidents'],
   ['mute 99 2h --repairs', 'unknown-name', 'incidents'],
   ['override 2 30m', 'usage', 'override 2 30m because WHY'],

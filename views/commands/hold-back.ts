@@ -49,12 +49,8 @@ export function resolveResume(read: ReadArguments, why: string, context: Command
   if (targets.length > 1)
     return refuseLine('ambiguous-name', t`"${name}" has several meanings.`, linesFor(targets.map((one) => one.name)));
   const [target] = targets;
-  if (
-    target &&
-    (target.command.type === 'release'
-      ? heldKeys.includes(target.name)
-      : isMuted(knowledge, target.command.incidentId, nowMs))
-  )
+  // The agent refuses an entity that is not held, and says what else restrains it.
+  if (target && (target.command.type === 'release' || isMuted(knowledge, target.command.incidentId, nowMs)))
     return { ...target.command, why };
   return refuseLine('no-effect', t`"${name.slice(0, 80)}" is neither on hold nor muted.`, [
     ...linesFor(heldKeys),

@@ -507,6 +507,13 @@ export const statementTexts = {
     '{0} 보류, {1}: 관찰만 하고 조치하지 않습니다. 해제: homeostat resume {2}',
   'the members of {0} will be restarted one at a time, as far as the policy allows; homeostat status follows it. To stop it: homeostat pause {1} --for 6h --why stop':
     '정책이 허용하는 범위에서 {0} 멤버를 하나씩 재시작합니다. 확인: homeostat status, 중단: homeostat pause {1} --for 6h --why stop',
+  'the hold on {0} has ended': '{0} 보류 해제',
+  'the hold on {0} still covers it: end it with homeostat resume {1}':
+    '{0} 보류가 아직 적용됩니다. 해제: homeostat resume {1}',
+  'the whole agent is still paused or stopped: end that with homeostat resume':
+    '에이전트 전체가 아직 일시정지 또는 정지 상태입니다. 해제: homeostat resume',
+  '{0} has no hold of its own': '{0} 자체에는 보류가 없습니다',
+  'homeostat status lists the holds': '보류 목록: homeostat status',
   '{0} is no longer held: the agent may act on it again': '{0} 보류 해제: 에이전트가 다시 조치할 수 있습니다',
   '{0} is muted {1}: no pages and no remediation; end it with homeostat resume {2}':
     '{0} 호출 및 자동 조치 중지, {1}. 해제: homeostat resume {2}',

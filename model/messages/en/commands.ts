@@ -23,6 +23,10 @@ const confirmations = {
   'now-restarting': ({ target }: { target: string }) =>
     t`the members of ${target} will be restarted one at a time, as far as the policy allows; homeostat status follows it. To stop it: homeostat pause ${shellQuote(target)} --for 6h --why stop`,
   'now-released': ({ target }: { target: string }) => t`${target} is no longer held: the agent may act on it again`,
+  'own-hold-ended': ({ target }: { target: string }) => t`the hold on ${target} has ended`,
+  'still-held': ({ target }: { target: string }) =>
+    t`the hold on ${target} still covers it: end it with homeostat resume ${shellQuote(target)}`,
+  'still-paused': () => t`the whole agent is still paused or stopped: end that with homeostat resume`,
   'now-silenced': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
     t`${incident} is muted ${until(time)}: no pages and no remediation; end it with homeostat resume ${incident}`,
   'now-unsilenced': ({ incident }: { incident: string }) =>
@@ -87,6 +91,8 @@ const refusals = {
       : t`${person} is a ${term(role)} and may not ${typedAs[command] ?? command}`,
   'see-people': () => t`roles are set in the people section of the policy`,
   'not-open': ({ incident }: { incident: string }) => t`${incident} is not open`,
+  'not-held': ({ target }: { target: string }) => t`${target} has no hold of its own`,
+  'see-holds': () => t`homeostat status lists the holds`,
   'no-such-command': () => t`no such command`,
   'name-ambiguous': ({ kind, id, candidates }: { kind: string; id: string; candidates: readonly string[] }) =>
     t`${term(kind)} ${id} is ambiguous: it matches ${candidates.join(t` or `)}`,
