@@ -4,6 +4,7 @@ import type { Inventory } from '../model/inventory.ts';
 import { type Statement, statement } from '../model/statement.ts';
 import { entityDisplayName } from '../model/text.ts';
 import type { AgentMode } from '../model/verdict.ts';
+import { silencedUntilMs } from './knowledge/incident-queries.ts';
 import type { Knowledge } from './knowledge/knowledge.ts';
 import { ancestorsOf } from './monitor/ancestors.ts';
 import { withAliasedHolds } from './monitor/find-entities.ts';
@@ -75,12 +76,13 @@ export function confirmCommand(command: ControlCommand, agent: ConfirmationScope
       if (forMs <= unsilenceMs) return statement('now-unsilenced', { incident: incidentId });
       return statement('now-silenced', { incident: incidentId, untilMs: nowMs + forMs, forMs });
     }
-    case 'mute':
-      return statement('now-muted', {
-        incident: command.incidentId,
-        untilMs: nowMs + command.forMs,
-        forMs: command.forMs,
-      });
+    case 'mute': {
+      const { incidentId: incident, forMs } = command;
+      const muted = { incident, untilMs: nowMs + forMs, forMs };
+      const repairsAtMs = silencedUntilMs(agent.knowledge, incident);
+      if (repairsAtMs <= nowMs + unsilenceMs) return statement('now-muted', muted);
+      return statement('now-muted-too', { ...muted, repairsAtMs });
+    }
     case 'unmute':
       return statement('now-unmuted', { incident: command.incidentId });
     case 'stop-after-step':

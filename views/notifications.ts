@@ -1,6 +1,7 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { activeMuteOf } from '../agent/knowledge/notifications.ts';
 import { isNotificationDelivered, type Notification, type NotificationDelivery } from '../model/alerts/paging.ts';
+import { unsilenceMs } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
 import { t } from '../model/messages/language.ts';
@@ -18,6 +19,8 @@ export interface MuteView {
   readonly untilMs: number;
   readonly by: string | null;
   readonly why: string;
+  /** Whether its repairs are stopped too. */
+  readonly repairs: boolean;
 }
 
 export function notificationsView({ notifications }: Knowledge, incidentId: IncidentId): NotificationView[] {
@@ -28,8 +31,11 @@ export function notificationsView({ notifications }: Knowledge, incidentId: Inci
 }
 
 export function muteView(knowledge: Knowledge, { id, resolvedAtMs }: Incident, nowMs: number): MuteView | null {
-  const mute = resolvedAtMs === null ? activeMuteOf(knowledge, id, nowMs) : null;
-  return mute && { untilMs: mute.untilMs!, by: mute.person?.id ?? null, why: renderStatement(mute.why) };
+  if (resolvedAtMs !== null) return null;
+  const silence = knowledge.controls.findLast(({ event, incidentId }) => event === 'silenced' && incidentId === id);
+  const repairs = (silence?.untilMs ?? 0) > nowMs + unsilenceMs;
+  const mute = repairs ? silence! : activeMuteOf(knowledge, id, nowMs);
+  return mute && { untilMs: mute.untilMs!, by: mute.person?.id ?? null, why: renderStatement(mute.why), repairs };
 }
 
 export function notificationKindName(kind: Notification['kind']): string {
@@ -82,7 +88,9 @@ export function pagingWarnings(incident: {
   const { id, muted, notifications } = incident;
   if (muted)
     return [
-      t`${id}: pages are muted until ${formatDateTimeWithZone(muted.untilMs)} (${muted.why}); end it with homeostat resume ${id}`,
+      muted.repairs
+        ? t`${id}: pages and repairs are muted until ${formatDateTimeWithZone(muted.untilMs)} (${muted.why}); end it with homeostat resume ${id}`
+        : t`${id}: pages are muted until ${formatDateTimeWithZone(muted.untilMs)} (${muted.why}); end it with homeostat resume ${id}`,
     ];
   const last = notifications.findLast(({ kind }) => kind === 'page');
   return last === undefined || last.delivered

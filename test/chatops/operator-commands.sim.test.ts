@@ -121,6 +121,9 @@ test('pages are muted and unmuted from chat, and status shows it', async () => {
   expect(await replies('mute 1')).toContain('mute 1 for 1h');
   expect(await replies('mute 1 2h known')).toContain('remediation continues');
   expect(await replies('status')).toContain('pages are muted until');
+  await replies('mute 1 1h --repairs');
+  expect(await replies('status')).toContain('pages and repairs are muted until');
+  expect(await replies('mute 1 2h known')).not.toContain('remediation continues');
   await replies('resume 1');
   expect(await replies('status')).not.toContain('muted');
 });

@@ -519,6 +519,8 @@ export const statementTexts = {
     '{0} 호출 및 자동 조치 중지, {1}. 해제: homeostat resume {2}',
   'pages for {0} are muted {1}; remediation continues; end it with homeostat resume {2}':
     '{0} 호출 음소거, {1}. 자동 조치는 계속됨. 해제: homeostat resume {2}',
+  'pages for {0} are muted {1}; its earlier mute of pages and repairs lasts until {2}; end both with homeostat resume {3}':
+    '{0} 호출 음소거, {1}. 앞서 설정한 호출 및 자동 조치 중지는 {2}까지 유지됨. 모두 해제: homeostat resume {3}',
   'pages for {0} are not muted': '{0} 호출은 음소거 상태가 아님',
   '{0} stops after its current step': '{0} 계획은 현재 단계까지만 실행합니다',
   'the breaker of {0} is closed: the agent may retry the failed remediation':

@@ -149,6 +149,8 @@ export const viewsTexts = {
   'not delivered to {0} ({1}); attempt {2} at {3}': '{0}에 전달되지 않음({1}). {3}에 {2}번째 시도',
   'rejected by {0} ({1}); check its configuration': '{0}에서 거부됨({1}). 설정을 확인하세요',
   'not delivered to {0}; retries ended ({1})': '{0}에 전달되지 않음. 재시도 종료({1})',
+  '{0}: pages and repairs are muted until {1} ({2}); end it with homeostat resume {3}':
+    '{0}: {1}까지 호출 및 자동 조치 중지 ({2}). 해제: homeostat resume {3}',
   '{0}: pages are muted until {1} ({2}); end it with homeostat resume {3}':
     '{0}: {1}까지 호출 음소거({2}). 해제: homeostat resume {3}',
   '{0}: the page reached nobody: {1}': '{0}: 호출이 아무에게도 전달되지 않음: {1}',

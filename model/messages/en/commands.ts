@@ -33,6 +33,8 @@ const confirmations = {
     t`${incident} is no longer muted: pages and remediation continue`,
   'now-muted': ({ incident, ...time }: { incident: string; untilMs: number; forMs: number }) =>
     t`pages for ${incident} are muted ${until(time)}; remediation continues; end it with homeostat resume ${incident}`,
+  'now-muted-too': (it: { incident: string; untilMs: number; forMs: number; repairsAtMs: number }) =>
+    t`pages for ${it.incident} are muted ${until(it)}; its earlier mute of pages and repairs lasts until ${dateTimeText(it.repairsAtMs)}; end both with homeostat resume ${it.incident}`,
   'now-unmuted': ({ incident }: { incident: string }) => t`pages for ${incident} are not muted`,
   'now-ends-after-step': ({ decision }: { decision: string }) => t`${decision} stops after its current step`,
   'now-breaker-closed': ({ target }: { target: string }) =>
