@@ -25,10 +25,10 @@ const zone = new RegExp(
 
 /** The offset of the zone that a text names, and the text without it. */
 export function parseTimeZone(text: string): { offsetMs: number | null; rest: string } {
-  const [found, sign, hours, minutes = 0, name] = zone.exec(text) ?? [];
+  const [found, sign, hours, minutes = 0, name] = zone.exec(text.toUpperCase()) ?? [];
   if (found === undefined) return { offsetMs: null, rest: text };
   const offset = name ? zones[name]! : Number(`${sign}1`) * (Number(hours) + Number(minutes) / 60);
-  return { offsetMs: offset * hourMs, rest: text.replace(found, ' ') };
+  return { offsetMs: offset * hourMs, rest: text.toUpperCase().replace(found, ' ') };
 }
 
 /** Returns a function that reads a text, as UTC, in the first of these Luxon formats that fits. It gives NaN if none does. */
@@ -70,7 +70,7 @@ export function parseDateCell(cell: string): DateCell | null {
   if (cell.length < 6 || cell.length > 80) return null;
   const text = cell
     .normalize('NFKC')
-    .replace(/^'?(\d{4})(\d\d)(\d\d)[T _-](\d\d):?(\d\d):?(\d\d)?/, '$1-$2-$3 $4:$5:$6')
+    .replace(/^'?(\d{4})(\d\d)(\d\d)[T _-](\d\d):?(\d\d):?(\d\d)?/i, '$1-$2-$3 $4:$5:$6')
     .replace(/(?<=:\d\d):(?!\d)/, '')
     .replace(/(?<=\d{4} )\d\d?(\.\d\d){1,2}$/, (time) => time.replaceAll('.', ':'));
   const { clockMs = null, before = text, after = '' } = parseTimeOfDay(text) ?? {};
@@ -94,8 +94,5 @@ function parseDay(written: string): DateCell['day'] | null {
 }
 
 /** Converts a parsed date to Unix ms, reading its fields in the given order. NaN if the result is not a real date. */
-export const dateCellToEpochMs = (
-  { day, clockMs, offsetMs }: DateCell,
-  order: DateOrder,
-  defaultOffsetMs = 0,
-): number => (typeof day === 'number' ? day : day[order]) + (clockMs ?? 0) - (offsetMs ?? defaultOffsetMs);
+export const dateCellToEpochMs = ({ day, clockMs, offsetMs }: DateCell, order: DateOrder): number =>
+  (typeof day === 'number' ? day : day[order]) + (clockMs ?? 0) - (offsetMs ?? 0);

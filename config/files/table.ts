@@ -12,6 +12,8 @@ export interface ParsedTable {
   readonly source: TableSource;
   readonly separator: string;
   readonly header: readonly string[] | null;
+  /** The text of the other rows above the data. */
+  readonly titles: readonly string[];
   /** The kind of each column, inferred from its cells. */
   readonly kinds: readonly ColumnKind[];
   readonly rows: readonly TableRow[];
@@ -29,7 +31,7 @@ export function parseTable(written: string, source: TableSource): ParsedTable {
   const text = written.replace(/^```\w*$/gm, '');
   if (isJson(text)) {
     const { header, rows } = parsePrometheusRangeAsTable(text, source);
-    return filtered({ source, separator: ',', header, kinds: header.map(() => 'number'), rows, notes });
+    return filtered({ source, separator: ',', header, titles: [], kinds: header.map(() => 'number'), rows, notes });
   }
   const { separator, rows: all } = parseCsvRows(text, source);
   const kinds = kindsOf(all);
@@ -42,7 +44,8 @@ export function parseTable(written: string, source: TableSource): ParsedTable {
     rows.pop();
     notes.push(t`line ${last.line} holds totals and is left out`);
   }
-  const table = { source, separator, header, kinds, rows, notes };
+  const titles = all.slice(0, start).flatMap(({ cells }, i) => (i === at ? [] : cells.join(' ').trim()));
+  const table = { source, separator, header, titles, kinds, rows, notes };
   refuseWideRows(table);
   return filtered(table);
 }
@@ -120,7 +123,9 @@ function dataStart(rows: readonly TableRow[], kinds: readonly ColumnKind[]): num
     kinds.some((kind, i) => kind !== 'text' && !isMissingCell(cells[i] ?? '') && kindOf(cells[i]!) !== kind);
   const needed = Math.min(2, kinds.filter((kind) => kind !== 'text').length);
   const hasKey = ({ cells }: TableRow) => kindOf(cells[key] ?? '') === kinds[key] && !cells.some(isTimeColumnName);
-  let start = rows.findIndex((row) => fitting(row) >= needed && !hasHeading(row));
+  // A title may look like a row of data, but it stands above the name of the time column.
+  const named = rows.slice(0, 10).findIndex(({ cells }) => isTimeColumnName(cells[key]?.split(/[ ([]/)[0] ?? ''));
+  let start = rows.findIndex((row, i) => i > named && fitting(row) >= needed && !hasHeading(row));
   if (start < 0) start = Math.max(0, rows.findIndex(hasKey));
   const isData = (row: TableRow) => hasKey(row) || (!hasHeading(row) && row.cells.length >= kinds.length);
   while (start > 0 && isData(rows[start - 1]!)) start -= 1;

@@ -11,6 +11,7 @@ import {
 import { detectDecimalMark, isMissingCell, parseDigitsWithDecimalMark, parseNumberCell } from './number-cell.ts';
 import { parseNumericTimes, toEpochMs } from './numeric-times.ts';
 import { isTimeColumnName, normalizeColumnName, type ParsedTable, tableCellError } from './table.ts';
+import { localTimeReader } from './table-zone.ts';
 
 export interface TableTimestamps {
   /** The timestamp column, or separate columns for the date and the time of day. */
@@ -62,15 +63,12 @@ function datedTimes(table: ParsedTable): TableTimestamps | null {
   const columns = clock === undefined ? [column] : [column, clock];
   const whole =
     clock === undefined ? dates : dates.map((date, i) => date && withClock(date, rows[i]!.cells[clock] ?? ''));
-  const zoneMs =
-    parseTimeZone(
-      columns
-        .map((one) => header?.[one] ?? '')
-        .join(' ')
-        .replace(/(?<!UTC|GMT)[-+]/g, ' '),
-    ).offsetMs ?? 0;
+  const fromLocal = whole.some((date) => date?.offsetMs === null) ? localTimeReader(table, columns) : Number;
   const read = (order: DateOrder) =>
-    whole.map((date) => (date === null ? Number.NaN : dateCellToEpochMs(date, order, zoneMs)));
+    whole.map((date) => {
+      const atMs = date === null ? Number.NaN : dateCellToEpochMs(date, order);
+      return date?.offsetMs === null ? fromLocal(atMs) : atMs;
+    });
   const unclear = whole.findIndex((date) => typeof date?.day === 'object');
   if (unclear < 0 || table.source.dateOrder) return { columns, atMs: read(table.source.dateOrder ?? 'ymd') };
   const readings = bestInterpretations(dateOrders.map((order) => ({ order, atMs: read(order) })));
@@ -88,7 +86,7 @@ function clockColumn(table: ParsedTable): number | undefined {
   const isHour = (column: number) =>
     /^(hour|hr|시|시간|시각|time)$/.test(normalizeColumnName(table.header?.[column] ?? ''));
   const holdsHours = (column: number) =>
-    table.rows.every(({ cells }) => /^([01]?\d|2[0-4])?시?$/.test(cells[column] ?? ''));
+    table.rows.every(({ cells }) => /^(([01]?\d|2[0-4])?시?|([01]\d|2[0-3])\.[0-5]\d)$/.test(cells[column] ?? ''));
   const clocks = columnsOf(table, 'clock');
   return clocks.find(isHour) ?? clocks[0] ?? columnsOf(table, 'number').filter(isHour).find(holdsHours);
 }
@@ -99,7 +97,9 @@ function withClock(date: DateCell, cell: string): DateCell | null {
 }
 
 function timeOfDay(cell: string): Pick<DateCell, 'clockMs' | 'offsetMs'> | null {
-  const found = parseTimeOfDay(/^\d\d?$/.test(cell) ? `${cell}:00` : cell.normalize('NFKC'));
+  const found = parseTimeOfDay(
+    /^\d\d?$/.test(cell) ? `${cell}:00` : cell.normalize('NFKC').replace(/^(\d\d)\.(?=\d\d$)/, '$1:'),
+  );
   const { offsetMs, rest } = parseTimeZone(found?.after ?? '');
   return found && rest.trim() === '' ? { clockMs: found.clockMs, offsetMs } : null;
 }
@@ -142,9 +142,11 @@ function numberedTimes(table: ParsedTable): TableTimestamps | null {
     if (!isTime) continue;
     if (form === 'serial') table.notes.push(t`times are read as spreadsheet serial dates`);
     const clock = form !== 'relative' && atMs.every((at) => !(at % 86_400_000)) ? clockColumn(table) : undefined;
-    if (clock === undefined) return { columns: [column], atMs };
+    const columns = clock === undefined ? [column] : [column, clock];
+    const fromLocal = form === 'compact' || form === 'serial' ? localTimeReader(table, columns) : Number;
+    if (clock === undefined) return { columns, atMs: atMs.map((at) => fromLocal(at)) };
     const sinceMidnightMs = table.rows.map(({ cells }) => timeOfDay(cells[clock] ?? '')?.clockMs ?? Number.NaN);
-    return { columns: [column, clock], atMs: atMs.map((at, i) => at + sinceMidnightMs[i]!) };
+    return { columns, atMs: atMs.map((at, i) => fromLocal(at + sinceMidnightMs[i]!)) };
   }
   return null;
 }

@@ -111,6 +111,8 @@ describe('times', () => {
     '2026-12-25T00:00:00+09:00',
     '2026-12-24 10:00:00 -0500 EST',
     '2026-12-25 00:00 KST',
+    '2026-12-25 00:00 kst',
+    '2026-12-24t15:00:00z',
     '2026. 12. 24. 오후 3:00',
     '2026년 12월 24일 (목) 15시 00분',
     '2026年12月24日 15:00',
@@ -132,8 +134,35 @@ describe('times', () => {
     '날짜,시간,v\n2026.12.24,오후 3:00,1',
     'date,hour,v\n2026-12-24,15,1',
     'Time (KST),v\n2026-12-25 00:00,1',
+    ...[
+      'Time (kst)',
+      'time_kst',
+      'Time (utc+9)',
+      'Time (+09:00)',
+      'Time (Asia/Seoul)',
+      'Time zone: KST\ntime',
+      'Timezone,Asia/Seoul\ntime',
+    ].map((header) => `${header},v\n2026-12-25 00:00,1`),
+    ...['Time (ISO)', 'time-1', 'Date (YYYY/MM/DD)', 'Exported at 10:00 KST\ntime', 'Ce qui est lent\ntime'].map(
+      (header) => `${header},v\n2026-12-24 15:00,1`,
+    ),
+    'Time (KST),v\n202612250000,1',
+    'Time (IST),v\n2026-12-24T15:00Z,1',
+    'DATE;TIME;v\n24.12.2026;15.00;1',
     '_start,_value,_time\n2026-12-01T00:00:00Z,1,2026-12-24T15:00:00Z',
   ])('%j', (text) => expect(read(text)).toMatchObject({ atMs: [atMs], values: [1] }));
+
+  test('a zone with a full name follows summer time', () => {
+    const { atMs } = read('Time (Europe/Berlin),v\n2026-03-28 12:00,1\n2026-03-29 12:00,2');
+    expect(atMs).toEqual([Date.UTC(2026, 2, 28, 11), Date.UTC(2026, 2, 29, 10)]);
+  });
+
+  test.each(['Zeit (MEZ)', 'Time (IST)', 'time_ist', 'Time (Asia/Seul)', 'Time zone: CST\ntime'])(
+    'the zone in %j is refused',
+    (header) => {
+      expect(refusal(`${header},v\n2026-12-24 15:00,1`)).toMatch(/^2 f.csv: the time zone in/);
+    },
+  );
 
   test('infers the day and month order from even spacing, or asks for --date-order', () => {
     const rows = (days: string[]) => `t,v\n${days.flatMap((day) => [`${day} 00:00,1`, `${day} 12:00,2`]).join('\n')}`;
@@ -161,6 +190,7 @@ describe('layouts', () => {
   test.each([
     ['a separator line', `\uFEFFsep=,\nTime,p95\n${body}`],
     ['titles', `Latency, last week\n\nExported,2026-12-26\nTime,p95\n${body}`],
+    ['a title that looks like data', `2026-12-26,500\n\nTime,p95\n${body}`],
     ['CloudWatch headings', `Id,m1\nStatusCode,Complete\nMessages,\nLabel,p95\n${body}`],
     ['units and totals', `Time,p95\nUTC,ms\n${body}Total,6\n,\n`],
     ['a Markdown table', `| Time | p95 |\n|---|---|\n${body.replaceAll(',', ' | ').replace(/.+/g, '| $& |')}`],

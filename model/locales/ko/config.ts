@@ -112,6 +112,11 @@ export const configTexts = {
     '시각을 2026-12-04 15:00:00+09:00 형식으로 쓰거나 {0} 옵션으로 이런 행을 제외하세요',
   'is not a date and time with a year and a known zone': '연도와 알려진 시간대를 갖춘 날짜 및 시각이 아닙니다',
   'state the order with {0}': '순서를 지정하세요: {0}',
+  'times without a zone are read as {0}': '시간대가 없는 시각은 {0} 기준으로 읽습니다',
+  'the time zone in "{0}" is unknown, or is the name of several zones':
+    '"{0}"의 시간대를 알 수 없거나, 여러 시간대가 같은 이름을 씁니다',
+  'write an offset or a full name there, such as UTC+05:30 or Europe/Berlin':
+    '그 자리에 UTC+05:30 또는 Europe/Berlin처럼 오프셋이나 전체 이름을 쓰세요',
   'is ambiguous: the file does not show which number is the day and which the month':
     '어느 숫자가 일이고 어느 숫자가 월인지 파일에서 알 수 없습니다',
   'dates are read in the order {0}; {1} overrides that': '날짜를 {0} 순서로 읽었습니다. {1} 옵션으로 바꿀 수 있습니다',
