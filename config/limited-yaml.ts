@@ -34,7 +34,11 @@ export function parseLimitedYaml(text: string, limits: DocumentLimits, lineCount
   try {
     // The library would compare each key of a mapping with all earlier ones.
     const composer = new Composer({ uniqueKeys: false, logLevel: 'error' });
-    const [document, second] = composer.compose(tokensOf(text, limits, lineCounter), true, text.length);
+    const [document, ...others] = composer.compose(tokensOf(text, limits, lineCounter), true, text.length);
+    // A closing `---` begins a document that is empty.
+    const second = others.find(
+      ({ contents, errors }) => errors.length > 0 || !isScalar(contents) || contents.source !== '',
+    );
     if (second) document!.errors.push(new YAMLParseError([second.range[0], second.range[1]], 'MULTIPLE_DOCS', ''));
     document!.errors = document!.errors.concat(duplicateKeyErrors(document!));
     return document!;

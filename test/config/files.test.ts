@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
+import { compilePolicy } from '../../agent/policy/policy-reader.ts';
 import { readLogFileLines } from '../../cli/commands/backtest/data-file.ts';
 import { readSeriesFile } from '../../cli/commands/backtest/series-file.ts';
 import { readCallGraphFile, readServiceMetricsFile } from '../../cli/commands/backtest/services-file.ts';
@@ -285,6 +286,11 @@ describe('encodings', () => {
       }),
     );
     expect(readLogFileLines(io, 'f.csv', { skipInvalid: true })).toEqual(['결제 서버', 'started']);
+  });
+
+  test('a policy may end in ---, but nothing may follow it', () => {
+    expect(compilePolicy(`${policy}---\n# end\n`, 'p.yaml').ok).toBe(true);
+    expect(compilePolicy(`${policy}---\n---\nrules: []\n`, 'p.yaml').ok).toBe(false);
   });
 
   test.each(['utf8', 'utf16le'] as const)('a policy in %s with a byte order mark parses the same', (encoding) => {
