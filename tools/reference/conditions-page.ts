@@ -98,7 +98,7 @@ const variables: Readonly<Record<Variable, readonly [means: string, goesOn: stri
 const lintWarnings = [
   [
     '`POLICY_INVALID_VALUE`, `PLAYBOOK_INVALID_VALUE`',
-    'a value outside a closed set or a range, an unquoted leading `!`, or `*` in a name that is compared with `==`',
+    'a value outside a closed set or a range, a namespace with capitals or other characters that Kubernetes forbids, an unquoted leading `!`, or `*` in a name that is compared with `==`',
   ],
   [
     '`POLICY_NEVER_MATCHES`, `PLAYBOOK_NEVER_HOLDS`',

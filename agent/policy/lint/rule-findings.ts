@@ -7,6 +7,7 @@ import { actionsGrantedBy, actionsMatching, customActionPattern } from '../actio
 import type { Policy, PolicyRule } from '../policy.ts';
 import type { PolicyFile } from '../policy-schema.ts';
 import { autonomousPreset, presets } from '../presets.ts';
+import { clusterNamesIn } from './cluster-names.ts';
 import type { LintFinding } from './finding.ts';
 import { allOf, anyOf, comparisonsIn, equalsAnyOf, negationOf, withText } from './formula.ts';
 import { nearestValueHint } from './invalid-values.ts';
@@ -36,7 +37,7 @@ export function ruleFindings(file: PolicyFile, policy: Policy): LintFinding[] {
             ...shadowFindings(rule, policy, domainOf),
             ...modeFindings(rule, policy),
           ];
-    return [...findings, ...modelMoveFindings(rule, domainOf)].map((one) => ({
+    return [...findings, ...modelMoveFindings(rule, domainOf), ...namespaceFindings(rule, policy)].map((one) => ({
       ...one,
       message: t`rule ${id}: ${one.message}`,
       path: ['rules', i, ...one.path],
@@ -54,6 +55,21 @@ function defectFinding(rule: PolicyRule, defect: RuleDefect): LintFinding {
     message: asks ? t`${message}; until that is corrected, its actions need an approval` : message,
     hint,
   };
+}
+
+/** Only a warning, which restricts nothing, because some engines allow more characters. */
+function namespaceFindings({ id, match }: PolicyRule, policy: Policy): LintFinding[] {
+  return clusterNamesIn(policy)
+    .filter(
+      ({ usedBy, field, name }) => usedBy === `rules.${id}` && field === 'namespace' && /[^a-z\d_.*/-]/.test(name),
+    )
+    .map(({ name }) => ({
+      code: 'POLICY_INVALID_VALUE',
+      path: [match?.namespace?.includes(name) ? 'match' : 'when'],
+      word: name,
+      message: t`${JSON.stringify(name)} is not a valid name for a namespace`,
+      hint: t`write it in lower case, without spaces or curly quotes`,
+    }));
 }
 
 /** A rule that restricts what the model proposes, but not the same step if the model chooses it as a move. */

@@ -30,6 +30,8 @@ export const policyLintTexts = {
   'the action or its target never has the values that the rule tests (docs/reference/conditions.md); to select the workloads behind a node or a queue, use match:':
     '조치나 대상이 규칙에서 검사하는 값을 가질 수 없습니다(docs/reference/conditions.md). 노드나 큐에 연결된 워크로드를 선택하려면 match:를 쓰세요',
   'one of its alternatives can never hold': 'OR 조건 중 하나가 성립할 수 없습니다',
+  '{0} is not a valid name for a namespace': '네임스페이스 이름은 {0}일 수 없습니다',
+  'write it in lower case, without spaces or curly quotes': '공백이나 둥근 따옴표 없이 소문자로 쓰세요',
   'its conditions can never all hold': '조건이 동시에 성립할 수 없습니다',
   'no value of {0} satisfies all parts; check the bounds, and whether && should be ||':
     '모든 조건을 만족하는 {0} 값이 없습니다. 범위를 확인하고 && 대신 ||를 써야 하는지 확인하세요',

@@ -176,3 +176,13 @@ test.each([
   const compiled = compilePolicy(policyTextWithRules([{ effect: 'deny', ...rule }], more), 'p.yaml');
   expect(compiled).toMatchObject({ problems: [{ hint: expect.stringContaining(hint) }] });
 });
+
+test.each([
+  [{ match: { namespace: '“production”' } }, ['POLICY_INVALID_VALUE']],
+  [{ match: { namespace: ['shop', 'Production'] } }, ['POLICY_INVALID_VALUE']],
+  [{ when: 'target.namespace == "prod "' }, ['POLICY_INVALID_VALUE']],
+  [{ match: { namespace: ['preview-*', 'my_shop'] } }, []],
+])('the namespace in %j gives %j, and restricts nothing else', (rule, expected) => {
+  expect(codes([{ effect: 'deny', ...rule }])).toEqual(expected);
+  expect(policyWithRules([{ effect: 'deny', ...rule }]).suspendedBy.size).toBe(0);
+});
