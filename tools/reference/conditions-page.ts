@@ -109,6 +109,7 @@ const lintWarnings = [
     'a rule restricts proposals by `plan.playbook`, and so not the moves that the model chooses; test `plan.origin`',
   ],
   ['`POLICY_NEVER_ACTS`', 'the mode or the preset turns all of an `auto` rule into approvals'],
+  ['`POLICY_NEVER_ASKS`', 'an `ask` rule names `person.page`, but a page never waits for approval'],
   ['`POLICY_NEVER_DECIDES`', 'stricter rules match wherever this one does'],
   ['`POLICY_APPROVAL_IMPOSSIBLE`', 'too few people may approve, or requests expire at once'],
   [

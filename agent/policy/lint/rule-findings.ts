@@ -34,6 +34,7 @@ export function ruleFindings(file: PolicyFile, policy: Policy): LintFinding[] {
         : [
             ...unusedActionFindings(rule, actions, domainOf),
             ...customActionFindings(rule, policy),
+            ...pageFindings(rule),
             ...shadowFindings(rule, policy, domainOf),
             ...modeFindings(rule, policy),
           ];
@@ -82,6 +83,13 @@ function modelMoveFindings(rule: PolicyRule, domainOf: DomainOf): LintFinding[] 
   const message = t`it restricts proposals, but not the moves that the model chooses`;
   const hint = t`test plan.origin instead: != "rules" covers the model and operators, and == "model" the model alone`;
   return [{ code: 'POLICY_MISSES_MODEL_MOVES', path: ['when'], word: 'proposal', message, hint }];
+}
+
+function pageFindings({ effect, patterns }: PolicyRule): LintFinding[] {
+  if (effect !== 'ask' || !patterns.includes('person.page')) return [];
+  const message = t`a page never waits for approval, so person.page runs without asking`;
+  const hint = t`move it to an auto rule, or to a deny rule to forbid pages`;
+  return [{ code: 'POLICY_NEVER_ASKS', path: ['actions', patterns.indexOf('person.page')], message, hint }];
 }
 
 /** Entries of `actions:` that have no effect, in a rule that otherwise works. */

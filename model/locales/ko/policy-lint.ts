@@ -32,6 +32,10 @@ export const policyLintTexts = {
   'one of its alternatives can never hold': 'OR 조건 중 하나가 성립할 수 없습니다',
   '{0} is not a valid name for a namespace': '네임스페이스 이름은 {0}일 수 없습니다',
   'write it in lower case, without spaces or curly quotes': '공백이나 둥근 따옴표 없이 소문자로 쓰세요',
+  'a page never waits for approval, so person.page runs without asking':
+    '호출은 승인을 기다리지 않으므로 person.page는 묻지 않고 실행됩니다',
+  'move it to an auto rule, or to a deny rule to forbid pages':
+    'auto 규칙으로 옮기거나, 호출을 금지하려면 deny 규칙으로 옮기세요',
   'its conditions can never all hold': '조건이 동시에 성립할 수 없습니다',
   'no value of {0} satisfies all parts; check the bounds, and whether && should be ||':
     '모든 조건을 만족하는 {0} 값이 없습니다. 범위를 확인하고 && 대신 ||를 써야 하는지 확인하세요',

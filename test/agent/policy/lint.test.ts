@@ -186,3 +186,8 @@ test.each([
   expect(codes([{ effect: 'deny', ...rule }])).toEqual(expected);
   expect(policyWithRules([{ effect: 'deny', ...rule }]).suspendedBy.size).toBe(0);
 });
+
+test('an ask rule is warned of only if it names the page action', () => {
+  expect(codes([{ effect: 'ask', actions: ['instance.restart', 'person.page'] }])).toEqual(['POLICY_NEVER_ASKS']);
+  expect(codes([{ effect: 'ask', actions: ['*'] }])).toEqual([]);
+});
