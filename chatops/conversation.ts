@@ -93,7 +93,7 @@ export class Conversation {
   }
 
   /** Submits a command, and replies with what changed or why nothing did. */
-  async run(turn: ChatTurn, command: AgentCommand, success?: () => ChatMessage): Promise<void> {
+  async run(turn: ChatTurn, command: AgentCommand, success?: () => ChatMessage, warning?: string): Promise<void> {
     const refusal = turn.writeRefusal();
     if (refusal !== null) return replyPrivately(turn, () => refusal);
     const misplaced = turn.inLanguage(() => wrongThreadRefusal(this.#api.knowledge(), turn, command));
@@ -101,7 +101,7 @@ export class Conversation {
     const result = await turn.submit(command);
     if (!result.ok) return replyPrivately(turn, () => refusalText(this.#api, result, command));
     const [title, ...lines] = turn.inLanguage(() => acceptedReplyLines(this.#api.knowledge(), command, result, 'chat'));
-    const reply = success?.() ?? textChatMessage(title!, lines);
+    const reply = success?.() ?? textChatMessage(title!, warning ? [...lines, escapeForDisplay(warning)] : lines);
     await turn.toAll(turn.cards === null ? reply : signedByCluster(reply, turn.clusterId));
   }
 
@@ -170,7 +170,7 @@ export class Conversation {
       await turn.toAsker(turn.inLanguage(() => textChatMessage(investigationHeading(view), investigationRows(view))));
   }
 
-  async #write(turn: ChatTurn, { entry, confirm }: UnderstoodLine, command: AgentCommand): Promise<void> {
+  async #write(turn: ChatTurn, { entry, confirm, warning }: UnderstoodLine, command: AgentCommand): Promise<void> {
     const decision =
       command.type === 'answer' && command.answer === 'approve'
         ? this.#api.knowledge().decisions.get(command.decisionId)
@@ -178,7 +178,7 @@ export class Conversation {
     const plan = decision?.approval?.state === 'requested' ? decision.plan : undefined;
     // A terminal has shown no card, so it asks as `homeostat approve` does.
     const isRisky = turn.cards === null && (plan?.risk === 'high' || plan?.risk === 'severe');
-    if (confirm === null && !isRisky) return this.run(turn, command);
+    if (confirm === null && !isRisky) return this.run(turn, command, undefined, warning);
     const groups = await turn.liveGroups();
     const role = this.#api.roleOf(turn.person, groups);
     const refusal = turn.inLanguage(() => roleRefusalText(turn.person, role, command));

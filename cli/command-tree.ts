@@ -12,6 +12,7 @@ import {
   langOption,
 } from './commands/entry.ts';
 import { cliCommands } from './commands/index.ts';
+import { hasNowFlag } from './emergency-stop-line.ts';
 import {
   gettingStartedCommands,
   helpGroupHeadings,
@@ -146,13 +147,12 @@ export function toUsageError({ code, message }: CommanderError, argv: readonly s
     'commander.optionMissingArgument': t`option '${what}' argument missing`,
     'commander.excessArguments': t`too many arguments for '${what}': ${/got \d+: (.*)\./s.exec(message)?.[1]}`,
   };
+  const problem = messagesByCode[code] ?? message;
+  if (hasNowFlag(argv))
+    return usageError('command line', t`${problem}; nothing was stopped`, t`to stop everything: homeostat pause --now`);
   const meant = code === 'commander.unknownCommand' ? commandMeantBy(what!, argv) : undefined;
   const suggestion = meant ?? /\(Did you mean (?:one of )?(.+)\?\)/.exec(message)?.[1];
-  return usageError(
-    'command line',
-    messagesByCode[code] ?? message,
-    suggestion === undefined ? t`add --help` : t`did you mean ${suggestion}?`,
-  );
+  return usageError('command line', problem, suggestion === undefined ? t`add --help` : t`did you mean ${suggestion}?`);
 }
 
 /** Finds a command that was typed after a needless word, or one whose summary has the unknown word. */

@@ -12,16 +12,18 @@ const options = {
   for: text,
 };
 
+export const hasNowFlag = (argv: readonly string[]): boolean => argv.some((word) => /^--now(=|$)/i.test(word));
+
 /**
  * Rewrites `pause --now` so that the parser accepts it, because no mistake in the rest of the line may keep the agent
  * running. Returns null for any other command, and for a request for help.
  */
 export function emergencyStopLine(argv: readonly string[]): string[] | null {
-  if (!argv.some((word) => /^--now(=|$)/.test(word)) || argv.includes('--help') || argv.includes('-h')) return null;
+  if (!hasNowFlag(argv) || argv.includes('--help') || argv.includes('-h')) return null;
   // An option that lacks its value must not take the next option for it.
   const args = argv.filter((word, at) => !/^-[^=]*$/.test(word) || !(argv[at + 1] ?? '--').startsWith('--'));
   const { values, positionals } = parseArgs({ args, options, strict: false });
-  if (positionals[0] !== 'pause') return null;
+  if (positionals[0]?.toLowerCase() !== 'pause') return null;
   const names = [
     'config',
     'state-dir',

@@ -157,14 +157,16 @@ test('no text changes anything unless it parses wholly as that command', async (
   );
 });
 
-test('pause --now stops everything, and asks first if more was typed', async () => {
+test.each([
+  ['pause --now because the cure does harm', 'the cure does harm', false],
+  ['pause --now database is on fire', 'database is on fire', true],
+  ['pause broker-2 for 99d --now', 'broker-2', true],
+  ['pause --now --bogus', '--bogus', false],
+  ['pause --NOW', 'from chat', false],
+])('%j stops everything at once', async (line, why, warns) => {
   const { say, sent } = startChat();
-  await say('pause --now because the cure does harm');
-  for (const line of ['pause broker-2 for 99d --now', 'pause --now if you can?']) {
-    expect(await say(line)).toContain('whole agent');
-    await say('yes');
-  }
-  expect(sent).toMatchObject(Array(3).fill({ type: 'pause', now: true }));
+  expect((await say(line)).includes('stops the whole agent')).toBe(warns);
+  expect(sent).toEqual([{ type: 'pause', now: true, why }]);
 });
 
 test('whatever else follows "pause", it never runs unasked, and neither does an approval with unknown words', async () => {

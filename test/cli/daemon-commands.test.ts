@@ -175,6 +175,7 @@ test.each([
   ['release worker-1', 2, 'did you mean resume?'],
   ['unmute 1', 2, 'did you mean resume?'],
   ['silence 1 --for 1h --why x', 2, 'did you mean mute?'],
+  ['agent pause --now', 2, 'nothing was stopped'],
   ['agent pause', 2, 'did you mean pause?'],
   ['incident ack 1', 2, 'did you mean ack?'],
   ['decision approve D-1', 2, 'did you mean approve?'],
@@ -231,6 +232,7 @@ test.each([
   'pause --now --dry-run -o xml --lang xx',
   'pause --now --jq "]["',
   'pause --now=true',
+  'pause --NOW',
   '--no-input pause --now',
 ])('`%s` stops everything', async (line) => {
   const agent = await bench.serve();

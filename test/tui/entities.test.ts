@@ -68,6 +68,7 @@ test.each([
   [':pause worker-1 2h\n', { isReadOnly: true }, 0],
   [':pause worker-1 2h\n', { isProduction: true }, 0],
   [':pause worker-1 2h\n\t\n', { isProduction: true }, 1],
+  [':pause worker-1 --now\n', { isProduction: true }, 1],
   [':approve 4\n', {}, 0],
 ])('%j with %j sends %i commands', async (keys, options, count) => {
   const source = new FakeUiSource(day);

@@ -1,6 +1,7 @@
 import { useApp, useInput, usePaste, useStdout, useWindowSize } from 'ink';
 import { type RefObject, useCallback, useEffect, useRef, useState } from 'react';
 import type { InvestigationProgress } from '../../model/investigation/investigation.ts';
+import { escapeForDisplay } from '../../model/text.ts';
 import { followLogs } from '../follow-logs.ts';
 import { followPolicy } from '../follow-policy.ts';
 import { followView } from '../read-view.ts';
@@ -66,9 +67,11 @@ export function TuiApp({ source, theme, display, hasMouse }: TuiAppProps) {
         source.ask(question, number > 1, onProgress).catch(onProgress);
       }
       if (effect?.type === 'submit' || effect?.type === 'query') {
-        void source
-          .submit(effect.command)
-          .then((result) => show(reduceCommandResult(ui.current, result, effect.command)));
+        void source.submit(effect.command).then((result) => {
+          const next = reduceCommandResult(ui.current, result, effect.command);
+          const warning = result.ok && effect.type === 'submit' && effect.warning;
+          show(warning ? { ...next, notice: `${escapeForDisplay(warning)}. ${next.notice}` } : next);
+        });
       }
     }
   };

@@ -3,7 +3,7 @@ import type { AskScreenState, UiState } from './ui-state.ts';
 
 /** A side effect that a key press requests. */
 type UiEffect =
-  | { readonly type: 'submit'; readonly command: AgentCommand }
+  | { readonly type: 'submit'; readonly command: AgentCommand; readonly warning?: string }
   /** A read-only command, such as listing candidate actions or a dry run. */
   | { readonly type: 'query'; readonly command: AgentCommand }
   | { readonly type: 'time'; readonly change: 'faster' | 'slower' | 'hold' }

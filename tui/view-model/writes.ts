@@ -78,9 +78,12 @@ export function runSharedCommand(
     const next = openAnswer(ui, ids[0], parsed.entry.name === 'approve' ? 'approve' : 'reject', snapshot);
     return show({ ...next, dialog: next.dialog && { ...next.dialog, reason: parsed.args.why ?? '' } });
   }
-  const { command, confirm, line } = parsed;
+  const { command, confirm, line, warning, args } = parsed;
   // A proposal changes nothing until its card is approved.
-  if (confirm === null && (!view.isProduction || command.type === 'propose'))
-    return { ui: { ...ui, notice: t`waiting for the agent ...` }, effect: { type: 'submit', command } };
+  if (confirm === null && (!view.isProduction || command.type === 'propose' || args.now))
+    return {
+      ui: { ...ui, notice: t`waiting for the agent ...` },
+      effect: { type: 'submit', command, ...(warning && { warning }) },
+    };
   return show({ dialog: choiceDialog(confirm ?? t`Run "${line}"?`, { [phrase('Run it')]: command }) });
 }

@@ -148,12 +148,13 @@ export interface ReadArguments {
 
 const reasonMark = /^(because|--why|--reason|--|reason:|why:|사유:?|이유:?)$/i;
 /** As in the HTTP API. */
-const reasonLengthMax = 500;
+export const reasonLengthMax = 500;
 
 export function readArguments(entry: CommandEntry, typed: readonly string[]): ReadArguments {
   // As in a shell, a flag may stand anywhere, also after the reason.
-  const flag = flags.find((one) => entry.args.includes(`${one}?`) && typed.includes(`--${one}`));
-  const words = typed.filter((word) => flag === undefined || word !== `--${flag}`);
+  const flagOf = (word: string) => /^--(repairs$|now\b(?!-))/i.exec(word)?.[1]!.toLowerCase();
+  const flag = flags.find((one) => entry.args.includes(`${one}?`) && typed.map(flagOf).includes(one));
+  const words = typed.filter((word) => flag === undefined || flagOf(word) !== flag);
   let args: CommandArguments = flag ? { [flag]: true } : {};
   let at = 0;
   const line = () => [entry.name, ...words.slice(0, at), ...(flag ? [`--${flag}`] : [])].join(' ');

@@ -15,8 +15,8 @@ export function resolvePause(
   why: string,
   { inventory }: CommandContext,
 ): AgentCommand | RefusedLine {
-  const { name, forMs, now = false } = read.args;
-  if (now || (name === undefined && forMs === undefined)) return { type: 'pause', why, now };
+  const { name, forMs } = read.args;
+  if (name === undefined && forMs === undefined) return { type: 'pause', why, now: false };
   if (name === undefined)
     return refuseLine('usage', t`A pause of the whole agent lasts until it is resumed.`, [
       'pause',

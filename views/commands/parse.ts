@@ -2,7 +2,7 @@ import type { AgentCommand } from '../../model/command.ts';
 import { t } from '../../model/messages/language.ts';
 import { dayMs } from '../../model/time.ts';
 import { waitingDecisions } from '../current-decisions.ts';
-import { type CommandArguments, isChangeId, type ReadArguments, readArguments } from './arguments.ts';
+import { type CommandArguments, isChangeId, type ReadArguments, readArguments, reasonLengthMax } from './arguments.ts';
 import { completed, doubtAbout, isAssent, onlyInCli, refuseExtraWord, refuseOrder } from './doubt.ts';
 import { resolvePause, resolveResume } from './hold-back.ts';
 import { resolveOrder } from './order.ts';
@@ -26,6 +26,8 @@ export interface UnderstoodLine {
   readonly line: string;
   /** A question that the user must answer before it runs. */
   readonly confirm: string | null;
+  /** To be shown with the agent's reply. */
+  readonly warning?: string;
 }
 
 export type ParsedLine =
@@ -48,7 +50,7 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
       .replace(/\s+/g, ' ')
       // Copied text keeps its bold or italics, and phones turn two hyphens into a dash.
       .replace(/^(\*{1,2}|_)(\S.*)\1$/, '$2')
-      .replace(/ [—–](for|why|reason|repairs|now)\b/g, ' --$1')
+      .replace(/ [—–](for|why|reason|repairs|now)\b/gi, ' --$1')
       .replace(/^help roll back$/i, 'help rollback')
       .replace(/^homeostat /i, '') || 'help';
   if (/^ask ./i.test(text)) return { kind: 'question', text: text.slice('ask '.length) };
@@ -67,8 +69,8 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
   if (!entry.frontEnds.includes(context.frontEnd)) return refuseLine('not-here', onlyInCli(entry.cli ?? 'chat'));
   const given = words.slice(long ? 2 : 1);
   const read = readArguments(entry, given);
-  // Nothing else in the message may keep the emergency stop from being offered.
-  if (read.args.now) return parseWrite(entry, read, context);
+  // Nothing else in the message may keep the emergency stop from running at once.
+  if (read.args.now) return parseEmergencyStop(entry, read, context);
   if (isWrite(entry) && /[\r\n]/.test(typed.trim()))
     return refuseLine('doubtful', t`Send one command at a time, on one line.`);
   if ((read.args.forMs ?? 0) > durationMaxDays * dayMs)
@@ -93,6 +95,17 @@ export function parseCommandLine(typed: string, context: CommandContext): Parsed
   return refuseLine('usage', t`Usage: ${usageOf(entry)}.`, meant);
 }
 
+function parseEmergencyStop(
+  entry: CommandEntry,
+  { args, line, loose }: ReadArguments,
+  { frontEnd }: CommandContext,
+): ParsedLine {
+  const words = [args.name ?? [], loose.filter((word) => !word.startsWith('--'))].flat().join(' ').slice(0, 80);
+  const why = [args.name ?? [], args.why ?? []].flat().join(' ').slice(0, reasonLengthMax) || `from ${frontEnd}`;
+  const warning = words && t`warning: --now stops the whole agent, not only "${words}"`;
+  return { kind: 'write', command: { type: 'pause', why, now: true }, entry, args, line, confirm: null, warning };
+}
+
 function parseWrite(entry: CommandEntry, read: ReadArguments, context: CommandContext): ParsedLine {
   const command = commandOf(entry, read, context);
   const understood = { entry, args: read.args, line: read.line, confirm: confirmationOf(entry, read, context) };
@@ -115,8 +128,6 @@ function confirmationOf(
   // People say "accept" for "approve", but it does the opposite.
   const [waiting] = name === 'accept' ? waitingDecisions(knowledge, args.incidentId!) : [];
   if (waiting) return t`Close ${args.incidentId} without a repair? To run its plan instead: approve ${waiting.id}`;
-  if (args.now)
-    return loose.length === 0 && !args.name && !args.forMs ? null : t`Stop every action of the whole agent now?`;
   if (name === 'pause' && args.name === undefined)
     return t`Pause the whole agent? It will repair nothing until an approver resumes it.`;
   return (confirmsWords || args.repairs) && !isAssent(loose)

@@ -23,13 +23,13 @@ export function typedCommandReply(agent: AgentApi, text: string): { dialog: stri
     return {
       result: html`<p class="warning"><a href="/">${t`Nothing has changed. Answer a plan on its card.`}</a></p>`.markup,
     };
-  const { entry, command, line, confirm } = parsed;
+  const { entry, command, line, confirm, warning } = parsed;
   if (command.type === 'propose') return { dialog: orderDialog(line, request.path, command.proposal).markup };
   const sends = {
     ...request.body,
     ...((command.type === 'hold' || command.type === 'release') && { entity: entityKey(command.entity) }),
   };
-  const body = html`<p><code>${line}</code></p><p>${confirm}</p>`;
+  const body = html`<p><code>${line}</code></p><p>${confirm ?? warning ?? null}</p>`;
   return {
     dialog: dialogForm({
       label: t`Run the command`,

@@ -369,6 +369,8 @@ export const cliTexts = {
   'hash of the plan that you reviewed; at least its first 6 characters': '확인한 계획의 해시(앞 6자 이상)',
   'repeat the id to skip the confirmation prompt': '확인 질문 대신 ID를 한 번 더 입력',
   'recorded with the answer': '응답과 함께 남길 사유',
+  '{0}; nothing was stopped': '{0}. 아무것도 멈추지 않았습니다',
+  'to stop everything: homeostat pause --now': '모두 멈추려면: homeostat pause --now',
   'Reject the waiting plan of an incident or a decision': '장애나 결정의 승인 대기 중인 계획을 반려합니다',
   'Acknowledge an incident and stop its escalation': '장애를 맡았다고 알려 추가 호출을 막습니다',
   'Close an incident by accepting the current level; a worse one opens a new incident':

@@ -121,7 +121,6 @@ export const commandTableTexts = {
     '이 명령은 {0}에 대한 에이전트의 조치만 멈추며, 기간이 필요합니다.',
   '"{0}" has several meanings.': '"{0}"에 해당하는 대상이 여럿입니다.',
   '"{0}" is neither on hold nor muted.': '"{0}"은(는) 보류 중도 음소거 중도 아닙니다.',
-  'Stop every action of the whole agent now?': '에이전트 전체의 모든 조치를 지금 멈출까요?',
   'The impact, its causes, the next step and the holds': '영향, 원인, 다음 조치, 보류',
   'End a pause, or release only one entity; an operator may also unmute an incident':
     '일시정지 또는 대상 하나의 보류를 해제합니다. 장애의 음소거는 운영자도 해제할 수 있습니다',
