@@ -1,7 +1,7 @@
 import { Command, type CommanderError, Help, Option } from 'commander';
 import { version } from '../api/version.ts';
 import { t, translated } from '../model/messages/language.ts';
-import { describedBy } from '../views/commands/described-by.ts';
+import { describedBy, flagDescribedBy } from '../views/commands/described-by.ts';
 import { hanging, padToWidth } from '../views/plain-text.ts';
 import { stringWidth } from '../views/text-width.ts';
 import {
@@ -34,6 +34,7 @@ export function createCliProgram(host: CliHost, perform: CommandRunner, argv?: r
       t`An AIOps agent that finds, explains and repairs faults in clusters and data pipelines, within a policy that you write`,
     )
     .addOption(optionOf(langOption))
+    .addHelpText('beforeAll', ({ command }) => refuseUnknownSubcommand(command))
     .version(version, '-V, --version', t`output the version number`)
     .addHelpText('after', `${exampleText('homeostat scan')}\n\n${t`All commands: homeostat help --all`}`);
   const all = [
@@ -55,6 +56,14 @@ export function createCliProgram(host: CliHost, perform: CommandRunner, argv?: r
     .configureHelp({ ...program.configureHelp(), formatHelp: formatShortHelp })
     .commandsGroup(translated(helpGroupHeadings.administer))
     .helpCommand('help [command]', t`display help for command`);
+}
+
+/** Commander answers `UNKNOWN --help` with the help of the parent. Without the flag, it reports the word. */
+function refuseUnknownSubcommand(command: Command): string {
+  const [word = 'help'] = command.args;
+  if (command.commands.length > 0 && !/^(help$|-)/.test(word) && !command.commands.some((one) => one.name() === word))
+    command.parse([word], { from: 'user' });
+  return '';
 }
 
 /** Leaves the other commands out of the text only: Commander would not suggest a hidden command for a typo. */
@@ -140,8 +149,9 @@ function optionOf([flags, description]: CliOptionEntry): Option {
  */
 export function toUsageError({ code, message }: CommanderError, argv: readonly string[]): CliError {
   const what = /'(.*?)'/.exec(message)?.[1];
+  const before = argv[argv.indexOf(what!) - 1] ?? '';
   const messagesByCode: Record<string, string> = {
-    'commander.unknownCommand': t`unknown command '${what}'`,
+    'commander.unknownCommand': t`unknown command '${Object.hasOwn(commandGroupDescriptions, before) ? `${before} ${what}` : what}'`,
     'commander.unknownOption': t`unknown option '${what}'`,
     'commander.missingArgument': t`missing required argument '${what}'`,
     'commander.optionMissingArgument': t`option '${what}' argument missing`,
@@ -160,5 +170,7 @@ function commandMeantBy(word: string, argv: readonly string[]): string | undefin
   const at = argv.indexOf(word);
   const single = cliCommands.filter(({ name }) => !name.includes(' '));
   const typed = single.find(({ name }) => name === word || name === argv[at + 1]);
-  return (typed ?? (at === 0 ? describedBy(word, single) : undefined))?.name;
+  if (typed) return `homeostat ${typed.name}`;
+  const described = at === 0 ? describedBy(word, single) : undefined;
+  return described && ['homeostat', described.name, flagDescribedBy(word, described) ?? []].flat().join(' ');
 }

@@ -9,3 +9,10 @@ export function describedBy<Command extends { readonly summary: string }>(
   const found = commands.filter(({ summary }) => summary.toLowerCase().match(/\w+/g)?.includes(word));
   return found.length === 1 ? found[0] : undefined;
 }
+
+/** The flag without which a command does not do what `word` says: the one in the same clause of its summary. */
+export const flagDescribedBy = (word: string, { summary }: { readonly summary: string }): string | undefined =>
+  summary
+    .split(';')
+    .find((clause) => clause.toLowerCase().match(/\w+/g)?.includes(word))
+    ?.match(/--\w+/)?.[0];

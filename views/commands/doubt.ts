@@ -4,7 +4,7 @@ import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { closestMatch } from '../../config/closest-match.ts';
 import { t, translated } from '../../model/messages/language.ts';
 import { type ReadArguments, readArguments } from './arguments.ts';
-import { describedBy } from './described-by.ts';
+import { describedBy, flagDescribedBy } from './described-by.ts';
 import { inOrderGrammar } from './order-wording.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import { commandReplyText } from './reply.ts';
@@ -112,7 +112,11 @@ export function refuseOrder(text: string, context: CommandContext): RefusedLine 
     return refuseLine(
       'unknown-command',
       `${t`There is no command "${word}".`} ${described.name}: ${translated(described.summary)}.`,
-      [usageOf(described)],
+      [
+        usageOf(described).replace(/\[(--\w+)\]/, (all, flag) =>
+          flag === flagDescribedBy(word, described) ? flag : all,
+        ),
+      ],
     );
   if (clusterVerb.test(word))
     return refuseLine('unknown-command', `${t`There is no command "${word}".`} ${actionsHint(context)}`);

@@ -4,7 +4,7 @@ import type { AgentCommand } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { activeMuteOf, type Knowledge, silencedUntilMs } from '../agent-api.ts';
-import type { ReadArguments } from './arguments.ts';
+import { parseIncidentId, type ReadArguments } from './arguments.ts';
 import { type RefusedLine, refuseLine } from './refusal.ts';
 import { type CommandContext, choicesMax, onlyOne, renamed } from './resolve.ts';
 import { resumeTargets } from './resume-targets.ts';
@@ -26,7 +26,8 @@ export function resolvePause(
   if (found.length === 0) {
     const names = (inventory === null ? [] : allEntities(inventory)).map(({ id }) => id.split('/').at(-1)!);
     const near = closestMatch(name.slice(0, 64), names);
-    const meant = near === null ? 'pause because WHY' : renamed(read, near);
+    const id = parseIncidentId(name);
+    const meant = id ? `mute ${id} for 1h --repairs` : near === null ? 'pause because WHY' : renamed(read, near);
     return refuseLine('unknown-name', t`The inventory has no "${name.slice(0, 80)}", so nothing was paused.`, [meant]);
   }
   const entity = onlyOne(found, read);

@@ -95,7 +95,7 @@ export const commandTable = [
     frontEnds,
     confirmsWords: true,
   }),
-  entry('reject', ['plan', 'why?'], phrase('Reject a plan'), {
+  entry('reject', ['plan', 'why?'], phrase('Reject a plan: deny its approval'), {
     cli: 'reject',
     aliases: ['반려', '거절'],
     type: 'answer',

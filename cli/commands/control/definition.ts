@@ -36,7 +36,7 @@ export const controlCommands: readonly CliCommandEntry[] = [
   {
     name: 'reject',
     args: '<id>',
-    summary: phrase('Reject the waiting plan of an incident or a decision'),
+    summary: phrase('Reject the waiting plan of an incident or a decision: deny its approval'),
     options: [
       ['--plan <hash>', phrase('hash of the plan that you reviewed; at least its first 6 characters')],
       ['--reason <text>', phrase('recorded with the answer')],

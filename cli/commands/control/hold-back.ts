@@ -5,6 +5,7 @@ import type { Inventory } from '../../../model/inventory.ts';
 import { t } from '../../../model/messages/language.ts';
 import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { fileKillSwitch } from '../../../stores/kill-switch-file.ts';
+import { parseIncidentId } from '../../../views/commands/arguments.ts';
 import { resumeTargets } from '../../../views/commands/resume-targets.ts';
 import type { Overview } from '../../../views/overview.ts';
 import { loadConfig } from '../../config-file.ts';
@@ -40,7 +41,9 @@ export async function pauseCommand(io: CliIo, [name]: readonly string[], options
       );
     if (name === undefined) return submit(io, { type: 'pause', why, now: false });
     const config = loadConfig(io);
-    const entity = await namedEntity(config, name, wholeAgentHint('pause', name));
+    const id = parseIncidentId(name);
+    const hint = id && t`to stop the repairs of an incident: ${`homeostat mute ${id} --repairs --for 1h --why REASON`}`;
+    const entity = await namedEntity(config, name, hint ?? wholeAgentHint('pause', name));
     return submit(io, { type: 'hold', entity, ...timed(options) }, config);
   });
 }

@@ -371,7 +371,9 @@ export const cliTexts = {
   'recorded with the answer': '응답과 함께 남길 사유',
   '{0}; nothing was stopped': '{0}. 아무것도 멈추지 않았습니다',
   'to stop everything: homeostat pause --now': '모두 멈추려면: homeostat pause --now',
-  'Reject the waiting plan of an incident or a decision': '장애나 결정의 승인 대기 중인 계획을 반려합니다',
+  'to stop the repairs of an incident: {0}': '장애의 자동 조치를 멈추려면: {0}',
+  'Reject the waiting plan of an incident or a decision: deny its approval':
+    '장애나 결정의 승인 대기 중인 계획을 반려합니다',
   'Acknowledge an incident and stop its escalation': '장애를 맡았다고 알려 추가 호출을 막습니다',
   'Close an incident by accepting the current level; a worse one opens a new incident':
     '현재 수준을 수용하고 장애를 종료합니다. 더 나빠지면 새 장애가 열립니다',

@@ -50,7 +50,7 @@ export const commandTableTexts = {
   'The last day; or name an incident, handover or week': '지난 하루. 장애, handover, week도 지정 가능',
   'The actions that can be proposed': '제안할 수 있는 조치',
   'Approve a plan': '계획 승인',
-  'Reject a plan': '계획 반려',
+  'Reject a plan: deny its approval': '계획 반려',
   'Take an incident, and stop its escalation': '장애를 맡고 에스컬레이션 중지',
   'Offer an incident to someone else': '장애를 다른 사람에게 인계 요청',
   'List the limits that block an incident; with a duration and a reason, lift them':
