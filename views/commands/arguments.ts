@@ -152,7 +152,7 @@ export const reasonLengthMax = 500;
 
 export function readArguments(entry: CommandEntry, typed: readonly string[]): ReadArguments {
   // As in a shell, a flag may stand anywhere, also after the reason.
-  const flagOf = (word: string) => /^--(repairs$|now\b(?!-))/i.exec(word)?.[1]!.toLowerCase();
+  const flagOf = (word: string) => /^--(repairs$|now\b(?![-?？]))/i.exec(word)?.[1]?.toLowerCase();
   const flag = flags.find((one) => entry.args.includes(`${one}?`) && typed.map(flagOf).includes(one));
   const words = typed.filter((word) => flag === undefined || flagOf(word) !== flag);
   let args: CommandArguments = flag ? { [flag]: true } : {};
