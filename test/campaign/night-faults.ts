@@ -79,11 +79,17 @@ export const nightFaults: Readonly<Record<string, NightFault>> = {
     },
   },
   'a bad release just after the agent has started': {
-    trial: /^workload.rollback api$/,
-    lacks: 'good-before',
+    lacks: 'before-harm',
     inject: (night) => {
       night.watched.crashAgent();
       night.watched.kernel.after(15_000, () => night.stack.deploy('api', 'failing'));
+    },
+  },
+  'a bad release a minute after the agent has started': {
+    cure: /^workload.rollback api$/,
+    inject: (night) => {
+      night.watched.crashAgent();
+      night.watched.kernel.after(70_000, () => night.stack.deploy('api', 'failing'));
     },
   },
   'a harmless release that starts slowly': { inject: (night) => night.stack.deploy('api', 'v2', 100_000) },
