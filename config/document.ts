@@ -67,7 +67,8 @@ export function documentProblems<Value>(
   return semantic.length === 0 ? found : firstProblems([...found, ...semantic]);
 }
 
-const problemCharsMax = 1_000;
+/** Above the longest of our own hints, which lists every action. */
+const problemCharsMax = 2_000;
 
 /** A problem quotes the file, in which one name may be megabytes long. What is wrong often follows the name. */
 function clipped(problem: Problem): Problem {
