@@ -64,6 +64,18 @@ const koreanAsJson: Plugin = {
   },
 };
 
+/** Every command decodes its configuration, but only a named encoding such as CP949 needs these large tables. */
+const encodingTablesAsFile: Plugin = {
+  name: 'encoding-tables-as-file',
+  resolveId: {
+    filter: { id: /^\.\/multi-byte\.encodings\.json$/ },
+    handler(id, importer) {
+      this.emitFile({ type: 'asset', fileName: 'encodings.json', source: readFileSync(join(dirname(importer!), id)) });
+      return { id: '../encodings.json', external: true };
+    },
+  },
+};
+
 /** The two ways in which a module names a file that is loaded by path, such as that of a worker thread. */
 const pathReference = /siblingWorkerUrl\(import\.meta\.url, '(.+?)'\)|`([^`]+)\$\{extname\(import\.meta\.url\)\}`/g;
 
@@ -91,7 +103,7 @@ const { output } = await build({
   external: [/\.node$/, 'cpu-features', 'react-devtools-core'],
   // This build of the package holds its WebAssembly inline.
   resolve: { alias: { '@platformatic/wasm-utils': '@platformatic/wasm-utils/bundled' } },
-  plugins: [installedPackages, lazyBuiltIns, koreanAsJson, ownPaths],
+  plugins: [installedPackages, lazyBuiltIns, koreanAsJson, encodingTablesAsFile, ownPaths],
   // By default this is a warning, and the program fails only when it reaches the import.
   onLog: (level, log, report) => report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
   checks: { pluginTimings: false, ineffectiveDynamicImport: false },
