@@ -1,5 +1,6 @@
 import type { EntityNameIndex } from '../cluster/entity-names.ts';
 import type { EntityKind, EntityRef } from '../entity.ts';
+import { isPersonalSetting } from '../secrets/personal-fields.ts';
 
 export type AlertLabels = Readonly<Record<string, string>>;
 
@@ -145,6 +146,8 @@ function subjectsBy(naming: Naming, labels: AlertLabels, names: EntityNameIndex)
     const entity =
       names.find(kind, value, namespace) ?? (kind === 'job' ? names.find('workload', value, namespace) : null);
     if (entity !== null) return { entity, label, isKnown: true };
+    // The name of an entity is shown everywhere, and `name` may be a customer's.
+    if (isPersonalSetting(label, value)) return [];
     return { entity: { kind, id: namespace === undefined ? value : `${namespace}/${value}` }, label, isKnown: false };
   });
 }
