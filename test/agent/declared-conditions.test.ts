@@ -44,7 +44,7 @@ test('a condition opens one incident after its hold-down, and none if it clears 
         object: 'Pod shop/web-7d9f-x2',
       }),
     ),
-    cause: { kind: 'missing-config', confidence: 0.85, object: { namespace: 'shop', name: 'web-7d9f-x2' } },
+    causes: { 0: { kind: 'missing-config', confidence: 0.85, object: { namespace: 'shop', name: 'web-7d9f-x2' } } },
   });
 });
 
@@ -113,7 +113,9 @@ test('a bad rollout is still rolled back, with the condition as its explanation'
   const faulty = started();
   faulty.workloads = { 'shop/web': { rollout: 'stuck' } };
   faulty.set('shop/web-1', { state: 'pending', ready: false }).report(missingConfig).run(60);
-  expect(faulty.incidents()).toMatchObject([{ cause: { kind: 'bad-deploy', reason: 'CreateContainerConfigError' } }]);
+  expect(faulty.incidents()).toMatchObject([
+    { causes: { 0: { kind: 'bad-deploy', reason: 'CreateContainerConfigError' } } },
+  ]);
   expect(faulty.actions).toEqual(['workload.rollback shop/web']);
 });
 
