@@ -8,6 +8,8 @@ export interface EngineFault {
   readonly acts: RegExp;
   /** Set if the remediation needs approval. */
   readonly asks?: true;
+  /** How long the agent must have watched the load before the fault. */
+  readonly watchedMs?: number;
   /** A script that must succeed after the remediation. */
   readonly shows?: string;
   readonly end?: (example: EngineExample) => Promise<unknown>;
@@ -32,6 +34,9 @@ export const takeSavepointScript = `
   job=$(curl -s ${flink}/jobs | grep -oP '\\w{32}(?=","status":"RUNNING)')
   id=$(curl -s ${flink}/jobs/$job/savepoints -d '{}' | grep -oP '\\w{32}')
   timeout 60 bash -c "until curl -s ${flink}/jobs/$job/savepoints/$id | grep location; do sleep 0.5; done"`;
+
+/** A run that was never read may be a stream, so its restart asks. A driver's first answer may be too late for one read. */
+const afterDriverIsRead = { watchedMs: 30_000 };
 
 async function sparkWorkers(example: EngineExample) {
   const { activedrivers } = JSON.parse(await example.sh(`curl -s ${spark}/json/`));
@@ -100,7 +105,7 @@ export const engineFaults: Readonly<Record<string, Readonly<Record<string, Engin
     'both TaskManagers are killed': signalled('KILL', ['taskmanager-1', 'taskmanager-2']),
   },
   spark: {
-    'an application crashes': { ...flag('crash'), acts: /^job.restart sums$/ },
+    'an application crashes': { ...flag('crash'), ...afterDriverIsRead, acts: /^job.restart sums$/ },
     'a worker is lost in the middle of a stage': {
       begin: async (example) => example.signal('KILL', (await sparkWorkers(example)).without),
       acts: /^instance.(re)?start spark-worker-\d$/,
@@ -113,6 +118,7 @@ export const engineFaults: Readonly<Record<string, Readonly<Record<string, Engin
       end: run('rm .run/faults/hang; ./up'),
     },
     'the worker with the driver is lost': {
+      ...afterDriverIsRead,
       begin: async (example) => example.signal('KILL', (await sparkWorkers(example)).withDriver),
       acts: /^instance.(re)?start spark-worker-\d, job.restart sums$/,
     },
