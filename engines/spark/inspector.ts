@@ -55,10 +55,16 @@ export class SparkRunInspector {
   /** Runs that the last inspection left unread, or read in part. */
   unread = 0;
   readonly #skewedAfterMs: number;
-  #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, Entry>();
 
   constructor(skewedAfterMs: number) {
     this.#skewedAfterMs = skewedAfterMs;
+  }
+
+  /** Forgets every other run. What was read of a driver cannot be read again once that has gone. */
+  keepOnly(runs: readonly SparkRun[]): void {
+    const keys = new Set(runs.map(keyOf));
+    for (const key of this.#entries.keys()) if (!keys.has(key)) this.#entries.delete(key);
   }
 
   async inspect(
@@ -67,7 +73,7 @@ export class SparkRunInspector {
     nowMs: number,
   ): Promise<InspectedSparkRun[]> {
     const all = runs.map((run) => ({ run, entry: this.#entryOf(run), log: archive.get(run.appId) }));
-    this.#entries = new Map(all.map(({ run, entry }) => [keyOf(run), entry]));
+    for (const { run, entry } of all) this.#entries.set(keyOf(run), entry);
     const hasSource = ({ run, entry, log }: (typeof all)[number]) =>
       run.ui !== null || (log !== undefined && !entry.archived) || (run.readDriverLog && entry.exception === null);
     const isNew = (one: (typeof all)[number]) => one.entry.state !== one.run.job.state && Boolean(hasSource(one));

@@ -93,6 +93,7 @@ class Spark implements PolledEngine {
   async poll(signal: AbortSignal, isForEffect: boolean): Promise<PollResult> {
     const nowMs = this.#context.clock.nowMs();
     const { own, runs, listing } = await this.#discover(signal, isForEffect);
+    this.#inspector.keepOnly(runs);
     let inspected = await this.#inspector.inspect(runs, listing.archived, nowMs);
     while (
       this.readsAllWithinMs > 0 &&

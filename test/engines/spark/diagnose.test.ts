@@ -282,6 +282,14 @@ test('a failed run is taken for a batch only if it was read', async () => {
   };
   expect(await resumePointWith(new Map())).toEqual([{ kind: 'unknown' }]);
   expect(await resumePointWith(new Map([[run.appId, log]]))).toEqual([undefined]);
+
+  // A question about another application inspects only that one.
+  const inspector = new SparkRunInspector(60_000);
+  await inspector.inspect([run], new Map([[run.appId, log]]), nowMs);
+  await inspector.inspect([], new Map(), nowMs);
+  expect(await inspector.inspect([run], new Map(), nowMs)).toMatchObject([{ isRead: true }]);
+  inspector.keepOnly([]);
+  expect(await inspector.inspect([run], new Map(), nowMs)).toMatchObject([{ isRead: false }]);
 });
 
 test.each([
