@@ -227,7 +227,7 @@ describe.runIf(canRun('kubernetes'))('the chart', () => {
     ).toEqual([]);
     expect(added('delete')).toEqual([]);
     expect(added('delete', wider)).toEqual(['shop/networkpolicies', 'shop/resourcequotas', 'shop/limitranges']);
-    expect([plain, undoing].map((objects) => JSON.stringify(objects).includes('change-sets'))).toEqual([false, true]);
+    expect([plain, undoing].map((objects) => JSON.stringify(objects).includes('change.revert'))).toEqual([false, true]);
     await expect(render('--set undoNamespaces={kube-system}')).rejects.toThrow('system namespace');
   });
 });
