@@ -111,6 +111,8 @@ export interface Config extends CustomModelSettings {
   readonly causes?: readonly UserCause[];
   /** Their file paths stay as written, so that replicas in other folders agree on the definitions. */
   readonly actions?: readonly CustomActionDeclaration[];
+  /** The path of `commands.yaml`. */
+  readonly commands?: string;
   readonly dependencies?: Readonly<Record<string, readonly string[]>>;
   readonly api: {
     readonly host: string;
@@ -214,6 +216,7 @@ function compileConfig(raw: RawConfig, file: string, kinds: readonly Integration
     ...(raw.dependencies && { dependencies: raw.dependencies }),
     ...(raw.causes.length > 0 && { causes: raw.causes.map(compileUserCause) }),
     ...(raw.actions.length > 0 && { actions: raw.actions }),
+    ...(raw.commands && { commands: resolvePath(raw.commands) }),
     models: raw.models.map((model) => ({ ...model, file: model.file && resolvePath(model.file) })),
     ...(raw.mlflow && { mlflow: withResolvedPaths(raw.mlflow, resolvePath) }),
     ...(raw.retrain && { retrain: withResolvedPaths(raw.retrain, resolvePath) }),

@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { customEffects, customParameterKinds, isCustomActionName } from '../model/actions/custom-action.ts';
+import {
+  customEffects,
+  customParameterKinds,
+  customWordKinds,
+  isCustomActionName,
+} from '../model/actions/custom-action.ts';
 import { isSameData } from '../model/collections/same-data.ts';
 import { causeIdPattern } from '../model/conditions/condition.ts';
 import { phrase, t } from '../model/messages/language.ts';
@@ -35,11 +40,13 @@ const parameter = z.union(
     z.strictObject({ oneOf: z.array(choice).min(1).max(50), default: choice.optional() }),
     z.strictObject({ min: bound, max: bound, default: bound.optional() }),
     z.strictObject({ idOf: z.enum(customParameterKinds) }),
+    z.strictObject({ printedBy: z.string().min(1).max(63), is: z.enum(customWordKinds).optional() }),
+    z.strictObject({ any: z.enum(customWordKinds) }),
   ],
-  phrase('needs oneOf, min and max, or idOf; no value may begin with -'),
+  phrase('needs oneOf, min and max, idOf, printedBy, or any; no value may begin with -'),
 );
 
-const commandCharsMax = 1_500;
+export const commandCharsMax = 1_500;
 
 const reference = z.strictObject({ param: z.string() });
 
@@ -53,7 +60,8 @@ const http = z
   })
   .refine(...certAndKeyRefinement);
 
-const suggestion = z.strictObject({
+/** The keys of a declaration, without its workload. */
+export const actionFields = z.strictObject({
   name: z
     .string()
     .refine((name) => isCustomActionName(`custom.${name}`), phrase('is not a lower-case name with dashes'))
@@ -82,7 +90,9 @@ const suggestion = z.strictObject({
   params: z
     .record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), parameter)
     .optional()
-    .describe('parameters by name: `{ oneOf, default }`, `{ min, max, default }` or `{ idOf: KIND }`'),
+    .describe(
+      'parameters by name: `{ oneOf, default }`, `{ min, max, default }`, `{ idOf: KIND }`, `{ printedBy: INSPECTION, is: number or name }` or `{ any: number or name }`',
+    ),
   effects: z
     .array(z.enum(customEffects))
     .optional()
@@ -100,11 +110,11 @@ const suggestion = z.strictObject({
 });
 
 /** A declaration without its workload, as a profile suggests it. */
-export const suggestedActionSchema = suggestion.superRefine(checkDeclaration);
+export const suggestedActionSchema = actionFields.superRefine(checkDeclaration);
 
-export const customActionSchema = suggestion
-  .extend({ workload: z.string().min(1).max(300).describe('the only workload that it acts on, by id or alias') })
-  .superRefine(checkDeclaration);
+export const workloadField = z.string().min(1).max(300).describe('the only workload that it acts on, by id or alias');
+
+export const customActionSchema = actionFields.extend({ workload: workloadField }).superRefine(checkDeclaration);
 
 export type CustomActionDeclaration = z.output<typeof customActionSchema>;
 
@@ -126,7 +136,7 @@ export function undoDeclarationOf({ undo }: CustomActionDeclaration, all: readon
 const reporter = (context: z.RefinementCtx) => (path: PropertyKey[], message: string, hint: string) =>
   context.addIssue({ code: 'custom', path, message, params: { hint } });
 
-function checkDeclaration(declaration: z.output<typeof suggestion>, context: z.RefinementCtx): void {
+export function checkDeclaration(declaration: z.output<typeof actionFields>, context: z.RefinementCtx): void {
   const { signal, exec, http, params = {} } = declaration;
   const report = reporter(context);
   if ([signal, exec, http].filter(Boolean).length !== 1)
@@ -164,13 +174,13 @@ function checkDeclaration(declaration: z.output<typeof suggestion>, context: z.R
 }
 
 function isConsistent(values: z.output<typeof parameter>): boolean {
-  if ('idOf' in values) return true;
   if ('oneOf' in values) return values.default === undefined || values.oneOf.includes(values.default);
+  if (!('min' in values)) return true;
   const { min, max, default: value = min } = values;
   return min <= value && value <= max;
 }
 
-function checkReferences(all: readonly CustomActionDeclaration[], context: z.RefinementCtx): void {
+export function checkReferences(all: readonly CustomActionDeclaration[], context: z.RefinementCtx): void {
   const report = reporter(context);
   for (const [index, action] of all.entries()) {
     if (all.findIndex(({ name }) => name === action.name) < index)

@@ -296,6 +296,9 @@ export function configSchema(kinds: readonly IntegrationKind[]) {
       .default([])
       .describe('your own causes, from an alert, a log signature or a status condition'),
     actions: customActionsSchema.default([]).describe('your own actions: a signal, a fixed command or an HTTP request'),
+    commands: path
+      .optional()
+      .describe('file with the probes, inspections, gauges and repairs that `homeostat review` has you accept'),
     ...customModelSettings,
     api: api.prefault({}).describe('the HTTP API and the web UI'),
     llm: llm.optional().describe('optional language model; without it, no model is contacted'),

@@ -1,4 +1,4 @@
-import { canonicalJson } from '../agent/knowledge/hash-chain.ts';
+import { canonicalJson } from '../model/collections/canonical-json.ts';
 import { type DecisionId, entityKey } from '../model/entity.ts';
 import type { Plan } from '../model/plan.ts';
 import type { JournalRow } from '../model/record.ts';

@@ -37,6 +37,8 @@ function valueSchema(parameter: ActionParameter): z.ZodType {
       return z.string().min(1).max(parameter.lengthMax);
     case 'id':
       return z.string().regex(/^\w[\w.:/@-]{0,252}$/);
+    case 'word':
+      return z.string().regex(parameter.pattern);
     case 'choice':
       return z.enum(parameter.of);
     case 'addresses':

@@ -1,12 +1,12 @@
 import type { PreflightResult } from '../../model/actions/action-answer.ts';
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
+import { canonicalJson } from '../../model/collections/canonical-json.ts';
 import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { Plan } from '../../model/plan.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { AddressedAction } from '../core.ts';
-import { canonicalJson } from '../knowledge/hash-chain.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { redactText } from '../knowledge/redact.ts';
 import { actionRoutingOf } from '../monitor/action-address.ts';

@@ -1,3 +1,4 @@
+import { canonicalJson } from '../../model/collections/canonical-json.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { isCapacityPlan } from '../../model/plan.ts';
@@ -6,7 +7,6 @@ import { dayMs } from '../../model/time.ts';
 import { manualChangeEntry, toActionHistoryEntry } from './action-history.ts';
 import { settledTimeOf } from './clock-steps.ts';
 import { dropIncidentDetails } from './forget.ts';
-import { canonicalJson } from './hash-chain.ts';
 import { journalIndexes } from './journal-index.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
 import { decisionAppliedManually } from './manual-remediation.ts';

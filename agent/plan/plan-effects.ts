@@ -1,10 +1,10 @@
 import { type ActionName, isCustomAction } from '../../model/actions.ts';
+import { canonicalJson } from '../../model/collections/canonical-json.ts';
 import { type EntityKey, entityKey } from '../../model/entity.ts';
 import { patchReviewOf } from '../../model/patches/patch-review.ts';
 import { isPreparationStep, type Plan, type PlanStep } from '../../model/plan.ts';
 import { isRestartStep, type Move, onlyRestarts, optionKeyOf } from '../../model/plans/moves.ts';
 import { servicesBehind } from '../analyze/services/service-graph.ts';
-import { canonicalJson } from '../knowledge/hash-chain.ts';
 import type { Topology } from '../monitor/topology.ts';
 import type { PlanDraft } from './playbooks/bind-playbook.ts';
 import { replicasAddedBy } from './ranking/plan-cost.ts';

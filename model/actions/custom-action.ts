@@ -11,10 +11,29 @@ export const customEffects = ['interrupts', 'stops', 'restricts', 'releases', 'd
 
 export const customParameterKinds = ['workload', 'instance', 'node', 'queue'] as const;
 
+/** A number has only digits. A name has no space, quote or other character that a shell or a query reads as syntax. */
+export const customWordKinds = ['number', 'name'] as const;
+export type CustomWordKind = (typeof customWordKinds)[number];
+
+/** A name has no `/`, `..` or `--`, so it can neither leave a folder nor begin a comment in SQL. */
+export const customWordPatterns: Readonly<Record<CustomWordKind, RegExp>> = {
+  number: /^\d{1,20}$/,
+  name: /^(?!.*(\.\.|--))\w[\w.:@-]{0,199}$/,
+};
+
+type WordParameter =
+  /** A word that this accepted inspection has just printed at the start of a line. By default it is a number. */
+  | { readonly printedBy: string; readonly is?: CustomWordKind | undefined; readonly default?: undefined }
+  | { readonly any: CustomWordKind; readonly default?: undefined };
+
+export const wordKindOf = (parameter: WordParameter): CustomWordKind =>
+  'any' in parameter ? parameter.any : (parameter.is ?? 'number');
+
 export type CustomParameter =
   | { readonly oneOf: readonly string[]; readonly default?: string | undefined }
   | { readonly min: number; readonly max: number; readonly default?: number | undefined }
-  | { readonly idOf: (typeof customParameterKinds)[number]; readonly default?: undefined };
+  | { readonly idOf: (typeof customParameterKinds)[number]; readonly default?: undefined }
+  | WordParameter;
 
 export type CustomValues = Readonly<Record<string, string | number>>;
 

@@ -5,7 +5,9 @@ import {
   type CustomActionName,
   type CustomParameter,
   type CustomValues,
+  customWordPatterns,
   defaultCustomValues,
+  wordKindOf,
 } from './custom-action.ts';
 import type { EffectKind } from './effects.ts';
 import type { ActionEntry } from './entry.ts';
@@ -64,11 +66,13 @@ export const customActionEntry = memoizeWeak(
 function schemaOf(parameter: CustomParameter): ActionParameter {
   if ('oneOf' in parameter) return choiceParam(...parameter.oneOf);
   if ('idOf' in parameter) return { type: 'id' };
+  if (!('min' in parameter)) return { type: 'word', pattern: customWordPatterns[wordKindOf(parameter)] };
   const { min, max, default: value = min } = parameter;
   return [min, max, value].every(Number.isInteger) ? integerParam(min, max) : { type: 'number', min, max };
 }
 
 function sampleOf(parameter: CustomParameter): string | number {
   if ('idOf' in parameter) return 'example';
-  return parameter.default ?? ('oneOf' in parameter ? (parameter.oneOf[0] ?? '') : parameter.min);
+  if ('oneOf' in parameter) return parameter.default ?? parameter.oneOf[0] ?? '';
+  return 'min' in parameter ? (parameter.default ?? parameter.min) : '1';
 }

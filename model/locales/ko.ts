@@ -8,7 +8,10 @@ import { chaosTexts } from './ko/chaos.ts';
 import { chatopsTexts } from './ko/chatops.ts';
 import { cliTexts } from './ko/cli.ts';
 import { collectorsTexts } from './ko/collectors.ts';
+import { commandDraftTexts } from './ko/command-drafts.ts';
+import { commandRunTexts } from './ko/command-runs.ts';
 import { commandTableTexts } from './ko/command-table.ts';
+import { commandsFileTexts } from './ko/commands-file.ts';
 import { configTexts } from './ko/config.ts';
 import { consumerTexts } from './ko/consumers.ts';
 import { containmentTexts } from './ko/containment.ts';
@@ -72,6 +75,7 @@ import { proposalTexts } from './ko/proposals.ts';
 import { repairTexts } from './ko/repair.ts';
 import { restoreTexts } from './ko/restore.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
+import { reviewTexts } from './ko/review.ts';
 import { riskTexts } from './ko/risks.ts';
 import { roleTexts } from './ko/roles.ts';
 import { runbookTexts } from './ko/runbooks.ts';
@@ -194,4 +198,8 @@ export const ko: Readonly<Record<string, string>> = {
   ...preventionTexts,
   ...whatBreaksNextTexts,
   ...exhaustionTexts,
+  ...commandDraftTexts,
+  ...reviewTexts,
+  ...commandRunTexts,
+  ...commandsFileTexts,
 };

@@ -2,12 +2,12 @@ import type { CustomActionDefinition } from '../../../model/actions/custom-actio
 import { isInDeclaredScope } from '../../../model/actions/custom-action-scope.ts';
 import type { CustomActionSpec } from '../../../model/actions.ts';
 import { isCustomAction } from '../../../model/actions.ts';
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { actionsBefore } from '../../knowledge/attempts.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';

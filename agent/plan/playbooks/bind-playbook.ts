@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { ActionSpec, RiskClass } from '../../../model/actions.ts';
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { type DecisionId, type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Diagnosis, Incident, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan, isPreparationStep, type Plan, type PlanStep, runsInTurn } from '../../../model/plan.ts';
@@ -12,7 +13,6 @@ import { blastRadiusOf } from '../../guard/blast-radius.ts';
 import { planFootprintOf } from '../../guard/footprint.ts';
 import { inverseActionOf } from '../../guard/inverse-action.ts';
 import { lastExitsOfStoppedInstances } from '../../knowledge/exits.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import type { Hold, Knowledge } from '../../knowledge/knowledge.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';
 import type { Monitor } from '../../monitor/monitor.ts';

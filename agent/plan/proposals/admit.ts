@@ -1,3 +1,4 @@
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
 import { patchRequestOf, patchReviewOf } from '../../../model/patches/patch-review.ts';
@@ -11,7 +12,6 @@ import { requestApproval } from '../../guard/approvals.ts';
 import { awaitPreflight } from '../../guard/asking.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
 import { onlyHasToWait } from '../../guard/waiting.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { StepLog } from '../../step-log.ts';

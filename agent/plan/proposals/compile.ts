@@ -1,5 +1,6 @@
 import { sortBySimilarity } from '../../../config/closest-match.ts';
 import { type ActionName, actionEntryOf, builtInActionNames } from '../../../model/actions.ts';
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { type EntityRef, entityKey, noIncident } from '../../../model/entity.ts';
 import { sanitizeLlmText } from '../../../model/investigation/reply-json.ts';
 import type { Plan, Proposer } from '../../../model/plan.ts';
@@ -8,7 +9,6 @@ import { type Proposal, type ProposedStep, proposalStepsMax } from '../../../mod
 import { containmentKindLiftedBy } from '../../../model/security/containment-kinds.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement, verbatimStatement } from '../../../model/statement.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { redactText } from '../../knowledge/redact.ts';
 import { allEntities, findEntities } from '../../monitor/find-entities.ts';
 import {

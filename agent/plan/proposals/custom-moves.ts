@@ -3,6 +3,7 @@ import {
   type CustomParameter,
   type CustomValues,
   defaultCustomValues,
+  wordKindOf,
 } from '../../../model/actions/custom-action.ts';
 import { declaredWorkloadId, isInDeclaredScope } from '../../../model/actions/custom-action-scope.ts';
 import { actionDoes, actionEntryOf } from '../../../model/actions.ts';
@@ -79,11 +80,8 @@ function suggestedValues({ params }: CustomActionDefinition, relevant: readonly 
   const choicesOf = (parameter: CustomParameter) => {
     if ('idOf' in parameter)
       return [...new Set(relevant.flatMap(({ kind, id }) => (kind === parameter.idOf ? id : [])))];
-    return [
-      ...new Set(
-        [parameter.default ?? [], 'oneOf' in parameter ? parameter.oneOf : [parameter.min, parameter.max]].flat(),
-      ),
-    ];
+    const listed = 'oneOf' in parameter ? parameter.oneOf : 'min' in parameter ? [parameter.min, parameter.max] : [];
+    return [...new Set([parameter.default ?? [], listed].flat())];
   };
   return Object.entries(params).reduce<CustomValues[]>(
     (partial, [name, parameter]) =>
@@ -165,7 +163,8 @@ export const parameterRanges = ({ params }: CustomActionDefinition): string[] =>
 
 function rangeOf(parameter: CustomParameter): string {
   if ('idOf' in parameter) return parameter.idOf.toUpperCase();
-  return 'oneOf' in parameter ? parameter.oneOf.join('|') : `${parameter.min}..${parameter.max}`;
+  if ('oneOf' in parameter) return parameter.oneOf.join('|');
+  return 'min' in parameter ? `${parameter.min}..${parameter.max}` : wordKindOf(parameter).toUpperCase();
 }
 
 /** Null if a name is unknown or given twice. */

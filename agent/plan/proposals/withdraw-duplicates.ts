@@ -1,10 +1,10 @@
 import type { Action } from '../../../model/action.ts';
 import type { ActionSpec } from '../../../model/actions.ts';
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { withdrawApproval } from '../../guard/approvals.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import type { StepLog } from '../../step-log.ts';
 

@@ -1,10 +1,10 @@
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { formatEngineObjectRef } from '../../../model/conditions/condition.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { passesGraphRehearsal } from '../../../model/patches/graph-rehearsal.ts';
 import { findingPatchPlaybook } from '../../../model/plan.ts';
 import { templated } from '../../../model/statement.ts';
 import type { CoreInput } from '../../core.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import type { StepLog } from '../../step-log.ts';
 import type { Offer } from '../candidate.ts';
 import { patchPlanParts } from '../candidates/patch-plan.ts';

@@ -1,7 +1,7 @@
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan, isPreparationStep } from '../../../model/plan.ts';
 import type { Slo } from '../../../model/telemetry/slo.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { Offer } from '../candidate.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';

@@ -1,3 +1,4 @@
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import type { Diagnosis, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -5,7 +6,6 @@ import { activeSignals } from '../../analyze/run-detectors.ts';
 import { countsAs, isEngineSignal, isPushed, managedContext } from '../../analyze/signals/trust.ts';
 import { recoveryBatchSize } from '../../guard/recovery-pace.ts';
 import { actionHistory } from '../../knowledge/action-history.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import { engineReported, hasQueriedEvidence, withPushedTelemetry } from '../../monitor/evidence.ts';
 import { withAliasedHolds } from '../../monitor/find-entities.ts';
 import type { PlanDraft, PlanDraftingInput } from '../playbooks/bind-playbook.ts';

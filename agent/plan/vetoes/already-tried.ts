@@ -1,6 +1,7 @@
 import type { Action } from '../../../model/action.ts';
 import { settingsOf } from '../../../model/actions.ts';
 import { clearThroughputGainRatio, type Throughput } from '../../../model/capacity/throughput.ts';
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { entityKey, isSameEntity } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan, type PlanStep } from '../../../model/plan.ts';
@@ -10,7 +11,6 @@ import { onlyRestarts } from '../../../model/plans/moves.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
 import { endingOf } from '../../knowledge/attempts.ts';
-import { canonicalJson } from '../../knowledge/hash-chain.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { hasRelapsedOn } from '../../knowledge/relapse.ts';
 import { capacitySetBy, measureThroughput, type ThroughputQuery } from '../../monitor/throughput.ts';

@@ -11,8 +11,8 @@ export const customActionTexts: Readonly<Record<string, string>> = {
   '{0} needs {1}': '{0}에는 {1} 값이 필요합니다',
   'add it to the step': '단계에 추가하세요',
   'must not begin with - or contain a comma': '- 문자로 시작하거나 쉼표를 포함할 수 없습니다',
-  'needs oneOf, min and max, or idOf; no value may begin with -':
-    'oneOf, min과 max, idOf 중 하나가 필요하며 값은 - 문자로 시작할 수 없습니다',
+  'needs oneOf, min and max, idOf, printedBy, or any; no value may begin with -':
+    'oneOf, min과 max, idOf, printedBy, any 중 하나가 필요하며 값은 - 문자로 시작할 수 없습니다',
   'is not a text or a parameter; put a number in quotes': '문자열이나 매개변수가 아닙니다. 숫자는 따옴표로 감싸세요',
   'must be a list of arguments, such as [nginx, -s, reload]; there is no shell':
     '[nginx, -s, reload] 같은 인수 목록이어야 합니다. 셸은 쓰지 않습니다',

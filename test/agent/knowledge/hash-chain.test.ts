@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
-  canonicalJson,
   emptyJournalHead,
   journalGenesisHash,
   journalRowHash,
   sealJournalRows,
 } from '../../../agent/knowledge/hash-chain.ts';
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { testControlRecord } from './records.ts';
 
 test('canonical text does not depend on the order of keys', () => {

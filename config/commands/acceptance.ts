@@ -1,0 +1,41 @@
+import { createHash } from 'node:crypto';
+import { canonicalJson } from '../../model/collections/canonical-json.ts';
+import { type CommandEntry, type CommandKind, type Commands, commandKinds } from './schema.ts';
+
+/* An acceptance is bound to everything that the owner was shown, so an entry that changes in any way waits again. */
+
+export interface ListedCommand {
+  readonly kind: CommandKind;
+  readonly entry: CommandEntry;
+}
+
+export const listCommands = (commands: Commands): ListedCommand[] =>
+  commandKinds.flatMap((kind) => commands[kind].map((entry) => ({ kind, entry })));
+
+/** It does not depend on how the file is laid out, so it also holds in a chart's values. */
+export function commandHash({ kind, entry: { accepted: _, declined: __, ...written } }: ListedCommand): string {
+  return createHash('sha256').update(canonicalJson({ kind, written })).digest('hex');
+}
+
+/** A `changed` entry was accepted with another text. Like a `draft`, it waits for review. */
+export function commandState(listed: ListedCommand): 'draft' | 'changed' | 'accepted' | 'declined' {
+  const { accepted, declined } = listed.entry;
+  if (declined) return 'declined';
+  if (accepted === undefined) return 'draft';
+  return accepted.hash === commandHash(listed) ? 'accepted' : 'changed';
+}
+
+export const waitingCommands = (commands: Commands): ListedCommand[] =>
+  listCommands(commands).filter((listed) => ['draft', 'changed'].includes(commandState(listed)));
+
+/** The only entries that may ever run. */
+export function acceptedCommands(commands: Commands): Commands {
+  const isAccepted = (kind: CommandKind) => (entry: CommandEntry) => commandState({ kind, entry }) === 'accepted';
+  return {
+    probes: commands.probes.filter(isAccepted('probes')),
+    inspections: commands.inspections.filter(isAccepted('inspections')),
+    gauges: commands.gauges.filter(isAccepted('gauges')),
+    repairs: commands.repairs.filter(isAccepted('repairs')),
+    unprobed: commands.unprobed,
+  };
+}

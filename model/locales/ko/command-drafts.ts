@@ -1,0 +1,1 @@
+export const commandDraftTexts: Readonly<Record<string, string>> = {};

@@ -1,0 +1,1 @@
+export const commandRunTexts: Readonly<Record<string, string>> = {};

@@ -1,0 +1,1 @@
+export const reviewTexts: Readonly<Record<string, string>> = {};
