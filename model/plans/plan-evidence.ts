@@ -1,3 +1,4 @@
+import { isCustomActionName } from '../actions/custom-action.ts';
 import type { ActionName } from '../actions.ts';
 import { phrase } from '../messages/language.ts';
 import { hasTemplate, type Statement } from '../statement.ts';
@@ -76,5 +77,6 @@ export const provableActions: Readonly<Record<GrantKind, readonly [ActionName, .
   ],
 };
 
+/** A policy knows only the name of an owner's action. It can be a trial if it is an accepted repair. */
 export const kindsProvableFor = (action: ActionName): GrantKind[] =>
-  grantKinds.filter((kind) => provableActions[kind].includes(action));
+  isCustomActionName(action) ? ['trial'] : grantKinds.filter((kind) => provableActions[kind].includes(action));

@@ -3,8 +3,8 @@ import type { Plan } from '../../../model/plan.ts';
 import {
   type EvidenceCondition,
   type GrantKind,
+  kindsProvableFor,
   type PlanEvidence,
-  provableActions,
   provenKindOf,
 } from '../../../model/plans/plan-evidence.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
@@ -57,7 +57,7 @@ export function establishEvidence(
   const row = rowOf(plan.kind, observed);
   if (row === undefined) return undefined;
   const given = { ...observed, checksOfReturn: () => checksOfReturn(row.kind) };
-  const fits = (kind: GrantKind) => plan.steps.every(({ action }) => provableActions[kind].includes(action.name));
+  const fits = (kind: GrantKind) => plan.steps.every(({ action }) => kindsProvableFor(action.name).includes(kind));
   const always = lazily(() => measure(row.always, given));
   const evidenceOf = (kind: GrantKind, conditions: readonly EvidenceCondition[]): PlanEvidence => ({
     kind,

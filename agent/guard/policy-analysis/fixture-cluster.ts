@@ -13,7 +13,7 @@ import type { EntityKind } from '../../../model/entity.ts';
 import type { ClusterNode, Instance, Inventory, WorkloadRole } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { provableActions } from '../../../model/plans/plan-evidence.ts';
+import { kindsProvableFor } from '../../../model/plans/plan-evidence.ts';
 import { planKindOf } from '../../../model/plans/plan-kind.ts';
 import { statement, verbatimStatement } from '../../../model/statement.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
@@ -306,7 +306,7 @@ export function supposedEvidence(
   inventory: Inventory,
   policy: Policy,
 ): Pick<ClusterFacts, 'evidence'> {
-  if (kind === 'none' || (kind === 'trial' && !grantsTrials(policy)) || !provableActions[kind].includes(name))
+  if (kind === 'none' || (kind === 'trial' && !grantsTrials(policy)) || !kindsProvableFor(name).includes(kind))
     return {};
   const topology = topologyOf(inventory);
   const workloadIds = servicesBehind(topology, target);

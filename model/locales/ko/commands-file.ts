@@ -8,4 +8,6 @@ export const commandsFileTexts: Readonly<Record<string, string>> = {
   'is not between 5s and 1h': '5s와 1h 사이가 아닙니다',
   'names no inspection of this file': '이 파일의 점검을 가리키지 않습니다',
   'add it under inspections': 'inspections에 추가하세요',
+  'its parameter {0} is neither one of a list nor an id that an inspection prints':
+    '매개변수 {0}의 값이 목록에 있는 값도, 점검이 출력하는 ID도 아닙니다',
 };
