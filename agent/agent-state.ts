@@ -39,6 +39,7 @@ export type AgentOptions = AgentStateForPlanner['options'] & {
   readonly guessedRoles?: MonitorOptions['guessedRoles'];
   /** The probes that an earlier `init` chose. `status` names those that are not sent. */
   readonly unreviewedProbes?: readonly Probe[];
+  readonly waitingCommands?: MonitorOptions['waitingCommands'];
   readonly sliSettings?: Monitor['sliSettings'] | undefined;
   readonly profiles?: readonly Profile[] | undefined;
   readonly queriedSeriesMax?: number;
@@ -58,7 +59,8 @@ export type AgentOptions = AgentStateForPlanner['options'] & {
  * its own part.
  */
 export interface AgentState {
-  readonly options: AgentOptions;
+  /** A review replaces them while the agent runs. */
+  options: AgentOptions;
   readonly monitor: Monitor;
   readonly exposure: PatchExposureTimer;
   readonly expiry: ExpiryState;

@@ -22,6 +22,7 @@ import type {
   NotificationMessage,
   PagerAcknowledgement,
 } from './ports.ts';
+import type { ReviewReload } from './review-reload.ts';
 
 /** The result of an action call: the engine's response, or the reason that the agent did not send it. */
 export type ActionCallResult = EngineActionResponse<string | Statement>;
@@ -85,7 +86,8 @@ export type CoreInput =
   | ({ readonly type: 'fleet' } & FleetUpdate)
   | { readonly type: 'lease'; readonly grant: LeaseGrant | null }
   | { readonly type: 'stop'; readonly why: string | null }
-  | PolicyReload;
+  | PolicyReload
+  | ReviewReload;
 
 /** The result of reading the policy file. With a `problem`, `policy` is the last valid one and `mode` is lowered. */
 export interface PolicyReload extends Pick<ControlRecord, 'rejectedFile'> {

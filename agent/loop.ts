@@ -6,6 +6,7 @@ import { competingModels } from '../model/prediction/own-model.ts';
 import { statement } from '../model/statement.ts';
 import type { AgentState } from './agent-state.ts';
 import { findIncidents } from './analyze/find-incidents.ts';
+import { applyReview } from './apply-review.ts';
 import { nodeGroupConditions } from './capacity/nodes/conditions.ts';
 import { planCapacity } from './capacity/plan-capacity.ts';
 import { answerDeferredCommands, handleOperatorCommand } from './commands.ts';
@@ -149,6 +150,9 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
         break;
       case 'policy':
         applyPolicyReload(agent, log, nowMs, input);
+        break;
+      case 'reviewed':
+        applyReview(agent, log, nowMs, input);
         break;
       case 'fleet':
         applyPlatformLimits(agent, log, nowMs, input);

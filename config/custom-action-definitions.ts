@@ -6,12 +6,13 @@ import {
 } from '../model/actions/custom-action.ts';
 import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 import { shellQuote } from '../model/strings/shell-quote.ts';
+import type { DeclaredAction } from './commands/declared-actions.ts';
 import { type CustomActionDeclaration, fillParameters, undoDeclarationOf } from './custom-actions.ts';
 
 const timeoutMsDefault = 60_000;
 
 /** The definitions that policies, playbooks and plans use, in the order of the declarations. */
-export function customActionDefinitions(all: readonly CustomActionDeclaration[] = []): CustomActionDefinition[] {
+export function customActionDefinitions(all: readonly DeclaredAction[] = []): CustomActionDefinition[] {
   return all.map((declaration) => {
     const undo = undoDeclarationOf(declaration, all);
     return { ...customActionDefinition(declaration), undo: undo === undefined ? null : customActionDefinition(undo) };
@@ -19,14 +20,14 @@ export function customActionDefinitions(all: readonly CustomActionDeclaration[] 
 }
 
 /** The definition of one declaration, without its undo. */
-export function customActionDefinition(declaration: CustomActionDeclaration): CustomUndoDefinition {
-  const { name, workload, http, exec, instances = 'all', params = {}, verify = [] } = declaration;
+export function customActionDefinition(declaration: DeclaredAction): CustomUndoDefinition {
+  const { name, workload, http, exec, instances = 'all', params = {}, verify = [], purpose, deletes } = declaration;
   return {
     name: `custom.${name}`,
     hash: createHash('sha256').update(JSON.stringify(declaration)).digest('hex'),
     workload,
     kind: http ? 'http' : exec ? 'exec' : 'signal',
-    command: withoutSecrets(commandOf(declaration)),
+    command: commandTextOf(declaration),
     place: (['container', 'user', 'workdir'] as const).flatMap((key) =>
       declaration[key] ? `${key}: ${declaration[key]}` : [],
     ),
@@ -37,13 +38,19 @@ export function customActionDefinition(declaration: CustomActionDeclaration): Cu
     undo: null,
     for: declaration.for ?? [],
     timeoutMs: declaration.timeout ?? timeoutMsDefault,
+    ...(purpose && { repair: { purpose: withoutSecrets(purpose), deletes: deletes ? withoutSecrets(deletes) : null } }),
   };
 }
 
 /** Double quotes keep the strings of an SQL statement readable. */
 const quoted = (word: string) => (word.includes("'") && !/["$`\\!]/.test(word) ? `"${word}"` : shellQuote(word));
 
-function commandOf({ signal = '', exec, http }: CustomActionDeclaration): string {
+type Runnable = Pick<CustomActionDeclaration, 'signal' | 'exec' | 'http'>;
+
+/** What a declaration runs, for display: without secrets, and with a mark for each parameter. */
+export const commandTextOf = (declaration: Runnable): string => withoutSecrets(commandOf(declaration));
+
+function commandOf({ signal = '', exec, http }: Runnable): string {
   if (exec) return exec.map((word) => (typeof word === 'string' ? quoted(word) : parameterMark(word.param))).join(' ');
   if (!http) return signal;
   const body = JSON.stringify(fillParameters(http.body, parameterMark))?.replace(/"(‹\w+›)"/g, '$1');

@@ -40,6 +40,8 @@ export function stateFiles(stateDir: string) {
     fleet: join(stateDir, 'fleet.json'),
     /** Pages that were sent while the store was away, until they are journalled. */
     pages: join(stateDir, 'pages.json'),
+    /** A copy of the last valid `commands.yaml`, which stays in force while that file is broken. */
+    lastGoodCommands: join(stateDir, 'last-good-commands.yaml'),
     tokens: join(stateDir, 'tokens.json'),
     mcpToken: join(stateDir, 'mcp-token'),
     address: join(stateDir, 'api-address'),

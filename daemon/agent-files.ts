@@ -9,6 +9,7 @@ import { type ParsedPlaybook, type Playbook, parsePlaybook } from '../agent/plan
 import { withConfiguredNames } from '../agent/policy/lint/rule-defects.ts';
 import type { ConfiguredNames, Policy } from '../agent/policy/policy.ts';
 import { declaredCauseIds } from '../config/causes.ts';
+import { type DeclaredAction, readDeclaredActions } from '../config/commands/declared-actions.ts';
 import type { Config } from '../config/config.ts';
 import { customActionDefinitions } from '../config/custom-action-definitions.ts';
 import { readTextOrProblem } from '../config/files/read-text.ts';
@@ -30,7 +31,7 @@ export interface AgentFiles {
 
 /** The settings that decide which playbooks there are, and what they may name. */
 type PlaybookSettings = Pick<Config, 'playbooks'> &
-  Partial<Pick<Config, 'file' | 'extraPlaybooks' | 'integrations' | 'profiles' | 'actions' | 'causes'>>;
+  Partial<Pick<Config, 'file' | 'extraPlaybooks' | 'integrations' | 'profiles' | 'actions' | 'commands' | 'causes'>>;
 
 /** Loads the policy and playbooks, collecting the validation errors of all files, profiles included. */
 export function loadAgentFiles(
@@ -39,13 +40,17 @@ export function loadAgentFiles(
 ): LoadResult<'files', AgentFiles> {
   const problems = verifyProblems(paths);
   if (problems.length > 0) return { ok: false, problems };
-  const policy = loadPolicy(paths.policy, paths.actions && customActionDefinitions(paths.actions));
+  const actions = readDeclaredActions(paths);
+  const policy = loadPolicy(paths.policy, (paths.actions ?? paths.commands) ? customActionDefinitions(actions) : null);
   const causes = declaredCauseIds(integrations, paths.causes, paths.profiles);
   const playbooks = loadConfiguredPlaybooks(paths, integrations);
   const profiles = readProfiles(paths.profiles ?? []);
   if (policy.ok && playbooks.ok && profiles.ok) {
-    const names = configuredNamesOf(causes, playbooks.playbooks);
-    return { ok: true, files: { policy: withConfiguredNames(policy.policy, names), playbooks: playbooks.playbooks } };
+    const all = withRepairPlaybooks(playbooks.playbooks, paths, actions, integrations);
+    return {
+      ok: true,
+      files: { policy: withConfiguredNames(policy.policy, configuredNamesOf(causes, all)), playbooks: all },
+    };
   }
   return { ok: false, problems: [policy, playbooks, profiles].flatMap((loaded) => (loaded.ok ? [] : loaded.problems)) };
 }
@@ -106,6 +111,26 @@ export function loadConfiguredPlaybooks(
   const own = [...offered.flatMap((parsed) => (parsed.ok ? parsed.playbook : [])), ...extra.playbooks];
   const added = new Map(own.map((playbook): [string, Playbook] => [playbook.name, { ...playbook, isPreferred: true }]));
   return { ok: true, playbooks: [...base.playbooks.filter(({ name }) => !added.has(name)), ...added.values()] };
+}
+
+const runsRepair = ({ steps }: Playbook): boolean => steps.some(({ definition }) => definition?.repair);
+
+/**
+ * Replaces the playbooks that `for` on an accepted repair stands for. A repair that cannot be offered for its causes stays on
+ * the menu.
+ */
+export function withRepairPlaybooks(
+  playbooks: readonly Playbook[],
+  settings: PlaybookSettings,
+  actions: readonly DeclaredAction[],
+  integrations = builtInIntegrations,
+): readonly Playbook[] {
+  if (!actions.some(({ purpose }) => purpose) && !playbooks.some(runsRepair)) return playbooks;
+  const offered = offeredPlaybooks(settings, playbookVocabulary({ ...settings, actions }, integrations)).flatMap(
+    (parsed): Playbook | [] =>
+      parsed.ok && runsRepair(parsed.playbook) ? { ...parsed.playbook, isPreferred: true } : [],
+  );
+  return [...playbooks.filter((playbook) => !runsRepair(playbook)), ...offered];
 }
 
 function offeredPlaybooks(

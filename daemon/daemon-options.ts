@@ -5,6 +5,7 @@ import type { superviseBots } from '../chatops/supervise-bots.ts';
 import type { Config } from '../config/config.ts';
 import type { Notification } from '../model/alerts/paging.ts';
 import type { AgentFiles } from './agent-files.ts';
+import type { RereadConfig, ReviewedFiles } from './reviewed/reviewed-files.ts';
 import type { AgentFaultTracker } from './self-fault.ts';
 import type { TimeSource } from './system-clock.ts';
 
@@ -13,6 +14,8 @@ export interface DaemonOptions extends AgentFiles {
   readonly logger: Logger;
   /** The integration kinds that the configuration was parsed with. */
   readonly integrations: readonly Integration[];
+  /** Reads the configuration file again. Without it, a review changes only the commands and the policy. */
+  readonly rereadConfig?: (() => RereadConfig) | undefined;
   /** Defaults to the system clock and timer. */
   readonly time?: TimeSource;
   /** Takes the place of the client for the configured `llm` in requests without tools. */
@@ -31,6 +34,7 @@ export type LeadershipOptions = DaemonOptions & {
   readonly time: TimeSource;
   /** All external notifiers. Each tracks what it has already sent. */
   readonly notifiers: readonly Notifier[];
+  readonly reviewed: ReviewedFiles;
   readonly trouble: AgentFaultTracker;
   readonly model: LanguageModel | null;
   readonly inference?: CustomModelRunner;

@@ -5,6 +5,7 @@ import { type AgentOptions, createAgentState } from '../agent/agent-state.ts';
 import { alignKnowledgeToClock } from '../agent/knowledge/align-to-clock.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { Timer } from '../agent/ports.ts';
+import type { ReviewReload } from '../agent/review-reload.ts';
 import { type AgentShell, createAgentShell } from '../agent/shell.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { StoreConfig } from '../config/store.ts';
@@ -29,11 +30,14 @@ import { repeat } from './own-problems/repeat.ts';
 import { StoreOutage } from './own-problems/store-outage.ts';
 import type { ResourceUseWatcher } from './resource-use.ts';
 import { retainJournal } from './retain-journal.ts';
+import { reviewReloadOf } from './reviewed/review-reload.ts';
 import { standbyJournalReader } from './standby-rows.ts';
 import type { TimeSource } from './system-clock.ts';
 import { PolicyWatcher } from './watch-policy.ts';
 
 /** Interval of the control loop and of a standby's lease attempts, in ms. */
+/** How often the policy and the reviewed files are checked for a change. */
+const filePollMs = 2_000;
 const tickMs = 1_000;
 /**
  * Lifetime of the lease, in ms. It is longer than the slowest action, so that the lease cannot expire during one. A
@@ -48,7 +52,7 @@ export class Leadership {
   readonly #outage: StoreOutage;
   readonly #stopPaging: () => void;
   readonly #options: LeadershipOptions;
-  readonly #agentOptions: AgentOptions;
+  readonly #firstOptions: AgentOptions;
   readonly #opened: OpenedIntegrations;
   readonly #api: LiveAgentApi;
   readonly #watch: ResourceUseWatcher;
@@ -61,6 +65,9 @@ export class Leadership {
   readonly #clockWatch: ClockWatch;
   readonly #loopTimer: Timer;
   readonly #policyFile: PolicyWatcher;
+  #stopWatchingFiles = () => {};
+  /** What the reviewed files said when they were last read. */
+  #review: ReviewReload;
   readonly #follower: JournalFollower;
   #lease: SqliteLease | null = null;
   #shell: AgentShell | null = null;
@@ -88,7 +95,8 @@ export class Leadership {
     this.#loopTimer = this.#clockWatch.guard(this.#timer, () => this.#startOver('the clock was stepped'));
     this.#watch = watch;
     this.#options = options;
-    this.#agentOptions = agentOptions;
+    this.#firstOptions = agentOptions;
+    this.#review = reviewReloadOf(options.reviewed, options, opened);
     this.#opened = opened;
     this.#api = api;
     this.#policyFile = new PolicyWatcher(options, api);
@@ -112,18 +120,35 @@ export class Leadership {
       this.#backOff(found);
       this.#attempt(onActing);
     }
-    this.#policyFile.start((reload) => (this.#shell ?? this.#standby?.shell)?.push(reload));
+    this.reloadFiles();
+    this.#stopWatchingFiles = repeat(this.#time, filePollMs, () => this.reloadFiles());
   }
 
-  /** @returns whether the policy file is valid */
-  reloadPolicy(): boolean {
-    return this.#policyFile.reload();
+  /**
+   * Reads the files that have changed. The commands come before the policy, so that a newly accepted text never meets the rule
+   * of the text before it.
+   * @returns whether the policy file is valid
+   */
+  reloadFiles(): boolean {
+    const { reviewed } = this.#options;
+    const shell = this.#shell ?? this.#standby?.shell;
+    if (reviewed.refresh()) {
+      this.#review = reviewReloadOf(reviewed, this.#options, this.#opened);
+      shell?.push(this.#review);
+    }
+    const reload = this.#policyFile.reload(reviewed.definitions);
+    if (reload) shell?.push(reload);
+    return this.#policyFile.isValid;
+  }
+
+  get #agentOptions(): AgentOptions {
+    return { ...this.#firstOptions, ...this.#review.options };
   }
 
   async end(): Promise<void> {
     this.#stopPaging();
     this.#cancel();
-    this.#policyFile.stop();
+    this.#stopWatchingFiles();
     if (this.#replica !== null) await this.#handOver(this.#replica);
     this.#attempt(() => this.#shell?.halt());
     // Release the lease even if the process never became active.
@@ -338,6 +363,7 @@ export class Leadership {
       { ...this.#shellOptions(), onRow },
     );
     this.#shell = shell;
+    shell.push(this.#review);
     if (!this.#options.shadows) this.#options.trouble.resolveInherited();
     this.#cleanups.push(() => shell.halt());
     this.#outage.setProblem(null);

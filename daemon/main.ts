@@ -6,9 +6,7 @@ import { isPlaintextOverNetwork } from '../api/access.ts';
 import { startApi } from '../api/server.ts';
 import { ensureApiTokenFile, TokenFileError } from '../api/tokens.ts';
 import type { Config } from '../config/config.ts';
-import { usableProfiles } from '../config/profile-files.ts';
-import { withoutAdoptedSuggestions } from '../config/profile-suggestions.ts';
-import { probesIn, sliSettingsOf } from '../config/sli.ts';
+import { probesIn } from '../config/sli.ts';
 import { hasStopFile, openStateDir } from '../config/state-files.ts';
 import { recordIncidentChartsAndNarratives } from '../investigate/incidents/follow-incidents.ts';
 import { withFindings } from '../investigate/incidents/page-findings.ts';
@@ -39,10 +37,12 @@ import { SurroundingsWatcher } from './own-problems/surroundings.ts';
 import { isUnboundAddress } from './probes/unbound-ports.ts';
 import { withProbes } from './probes/with-probes.ts';
 import { createIntegrationQueryRunner } from './query-integrations.ts';
-import { type RereadConfig, reportReload } from './reload.ts';
+import { reportReload } from './reload.ts';
 import { Recorder } from './replay/recorder.ts';
 import { recordingAgentApi } from './replay/recording-api.ts';
 import { processMeter, resourceStatusOf, watchResourceUse } from './resource-use.ts';
+import { reviewedOptionsOf } from './reviewed/review-reload.ts';
+import { type RereadConfig, ReviewedFiles } from './reviewed/reviewed-files.ts';
 import {
   createSecretPseudonymizer,
   pseudonymizingAgentApi,
@@ -90,14 +90,17 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const opened = new AsyncDisposableStack();
   opened.defer(selfFault.stop);
   try {
-    const { reloadTls, reloadPolicy, ...served } = await serve(
+    const { reloadTls, reloadPolicy, reviewed, ...served } = await serve(
       { ...options, time, trouble: selfFault, model, keepBot },
       opened,
     );
     const surroundings = new SurroundingsWatcher({ ...options, time, trouble: selfFault }, reloadTls);
     opened.defer(surroundings.stop);
-    const reload = (found: RereadConfig) =>
-      reportReload(options, selfFault, { policy: reloadPolicy(), ...surroundings.check() }, found);
+    const reload = (found: RereadConfig) => {
+      reviewed.adopt(found);
+      const usable = { policy: reloadPolicy(), ...surroundings.check() };
+      reportReload({ ...options, config: reviewed.config }, selfFault, usable, found);
+    };
     return { ...served, reload, close: () => opened.disposeAsync() };
   } catch (error) {
     await opened.disposeAsync();
@@ -111,7 +114,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
  * Opens and connects all parts of the daemon.
  * @param opened collects the resources to dispose of on shutdown
  */
-async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncDisposableStack) {
+async function serve(given: Omit<LeadershipOptions, 'notifiers' | 'reviewed'>, opened: AsyncDisposableStack) {
   const options = restrictPassiveGroupMember(given);
   const { config, logger, time, trouble: selfFault } = options;
   checkStateFormats(config.stateDir);
@@ -119,10 +122,17 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const calls = callBudget(config.ownLimits.callsPerMinute, time.clock);
   const onProblem = (source: string, problem: string) => logger.error({ source }, redactText(problem));
   const isUnbound = (name: string, url: URL): boolean => isUnboundAddress(api.acting()?.monitor, name, url);
-  const integrated = await openIntegrations(options, { ...time, calls, isUnboundAddress: isUnbound }, onProblem);
+  const reviewed = new ReviewedFiles(config, options.rereadConfig, selfFault);
+  const integrated = await openIntegrations(
+    options,
+    { ...time, calls, isUnboundAddress: isUnbound },
+    onProblem,
+    () => reviewed.actions,
+  );
   opened.defer(() => integrated.close());
   openStateDir(config);
   const names = openSecrets(options, opened);
+  reviewed.refresh();
   const { observed, looks, recorder, search } = observe(options, integrated, names, { ...time, calls }, () => api);
   const watched = withPager(observed, notifiers, () => api, config);
   const { slos, ...rest } = await withRunbooks(agentOptionsOf(options, watched), options);
@@ -160,7 +170,13 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   api.showProblems(() => selfFault.problems());
   const firstFleetSync = fleet?.startSync();
   const server = await openApiServer(options, joinAgentGroup(api, integrated.group, given), opened);
-  const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, api, watch);
+  const leadership = new Leadership(
+    { ...options, notifiers, reviewed, fleet, inference },
+    agentOptions,
+    watched,
+    api,
+    watch,
+  );
   opened.defer(() => leadership.end());
   opened.defer(logUnhandledRejections(logger));
   opened.defer(announceNotifications(api, options));
@@ -178,8 +194,8 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   opened.defer(pageIfNoInventory(() => api.status('brief'), selfFault, time, watched.collectors));
   logger.info({ host: config.api.host, port: server.port, cluster: config.cluster.id }, 'homeostat is running');
   const { port, reloadTls } = server;
-  const reloadPolicy = () => leadership.reloadPolicy();
-  return { port, acting: api.acting, reloadTls, reloadPolicy, areModelsBusy: () => inference.isBusy };
+  const reloadPolicy = () => leadership.reloadFiles();
+  return { port, acting: api.acting, reloadTls, reloadPolicy, reviewed, areModelsBusy: () => inference.isBusy };
 }
 
 /** The configured receivers. Each page gets a link to its incident and what the model has found. */
@@ -271,25 +287,15 @@ function withPager(
 
 export function agentOptionsOf(
   { config, playbooks, shadows = false }: Pick<DaemonOptions, 'config' | 'playbooks' | 'shadows'>,
-  { roles, slos }: OpenedIntegrations,
+  opened: OpenedIntegrations,
 ): AgentOptions {
   return {
     clusterId: config.cluster.id,
-    slos: config.slos.length > 0 ? config.slos : slos,
-    playbooks,
-    integrations: roles,
+    slos: config.slos.length > 0 ? config.slos : opened.slos,
+    ...reviewedOptionsOf(config, playbooks, opened),
     causes: config.causes,
     dependencies: config.dependencies,
     applications: config.applications,
-    roles: config.roles,
-    guessedRoles: config.guessedRoles,
-    unreviewedProbes: probesIn(config.slis).filter(({ isUnreviewed }) => isUnreviewed),
-    sliSettings: sliSettingsOf(config.slis),
-    profiles: withoutAdoptedSuggestions(
-      usableProfiles(config.profiles),
-      config.actions,
-      playbooks.flatMap(({ steps, trigger }) => (steps.some(({ definition }) => definition) ? trigger.causes : [])),
-    ),
     // Derive the series limit from the memory limit: a series with weeks of history takes 2 to 4 KiB.
     queriedSeriesMax: Math.floor(config.ownLimits.memoryBytes / 4_096),
     someoneCanAnswer: true,

@@ -28,7 +28,7 @@ import { phrase } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Slo } from '../model/telemetry/slo.ts';
 import { type EventSlo, isEventSlo } from '../model/telemetry/slo.ts';
-import { customActuator } from './custom-actions/actuator.ts';
+import { type CustomActuatorOptions, customActuator } from './custom-actions/actuator.ts';
 import { openReopenable } from './ha/reopenable.ts';
 import { openIntegrationState, sealedState } from './integration-state.ts';
 import { createIntegrationIdPrefixer } from './prefix-ids.ts';
@@ -135,6 +135,7 @@ export async function openIntegrations(
   { config, integrations }: { readonly config: Config; readonly integrations: readonly Integration[] },
   ports: IntegrationPorts,
   onProblem: (name: string, problem: string) => void,
+  declarations: CustomActuatorOptions['declarations'] | undefined = config.actions && (() => config.actions ?? []),
 ): Promise<OpenedIntegrations> {
   const tried = await Promise.all(
     configuredIntegrations(config, integrations).map(async (configured) => {
@@ -164,7 +165,7 @@ export async function openIntegrations(
     for (const problem of problemsOf(one))
       onProblem(one.entry.name, `the integration is disabled: ${problemText(problem)}`);
   }
-  const joined = tried.map((one) => joinOne(one, ports, config));
+  const joined = tried.map((one) => joinOne(one, ports, config, declarations));
   return {
     roles: joined.map(({ role }) => role),
     collectors: joined.flatMap(({ collectors }) => collectors),
@@ -249,7 +250,12 @@ export function declaredIntegrationCapabilities({
   };
 }
 
-function joinOne({ entry, integration, opened }: Tried, { clock, timer }: IntegrationPorts, config: Config) {
+function joinOne(
+  { entry, integration, opened }: Tried,
+  { clock, timer }: IntegrationPorts,
+  config: Config,
+  declarations?: CustomActuatorOptions['declarations'],
+) {
   const { name, isNamed } = entry;
   const { owns, actions } = integration;
   const known = declaredIntegrationCapabilities({ entry, integration });
@@ -258,10 +264,8 @@ function joinOne({ entry, integration, opened }: Tried, { clock, timer }: Integr
   const joinedAs = { name, ids, clock, timer, scope: known.scope };
   const { collector, actuator, slos = [] } = opened;
   const actuators = actuator === null ? [] : [wrapActuator(actuator, actions, joinedAs)];
-  if (config.actions) {
-    const [engine, pathOf] = [integration.runsCommands && actuators[0], pathResolverFor(dirname(config.file))];
-    actuators.push(customActuator({ name, declarations: config.actions, engine, pathOf }));
-  }
+  const [engine, pathOf] = [integration.runsCommands && actuators[0], pathResolverFor(dirname(config.file))];
+  if (declarations) actuators.push(customActuator({ name, declarations, engine, pathOf }));
   return {
     role: { ...known, actions: actuators.flatMap((own) => [...own.actions]) },
     collectors: [wrapCollector(collector, joinedAs)],

@@ -2,12 +2,10 @@ import { redactText } from '../agent/knowledge/redact.ts';
 import type { Config } from '../config/config.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
-import { loadConfiguredPlaybooks } from './agent-files.ts';
+import { loadConfiguredPlaybooks, withRepairPlaybooks } from './agent-files.ts';
 import type { DaemonOptions } from './daemon-options.ts';
+import type { RereadConfig } from './reviewed/reviewed-files.ts';
 import type { AgentFaultTracker } from './self-fault.ts';
-
-/** The configuration as it is on disk now, or what is wrong with it. */
-export type RereadConfig = Config | { readonly problems: readonly Problem[] };
 
 /** The key in the file of each setting that has another name once parsed. */
 const writtenKeys: Readonly<Record<string, string>> = { slack: 'chatops', discord: 'chatops', names: 'chatops' };
@@ -58,6 +56,6 @@ function compare(
   if (!loaded.ok) return loaded;
   const keys = Object.keys({ ...running.config, ...found }) as (keyof Config)[];
   const changed = keys.filter((key) => textOf(running.config[key]) !== textOf(found[key]));
-  if (textOf(loaded.playbooks) !== textOf(running.playbooks)) changed.push('playbooks');
+  if (textOf(loaded.playbooks) !== textOf(withRepairPlaybooks(running.playbooks, found, []))) changed.push('playbooks');
   return { needsRestart: [...new Set(changed.map((key) => writtenKeys[key] ?? key))] };
 }

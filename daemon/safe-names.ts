@@ -211,7 +211,9 @@ function safeActuator(names: SecretPseudonymizer, inner: Actuator): Actuator {
   const revealCall = (call: ActionCall) => (call.spec.name === 'person.page' ? call : names.reveal(call));
   return {
     name: inner.name,
-    actions: inner.actions,
+    get actions() {
+      return inner.actions;
+    },
     cleanUp: inner.cleanUp,
     apply(call, done) {
       const revealed = revealCall(call);

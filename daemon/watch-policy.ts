@@ -1,20 +1,19 @@
-import { lstatSync, statSync } from 'node:fs';
 import type { Logger } from 'pino';
 import type { AgentState } from '../agent/agent-state.ts';
 import type { PolicyReload } from '../agent/core.ts';
 import { unresolvedPolicyRejection } from '../agent/knowledge/policy-rejection.ts';
+import { withCustomActions } from '../agent/policy/custom-actions.ts';
 import { withConfiguredNames } from '../agent/policy/lint/rule-defects.ts';
 import type { Policy } from '../agent/policy/policy.ts';
 import type { Config } from '../config/config.ts';
+import { isSameData } from '../model/collections/same-data.ts';
 import { inLanguage } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import type { AgentMode } from '../model/verdict.ts';
 import { loadPolicy, policyErrorsText } from './agent-files.ts';
 import type { LiveAgentApi } from './live-api.ts';
+import { fileChangedAtMs } from './reviewed/file-stamp.ts';
 import type { TimeSource } from './system-clock.ts';
-
-/** Poll interval for the policy file, in ms. */
-const policyPollMs = 2_000;
 
 interface PolicyWatcherOptions {
   readonly config: Config;
@@ -32,8 +31,6 @@ export class PolicyWatcher {
   readonly #api: Pick<LiveAgentApi, 'noteRefusal'>;
   #last: PolicyReload;
   #changedAtMs: number | null = null;
-  #cancel = () => {};
-  #onReload: (reload: PolicyReload) => void = () => {};
 
   constructor(options: PolicyWatcherOptions, api: Pick<LiveAgentApi, 'noteRefusal'>) {
     this.#options = options;
@@ -45,21 +42,23 @@ export class PolicyWatcher {
     return this.#last.policy;
   }
 
-  start(onReload: (reload: PolicyReload) => void): void {
-    const { clock, timer } = this.#options.time;
-    this.#onReload = onReload;
-    this.reload();
-    this.#cancel = timer.setAt(clock.nowMs() + policyPollMs, () => this.start(onReload));
-  }
-
-  /** @returns whether the file is valid */
-  reload(): boolean {
-    if (this.#reloadIfChanged()) this.#onReload(this.#last);
+  get isValid(): boolean {
     return this.#last.problem === null;
   }
 
-  stop(): void {
-    this.#cancel();
+  /**
+   * Reads the file if it has changed, or if the owner's actions have.
+   * @returns the input for the core; null if nothing has changed
+   */
+  reload(customActions: NonNullable<Policy['customActions']>): PolicyReload | null {
+    const isSame = isSameData(customActions, this.policy.customActions ?? []);
+    if (!isSame) {
+      // A revoked repair must go even if the file turns out to be invalid.
+      this.#last = { ...this.#last, policy: withCustomActions(this.policy, customActions) };
+      // Its warnings depend on the actions too, so the file is read again.
+      this.#changedAtMs = Number.NaN;
+    }
+    return this.#reloadIfChanged() || !isSame ? this.#last : null;
   }
 
   /**
@@ -110,16 +109,3 @@ export class PolicyWatcher {
 const accepted = (policy: Policy): PolicyReload => ({ type: 'policy', policy, mode: policy.mode, problem: null });
 
 const loweredMode = ({ mode }: Policy): AgentMode => (mode === 'observe' ? 'observe' : 'propose');
-
-/**
- * When a file or the link to it last changed; null if it cannot be reached. Uses ctime, because `cp -p`, `mv` and
- * `rsync -a` keep an old mtime.
- */
-function fileChangedAtMs(path: string): number | null {
-  try {
-    return Math.max(statSync(path).ctimeMs, lstatSync(path).ctimeMs);
-  } catch {
-    // Loading the file reports the reason.
-    return null;
-  }
-}

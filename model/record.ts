@@ -67,6 +67,8 @@ export interface ControlRecord {
     | 'erased'
     | 'clock-stepped'
     | 'looked'
+    | 'command-accepted'
+    | 'command-withdrawn'
     | 'fact-kept'
     | 'logins-counted'
     | 'snapshot-taken';
@@ -76,6 +78,8 @@ export interface ControlRecord {
   readonly incidentId: IncidentId | null;
   readonly mode: AgentMode | null;
   readonly untilMs: number | null;
+  /** The entry of `commands.yaml`, and the hash to which its acceptance is bound. */
+  readonly command?: { readonly name: string; readonly hash: string };
   /** How far the clock was stepped; negative if it was set back. */
   readonly stepMs?: number;
   /** Policy limits that an operator lifted for this incident until `untilMs`. */

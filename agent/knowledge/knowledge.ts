@@ -66,6 +66,7 @@ export function createKnowledge(): Knowledge {
     holds: new Map(),
     controls: [],
     keptFacts: new Map(),
+    acceptedCommands: new Map(),
     logins: [],
     modelChanges: [],
     models: new Map(),
@@ -263,6 +264,11 @@ function applyControl(knowledge: Knowledge, record: ControlRecord): void {
   if (record.event === 'snapshot-taken' || record.event === 'looked') return;
   if (record.event === 'logins-counted') {
     if (knowledge.logins.push(record) > 5_000) knowledge.logins.shift();
+    return;
+  }
+  if (record.command !== undefined) {
+    if (record.event === 'command-accepted') knowledge.acceptedCommands.set(record.command.name, record.command.hash);
+    else knowledge.acceptedCommands.delete(record.command.name);
     return;
   }
   if (record.fact !== undefined) {

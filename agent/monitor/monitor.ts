@@ -1,5 +1,6 @@
 import type { Profile } from '../../config/profile.ts';
 import { mayAllBeScaledToZero } from '../../model/capacity/serverless.ts';
+import { isSameData } from '../../model/collections/same-data.ts';
 import type { UserCause } from '../../model/conditions/user-cause.ts';
 import { allowedMs, requestsIn, showsEngineDown } from '../../model/deadline.ts';
 import type { ClusterId, EntityKey, EntityRef } from '../../model/entity.ts';
@@ -52,6 +53,7 @@ export interface MonitorOptions {
   readonly guessedRoles?: RoleSettings['guessed'] | undefined;
   readonly sliSettings?: SliSettings | undefined;
   readonly profiles?: readonly Profile[] | undefined;
+  readonly waitingCommands?: readonly string[] | undefined;
   readonly maxSeries?: number;
   /** Limit on series that are queried or scraped from servers. Used only if it exceeds `maxSeries`. */
   readonly queriedSeriesMax?: number;
@@ -86,13 +88,15 @@ export type ObservationRejectionReason =
  */
 export interface Monitor extends TelemetryStore {
   readonly clusterId: ClusterId;
-  readonly integrations: readonly IntegrationCapabilities[];
+  integrations: readonly IntegrationCapabilities[];
   readonly causes: UserCauses;
   readonly dependencies: DeclaredDependencies;
   /** The workloads of each application that the owner names, by any of their names. */
   readonly applications: Readonly<Record<string, readonly string[]>>;
-  readonly roles: RoleSettings;
-  readonly sliSettings: SliSettings;
+  roles: RoleSettings;
+  sliSettings: SliSettings;
+  /** The names of the entries of `commands.yaml` that wait for review. */
+  waitingCommands: readonly string[];
   /** The period up to which each SLI of log lines has been counted. */
   readonly countedLogPeriods: Map<TrustedLogSli, number>;
   readonly fatalLines: FatalLogLines;
@@ -180,12 +184,10 @@ export function createMonitor(options: MonitorOptions): Monitor {
   const pushedBounds = hasShare ? { maxSeries, silentMs: shareSilentMs } : { maxSeries: pushedSeriesMax };
   const monitor: Monitor = {
     clusterId,
-    integrations: options.integrations ?? [],
+    ...reviewedPartOf(options),
     causes: new UserCauses(options.causes),
     dependencies: options.dependencies ?? {},
     applications: options.applications ?? {},
-    roles: { declared: options.roles ?? {}, guessed: options.guessedRoles ?? [] },
-    sliSettings: options.sliSettings ?? { disabled: [], probed: [] },
     countedLogPeriods: new Map(),
     signsOfLife: new Map(),
     problems: new Map(),
@@ -238,6 +240,20 @@ export function createMonitor(options: MonitorOptions): Monitor {
     dataAgeMs: (nowMs, entities) => dataAgeMs(monitor, nowMs, entities),
   };
   return monitor;
+}
+
+const reviewedPartOf = (options: MonitorOptions) => ({
+  integrations: options.integrations ?? [],
+  roles: { declared: options.roles ?? {}, guessed: options.guessedRoles ?? [] },
+  sliSettings: options.sliSettings ?? { disabled: [], probed: [] },
+  waitingCommands: options.waitingCommands ?? [],
+});
+
+/** New roles and profiles apply from the next inventory on. What has not changed keeps its object, and so its caches. */
+export function applyReviewedOptions(monitor: Monitor, options: MonitorOptions): void {
+  for (const [key, value] of Object.entries(reviewedPartOf(options)))
+    if (!isSameData(value, Reflect.get(monitor, key))) Object.assign(monitor, { [key]: value });
+  for (const { programs } of [monitor, monitor.pushed]) programs.replaceProfiles(options.profiles ?? []);
 }
 
 /** Limit on pushed series: at most 70 MB. */

@@ -1,7 +1,8 @@
 import { actionValidationError } from '../../agent/guard/parameters.ts';
 import type { ActionCall, Actuator, EngineActionResponse } from '../../agent/ports.ts';
+import type { DeclaredAction } from '../../config/commands/declared-actions.ts';
 import { customActionDefinition } from '../../config/custom-action-definitions.ts';
-import { type CustomActionDeclaration, fillParameters } from '../../config/custom-actions.ts';
+import { fillParameters } from '../../config/custom-actions.ts';
 import { withResolvedPaths } from '../../config/outbound.ts';
 import { actionDeduplicator } from '../../engines/shared/action-deduplicator.ts';
 import { type Preflight, preflightOf } from '../../engines/shared/preflight.ts';
@@ -13,7 +14,8 @@ import { sendDeclaredRequest } from './request.ts';
 export interface CustomActuatorOptions {
   /** The integration that reports the targets. */
   readonly name: string;
-  readonly declarations: readonly CustomActionDeclaration[];
+  /** They change when the owner accepts or revokes a repair. */
+  readonly declarations: () => readonly DeclaredAction[];
   /** Its own actuator, if that runs commands in instances. Without one, only requests are offered. */
   readonly engine: Pick<Actuator, 'apply' | 'preflight'> | undefined;
   readonly pathOf: (written: string) => string;
@@ -26,7 +28,9 @@ export function customActuator(options: CustomActuatorOptions): Actuator {
   const unanswered = async () => unknownActionResponse('the agent stopped before the result arrived');
   return {
     name,
-    actions: new Set(declarations.filter(({ http }) => http ?? engine).map(({ name }) => `custom.${name}` as const)),
+    get actions() {
+      return new Set(declarations().flatMap(({ http, name }) => ((http ?? engine) ? (`custom.${name}` as const) : [])));
+    },
     apply(call, done) {
       const run = () => perform(call, options).catch((error: Error) => unknownActionResponse(error.message));
       void once.run(call.actionId, run).then(done);
@@ -47,7 +51,7 @@ async function perform(
   preflight?: Preflight,
 ): Promise<EngineActionResponse> {
   const { spec } = call;
-  const declaration = declarations.find(({ name }) => `custom.${name}` === spec.name);
+  const declaration = declarations().find(({ name }) => `custom.${name}` === spec.name);
   if (declaration === undefined || !isCustomAction(spec)) return refusedActionResponse(`${spec.name} is not declared`);
   const definition = customActionDefinition(declaration);
   if (definition.hash !== spec.definition.hash || actionValidationError({ ...spec, definition }) !== null)

@@ -68,6 +68,8 @@ interface CustomActionFields {
   readonly verify: readonly string[];
   readonly for: readonly string[];
   readonly timeoutMs: number;
+  /** Set for an accepted repair of `commands.yaml`. Both texts are its author's claims, which the owner has read. */
+  readonly repair?: { readonly purpose: string; readonly deletes: string | null };
 }
 
 /** What an engine runs in the instances of an action's target. */

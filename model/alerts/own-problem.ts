@@ -13,6 +13,7 @@ export const ownProblemTypes = {
   disk: { severity: 3, stopsActions: false, title: phrase('is running out of disk space') },
   clock: { severity: 3, stopsActions: false, title: phrase('has an unsteady clock') },
   'clock-gap': { severity: 4, stopsActions: false, title: phrase('has an unsteady clock') },
+  commands: { severity: 3, stopsActions: false, title: phrase('cannot read its commands') },
   models: { severity: 4, stopsActions: false, title: phrase('has lost its learned models') },
   configuration: { severity: 4, stopsActions: false, title: phrase('does not run with its current configuration') },
 } as const;

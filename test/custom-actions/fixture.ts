@@ -22,7 +22,7 @@ export function declared(...written: object[]) {
         values,
       ),
     actuator: (engine?: Pick<Actuator, 'apply'>) =>
-      customActuator({ name: 'test', declarations, engine, pathOf: (path) => path }),
+      customActuator({ name: 'test', declarations: () => declarations, engine, pathOf: (path) => path }),
   };
 }
 

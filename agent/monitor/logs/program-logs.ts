@@ -1,6 +1,7 @@
 import type { Profile } from '../../../config/profile.ts';
 import type { ProfileCondition } from '../../../config/profile-conditions.ts';
 import { joinedPatterns, matchesAny } from '../../../config/profile-recognition.ts';
+import { hasSameItems } from '../../../model/collections/same-data.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { commonLogFormat } from '../../../model/logs/client-noise.ts';
@@ -75,15 +76,22 @@ export function fitsWriter({ rule, side }: SignatureRun, runsProgram: boolean): 
 
 /** Matches the log lines of every runtime against the profiles. Without profiles it keeps nothing. */
 export class ProgramLogs {
-  readonly profiles: readonly Profile[];
+  profiles: readonly Profile[] = [];
   /** By id. Of two with the same id, that of the earlier profile counts. */
   readonly rules = new Map<string, ProgramRule>();
   readonly services = new Map<EntityKey, ServiceLog>();
   /** Few lines match any rule, and one search for all of them is several times faster than one for each. */
-  readonly #anyRule: readonly RegExp[];
+  #anyRule: readonly RegExp[] = [];
 
   constructor(profiles: readonly Profile[] = []) {
+    this.replaceProfiles(profiles);
+  }
+
+  /** What was found with a profile that is still listed is kept, and counts for its new version. */
+  replaceProfiles(profiles: readonly Profile[]): void {
+    if (hasSameItems(profiles, this.profiles)) return;
     this.profiles = profiles;
+    this.rules.clear();
     for (const profile of profiles)
       for (const condition of profile.conditions)
         if (!this.rules.has(condition.id)) this.rules.set(condition.id, { ...condition, profile });
@@ -92,6 +100,16 @@ export class ProgramLogs {
         [...sides, 'ends' as const, 'quote' as const].flatMap((list) => rule[list]),
       ),
     );
+    for (const { runs, formats } of this.services.values()) {
+      const names = new Set([...formats].map(({ name }) => name));
+      formats.clear();
+      for (const profile of profiles) if (names.has(profile.name)) formats.add(profile);
+      for (const [key, run] of runs) {
+        const rule = this.rules.get(run.rule.id);
+        if (rule) runs.set(key, { ...run, rule });
+        else runs.delete(key);
+      }
+    }
   }
 
   /** @param beganAtMs when the agent began to watch */

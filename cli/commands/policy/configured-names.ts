@@ -1,5 +1,6 @@
 import type { ConfiguredNames } from '../../../agent/policy/policy.ts';
 import { declaredCauseIds } from '../../../config/causes.ts';
+import { readDeclaredActions } from '../../../config/commands/declared-actions.ts';
 import type { Config } from '../../../config/config.ts';
 import { customActionDefinitions } from '../../../config/custom-action-definitions.ts';
 import { configuredNamesOf, loadConfiguredPlaybooks } from '../../../daemon/agent-files.ts';
@@ -27,5 +28,5 @@ function configIfUsable(io: CliIo): Config | null {
 /** The actions that the configuration declares; null without a configuration. */
 export function loadCustomActions(io: CliIo): CustomActionDefinition[] | null {
   const config = configIfUsable(io);
-  return config && customActionDefinitions(config.actions);
+  return config && customActionDefinitions(readDeclaredActions(config));
 }

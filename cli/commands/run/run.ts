@@ -6,7 +6,7 @@ import { shadowConfigOf } from '../../../config/shadow.ts';
 import { loadAgentFiles } from '../../../daemon/agent-files.ts';
 import type { Daemon, DaemonOptions } from '../../../daemon/main.ts';
 import { NoIntegrationsError } from '../../../daemon/open-integrations.ts';
-import type { RereadConfig } from '../../../daemon/reload.ts';
+import type { RereadConfig } from '../../../daemon/reviewed/reviewed-files.ts';
 import type { Notification } from '../../../model/alerts/paging.ts';
 import { currentDisplayLanguage, setLanguage, t, translated } from '../../../model/messages/language.ts';
 import type { Problem } from '../../../model/problem.ts';
@@ -38,11 +38,12 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   const isOnTerminal = standalone === null && !shadows && !io.json && io.width !== undefined;
   const print = (notification: Notification) => io.out(notificationText(notification, userLanguage));
   const onNotification = isOnTerminal ? print : undefined;
+  const reread = () => rereadConfig({ ...io, configFile }, options);
   const starting = start(
-    { config, integrations, shadows, onNotification, ...files },
+    { config, integrations, shadows, onNotification, rereadConfig: reread, ...files },
     standalone === null ? 'info' : 'fatal',
   );
-  reloadOnHangup(starting, () => rereadConfig({ ...io, configFile }, options));
+  reloadOnHangup(starting, reread);
   const daemon = await starting;
   exitOnUncaughtException(io, config);
   if (isOnTerminal) io.out(watchingText(userLanguage));

@@ -141,6 +141,8 @@ export const terms: Readonly<Record<string, string>> = {
   removed: '삭제됨',
   accepted: '수용됨',
   looked: '내부 조회',
+  'command-accepted': '명령 수락',
+  'command-withdrawn': '명령 철회',
   'fact-kept': '사실 보존',
   'logins-counted': '로그인 집계',
   'acceptance-ended': '수용 종료',

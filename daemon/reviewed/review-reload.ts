@@ -1,0 +1,46 @@
+import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
+import type { ReviewedOptions, ReviewReload } from '../../agent/review-reload.ts';
+import { listCommands } from '../../config/commands/acceptance.ts';
+import type { Config } from '../../config/config.ts';
+import { commandTextOf } from '../../config/custom-action-definitions.ts';
+import { usableProfiles } from '../../config/profile-files.ts';
+import { probesIn, sliSettingsOf } from '../../config/sli.ts';
+import { withRepairPlaybooks } from '../agent-files.ts';
+import type { DaemonOptions } from '../daemon-options.ts';
+import type { OpenedIntegrations } from '../open-integrations.ts';
+import type { ReviewedFiles } from './reviewed-files.ts';
+
+/** The agent's options that a review can change. */
+export function reviewedOptionsOf(
+  config: Config,
+  playbooks: readonly Playbook[],
+  { roles, actuators }: Pick<OpenedIntegrations, 'roles' | 'actuators'>,
+): ReviewedOptions {
+  const actionsOf = (name: string) => actuators.flatMap((one) => (one.name === name ? [...one.actions] : []));
+  return {
+    playbooks,
+    integrations: roles.map((role) => ({ ...role, actions: actionsOf(role.name) })),
+    roles: config.roles,
+    guessedRoles: config.guessedRoles,
+    unreviewedProbes: probesIn(config.slis).filter(({ isUnreviewed }) => isUnreviewed),
+    sliSettings: sliSettingsOf(config.slis),
+    profiles: usableProfiles(config.profiles),
+  };
+}
+
+/** Tells the core what the reviewed files say now. */
+export function reviewReloadOf(
+  { config, commands, actions, waiting }: ReviewedFiles,
+  { playbooks, integrations }: Pick<DaemonOptions, 'playbooks' | 'integrations'>,
+  opened: Pick<OpenedIntegrations, 'roles' | 'actuators'>,
+): ReviewReload {
+  const options = reviewedOptionsOf(config, withRepairPlaybooks(playbooks, config, actions, integrations), opened);
+  return {
+    type: 'reviewed',
+    options: { ...options, waitingCommands: waiting },
+    accepted: listCommands(commands).flatMap((listed) => {
+      const { name, workload, accepted } = listed.entry;
+      return accepted ? { ...accepted, name, workload, text: commandTextOf(listed.entry) } : [];
+    }),
+  };
+}
