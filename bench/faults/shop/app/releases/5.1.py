@@ -12,6 +12,7 @@ def report_first(job):
         worker.queue.lpush('orders', job)
         for part in range(1, 18):
             time.sleep(10)
+            worker.waiting.labels('orders').set(worker.queue.llen('orders'))
             logging.info('report: part %d of 17', part)
         worker.queue.delete('report')
         return 'success'
