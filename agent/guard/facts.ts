@@ -95,6 +95,8 @@ export interface ClusterFacts {
   readonly lease: { readonly epoch: number; readonly expiresAtMs: number } | null;
   /** When the suspected cause was first seen. The minimum wait before acting is counted from this time. */
   readonly causeSinceMs: number;
+  /** When its incident began, if that was before the agent's last start. `causeSinceMs` may then be too late. */
+  readonly recalledOnsetMs?: number | undefined;
   /** Whether an approver could answer a request, because a front end such as the CLI, web UI or chat is connected. */
   readonly someoneCanAnswer: boolean;
   /** Whether some integration can perform the action on its target. */

@@ -43,6 +43,7 @@ import type { StepLog } from '../step-log.ts';
 import { decideVerdict, decideVerdictWithoutHints } from './decide.ts';
 import { hasNewDanger } from './evidence/dangers.ts';
 import { establishEvidence } from './evidence/establish-evidence.ts';
+import { recalledOnsetMs } from './evidence/journal-facts.ts';
 import { whyPlanUnconfirmed } from './evidence/unconfirmed.ts';
 import { inputOfReturn } from './evidence/way-back.ts';
 import type { ClusterFacts } from './facts.ts';
@@ -189,6 +190,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
     stop: agent.guard.stop,
     lease: agent.guard.lease,
     causeSinceMs: causeOnsetMs(agent, plan, nowMs, ({ sinceMs, flappedMs = 0 }) => sinceMs - flappedMs),
+    recalledOnsetMs: recalledOnsetMs(agent, plan, nowMs),
     someoneCanAnswer: options.someoneCanAnswer,
     silences: findUnreachableIntegrations(monitor, unreachableSourceNames(agent, plan, nowMs)),
     unmatched: unmatchedMembers(monitor),

@@ -111,6 +111,8 @@ function isAgentChange(
   if (event.attributes.person !== undefined || event.attributes.tool !== undefined) return false;
   for (const { plan, actions, intendedAtMs, outcome } of decisions.values()) {
     for (const action of actions.values()) {
+      // Added replicas run the present version, so a new one is somebody's deploy, however soon it follows.
+      if (action.spec.name === 'workload.scale' && event.name === 'workload.deployed') continue;
       const sentAtMs = intendedAtMs.get(action.id) ?? action.atMs;
       const fromMs = sentAtMs - leewayMs;
       const endedAtMs = isActionUnsettled(action) ? (outcome?.atMs ?? Number.POSITIVE_INFINITY) : action.atMs;

@@ -9,6 +9,7 @@ import {
 import type { Statement } from '../../../model/statement.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
+import { reportOfLongTask } from '../../guard/evidence/long-task.ts';
 import { migrationBefore } from '../../knowledge/briefing/dangers.ts';
 import { type Execution, type ExecutionTransitionContext, isUnattended } from '../execution.ts';
 import { whyNotInPlace } from '../judge/attempt-evidence.ts';
@@ -83,9 +84,17 @@ const mayBeUnusable = ({ execution: { plan }, context: { knowledge } }: Executio
   restoresLogin(plan) ||
   (chooserOf(plan) !== 'person' && knowledge !== undefined && migrationBefore(knowledge, plan).length > 0);
 
+/** A return replaces the replicas again. That is not worth a long task, unless the undo has done harm. */
+function wouldEndLongTask({ execution, context }: ExecutionTransitionContext): boolean {
+  const scope = workScopeOf(context);
+  return scope !== null && reportOfLongTask(scope, execution.plan.blastRadius.workloads) !== null;
+}
+
 /** An approver may keep an undo that proves nothing, unless the earlier state fails too and may never work again. */
 const mustReturn = (turn: ExecutionTransitionContext, { result }: ExperimentFinding): boolean =>
-  result === 'worse' || (isUnproven(result) && isUnattended(turn)) || (result === 'alike' && mayBeUnusable(turn));
+  result === 'worse' ||
+  (isUnproven(result) && isUnattended(turn) && !wouldEndLongTask(turn)) ||
+  (result === 'alike' && mayBeUnusable(turn));
 
 /**
  * The judge may find that no work succeeds before the comparison has ended. The earlier state then fails alike.

@@ -14,6 +14,7 @@ import {
   movesNoData,
   usesNoCpu,
 } from './hang.ts';
+import { replacesNoLongTask } from './long-task.ts';
 import { isNotMigrating, showsNoMigration } from './migration.ts';
 import {
   cameBeforeHarm,
@@ -117,6 +118,7 @@ const restart: Row = {
     'no-io': movesNoData,
     'no-log': logsNoProgress,
     dependencies: dependenciesAreWell,
+    outside: outsideServicesAreWell,
   },
   trial: {
     ...everyTrial,
@@ -143,6 +145,7 @@ const undo: Row = {
     'before-harm': cameBeforeHarm,
     'no-migration': showsNoMigration,
     'not-preparing': isNotStillPreparing,
+    'no-long-task': replacesNoLongTask,
     peers: fitsItsPeers,
     dependencies: dependenciesWereWell,
     'first-undo': isNotRedeployed,
@@ -179,7 +182,7 @@ const raiseMemoryLimit: Row = {
   kind: 'saturation',
   of: 'remediation',
   isMove: ({ action }) => sizeSetBy(action) !== undefined && !setsReplicas(action),
-  always: { ...everyIncrease, room: nodesHaveRoom },
+  always: { ...everyIncrease, room: nodesHaveRoom, 'no-long-task': replacesNoLongTask },
   proof: { full: isFull, 'at-most-double': growsAtMost(2) },
   trial: { ...everyTrial, cheap: growsAtMost(4), dependencies: dependenciesAreWell },
   answers: checksOfChange,
@@ -189,7 +192,7 @@ const raiseCpuLimit: Row = {
   kind: 'saturation',
   of: 'remediation',
   isMove: ({ action }) => coresSetBy(action) !== undefined,
-  always: everyIncrease,
+  always: { ...everyIncrease, 'no-long-task': replacesNoLongTask },
   trial: { ...everyTrial, cheap: raisesCoresAtMost(4), dependencies: dependenciesAreWell },
   answers: checksOfChange,
 };

@@ -50,15 +50,28 @@ export function journalFactsOf(scope: Scope): JournalFacts {
   };
 }
 
-/** A restarted agent raises the signals again as if they had just begun, so each then counts from the incident's first symptom. */
-function symptomsOf({ knowledge, monitor, plan, nowMs }: Scope): Signal[] {
-  const { signals, clearedSignals, incidents, histories } = knowledge;
-  const incident = incidents.get(plan.incidentId);
-  if (incident === undefined) return [];
-  const symptoms = incident.signalIds.flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? []);
-  if (incident.openedAtMs > (monitor.beganAtMs ?? nowMs)) return symptoms;
-  const firstAtMs = histories.get(incident.id)?.firstSymptomAtMs ?? incident.openedAtMs;
-  return symptoms.map((signal) => ({ ...signal, sinceMs: Math.min(signal.sinceMs, firstAtMs) }));
+/**
+ * When the plan's incident began, if an earlier process of the agent opened it. A restarted agent raises the signals again as if
+ * they had just begun.
+ */
+export function recalledOnsetMs(
+  { knowledge, monitor }: Pick<Scope, 'knowledge' | 'monitor'>,
+  { incidentId }: Pick<Plan, 'incidentId'>,
+  nowMs: number,
+): number | undefined {
+  const incident = knowledge.incidents.get(incidentId);
+  if (incident === undefined || incident.openedAtMs > (monitor.beganAtMs ?? nowMs)) return undefined;
+  return knowledge.histories.get(incidentId)?.firstSymptomAtMs ?? incident.openedAtMs;
+}
+
+function symptomsOf(scope: Scope): Signal[] {
+  const { signals, clearedSignals, incidents } = scope.knowledge;
+  const ids = incidents.get(scope.plan.incidentId)?.signalIds ?? [];
+  const symptoms = ids.flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? []);
+  const onsetMs = recalledOnsetMs(scope, scope.plan, scope.nowMs);
+  return onsetMs === undefined
+    ? symptoms
+    : symptoms.map((signal) => ({ ...signal, sinceMs: Math.min(signal.sinceMs, onsetMs) }));
 }
 
 function keptFactsOf({ knowledge, monitor, nowMs }: Scope): RecalledFact[] {

@@ -2,9 +2,10 @@ import type { Instance } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { sum } from '../../../model/statistics.ts';
+import { totalWork } from '../../../model/telemetry/sli.ts';
 import { secondMs } from '../../../model/time.ts';
 import { trendOf } from '../../analyze/activity/stops.ts';
-import { answersRequests, recentMs } from '../../analyze/services/readings.ts';
+import { answersRequests, recentMs, type ServiceScope } from '../../analyze/services/readings.ts';
 import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { readSli } from '../../analyze/slis/read-sli.ts';
 import { logReadUntil } from '../../monitor/activity/log-coverage.ts';
@@ -13,6 +14,7 @@ import { lookKey } from '../../monitor/recent-looks.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import {
   type ConditionResult,
+  type ConditionTest,
   dangerous,
   type EvidenceCase,
   met,
@@ -78,6 +80,34 @@ export function reportsNoProgress(instance: Instance, given: EvidenceCase): Cond
   const text = phrase('{0} has been seen silent for {1} s, and a long task may report only every {2} s');
   return unobserved(text, id, wholeSeconds(Math.max(0, knownUntilMs - sinceMs)), wholeSeconds(reportsWithinMs));
 }
+
+/** The report of a replica that counts its way through a task, while none of its workload's work ends; null if there is none. */
+export function reportOfLongTask(scope: ServiceScope, workloadIds: readonly string[]): Statement | null {
+  const { monitor, nowMs } = scope;
+  const lately = { fromMs: nowMs - reportsWithinMs, toMs: nowMs };
+  const endsWork = (workloadId: string) =>
+    trustedSlisOf(scope, workloadId)
+      .filter(({ source }) => source !== 'probe')
+      .some((sli) => {
+        const periods = monitor.work.periods(sli.id, lately);
+        const newestAtMs = Math.max(...periods.map(({ toMs }) => toMs));
+        return periods.some((period) => period.toMs === newestAtMs && totalWork(period) > 0);
+      });
+  for (const { id, workloadId, startedAtMs } of workloadIds.flatMap((own) => replicasIn(scope, own))) {
+    const { atMs = -Infinity, kind } = monitor.activity.progress.get(`instance/${id}`) ?? {};
+    if (kind === 'partial' && atMs > Math.max(lately.fromMs, startedAtMs ?? 0) && !endsWork(workloadId))
+      return templated(phrase('{0} last logged progress {1} s ago'), id, wholeSeconds(nowMs - atMs));
+  }
+  return null;
+}
+
+/** An undo or a new limit replaces the replicas, which ends their tasks as a restart does. */
+export const replacesNoLongTask: ConditionTest = (given) => {
+  const report = reportOfLongTask(given, given.workloadIds);
+  return report
+    ? mayRunLongTask(report)
+    : met(phrase('{0} shows no sign of a long task'), given.workloadIds.join(', '));
+};
 
 export const mayRunLongTask = (sign: Statement): ConditionResult =>
   dangerous(unmet(phrase('a long task may be in progress: {0}'), sign));

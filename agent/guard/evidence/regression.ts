@@ -15,7 +15,7 @@ import { recentMs } from '../../analyze/services/readings.ts';
 import { calleesOf, callersOf } from '../../analyze/services/service-graph.ts';
 import { rolloutSeenWithinMs, rolloutsOf } from '../../analyze/services/symptoms.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
-import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
+import { slisBeside, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { gracefulExitCodes, wasKilledFromOutside } from '../../knowledge/exits.ts';
 import type { WorkQuery } from '../../monitor/slis/work-history.ts';
@@ -175,13 +175,14 @@ export const cameBeforeHarm = ofEachChange((change, given) => {
   const ownSymptomsMs = sawHappen(given.monitor, change.effectAtMs) ? rolloutSeenWithinMs : stopTakesMs;
   const isHarmAlready = ({ severity, harm, sinceMs, clearedAtMs }: Signal) =>
     (severity === 'critical' || harm) && sinceMs < atMs - ownSymptomsMs && (clearedAtMs ?? Infinity) > atMs;
-  const before = change.workloadIds
-    .flatMap((id) => trustedSlisThrough(given, id))
-    .map((sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli));
+  const readBefore = (sli: Sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli);
+  const before = change.workloadIds.flatMap((id) => trustedSlisThrough(given, id)).map(readBefore);
   const wasBad = before.some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
   if (wasBad || given.journal.symptoms().some(isHarmAlready))
     return dangerous(unmet(phrase('{0} was changed after the harm began, perhaps to repair it'), change.targetId));
-  const wasGood = before.length > 0 && before.every(({ state }) => state === 'good');
+  // Harm anywhere in the application may have been the reason for the change.
+  const beside = slisBeside(given, change.workloadIds).filter(({ isTrusted }) => isTrusted);
+  const wasGood = before.length > 0 && beside.every((sli) => readBefore(sli).state === 'good');
   return wasGood || atMs - (watchedSinceMsOf(change, given) ?? atMs) >= harmShowsWithinMs
     ? met(phrase('{0} was changed before the harm began'), change.targetId)
     : unobserved(phrase('the agent did not watch {0} before the change, so the harm may be older'), change.targetId);

@@ -170,17 +170,19 @@ export const raisesCoresAtMost =
     );
 
 export const wasNotScaledDown = ofEachWorkload((id, { topology, facts }) => {
-  const cut = topology.inventory.recordedChanges?.find(
-    ({ entity, traits, isOwn, ended, atMs }) =>
-      entity.id === id &&
-      traits.includes('replicas') &&
-      traits.includes('takes-away') &&
-      !isOwn &&
-      !ended &&
-      facts.causeSinceMs - atMs < hourMs,
+  const isRecent = ({ atMs }: { readonly atMs: number }) => facts.causeSinceMs - atMs < hourMs;
+  const recorded = (topology.inventory.recordedChanges ?? []).filter(
+    (change) => change.entity.id === id && change.traits.includes('replicas') && !change.isOwn && isRecent(change),
   );
-  return cut
-    ? { holds: false, why: changeHeading(cut) }
+  const cut = recorded.find(({ traits, ended }) => traits.includes('takes-away') && !ended);
+  if (cut) return { holds: false, why: changeHeading(cut) };
+  // An engine may report that somebody has scaled a workload, and record nothing that says which way.
+  const wasScaled = facts.history.some(
+    ({ did, target, atMs }) =>
+      did?.code === 'changed-by-person' && did.values.did === 'scale' && target.id === id && isRecent({ atMs }),
+  );
+  return wasScaled && recorded.length === 0
+    ? unobserved(phrase('somebody has scaled {0} in the last hour, perhaps down'), id)
     : met(phrase('nobody has scaled {0} down in the last hour'), id);
 });
 

@@ -69,10 +69,13 @@ function mayRollBack({ entity, sets }: Effect, change: Statement, { policy, fact
   return isDeploy && !workloadHoldsData(workload);
 }
 
+const faultSinceMs = ({ causeSinceMs, recalledOnsetMs = Infinity }: GuardContext['facts']): number =>
+  Math.min(causeSinceMs, recalledOnsetMs);
+
 /** An operator who deployed or scaled before a fault began is not working on that fault. A stop may be meant to last. */
 function isBeforeFault({ atMs }: ActionHistoryEntry, change: Statement, { plan, facts }: GuardContext): boolean {
   const isRoutine = change.code === 'changed-by-person' && !['stop', 'other'].includes(change.values.did);
-  return plan.kind === 'remediation' && isRoutine && atMs < facts.causeSinceMs;
+  return plan.kind === 'remediation' && isRoutine && atMs < faultSinceMs(facts);
 }
 
 /** Whether somebody has stopped a target, or has restarted or scaled it during the fault. */
@@ -85,7 +88,10 @@ export function isPersonAtWork({ facts, effects, policy, targets, nowMs }: Guard
   );
   const deploys = recent.filter(({ kind }) => kind === 'version' || kind === 'settings');
   // A symptom that returns keeps its earlier age, but a regression begins with its deploy.
-  const onsetMs = Math.max(facts.causeSinceMs, ...(targets.every(isUndoEffect) ? deploys.map(({ atMs }) => atMs) : []));
+  const onsetMs = Math.max(
+    faultSinceMs(facts),
+    ...(targets.every(isUndoEffect) ? deploys.map(({ atMs }) => atMs) : []),
+  );
   // An engine may report the last part of a deploy after its first symptom.
   return recent
     .filter((change) => !deploys.includes(change))

@@ -206,4 +206,6 @@ export const autonomyTexts = {
   'it runs the proxy {0}': '프록시를 실행합니다: {0}',
   'it serves a protocol that is not known, and may keep data in memory':
     '알 수 없는 프로토콜을 제공하며 데이터를 메모리에 둘 수 있습니다',
+  'somebody has scaled {0} in the last hour, perhaps down':
+    '지난 한 시간 안에 누군가 {0}의 규모를 바꿨으며, 줄였을 수도 있습니다',
 };

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import { runNightRound } from './night-round.ts';
+
+/* Nights that are too rare for the sample in CI. Each needs one condition of the guard, in a pair of faults. */
+
+test.each([
+  ['an agent that was restarted during one fault does not undo a change made since', 1246],
+  ['a restart of the agent does not end the quiet period after an operator’s deploy', 1649],
+  ['neither an undo nor its return replaces workers in a long task', 1704],
+  ['a scale-down that the engine only announces is left in place', 2028],
+  ['a deploy right after the agent has added replicas is somebody else’s', 2053],
+])('%s', (_, seed) => {
+  expect(runNightRound(seed).failures).toEqual([]);
+});
