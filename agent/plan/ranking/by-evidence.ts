@@ -1,5 +1,4 @@
 import type { ActionName } from '../../../model/actions.ts';
-import { readsEvidence } from '../../guard/rules.ts';
 import type { Candidate } from '../candidate.ts';
 import { covers } from '../plan-effects.ts';
 import { testableEvidence } from '../sources/evidence.ts';
@@ -13,10 +12,6 @@ function leadingUndoOf({ rivals }: Contest): Candidate | undefined {
   const undo = rivals.find(({ evidence }) => evidence === 'change');
   return undo && (!isDenied(undo) || rivals.every(isDenied)) ? undo : undefined;
 }
-
-/** Under a policy that acts on proven evidence, what has it does not wait behind an offer that nobody may answer. */
-export const byProof: Criterion = ({ situation }) =>
-  readsEvidence(situation.agent.guard.policy) ? (candidate) => [Number(!runsUnattended(candidate))] : null;
 
 const leaveTheField: readonly ActionName[] = ['person.page', 'workload.pause-rollout', 'workload.restart'];
 

@@ -8,19 +8,7 @@ import { causeKeyOf } from '../plan-effects.ts';
 import { ownAttemptsOf, type Situation } from '../situation.ts';
 import { causalEvidence } from '../sources/evidence.ts';
 import type { Criterion } from './criterion.ts';
-import { type Wait, waitAmong, waitFor, waits } from './readiness.ts';
-
-/** With the mitigations that `awaitsDiagnosedPlan` leaves, this must not exceed the number of plans that the twin rehearses. */
-const deniedMax = 3;
-
-/** A mitigation for an SLO overtakes the plans that wait. A few denied ones stay ahead, since a rehearsal may permit them. */
-export const byFallback: Criterion = ({ rivals }) => {
-  if (!rivals.some(({ evidence }) => evidence === 'slo')) return null;
-  const denied = rivals
-    .filter((rival) => causalEvidence.includes(rival.evidence) && waitAmong(rival, rivals) === waits.change)
-    .slice(0, deniedMax);
-  return (candidate) => [Number(!denied.includes(candidate)), Number(candidate.evidence !== 'slo')];
-};
+import { type Wait, waitFor, waits } from './readiness.ts';
 
 /** Causes that can be treated now come first, so that one blocked target does not delay the others. */
 export const byWaitOfCause: Criterion = ({ situation, rivals }, bestOf) => {

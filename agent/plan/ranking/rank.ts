@@ -1,20 +1,18 @@
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { Candidate } from '../candidate.ts';
 import type { Situation } from '../situation.ts';
-import { byEvidence, byProof, byUnattendedCure } from './by-evidence.ts';
+import { byEvidence, byUnattendedCure } from './by-evidence.ts';
 import { byModel } from './by-model.ts';
 import { byUrgency } from './by-urgency.ts';
-import { byFallback, byWaitOfCause } from './by-wait.ts';
+import { byWaitOfCause } from './by-wait.ts';
 import type { Contest, Criterion, RankKey } from './criterion.ts';
 import { fleetDoubtOf } from './priors.ts';
 
 /** The first that tells two candidates apart decides. */
 const criteria: readonly Criterion[] = [
   byModel,
-  byProof,
   byUnattendedCure,
   byEvidence,
-  byFallback,
   byWaitOfCause,
   ({ situation }) =>
     ({ draft }) => [Number(fleetDoubtOf(draft, situation) !== null)],

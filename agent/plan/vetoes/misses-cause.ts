@@ -12,21 +12,11 @@ import { conditionFacts, requireTopology } from '../conditions/condition-facts.t
 import type { Fault } from '../moves/fault.ts';
 import { explainsWhy, isCulprit, membersOf } from '../moves/workload-facts.ts';
 import type { MoveEffect } from '../plan-effects.ts';
-import { testableEvidence } from '../sources/evidence.ts';
 import { evidenceBehind } from '../sources/needed-trust.ts';
 
 type Scope = Pick<ServiceScope, 'monitor' | 'topology'>;
 
 const missesIt = phrase('it does not remove the diagnosed cause');
-
-/** The culprit's profile says that this does not help. A playbook that was written for that very cause knows better. */
-export const futileForProgram: Veto = ({ draft, effect, evidence }, situation) => {
-  const [cause] = situation.diagnosis.causes;
-  if (effect === null || !cause?.condition?.program?.futile.some((kind) => kind === effect.kind)) return null;
-  // Log text must not block a plan that may run unattended.
-  if (testableEvidence.includes(evidence) && (cause.suspected || cause.kind === draft.cause.kind)) return null;
-  return situation.fault && isCulprit(situation.fault, effect.workloadId) ? templated(missesIt) : null;
-};
 
 /** What rests only on a symptom gives way to what the diagnosis knows. */
 export const missesCause: Veto = ({ draft, effect, evidence }, situation) => {

@@ -32,30 +32,16 @@ function returnsToUndone(action: ActionSpec, { inventory }: Topology, knowledge:
   return last?.triedAtMs !== undefined && last.ended?.how === 'taken-back';
 }
 
-/** Drops the rollbacks that must wait, and with them the pages and the plans without a cause, which must not overtake them. */
-function whileRollbackWaits(why: string, mustWait: (workloadId: string, situation: Situation) => boolean): Veto {
-  return (candidate, situation, rivals) => {
-    const isBehindAll = isPageOnlyPlan(candidate.draft) || !causalEvidence.includes(candidate.evidence);
-    const ids = (isBehindAll ? rivals : [candidate]).flatMap(({ draft }) =>
-      targetsOfAction(draft, 'workload.rollback'),
-    );
-    return ids.some((id) => mustWait(id, situation)) ? templated(why) : null;
-  };
-}
-
-/** One bad version can cause several incidents, and is rolled back once. */
-export const rollbackIsRunning: Veto = whileRollbackWaits(phrase('a rollback is already running'), (id, { attempts }) =>
-  attempts.some(
-    ({ plan, actions, outcome }) =>
-      actions.size > 0 && outcome === null && targetsOfAction(plan, 'workload.rollback').includes(id),
-  ),
-);
-
 /**
  * Defers a rollback while an outside tool is still deploying, if one replica down for each of them would leave less than
  * half. The guard cannot count the replica that the tool stops next.
  */
-export const deployIsRunning: Veto = whileRollbackWaits(phrase('a deploy is still running'), racesDeploy);
+export const deployIsRunning: Veto = (candidate, situation, rivals) => {
+  // Pages and plans without a cause must not overtake the rollback.
+  const isBehindAll = isPageOnlyPlan(candidate.draft) || !causalEvidence.includes(candidate.evidence);
+  const ids = (isBehindAll ? rivals : [candidate]).flatMap(({ draft }) => targetsOfAction(draft, 'workload.rollback'));
+  return ids.some((id) => racesDeploy(id, situation)) ? templated(phrase('a deploy is still running')) : null;
+};
 
 /** Versions that are still mixed after this long may stay so, as with a canary. */
 const waitMsMax = 30_000;

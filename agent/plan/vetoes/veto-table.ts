@@ -12,13 +12,13 @@ import { awaitsModel } from './awaits-model.ts';
 import { missesBlamedChange } from './blamed-change.ts';
 import { copiesSingleton, interruptsServingStore, losesData } from './data-stores.ts';
 import { dependencyAtFault } from './dependency-at-fault.ts';
-import { futileForProgram, missesCause, restartedSinceOnset } from './misses-cause.ts';
+import { missesCause, restartedSinceOnset } from './misses-cause.ts';
 import { awaitsDependencies, awaitsLeaderTransfer, awaitsReplacement } from './must-follow.ts';
 import { noHarm } from './no-harm.ts';
 import { needlessNodeScaleOut } from './node-fault-scale-outs.ts';
 import { interruptsProgress } from './progress.ts';
 import { spendsRollbackReserve } from './rollback-reserve.ts';
-import { deployIsRunning, returnsToBadVersion, rollbackIsRunning } from './rollbacks.ts';
+import { deployIsRunning, returnsToBadVersion } from './rollbacks.ts';
 import { ruledOutByModel } from './ruled-out.ts';
 import { guessesAtSharedServer } from './shared-server.ts';
 import { tooEarly } from './too-early.ts';
@@ -50,7 +50,6 @@ const vetoes: readonly Row[] = [
   { veto: alreadyTried },
   { veto: operatorTakesOver, unless: testableEvidence },
   { veto: noHarm, unless: [...testableEvidence, 'precedent', 'sighting', 'model'] },
-  { veto: futileForProgram, unless: ['precedent', 'model'] },
   { veto: missesCause, unless: [...causalEvidence, 'precedent', 'sighting', 'fact', 'model'] },
   { veto: restartedSinceOnset, unless: [...testableEvidence, 'precedent', 'model'] },
   { veto: dependencyAtFault, unless: ['precedent', 'model'] },
@@ -62,7 +61,6 @@ const vetoes: readonly Row[] = [
   { veto: tooEarly, unless: [...testableEvidence, 'model'] },
   { veto: awaitsLooks },
   { veto: awaitsModel },
-  { veto: rollbackIsRunning },
   { veto: deployIsRunning },
   { veto: occupiedByStopgap },
   { veto: spendsRollbackReserve, unless: ['model'] },

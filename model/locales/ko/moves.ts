@@ -43,7 +43,6 @@ export const moveTexts = {
   'the backlog does not come from too few replicas': '적체의 원인이 레플리카 부족이 아님',
   'an earlier scale-out did not raise the throughput': '이전 스케일 아웃으로 처리량이 늘지 않았음',
   'it returns to a version that was rolled back': '롤백된 버전으로 되돌아갑니다',
-  'a rollback is already running': '롤백이 이미 진행 중임',
   'a deploy is still running': '배포가 아직 진행 중임',
   'a temporary measure still occupies its target': '임시 조치가 아직 대상에 적용 중임',
   'the rest of the change budget is kept for a rollback': '남은 변경 예산은 롤백을 위해 남겨 둠',
