@@ -14,7 +14,7 @@ import type {
   SeriesDeviation,
   SeriesSearchRequest,
 } from '../model/investigation/inspection.ts';
-import type { CommandOutput } from '../model/investigation/look.ts';
+import type { CommandRun, ContainerCommand } from '../model/investigation/container-command.ts';
 import type { ObjectReader } from '../model/investigation/object-reader.ts';
 import type { Translate } from '../model/messages/language.ts';
 import type { LogLine, TrustLevel } from '../model/observation.ts';
@@ -204,8 +204,8 @@ export interface Inspector {
   logs?(instance: EngineQuerySubject, fromMs: number, signal: AbortSignal): Promise<Inspection<ContainerLog>>;
   /** Without secrets. */
   settings?(instance: EngineQuerySubject, signal: AbortSignal): Promise<Inspection>;
-  /** Only for the fixed commands of looks. */
-  exec?(instance: ContainerSubject, command: readonly string[], signal: AbortSignal): Promise<CommandOutput>;
+  /** Only for looks, and for accepted probes, inspections and gauges. The signal bounds the wait for it to start. */
+  exec?(instance: ContainerSubject, command: ContainerCommand, signal: AbortSignal): Promise<CommandRun>;
   /** False where `exec` is known to be forbidden. */
   mayExec?(instance: EngineQuerySubject): boolean;
   metrics?(request: MetricRequest, signal: AbortSignal): Promise<Inspection>;

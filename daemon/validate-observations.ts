@@ -290,6 +290,18 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
     problem: optional(isText),
     findings: listOf(has({ cause: oneOf(lookCauses), summary: isStatement })),
   }),
+  command: has({
+    entity: isEntity,
+    list: oneOf(['probes', 'inspections', 'gauges']),
+    name: isId,
+    purpose: isText,
+    startedAtMs: isNumber,
+    result: oneOf(['passed', 'failed', 'missing', 'unknown', 'withdrawn']),
+    lines: listOf(isText),
+    problem: optional(isText),
+    probe: optional(has({ work: oneOf(['requests', 'jobs']), nextWithinMs: isNumber })),
+    gauge: optional(has({ used: isNumber, limit: isNumber })),
+  }),
   deviations: has({
     entity: isEntity,
     found: listOf(

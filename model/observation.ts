@@ -232,6 +232,33 @@ export interface LookObservation extends ObservationBase, LookResult {
   readonly askedBy: string;
 }
 
+/** One run of an accepted probe, inspection or gauge. The monitor derives a probe's SLI and a gauge's resource from it. */
+export interface CommandObservation extends ObservationBase {
+  readonly kind: 'command';
+  /** The workload in which it runs. Its id is the agent's. */
+  readonly entity: EntityRef;
+  readonly instanceId?: string;
+  readonly list: 'probes' | 'inspections' | 'gauges';
+  readonly name: string;
+  readonly purpose: string;
+  /** The run ended at `observedAtMs`. */
+  readonly startedAtMs: number;
+  /**
+   * It is `missing` if its program is, and `unknown` if it could not be started. `withdrawn` is no run: the entry is no
+   * longer accepted in this form, and all that it has shown is forgotten.
+   */
+  readonly result: 'passed' | 'failed' | 'missing' | 'unknown' | 'withdrawn';
+  /** Redacted and bounded. Only those who may inspect see them. */
+  readonly lines: readonly string[];
+  /** Why it has not passed. It holds no output. */
+  readonly problem?: string;
+  /** For a probe: the kind of work that it does, and the longest time until its next result. */
+  readonly probe?: { readonly work: 'requests' | 'jobs'; readonly nextWithinMs: number };
+  /** For an inspection: this output is to be kept as that of the healthy application. */
+  readonly isHealthy?: true;
+  readonly gauge?: { readonly used: number; readonly limit: number };
+}
+
 /** The series of a workload that have left their baseline. They are searched for only during an incident. */
 export interface DeviationsObservation extends ObservationBase {
   readonly kind: 'deviations';
@@ -291,6 +318,7 @@ export type Observation =
   | WorkObservation
   | ActivityReading
   | LookObservation
+  | CommandObservation
   | DeviationsObservation
   | SecurityObservation
   | InventoryObservation

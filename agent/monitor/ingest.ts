@@ -1,3 +1,4 @@
+import { ingestCommandRun } from './ingest-command-run.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { isSameData, withUnchangedFields } from '../../model/collections/same-data.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -63,7 +64,7 @@ export function ingestObservations(
 
 /** Samples and snapshots are noted where they are stored. What the agent asks for does not show that a collector works. */
 const isNoSignOfCollection = ({ kind }: Observation): boolean =>
-  kind === 'metric' || kind === 'inventory' || kind === 'look' || kind === 'deviations';
+  kind === 'metric' || kind === 'inventory' || kind === 'look' || kind === 'command' || kind === 'deviations';
 
 function storeObservation(
   monitor: Monitor,
@@ -96,6 +97,9 @@ function storeObservation(
       break;
     case 'look':
       monitor.looks.add(observation, nowMs);
+      break;
+    case 'command':
+      ingestCommandRun(monitor, observation);
       break;
     case 'deviations':
       monitor.deviations.set(entityKey(observation.entity), observation);
@@ -203,6 +207,7 @@ function rejectionReasonFor(
   const { kind, observedAtMs } = observation;
   if (kind === 'inventory' || kind === 'disk' || kind === 'resource' || kind === 'slo' || kind === 'deviations')
     return trust === 'queried' ? null : 'known-better';
+  if (kind === 'command') return trust === 'queried' ? null : 'known-better';
   if (kind === 'event' || kind === 'activity' || kind === 'look') return 'known-better';
   if (observedAtMs > nowMs + clockSkewMsMax) return 'ahead-of-time';
   if (kind !== 'metric') return null;

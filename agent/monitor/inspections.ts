@@ -33,3 +33,12 @@ export function inspectionsOf(monitor: Pick<Monitor, 'looks'>, instanceId: strin
     return { name, atMs: seen.observedAtMs, lines: [...found, ...problems].map(shortened) };
   });
 }
+
+/** What an accepted inspection printed when it last ran; undefined if that run failed, or if there was none. */
+export function lastInspection(
+  monitor: Pick<Monitor, 'commands'>,
+  name: string,
+): { readonly observedAtMs: number; readonly lines: readonly string[] } | undefined {
+  const last = monitor.commands.get(name)?.last;
+  return last?.list === 'inspections' && last.result === 'passed' ? last : undefined;
+}

@@ -1,3 +1,4 @@
+import type { CommandResults } from './command-results.ts';
 import type { Profile } from '../../config/profile.ts';
 import { mayAllBeScaledToZero } from '../../model/capacity/serverless.ts';
 import { isSameData } from '../../model/collections/same-data.ts';
@@ -142,6 +143,8 @@ export interface Monitor extends TelemetryStore {
   /** The newest reading of each disk by serial number, until the analysis consumes it. */
   readonly disks: Map<string, ReceivedDiskReading>;
   readonly looks: RecentLooks;
+  /** What the accepted probes, inspections and gauges have shown, by name. */
+  readonly commands: Map<string, CommandResults>;
   /** The last search of each workload's series. It is shown in the brief and decides nothing. */
   readonly deviations: Map<EntityKey, DeviationsObservation>;
   readonly logHistory: LogHistory;
@@ -219,6 +222,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     reports: [],
     disks: new Map(),
     looks: new RecentLooks(),
+    commands: new Map(),
     deviations: new Map(),
     logHistory: new LogHistory(),
     resources: [],

@@ -41,6 +41,7 @@ export function mapObservationIds(observation: Observation, rename: EntityIdMapp
     case 'alerts':
     case 'change':
     case 'look':
+    case 'command':
     case 'deviations':
     case 'slo':
       return observation;

@@ -66,7 +66,13 @@ const reading = actionFields.pick({ name: true, container: true, user: true, wor
 
 const every = between(5_000, 3_600_000, phrase('is not between 5s and 1h'));
 
-export const probeCommandSchema = reading.extend({ every: every.describe('time between two runs; default: 15s') });
+export const probeCommandSchema = reading.extend({
+  every: every.describe('time between two runs; default: 15s'),
+  work: z
+    .enum(['requests', 'jobs'])
+    .optional()
+    .describe('the kind of counted work that it imitates; default: `requests` if it only calls curl or wget, else `jobs`'),
+});
 export const inspectionCommandSchema = reading;
 export const gaugeCommandSchema = reading.extend({ every: every.describe('time between two runs; default: 1m') });
 

@@ -4,7 +4,6 @@ import type { Integration } from '../../agent/integration.ts';
 import { instanceAtAddress } from '../../agent/monitor/instance-addresses.ts';
 import { profiledIn } from '../../agent/monitor/match-members.ts';
 import type { Monitor } from '../../agent/monitor/monitor.ts';
-import { entityNamesBySource } from '../../agent/monitor/subjects.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import type { Config } from '../../config/config.ts';
 import { allowedLooks, hidesLockDetails } from '../../config/looks.ts';
@@ -12,13 +11,10 @@ import { usableProfiles } from '../../config/profile-files.ts';
 import { recognize } from '../../config/profile-recognition.ts';
 import type { LookTarget } from '../../investigate/looks/look-target.ts';
 import { idsNamed } from '../../model/cluster/entity-alias.ts';
-import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
-import { t } from '../../model/messages/language.ts';
-import { callBudgetUsedUpMessage } from '../../net/rest-client.ts';
-import { configuredIntegrations, type IntegrationPorts, integrationEnvironmentOf } from '../open-integrations.ts';
-import { createIntegrationIdPrefixer } from '../prefix-ids.ts';
-import { runWithTimeout } from '../with-timeout.ts';
+import type { IntegrationPorts } from '../open-integrations.ts';
+import { containerAccessOf } from '../container-access.ts';
+import { lookBytesMax } from '../../model/investigation/look.ts';
 
 export interface AllowedTarget extends LookTarget {
   readonly source: string;
@@ -36,24 +32,18 @@ export function lookTargetsOf(
   kinds: readonly Integration[],
   ports: IntegrationPorts,
 ): LookTargets | null {
-  const engines = configuredIntegrations(config, kinds).filter(({ entry }) => allowedLooks(entry).length > 0);
-  if (engines.length === 0) return null;
+  if (config.integrations.every((entry) => allowedLooks(entry).length === 0)) return null;
   const profiles = usableProfiles(config.profiles);
+  const containerOf = containerAccessOf(config, kinds, ports);
   return (monitor, id) => {
-    const subjects = entityNamesBySource(monitor, { kind: 'instance', id });
-    const engine = engines.find(({ entry }) => subjects.has(entry.name));
-    if (engine === undefined || monitor.inventory === null) return undefined;
-    const { entry, integration } = engine;
+    const container = containerOf(monitor, id);
+    if (container === undefined || monitor.inventory === null) return undefined;
+    const { entry } = container;
     const part = monitor.parts.get(entry.name)?.part ?? {};
     const own = profiledIn(part).find(({ instance }) => instance.id === id);
-    const { exec, mayExec } = integration.inspector?.(entry.settings, integrationEnvironmentOf(config)) ?? {};
-    const known = subjects.get(entry.name);
-    if (own?.instance.state !== 'running' || !exec || !known) return undefined;
-    const subject = entry.isNamed ? createIntegrationIdPrefixer(entry.name, integration.owns).questioned(known) : known;
-    if (mayExec?.(subject) === false) return undefined;
+    if (own?.instance.state !== 'running' || allowedLooks(entry).length === 0) return undefined;
     const topology = topologyOf(monitor.inventory);
     const workload = topology.workloads.get(own.instance.workloadId);
-    const container = workload?.containers?.[0]?.name;
     const calleeIds = calleesOf(topology, own.instance.workloadId);
     return {
       id,
@@ -67,13 +57,10 @@ export function lookTargetsOf(
       // MySQL names a client as reverse DNS does: `CONTAINER.NETWORK`.
       instanceAt: (address) => instanceAtAddress(part, isIP(address) ? address : address.replace(/\.[^.]*$/, '')),
       workloadAt: (address) => workloadAt(part, own.instance.workloadId, calleeIds, address),
-      async run(command, options) {
-        if (entry.scope?.entities) throw new Error(t`a look cannot be confined to the scope of this integration`);
-        if (!ports.calls.take(requestsIn.read)) throw new Error(callBudgetUsedUpMessage());
-        const withinMs = allowedMs(timeoutMs, monitor.latencyMs.get(entry.name) ?? 0, requestsIn.read);
-        return runWithTimeout(ports, withinMs, (signal) =>
-          exec({ ...subject, container, ...options }, command, signal),
-        );
+      async run(exec, options) {
+        const run = await container.run({ exec, timeoutMs, bytesMax: lookBytesMax }, options);
+        if (run.end !== 'exited') throw new Error(run.why);
+        return run;
       },
     };
   };

@@ -1,13 +1,13 @@
 import type Docker from 'dockerode';
 import type { ContainerSubject } from '../../agent/integration.ts';
 import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
-import { type CommandOutput, lookBytesMax } from '../../model/investigation/look.ts';
+import type { CommandRun, ContainerCommand } from '../../model/investigation/container-command.ts';
 import type { Translate } from '../../model/messages/language.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
-import { BoundedOutput } from '../shared/instance-commands.ts';
+import { runInContainer } from '../shared/run-in-container.ts';
 import { createLazyDockerClient } from './client.ts';
 import { learnContainerSecrets } from './container-secrets.ts';
-import { readExec } from './read-exec.ts';
+import { processesOfContainer } from './container-processes.ts';
 
 const linesMax = 30;
 
@@ -75,19 +75,13 @@ async function readLog(
 export async function execInContainer(
   socketPath: string,
   { name, passesArguments }: Pick<ContainerSubject, 'name' | 'passesArguments'>,
-  command: readonly string[],
+  command: ContainerCommand,
   abortSignal: AbortSignal,
-): Promise<CommandOutput> {
+): Promise<CommandRun> {
   const docker = await createLazyDockerClient({ socketPath })();
   const { Id, Args } = await inspect(docker, name, abortSignal);
-  // Unlike the command, its variables do not appear in the engine's events.
-  const Env = passesArguments ? [`HOMEOSTAT_ARGUMENTS=${Args.join('\n')}`] : [];
-  const exec = await docker
-    .getContainer(Id)
-    .exec({ Cmd: [...command], Env, AttachStdout: true, AttachStderr: true, abortSignal });
-  const output = new BoundedOutput(lookBytesMax);
-  const code = await readExec(exec, await exec.start({ abortSignal }), output, abortSignal);
-  return { code, lines: output.lines(), isCut: output.isFull };
+  const shared = passesArguments && { HOMEOSTAT_ARGUMENTS: Args.join('\n') };
+  return runInContainer(processesOfContainer(docker.getContainer(Id), undefined, shared), command, abortSignal);
 }
 
 /** Leaves out the options of log and volume drivers, which may hold credentials under any name. */

@@ -5,7 +5,8 @@ import {
   refusedActionResponse,
 } from '../../model/actions/action-answer.ts';
 import type { InstanceCommand } from '../../model/actions/custom-action.ts';
-import { BoundedOutput, exitResponse, runInInstances } from '../shared/instance-commands.ts';
+import { commandResponse, runInInstances } from '../shared/instance-commands.ts';
+import { runInContainer } from '../shared/run-in-container.ts';
 import {
   type DockerActionCall,
   dockerErrorToActionResponse,
@@ -15,9 +16,8 @@ import {
   refuseIfContainerTerminating,
   sendDockerMutation,
 } from './action-call.ts';
-import { dockerErrorMessage } from './client.ts';
 import { containerInstanceIdOf } from './container.ts';
-import { readExec } from './read-exec.ts';
+import { processesOfContainer } from './container-processes.ts';
 
 /** Sends an owner's signal to the running containers of the target, or runs their command there. */
 export async function runInContainers(call: DockerActionCall, command: InstanceCommand): Promise<EngineActionResponse> {
@@ -55,7 +55,7 @@ function needsSignalFromWithin(
 async function runIn(
   call: DockerActionCall,
   info: ContainerInspectInfo,
-  { run, user, workdir, timeoutMs }: InstanceCommand,
+  { run, env, user, workdir, timeoutMs }: InstanceCommand,
 ): Promise<EngineActionResponse> {
   const abortSignal = AbortSignal.timeout(timeoutMs);
   const container = call.docker.getContainer(info.Id);
@@ -70,14 +70,6 @@ async function runIn(
     await sendDockerMutation(call, () => container.kill({ signal: run.signal, abortSignal }));
     return okActionResponse(`sent ${run.signal}`);
   }
-  const options = { Cmd: [...run.exec], User: user, WorkingDir: workdir, AttachStdout: true, AttachStderr: true };
-  const exec = await container.exec({ ...options, abortSignal });
-  const stream = await sendDockerMutation(call, () => exec.start({ abortSignal }));
-  const output = new BoundedOutput();
-  try {
-    return exitResponse(await readExec(exec, stream, output, abortSignal), output);
-  } catch (error) {
-    const detail = abortSignal.aborted ? `not finished within ${timeoutMs} ms` : dockerErrorMessage(error);
-    return { status: 'unknown', detail, evidence: output.lines() };
-  }
+  const processes = processesOfContainer(container, (request) => sendDockerMutation(call, request));
+  return commandResponse(await runInContainer(processes, { ...run, env, user, workdir, timeoutMs }, abortSignal));
 }

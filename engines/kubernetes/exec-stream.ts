@@ -1,31 +1,61 @@
+import { randomBytes } from 'node:crypto';
+import { addAbortSignal } from 'node:stream';
 import type { BoundedOutput } from '../shared/instance-commands.ts';
+import type { KubernetesApi } from '../shared/kube-api.ts';
+import type { ContainerProcesses } from '../shared/run-in-container.ts';
 
 /*
  * Reads the WebSocket of a pod's `exec`. The first byte of each message is its channel. The Kubernetes client library
  * can do this too, but loading it would use a fifth of the agent's memory.
  */
 
-export const execProtocol = 'v4.channel.k8s.io';
+const execProtocol = 'v4.channel.k8s.io';
 
-export interface ExecStatus {
+interface ExecStatus {
   readonly status?: string;
   readonly message?: string;
   readonly details?: { readonly causes?: readonly { readonly reason?: string; readonly message?: string }[] };
 }
 
-export function execPath(podPath: string, container: string, command: readonly string[]): string {
-  const query = new URLSearchParams({ container, stdout: 'true', stderr: 'true' });
-  for (const argument of command) query.append('command', argument);
-  return `${podPath}/exec?${query}`;
+/** The API cannot set a variable, and its audit log records the arguments. */
+export function processesOfPod(api: KubernetesApi, podPath: string, container: string): ContainerProcesses {
+  return {
+    setsVariables: false,
+    async start({ exec, stdin }, signal) {
+      const query = new URLSearchParams({ container, stdout: 'true', stderr: 'true', ...(stdin && { stdin: 'true' }) });
+      for (const argument of exec) query.append('command', argument);
+      const socket = await api.webSocket({ path: `${podPath}/exec?${query}`, signal }, execProtocol);
+      if (stdin) socket.write(inputFrames(Buffer.from(stdin)));
+      return async (output, readSignal) => {
+        const status = await readExecStream(addAbortSignal(readSignal, socket), output);
+        return exitCodeOf(status) ?? status.message ?? '';
+      };
+    },
+  };
 }
 
-export function exitCodeOf({ status, details }: ExecStatus): number | undefined {
+/** Each frame is so short that its length fits into its second byte. A client must mask what it sends. */
+function inputFrames(input: Buffer): Buffer {
+  const frames: Uint8Array[] = [];
+  for (let from = 0; from < input.length; from += shortFrameBytesMax - 1) {
+    const payload = Buffer.of(inputChannel, ...input.subarray(from, from + shortFrameBytesMax - 1));
+    const mask = randomBytes(4);
+    frames.push(
+      Buffer.of(0x80 | opcodes.binary, 0x80 | payload.length, ...mask),
+      payload.map((byte, index) => byte ^ mask.readUInt8(index % 4)),
+    );
+  }
+  return Buffer.concat(frames);
+}
+
+function exitCodeOf({ status, details }: ExecStatus): number | undefined {
   const code = status === 'Success' ? 0 : details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message;
   return code === undefined ? undefined : Number(code);
 }
 
-const statusChannel = 3;
-const opcodes = { continuation: 0, close: 8 };
+const [inputChannel, statusChannel] = [0, 3];
+const opcodes = { continuation: 0, binary: 2, close: 8 };
+const shortFrameBytesMax = 125;
 /** Servers send at most 32 KiB at a time. */
 const frameBytesMax = 1_048_576;
 

@@ -1,15 +1,14 @@
-import { addAbortSignal } from 'node:stream';
 import type { ContainerSubject, EngineQuerySubject } from '../../agent/integration.ts';
 import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
-import { type CommandOutput, lookBytesMax } from '../../model/investigation/look.ts';
+import type { CommandRun, ContainerCommand } from '../../model/investigation/container-command.ts';
 import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
-import { BoundedOutput } from '../shared/instance-commands.ts';
+import { runInContainer } from '../shared/run-in-container.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
 import { kubeCollectionPath, withKubeSelectorQuery } from './collections.ts';
 import { containerStatusesOf } from './conditions/availability.ts';
 import { rolloutBlockingFields } from './conditions/workloads.ts';
-import { execPath, execProtocol, exitCodeOf, readExecStream } from './exec-stream.ts';
+import { processesOfPod } from './exec-stream.ts';
 import { isConditionTrue, type KubeEvent, type Pod } from './objects.ts';
 import { kubeEventLines } from './reading/object-lines.ts';
 import { workloadControllerResources } from './workloads.ts';
@@ -169,21 +168,10 @@ export async function podLogsSince(
 export async function execInPod(
   access: KubeClusterAccess,
   subject: ContainerSubject,
-  command: readonly string[],
+  command: ContainerCommand,
   signal: AbortSignal,
-): Promise<CommandOutput> {
+): Promise<CommandRun> {
   const api = await connectToKubernetes(access);
-  const path = execPath(kubeCollectionPath('pods', ...objectOf(subject)), subject.container ?? '', command);
-  const output = new BoundedOutput(lookBytesMax);
-  const status = await readExecStream(
-    addAbortSignal(signal, await api.webSocket({ path, signal }, execProtocol)),
-    output,
-  );
-  const code = exitCodeOf(status);
-  // As a shell reports a program that it cannot start.
-  return {
-    code: code ?? 127,
-    lines: code === undefined ? [status.message ?? ''] : output.lines(),
-    isCut: output.isFull,
-  };
+  const podPath = kubeCollectionPath('pods', ...objectOf(subject));
+  return runInContainer(processesOfPod(api, podPath, subject.container ?? ''), command, signal);
 }

@@ -1,11 +1,12 @@
-import { addAbortSignal } from 'node:stream';
 import {
   type EngineActionResponse,
   okActionResponse,
   refusedActionResponse,
 } from '../../model/actions/action-answer.ts';
 import type { InstanceCommand } from '../../model/actions/custom-action.ts';
-import { BoundedOutput, exitResponse, runInInstances } from '../shared/instance-commands.ts';
+import type { ContainerCommand } from '../../model/investigation/container-command.ts';
+import { commandResponse, runInInstances } from '../shared/instance-commands.ts';
+import { type ContainerProcesses, runInContainer } from '../shared/run-in-container.ts';
 import { KubeApiError } from '../shared/kube-api.ts';
 import {
   ActionRefusedError,
@@ -18,7 +19,7 @@ import {
 import type { KubeClusterWatch } from './cluster-watch.ts';
 import { kubeCollectionPath } from './collections.ts';
 import { podContainersOf, podTemplateOf } from './containers.ts';
-import { execPath, execProtocol, exitCodeOf, readExecStream } from './exec-stream.ts';
+import { processesOfPod } from './exec-stream.ts';
 import type { Pod } from './objects.ts';
 
 type PodWithProcesses = Pod & {
@@ -68,8 +69,9 @@ async function runIn(call: KubeActionCall, known: Pod, command: InstanceCommand)
     throw new ActionRefusedError(
       `no template shows its main container; set \`container\` to one of: ${names.join(', ')}`,
     );
-  const { run, timeoutMs, container = names[0] ?? '' } = command;
-  const exec = (args: readonly string[]) => execute(call, execPath(path, container, args), timeoutMs);
+  const { run, env, timeoutMs, container = names[0] ?? '' } = command;
+  const processes = processesOfPod(call.api, path, container);
+  const exec = (args: readonly string[]) => execute(call, processes, { exec: args, env, timeoutMs });
   const answer = await ('exec' in run ? exec(run.exec) : sendSignal(pod, run.signal, exec));
   if (answer.status !== 'refused') await recordKubeEvent(call, pod, `Run ${call.spec.name}`);
   return answer;
@@ -92,23 +94,18 @@ async function sendSignal(
   return answer.status === 'ok' ? okActionResponse(`sent ${signal}`) : answer;
 }
 
-const notStarted = /executable file .*not found|unable to start container process/;
-
-async function execute(call: KubeActionCall, path: string, timeoutMs: number): Promise<EngineActionResponse> {
+async function execute(
+  call: KubeActionCall,
+  processes: ContainerProcesses,
+  command: ContainerCommand,
+): Promise<EngineActionResponse> {
   assertMayWrite(call);
-  const [output, signal] = [new BoundedOutput(), AbortSignal.timeout(timeoutMs)];
+  const signal = AbortSignal.timeout(command.timeoutMs);
   try {
-    const socket = await call.api.webSocket({ path, signal }, execProtocol);
-    const status = await readExecStream(addAbortSignal(signal, socket), output);
-    const [code, message = ''] = [exitCodeOf(status), status.message];
-    if (code !== undefined) return exitResponse(code, output);
-    const detail = message.slice(-300);
-    return notStarted.test(message)
-      ? refusedActionResponse(detail)
-      : { status: 'unknown', detail, evidence: output.lines() };
+    return commandResponse(await runInContainer(processes, command, signal));
   } catch (error) {
     if (error instanceof KubeApiError && error.status >= 400 && error.status < 500) throw error;
-    const detail = signal.aborted ? `not finished within ${timeoutMs} ms` : (error as Error).message;
-    return { status: 'unknown', detail, evidence: output.lines() };
+    const detail = signal.aborted ? `not finished within ${command.timeoutMs} ms` : (error as Error).message;
+    return { status: 'unknown', detail, evidence: [] };
   }
 }

@@ -1,3 +1,4 @@
+import type { CommandRun } from '../../model/investigation/container-command.ts';
 import { type EngineActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { InstanceCommand } from '../../model/actions/custom-action.ts';
 
@@ -28,9 +29,13 @@ export class BoundedOutput {
   }
 }
 
-/** A command that failed may have done part of its work. */
-export function exitResponse(code: number, output: BoundedOutput): EngineActionResponse {
-  return { status: code === 0 ? 'ok' : 'partial', detail: `exit code ${code}`, evidence: output.lines() };
+/** A command that failed may have done part of its work, and one that was ended may have done all of it. */
+export function commandResponse(run: CommandRun): EngineActionResponse {
+  const evidence = [...run.lines];
+  if (run.end === 'exited')
+    return { status: run.code === 0 ? 'ok' : 'partial', detail: `exit code ${run.code}`, evidence };
+  const hasRun = run.end === 'timed-out' || run.end === 'lost';
+  return hasRun ? { status: 'unknown', detail: run.why, evidence } : refusedActionResponse(run.why);
 }
 
 /** Runs a command in the instances at once, as the guard assumes, and joins their responses. */

@@ -1,7 +1,7 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
-import type { Readable } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { requestMsMax } from '../../model/deadline.ts';
 import { t } from '../../model/messages/language.ts';
@@ -53,7 +53,7 @@ export interface KubernetesApi {
    */
   follow(request: KubeRequest, idleMs: number, onLine: (line: string) => void): Promise<void>;
   /** Opens a WebSocket, and returns the bytes that the server sends on it. */
-  webSocket(request: KubeRequest, protocol: string): Promise<Readable>;
+  webSocket(request: KubeRequest, protocol: string): Promise<Duplex>;
   /**
    * Expiry times in Unix ms of the API server's certificate, the cluster CA and the client certificate, keyed by
    * display name.

@@ -35,9 +35,6 @@ export type Look = (target: LookTarget) => Promise<LookResult>;
 /** Runs a constant script. Values are passed as arguments, so that the shell never reads them as code. */
 export const shell = (script: string, ...args: readonly string[]): string[] => ['sh', '-c', script, 'sh', ...args];
 
-/** Docker and the container runtimes of Kubernetes report a missing program in these words. */
-const missingProgram = /exec: \\?"([\w/.-]+)\\?": (?:executable file not found|stat )/;
-
 /**
  * Runs a command and returns its output. The exit code does not show whether it worked: `cat` fails if one process has
  * just exited, and `redis-cli` succeeds after an error.
@@ -53,8 +50,7 @@ export async function linesOf(
   const { code, lines, isCut } = await target.run(command, options);
   if (isCut) throw new Error(t`the output is too long`);
   if (lines.some((line) => proof.test(line))) return lines;
-  const missing = missingProgram.exec(lines.join(' '))?.[1];
-  throw new Error(missing ? t`the image has no ${missing}` : lines.join('\n') || `exit code ${code}`);
+  throw new Error(lines.join('\n') || `exit code ${code}`);
 }
 
 /** The result of a step that only adds detail. If the step fails, the inspection keeps the rest and reports why. */

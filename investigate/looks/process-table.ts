@@ -1,3 +1,4 @@
+import { supervisorName } from '../../model/investigation/container-command.ts';
 import { type LookTarget, linesOf, rowsOf, shell } from './look-target.ts';
 
 export interface ProcessSample {
@@ -40,7 +41,7 @@ function growthOf(lines: readonly string[], name: string): number {
   return (values.at(-1) ?? 0) - (values[0] ?? 0);
 }
 
-/** The container's processes, without those of the inspection and those that exited while it ran. */
+/** The container's processes, without those of the agent's commands and those that exited while it ran. */
 export async function readProcessTable(target: LookTarget) {
   const lines = await linesOf(target, shell(script), statRow);
   const [self] = rowsOf(lines, /^self (\d+)$/).flat();
@@ -55,8 +56,12 @@ export async function readProcessTable(target: LookTarget) {
   const holders = new Map(locks.flatMap(([id, arrow, pid]) => (arrow ? [] : [[id, pid]])));
   const awaited = new Map(locks.flatMap(([id, arrow, pid]) => (arrow ? [[pid, holders.get(id)]] : [])));
   const ticksOf = ([, , , , user = '0', kernel = '0']: readonly string[]) => Number(user) + Number(kernel);
-  const processes = rowsOf(lines.slice(second), statRow)
-    .filter(([pid, , , parent]) => pid !== self && parent !== self)
+  const rows = rowsOf(lines.slice(second), statRow);
+  const own = new Set([self, ...rows.filter(([, name]) => name === supervisorName).map(([pid]) => pid)]);
+  // A set also iterates over what is added meanwhile.
+  for (const ancestor of own) for (const [pid, , , parent] of rows) if (parent === ancestor) own.add(pid);
+  const processes = rows
+    .filter(([pid]) => !own.has(pid))
     .map((row): ProcessSample => {
       const [pid = '', name = '', state = ''] = row;
       const earlier = before.get(pid);

@@ -78,8 +78,10 @@ export interface InstanceCommand {
   readonly container?: string | undefined;
   readonly user?: string | undefined;
   readonly workdir?: string | undefined;
+  /** Credentials for `exec`. They never appear in its arguments, and are masked in its output. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
   readonly instances: 'all' | 'one';
-  /** How long to wait for the result. It must start within the call's own timeout. */
+  /** After this time it is ended. It must start within the call's own timeout. */
   readonly timeoutMs: number;
 }
 

@@ -13,6 +13,8 @@ export interface WorkMeasure {
   readonly unit: 'requests' | 'jobs' | 'probes';
   /** Its good counts confirm no repair, because it cannot show a failure or cannot tell health checks from work. */
   readonly cannotConfirm?: true;
+  /** It counts the runs of an accepted command. That is only sent from its workload, and measures the whole application. */
+  readonly isCommand?: true;
   /** What looks wrong in the owner's definition of it. The API serves it as text. */
   readonly warning?: Statement | string;
 }

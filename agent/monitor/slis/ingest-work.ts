@@ -39,6 +39,7 @@ export function ingestWork(
     workloadId,
     isTrusted: !isPushed && (!isLogSli(measure) || isLogTrusted(monitor, workloadId, measure.name)),
     ...(measure.cannotConfirm && { cannotConfirm: true }),
+    ...(measure.isCommand && { isCommand: true }),
     ...(measure.warning && { warning: measure.warning }),
   };
   if (!showsSuccess && !monitor.work.list().some(({ id }) => id === sli.id)) return true;

@@ -111,16 +111,22 @@ export class WorkHistory {
 
   /** Drops the SLIs that have been silent for an hour, unless an outage explains that. */
   expire(nowMs: number, isDown: (workloadId: string) => boolean): void {
-    for (const [id, { sli, pool, steps, covered }] of this.#byId) {
+    for (const [id, { sli, steps, covered }] of this.#byId) {
       for (const [reporter, spans] of covered)
         if (spans.every(({ toMs }) => nowMs - toMs > hourMs)) covered.delete(reporter);
       const silentMs = nowMs - (steps.at(-1)?.toMs ?? 0);
       // It is far below 0 after the clock was set back.
       if (silentMs > -10 * minuteMs && (silentMs <= hourMs || isDown(sli.workloadId))) continue;
-      this.#byId.delete(id);
-      this.#sizes[pool] -= 1;
-      this.#list = null;
+      this.remove(id);
     }
+  }
+
+  remove(sliId: string): void {
+    const entry = this.#byId.get(sliId);
+    if (entry === undefined) return;
+    this.#byId.delete(sliId);
+    this.#sizes[entry.pool] -= 1;
+    this.#list = null;
   }
 
   #entryOf(sli: Sli, pool: Pool): Entry | null {

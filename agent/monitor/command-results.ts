@@ -1,0 +1,23 @@
+import type { CommandObservation } from '../../model/observation.ts';
+import type { Sli } from '../../model/telemetry/sli.ts';
+
+/** What one accepted probe, inspection or gauge has shown. */
+export interface CommandResults {
+  last: CommandObservation;
+  /** An inspection's newest healthy outputs, oldest first. The last may have been taken before a fault was noticed. */
+  healthy: readonly CommandObservation[];
+  /** When the first of a probe's failures since its last pass ended. */
+  failingSinceMs: number | null;
+  /** Why a probe's failures say nothing of the application: its program is `missing`, or counted `work-is-good`. */
+  suspicion: 'missing' | 'work-is-good' | null;
+}
+
+/** An HTTP probe of the same workload may have the same name. */
+const sliPrefix = 'command-';
+
+export const sliNameOfProbe = (name: string): string => `${sliPrefix}${name}`;
+
+export const resultsOfSli = (
+  { commands }: { readonly commands: ReadonlyMap<string, CommandResults> },
+  { name, isCommand }: Sli,
+): CommandResults | undefined => (isCommand ? commands.get(name.slice(sliPrefix.length)) : undefined);
