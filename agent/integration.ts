@@ -7,6 +7,7 @@ import type { Condition, ConditionType, StatusCause } from '../model/conditions/
 import type { LogCause } from '../model/conditions/user-cause.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
 import type { InventoryPart } from '../model/inventory.ts';
+import type { CommandRun, ContainerCommand } from '../model/investigation/container-command.ts';
 import type {
   ContainerLog,
   Inspection,
@@ -14,7 +15,6 @@ import type {
   SeriesDeviation,
   SeriesSearchRequest,
 } from '../model/investigation/inspection.ts';
-import type { CommandRun, ContainerCommand } from '../model/investigation/container-command.ts';
 import type { ObjectReader } from '../model/investigation/object-reader.ts';
 import type { Translate } from '../model/messages/language.ts';
 import type { LogLine, TrustLevel } from '../model/observation.ts';

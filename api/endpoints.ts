@@ -114,6 +114,13 @@ export const apiEndpoints = {
     scope: 'read',
     summary: 'Telemetry sources: delay, completeness, and dropped data with its fix',
   },
+  commandResults: {
+    method: 'get',
+    path: '/v1/commands',
+    scope: 'read',
+    summary:
+      'The last result of each accepted probe, inspection and gauge, and whether a probe is suspect; output needs the scope inspect',
+  },
   fleet: {
     method: 'get',
     path: '/v1/fleet',

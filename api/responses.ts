@@ -10,6 +10,7 @@ import type { AlertHygiene } from '../views/alert-hygiene.ts';
 import type { ApprovalView } from '../views/approvals.ts';
 import type { RequiredApprover } from '../views/approver.ts';
 import type { ChangeSetView } from '../views/changes.ts';
+import type { CommandRow } from '../views/command-results.ts';
 import type { DecisionView } from '../views/decision.ts';
 import type { EntityListView, EntityView } from '../views/entities/types.ts';
 import type { calibrationView, feedbackView } from '../views/feedback.ts';
@@ -49,6 +50,7 @@ export interface ApiResponseBodies {
   readonly healthz: { readonly status: 'ok'; readonly version: string };
   readonly readyz: { readonly status: 'ready' };
   readonly status: Overview;
+  readonly commandResults: { readonly commands: readonly CommandRow[] };
   readonly sources: { readonly sources: readonly SourceRow[] };
   readonly fleet: { readonly fleet: FleetView | null };
   readonly incidents: IncidentPage;

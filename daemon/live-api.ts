@@ -25,6 +25,7 @@ import { escapeForDisplay } from '../model/text.ts';
 import type { PageDetailsOf } from '../notifiers/page-actuator.ts';
 import type { AgentApi, AgentResourceUsage, AgentStatus } from '../views/agent-api.ts';
 import { briefForReader } from '../views/brief.ts';
+import { commandRows } from '../views/command-results.ts';
 import { diskWarnings } from '../views/forecasts.ts';
 import { newLogLinesOf } from '../views/new-log-lines.ts';
 import { nodeGroupViews } from '../views/node-groups.ts';
@@ -144,6 +145,7 @@ export function createLiveAgentApi(
       own: own(),
     }),
     sources: () => replicas?.leaderStatus()?.sources ?? sourcesView(agent().monitor, problems, clock.nowMs()),
+    commandResults: (mayInspect) => commandRows(agent().monitor, mayInspect),
     ...investigatorApi,
     investigator: new Investigations({ ...investigatorApi, live: () => api }, investigating),
     noteProblem: (source, message) => noteProblem(problems, source, message, clock.nowMs()),

@@ -21,6 +21,7 @@ import { toStateDirDiskError } from '../stores/journal-error.ts';
 import { webUiRoutes } from '../web/routes.ts';
 import { loadDiskModel, loadPrompts } from './agent-files.ts';
 import { announceNotifications } from './announce-notifications.ts';
+import { withCommands } from './commands/with-commands.ts';
 import type { DaemonOptions, LeadershipOptions } from './daemon-options.ts';
 import { joinAgentGroup, restrictPassiveGroupMember } from './group-member.ts';
 import { startAgentHeartbeat } from './heartbeat.ts';
@@ -133,7 +134,13 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers' | 'reviewed'>, o
   openStateDir(config);
   const names = openSecrets(options, opened);
   reviewed.refresh();
-  const { observed, looks, recorder, search } = observe(options, integrated, names, { ...time, calls }, () => api);
+  const { observed, looks, recorder, search } = observe(
+    { ...options, reviewed },
+    integrated,
+    names,
+    { ...time, calls },
+    () => api,
+  );
   const watched = withPager(observed, notifiers, () => api, config);
   const { slos, ...rest } = await withRunbooks(agentOptionsOf(options, watched), options);
   const inference = await ModelSupervisor.open({ ...options, onProblem: (problem) => onProblem('models', problem) });
@@ -214,21 +221,29 @@ async function withRunbooks(
   return { ...agentOptions, runbooks: await readRunbooksIn(config.runbooks, onProblem) };
 }
 
-/** Adds the agent's own probes, looks and searches of series to what the integrations report, and records all of it. */
+/** Adds the agent's own probes, commands, looks and searches of series to what the integrations report, and records all of it. */
 function observe(
-  { config, integrations, logger }: Pick<LeadershipOptions, 'config' | 'integrations' | 'logger'>,
+  options: Pick<LeadershipOptions, 'config' | 'integrations' | 'logger' | 'reviewed'>,
   integrated: OpenedIntegrations,
   names: SecretPseudonymizer,
   ports: IntegrationPorts,
   api: () => Pick<LiveAgentApi, 'acting'>,
 ) {
+  const { config, integrations, logger, reviewed } = options;
   const stoppable = { ...ports, isStopped: () => hasStopFile(config) || Boolean(api().acting()?.guard.stop) };
   const looks = new Looks(lookTargetsOf(config, integrations, ports), stoppable, () => api().acting());
   const recorder = new Recorder(ports.clock);
   const probed = withProbes(integrated, probesIn(config.slis), stoppable, () => api().acting()?.monitor);
+  const commanded = withCommands(
+    probed,
+    () => reviewed.commands,
+    options,
+    stoppable,
+    () => api().acting(),
+  );
   const onProblem = (problem: string) => logger.error({ source: 'series-search' }, redactText(problem));
   const search = startSeriesSearch({ config, integrations }, ports, () => api().acting(), onProblem);
-  const observed = recorder.watch(search.watch(looks.watch(withPseudonymizedSecrets(names, probed))));
+  const observed = recorder.watch(search.watch(looks.watch(withPseudonymizedSecrets(names, commanded))));
   return { looks, recorder, search, observed };
 }
 

@@ -22,6 +22,7 @@ import type { SloStatus } from '../model/telemetry/slo-status.ts';
 import type { AgentMode } from '../model/verdict.ts';
 import type { AbnormalSeries } from './abnormal-series.ts';
 import type { Investigator } from './answers/investigator.ts';
+import type { CommandRow } from './command-results.ts';
 import type { EntityListQuery, EntityListView, EntityView } from './entities/types.ts';
 import type { FleetView } from './fleet/fleet.ts';
 import type { IncidentRecording } from './incident-recording.ts';
@@ -154,6 +155,7 @@ export interface AgentApi {
   status(detail?: 'brief'): AgentStatus;
   /** The telemetry sources and what each one delivers. */
   sources(): readonly SourceRow[];
+  commandResults?(mayInspect: boolean): readonly CommandRow[];
   /** The last known state of all agents that share this agent's database. Null if there is no shared database. */
   fleet(): FleetView | null;
   /** Runs all diagnostic queries of every integration that knows the entity. */

@@ -7,6 +7,7 @@ import { phrase, t, translated } from '../model/messages/language.ts';
 import type { TrustLevel } from '../model/observation.ts';
 import { mean } from '../model/statistics.ts';
 import { escapeForDisplay } from '../model/text.ts';
+import { commandProblems } from './command-results.ts';
 
 /** The last problem that a collector reported for its source. */
 export interface SourceProblem {
@@ -94,7 +95,7 @@ export function sourcesView(
   });
 }
 
-/** The queries that fail now, and the samples that are being dropped for their name. */
+/** The queries and probes that measure nothing now, and the samples that are being dropped for their name. */
 export function currentSourceProblems(
   monitor: Monitor,
   problems: ReadonlyMap<string, SourceProblem>,
@@ -108,6 +109,7 @@ export function currentSourceProblems(
       ...(unknown ? [t`samples dropped: ${unknown.says}; ${unknown.fix}`] : []),
     ].map((text) => escapeForDisplay(`${name}: ${text}`, 500));
   });
+  sourceProblems.push(...commandProblems(monitor));
   return sourceProblems.length === 0 ? {} : { sourceProblems };
 }
 

@@ -17,7 +17,13 @@ const sliPrefix = 'command-';
 
 export const sliNameOfProbe = (name: string): string => `${sliPrefix}${name}`;
 
-export const resultsOfSli = (
-  { commands }: { readonly commands: ReadonlyMap<string, CommandResults> },
-  { name, isCommand }: Sli,
-): CommandResults | undefined => (isCommand ? commands.get(name.slice(sliPrefix.length)) : undefined);
+export const probeNameOf = ({ name }: Sli): string => name.slice(sliPrefix.length);
+
+type Results = { readonly commands: ReadonlyMap<string, CommandResults> };
+
+export const resultsOfSli = ({ commands }: Results, sli: Sli): CommandResults | undefined =>
+  sli.isCommand ? commands.get(probeNameOf(sli)) : undefined;
+
+/** Whether this is the name of a command probe's SLI, and no run of that probe is known. */
+export const isUnknownProbe = ({ commands }: Results, sliName: string | null): boolean =>
+  sliName?.startsWith(sliPrefix) === true && !commands.has(sliName.slice(sliPrefix.length));

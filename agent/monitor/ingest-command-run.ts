@@ -11,7 +11,8 @@ export function ingestCommandRun(monitor: Monitor, run: CommandObservation): voi
   const { name, list, result } = run;
   if (result === 'withdrawn') {
     monitor.commands.delete(name);
-    for (const sli of monitor.work.list()) if (sli.isCommand && sli.name === sliNameOfProbe(name)) monitor.work.remove(sli.id);
+    for (const sli of monitor.work.list())
+      if (sli.isCommand && sli.name === sliNameOfProbe(name)) monitor.work.remove(sli.id);
     return;
   }
   const results = monitor.commands.get(name) ?? { last: run, healthy: [], failingSinceMs: null, suspicion: null };

@@ -1,4 +1,3 @@
-import { ingestCommandRun } from './ingest-command-run.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { isSameData, withUnchangedFields } from '../../model/collections/same-data.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -11,6 +10,7 @@ import { callMetricSamples } from './calls/call-metrics.ts';
 import { withCounterSubject } from './counter-subjects.ts';
 import { addClusterEvent, queueSecurityEvent } from './event-queues.ts';
 import { withQueriedTopology } from './evidence.ts';
+import { ingestCommandRun } from './ingest-command-run.ts';
 import { isSameInventoryVersion, mergeInventory, type SourceInventorySnapshot } from './merge-inventory.ts';
 import {
   hasEngine,

@@ -1,4 +1,3 @@
-import type { CommandResults } from './command-results.ts';
 import type { Profile } from '../../config/profile.ts';
 import { mayAllBeScaledToZero } from '../../model/capacity/serverless.ts';
 import { isSameData } from '../../model/collections/same-data.ts';
@@ -22,6 +21,7 @@ import type { IntegrationCapabilities } from '../integration.ts';
 import { Activity } from './activity.ts';
 import type { EntityAliases } from './aliases.ts';
 import { CallMap } from './calls/call-map.ts';
+import type { CommandResults } from './command-results.ts';
 import type { DeclaredRoles, RoleSettings } from './declared-roles.ts';
 import { FatalLogLines } from './fatal-log-lines.ts';
 import { InstanceCountBaseline } from './instance-count-baseline.ts';

@@ -38,6 +38,7 @@ type ReadNames =
   | 'status'
   | 'statusText'
   | 'sources'
+  | 'commandResults'
   | 'fleet'
   | 'incidents'
   | 'incident'
@@ -70,6 +71,9 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
     status: ({ context }) => overviewFor(agent, context.get('caller'), clock.nowMs()),
     statusText: ({ context, query }) => printedStatus(overviewFor(agent, context.get('caller'), clock.nowMs()), query),
     sources: () => ({ sources: agent.sources() }),
+    commandResults: ({ context }) => ({
+      commands: agent.commandResults?.(readerOf(agent, context.get('caller')).mayInspect === true) ?? [],
+    }),
     fleet: () => ({ fleet: agent.fleet() }),
     incidents: ({ query }) => incidentPage(agent.knowledge(), query, clock.nowMs()),
     ...investigatedHandlers({ agent, clock }),

@@ -71,7 +71,9 @@ export const probeCommandSchema = reading.extend({
   work: z
     .enum(['requests', 'jobs'])
     .optional()
-    .describe('the kind of counted work that it imitates; default: `requests` if it only calls curl or wget, else `jobs`'),
+    .describe(
+      'the kind of counted work that it imitates; default: `requests` if it only calls curl or wget, else `jobs`',
+    ),
 });
 export const inspectionCommandSchema = reading;
 export const gaugeCommandSchema = reading.extend({ every: every.describe('time between two runs; default: 1m') });

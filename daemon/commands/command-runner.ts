@@ -8,7 +8,7 @@ import { applicationOfReading, type InspectionNeeds, inspectionNeedsOf, whyInspe
 import { type Reading, readingsIn, workOfProbe } from './readings.ts';
 import type { ReadingResult } from './run-reading.ts';
 
-export const commandSource = 'commands';
+export const commandSource = 'accepted-commands';
 
 /** Of inspections and gauges. A probe never waits for them. */
 const parallelMax = 4;

@@ -42,7 +42,7 @@ export function inspectionNeedsOf(
   const newsOf = ({ id, decisionIds }: Incident) => {
     const decisions = decisionIds.flatMap((one) => knowledge.decisions.get(one) ?? []);
     const actions = decisions.flatMap(({ actions, outcome }) =>
-      [...actions.values()].map(({ result }) => [Boolean(result), outcome?.result]),
+      [...actions.values()].map(({ state }) => [state, outcome?.result]),
     );
     return [id, actions].join();
   };

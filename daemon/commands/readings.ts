@@ -25,7 +25,8 @@ const defaults = {
 export function readingOf(listed: ListedCommand): Reading | null {
   if (listed.kind === 'repairs') return null;
   const entry = listed.entry as CommandOf<'probes'>;
-  const { timeout: timeoutMs = defaults[listed.kind].timeoutMs, every: everyMs = defaults[listed.kind].everyMs } = entry;
+  const { timeout: timeoutMs = defaults[listed.kind].timeoutMs, every: everyMs = defaults[listed.kind].everyMs } =
+    entry;
   return { list: listed.kind, entry, hash: commandHash(listed), timeoutMs, everyMs };
 }
 

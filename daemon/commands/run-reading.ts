@@ -32,7 +32,9 @@ export async function runReading(monitor: Monitor, reading: Reading, ports: Read
   // The oldest replica is the same from run to run, so that its outputs can be compared.
   const [instance] = (indexInventory(inventory).instancesOfWorkload.get(workloadId) ?? [])
     .filter(({ state }) => state === 'running')
-    .sort((a, b) => Number(isInstanceReady(b)) - Number(isInstanceReady(a)) || (a.startedAtMs ?? 0) - (b.startedAtMs ?? 0));
+    .sort(
+      (a, b) => Number(isInstanceReady(b)) - Number(isInstanceReady(a)) || (a.startedAtMs ?? 0) - (b.startedAtMs ?? 0),
+    );
   if (instance === undefined) return unknown(t`no replica of ${workloadId} is running`);
   const access = ports.containerOf(monitor, instance.id);
   if (access === undefined) return unknown(t`the agent cannot run commands in ${instance.id}`);
@@ -78,7 +80,10 @@ function gaugeIn(lines: readonly string[]): ReadingResult['gauge'] {
 function shownLines({ list }: Reading, lines: readonly string[]): string[] {
   const redactor = new LogRedactor();
   const read = list === 'probes' ? lines : lines.slice(0, linesMax);
-  const shown = read.map((line) => redactor.redact('', line.replaceAll('\t', '  '))).slice(-linesMax).map(sanitizeText);
+  const shown = read
+    .map((line) => redactor.redact('', line.replaceAll('\t', '  ')))
+    .slice(-linesMax)
+    .map(sanitizeText);
   const leftOut = lines.length - shown.length;
   const note = leftOut > 0 ? [t`… ${leftOut} lines are left out`] : [];
   return list === 'probes' ? [...note, ...shown] : [...shown, ...note];

@@ -10,7 +10,7 @@ import { runReading } from './run-reading.ts';
 const checkEveryMs = 500;
 
 /**
- * Adds the accepted probes, inspections and gauges as a queried source. It is added without any too, because the owner may
+ * Adds the accepted probes, inspections and gauges as a collector. It is added without any too, because the owner may
  * accept the first while the agent runs.
  * @param commands only accepted entries; the same object until the file changes
  * @param acting null on a standby, which runs nothing
@@ -42,6 +42,5 @@ export function withCommands(
     },
     readFacts: (_, done) => void timer.setAt(clock.nowMs(), () => done({ ok: true, observations: [] })),
   };
-  const role = { name: commandSource, trust: 'queried', owns: [], actions: [] } as const;
-  return { ...opened, roles: [...opened.roles, role], collectors: [...opened.collectors, collector] };
+  return { ...opened, collectors: [...opened.collectors, collector] };
 }

@@ -38,7 +38,8 @@ export function suggestRoles(joined: JoinedScans, { services }: Stack): Suggeste
 }
 
 const speaksHttp = (id: string, scope: ServiceScope): boolean =>
-  answersRequests(scope, id) || scope.monitor.work.list().some((sli) => sli.workloadId === id && sli.unit !== 'jobs');
+  answersRequests(scope, id) ||
+  scope.monitor.work.list().some((sli) => sli.workloadId === id && sli.unit !== 'jobs' && !sli.isCommand);
 
 /** The guard's judgement, with what only the view of the whole stack adds to it. */
 function roleOf(

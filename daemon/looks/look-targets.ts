@@ -12,9 +12,9 @@ import { recognize } from '../../config/profile-recognition.ts';
 import type { LookTarget } from '../../investigate/looks/look-target.ts';
 import { idsNamed } from '../../model/cluster/entity-alias.ts';
 import type { InventoryPart } from '../../model/inventory.ts';
-import type { IntegrationPorts } from '../open-integrations.ts';
-import { containerAccessOf } from '../container-access.ts';
 import { lookBytesMax } from '../../model/investigation/look.ts';
+import { containerAccessOf } from '../container-access.ts';
+import type { IntegrationPorts } from '../open-integrations.ts';
 
 export interface AllowedTarget extends LookTarget {
   readonly source: string;

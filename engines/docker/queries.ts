@@ -1,13 +1,13 @@
 import type Docker from 'dockerode';
 import type { ContainerSubject } from '../../agent/integration.ts';
-import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
 import type { CommandRun, ContainerCommand } from '../../model/investigation/container-command.ts';
+import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
 import type { Translate } from '../../model/messages/language.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { runInContainer } from '../shared/run-in-container.ts';
 import { createLazyDockerClient } from './client.ts';
-import { learnContainerSecrets } from './container-secrets.ts';
 import { processesOfContainer } from './container-processes.ts';
+import { learnContainerSecrets } from './container-secrets.ts';
 
 const linesMax = 30;
 

@@ -1,10 +1,10 @@
 import type { ContainerSubject, EngineQuerySubject } from '../../agent/integration.ts';
-import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
 import type { CommandRun, ContainerCommand } from '../../model/investigation/container-command.ts';
+import { type ContainerLog, type Inspection, searchedLinesMax } from '../../model/investigation/inspection.ts';
 import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
-import { runInContainer } from '../shared/run-in-container.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
+import { runInContainer } from '../shared/run-in-container.ts';
 import { kubeCollectionPath, withKubeSelectorQuery } from './collections.ts';
 import { containerStatusesOf } from './conditions/availability.ts';
 import { rolloutBlockingFields } from './conditions/workloads.ts';

@@ -6,8 +6,8 @@ import {
 import type { InstanceCommand } from '../../model/actions/custom-action.ts';
 import type { ContainerCommand } from '../../model/investigation/container-command.ts';
 import { commandResponse, runInInstances } from '../shared/instance-commands.ts';
-import { type ContainerProcesses, runInContainer } from '../shared/run-in-container.ts';
 import { KubeApiError } from '../shared/kube-api.ts';
+import { type ContainerProcesses, runInContainer } from '../shared/run-in-container.ts';
 import {
   ActionRefusedError,
   assertMayWrite,

@@ -1,6 +1,6 @@
-import type { CommandRun } from '../../model/investigation/container-command.ts';
 import { type EngineActionResponse, refusedActionResponse } from '../../model/actions/action-answer.ts';
 import type { InstanceCommand } from '../../model/actions/custom-action.ts';
+import type { CommandRun } from '../../model/investigation/container-command.ts';
 
 /** Keeps the beginning of a command's output, however much it prints. */
 export class BoundedOutput {

@@ -47,7 +47,15 @@ export async function runInContainer(
   const usesStdin = !processes.setsVariables && Object.keys(env).length > 0;
   const place = { user, workdir, ...(usesStdin ? { stdin: variablesLine(env) } : { env }) };
   const seconds = Math.ceil(timeoutMs / 1_000);
-  const supervised = ['sh', '-c', supervisorScript, supervisorName, String(seconds), usesStdin ? 'stdin' : '-', ...exec];
+  const supervised = [
+    'sh',
+    '-c',
+    supervisorScript,
+    supervisorName,
+    String(seconds),
+    usesStdin ? 'stdin' : '-',
+    ...exec,
+  ];
   const started = await start(processes, { ...place, exec: supervised }, signal);
   const startedAtMs = performance.now();
   const run = await read(started, command, 1_000 * seconds + endingTakesMs);

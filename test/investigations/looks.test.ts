@@ -70,10 +70,9 @@ test('a model that could already read inspections learns table names only if the
   expect(hidesLockDetails(null, all)).toBe(false);
 });
 
-test.each(lookNames)('a runtime that cannot start the program of %s gives a short reason', async (name) => {
-  const error =
-    'OCI runtime exec failed: unable to start container process: exec: "sh": executable file not found in $PATH';
-  expect((await takeLook(name, printing(error, 126))).problem).toBe('cannot look: the image has no sh');
+test.each(lookNames)('an image that lacks the program of %s gives a short reason', async (name) => {
+  const target = { ...printing(''), run: () => Promise.reject(new Error('the image has no sh')) };
+  expect((await takeLook(name, target)).problem).toBe('cannot look: the image has no sh');
 });
 
 test.each([
@@ -199,9 +198,7 @@ test.runIf(canRun('openssl'))(
     const server = createServer({ key: readFileSync(join(cwd, 'key')), cert: readFileSync(join(cwd, 'cert')) });
     const frame = (channel: number, text: string) => Buffer.of(0x82, text.length + 1, channel, ...Buffer.from(text));
     server.on('upgrade', ({ url }, socket) => {
-      if (
-        url !== '/api/v1/namespaces/shop/pods/db-0/exec?container=main&stdout=true&stderr=true&command=df&command=-Pk'
-      )
+      if (!/^\/api\/v1\/namespaces\/shop\/pods\/db-0\/exec\?container=main&.*&command=df&command=-Pk$/.test(url ?? ''))
         return void socket.end('HTTP/1.1 403 Forbidden\r\n\r\n{"message":"forbidden"}');
       socket.write('HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
       socket.end(Buffer.concat([frame(1, '/dev/sdb 64 64 0 100% /data'), frame(3, '{"status":"Success"}')]));
@@ -219,13 +216,13 @@ users: [{ name: a, user: { token: made-up } }]`,
     const lookAt = (id: string) =>
       takeLook('space', {
         ...printing(''),
-        run: (command) =>
+        run: (exec) =>
           execInPod(
             { kubeconfig, context: 'a' },
             { kind: 'instance', id, name: 'db-0', container: 'main' },
-            command,
+            { exec, timeoutMs: 20_000 },
             AbortSignal.timeout(20_000),
-          ),
+          ).then((run) => ({ code: 0, ...run })),
       });
     expect(await lookAt('shop/db-0')).toMatchObject({ findings: [{ cause: 'no-space' }] });
     expect((await lookAt('bank/db-0')).problem).toMatch(/cannot look.*forbidden/);

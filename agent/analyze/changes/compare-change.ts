@@ -61,7 +61,7 @@ export function compareChange(
     ['checking', !isSettled],
     ['better', good.some(({ before }) => before.state === 'bad')],
     ['differs', counters.length + templates.length > 0],
-    ['same', slis.some(({ after }) => after.state !== 'unknown')],
+    ['same', slis.some(({ after }) => after.state !== 'unknown' && !after.sli.isCommand)],
   ] as const;
   return {
     result: results.find(([, applies]) => applies)?.[0] ?? 'unmeasured',

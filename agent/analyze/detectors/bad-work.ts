@@ -2,6 +2,7 @@ import { isInstanceReady } from '../../../model/inventory.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import { sum } from '../../../model/statistics.ts';
 import { isLogSli, type Sli, type WorkCounts } from '../../../model/telemetry/sli.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import { suspectChangesOf } from '../diagnose/suspect-changes.ts';
 import { changeShowsWithinMs, harmPagesAfterMs } from '../incidents/timing.ts';
@@ -11,6 +12,7 @@ import { failingLastsMs, startUpMs } from '../services/symptoms.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
 import {
   describeBadWork,
+  failedStepsOf,
   hasLossLasted,
   isMostWorkLost,
   isStillFailing,
@@ -18,6 +20,7 @@ import {
   slisBeside,
 } from '../slis/bad-work.ts';
 import { readSli, type SliReading } from '../slis/read-sli.ts';
+import { markSuspectProbes } from '../slis/suspect-probes.ts';
 import type { UsualWork } from '../slis/usual-work.ts';
 
 export interface BadWorkState {
@@ -50,7 +53,11 @@ const afterChange = { failuresMin: 20, overMsMin: 10_000 };
 /** Finds trusted SLIs whose work fails or has stalled, for longer than a restart explains or plainly since a change. */
 export function findBadWork(context: AnalysisContext, state: BadWorkState): Finding[] {
   const { monitor, inventory, nowMs } = context;
-  if (Math.abs(nowMs - state.checkedAtMs) < checkEveryMs) return [...state.findings.values()];
+  const hasProbeFailed = monitor.commands
+    .values()
+    .some(({ last, failingSinceMs }) => failingSinceMs !== null && last.observedAtMs >= state.checkedAtMs);
+  if (Math.abs(nowMs - state.checkedAtMs) < checkEveryMs && !hasProbeFailed) return [...state.findings.values()];
+  markSuspectProbes(context);
   const slis = monitor.work.list();
   const unready =
     slis.length === 0
@@ -73,6 +80,7 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
       if (reading.reason === 'stalled') state.stalledAtMs.set(sli.id, nowMs);
       const isSure =
         onsetMs !== undefined ||
+        (sli.isCommand && outlastsStarts(context, reading)) ||
         isLasting(context, reading) ||
         followsChange(context, state, reading) ||
         followsStall(context, state, reading);
@@ -110,6 +118,20 @@ const isLasting = (context: AnalysisContext, reading: SliReading): boolean =>
     reading,
     reading.reason === 'stalled' && !isLogSli(reading.sli) ? harmPagesAfterMs : failingLastsMs,
   );
+
+/** Two failures of a command probe are harm, unless both may be the short downtime of a start in its application. */
+function outlastsStarts(context: AnalysisContext, reading: SliReading): boolean {
+  const { monitor, inventory, topology } = context;
+  const failed = failedStepsOf(context, reading);
+  const lastAtMs = failed.at(-1)?.toMs ?? reading.sinceMs;
+  const isStarting = inventory.instances.some(
+    ({ workloadId, startedAtMs }) =>
+      lastAtMs - (startedAtMs ?? 0) < startUpMs &&
+      !topology.jobs.has(workloadId) &&
+      applicationOf(monitor, workloadId) === reading.sli.application,
+  );
+  return !isStarting || lastAtMs - reading.sinceMs >= failingLastsMs;
+}
 
 /** Since when a workload and all that it calls have served. Failures before then may be the downtime of a restart. */
 function servingSinceMs({ topology }: AnalysisContext, { unreadyAtMs }: BadWorkState, sli: Sli): number {

@@ -97,7 +97,7 @@ function judge(context: AnalysisContext, id: SeriesId, counter: WatchedCounter, 
 
 /** A counter that starts may count a new feature as well as refusals. */
 function isWorkGood(context: AnalysisContext, workloadId: string): boolean {
-  const slis = slisServedBy(context, [workloadId]).filter(({ isTrusted }) => isTrusted);
+  const slis = slisServedBy(context, [workloadId]).filter(({ isTrusted, isCommand }) => isTrusted && !isCommand);
   return applicationStateOf(slis.map((sli) => readSli(context, sli))) === 'good';
 }
 

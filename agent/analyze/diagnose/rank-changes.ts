@@ -11,6 +11,7 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import { minuteMs } from '../../../model/time.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
 import { incidentOfEarlierState } from '../changes/blamed-states.ts';
 import { isClearedByEvents } from '../changes/cleared-change.ts';
@@ -182,6 +183,17 @@ function mayCauseFaults({ isOwn, traits, ended, workloadIds }: RecordedChange, {
 
 const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z0-9]+(?:[-_.][a-z0-9]+)*/g) ?? [];
 
+/** The work of a failing command probe may need any workload of its application. */
+function probedIds({ monitor, topology }: Scope, signals: readonly Signal[]): string[] {
+  const failing = monitor?.work
+    .list()
+    .filter(({ isCommand, name }) => isCommand && signals.some(({ metric }) => metric === name));
+  if (!monitor || !failing?.length) return [];
+  return [...topology.workloads.keys()].filter((id) =>
+    failing.some(({ application }) => applicationOf(monitor, id) === application),
+  );
+}
+
 function faultOf(scope: Scope): Fault {
   const { incident, diagnosis, topology, monitor } = scope;
   const signals = scope.signals.filter(({ severity, kind }) => severity !== 'info' && kind !== 'changed');
@@ -199,7 +211,7 @@ function faultOf(scope: Scope): Fault {
   const ofCulprit = signals.filter(
     ({ entity }) => entity.kind !== 'queue' && servicesBehind(topology, entity).some((id) => culpritIds.includes(id)),
   );
-  const calledIds = withAllCallees(topology, [...failingIds, ...culpritIds]);
+  const calledIds = withAllCallees(topology, [...failingIds, ...culpritIds, ...probedIds(scope, signals)]);
   const texts = conditions.flatMap(({ summary, evidence }) => [summary, ...evidence]).map(quotedValuesOf);
   return {
     ...scope,

@@ -155,7 +155,7 @@ function isNeeded(scope: ServiceScope, id: string): boolean {
   if (infrastructureName.test(id) || exportedBy(topology, id).length > 0) return false;
   if (topology.workloads.get(id)?.carriesNoService) return false;
   if (calleesOf(topology, id).length > 0 || queuesReadBy(topology, id).length > 0) return true;
-  const others = slisBeside(scope, [id]).filter(({ isTrusted }) => isTrusted);
+  const others = slisBeside(scope, [id]).filter(({ isTrusted, isCommand }) => isTrusted && !isCommand);
   const isGraphKnown = others.some(({ workloadId }) => calleesOf(topology, workloadId).length > 0);
   return !isGraphKnown || others.some(({ workloadId }) => workloadId === id) || stateOf(scope, others) !== 'good';
 }
@@ -172,7 +172,8 @@ export function slisCovering({ monitor, topology }: ServiceScope, id: string): S
     .filter(({ workloadId }) => [workloadId, ...sendersOf(topology, workloadId)].some((served) => waiting.has(served)));
 }
 
-const canConfirm = ({ isTrusted, cannotConfirm }: Sli): boolean => isTrusted && !cannotConfirm;
+/** Real work may ask for more than a command probe does. */
+const canConfirm = ({ isTrusted, cannotConfirm, isCommand }: Sli): boolean => isTrusted && !cannotConfirm && !isCommand;
 
 const stateOf = (scope: ServiceScope, slis: readonly Sli[]): SliState =>
   applicationStateOf(slis.map((sli) => readSli(scope, sli)));

@@ -5,7 +5,9 @@ import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { wellKnownMetric } from '../../../model/telemetry/metrics.ts';
 import { type Slo, sloErrorsMetric } from '../../../model/telemetry/slo.ts';
+import { minuteMs } from '../../../model/time.ts';
 import { signalShapeOf } from '../../knowledge/signal-shapes.ts';
+import { isUnknownProbe, resultsOfSli } from '../../monitor/command-results.ts';
 import { seriesOfEntity } from '../../monitor/series-store.ts';
 import { counterIncrease } from '../../monitor/series-window.ts';
 import { queueRecoveryThreshold } from '../detectors/backlog.ts';
@@ -141,7 +143,10 @@ function silentReplicaRecovery(
 function workRecovery(context: AnalysisContext, signal: Signal): RecoveryStatus {
   const reading = readSliOfSignal(context, signal);
   const awaited = statement('awaits-samples', { entity: signal.entity.id, metric: null });
-  if (reading === undefined) return context.nowMs - (context.monitor.beganAtMs ?? 0) > historyMs ? 'removed' : awaited;
+  // Every accepted probe has reported within its longest timeout, so one that has not was withdrawn.
+  const waitMs = isUnknownProbe(context.monitor, signal.metric) ? 3 * minuteMs : historyMs;
+  if (reading === undefined) return context.nowMs - (context.monitor.beganAtMs ?? 0) > waitMs ? 'removed' : awaited;
+  if (resultsOfSli(context.monitor, reading.sli)?.suspicion) return 'removed';
   if (isWorkLost(reading)) return describeBadWork(reading);
   return reading.state === 'unknown' ? awaited : 'recovered';
 }

@@ -1,4 +1,5 @@
 import { type Sli, type SliState, totalWork } from '../../../model/telemetry/sli.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { sendersOf, servicesBehind, taskQueuesOf, withAllCallers } from '../services/service-graph.ts';
@@ -6,11 +7,12 @@ import { rateSliOf } from './rate-slis.ts';
 import type { SliReading } from './read-sli.ts';
 import { uncountedQueuesOf } from './waiting-work.ts';
 
-/** The SLIs whose work passes through these workloads. */
+/** The SLIs whose work passes through these workloads. That of a command probe may pass through all of its application. */
 export function slisServedBy(scope: ServiceScope, workloadIds: readonly string[]): Sli[] {
   const { monitor, topology } = scope;
   const served = withAllCallers(topology, workloadIds);
-  return monitor.work.list().filter(({ workloadId }) => {
+  return monitor.work.list().filter(({ workloadId, isCommand, application }) => {
+    if (isCommand) return workloadIds.some((id) => applicationOf(monitor, id) === application);
     const consumers = uncountedQueuesOf(scope, workloadId).flatMap((queue) => servicesBehind(topology, queue));
     return [workloadId, ...sendersOf(topology, workloadId), ...consumers].some((id) => served.has(id));
   });

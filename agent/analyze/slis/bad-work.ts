@@ -3,6 +3,7 @@ import { describeWork } from '../../../model/messages/work-counts.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { badRatioOf, type Sli, sumWork } from '../../../model/telemetry/sli.ts';
+import { probeNameOf } from '../../monitor/command-results.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import type { ServiceScope } from '../services/readings.ts';
@@ -15,8 +16,9 @@ export function slisBeside({ monitor }: Pick<ServiceScope, 'monitor'>, workloadI
   return monitor.work.list().filter(({ application }) => applications.has(application));
 }
 
+/** A command probe is not among them, because it is only sent from its workload. */
 export const trustedSlisOf = ({ monitor }: Pick<ServiceScope, 'monitor'>, workloadId: string): Sli[] =>
-  monitor.work.list().filter((sli) => sli.isTrusted && sli.workloadId === workloadId);
+  monitor.work.list().filter((sli) => sli.isTrusted && !sli.isCommand && sli.workloadId === workloadId);
 
 /** Work fails or does not end, as opposed to ending late. */
 export const isWorkLost = ({ reason }: SliReading): boolean => reason === 'failing' || reason === 'stalled';
@@ -28,6 +30,7 @@ export const isMostWorkLost = ({ reason, counts }: SliReading): boolean =>
 const outageRatio = 0.4;
 
 export function badWorkTitle({ sli, reason }: SliReading): Statement {
+  if (sli.isCommand) return templated(phrase('the probe {0} fails, sent from {1}'), probeNameOf(sli), sli.workloadId);
   if (reason === 'failing') return templated(phrase('work fails at {0}'), sli.workloadId);
   return templated(
     reason === 'stalled' ? phrase('work has stalled at {0}') : phrase('work is late at {0}'),
@@ -65,6 +68,8 @@ export function hasLossLasted(scope: ServiceScope, reading: SliReading, forMs: n
 
 /** The SLI behind a signal of bad work, as it reads now. */
 export function readSliOfSignal(scope: ServiceScope, { entity, metric, sinceMs }: Signal): SliReading | undefined {
-  const sli = trustedSlisOf(scope, entity.id).find(({ name }) => name === metric);
+  const sli = scope.monitor.work
+    .list()
+    .find((one) => one.isTrusted && one.workloadId === entity.id && one.name === metric);
   return sli && readSli(scope, sli, { onsetMs: sinceMs });
 }

@@ -14,6 +14,7 @@ import { consumersOf } from '../../monitor/topology.ts';
 import { newestVitals, type ServiceScope } from '../services/readings.ts';
 import { failingAbove } from '../services/symptoms.ts';
 import { isWorkDue } from './demand.ts';
+import { readProbeRuns } from './probe-runs.ts';
 import { isAveraged, rateSliOf, rateStepsOf } from './rate-slis.ts';
 import { type UsualWork, usualWorkOf } from './usual-work.ts';
 import { isDown, latenessOf, queueLatenessOf, uncountedQueuesOf } from './waiting-work.ts';
@@ -99,8 +100,7 @@ interface Evidence {
 /** The one reading of work: the state of an SLI at `scope.nowMs`, which may be in the past. */
 export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): SliReading {
   const evidence = evidenceOf(scope, sli, query);
-  const lost = restsOnAddedLines(evidence) ? null : (failing(evidence) ?? stalled(evidence) ?? stalledLog(evidence));
-  const verdict = lost ?? late(evidence) ?? goodOrUnknown(evidence);
+  const verdict = sli.isCommand ? readProbeRuns(scope, sli, evidence.steps) : verdictOnCounts(evidence);
   return {
     sli,
     ...verdict,
@@ -111,6 +111,11 @@ export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): Sl
     hasSlowed:
       verdict.reason === 'stalled' || (!evidence.isStale && (lullOf(evidence) !== null || hasPaused(evidence))),
   };
+}
+
+function verdictOnCounts(evidence: Evidence): Verdict {
+  const lost = restsOnAddedLines(evidence) ? null : (failing(evidence) ?? stalled(evidence) ?? stalledLog(evidence));
+  return lost ?? late(evidence) ?? goodOrUnknown(evidence);
 }
 
 /** Whether work ends well again. A backlog outlasts its cause, so work that is catching up counts. */
@@ -138,7 +143,9 @@ function evidenceOf(scope: ServiceScope, sli: Sli, query: SliQuery): Evidence {
   const usual = query.usual ?? usualWorkOf(all.filter(({ toMs }) => toMs <= onsetMs));
   const endMs = all.at(-1)?.toMs ?? nowMs;
   const periodMs = Math.max(window.minMs / 2, Math.min(...all.slice(-3).map(({ fromMs, toMs }) => toMs - fromMs)));
-  const isStale = all.length === 0 || nowMs - endMs > staleAfter.periods * periodMs + staleAfter.plusMs;
+  const isStale = sli.isCommand
+    ? readProbeRuns(scope, sli, all).reason === 'unmeasured'
+    : all.length === 0 || nowMs - endMs > staleAfter.periods * periodMs + staleAfter.plusMs;
   const steps = all.filter(({ fromMs }) => fromMs >= afterMs);
   return { scope, sli, all, steps, afterMs, onsetMs, usual, endMs, isStale };
 }
@@ -205,7 +212,7 @@ export const normalPauseMsMax = ({ perMs, pauseMs }: UsualWork): number =>
 /** Since when hardly any of the usual work has ended; null if it has, or if too little was due to tell. */
 function lullOf({ scope, sli, all, usual, endMs, isStale }: Evidence): Pick<Verdict, 'counts' | 'sinceMs'> | null {
   // The agent itself sets the pace of probes.
-  if (usual.perMs === 0 || (sli.source === 'probe' && !isStale)) return null;
+  if (usual.perMs === 0 || sli.isCommand || (sli.source === 'probe' && !isStale)) return null;
   const spanMs = normalPauseMsMax(usual);
   const fromMs = (isStale ? scope.nowMs : endMs) - spanMs;
   const recent = all.filter(({ toMs }) => toMs > fromMs);
@@ -321,7 +328,7 @@ const newestWorkOf = ({ steps, endMs }: Evidence): WorkCounts =>
 /** Whether the newest counts show no good work, although the usual pace would have brought some. */
 function hasPaused(evidence: Evidence): boolean {
   const { steps, usual } = evidence;
-  const wasDue = usual.pauseMs === 0 && (usual.perMs * window.minMs) / 2 >= goodMin;
+  const wasDue = !evidence.sli.isCommand && usual.pauseMs === 0 && (usual.perMs * window.minMs) / 2 >= goodMin;
   return wasDue && steps.length > 0 && newestWorkOf(evidence).good === 0;
 }
 

@@ -13,6 +13,7 @@ import {
   workStepsOf,
 } from '../../analyze/slis/read-sli.ts';
 import type { SliChange } from '../../analyze/slis/sli-change.ts';
+import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import type { AttemptGoal } from './attempt-goal.ts';
 
 /** One SLI of a plan's applications, before the plan and since its change took effect. */
@@ -23,6 +24,8 @@ export interface SliOfAttempt extends SliChange {
   readonly isDecisive: boolean;
   /** It only lacked the calls of what the plan changed. That those are back does not show that the caller's work succeeds. */
   readonly wasStarved: boolean;
+  /** It is a command probe, and another measure is still bad. Real work may ask for more than a probe does. */
+  readonly isContradicted?: boolean;
 }
 
 /** What the counts say of an attempt. */
@@ -36,8 +39,13 @@ export interface AttemptWork {
 }
 
 /** A repair is counted if the SLI that was bad now shows good work. */
-export const confirmsRepair = ({ before, after, isDecisive, wasStarved }: SliOfAttempt): boolean =>
-  isDecisive && !wasStarved && !after.sli.cannotConfirm && before.state === 'bad' && isWorkSucceeding(after);
+export const confirmsRepair = ({ before, after, isDecisive, wasStarved, isContradicted }: SliOfAttempt): boolean =>
+  isDecisive &&
+  !wasStarved &&
+  !isContradicted &&
+  !after.sli.cannotConfirm &&
+  before.state === 'bad' &&
+  isWorkSucceeding(after);
 
 /** The good work since the last failure, if a reading's window still holds failures that have ended; otherwise null. */
 function readSinceFailuresEnded(scope: ServiceScope, reading: SliReading): SliReading | null {
@@ -117,6 +125,9 @@ export function readAttemptWork(
     };
   });
   const isWeakEnough = goal.restsOnText && !slis.some(({ before }) => before.state === 'bad' && before.sli.isTrusted);
+  const isAnyStillBad = slis.some(
+    ({ after }) => after.state === 'bad' && !isWorkSucceeding(after) && !isPushedSli(after.sli),
+  );
   const hasBeenBad = ({ before, after }: SliChange) => before.state === 'bad' || after.state === 'bad';
   const rankOf = (sli: SliOfAttempt) =>
     8 * Number(hasBeenBad(sli) && !isWorkSucceeding(sli.after)) +
@@ -128,6 +139,7 @@ export function readAttemptWork(
     hadRecovered: slis.some(({ hadRecovered }) => hadRecovered),
     slis: slis
       .map((found) => ({ ...found, isDecisive: found.before.sli.isTrusted || isWeakEnough }))
+      .map((found) => (found.after.sli.isCommand ? { ...found, isContradicted: isAnyStillBad } : found))
       .filter((sli) => sli.isServed || hasBeenBad(sli))
       .sort((a, b) => rankOf(b) - rankOf(a)),
   };

@@ -196,7 +196,7 @@ function evidenceOf(subject: Subject): RoleJudgement {
 const runsAsService = ({ workload: { id, desired }, scope, processes, finishesJobs }: Subject): boolean =>
   finishesJobs ||
   desired > 1 ||
-  scope.monitor.work.list().some(({ workloadId }) => workloadId === id) ||
+  scope.monitor.work.list().some(({ workloadId, isCommand }) => workloadId === id && !isCommand) ||
   replicasIn(scope, id).some(({ ready }) => ready !== null) ||
   processes.every(
     ({ restartsOnFailure, calledHosts, queues }) => restartsOnFailure === undefined || calledHosts || queues,

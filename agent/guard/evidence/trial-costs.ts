@@ -28,17 +28,33 @@ import { undoneChangesOf } from './undone-changes.ts';
 /** The work that shows what an instance finishes: its workload's own, or else all that passes through that workload. */
 function workOf({ workloadId }: Instance, given: EvidenceCase): SliReading[] {
   const own = trustedSlisOf(given, workloadId);
-  return (own.length > 0 ? own : trustedSlisThrough(given, workloadId)).map((sli) =>
-    readSli(given, sli, { onsetMs: given.facts.causeSinceMs }),
-  );
+  return (own.length > 0 ? own : trustedSlisThrough(given, workloadId))
+    .filter(({ isCommand }) => !isCommand)
+    .map((sli) => readSli(given, sli, { onsetMs: given.facts.causeSinceMs }));
 }
 
-/** A workload that nothing counts finishes little good work if its whole application does. */
-function lossOfAllWork({ workloadId }: Instance, given: EvidenceCase): SliReading | undefined {
-  const readings = slisBeside(given, [workloadId])
+const workBeside = ({ workloadId }: Instance, given: EvidenceCase): SliReading[] =>
+  slisBeside(given, [workloadId])
     .filter(({ isTrusted }) => isTrusted)
     .map((sli) => readSli(given, sli, { onsetMs: given.facts.causeSinceMs }));
+
+/** A workload that nothing counts finishes little good work if its whole application does. */
+function lossOfAllWork(instance: Instance, given: EvidenceCase): SliReading | undefined {
+  const readings = workBeside(instance, given);
   return readings.every(isMostWorkLost) ? readings[0] : undefined;
+}
+
+/**
+ * A failing command probe stands for every workload of its application in which no good work is counted, unless more of
+ * the application's measures are good than lost. A probe that passes counts for nothing.
+ */
+function lossShownByProbe(instance: Instance, own: readonly SliReading[], given: EvidenceCase): SliReading | undefined {
+  const isAtWork = (reading: SliReading) =>
+    reading.sli.source !== 'probe' && reading.counts.good > 0 && !isMostWorkLost(reading);
+  const readings = workBeside(instance, given);
+  const lost = readings.filter(isMostWorkLost);
+  if (own.some(isAtWork) || readings.filter(isAtWork).length > lost.length) return undefined;
+  return lost.find(({ sli }) => sli.isCommand);
 }
 
 export const finishesLittleWork = ofEachInstance((instance, given) => {
@@ -46,7 +62,8 @@ export const finishesLittleWork = ofEachInstance((instance, given) => {
   const alone = finishesNoWork({ ...given, instances: [instance] });
   if (alone.holds) return alone;
   const readings = workOf(instance, given);
-  const lost = readings.length > 0 ? readings.find(isMostWorkLost) : lossOfAllWork(instance, given);
+  const counted = readings.length > 0 ? readings.find(isMostWorkLost) : lossOfAllWork(instance, given);
+  const lost = counted ?? lossShownByProbe(instance, readings, given);
   if (lost) return met(phrase('{0} finishes little good work; {1}'), instance.id, describeSliReading(lost));
   const [reading] = readings;
   return reading

@@ -1,5 +1,6 @@
 import { type Sli, sumWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
+import { resultsOfSli } from '../command-results.ts';
 import type { Monitor } from '../monitor.ts';
 import { applicationOf } from './applications.ts';
 import type { WorkPeriod } from './work-history.ts';
@@ -18,20 +19,31 @@ export function usersWorkOf(monitor: Monitor, sli: Sli, period: WorkPeriod, reje
 }
 
 /** A service counts the agent's probes among its requests, where they would hide failures and pass for demand. */
-function withoutProbes({ work, sliSettings }: Monitor, sli: Sli, period: WorkPeriod): WorkPeriod {
-  if (sliSettings.probed.length === 0 || sli.source !== 'metric' || sli.unit !== 'requests') return period;
+function withoutProbes(monitor: Monitor, sli: Sli, period: WorkPeriod): WorkPeriod {
+  const { work, sliSettings, commands } = monitor;
+  if (sliSettings.probed.length + commands.size === 0 || sli.source !== 'metric') return period;
   const { fromMs, toMs, instanceId, good } = period;
   // A first count, such as the one of `doctor`, is of the time before the probes.
   if (!work.list().some(({ id }) => id === sli.id)) return period;
   const probes = work
     .list()
-    .filter(({ source, workloadId }) => source === 'probe' && workloadId === sli.workloadId)
-    .flatMap(({ id }) => work.periods(id, { fromMs: fromMs - minuteMs, toMs }))
-    .filter((probe) => probe.toMs > fromMs && (instanceId === undefined || probe.instanceId === instanceId));
+    .filter((probe) => isCountedBy(monitor, probe, sli))
+    .flatMap(({ id, isCommand }) =>
+      work.periods(id, { fromMs: fromMs - minuteMs, toMs }).map((run) => ({ ...run, isCommand })),
+    )
+    .filter((probe) => probe.toMs > fromMs && (!instanceId || probe.isCommand || probe.instanceId === instanceId));
   const rest = good - sumWork(probes).good;
+  if (probes.every(({ isCommand }) => isCommand))
+    return rest === good ? period : { ...period, good: Math.max(0, rest) };
   // One probe may fall on either side of a scrape. With fewer requests than that, the counter leaves their path out.
   return rest === good || rest < -1 ? period : { ...period, good: rest > 1 ? rest : 0 };
 }
+
+/** A command probe may reach any replica in its application, and is taken to do one piece of work there in each run. */
+const isCountedBy = (monitor: Monitor, probe: Sli, { workloadId, application, unit }: Sli): boolean =>
+  probe.isCommand
+    ? probe.application === application && resultsOfSli(monitor, probe)?.last.probe?.work === unit
+    : probe.source === 'probe' && probe.workloadId === workloadId && unit === 'requests';
 
 /** Whether steady good work has given way to rejections with a change. Scanners are rejected at any time. */
 function hasLostRoutes(monitor: Monitor, { id, application }: Sli, { toMs }: WorkPeriod): boolean {

@@ -10,6 +10,7 @@ import { withoutPromptInjection } from '../../monitor/logs/prompt-injection.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { changesSection } from './changes-section.ts';
+import { commandsSection } from './commands-section.ts';
 import { ago, fitting, listed, span } from './figures.ts';
 import { historySection } from './history-section.ts';
 import { insideSection } from './inside-section.ts';
@@ -59,6 +60,12 @@ const sections = [
     write: logsSection,
     empty: 'No template is known to have changed.',
   },
+  {
+    heading: 'THE OWNER’S PROBES, INSPECTIONS AND GAUGES (⏎ ends a line of output)',
+    chars: 6_000,
+    write: commandsSection,
+    empty: null,
+  },
   { heading: 'INSIDE THE REPLICAS', chars: 1_700, write: insideSection, empty: 'No inspection is available.' },
   { heading: 'HISTORY', chars: 1_500, write: historySection, empty: 'Nothing has been tried.' },
 ] as const;
@@ -87,13 +94,14 @@ function write(scope: BriefScope, entries: readonly MenuEntry[]): Brief {
   });
   const share = Math.min(1, room / sum(written.map(({ wanted }) => wanted)));
   let number = 0;
-  const parts = written.map(({ heading, facts, empty, wanted }) => {
+  const shown = written.filter(({ facts, empty }) => facts.length > 0 || empty !== null);
+  const parts = shown.map(({ heading, facts, empty, wanted }) => {
     const kept = fitting(facts, share * wanted, charsOfFact).sort((a, b) => (a.place ?? 0) - (b.place ?? 0));
     const leftOut = facts.length - kept.length;
     return [
       heading,
       ...kept.map(({ text }) => `[${++number}] ${text}`),
-      ...(facts.length === 0 ? [empty] : []),
+      ...(facts.length === 0 && empty ? [empty] : []),
       ...(leftOut > 0 ? [`(${leftOut} less important ${leftOut === 1 ? 'line is' : 'lines are'} left out)`] : []),
     ];
   });

@@ -35,9 +35,14 @@ const worstFirst = { bad: 0, unknown: 1, good: 2 } as const;
 
 /** The SLIs of the workloads, the worst first. A workload that has none may have the rates of an engine or a profile. */
 export function sliReadingsOf(scope: BriefScope): SliReading[] {
-  const counted = Map.groupBy(scope.monitor.work.list(), ({ workloadId }) => workloadId);
+  const slis = scope.monitor.work.list();
+  const counted = Map.groupBy(
+    slis.filter(({ isCommand }) => !isCommand),
+    ({ workloadId }) => workloadId,
+  );
   return scope.workloadIds
     .flatMap((id) => counted.get(id) ?? rateSliOf(scope, id) ?? [])
+    .concat(slis.filter(({ isCommand, workloadId }) => isCommand && scope.workloadIds.includes(workloadId)))
     .map((sli) => {
       const usual = scope.agent.analysis.badWork.usuals.get(sli.id);
       return readSli(scope, sli, { onsetMs: scope.before.toMs, ...(usual && { usual }) });

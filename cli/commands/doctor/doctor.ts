@@ -17,6 +17,7 @@ import { checkClusterNames } from '../../../daemon/check-names.ts';
 import { checkExternalServices } from '../../../daemon/check-services/check-services.ts';
 import { checkPagingCoverage } from '../../../daemon/check-services/paging-coverage.ts';
 import { sendTestPage } from '../../../daemon/check-services/test-page.ts';
+import { checkCommands, checkCommandsFile } from '../../../daemon/commands/check-commands.ts';
 import { checkCustomActions } from '../../../daemon/custom-actions/check.ts';
 import { checkLooks } from '../../../daemon/looks/check-looks.ts';
 import { checkCustomModels } from '../../../daemon/models/check.ts';
@@ -54,6 +55,7 @@ export async function doctorCommand(io: CliIo, _args: readonly string[], options
     policy.finding,
     ...checkAgentFiles(io, config, policy.loaded),
     ...(await checkProfiles(config.profiles)).findings,
+    ...checkCommandsFile(config),
     ...(await checkLogStore(config)),
     ...checkOnnx(config),
     ...(await checkCustomModels(config, await loadedModels(config))),
@@ -83,6 +85,7 @@ async function checkCluster(io: CliIo, config: Config, policy: Policy | null): P
   return [
     ...findings,
     ...(await checkLooks(config, io.integrations)),
+    ...(await checkCommands(config, io.integrations)),
     ...(await checkCustomActions(config, policy, io.integrations)),
     ...(await checkClusterNames(config, policy, io.integrations)),
     ...(await checkMeasuredWork(io, config)),

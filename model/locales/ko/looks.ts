@@ -15,7 +15,6 @@ export const lookTexts = {
   'a file system of {0} is full': '{0}의 파일 시스템이 가득 찼습니다',
   '{0} is not installed in the container': '컨테이너에 {0} 프로그램이 설치되어 있지 않습니다',
   'cannot look: {0}': '조회할 수 없습니다: {0}',
-  'a look cannot be confined to the scope of this integration': '내부 조회를 이 연동의 범위로 제한할 수 없습니다',
   'it needs an active agent, a running instance, and `looks` in its integration':
     '활성 에이전트, 실행 중인 인스턴스, 연동의 `looks` 설정이 필요합니다',
   'docs/reference/rules/looks.md lists what it needs': '필요한 것은 docs/reference/rules/looks.md에 있습니다',
