@@ -39,8 +39,8 @@ const isolated = [
   // These start a daemon, which ends its process if that exceeds `ownLimits.memory`.
   'test/{daemon,releases}/**/*.test.ts',
   'test/{api/mcp/{agent,patch},cli/upgrade,stores/format-version}.test.ts',
-  // This teaches the process's redactor a secret.
-  'test/cli/profile-new.test.ts',
+  // These teach the process's redactor a secret.
+  'test/{cli/profile-new,engines/kubernetes/pod-setup}.test.ts',
   // These change the environment, the timers or the terminal.
   'test/{net,recordings,tui}/**/*.test.{ts,tsx}',
   'test/bench/faults/kubernetes.test.ts',

@@ -8,6 +8,7 @@ import type { LogCause } from '../model/conditions/user-cause.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
 import type { InventoryPart } from '../model/inventory.ts';
 import type { CommandRun, ContainerCommand } from '../model/investigation/container-command.ts';
+import type { ContainerSetup } from '../model/investigation/container-setup.ts';
 import type {
   ContainerLog,
   Inspection,
@@ -206,6 +207,7 @@ export interface Inspector {
   settings?(instance: EngineQuerySubject, signal: AbortSignal): Promise<Inspection>;
   /** Only for looks, and for accepted probes, inspections and gauges. The signal bounds the wait for it to start. */
   exec?(instance: ContainerSubject, command: ContainerCommand, signal: AbortSignal): Promise<CommandRun>;
+  setup?(instance: EngineQuerySubject, signal: AbortSignal): Promise<ContainerSetup>;
   /** False where `exec` is known to be forbidden. */
   mayExec?(instance: EngineQuerySubject): boolean;
   metrics?(request: MetricRequest, signal: AbortSignal): Promise<Inspection>;

@@ -32,6 +32,7 @@ export interface LlmConfig extends LlmServerConfig {
   readonly timeoutMs: number;
   readonly draft: 'auto' | 'manual' | 'off';
   readonly plans?: boolean | undefined;
+  readonly writesRepairs?: boolean | undefined;
   readonly planTimeoutMs?: number;
   readonly ask: {
     readonly perQuestion: LlmUsage;

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { phrase } from '../model/messages/language.ts';
+import { profileCommands } from './profile-commands.ts';
 import { profileConcurrency } from './profile-concurrency.ts';
 import { profileConditions } from './profile-conditions.ts';
 import {
@@ -99,6 +100,7 @@ export const profileSchema = z
     runsOnceWith: z.array(z.string().min(1)).default([]),
     concurrency: profileConcurrency,
     conditions: profileConditions,
+    commands: profileCommands,
     up: metricName.optional(),
     absentWhenZero: z.array(metricName).default([]),
     workerLabel: labelName.optional(),

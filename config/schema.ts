@@ -134,6 +134,12 @@ const llm = z
       .describe(
         'the model plans each incident from a brief, and chooses among the actions of a menu; it is then sent names, measurements, redacted logs, settings, diffs and runbooks, also when nobody asks. It works within the budgets of `ask`. Without this key, the model plans nothing by itself',
       ),
+    writesRepairs: z
+      .boolean()
+      .optional()
+      .describe(
+        'the model may be sent redacted configuration files, lists of processes and the output of commands, with which it drafts and corrects commands and chooses repairs. Without this key, it is sent none of them',
+      ),
     planTimeout: durationMsSchema
       .optional()
       .describe(

@@ -28,3 +28,18 @@ export function mountedConfigPaths({ Mounts, Config: { Env, Entrypoint, Cmd } }:
   const envFiles = sorted.filter((path) => isEnvFilePath(path) && !path.startsWith('/run/secrets/'));
   return [...new Set([...sorted.filter(isWanted), ...envFiles])].slice(0, pathsMax);
 }
+
+/**
+ * More of a container's configuration, which is too much to read after every start: folders that are mounted where
+ * configuration is kept, and the files in any mount that its processes or variables name.
+ */
+export function mountedConfigPathsOf({ Mounts, Config }: ContainerSettings, processes: readonly string[]): string[] {
+  const mounts = (Mounts ?? []).flatMap(({ Source, Destination }) =>
+    /secret|credential/i.test(Source) || secretPath.test(Destination) ? [] : Destination,
+  );
+  const named = [...processes, ...(Config.Env ?? [])]
+    .flatMap((text) => text.match(/\/[\w./-]+/g) ?? [])
+    .filter((path) => isConfigFilePath(path) && mounts.some((mount) => path.startsWith(`${mount}/`)));
+  const folders = mounts.filter((path) => /\/(?:etc|conf|config)(?:\/|$)/.test(path));
+  return [...new Set([...named, ...folders])].slice(0, pathsMax);
+}

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { parseEnv } from 'node:util';
-import type { ContainerInspectInfo } from 'dockerode';
+import type { Container, ContainerInspectInfo } from 'dockerode';
 import type { Clock } from '../../agent/ports.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
 import { minuteMs } from '../../model/time.ts';
@@ -67,7 +67,7 @@ export class MountedConfigs {
       if (signal.aborted) return;
       config.lastRead = { startedAt: container.State.StartedAt, atMs: this.#clock.nowMs() };
       try {
-        const archive = await this.#readArchive(container.Id, config.path, signal);
+        const archive = await readConfigArchive((await this.#docker()).getContainer(container.Id), config.path, signal);
         config.attemptsLeft = 0;
         if (isEnvFilePath(config.path) && !isConfigFilePath(config.path)) {
           learnEnvFileSecrets(archive);
@@ -99,20 +99,21 @@ export class MountedConfigs {
     this.#byContainer.set(container.Id, configs);
     return configs;
   }
+}
 
-  async #readArchive(id: string, path: string, signal: AbortSignal): Promise<Buffer> {
-    const options = { path, abortSignal: signal };
-    const stream = (await (await this.#docker()).getContainer(id).getArchive(options)) as Readable;
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    // Leaving the loop closes the connection.
-    for await (const chunk of addAbortSignal(signal, stream) as AsyncIterable<Buffer>) {
-      chunks.push(chunk);
-      bytes += chunk.length;
-      if (bytes >= configLengthMax) break;
-    }
-    return Buffer.concat(chunks, Math.min(bytes, configLengthMax));
+/** The start of a file or folder, as a tar archive. */
+export async function readConfigArchive(container: Container, path: string, signal: AbortSignal): Promise<Buffer> {
+  const options = { path, abortSignal: signal };
+  const stream = (await container.getArchive(options)) as Readable;
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  // Leaving the loop closes the connection.
+  for await (const chunk of addAbortSignal(signal, stream) as AsyncIterable<Buffer>) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes >= configLengthMax) break;
   }
+  return Buffer.concat(chunks, Math.min(bytes, configLengthMax));
 }
 
 /**
@@ -147,7 +148,7 @@ function fileReadOf(container: ContainerInspectInfo, path: string, archive: Buff
   };
 }
 
-const configFilesIn = (archive: Buffer) =>
+export const configFilesIn = (archive: Buffer) =>
   [...tarFiles(archive)]
     .filter(({ name, content }) => isConfigFilePath(name) && !content.includes(0))
     .map(({ name, content }) => ({ name, text: content.toString() }));

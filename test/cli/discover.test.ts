@@ -241,6 +241,7 @@ test('init sets up a model only when asked, says what it is sent, and overwrites
     model: 'm',
     investigate: 'always',
     plans: true,
+    writesRepairs: true,
     promptCache: true,
   });
 });

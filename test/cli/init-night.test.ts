@@ -42,7 +42,14 @@ async function initFor(services: Record<string, Service>, policy = 'autonomous',
     ).flat(),
   );
   const scan = async () => ({ conditions: [], notes: [], inventory, logs: logs as never });
-  const bench = createCliTestBench([{ ...dockerIntegration, findLocal: async () => ({ stacks: [] }), scan }]);
+  const bench = createCliTestBench([
+    {
+      ...dockerIntegration,
+      findLocal: async () => ({ stacks: [] }),
+      scan,
+      open: async () => ({ ok: false, problems: [] }),
+    },
+  ]);
   onTestFinished(() => bench.remove());
   const { stdout } = await bench.run(`init out --compose shop --no-input --policy ${policy} ${flags}`.trim());
   const text = readFileSync(join(bench.folder, 'out/homeostat.yaml'), 'utf8');

@@ -72,7 +72,12 @@ async function kilnWith(reply?: unknown, llmKeys = 'investigate: true') {
   const time = { clock: { nowMs: () => nowMs }, timer: { setAt } };
   const real: Integration = prometheusIntegration;
   const bench = createCliTestBench([
-    { ...dockerIntegration, findLocal: async () => ({ stacks: [] }), scan: async () => result },
+    {
+      ...dockerIntegration,
+      findLocal: async () => ({ stacks: [] }),
+      scan: async () => result,
+      open: async () => ({ ok: false, problems: [] }),
+    },
     {
       ...real,
       sample: async (given, context, isWanted) =>

@@ -92,7 +92,11 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
   if (install) written.push(install.file);
   for (const { file: path, text } of extraFiles) writeFileSync(path, text, { flag: 'wx' });
   written.push(...extraFiles.map(({ file: path }) => path));
-  const outcome = { configFile, written, found, policy, learnt, install, service };
+  const drafted = file
+    ? await (await import('./learn.ts')).learnCommands(io, { ...file, text: texts.configText })
+    : null;
+  written.push(...(drafted?.files ?? []));
+  const outcome = { configFile, written, found, policy, learnt, drafted, install, service };
   printOutcome(io, { ...outcome, llmNotes: llm ? llmNotes(llm) : [], isPolicyChosen: startingPoint !== null }, options);
   return exitCodes.done;
 }
@@ -153,7 +157,8 @@ async function askForLlm({ ask, env }: CliIo, model: string | null): Promise<Llm
 function llmNotes(llm: LlmChoice): string[] {
   const variable = keyVariableOf(llm, {});
   const keyNote = variable && t`If the server needs an API key, set ${variable} or \`llm.apiKeyFile\`.`;
-  return keyNote ? [llmDisclosure(llm), keyNote] : [llmDisclosure(llm)];
+  const filesNote = t`With \`llm.writesRepairs\`, it is also sent redacted configuration files and the output of commands.`;
+  return [llmDisclosure(llm), filesNote, keyNote || []].flat();
 }
 
 /** This machine's time zone, so that policy windows follow the operators' local time. */
@@ -199,7 +204,13 @@ function llmText(llm: LlmChoice | null): string {
       ...llmNotes(llm).map((note) => `# ${escapeForDisplay(note)}`),
       // The other providers cache without being asked.
       yamlText({
-        llm: { ...llm, plans: true, investigate: 'always', ...(llm.api === 'anthropic' && { promptCache: true }) },
+        llm: {
+          ...llm,
+          plans: true,
+          writesRepairs: true,
+          investigate: 'always',
+          ...(llm.api === 'anthropic' && { promptCache: true }),
+        },
       }),
     ].join('\n');
   return `# llm:                          # ${t`optional; see docs/guides/language-model.md`}

@@ -1,8 +1,12 @@
 import { pathResolverFor } from '../../../config/resolve-path.ts';
+import { draftCommands } from '../../../daemon/drafts/commands/draft-commands.ts';
 import { samplePrograms } from '../../../daemon/drafts/profile/sample-programs.ts';
 import { t } from '../../../model/messages/language.ts';
+import { escapeForDisplay } from '../../../model/text.ts';
+import { hanging } from '../../../views/plain-text.ts';
 import { CliError, type CliIo, type ConfigFile, exitCodes, textLayoutOf } from '../../io.ts';
 import { draftText, prepareDrafting, writeDrafts } from '../profile/drafts.ts';
+import { addDrafts, commandsFileOf } from '../review/commands-file.ts';
 import type { Discovery } from './discover.ts';
 import { type DiscoveryWithSlis, withSlis } from './set-up-slis.ts';
 
@@ -34,4 +38,20 @@ export async function learn(io: CliIo, found: DiscoveryWithSlis, { folder, file,
   const paragraphs = drafts.map((draft) => draftText(draft, textLayoutOf(io).width));
   const text = paragraphs.join('\n\n') || t`No program lacks a profile.`;
   return { found: { ...again, notes: [...again.notes, ...notes] }, drafts, files, text };
+}
+
+/** The second part of `init --learn`, once the configuration is written: drafts commands, and leaves them unaccepted. */
+export async function learnCommands(io: CliIo, file: ConfigFile) {
+  const parsed = io.parseConfig(file);
+  if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
+  const onProgress = (text: string) => io.log(escapeForDisplay(text));
+  const { commands, notes, tokens } = await draftCommands(parsed.config, io.integrations, { onProgress });
+  addDrafts(file.path, commands);
+  const { probes, inspections, gauges, repairs } = commands;
+  const counts = t`Drafted commands: probes ${probes.length}, inspections ${inspections.length}, gauges ${gauges.length}, repairs ${repairs.length}. None runs before it is accepted.`;
+  const lines = [counts, ...notes, ...(tokens > 0 ? [t`The model used ${tokens} tokens.`] : [])];
+  const { width } = textLayoutOf(io);
+  const text = lines.flatMap((line, index) => hanging(index > 0 ? '  ' : '', escapeForDisplay(line), width)).join('\n');
+  const written = commandsFileOf(file.path);
+  return { files: written.isNamed ? [written.file] : [], text, result: { ...commands, notes, tokens } };
 }

@@ -21,6 +21,7 @@ interface InitOutcome {
   readonly policy: string;
   readonly isPolicyChosen: boolean;
   readonly learnt: { readonly drafts: readonly object[]; readonly text: string } | null;
+  readonly drafted: { readonly result: object; readonly text: string } | null;
   readonly llmNotes: readonly string[];
   readonly install: WrittenInstallation | null;
   readonly service: WrittenInstallation | null;
@@ -28,7 +29,7 @@ interface InitOutcome {
 
 /** Prints one table, what the owner must know, and the next step. `--all` and the JSON have everything. */
 export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOptions): void {
-  const { written, found, learnt, install, service } = outcome;
+  const { written, found, learnt, drafted, install, service } = outcome;
   const unattended = found ? policyOutlookOf(outcome.policy, found) : [];
   const [shortNotes, allNotes] = [notesOf(outcome, false), notesOf(outcome, true)];
   const result = {
@@ -36,6 +37,7 @@ export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOption
     ...(found && { ...stackJson(found.stack), ...found.slis.survey, slos: suggestedSlos(found.stack), unattended }),
     ...(found?.slis.night && { roles: found.slis.night.roles }),
     ...(learnt && { profiles: learnt.drafts }),
+    ...(drafted && { commands: drafted.result }),
     ...(install && { install }),
     ...(service && { service: { file: service.file, command: service.command, notes: service.notes } }),
     notes: allNotes,
@@ -48,6 +50,7 @@ export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOption
     [
       ...(found ? findings(found) : []),
       ...(learnt ? [learnt.text, ''] : []),
+      ...(drafted ? [drafted.text, ''] : []),
       ...(options.all === true ? allNotes : shortNotes).map((note) => escapeForDisplay(note, 1_000)),
       ...written.map((file) => t`wrote ${file}`),
       ...nextSteps(outcome),
