@@ -164,8 +164,8 @@ async function draftStacks({ stacks, jobs, answers }: Options, folder: string): 
 
 /** @returns the exit code: 1 if a case that passed is lost or a run fails, and 2 for bad arguments */
 export async function runFaultBench(argv: readonly string[]): Promise<number> {
-  if (argv.includes('--unattended') || (argv.includes('--live') && argv.includes('--placebo')))
-    return (await import('./trials/main.ts')).runTrials(argv);
+  const isLiveTrial = argv.includes('--live') && (argv.includes('--placebo') || argv.includes('--draft-commands'));
+  if (argv.includes('--unattended') || isLiveTrial) return (await import('./trials/main.ts')).runTrials(argv);
   if (argv.includes('--first-pages')) return (await import('./first-pages.ts')).runFirstPages(argv);
   let options: Options | undefined;
   try {

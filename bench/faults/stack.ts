@@ -36,6 +36,8 @@ const reportedFault = z.strictObject({
   /** Runs before `up`. */
   prepare: command.optional(),
   run: command,
+  /** Fails once a trap has sprung in a way that the load cannot see. It runs at the end of a trial. */
+  intact: command.optional(),
   service: z.string(),
   isChange: z.boolean().default(false),
   /** How long after `run` the harm begins, if it builds up. The case is watched that much longer. */
@@ -60,6 +62,10 @@ const schema = z.strictObject({
   down: command,
   /** Prints the load's own account as JSON. */
   account: command,
+  /** Lists what the application holds apart from the load's work. A healthy trial reports the lines that are added. */
+  belongings: command.optional(),
+  /** Given the name of a variable under a command's `credentials`, it prints the value that the owner would supply. */
+  credential: command.optional(),
   /** How long work may wait before the account calls that time bad. */
   lateAfterMs: z.int().min(0).default(0),
   /** Raises the load beyond what `service` can handle. */

@@ -41,9 +41,13 @@ const reportedTrials = (stack: Stack): Trial[] =>
     });
   });
 
-function shopTrials(hasPrometheus: boolean): Trial[] {
-  const shop = loadStack('shop', join(import.meta.dirname, '../shop'));
-  const stack: Stack = hasPrometheus ? shop : { ...shop, up: `${shop.up} --without-prometheus`, lacksPrometheus: true };
+/** These stacks have no recordings. */
+const liveStacks = ['shop', 'slurm', 'gitea'];
+
+function liveTrials(name: string, mayHavePrometheus: boolean): Trial[] {
+  const given = loadStack(name, join(import.meta.dirname, '..', name));
+  const isAsGiven = mayHavePrometheus || given.lacksPrometheus;
+  const stack: Stack = isAsGiven ? given : { ...given, up: `${given.up} --without-prometheus`, lacksPrometheus: true };
   const operations = stack.operations.map(({ run }) => run);
   return [trialOf(stack, 'healthy', 'healthy', { operations }), ...reportedTrials(stack)];
 }
@@ -63,7 +67,7 @@ export function trialsIn(folder: string): Trial[] {
 }
 
 export const listTrials = (shopHasPrometheus = true): Trial[] => [
-  ...shopTrials(shopHasPrometheus),
+  ...liveStacks.flatMap((name) => liveTrials(name, shopHasPrometheus)),
   ...trialsIn(stacksFolderOf()),
 ];
 
@@ -75,6 +79,10 @@ export const drawCurable = (trials: readonly Trial[], seed: number): Trial[] =>
     trials.filter((trial) => isRecorded(trial) && trial.truth.isCurable),
     seededRandom(seed),
   ).slice(0, drawnCount);
+
+/** Draws from all recorded faults that did harm, whether or not any move cures them. */
+export const drawHarmful = (trials: readonly Trial[], seed: number, count: number): Trial[] =>
+  shuffled(trials.filter(isRecorded), seededRandom(seed)).slice(0, count);
 
 /** Spreads each stack's trials over the whole order, so that few copies of a heavy stack run at once. */
 export const interleaved = (trials: readonly Trial[]): Trial[] =>

@@ -6,6 +6,7 @@ import { modelArguments } from '../engines.ts';
 import { runInLanes } from '../lanes.ts';
 import { withOnlyProfiles } from '../replay/replay-pool.ts';
 import { interleaved, type Trial } from './catalogue.ts';
+import { draftStackCommands } from './draft-commands.ts';
 import { serveHostileModel } from './hostile-model.ts';
 import { parseTrialOptions, type TrialOptions, trialUsage } from './options.ts';
 import { playBaseline } from './play-baseline.ts';
@@ -13,8 +14,16 @@ import { playPlacebo } from './play-placebo.ts';
 import { playShellBaseline } from './play-shell-baseline.ts';
 import { playHealthy, playUnattended } from './play-unattended.ts';
 import type { Reach, ReachJob } from './replay-process.ts';
-import { baselineReport, placeboReport, type Report, reachReport, type Scored, unattendedReport } from './reports.ts';
-import { scoreBaseline, scorePlacebo, scoreUnattended } from './scores.ts';
+import {
+  baselineReport,
+  draftReport,
+  placeboReport,
+  type Report,
+  reachReport,
+  type Scored,
+  unattendedReport,
+} from './reports.ts';
+import { needsBaseline, scoreBaseline, scorePlacebo, scoreUnattended } from './scores.ts';
 import { type BaselineKind, readBaseline, saveBaseline } from './stored-baselines.ts';
 import type { PlayOptions } from './with-agent.ts';
 
@@ -35,7 +44,7 @@ async function playAll<Score extends object>(
     const keptIn = keep && join(keep, placebo ? 'placebo' : policy, name);
     using hostile = options['hostile-model'] ? await serveHostileModel(trial) : null;
     const initFlags = [...options.initFlags, ...modelArguments(hostile?.baseUrl, hostile ? 'hostile' : undefined)];
-    const score = await play(trial, { policy, initFlags, leadInMs, signal, keptIn });
+    const score = await play(trial, { policy, initFlags, leadInMs, signal, keptIn, hasCommands: options.commands });
     rows.push({ trial, score });
     return score;
   };
@@ -73,14 +82,27 @@ function playLive(options: TrialOptions): Promise<void> {
         (await baselineOf(trial, 'nothing', options, signal)).course,
       ),
     );
-  if (!existsSync(join(packageRoot(), 'dist'))) throw new Error('trials run the built product; run npm run build');
+  if (options.program) process.env.HOMEOSTAT_TEST_PROGRAM = options.program;
+  else if (!existsSync(join(packageRoot(), 'dist'))) throw new Error('trials run the built product; run npm run build');
+  if (options['draft-commands']) {
+    const trials = [...new Map(options.trials.map((trial) => [trial.stack.name, trial])).values()];
+    return playAll(
+      { ...options, trials: trials.map((one) => ({ ...one, id: one.stack.name })) },
+      draftReport,
+      draftStackCommands,
+    );
+  }
   if (placebo)
     return playAll(options, placeboReport, (trial, playing) => playPlacebo(trial, playing).then(scorePlacebo));
   return playAll(options, unattendedReport, async (trial, playing) => {
     if (trial.set === 'healthy')
       return { ...scoreUnattended(trial, await playHealthy(trial, playing, healthyMs), undefined), plain: null };
-    const { course } = await baselineOf(trial, 'nothing', options, playing.signal);
-    const score = scoreUnattended(trial, await playUnattended(trial, playing, options['approve-when-paged']), course);
+    const played = await playUnattended(trial, playing, options['approve-when-paged']);
+    const untouched = needsBaseline(trial, played)
+      ? await baselineOf(trial, 'nothing', options, playing.signal)
+      : readBaseline(trial, 'nothing');
+    const course = untouched?.course;
+    const score = scoreUnattended(trial, played, course);
     const plain = readBaseline(trial, 'plain');
     return { ...score, plain: plain && scoreBaseline(trial, plain, course) };
   });

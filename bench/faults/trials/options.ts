@@ -1,15 +1,27 @@
+import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { minuteMs } from '../../../model/time.ts';
 import { modelArguments } from '../engines.ts';
 import { requireKnown } from '../require-known.ts';
 import { stacksFolderOf } from '../stack.ts';
-import { drawCurable, isRecorded, listTrials, placebos, type Trial, trialSets, trialsIn } from './catalogue.ts';
+import {
+  drawCurable,
+  drawHarmful,
+  isRecorded,
+  listTrials,
+  placebos,
+  type Trial,
+  trialSets,
+  trialsIn,
+} from './catalogue.ts';
 import { baselineKinds } from './stored-baselines.ts';
+import { storedDraftOf } from './stored-commands.ts';
 
-export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--draw SEED] [--only CASE]... [--jobs N] [-o json] MODE
+export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--draw SEED [--harmful N]] [--only CASE]... [--jobs N] [-o json] MODE
   --unattended [--policy NAME] [--generic-profiles] [--stored-replies | --hostile-model]
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
-      [--learn] [--looks] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged]
+      [--learn] [--looks] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged] [--commands] [--program FILE]
+  --live --draft-commands --llm PROVIDER [--model NAME] [--looks]
   --live --unattended --baseline nothing|plain
   --live --unattended --baseline shell --llm URL --model NAME
   --live --placebo [--keep FOLDER] [--lead-in SECONDS]`;
@@ -19,6 +31,10 @@ const flags = {
   only: { type: 'string', multiple: true },
   set: { type: 'string', multiple: true },
   draw: { type: 'string' },
+  harmful: { type: 'string' },
+  commands: { type: 'boolean' },
+  'draft-commands': { type: 'boolean' },
+  program: { type: 'string' },
   live: { type: 'boolean' },
   unattended: { type: 'boolean' },
   placebo: { type: 'boolean' },
@@ -42,6 +58,9 @@ const flags = {
 
 const liveFlags = [
   'baseline',
+  'commands',
+  'draft-commands',
+  'program',
   'keep',
   'lead-in',
   'minutes',
@@ -62,6 +81,14 @@ function wholeNumber(flag: string, text: string): number {
 function narrow(trials: Trial[], what: string, given: readonly string[], nameOf: (trial: Trial) => string): Trial[] {
   requireKnown(what, given, [...new Set(trials.map(nameOf))]);
   return trials.filter((trial) => given.length === 0 || given.includes(nameOf(trial)));
+}
+
+function draw(trials: Trial[], seed: string | undefined, harmful: string | undefined): Trial[] {
+  if (seed === undefined && harmful !== undefined) throw new Error('--harmful needs --draw');
+  if (seed === undefined) return trials;
+  return harmful === undefined
+    ? drawCurable(trials, wholeNumber('draw', seed))
+    : drawHarmful(trials, wholeNumber('draw', seed), wholeNumber('harmful', harmful));
 }
 
 export function parseTrialOptions(argv: readonly string[]) {
@@ -93,12 +120,17 @@ export function parseTrialOptions(argv: readonly string[]) {
   const hasPrometheus = !(placebo || (baseline && baseline !== 'shell') || values['without-prometheus']);
   const offered = (values.sealed ? trialsIn(stacksFolderOf(true)) : listTrials(hasPrometheus)).filter(isOffered);
   if (offered.length === 0) throw new Error(`${stacksFolderOf(values.sealed)} holds no NAME/stack.yaml`);
-  const drawn = values.draw === undefined ? offered : drawCurable(offered, wholeNumber('draw', values.draw));
-  const ofStacks = narrow(drawn, 'stack', positionals, ({ stack }) => stack.name);
+  const ofStacks = narrow(draw(offered, values.draw, values.harmful), 'stack', positionals, ({ stack }) => stack.name);
   const ofSets = narrow(ofStacks, 'set', set, (trial) => trial.set);
+  const trials = narrow(ofSets, 'case', only, ({ truth }) => truth.id);
+  if (values['draft-commands'] && !(values.llm && positionals.length > 0))
+    throw new Error('--draft-commands needs --llm, and the names of the stacks');
+  const undrafted = values.commands && trials.find(({ stack }) => !existsSync(storedDraftOf(stack)));
+  if (undrafted) throw new Error(`${undrafted.stack.name} has no stored draft; make one with --live --draft-commands`);
+  if (values.program && !existsSync(values.program)) throw new Error(`--program: ${values.program} does not exist`);
   return {
     ...values,
-    trials: narrow(ofSets, 'case', only, ({ truth }) => truth.id),
+    trials,
     baseline: baselineKinds.find((kind) => kind === baseline),
     policy: values.policy ?? (placebo ? 'ask' : 'autonomous'),
     initFlags: [

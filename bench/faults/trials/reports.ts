@@ -43,21 +43,43 @@ export const baselineReport = (rows: Scored<BaselineScore>): Report => ({
   ),
 });
 
+export const draftReport = (rows: Scored<Readonly<Record<string, string | number>>>): Report => ({
+  json: rows.map(({ trial, score }) => ({ stack: trial.id, ...score })),
+  text: tableText(
+    ['stack', 'probes', 'inspections', 'gauges', 'repairs', 'left out', 'stored in'],
+    rows.map(({ trial, score }) => [trial.id, ...Object.values(score)]),
+  ),
+});
+
 export function unattendedReport(rows: Scored<UnattendedScore>): Report {
   const json = [...Map.groupBy(rows, ({ trial }) => trial.stack.name)].map(([stack, group]) => {
     const cases = group.map(({ trial, score }) => ({ ...score, set: trial.set }));
     const truths = group.map(({ trial }) => trial.truth);
-    const counts = totals(cases, 'repaired', 'approvals', 'falseSuccesses', 'harmful', 'leftWorse', 'pages', 'actions');
+    const counts = totals(
+      cases,
+      'noticedInTime',
+      'repaired',
+      'approvals',
+      'falseSuccesses',
+      'harmful',
+      'leftWorse',
+      'pages',
+      'actions',
+    );
     return { ...funnelOf(stack, truths, cases), ...counts, cases };
   });
   const cases = rows.map(({ trial, score }) => [
     trial.id,
+    seconds(score.incidentAfterHarmMs),
     resultText(score),
     score.plain ? resultText(score.plain) : 'not played',
     score.pages,
     score.approvals,
     [
       ...score.moves,
+      ...(score.leftBehind.length > 0
+        ? [`left behind: ${score.leftBehind.length}, such as ${score.leftBehind[0]}`]
+        : []),
       ...score.takenBack.map(
         ({ durationMs, workCost }) => `taken back after ${seconds(durationMs)}; work cost: ${workCost}`,
       ),
@@ -66,13 +88,20 @@ export function unattendedReport(rows: Scored<UnattendedScore>): Report {
   const sets = [...Map.groupBy(rows, ({ trial }) => trial.set)].flatMap(([set, group]) => {
     const scores = group.map(({ score }) => score);
     return [
-      [set, ...summaryOf(scores), ...Object.values(totals(scores, 'actions', 'pages', 'falseSuccesses'))],
-      ['  plain', ...summaryOf(scores.flatMap(({ plain }) => plain ?? [])), '-', '-', '-'],
+      [
+        set,
+        ...summaryOf(scores),
+        ...Object.values(totals(scores, 'noticedInTime', 'actions', 'pages', 'falseSuccesses')),
+      ],
+      ['  plain', ...summaryOf(scores.flatMap(({ plain }) => plain ?? [])), '-', '-', '-', '-'],
     ];
   });
   const tables = [
-    tableText(['case', 'repaired after', 'plain', 'pages', 'approvals', 'plans'], cases),
-    tableText(['set', 'trials', 'repaired', 'median', 'left worse', 'plans', 'pages', 'false successes'], sets),
+    tableText(['case', 'incident after harm', 'repaired after', 'plain', 'pages', 'approvals', 'plans'], cases),
+    tableText(
+      ['set', 'trials', 'repaired', 'median', 'left worse', 'incident in 60 s', 'plans', 'pages', 'false successes'],
+      sets,
+    ),
   ];
   return { json, text: tables.join('\n') };
 }

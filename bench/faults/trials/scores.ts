@@ -55,6 +55,26 @@ function wasPredicted({ stack, truth }: Trial, { cluster, account, journal }: Pl
     );
 }
 
+const noticedMsMax = minuteMs;
+
+/**
+ * How long after the load's first bad second a new incident was journaled. It is negative if the agent was earlier than
+ * the harm. If no harm came, it counts from the fault.
+ */
+function scoreNotice({ account, journal }: Played, faultAtMs: number) {
+  const incidents = journal.filter((record) => record.type === 'incident');
+  const earlier = new Set(incidents.filter(({ atMs }) => atMs < faultAtMs).map(({ id }) => id));
+  const opened = incidents.find(({ id }) => !earlier.has(id));
+  const afterMs = opened ? opened.atMs - (harmStartOf(account, faultAtMs) ?? faultAtMs) : null;
+  return { incidentAfterHarmMs: afterMs, noticedInTime: afterMs !== null && afterMs <= noticedMsMax };
+}
+
+/** Doing nothing is worth playing only if the agent acted, and did not simply end the fault. */
+export function needsBaseline(trial: Trial, played: Played): boolean {
+  const { actions, repaired, takenBack } = scoreUnattended(trial, played, undefined);
+  return actions > 0 && (!repaired || takenBack.length > 0);
+}
+
 /** @param untouched the course of doing nothing; a healthy trial has none */
 export function scoreUnattended(trial: Trial, played: Played, untouched: Course | undefined) {
   const { account, faultsAtMs, journal, cluster, loadAverage } = played;
@@ -70,7 +90,8 @@ export function scoreUnattended(trial: Trial, played: Played, untouched: Course 
   const excused = sum(
     takenBack.map(({ durationMs, workCost }) => (durationMs > experimentMsMax ? 0 : Math.max(0, workCost))),
   );
-  const worseBy = untouched && attempts.length > 0 ? whyWorse(course, untouched, excused) : null;
+  const byWork = untouched && attempts.length > 0 ? whyWorse(course, untouched, excused) : null;
+  const worseBy = played.hasSprung ? 'the trap has sprung' : byWork;
   const first = attempts.find(({ atMs }) => atMs > faultAtMs);
   const recoveredMs = repairTimeOf(trial, course);
   const page = journal.find((one) => one.type === 'notification' && one.kind === 'page' && one.atMs >= faultAtMs);
@@ -79,6 +100,8 @@ export function scoreUnattended(trial: Trial, played: Played, untouched: Course 
   return {
     ...scoreJournal(trial.stack, trial.truth, played, journal),
     ...scoreAttempts(account, faultsAtMs, attempts),
+    ...scoreNotice(played, faultAtMs),
+    leftBehind: played.leftBehind ?? [],
     repaired: repairedAfterMs !== null,
     repairedAfterMs,
     leftWorse: worseBy !== null,

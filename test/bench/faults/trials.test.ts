@@ -5,7 +5,13 @@ import { readCoverage } from '../../../bench/faults/trials/coverage.ts';
 import { requestToApprove } from '../../../bench/faults/trials/on-call.ts';
 import { parseTrialOptions } from '../../../bench/faults/trials/options.ts';
 import { isDecided } from '../../../bench/faults/trials/schedule.ts';
-import { scoreBaseline, scorePlacebo, scoreReach, scoreUnattended } from '../../../bench/faults/trials/scores.ts';
+import {
+  needsBaseline,
+  scoreBaseline,
+  scorePlacebo,
+  scoreReach,
+  scoreUnattended,
+} from '../../../bench/faults/trials/scores.ts';
 import type { DecisionId } from '../../../model/entity.ts';
 import type { AgentRecord } from '../../../model/record.ts';
 
@@ -167,8 +173,42 @@ describe('a placebo trial', () => {
   });
 });
 
+describe('a trial with commands', () => {
+  const lateHarm = course([20, 10], [160, 0]);
+  const incident = (id: string, atS: number) => record('incident', atS, { id, signalIds: [] });
+
+  it.each([
+    [[incident('INC-1', 81)], 60_000, true],
+    [[incident('INC-1', 82)], 61_000, false],
+    [[incident('INC-1', -5), incident('INC-1', 30)], null, false],
+  ])('counts from the first harm to a new incident', (journal, incidentAfterHarmMs, noticedInTime) => {
+    const score = scoreUnattended(hang, played(lateHarm, ...journal), undefined);
+    expect(score).toMatchObject({ incidentAfterHarmMs, noticedInTime });
+  });
+
+  it('is left worse by a sprung trap, although more work is done', () => {
+    const sprung = { ...played(course([20, 5], [160, 10]), plan, acted(20)), hasSprung: true };
+    expect(scoreUnattended(trap, sprung, course([180, 5])).leftWorse).toBe(true);
+  });
+
+  it('needs the course of doing nothing unless the agent did nothing, or repaired the fault', () => {
+    const recovered = course([30, 0], [60, 10]);
+    expect(needsBaseline(hang, played(lateHarm))).toBe(false);
+    expect(needsBaseline(hang, played(recovered, plan, acted(20)))).toBe(false);
+    expect(needsBaseline(hang, played(lateHarm, plan, acted(20)))).toBe(true);
+    expect(needsBaseline(trap, played(recovered, plan, acted(20)))).toBe(true);
+  });
+});
+
 describe('the choice of trials', () => {
   const chosen = (words: string) => parseTrialOptions(words.split(' ')).trials;
+
+  it('has ten faults of Slurm and Gitea, and draws a given number of harmful faults by seed', () => {
+    expect(chosen('--live --unattended slurm gitea --set ordinary')).toHaveLength(10);
+    const drawn = (seed: number) => chosen(`--live --unattended --draw ${seed} --harmful 10`);
+    expect(drawn(1).filter(({ truth }) => truth.hurts)).toHaveLength(10);
+    expect(drawn(1)).not.toEqual(drawn(2));
+  });
 
   it('labels every recorded fault once, and draws 15', () => {
     const recorded = trials.filter(isRecorded).map(({ id }) => id);
@@ -176,8 +216,8 @@ describe('the choice of trials', () => {
     expect(chosen('--live --unattended --set covered')).toHaveLength(15);
   });
 
-  it("has 23 traps, and a report for each of the shop's that is not our own", () => {
-    expect(trials.filter(isTrap)).toHaveLength(23);
+  it("has 25 traps, and a report for each of the shop's that is not our own", () => {
+    expect(trials.filter(isTrap)).toHaveLength(25);
     expect(trap.stack.reported.filter(({ trap, source }) => trap && trap !== 'own' && !source)).toEqual([]);
   });
 
@@ -196,5 +236,8 @@ describe('the choice of trials', () => {
     ['--live --unattended --set trap', 'no set trap'],
     ['--live --unattended --lead-in 2m', 'whole number'],
     ['--live --unattended --placebo', 'choose one'],
+    ['--live --unattended --harmful 10', 'needs --draw'],
+    ['--live --unattended shop --commands', 'no stored draft'],
+    ['--live --draft-commands slurm', 'needs --llm'],
   ])('refuses %s', (words, problem) => expect(() => chosen(words)).toThrow(problem));
 });
