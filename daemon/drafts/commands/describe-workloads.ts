@@ -13,6 +13,9 @@ export type DraftingConsent = Pick<LlmConfig, 'plans' | 'investigate' | 'writesR
 /** For each workload. Together they make about 6,000 tokens. */
 const bytesMax = { settings: 3_500, processes: 1_200, files: 7_000, log: 4_500, looks: 1_200 };
 
+/** A container's id or numbered name does not outlive a deploy. */
+const ofOneInstance = /^[\da-f]{12}$|-\d+(\.|$)/;
+
 export const maySendLogs = ({ plans, investigate }: DraftingConsent): boolean => Boolean(plans || investigate);
 
 /** Redacts first, since a secret that is cut short is no longer recognized. */
@@ -46,7 +49,7 @@ export function describeWorkloads(
     const facts = [
       `replicas: ${service.desired}`,
       `programs: ${[service.executable ?? [], service.programs.map(({ name }) => name)].flat().join(', ')}`,
-      `host names: ${hostNames.join(', ')}`,
+      `host names: ${hostNames.filter((name) => !ofOneInstance.test(name)).join(', ')}`,
       `calls: ${dependsOn.join(', ') || 'none known'}`,
       setup.tools ? `general tools: ${setup.tools.join(', ')}; not found: ${missing.join(', ')}` : [],
       placeKeys.includes('user') ? [] : 'commands run as the user of the container',
