@@ -299,6 +299,7 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
     result: oneOf(['passed', 'failed', 'missing', 'unknown', 'withdrawn']),
     lines: listOf(isText),
     problem: optional(isText),
+    cpuMs: optional(isNumber),
     probe: optional(has({ work: oneOf(['requests', 'jobs']), nextWithinMs: isNumber })),
     gauge: optional(has({ used: isNumber, limit: isNumber })),
   }),

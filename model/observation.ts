@@ -252,6 +252,8 @@ export interface CommandObservation extends ObservationBase {
   readonly lines: readonly string[];
   /** Why it has not passed. It holds no output. */
   readonly problem?: string;
+  /** The CPU time that the run has used in its instance. */
+  readonly cpuMs?: number | undefined;
   /** For a probe: the kind of work that it does, and the longest time until its next result. */
   readonly probe?: { readonly work: 'requests' | 'jobs'; readonly nextWithinMs: number };
   /** For an inspection: this output is to be kept as that of the healthy application. */

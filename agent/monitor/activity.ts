@@ -19,6 +19,9 @@ const nothingMigrated = /\bno (pending |new )?migrations?\b|nothing to migrate/g
 export const mentionsMigration = (text: string): boolean =>
   migration.test(text) && migration.test(text.replace(nothingMigrated, ''));
 
+/** The name by which a command probe marks its own jobs, accounts and requests. */
+const probeMark = /homeostat[-_]probe/;
+
 function isHealthCheck(text: string): boolean {
   const { path = '', userAgent = '' } = parseAccessLine(text) ?? {};
   return isHealthPath(path) || userAgent.startsWith('kube-probe');
@@ -138,12 +141,14 @@ export class Activity {
         this.unlistedMigration = { id: entity.id, atMs };
       return;
     }
-    if (trust === 'engine' && entity.kind === 'instance') this.of(workloadId)?.addLine(entity.id, text, atMs);
+    const isOfProbe = probeMark.test(text);
+    if (trust === 'engine' && entity.kind === 'instance' && !isOfProbe)
+      this.of(workloadId)?.addLine(entity.id, text, atMs);
     // One line a second is enough, which spares a busy log the parsing.
     const isNews = atMs - (this.loggedAtMs.get(entityKey(entity)) ?? 0) >= secondMs;
     // A backdated line must not erase a later one.
     const note = (times: Map<EntityKey, number>, key: EntityKey) => times.set(key, Math.max(atMs, times.get(key) ?? 0));
-    if (severity !== 'error' && severity !== 'fatal') {
+    if (severity !== 'error' && severity !== 'fatal' && !isOfProbe) {
       if (isNews && !isHealthCheck(text)) note(this.loggedAtMs, entityKey(entity));
       this.#noteProgress(entityKey(entity), text, atMs);
     }

@@ -1,5 +1,7 @@
 import type { CommandObservation } from '../../model/observation.ts';
+import { sum } from '../../model/statistics.ts';
 import type { Sli } from '../../model/telemetry/sli.ts';
+import { secondMs } from '../../model/time.ts';
 
 /** What one accepted probe, inspection or gauge has shown. */
 export interface CommandResults {
@@ -27,3 +29,17 @@ export const resultsOfSli = ({ commands }: Results, sli: Sli): CommandResults | 
 /** Whether this is the name of a command probe's SLI, and no run of that probe is known. */
 export const isUnknownProbe = ({ commands }: Results, sliName: string | null): boolean =>
   sliName?.startsWith(sliPrefix) === true && !commands.has(sliName.slice(sliPrefix.length));
+
+/** A shorter run does not show in the median of an instance's CPU samples. */
+const longRunMs = 8 * secondMs;
+
+/** The cores that an instance uses for the agent's own probes, as their last runs show. */
+export function coresOfProbesIn({ commands }: Results, instanceId: string, nowMs: number): number {
+  const cores = [...commands.values()].map(({ last: { probe, cpuMs = 0, startedAtMs, observedAtMs, ...run } }) => {
+    const tookMs = observedAtMs - startedAtMs;
+    if (!probe || run.instanceId !== instanceId || nowMs - observedAtMs > probe.nextWithinMs) return 0;
+    // A probe with long pauses is mostly not running.
+    return tookMs >= longRunMs && 5 * tookMs >= probe.nextWithinMs ? cpuMs / tookMs : 0;
+  });
+  return sum(cores);
+}

@@ -11,7 +11,7 @@ import type { ContainerAccessOf } from '../container-access.ts';
 import { resolveCredentials } from './credentials.ts';
 import type { Reading } from './readings.ts';
 
-export type ReadingResult = Pick<CommandObservation, 'result' | 'lines' | 'problem' | 'gauge' | 'instanceId'>;
+export type ReadingResult = Pick<CommandObservation, 'result' | 'lines' | 'problem' | 'gauge' | 'instanceId' | 'cpuMs'>;
 
 export interface ReadingPorts {
   readonly containerOf: ContainerAccessOf;
@@ -42,7 +42,12 @@ export async function runReading(monitor: Monitor, reading: Reading, ports: Read
   if (!resolved.ok) return unknown(resolved.problem);
   const command = { exec, env: resolved.env, user, workdir, timeoutMs: reading.timeoutMs, needsShell: true };
   return access.run(command, { container }).then(
-    (run) => ({ ...resultOf(reading, run), lines: shownLines(reading, run.lines), instanceId: instance.id }),
+    (run) => ({
+      ...resultOf(reading, run),
+      lines: shownLines(reading, run.lines),
+      instanceId: instance.id,
+      cpuMs: run.cpuMs,
+    }),
     ({ message }: Error) => unknown(t`it could not be started: ${message}`),
   );
 }

@@ -7,6 +7,7 @@ import type { Monitor } from '../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import type { Config } from '../../config/config.ts';
 import { allowedLooks, hidesLockDetails } from '../../config/looks.ts';
+import type { Profile } from '../../config/profile.ts';
 import { usableProfiles } from '../../config/profile-files.ts';
 import { recognize } from '../../config/profile-recognition.ts';
 import type { LookTarget } from '../../investigate/looks/look-target.ts';
@@ -53,7 +54,7 @@ export function lookTargetsOf(
       programs: recognize(profiles, own.profile).map(({ name }) => name),
       usesHostNetwork: own.profile.usesHostNetwork,
       losesFilesOnRestart: workload?.domainId !== undefined,
-      dependencies: calleeIds.slice(0, dependenciesMax).map((callee) => endpointOf(part, callee)),
+      dependencies: calleeIds.slice(0, dependenciesMax).map((callee) => endpointOf(part, callee, profiles)),
       // MySQL names a client as reverse DNS does: `CONTAINER.NETWORK`.
       instanceAt: (address) => instanceAtAddress(part, isIP(address) ? address : address.replace(/\.[^.]*$/, '')),
       workloadAt: (address) => workloadAt(part, own.instance.workloadId, calleeIds, address),
@@ -82,18 +83,22 @@ function workloadAt(
   return found.find((id) => calleeIds.includes(id)) ?? found[0];
 }
 
-function endpointOf(part: InventoryPart, id: string): LookTarget['dependencies'][number] {
+function endpointOf(part: InventoryPart, id: string, profiles: readonly Profile[]): LookTarget['dependencies'][number] {
   const { profile } =
     profiledIn(part).find(({ instance }) => instance.workloadId === id && instance.state === 'running') ?? {};
   const service = part.aliases?.find(({ entity, name }) => entity.id === id && name.includes('/'))?.name;
   const hostName =
     service?.split('/').slice(-2).reverse().join('.') ??
     profile?.hostNames.find((name) => `-${id.replace('/', '-')}`.endsWith(`-${name}`));
+  const known = profile ? recognize(profiles, profile).flatMap((program) => program.recognize.ports) : [];
+  const exposed = profile?.ports.toSorted((a, b) => a - b) ?? [];
+  const [port, ...otherPorts] = new Set([...known.filter((one) => exposed.includes(one)), ...exposed]);
   // Of several networks, the caller may share only one.
   return {
     id,
     hostName,
     address: profile?.addresses.length === 1 ? profile.addresses[0] : undefined,
-    port: profile?.ports[0],
+    port,
+    otherPorts,
   };
 }

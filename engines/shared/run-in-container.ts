@@ -5,6 +5,8 @@ import {
   supervisorName,
 } from '../../model/investigation/container-command.ts';
 import { t } from '../../model/messages/language.ts';
+import { sum } from '../../model/statistics.ts';
+import { minuteMs, secondMs } from '../../model/time.ts';
 import { BoundedOutput } from './instance-commands.ts';
 import { cleanUpScript, supervisorCodes, supervisorScript, variablesLine } from './supervisor-script.ts';
 
@@ -63,16 +65,23 @@ export async function runInContainer(
   if (pid !== undefined) {
     if (run.end === 'timed-out') await cleanUp(processes, pid, user);
     const { lines, isCut, ...end } = run;
-    const own = lines.slice(1);
-    return { ...supervisedEnd(end, command, own, performance.now() - startedAtMs), lines: own, isCut };
+    const { own, ...cost } = withoutTimes(lines.slice(1));
+    return {
+      ...supervisedEnd(end, command, own, performance.now() - startedAtMs),
+      lines: masked(own, env),
+      isCut,
+      ...cost,
+    };
   }
-  if (run.end === 'timed-out') return { ...run, end: 'lost', why: t`the engine did not start it in time` };
-  if (run.end !== 'missing') return run;
+  if (run.end === 'timed-out')
+    return { lines: [], isCut: false, end: 'lost', why: t`the engine did not start it in time` };
+  if (run.end !== 'missing') return { ...run, lines: masked(run.lines, env) };
   if (needsShell || usesStdin) {
     const why = t`the image has no sh, which is needed to end a command that hangs; run it in another workload, or use an HTTP probe under \`slis\``;
     return { ...run, why };
   }
-  return read(await start(processes, { ...place, exec }, signal), command, timeoutMs);
+  const direct = await read(await start(processes, { ...place, exec }, signal), command, timeoutMs);
+  return { ...direct, lines: masked(direct.lines, env) };
 }
 
 /** A request's signal would also close its stream later, so it is passed on only until the process has started. */
@@ -113,7 +122,7 @@ async function read(started: StartedProcess, command: ContainerCommand, withinMs
     ({ message }: Error): CommandEnd => (signal.aborted ? notFinished(command) : { end: 'lost', why: message }),
   );
   const hasRun = end.end !== 'missing' && end.end !== 'not-started';
-  return { ...end, lines: hasRun ? masked(output.lines(), command.env) : [], isCut: output.isFull };
+  return { ...end, lines: hasRun ? output.lines() : [], isCut: output.isFull };
 }
 
 /** The redactor leaves short and ordinary words alone, but these values are known to be credentials. */
@@ -122,9 +131,21 @@ function masked(lines: readonly string[], env: ContainerCommand['env'] = {}): st
     .flatMap((value) => value.split(/\r?\n/))
     .filter((part) => part.trim() !== '')
     .sort((a, b) => b.length - a.length);
-  return lines.map((line, index) =>
-    index === 0 && greeting.test(line) ? line : secrets.reduce((text, one) => text.replaceAll(one, '[secret]'), line),
-  );
+  return lines.map((line) => secrets.reduce((text, one) => text.replaceAll(one, '[secret]'), line));
+}
+
+/** Splits off the supervisor's last lines, which are missing if the output was cut, or if the container has ended. */
+function withoutTimes(lines: readonly string[]): { readonly own: readonly string[]; readonly cpuMs?: number } {
+  const at = lines.indexOf(supervisorName, -3);
+  if (at < 0) return { own: lines };
+  const times = [
+    ...lines
+      .slice(at)
+      .join(' ')
+      .matchAll(/(\d+)m ?(\d+(?:\.\d+)?)s/g),
+  ];
+  const cpuMs = sum(times.map(([, minutes, seconds]) => minuteMs * Number(minutes) + secondMs * Number(seconds)));
+  return { own: lines.slice(0, lines.slice(0, at).findLastIndex((line) => line.trim() !== '') + 1), cpuMs };
 }
 
 /** A failure changes nothing for the caller, who is told that the command did not finish. */

@@ -40,7 +40,7 @@ h_end() {
 
 /**
  * Takes the seconds that the command may run, `stdin` or `-` for where its variables are, and the command. Its first line
- * of output is its name and process id.
+ * of output is its name and process id. Its last lines are its name again, and what `times` prints.
  */
 export const supervisorScript = `exec 2>/dev/null
 printf ${supervisorName} >/proc/self/comm
@@ -58,7 +58,8 @@ h_watch=$!
 (exec "$@" 2>&1 </dev/null)
 h_code=$?
 kill $h_watch; kill -s CONT $h_watch; wait $h_watch
-[ $? = ${supervisorCodes.timedOut} ] && exit ${supervisorCodes.timedOut}
+[ $? = ${supervisorCodes.timedOut} ] && h_code=${supervisorCodes.timedOut}
+echo; echo ${supervisorName}; times
 exit $h_code`;
 
 /** Takes the process id of a supervisor that has not ended its command, because it was stopped too or has no `sleep`. */

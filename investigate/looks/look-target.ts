@@ -18,6 +18,8 @@ export interface LookTarget {
     readonly hostName: string | undefined;
     readonly address: string | undefined;
     readonly port: number | undefined;
+    /** An image may expose ports on which nothing listens until a feature is configured. */
+    readonly otherPorts?: readonly number[];
   }[];
   instanceAt(address: string): Pick<Instance, 'id' | 'workloadId'> | undefined;
   /** The watched workload that a host name or IP address means to this instance, also while the workload is down. */

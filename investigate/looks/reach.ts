@@ -16,6 +16,8 @@ interface Destination {
   readonly port: number | undefined;
   /** From the inventory. */
   readonly address?: string | undefined;
+  /** Set if no setting names the port. */
+  readonly otherPorts?: readonly number[] | undefined;
 }
 
 interface Check {
@@ -24,6 +26,7 @@ interface Check {
 }
 
 const destinationsMax = 16;
+const otherPortsMax = 8;
 
 /** Link-local addresses and the metadata services of clouds are never contacted, whatever a setting says. */
 const forbidden = new BlockList();
@@ -48,12 +51,28 @@ function destinationsOf(target: LookTarget, addresses: readonly SettingAddress[]
     const name = `${isIP(host) && !isLocal(host) ? id : host}${setting.port ? `:${setting.port}` : ''}`;
     const declared = setting.port ? undefined : target.dependencies.find((dependency) => dependency.id === id);
     const label = `${name} (${id === target.id ? 'itself' : id}, ${variable})`;
-    return { id, isOutside: false, label, host, port: setting.port ?? declared?.port, address: declared?.address };
+    return {
+      id,
+      isOutside: false,
+      label,
+      host,
+      port: setting.port ?? declared?.port,
+      address: declared?.address,
+      otherPorts: declared?.otherPorts,
+    };
   });
   const others = target.dependencies
     .filter(({ id }) => !inSettings.some((named) => named.id === id))
-    .map(({ id, hostName, address, port }): Destination => {
-      return { id, isOutside: false, label: port ? `${id} on port ${port}` : id, host: hostName, port, address };
+    .map(({ id, hostName, address, port, otherPorts }): Destination => {
+      return {
+        id,
+        isOutside: false,
+        label: port ? `${id} on port ${port}` : id,
+        host: hostName,
+        port,
+        address,
+        otherPorts,
+      };
     });
   return [...inSettings, ...others].sort((a, b) => Number(a.isOutside) - Number(b.isOutside));
 }
@@ -84,6 +103,14 @@ function checkOf(
   return { text: `${resolved ? 'can resolve' : 'did not try'} ${label}; TCP was not tested, as ${skipped}` };
 }
 
+/** Another exposed port that answers, if the guessed one does not. The destination is then no fault. */
+async function openPortOf(target: LookTarget, { otherPorts = [] }: Destination, endpoint: Endpoint | string) {
+  if (typeof endpoint === 'string') return undefined;
+  const others = otherPorts.slice(0, otherPortsMax).map((port) => ({ ...endpoint, port }));
+  const { value } = await optionalStep(tryConnections(target, others));
+  return others.find((one) => value?.get(endpointKey(one)) === null)?.port;
+}
+
 /** Resolves each name and opens a TCP connection. Without `outside`, it contacts only what the agent watches. */
 export const lookAtReach: Look = async (target) => {
   const settings = await optionalStep(settingAddressesOf(target));
@@ -101,9 +128,15 @@ export const lookAtReach: Look = async (target) => {
   const connections = await optionalStep(tryConnections(target, endpoints));
   const problem = [...new Set([settings, names, connections].flatMap((step) => step.problem ?? []))].join('; ');
   if (settings.problem && !names.value?.size && !connections.value?.size) throw new Error(problem);
-  const checks = planned
-    .map(({ id, label, resolved, endpoint }) => ({ id, ...checkOf(label, resolved, endpoint, connections.value) }))
-    .sort((a, b) => Number(!a.failed) - Number(!b.failed));
+  const checks = await Promise.all(
+    planned.map(async (destination): Promise<Check & { readonly id: string }> => {
+      const { id, label, resolved, endpoint } = destination;
+      const check = checkOf(label, resolved, endpoint, connections.value);
+      const port = check.failed === 'TCP' ? await openPortOf(target, destination, endpoint) : undefined;
+      return port === undefined ? { id, ...check } : { id, text: `can reach ${id} on port ${port}; ${check.text}` };
+    }),
+  );
+  checks.sort((a, b) => Number(!a.failed) - Number(!b.failed));
   const lines = [
     ...checks.map(({ text }) => text),
     ...withheld.map(({ label }) => `did not try ${label}, as \`looks\` does not list \`outside\``),

@@ -16,11 +16,15 @@ const setting = `setting() {
   done; return 1
 }`;
 
+/** In Bitnami's image, the named user is no superuser, and `postgres` has a password of its own. */
 const psql = `${setting}
-PGUSER=$(setting POSTGRES_USER PGUSER || echo postgres)
-PGPASSWORD=$(setting PGPASSWORD POSTGRES_PASSWORD POSTGRESQL_POSTGRES_PASSWORD POSTGRESQL_PASSWORD)
+if password=$(setting POSTGRES_POSTGRES_PASSWORD POSTGRESQL_POSTGRES_PASSWORD); then PGUSER=postgres PGPASSWORD=$password
+else
+  PGUSER=$(setting POSTGRES_USER PGUSER POSTGRESQL_USERNAME POSTGRESQL_USER || echo postgres)
+  PGPASSWORD=$(setting PGPASSWORD POSTGRES_PASSWORD POSTGRESQL_PASSWORD)
+fi
 export PGUSER PGPASSWORD PGCONNECT_TIMEOUT=3 PGOPTIONS='-c default_transaction_read_only=on'
-ask() { PGDATABASE=$1 psql -XqwAt -c "set statement_timeout = '4s'" -c "$2"; }`;
+ask() { PGDATABASE=$1 psql -XqwAt -c "set statement_timeout = '4s'" -c "$2" \${3:+-c "$3"}; }`;
 
 export const postgresqlScripts = {
   // Sessions queue behind the first one that waits for a row, so the chain is followed. A prepared transaction has id 0.
@@ -34,7 +38,9 @@ select pid, host(client_addr), case when blockers is null then state else 'waiti
   coalesce(extract(epoch from clock_timestamp() - coalesce(xact_start, state_change))::int, 0),
   (select count(*) from chain where holder = s.pid) from s
 union all select 0, null, 'prepared transaction', extract(epoch from clock_timestamp() - min(prepared))::int,
-  (select count(*) from chain where holder = 0) from pg_prepared_xacts having count(*) > 0"`,
+  (select count(*) from chain where holder = 0) from pg_prepared_xacts having count(*) > 0" \\
+  "select 'the user ' || current_user || ' may not see other sessions; grant it pg_read_all_stats'
+  where not pg_has_role('pg_read_all_stats', 'usage')"`,
 
   // Table names are known only inside their database. No session can read what another has changed with SET.
   holder: `${psql}

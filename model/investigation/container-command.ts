@@ -24,4 +24,6 @@ export type CommandRun = CommandEnd & {
   /** Both streams. The values of `env` are masked, and nothing else is redacted. */
   readonly lines: readonly string[];
   readonly isCut: boolean;
+  /** The CPU time that it has used, with its children. */
+  readonly cpuMs?: number;
 };

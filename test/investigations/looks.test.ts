@@ -15,6 +15,7 @@ import { execInPod } from '../../engines/kubernetes/queries.ts';
 import { investigationOptions } from '../../investigate/investigation-options.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import type { LookTarget } from '../../investigate/looks/look-target.ts';
+import { postgresqlScripts } from '../../investigate/looks/session-scripts.ts';
 import { settingAddressesOf } from '../../investigate/looks/setting-addresses.ts';
 import { withoutLiterals } from '../../investigate/looks/sql-literals.ts';
 import { cannotLook, takeLook } from '../../investigate/looks/take-look.ts';
@@ -260,4 +261,32 @@ test.each([
   const pod = printing(`overlay 100 50 50 50% /\nmount /file /app/mounted.json\n${found}\nend`);
   const { writtenFiles, problem } = await takeLook('space', { ...pod, losesFilesOnRestart: true });
   expect({ writtenFiles, problem }).toEqual(expected);
+});
+
+test.each([
+  [[5672], []],
+  [[], ['no-route']],
+])('reach tries a dependency’s other exposed ports: with %j open it finds %j', async (open, causes) => {
+  const answer = (port: string) =>
+    `connected 10.0.0.2 ${port} ${open.some((one) => one === Number(port)) ? 0 : '1 Connection refused'}`;
+  const { findings } = await takeLook('reach', {
+    ...printing(''),
+    dependencies: [{ id: 'broker', hostName: undefined, address: '10.0.0.2', port: 15691, otherPorts: [4369, 5672] }],
+    run: async (command) => ({
+      code: 0,
+      isCut: false,
+      lines: command.filter((word) => /^\d+$/.test(word)).map(answer),
+    }),
+  });
+  expect(findings.map(({ cause }) => cause)).toEqual(causes);
+});
+
+test.each([
+  [{ POSTGRES_USER: 'app', POSTGRES_PASSWORD: 'a' }, 'app a'],
+  [{ POSTGRES_USER: 'app', POSTGRES_PASSWORD: 'a', POSTGRES_POSTGRES_PASSWORD: 'b' }, 'postgres b'],
+  [{ POSTGRESQL_USERNAME: 'app', POSTGRESQL_PASSWORD: 'a' }, 'app a'],
+  [{ POSTGRESQL_PASSWORD: 'a' }, 'postgres a'],
+])('with %j, sessions logs in as %s', (env, login) => {
+  const script = `psql() { echo "$PGUSER $PGPASSWORD"; }\n${postgresqlScripts.sessions}`;
+  expect(execFileSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }).trim()).toBe(login);
 });

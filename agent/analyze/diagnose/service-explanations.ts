@@ -1,7 +1,9 @@
+import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { isMetricsRelay, workloadsNamedIn } from '../../monitor/counter-subjects.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
 import { addedMs, areFailing, type Calls, callsBetween } from '../services/calls.ts';
 import { coordinatorsOf, poolsOf, suppliersOf } from '../services/pools.ts';
 import { calleesOf, callersOf, sendersOf, servicesBehind } from '../services/service-graph.ts';
@@ -13,6 +15,7 @@ import {
   countsFailures,
   getsLittleWork,
   hasRegressed,
+  type Impairment,
   isAbnormal,
   isClearlyAbove,
   isMeasured,
@@ -108,11 +111,33 @@ export class ExplanationGraph {
     if (service.isWaiting) return this.#awaitedBy(service);
     if (hasLostReplica(context, service) || (isDown && !isRunning) || isJustReplaced(context, service)) return [];
     if (!isAbnormal(service) && !(isBehind && !isClearlyAbove(now.donePerS, usual.donePerS))) return [];
+    if (service.impairment?.isProbed) return this.#amongProbed(service, service.impairment);
     const awaited = this.#awaitedBy(service);
     const linked = awaited.length > 0 || service.silence === null ? awaited : this.#amongProducers(service);
     const isOnlyCounted =
       !isDown && service.impairment === null && (service.silence !== null || countsFailures(service));
     return linked.length > 0 || !isOnlyCounted ? linked : this.#amongOutages(service);
+  }
+
+  /**
+   * A command probe's work may pass through any workload of the application. One that is down or impaired accounts for its
+   * failure, and otherwise one that has just been changed. One that has only fallen silent may have been given no work.
+   */
+  #amongProbed(effect: ServiceState, { kind, text }: Impairment): Explanation[] {
+    const { monitor, topology } = this.#context;
+    const others = [...topology.workloads.keys()]
+      .filter((id) => id !== effect.id && !topology.jobs.has(id) && !infrastructureName.test(id))
+      .filter((id) => applicationOf(monitor, id) === applicationOf(monitor, effect.id))
+      .map((id) => this.#stateOf(id, effect));
+    const unwell = others.filter(({ isDown, impairment }) => isDown || (impairment !== null && !impairment.isProbed));
+    const changed = others
+      .filter(({ change }) => change !== undefined && effect.change === undefined)
+      .map((state) => ({ ...state, impairment: { kind, text } }));
+    const callees = calleesOf(topology, effect.id);
+    return (unwell.length > 0 ? unwell : changed).map((cause) => {
+      const link = callees.includes(cause.id) ? 'dependency' : 'none';
+      return { effect, cause, link, delayMs: 0, isNamed: false };
+    });
   }
 
   /** An outage of the same incident accounts for counters, even if no edge is known. */

@@ -123,6 +123,8 @@ export function cpuLimitEvidence(scope: ServiceScope, id: string): Statement | n
 export interface Impairment {
   readonly kind: 'unresponsive' | 'blocked' | 'failing' | 'stalled' | 'slow';
   readonly text: Statement;
+  /** Only a command probe shows it, which is sent from this service and may fail because of any other. */
+  readonly isProbed?: true;
 }
 
 /** A fault begins up to this long before its first symptom. */
@@ -234,7 +236,8 @@ function countedImpairment(context: DiagnosisContext, id: string): Impairment | 
   const signal = findRaisedSignal(context, workloadRef(id), 'bad-work');
   // What a relay counts is the work of others.
   const reading = signal && !isMetricsRelay(id) ? readSliOfSignal(context, signal) : undefined;
-  return reading?.reason === 'failing' ? { kind: 'failing', text: describeBadWork(reading) } : null;
+  if (reading?.reason !== 'failing') return null;
+  return { kind: 'failing', text: describeBadWork(reading), ...(reading.sli.isCommand && { isProbed: true }) };
 }
 
 const silenceOf = (context: DiagnosisContext, id: string): Statement | null =>

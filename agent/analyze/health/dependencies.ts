@@ -56,6 +56,12 @@ export function faultyDependencies(
     .sort((a, b) => placeOf(a) - placeOf(b));
 }
 
+/** An instance that finishes less than it used to, with no work waiting and no busy peer, may just be getting none. */
+const mayBeIdle = ({ explanation }: Signal): boolean =>
+  explanation.code === 'finishes-nothing' &&
+  typeof explanation.values.due !== 'string' &&
+  explanation.values.due.code === 'past-finished';
+
 export interface DependencyOutage {
   readonly why: Statement;
   /** When all dependencies were known to be back; infinity while one is still down. */
@@ -74,7 +80,11 @@ export function dependencyOutageSince(
 ): DependencyOutage | null {
   // A replica that has been down for long, such as a job that has ended, was not needed for the work in between.
   const signals = [...(knowledge?.signals.values() ?? []), ...(knowledge?.clearedSignals.values() ?? [])].filter(
-    (signal) => isOutage(signal) && signal.trust !== 'pushed' && (signal.clearedAtMs ?? signal.sinceMs) >= sinceMs,
+    (signal) =>
+      isOutage(signal) &&
+      !mayBeIdle(signal) &&
+      signal.trust !== 'pushed' &&
+      (signal.clearedAtMs ?? signal.sinceMs) >= sinceMs,
   );
   const measure = (service: string) =>
     unreachedUntilMs(scope, service, sinceMs) === null ? null : statement('exporter-unanswered', { service });

@@ -13,6 +13,7 @@ import { unansweredSinceMs } from '../../analyze/services/unanswered.ts';
 import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { normalPauseMsMax, readSli } from '../../analyze/slis/read-sli.ts';
 import { usualWorkOf } from '../../analyze/slis/usual-work.ts';
+import { coresOfProbesIn } from '../../monitor/command-results.ts';
 import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import { consumersOf, queuesReadBy } from '../../monitor/topology.ts';
 import {
@@ -128,8 +129,11 @@ function recentMedian(levels: readonly Level[], instance: Instance, nowMs: numbe
   return recent.length === 0 ? Number.NaN : median(valuesOf(recent));
 }
 
-/** The cores that an instance uses; NaN if that is not measured. */
-export function coresUsedBy(instance: Instance, given: EvidenceCase): number {
+/** The cores that an instance uses, apart from the agent's own probes; NaN if that is not measured. */
+export const coresUsedBy = (instance: Instance, given: EvidenceCase): number =>
+  Math.max(0, measuredCoresOf(instance, given) - coresOfProbesIn(given.monitor, instance.id, given.nowMs));
+
+function measuredCoresOf(instance: Instance, given: EvidenceCase): number {
   const direct = readingsOf(instance, given).flatMap(({ observedAtMs: atMs, cpuCores: value }) =>
     value === undefined ? [] : { atMs, value },
   );

@@ -8,6 +8,7 @@ import { describeWork } from '../../../model/messages/work-counts.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ApplicationWork, SliStatus } from '../../../model/telemetry/application-work.ts';
 import { totalWork } from '../../../model/telemetry/sli.ts';
+import { probeNameOf } from '../../monitor/command-results.ts';
 
 type Members = Pick<ApplicationWork, 'workloadIds'>;
 
@@ -109,7 +110,9 @@ const harmOf = ({ reason }: SliStatus): Harm =>
   reason === 'stalled' || reason === 'late' || reason === 'catching-up' ? reason : 'failing';
 
 const titleOf = (sli: SliStatus): Statement =>
-  templated(titles[sli.unit === 'jobs' ? 'jobs' : 'requests'][harmOf(sli)], sli.workloadId);
+  sli.isCommand
+    ? templated(phrase('The probe {0} fails'), probeNameOf(sli))
+    : templated(titles[sli.unit === 'jobs' ? 'jobs' : 'requests'][harmOf(sli)], sli.workloadId);
 
 /** @param titled the impact in this incident's title comes first, so that pages and screens begin as the title does */
 export function workImpacts(applications: readonly ApplicationWork[], titled?: Incident) {
@@ -131,6 +134,7 @@ const failedOfAll = {
 export function describeBadWork(sli: SliStatus): Statement {
   const { unit, counts, workloadId, isTrusted, source } = sli;
   const [bad, total] = [Math.round(counts.bad), Math.round(totalWork(counts))];
+  if (sli.isCommand) return templated(phrase('the probe {0} has failed {1} times in a row'), probeNameOf(sli), bad);
   if (harmOf(sli) === 'stalled' && total === 0)
     return templated(
       isMetricsRelay(workloadId)

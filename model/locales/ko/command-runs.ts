@@ -30,4 +30,6 @@ export const commandRunTexts: Readonly<Record<string, string>> = {
   'it ran in {0}': '{0}에서 실행했습니다',
   'if the application is healthy, correct or revoke it with homeostat review':
     '애플리케이션이 정상이라면 homeostat review로 고치거나 철회하세요',
+  'The probe {0} fails': '프로브 {0} 실패',
+  'the probe {0} has failed {1} times in a row': '프로브 {0} 연속 {1}회 실패',
 };

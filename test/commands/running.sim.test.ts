@@ -1,0 +1,204 @@
+import { describe, expect, test } from 'vitest';
+import { lastInspection } from '../../agent/monitor/inspections.ts';
+import { briefOf } from '../../agent/plan/brief/brief.ts';
+import { type Commands, commandsSchema, noCommands } from '../../config/commands/schema.ts';
+import { CommandRunner, commandSource } from '../../daemon/commands/command-runner.ts';
+import type { ReadingResult } from '../../daemon/commands/run-reading.ts';
+import { commandProblems, commandRows } from '../../views/command-results.ts';
+import { Night, presetPolicy } from '../fixtures/task-stack/night.ts';
+import type { StackSetup } from '../fixtures/task-stack/watch.ts';
+
+const entry = (name: string, workload: string) => ({ name, workload, purpose: `the purpose of ${name}`, exec: ['x'] });
+const file = commandsSchema.parse({
+  probes: [entry('job', 'nginx')],
+  inspections: [entry('version', 'db'), entry('nodes', 'worker')],
+  gauges: [entry('slots', 'db')],
+});
+const passed: ReadingResult = { result: 'passed', lines: [] };
+const failed: ReadingResult = { result: 'failed', lines: ['job 7 is PENDING'], problem: 'exit code 1' };
+
+/** The real schedule and the whole agent on virtual time. Only what a command prints is made up. */
+class Commanded {
+  readonly watched;
+  readonly starts: string[] = [];
+  commands: Commands = file;
+  probe = (): ReadingResult | 'hangs' => passed;
+  nodes = ['NODE STATE', 'c1 idle'];
+  slots = () => 10;
+  isStandby = false;
+  readonly #runner;
+
+  constructor(setup: StackSetup = {}) {
+    const { watched } = new Night({ countsWork: false, policy: presetPolicy('autonomous@2'), ...setup }, 0);
+    const { kernel, shell } = watched;
+    this.watched = watched;
+    this.#runner = new CommandRunner({
+      clock: kernel,
+      commands: () => this.commands,
+      acting: () => (this.isStandby ? null : shell.agent),
+      emit: (observations) =>
+        shell.push({ type: 'observed', source: commandSource, from: commandSource, trust: 'engine', observations }),
+      run: (_, { entry: { name }, timeoutMs }) => {
+        this.starts.push(name);
+        const found = {
+          job: this.probe(),
+          nodes: { ...passed, lines: this.nodes },
+          slots: { ...passed, instanceId: 'db-1', gauge: { used: this.slots(), limit: 1_000 } },
+        }[name] ?? { ...passed, lines: ['15.1'] };
+        const [afterMs, result] = found === 'hangs' ? [timeoutMs + 500, failed] : [500, found];
+        return new Promise((resolve) => kernel.after(afterMs, () => resolve(result)));
+      },
+    });
+  }
+
+  get agent() {
+    return this.watched.shell.agent;
+  }
+
+  get incidents() {
+    return this.watched.summary().incidents;
+  }
+
+  get pages() {
+    return this.watched.records.filter((record) => record.type === 'notification' && record.kind === 'page');
+  }
+
+  count = (name: string) => this.starts.filter((one) => one === name).length;
+
+  async run(seconds: number): Promise<this> {
+    for (let passed = 0; passed < seconds; passed += 0.5) {
+      this.watched.run(0.5);
+      await new Promise(setImmediate);
+      this.#runner.startDue();
+    }
+    return this;
+  }
+
+  async untilProbeStarts(): Promise<void> {
+    for (const before = this.count('job'); this.count('job') === before; ) await this.run(0.5);
+  }
+
+  brief(mayInspect = true): string {
+    const [incident = null] = this.agent.knowledge.incidents.values();
+    const workloadIds = [...this.watched.stack.workloads.keys()];
+    const nowMs = this.watched.kernel.nowMs();
+    return briefOf(this.agent, { incident, workloadIds, menu: [], mayRead: () => true, mayInspect, nowMs }).text;
+  }
+}
+
+describe('a probe', () => {
+  test.each([
+    ['fails', failed, 5],
+    ['fails', failed, 300],
+    ['hangs', 'hangs', 5],
+    ['hangs', 'hangs', 300],
+  ] as const)('that %s opens an incident within 60 s in a lull, and then pages (%#)', async (_, answer, warmUpS) => {
+    const night = new Commanded({ countsWork: true });
+    night.watched.stack.jobsPerS = 0;
+    await night.run(warmUpS);
+    await night.untilProbeStarts();
+    night.probe = () => answer;
+    expect((await night.run(60)).incidents).toEqual(['open']);
+    expect((await night.run(120)).pages).not.toEqual([]);
+    night.probe = () => passed;
+    expect((await night.run(400)).incidents).toEqual(['recovered']);
+  });
+
+  test('that fails every other time, or twice during a deploy, shows no harm', async () => {
+    const night = await new Commanded().run(120);
+    night.probe = () => (night.count('job') % 2 ? failed : passed);
+    await night.run(120);
+    night.probe = () => passed;
+    await night.untilProbeStarts();
+    await night.run(14);
+    night.watched.stack.deploy('tax', 'v2');
+    night.probe = () => failed;
+    await night.run(20);
+    night.probe = () => passed;
+    expect((await night.run(120)).incidents).toEqual([]);
+  });
+
+  test.each(['missing', 'unknown'] as const)('that is %s shows no harm, and `status` names it', async (result) => {
+    const night = await new Commanded().run(60);
+    night.probe = () => ({ result, lines: [], problem: 'why' });
+    expect((await night.run(200)).incidents).toEqual([]);
+    expect(commandRows(night.agent.monitor, true)[0]).toMatchObject({ name: 'job', isSuspect: result === 'missing' });
+    expect(commandProblems(night.agent.monitor)).toHaveLength(1);
+  });
+
+  test('that a good release has broken is suspect, also in the next lull, and nothing is undone or paged', async () => {
+    const night = await new Commanded({ countsWork: true }).run(400);
+    night.watched.stack.deploy('api', 'v2', 1_000);
+    night.probe = () => failed;
+    await night.run(400);
+    expect([night.watched.actions, night.pages]).toEqual([[], []]);
+    expect(night.incidents).not.toContain('open');
+    night.watched.stack.jobsPerS = 0;
+    await night.run(200);
+    expect(night.agent.monitor.commands.get('job')?.suspicion).toBe('work-is-good');
+    expect(night.agent.analysis.badWork.findings.has('nginx:command-job')).toBe(false);
+    night.probe = () => passed;
+    expect((await night.run(20)).agent.monitor.commands.get('job')?.suspicion).toBeNull();
+  });
+
+  test('of jobs is harm although requests are answered, and confirms the undo of another workload', async () => {
+    const night = new Commanded({
+      countsWork: true,
+      tamper: (_, sent) => sent.filter((one) => one.kind !== 'work' || one.measure.unit !== 'jobs'),
+    });
+    const { stack } = night.watched;
+    night.probe = () => (stack.workloads.get('tax')?.version === 'v2' ? failed : passed);
+    await night.run(400);
+    stack.deploy('tax', 'v2', 1_000);
+    await night.run(400);
+    expect(night.watched.summary()).toMatchObject({ actions: ['workload.rollback tax'], outcomes: ['succeeded'] });
+  });
+});
+
+test('nothing runs on a standby, and entries come and go', async () => {
+  const night = new Commanded();
+  night.isStandby = true;
+  expect((await night.run(60)).starts).toEqual([]);
+  [night.isStandby, night.commands] = [false, noCommands];
+  expect((await night.run(60)).starts).toEqual([]);
+  night.commands = file;
+  night.probe = () => failed;
+  expect((await night.run(60)).incidents).toEqual(['open']);
+  night.commands = noCommands;
+  const { length } = (await night.run(5)).starts;
+  expect([night.agent.monitor.commands.size, night.agent.monitor.work.list()]).toEqual([0, []]);
+  expect((await night.run(300)).starts).toHaveLength(length);
+  expect(night.incidents).not.toContain('open');
+});
+
+test('an inspection runs once while all is well, again after a change, and repeatedly in an incident', async () => {
+  const night = await new Commanded().run(600);
+  expect(night.count('nodes')).toBe(1);
+  night.watched.stack.deploy('tax', 'v2');
+  expect((await night.run(100)).count('nodes')).toBe(1);
+  expect((await night.run(700)).count('nodes')).toBe(2);
+  night.nodes = ['NODE STATE', 'c1 drained'];
+  night.probe = () => failed;
+  await night.run(40);
+  expect(lastInspection(night.agent.monitor, 'nodes')?.lines).toEqual(night.nodes);
+  expect((await night.run(65)).count('nodes')).toBe(5);
+
+  const brief = night.brief();
+  expect(brief).toMatch(/probe job in nginx \(the purpose of job\) FAILS.*job 7 is PENDING/);
+  expect(brief).toMatch(
+    /inspection nodes .*purpose of nodes.*healthy .*: c1 idle; now .*: c1 drained.*\n.*version.*as when/,
+  );
+  expect(brief).toMatch(/gauge slots in db .*: 10 of 1000/);
+  expect(night.brief(false)).not.toMatch(/PENDING|drained|10 of 1000/);
+  expect(JSON.stringify(commandRows(night.agent.monitor, false))).not.toMatch(/PENDING|drained/);
+  expect(JSON.stringify(night.watched.records)).not.toMatch(/PENDING|drained/);
+});
+
+test('a gauge that grows is forecast to reach its limit, and one that sits at its limit is no incident', async () => {
+  const [growing, full] = [new Commanded(), new Commanded()];
+  growing.slots = () => 100 + 20 * growing.count('slots');
+  full.slots = () => 1_000;
+  await growing.run(1_500);
+  expect(growing.brief()).toMatch(/forecast: .*slots/);
+  expect((await full.run(1_500)).incidents).toEqual([]);
+});
