@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import type { CommandTranslator } from '../model/actions/runbook-command.ts';
 import type { ActionName } from '../model/actions.ts';
-import type { AgentServiceRequest, Installation, Installer } from '../model/cluster/installer.ts';
+import type { AgentServiceRequest, CopyUpdate, Installation, Installer } from '../model/cluster/installer.ts';
 import type { ServerSignature } from '../model/cluster/membership.ts';
 import type { Condition, ConditionType, StatusCause } from '../model/conditions/condition.ts';
 import type { LogCause } from '../model/conditions/user-cause.ts';
@@ -171,6 +171,14 @@ export interface Integration<Settings extends z.ZodObject = z.ZodObject>
   findLocal?(env: Readonly<Record<string, string | undefined>>, workDir: string): Promise<LocalSearch>;
   /** Describes a service that keeps the agent running on this engine, for `init --service`. */
   agentService?(settings: z.output<Settings>, request: AgentServiceRequest): Promise<Installation>;
+  /** The file that its `Installer` writes beside the configuration, which `review` keeps up to date. */
+  readonly installedCopy?: {
+    readonly fileName: string;
+    update(
+      settings: z.output<Settings>,
+      request: CopyUpdate & { readonly pathOf: (path: string) => string },
+    ): Promise<Installation>;
+  };
   /**
    * Generates a shell script that grants the agent the host permissions that these settings need.
    * @throws if no script can be generated

@@ -126,7 +126,7 @@ function newCommand(name: string, host: CliHost): Command {
 function leafCommand(entry: CliCommandEntry, host: CliHost, perform: CommandRunner): Command {
   const command = newCommand(entry.name.split(' ').at(-1)!, host).description(translated(entry.summary));
   if (entry.args !== '') command.arguments(entry.args);
-  for (const option of [...entry.options, ...globalCliOptions]) command.addOption(optionOf(option));
+  for (const option of [...entry.options, ...globalCliOptions]) command.addOption(optionOf(option, entry.args !== ''));
   if (entry.extraHelp !== undefined) command.addHelpText('after', () => `\n${entry.extraHelp!()}`);
   return command
     .addHelpText('after', exampleText(entry.example))
@@ -135,13 +135,14 @@ function leafCommand(entry: CliCommandEntry, host: CliHost, perform: CommandRunn
 
 /**
  * Builds a Commander option. An option declared with `<value...>` may be repeated. Each occurrence takes one value, so
- * that positional arguments can follow.
+ * that positional arguments can follow, or several if the command has none.
  */
-function optionOf([flags, description]: CliOptionEntry): Option {
+function optionOf([flags, description]: CliOptionEntry, hasArguments = true): Option {
   if (!flags.includes('...')) return new Option(flags, translated(description));
-  return new Option(flags.replace('...', ''), t`${translated(description)} (may be repeated)`).argParser(
-    (value: string, before: string[] | undefined) => [...(before ?? []), value],
-  );
+  return new Option(
+    hasArguments ? flags.replace('...', '') : flags,
+    t`${translated(description)} (may be repeated)`,
+  ).argParser((value: string, before: unknown) => [...(Array.isArray(before) ? before : []), value]);
 }
 
 /**

@@ -4,6 +4,7 @@ import { phrase } from '../model/messages/language.ts';
 export const gettingStartedCommands = [
   'scan',
   'init',
+  'review',
   'doctor',
   'run',
   'status',

@@ -13,12 +13,12 @@ const names = [
   // These two may have no argument, so a plain word counts as one only if the sentence does not go on.
   String.raw`(?:pause|resume)(?: (?!-)${word}(?=\.?(?:\n|$)| --)| (?=\S*[\d/])(?!-)${word})?`,
   'status|why|approvals|approve|reject|ack|override|mute',
-  'forecast|map|report|alerts|sources|doctor|web|chaos risks|hosts setup',
+  'forecast|map|report|alerts|sources|doctor|review|web|chaos risks|hosts setup',
 ];
 const knownArguments = [
   String.raw`(?:D|INC)-\d+`,
   `--(?:plan|confirm|for|why|step|set|patch|out|period|load) ${word}`,
-  '--(?:all|open|dry-run|retry|repairs)',
+  '--(?:all|open|dry-run|retry|repairs|list)',
 ];
 /** A command may end in the middle of a sentence. An option is valid before any argument that this leaves out. */
 const printedCommand = new RegExp(

@@ -52,8 +52,8 @@ const lineEndOf = (text: string, at: number): number => at + text.slice(at).sear
 function endOf(text: string, item: unknown): number {
   if (isPair(item)) return Math.max(endOf(text, item.key), endOf(text, item.value));
   if (isCollection(item) && !item.flow) return endOf(text, item.items.at(-1));
-  const [start = 0, end = 0] = (isNode(item) && item.range) || [];
-  return start === end ? 0 : text.slice(0, end).trimEnd().length;
+  const [, end = 0] = (isNode(item) && item.range) || [];
+  return text.slice(0, end).trimEnd().length;
 }
 
 /** The lines of one item of a block collection, from its key or dash. */
@@ -114,6 +114,8 @@ export const setInYaml = (text: string, path: Path, value: unknown): string =>
       .slice(depth + 1)
       .reduceRight((inner, key) => (typeof key === 'number' ? [inner] : { [key]: inner }), value);
     const node = document.createNode(nested, options);
+    const replaced = document.getIn(path.slice(0, depth + 1), true);
+    if (isNode(replaced)) Object.assign(node, { comment: replaced.comment, commentBefore: replaced.commentBefore });
     if (depth < 0) document.contents = node;
     else document.setIn(path.slice(0, depth + 1), node);
   });
@@ -130,4 +132,12 @@ export function deleteInYaml(text: string, path: Path): string {
   if (isScalar(parent) || !document.hasIn(path)) return text;
   if (path.length > 1 && (parent as Collection).items.length === 1) return deleteInYaml(text, path.slice(0, -1));
   return edited(text, path, (wanted) => wanted.deleteIn(path));
+}
+
+/** Removes the comment behind a plain value. */
+export function withoutYamlComment(text: string, path: Path): string {
+  const node = read(text).getIn(path, true);
+  if (!isScalar(node) || !node.comment) return text;
+  const end = endOf(text, node);
+  return text.slice(0, end) + text.slice(end).replace(/^(,?)[ \t]+#.*/, '$1');
 }

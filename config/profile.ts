@@ -64,6 +64,7 @@ const draft = z.strictObject({
   workloads: z.array(z.string().min(1)).min(1),
   model: z.string().min(1).optional(),
   confirmed: z.boolean().default(false),
+  confirmedBy: z.string().min(1).optional(),
 });
 
 const files = z.array(z.string().min(1)).default([]);

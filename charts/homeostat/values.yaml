@@ -39,6 +39,13 @@ omitDefaultLimits: false
 config: {}
 # Your own profiles: the text of each profile.yaml by name, as with --set-file profiles.NAME=FILE.
 profiles: {}
+# `homeostat review` writes the next three (docs/reference/interfaces/review.md). As in commands.yaml: probes, inspections, gauges and
+# repairs. Only accepted entries run, and they need `execNamespaces`. A credential's Secret must be in the agent's namespace.
+commands: {}
+# The policy's rules for the accepted repairs. They are added to its other rules.
+commandRules: []
+# Roles that are your word, such as { shop/web: worker }. A worker or a gateway under `config.roles` counts as a guess.
+confirmedRoles: {}
 # Settings of the Kubernetes integration, such as `repositories`.
 kubernetes: {}
 # Custom resources that the agent may change instead of the workloads that they manage, such as scaledobjects.
@@ -67,7 +74,7 @@ patchResources: false
 # Lets it ask to isolate a suspect pod: adds an `ask` rule for `instance.isolate`, and permission to patch pods and to create and
 # delete NetworkPolicies (docs/reference/rules/containment.md).
 isolatePods: false
-# Namespaces in which it may run `kubernetes.looks` and `config.actions`: grants pods/exec there, except in mode observe.
+# Namespaces in which it may run `kubernetes.looks`, `commands` and `config.actions`: grants pods/exec there, except in mode observe.
 # Unless you write `policy.rules`, each declared action gets an `ask` rule (docs/guides/own-actions.md).
 execNamespaces: []
 # Adds an `auto` rule for `workload.keep-warm`, and permission to patch Knative Revisions and KEDA ScaledObjects (docs/reference/rules/serverless.md).

@@ -29,6 +29,7 @@ import { profileCommands } from './profile/definition.ts';
 import { trackRecordCommands } from './record/definition.ts';
 import { replayCommands } from './replay/definition.ts';
 import { reportCommands } from './report/definition.ts';
+import { reviewCommands } from './review/definition.ts';
 import { runDaemonCommands } from './run/definition.ts';
 import { scanCommands } from './scan/definition.ts';
 import { shadowCommands } from './shadow/definition.ts';
@@ -77,6 +78,7 @@ export const cliCommands: readonly CliCommandEntry[] = [
   ...hostsCommands,
   ...chaosCommands,
   ...initCommands,
+  ...reviewCommands,
   ...doctorCommands,
   ...configCommands,
   ...completionCommands,

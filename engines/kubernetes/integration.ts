@@ -6,6 +6,7 @@ import { configHttpUrlSchema } from '../../config/units.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { containmentConditionTypes } from '../../model/security/containment.ts';
 import { kubeConditionTypes } from './conditions/condition-types.ts';
+import { valuesFileName } from './install/values-file.ts';
 import { KubePatchTargets } from './patch/patch-targets.ts';
 import { kubernetesActions } from './permissions.ts';
 import { kubernetesStorePart } from './store-parts.ts';
@@ -119,6 +120,11 @@ export const kubernetesIntegration: Integration<typeof settings> = {
     return [...(await checkKubernetes(accessOf(given, pathOf), given, signal)), ...(await repositories)];
   },
   findLocal: async (env, workDir) => (await import('./find-kubeconfig.ts')).findKubeconfig(env, workDir),
+  installedCopy: {
+    fileName: valuesFileName,
+    update: async (given, request) =>
+      (await import('./install/reviewed-values.ts')).reviewedValues(accessOf(given, request.pathOf), request),
+  },
   async scan(given, context) {
     const { scanKubernetes } = await import('./scan.ts');
     return scanKubernetes(accessOf(given, context.pathOf), given.namespaces, context);

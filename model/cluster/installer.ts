@@ -40,3 +40,29 @@ export interface AgentServiceRequest {
   /** The names of the environment variables to pass on to the agent. */
   readonly variables: readonly string[];
 }
+
+/** What `homeostat review` decides, as the files beside the configuration have it. */
+export interface ReviewedSettings {
+  /** The content of `commands.yaml`, as it is written. */
+  readonly commands: object;
+  /** The workloads in which accepted commands run. */
+  readonly execWorkloads: readonly string[];
+  /** The Secrets of the accepted commands. */
+  readonly secrets: readonly { readonly secret: string; readonly key: string }[];
+  /** The policy's rules for the accepted repairs. */
+  readonly rules: readonly object[];
+  /** Without those that `init` guessed. */
+  readonly roles: Readonly<Record<string, string>>;
+  /** The entries of `slis` that are probes, as they are written. */
+  readonly probes: readonly { readonly workload: string; readonly probe: object }[];
+  /** By name. */
+  readonly profileTexts: Readonly<Record<string, string>>;
+}
+
+/** Asks for the file of an `Installer` with the decisions of a review in it. */
+export interface CopyUpdate {
+  readonly file: string;
+  readonly text: string;
+  readonly before: ReviewedSettings;
+  readonly after: ReviewedSettings;
+}

@@ -2,6 +2,8 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { addDrafts } from '../../cli/commands/review/commands-file.ts';
+import { commandsSchema } from '../../config/commands/schema.ts';
 import { kubernetesIntegration } from '../../engines/kubernetes/integration.ts';
 import { application, clusterWith, prometheus } from './init-cluster.ts';
 
@@ -69,4 +71,26 @@ test('looks keep to the granted namespaces', () => {
   const settings = kubernetesIntegration.settings.parse({ grantedNamespaces: ['shop'] });
   const { mayExec } = kubernetesIntegration.inspector?.(settings, { pathOf: String }) ?? {};
   expect(['shop/a-1', 'shop2/a-1'].map((id) => mayExec?.({ kind: 'instance', id, name: id }))).toEqual([true, false]);
+});
+
+test('the review writes the values, keeps the owner’s entries there, and never widens the write permissions', async () => {
+  const { init, run, read, write, folder } = await clusterWith(shop, application('blog'));
+  await init('--policy autonomous --write-namespaces shop');
+  const repair = (name: string, workload: string) => ({ name, workload, purpose: 'Why.', exec: ['true'] });
+  write(
+    'out/helm-values.yaml',
+    `${read()}commands: ${JSON.stringify({ repairs: [repair('own', 'shop/web')] })}\n# Mine.\n`,
+  );
+  const repairs = [repair('cool', 'shop/web'), repair('far', 'blog/web')];
+  addDrafts(join(folder, 'out/homeostat.yaml'), commandsSchema.parse({ repairs }));
+  const review = (flags: string) => run(`review --config out/homeostat.yaml ${flags}`);
+  expect((await review('--accept cool far')).stdout).toMatch(/blog\/web need the permission pods\/exec.*helm upgrade/s);
+  await review('--revoke cool');
+  expect(read()).toContain('# Mine.');
+  expect(parse(read())).toMatchObject({
+    writeNamespaces: ['shop'],
+    execNamespaces: ['shop'],
+    commands: { repairs: [{ declined: true }, { accepted: {} }, { name: 'own' }] },
+    commandRules: [{ id: 'command-far' }],
+  });
 });

@@ -46,6 +46,7 @@
 {{- if $rules }}{{ $_ := set $policy "rules" $rules }}{{ end -}}
 {{- if and (eq (include "homeostat.mode" $) "autonomous") (not $preset) (not (hasKey $policy "genericMitigations")) }}{{ $_ := set $policy "genericMitigations" true }}{{ end -}}
 {{- end -}}
+{{- with .Values.commandRules }}{{ $_ := set $policy "rules" (concat ($policy.rules | default list) .) }}{{ end -}}
 {{- /* Not in values.yaml: Helm would merge the list into limits that the operator wrote, and set those aside. */ -}}
 {{- $limits := $policy.limits | default dict -}}
 {{- /* Helm keeps a null where it has no default to remove, as with --reuse-values. */ -}}
@@ -130,8 +131,30 @@
 {{- end -}}
 {{- $defaults := dict "cluster" (dict "id" .Release.Name) -}}
 {{- with include "homeostat.ownMemory" . }}{{ $_ := set $defaults "ownLimits" (dict "memory" .) }}{{ end -}}
-{{- /* Values keep no comments, so every role without data counts as a guess. The owner confirms one with a label. */ -}}
-{{- regexReplaceAll "(?m)^  \\S+: (worker|gateway)$" (merge $fixed (deepCopy .Values.config) $defaults | toYaml) "${0} # [guess]" -}}
+{{- if .Values.commands }}{{ $_ := set $fixed "commands" "/etc/homeostat/commands.yaml" }}{{ end -}}
+{{- with .Values.confirmedRoles }}{{ $_ := set $fixed "roles" (deepCopy .) }}{{ end -}}
+{{- /* Values keep no comments, so every role without data counts as a guess, unless it is under `confirmedRoles`. */ -}}
+{{- $text := regexReplaceAll "(?m)^  \\S+: (worker|gateway)$" (merge $fixed (deepCopy .Values.config) $defaults | toYaml) "${0} # [guess]" -}}
+{{- range $workload, $role := .Values.confirmedRoles -}}
+{{- $line := printf "\n  %s" (dict $workload $role | toYaml) -}}
+{{- $text = replace (printf "%s # [guess]" $line) $line $text -}}
+{{- end -}}
+{{- $text -}}
+{{- end -}}
+
+{{/* The keys of each Secret that an accepted command names, as JSON. A draft gets no Secret mounted. */}}
+{{- define "homeostat.commandSecrets" -}}
+{{- $secrets := dict -}}
+{{- range $list := list "probes" "inspections" "gauges" "repairs" -}}
+{{- range get ($.Values.commands | default dict) $list | default list -}}
+{{- if and .accepted (not .declined) -}}
+{{- range .credentials -}}
+{{- if .secret }}{{ $_ := set $secrets (toString .secret) (append (get $secrets (toString .secret) | default list) (toString .key) | uniq) }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $secrets -}}
 {{- end -}}
 
 {{/* Permissions: `see` to read, and `act` for the actions that a policy rule can allow. */}}

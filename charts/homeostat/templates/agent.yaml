@@ -15,6 +15,10 @@ data:
     {{- include "homeostat.config" . | nindent 4 }}
   policy.yaml: |
     {{- include "homeostat.policy" . | nindent 4 }}
+  {{- with .Values.commands }}
+  commands.yaml: |
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 {{- with .Values.profiles }}
 ---
 apiVersion: v1
@@ -67,7 +71,7 @@ spec:
       annotations:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
         kubectl.kubernetes.io/default-container: agent
-        # The policy is reloaded at runtime; a change of the configuration or of read permissions needs a restart.
+        # The policy and the commands are reloaded at runtime; a change of the configuration or of read permissions needs a restart.
         checksum/config: {{ include "homeostat.config" . | sha256sum | quote }}
         {{- with .Values.profiles }}
         checksum/profiles: {{ toJson . | sha256sum | quote }}
@@ -154,7 +158,24 @@ spec:
         - {{ toJson . }}
         {{- end }}
       volumes:
+        {{- with include "homeostat.commandSecrets" . | fromJson }}
+        - name: config
+          projected:
+            sources:
+              - configMap: { name: {{ $name }} }
+              {{- range $secret, $keys := . }}
+              # Optional, because a missing credential must stop only its command.
+              - secret:
+                  name: {{ quote $secret }}
+                  optional: true
+                  items:
+                    {{- range $keys }}
+                    - { key: {{ quote . }}, path: {{ printf "command-secrets/%s/%s" $secret . | quote }} }
+                    {{- end }}
+              {{- end }}
+        {{- else }}
         - { name: config, configMap: { name: {{ $name }} } }
+        {{- end }}
         {{- if $persists }}
         - { name: state, persistentVolumeClaim: { claimName: {{ $name }} } }
         {{- else }}

@@ -1,5 +1,4 @@
 import { rmSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { stateFiles } from '../../../config/state-files.ts';
 import { parseDurationMs } from '../../../config/units.ts';
 import { t } from '../../../model/messages/language.ts';
@@ -20,6 +19,7 @@ import {
   usageError,
 } from '../../io.ts';
 import { withJournalFile } from '../../journal.ts';
+import { localPersonId } from '../../local-person.ts';
 
 /** `homeostat audit erase`. Erasure is irreversible, so it requires confirmation. */
 export async function eraseAudit(io: CliIo, _args: readonly string[], options: CliOptions): Promise<number> {
@@ -30,7 +30,7 @@ export async function eraseAudit(io: CliIo, _args: readonly string[], options: C
   if (copies.length > 0) io.log(t`erasing also deletes these copies of the journal: ${copies.join(', ')}`);
   await confirm(io, options);
   const { anchorPath } = config.audit;
-  const person = { id: `unix:${userInfo().username}`, via: 'cli' } as const;
+  const person = { id: localPersonId(), via: 'cli' } as const;
   const request = { stateDir: config.stateDir, anchorPath, nowMs: io.nowMs(), rows, person, why };
   const erasure = config.store
     ? await eraseSharedJournalRows(config.store, request).catch(rethrowStoreError('store'))

@@ -13,9 +13,9 @@ import { selectorOption } from '../../select-cluster.ts';
 import { prepareAgentService } from './agent-service.ts';
 import { type Discovery, discover, offerLocalStacks, sourceFlags, withSources } from './discover.ts';
 import { discoveredSections, suggestedActions, suggestedRemediesText } from './discovered-config.ts';
+import { finish } from './finish.ts';
 import { planInstallation, writeInstallation } from './installation.ts';
 import { notifyExample, withoutExampleTopic } from './notify-example.ts';
-import { printOutcome } from './print-outcome.ts';
 import { setUpSlis } from './set-up-slis.ts';
 import { startingPolicyText, withRuleForActions } from './starting-policy.ts';
 import { yamlText } from './yaml-text.ts';
@@ -97,8 +97,11 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
     : null;
   written.push(...(drafted?.files ?? []));
   const outcome = { configFile, written, found, policy, learnt, drafted, install, service };
-  printOutcome(io, { ...outcome, llmNotes: llm ? llmNotes(llm) : [], isPolicyChosen: startingPoint !== null }, options);
-  return exitCodes.done;
+  return finish(
+    io,
+    { ...outcome, llmNotes: llm ? llmNotes(llm) : [], isPolicyChosen: startingPoint !== null },
+    options,
+  );
 }
 
 /** The suggested remedies go into a file of their own, unless that would replace a file of the user's. */

@@ -86,7 +86,7 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
       const [suggestion, isNamed, path] = [suggestionFor(port), named.has(port.service.id), acceptedPathOf(port)];
       if (path === undefined) {
         const flag = `--probe-path ${suggestion.workload}=${withoutSecrets(suggestion.path ?? '')}`;
-        const note = t`${addressesOf([suggestion])} is not probed. If a GET of it changes nothing, uncomment it under \`slis\`, or use ${flag}.`;
+        const note = t`${addressesOf([suggestion])} is not probed. If a GET of it changes nothing, accept it with homeostat review, or use ${flag}.`;
         const isNeeded = choosesTrials(options) && options.probe !== false;
         return { ...noOffer, commented: [entryOf(suggestion)], [isNeeded ? 'notes' : 'details']: [note] };
       }
@@ -104,7 +104,7 @@ export async function offerProbes(io: CliIo, options: CliOptions, { joined, port
           : t`${addressesOf([probe])} is not probed: ${problem}.`,
         isKept && !hasBetter
           ? []
-          : t`To probe what users request of ${probe.workload}, edit the comment under \`slis\`, or use ${flag}.`,
+          : t`To probe what users request of ${probe.workload}, run homeostat review, or use ${flag}.`,
       ].flat();
       return {
         accepted: isKept ? [entryOf(probe)] : [],

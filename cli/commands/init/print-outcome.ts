@@ -13,7 +13,7 @@ import { type DiscoveryWithSlis, sliParagraphs } from './set-up-slis.ts';
 
 type WrittenInstallation = Omit<Installation, 'text'> & { readonly file: string };
 
-interface InitOutcome {
+export interface InitOutcome {
   readonly configFile: string;
   readonly written: readonly string[];
   /** Null if only the template was written. */
@@ -27,7 +27,7 @@ interface InitOutcome {
   readonly service: WrittenInstallation | null;
 }
 
-/** Prints one table, what the owner must know, and the next step. `--all` and the JSON have everything. */
+/** Prints one table, and what the owner must know. `--all` and the JSON have everything. */
 export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOptions): void {
   const { written, found, learnt, drafted, install, service } = outcome;
   const unattended = found ? policyOutlookOf(outcome.policy, found) : [];
@@ -53,7 +53,6 @@ export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOption
       ...(drafted ? [drafted.text, ''] : []),
       ...(options.all === true ? allNotes : shortNotes).map((note) => escapeForDisplay(note, 1_000)),
       ...written.map((file) => t`wrote ${file}`),
-      ...nextSteps(outcome),
     ].join('\n'),
   );
 }
@@ -88,10 +87,11 @@ function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: 
   ].flat();
 }
 
-function nextSteps({ configFile, install, service }: InitOutcome): string[] {
+export function nextSteps({ configFile, install, service }: InitOutcome, needsReview: boolean): string[] {
+  const [review, doctor] = ['review', 'doctor'].map((name) => `homeostat ${name} --config ${shellQuote(configFile)}`);
   const start = service ? [t`then: ${service.command}`, ...service.notes] : [];
   return [
-    t`next: homeostat doctor --config ${shellQuote(configFile)}`,
+    ...(needsReview ? [t`next: ${review}`, t`then: ${doctor}`] : [t`next: ${doctor}`]),
     ...start.map((line) => escapeForDisplay(line, 4_000)),
     ...(install ? installationLines(install) : []),
   ];

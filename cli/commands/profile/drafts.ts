@@ -115,9 +115,7 @@ export function draftText(
     modelFailure ? t`Drafted by convention alone: ${modelFailure}` : [],
     tokens > 0 ? t`The model used ${tokens} tokens.` : [],
     file === null ? t`No claim holds, so no profile is written.` : [],
-    confirmed
-      ? []
-      : t`Check the model's claims, then set \`confirmed: true\` in the file. Until then, this application's repairs that need measurements ask first.`,
+    confirmed ? [] : t`Check the model's claims with homeostat review. Until then, no unattended repair rests on them.`,
   ].flat();
   const head = wrapped('', t`Profile ${name}, for ${workloads.join(', ')}`);
   return [...head, ...rows, ...notes.flatMap((note) => wrapped('  ', note))].join('\n');

@@ -1,8 +1,6 @@
 import { dirname, join, relative, resolve } from 'node:path';
-import type { Config } from '../../../config/config.ts';
-import { discoverStack } from '../../../daemon/discovery/discover-stack.ts';
-import { joinScans, serviceIdOf } from '../../../daemon/discovery/join-scans.ts';
-import { type ScannedStack, samplePrograms } from '../../../daemon/drafts/profile/sample-programs.ts';
+import { serviceIdOf } from '../../../daemon/discovery/join-scans.ts';
+import { samplePrograms } from '../../../daemon/drafts/profile/sample-programs.ts';
 import { t } from '../../../model/messages/language.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import { loadConfig } from '../../config-file.ts';
@@ -17,10 +15,8 @@ import {
   textOption,
 } from '../../io.ts';
 import { shortList } from '../../stack-text.ts';
-import { scanPresent } from '../scan/run-scan.ts';
-import { configuredScans } from '../scan/select-scans.ts';
+import { scanStack } from '../scan/scan-stack.ts';
 import { draftText, prepareDrafting, profileExistsError, writeDrafts } from './drafts.ts';
-import { presentProfiles } from './present-profiles.ts';
 
 /** `homeostat profile new`. It needs no running agent, and leaves the configuration to its owner. */
 export async function newProfile(io: CliIo, [workload = '']: readonly string[], options: CliOptions): Promise<number> {
@@ -67,15 +63,4 @@ export async function newProfile(io: CliIo, [workload = '']: readonly string[], 
     ].join('\n'),
   );
   return written.length > 0 ? exitCodes.done : exitCodes.failed;
-}
-
-async function scanStack(io: CliIo, config: Config): Promise<ScannedStack> {
-  const { folders, profiles } = presentProfiles(config.profiles ?? []);
-  const scans = configuredScans({ ...config, profiles: folders }, io.integrations);
-  const outcomes = await Promise.all(scans.map(scanPresent));
-  const failures = outcomes.flatMap((outcome) => outcome?.failure ?? []);
-  if (failures.length > 0) throw new CliError(exitCodes.failed, failures);
-  const sources = outcomes.flatMap((outcome) => outcome?.source ?? []);
-  const joined = joinScans(sources, io.nowMs(), { clusterId: config.cluster.id, profiles });
-  return { scans, joined, stack: discoverStack(joined, profiles) };
 }

@@ -10,6 +10,7 @@ import type { KubeObjects } from '../cluster-cache.ts';
 import { type KubernetesObject, kubeIdOf } from '../objects.ts';
 import { systemNamespace } from '../patch/allowed-fields.ts';
 import { prometheusUrlsIn, urlInCluster } from './prometheus-services.ts';
+import { valuesFileName } from './values-file.ts';
 
 interface ScannedCluster extends KubeClusterAccess {
   readonly cluster: KubeObjects;
@@ -25,7 +26,7 @@ interface WrittenConfig {
 }
 
 /** Also the name of its namespace. */
-const release = 'homeostat';
+export const release = 'homeostat';
 const keySecret = 'homeostat-llm';
 /** Add-ons often have service accounts with cluster-wide permissions, which a patched workload could use. */
 const addOnNamespace = /^(monitoring|observability|logging|prometheus|keda|velero|local-path-storage)$|-operators?$/;
@@ -41,7 +42,7 @@ export function helmInstaller(scanned: ScannedCluster): Installer {
     .all('namespaces')
     .flatMap(({ metadata }) => (metadata.deletionTimestamp ? metadata.name : []));
   return {
-    fileName: 'helm-values.yaml',
+    fileName: valuesFileName,
     namespaces: [...new Set([...inUse, ...cluster.all('namespaces').map(({ metadata }) => metadata.name)])],
     applicationNamespaces: inUse.filter(
       (name) => !systemNamespace.test(name) && !addOnNamespace.test(name) && !leaving.includes(name),
@@ -72,7 +73,7 @@ function installationOf(scanned: ScannedCluster, request: InstallRequest): Insta
     policy: { ...without(policy, 'version', 'mode'), limits: { personQuiet: null, ...policy.limits } },
     ...(!policy.extends && { omitDefaultLimits: true }),
     kubernetes: without(own ?? {}, 'kind', 'kubeconfig', 'context'),
-    config: { ...without(config, 'version', 'stateDir', 'policy', 'profiles'), integrations, llm },
+    config: { ...without(config, 'version', 'stateDir', 'policy', 'profiles', 'commands'), integrations, llm },
     ...(keyVariable && { env: [{ name: keyVariable, valueFrom: { secretKeyRef } }] }),
     profiles: profileTexts,
   };
@@ -81,7 +82,7 @@ function installationOf(scanned: ScannedCluster, request: InstallRequest): Insta
   return {
     // Helm reads YAML 1.1, in which a name such as `on` needs quotes.
     text: `# ${head}\n${stringify(values, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false })}`,
-    command: commandOf(scanned, file),
+    command: helmCommand(['install'], scanned, file),
     notes: [
       writeNamespaces.length > 0
         ? t`The chart grants write permissions only in: ${writeNamespaces.join(', ')} (\`writeNamespaces\`).`
@@ -120,12 +121,12 @@ function metricsInCluster(
 }
 
 /** It names the scanned cluster, which need not be the shell's current one. */
-function commandOf({ kubeconfig, context }: KubeClusterAccess, file: string): string {
+export function helmCommand(verb: readonly string[], { kubeconfig, context }: KubeClusterAccess, file: string): string {
   const chart = join(packageRoot(), 'charts', 'homeostat');
   return [
     // Unlike Helm's flag, the variable takes a list of files.
     kubeconfig ? `KUBECONFIG=${shellQuote(kubeconfig)}` : [],
-    shellQuote(['helm', 'install', release, chart, '-n', release, '--create-namespace', '-f', file]),
+    shellQuote(['helm', ...verb, release, chart, '-n', release, '--create-namespace', '-f', file]),
     context ? shellQuote(['--kube-context', context]) : [],
     '--set "image=$IMAGE" --wait',
   ]

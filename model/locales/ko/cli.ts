@@ -647,7 +647,6 @@ export const cliTexts = {
   'already exists: {0}': '이미 있습니다: {0}',
   'choose another folder, or edit the existing files': '다른 폴더를 지정하거나 기존 파일을 고치세요',
   'wrote {0}': '생성: {0}',
-  'next: homeostat doctor --config {0}': '다음: homeostat doctor --config {0}',
   'What Homeostat operates. Reference: docs/reference/config.md':
     'Homeostat이 운영할 대상. 레퍼런스: docs/reference/config.md',
   'any number; give each a `name` if several have the same kind':

@@ -1,7 +1,5 @@
 /** `profile new` and `init --learn`. */
 export const draftedProfileTexts = {
-  'a model drafted the profile {0}; check it, and set `confirmed: true` in it':
-    '프로필 {0}은(는) 모델이 작성한 초안입니다. 확인한 뒤 `confirmed: true`로 설정하세요',
   'draft a profile for each program that has none, with the model of --llm if given':
     '프로필이 없는 프로그램마다 초안을 작성합니다. --llm이 있으면 그 모델을 씁니다',
   'Asking the model about {0}.': '{0}에 대해 모델에 묻는 중입니다.',
@@ -24,8 +22,6 @@ export const draftedProfileTexts = {
   'Drafted by convention alone: {0}': '관례만으로 작성했습니다: {0}',
   'The model used {0} tokens.': '모델이 토큰 {0}개를 사용했습니다.',
   'No claim holds, so no profile is written.': '검사를 통과한 항목이 없어 프로필을 쓰지 않습니다.',
-  "Check the model's claims, then set `confirmed: true` in the file. Until then, this application's repairs that need measurements ask first.":
-    '모델이 작성한 항목을 확인한 뒤 파일에 `confirmed: true`를 설정하세요. 그전까지 이 애플리케이션에서 측정값이 필요한 복구는 승인을 요청합니다.',
   'Profile {0}, for {1}': '프로필 {0}, 대상: {1}',
   'homeostat doctor checks each source': 'homeostat doctor로 각 소스를 점검하세요',
   'no source shows a program named {0}': '어느 소스에도 {0} 프로그램이 없습니다',

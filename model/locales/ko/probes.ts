@@ -24,8 +24,6 @@ export const probeTexts = {
   'No HTTP port is published, so nothing is probed.': '게시된 HTTP 포트가 없어 프로브를 보내지 않습니다.',
   'Probes confirm repairs. Send a GET every 2 s to {0}?': '프로브는 복구를 확인합니다. {0}에 2초마다 GET을 보낼까요?',
   '{0} is not probed: {1}.': '{0}에는 프로브를 보내지 않습니다: {1}.',
-  'To probe what users request of {0}, edit the comment under `slis`, or use {1}.':
-    '사용자가 {0}에 요청하는 경로를 확인하려면 `slis`의 주석을 고치거나 {1}을(를) 쓰세요.',
   'Nothing is scraped: a server has the metrics, or no port is published.':
     '직접 수집하지 않습니다. 서버에 메트릭이 있거나 게시된 포트가 없습니다.',
   'Scraping the published ports is a comment in homeostat.yaml; --scrape looks for their metrics.':

@@ -13,8 +13,6 @@ export const roleTexts = {
   '{0} writes to {1}, which its replacement would not have':
     '{0}이(가) {1}에 쓰고 있으며, 교체하면 이 내용이 없어집니다',
   'nothing shows what it does': '하는 일을 알 수 있는 단서가 없습니다',
-  'the role of {0} is undecided, because {1}; set or confirm it under `roles`':
-    '{0}의 역할이 정해지지 않았습니다. 이유: {1}. `roles`에서 지정하거나 확인하세요',
   '{0} holds no data, because {1}': '{0}은(는) 데이터를 보관하지 않습니다. 이유: {1}',
   '{0} has written {1} outside its volumes, and removing that container deletes those files':
     '{0}이(가) 볼륨 밖에 {1}을(를) 썼으며, 컨테이너를 제거하면 이 파일이 삭제됩니다',
@@ -24,8 +22,6 @@ export const roleTexts = {
   'probe / at the published HTTP ports': '게시된 HTTP 포트의 /에 프로브를 보냅니다',
   'probe this path of a service': '서비스의 이 경로에 프로브를 보냅니다',
   'scrape the published metrics if no server does': '수집하는 서버가 없으면 게시된 메트릭을 직접 수집합니다',
-  '{0} is not probed. If a GET of it changes nothing, uncomment it under `slis`, or use {1}.':
-    '{0}에는 프로브를 보내지 않습니다. GET 요청이 아무것도 바꾸지 않는다면 `slis`에서 주석을 풀거나 {1}을(를) 쓰세요.',
   'Look for metrics at {0} and at {1}, and scrape those found?':
     '{0}과(와) {1}에서 메트릭을 찾고, 찾은 메트릭을 수집할까요?',
   'undecided, because {0}': '정하지 못했습니다. 이유: {0}',
@@ -35,12 +31,7 @@ export const roleTexts = {
   'it serves users, and keeps its data in {0}': '사용자 요청을 처리하며 데이터는 {0}에 보관합니다',
   'the guessed role of {0} is unreviewed, so its repairs ask: {1}':
     '{0}의 추정한 역할이 검토되지 않아 복구에 승인이 필요합니다: {1}',
-  'to confirm it, delete the comment behind it under `roles`, and restart the agent':
-    '확정하려면 `roles`에서 그 뒤의 주석을 지우고 에이전트를 재시작하세요',
-  'to confirm it, give the workload the label {0}': '확정하려면 워크로드에 {0} 레이블을 붙이세요',
   'the probe {0} is unreviewed and is not sent, because `init` may have guessed its path':
     '프로브 {0}은(는) `init`이 경로를 추정했을 수 있고 검토되지 않아 보내지 않습니다',
-  'if a GET of that path changes nothing, add `enabled: true` to its entry under `slis`, and restart the agent':
-    '그 경로의 GET 요청이 아무것도 바꾸지 않는다면 `slis`의 해당 항목에 `enabled: true`를 추가하고 에이전트를 재시작하세요',
   'the emergency stop is engaged': '비상 정지 중입니다',
 };

@@ -1,0 +1,52 @@
+import type { ListedCommand } from '../../../config/commands/acceptance.ts';
+import { correctCommand, draftCommands } from '../../../daemon/drafts/commands/draft-commands.ts';
+import { t } from '../../../model/messages/language.ts';
+import { escapeForDisplay } from '../../../model/text.ts';
+import { addDrafts, replaceEntry } from './commands-file.ts';
+import { undecided } from './decide-command.ts';
+import { serviceNamed } from './roles.ts';
+import type { Outcome, ReviewSession } from './session.ts';
+
+/**
+ * Drafts commands beside those that the file has.
+ * @param services all if empty
+ * @returns the names of the new entries
+ */
+export async function draftEntries(session: ReviewSession, services: readonly string[]): Promise<string[]> {
+  const { io } = session;
+  const say = (text: string) => io.log(escapeForDisplay(text));
+  const [config, scanned] = [session.config(), await session.requireScan()];
+  const workloads = services.map((name) => serviceNamed(scanned, name, '--draft').id);
+  const { commands, notes, tokens } = await draftCommands(config, io.integrations, {
+    workloads: workloads.length > 0 ? workloads : undefined,
+    present: session.commands(),
+    onProgress: say,
+  });
+  const names = addDrafts(config.file, commands).map(({ entry }) => entry.name);
+  for (const note of notes) say(note);
+  if (tokens > 0) say(t`The model used ${tokens} tokens.`);
+  say(
+    names.length > 0 ? t`New drafts: ${names.length}. None runs before it is accepted.` : t`Nothing new was drafted.`,
+  );
+  if (config.llm === null) say(t`Without \`llm\`, only programs that a profile knows get drafts.`);
+  return names;
+}
+
+/** Lets the model correct an entry that failed, and writes the result as a draft. Null if there is none. */
+export async function correctEntry(
+  session: ReviewSession,
+  failed: ListedCommand,
+  { lines = [], problem }: Outcome,
+): Promise<ListedCommand | null> {
+  const [{ io }, config] = [session, session.config()];
+  if (config.llm === null) return null;
+  const { model, baseUrl, writesRepairs } = config.llm;
+  const [name, server] = [failed.entry.name, `${model} (${new URL(baseUrl).origin})`];
+  io.log(
+    writesRepairs
+      ? t`Asking ${server} to correct ${name}. It is sent the redacted output.`
+      : t`Asking ${server} to correct ${name}.`,
+  );
+  const corrected = await correctCommand(config, io.integrations, failed, { lines, problem });
+  return corrected && replaceEntry(config.commands!, failed, undecided(corrected)) ? undecided(corrected) : null;
+}
