@@ -85,7 +85,12 @@ async function kilnWith(...replies: unknown[]) {
 
 test('init --learn writes drafts that wait, whatever the reply says about their acceptance', async () => {
   const accepted = { by: 'owner', at: '2027-01-01T00:00:00Z', hash: 'a'.repeat(64) };
-  const probe = entry('fire', ['kilnctl', 'fire'], { accepted, credentials: ['KILN_KEY'], timeoutSeconds: 9 });
+  const probe = entry('fire', ['kilnctl', 'fire'], {
+    accepted,
+    credentials: ['KILN_KEY'],
+    timeoutSeconds: 9,
+    work: 'jobs',
+  });
   const kiln = await kilnWith({ probes: [probe], inspections: [slots], repairs: [free], unprobed: ['Glazing.'] });
   const { stdout, stderr } = await kiln.run(`init out --compose shop --no-input --learn --llm ${kiln.url} --model m`);
   const file = join(kiln.folder, 'out/commands.yaml');
@@ -94,7 +99,14 @@ test('init --learn writes drafts that wait, whatever the reply says about their 
   expect(waitingCommands(commands)).toHaveLength(3);
   expect(readFileSync(file, 'utf8')).not.toContain('hash');
   expect(commands).toMatchObject({
-    probes: [{ timeout: 9_000, credentials: { KILN_KEY: { file: './credentials/KILN_KEY' } }, draftedBy: 'model' }],
+    probes: [
+      {
+        timeout: 9_000,
+        work: 'jobs',
+        credentials: { KILN_KEY: { file: './credentials/KILN_KEY' } },
+        draftedBy: 'model',
+      },
+    ],
     repairs: [{ exec: ['kilnctl', 'free', { param: 'slot' }], params: { slot: { printedBy: 'slots' } } }],
     unprobed: ['Glazing.'],
   });

@@ -37,10 +37,11 @@ const repair = reading.extend({
   advice: z.enum(['ask', 'unattended']),
 });
 
+const work = z.enum(['requests', 'jobs']);
 const readings = z.array(reading);
 const { $schema: _, ...jsonSchema } = z.toJSONSchema(
   z.object({
-    probes: readings,
+    probes: z.array(reading.extend({ work })),
     inspections: readings,
     gauges: readings,
     repairs: z.array(repair),
@@ -51,7 +52,7 @@ export const replySchema = jsonSchema;
 
 /** A server without structured output may leave out what is empty. */
 const drafted = repair
-  .extend({ params: z.array(parameter.partial().required({ name: true })) })
+  .extend({ work, params: z.array(parameter.partial().required({ name: true })) })
   .partial()
   .required({ name: true, workload: true, purpose: true, exec: true });
 type Drafted = z.output<typeof drafted>;
@@ -156,6 +157,7 @@ function entryOf(kind: CommandKind, given: Drafted, { service, placeKeys }: Read
     ...(container && isInPod && { container }),
     exec: given.exec.map((word) => (parameterIn(word) ? { param: parameterIn(word) } : word)),
     ...(timeoutSeconds && { timeout: `${Math.min(Math.ceil(timeoutSeconds), kind === 'repairs' ? 600 : 120)}s` }),
+    ...(kind === 'probes' && given.work && { work: given.work }),
     ...(kind === 'repairs' && {
       ...(params.length > 0 && { params: Object.fromEntries(params.map((one) => [one.name, valuesOf(one)])) }),
       instances: given.instances ?? 'one',
