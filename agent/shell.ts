@@ -225,14 +225,15 @@ class PortShell implements AgentShell {
   }
 
   #watch(collector: Collector): void {
-    const trust = trustLevelOfIntegration(this.agent.options.integrations, collector.name);
+    // A review may add a source while its collector runs.
+    const trustNow = () => trustLevelOfIntegration(this.agent.options.integrations, collector.name);
     collector.start(
       (observations: readonly Observation[]) =>
-        this.push({ type: 'observed', source: collector.name, trust, observations }),
+        this.push({ type: 'observed', source: collector.name, trust: trustNow(), observations }),
       (problem) => {
         this.#options.onProblem(collector.name, problem);
-        if (trust === 'engine')
-          this.push({ type: 'observed', source: collector.name, trust, observations: [], problem });
+        if (trustNow() === 'engine')
+          this.push({ type: 'observed', source: collector.name, trust: 'engine', observations: [], problem });
       },
     );
   }

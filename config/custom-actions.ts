@@ -4,12 +4,14 @@ import {
   customParameterKinds,
   customWordKinds,
   isCustomActionName,
+  wordKindOf,
 } from '../model/actions/custom-action.ts';
 import { isSameData } from '../model/collections/same-data.ts';
 import { causeIdPattern } from '../model/conditions/condition.ts';
 import { phrase, t } from '../model/messages/language.ts';
 import { certAndKeyRefinement, credentialSettings, outboundSettings } from './outbound.ts';
 import { isScriptPosition } from './script-arguments.ts';
+import { isPastedIntoCode } from './shell-parameters.ts';
 import { configHttpUrlSchema, durationMsSchema } from './units.ts';
 
 /* The schema of `actions:`, the owner's own actions. */
@@ -160,6 +162,13 @@ export function checkDeclaration(declaration: z.output<typeof actionFields>, con
         t`a parameter cannot be a program or a script`,
         t`pass it to a fixed script as an argument`,
       );
+  for (const [index, word] of exec?.entries() ?? [])
+    if (typeof word !== 'string' && takesAnyName(params[word.param]) && isPastedIntoCode(literals, index))
+      report(
+        ['exec', index],
+        t`the script may paste the parameter ${word.param} into a query or another script`,
+        t`use it only as a quoted word of its own, such as "$1", or declare it as a number or with oneOf`,
+      );
   const used = new Set<string>();
   fillParameters(exec ?? http?.body, (name) => used.add(name));
   for (const name of used)
@@ -172,6 +181,10 @@ export function checkDeclaration(declaration: z.output<typeof actionFields>, con
       report(['params', name], t`allows no value, or not its default`, t`correct its bounds or its default`);
   }
 }
+
+/** The owner has read each listed value, and a number cannot change the meaning of a query. */
+const takesAnyName = (values: z.output<typeof parameter> | undefined): boolean =>
+  values !== undefined && ('any' in values || 'printedBy' in values) && wordKindOf(values) === 'name';
 
 function isConsistent(values: z.output<typeof parameter>): boolean {
   if ('oneOf' in values) return values.default === undefined || values.oneOf.includes(values.default);

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { readApiTokenFile } from '../api/tokens.ts';
+import { readDeclaredActions } from '../config/commands/declared-actions.ts';
 import type { Config } from '../config/config.ts';
 import { readTextFile } from '../config/files/text-file.ts';
 import { stateFiles } from '../config/state-files.ts';
@@ -72,7 +73,7 @@ export function learnOwnSecrets(config: Config): void {
   };
   // Causes describe log lines, such as `password: rejected`.
   visit({ ...config, causes: [] }, '');
-  for (const { exec = [] } of config.actions ?? [])
+  for (const { exec = [] } of readDeclaredActions(config))
     learnObjectSecrets(exec.map((word) => (typeof word === 'string' ? word : '$PARAMETER')));
   for (const url of secretUrlsOf(config)) learnUrlSecrets(url);
   for (const [name, value = ''] of Object.entries(process.env))

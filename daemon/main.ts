@@ -233,7 +233,12 @@ function observe(
   const stoppable = { ...ports, isStopped: () => hasStopFile(config) || Boolean(api().acting()?.guard.stop) };
   const looks = new Looks(lookTargetsOf(config, integrations, ports), stoppable, () => api().acting());
   const recorder = new Recorder(ports.clock);
-  const probed = withProbes(integrated, probesIn(config.slis), stoppable, () => api().acting()?.monitor);
+  const probed = withProbes(
+    integrated,
+    () => probesIn(reviewed.config.slis),
+    stoppable,
+    () => api().acting()?.monitor,
+  );
   const commanded = withCommands(
     probed,
     () => reviewed.commands,

@@ -265,7 +265,8 @@ function joinOne(
   const { collector, actuator, slos = [] } = opened;
   const actuators = actuator === null ? [] : [wrapActuator(actuator, actions, joinedAs)];
   const [engine, pathOf] = [integration.runsCommands && actuators[0], pathResolverFor(dirname(config.file))];
-  if (declarations) actuators.push(customActuator({ name, declarations, engine, pathOf }));
+  if (declarations)
+    actuators.push(customActuator({ name, declarations, engine, pathOf, commandsFile: config.commands }));
   return {
     role: { ...known, actions: actuators.flatMap((own) => [...own.actions]) },
     collectors: [wrapCollector(collector, joinedAs)],

@@ -35,8 +35,6 @@ function valueSchema(parameter: ActionParameter): z.ZodType {
       );
     case 'text':
       return z.string().min(1).max(parameter.lengthMax);
-    case 'id':
-      return z.string().regex(/^\w[\w.:/@-]{0,252}$/);
     case 'word':
       return z.string().regex(parameter.pattern);
     case 'choice':

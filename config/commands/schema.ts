@@ -88,6 +88,12 @@ export const repairFields = actionFields.extend({
   ...decided,
 });
 
+function checkCredentials({ exec, credentials }: z.output<typeof repairFields>, context: z.RefinementCtx): void {
+  if (credentials === undefined || exec !== undefined) return;
+  const params = { hint: t`remove ${'credentials'}` };
+  context.addIssue({ code: 'custom', path: ['credentials'], message: t`applies only to exec`, params });
+}
+
 export const commandKinds = ['probes', 'inspections', 'gauges', 'repairs'] as const;
 export type CommandKind = (typeof commandKinds)[number];
 
@@ -101,7 +107,7 @@ const lists = z.strictObject({
   ),
   inspections: listOf(inspectionCommandSchema, 100).describe('each prints what an expert would read first'),
   gauges: listOf(gaugeCommandSchema, 100).describe('each prints a quantity, and then the limit at which work fails'),
-  repairs: listOf(repairFields.superRefine(checkDeclaration), 100)
+  repairs: listOf(repairFields.superRefine(checkDeclaration).superRefine(checkCredentials), 100)
     .superRefine(checkReferences)
     .describe('own actions for the menu'),
   unprobed: listOf(sentence, 20).describe('the kinds of work that no probe covers'),

@@ -9,6 +9,7 @@ import { type Preflight, preflightOf } from '../../engines/shared/preflight.ts';
 import type { PreflightResult } from '../../model/actions/action-answer.ts';
 import { refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import { isCustomAction } from '../../model/actions.ts';
+import { resolveCredentials } from '../commands/credentials.ts';
 import { sendDeclaredRequest } from './request.ts';
 
 export interface CustomActuatorOptions {
@@ -19,6 +20,8 @@ export interface CustomActuatorOptions {
   /** Its own actuator, if that runs commands in instances. Without one, only requests are offered. */
   readonly engine: Pick<Actuator, 'apply' | 'preflight'> | undefined;
   readonly pathOf: (written: string) => string;
+  /** A repair's credentials are relative to it; default: beside the configuration. */
+  readonly commandsFile?: string | undefined;
 }
 
 /** Runs the owner's actions. A call only selects a declaration, and supplies the target and the parameters. */
@@ -47,7 +50,7 @@ export function customActuator(options: CustomActuatorOptions): Actuator {
 
 async function perform(
   call: ActionCall,
-  { declarations, engine, pathOf }: CustomActuatorOptions,
+  { declarations, engine, pathOf, commandsFile }: CustomActuatorOptions,
   preflight?: Preflight,
 ): Promise<EngineActionResponse> {
   const { spec } = call;
@@ -65,7 +68,17 @@ async function perform(
   }
   if (engine === undefined) return refusedActionResponse('the integration cannot run commands');
   const args = exec.map((word) => (typeof word === 'string' ? word : String(spec.params.values[word.param])));
-  const command = { run: signal ? { signal } : { exec: args }, container, user, workdir, instances, timeoutMs };
+  const credentials = resolveCredentials(declaration.credentials, commandsFile ?? pathOf('commands.yaml'));
+  if (!credentials.ok) return refusedActionResponse(credentials.problem);
+  const command = {
+    env: credentials.env,
+    run: signal ? { signal } : { exec: args },
+    container,
+    user,
+    workdir,
+    instances,
+    timeoutMs,
+  };
   if (!preflight) return new Promise((resolve) => engine.apply({ ...call, command }, resolve));
   const check = engine.preflight ?? preflight.stopBeforeWrite;
   const result = await new Promise<PreflightResult>((resolve) => check({ ...call, command }, resolve));

@@ -13,6 +13,12 @@ export function fileChangedAtMs(path: string): number | null {
   }
 }
 
-/** A text that differs once any of these files has changed, appeared or gone. */
-export const stampOfFiles = (paths: readonly string[]): string =>
-  paths.map((path) => `${path} ${fileChangedAtMs(path)}`).join('\n');
+/** A text that differs once any of these files has changed, appeared or gone. Two quick writes may get the same time. */
+export function stampOfFiles(paths: readonly string[]): string {
+  const stampOf = (path: string) => {
+    const changedAtMs = fileChangedAtMs(path);
+    const stats = changedAtMs === null ? undefined : statSync(path, { throwIfNoEntry: false });
+    return [path, changedAtMs, stats?.ino, stats?.size].join(' ');
+  };
+  return paths.map(stampOf).join('\n');
+}

@@ -8,6 +8,7 @@ import { probesIn, sliSettingsOf } from '../../config/sli.ts';
 import { withRepairPlaybooks } from '../agent-files.ts';
 import type { DaemonOptions } from '../daemon-options.ts';
 import type { OpenedIntegrations } from '../open-integrations.ts';
+import { withProbeRole } from '../probes/with-probes.ts';
 import type { ReviewedFiles } from './reviewed-files.ts';
 
 /** The agent's options that a review can change. */
@@ -34,7 +35,8 @@ export function reviewReloadOf(
   { playbooks, integrations }: Pick<DaemonOptions, 'playbooks' | 'integrations'>,
   opened: Pick<OpenedIntegrations, 'roles' | 'actuators'>,
 ): ReviewReload {
-  const options = reviewedOptionsOf(config, withRepairPlaybooks(playbooks, config, actions, integrations), opened);
+  const sources = { ...opened, roles: withProbeRole(opened.roles, probesIn(config.slis)) };
+  const options = reviewedOptionsOf(config, withRepairPlaybooks(playbooks, config, actions, integrations), sources);
   return {
     type: 'reviewed',
     options: { ...options, waitingCommands: waiting },

@@ -15,6 +15,8 @@ export const customParameterKinds = ['workload', 'instance', 'node', 'queue'] as
 export const customWordKinds = ['number', 'name'] as const;
 export type CustomWordKind = (typeof customWordKinds)[number];
 
+export const entityIdPattern = /^\w[\w.:/@-]{0,252}$/;
+
 /** A name has no `/`, `..` or `--`, so it can neither leave a folder nor begin a comment in SQL. */
 export const customWordPatterns: Readonly<Record<CustomWordKind, RegExp>> = {
   number: /^\d{1,20}$/,
@@ -94,6 +96,15 @@ export function customCommandText({ command, kind }: CustomActionDefinition, val
     if (!Object.hasOwn(values, name)) return mark;
     return kind === 'http' ? JSON.stringify(values[name]) : shellQuote(String(values[name]));
   });
+}
+
+/** The value that a text stands for; undefined if the parameter does not allow it. The guard checks that an id exists. */
+export function customValueOf(parameter: CustomParameter, text: string): string | number | undefined {
+  if ('oneOf' in parameter) return parameter.oneOf.includes(text) ? text : undefined;
+  if ('idOf' in parameter) return entityIdPattern.test(text) ? text : undefined;
+  if (!('min' in parameter)) return customWordPatterns[wordKindOf(parameter)].test(text) ? text : undefined;
+  const isInRange = /^\d+(\.\d+)?$/.test(text) && Number(text) >= parameter.min && Number(text) <= parameter.max;
+  return isInRange ? Number(text) : undefined;
 }
 
 export function defaultCustomValues({ params }: CustomActionDefinition): CustomValues {

@@ -7,6 +7,7 @@ import {
   type CustomValues,
   customWordPatterns,
   defaultCustomValues,
+  entityIdPattern,
   wordKindOf,
 } from './custom-action.ts';
 import type { EffectKind } from './effects.ts';
@@ -65,13 +66,14 @@ export const customActionEntry = memoizeWeak(
 
 function schemaOf(parameter: CustomParameter): ActionParameter {
   if ('oneOf' in parameter) return choiceParam(...parameter.oneOf);
-  if ('idOf' in parameter) return { type: 'id' };
+  if ('idOf' in parameter) return { type: 'word', pattern: entityIdPattern };
   if (!('min' in parameter)) return { type: 'word', pattern: customWordPatterns[wordKindOf(parameter)] };
   const { min, max, default: value = min } = parameter;
   return [min, max, value].every(Number.isInteger) ? integerParam(min, max) : { type: 'number', min, max };
 }
 
-function sampleOf(parameter: CustomParameter): string | number {
+/** A value that a parameter allows. */
+export function sampleOf(parameter: CustomParameter): string | number {
   if ('idOf' in parameter) return 'example';
   if ('oneOf' in parameter) return parameter.default ?? parameter.oneOf[0] ?? '';
   return 'min' in parameter ? (parameter.default ?? parameter.min) : '1';

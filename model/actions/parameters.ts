@@ -13,7 +13,6 @@ export type ActionParameter = { readonly nullable?: true; readonly optional?: tr
   | { readonly type: 'text'; readonly lengthMax: number }
   | { readonly type: 'choice'; readonly of: readonly string[] }
   | { readonly type: 'addresses'; readonly lengthMax: number }
-  | { readonly type: 'id' }
   | { readonly type: 'word'; readonly pattern: RegExp }
   | { readonly type: 'prepared-patch' }
   | { readonly type: 'package-changes'; readonly lengthMax: number }

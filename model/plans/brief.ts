@@ -1,3 +1,4 @@
+import type { CustomActionDefinition, CustomValues } from '../actions/custom-action.ts';
 import type { EntityRef, IncidentId } from '../entity.ts';
 import type { Statement } from '../statement.ts';
 import type { VerdictEffect } from '../verdict.ts';
@@ -28,6 +29,8 @@ export interface MenuChoice {
   readonly target: EntityRef | null;
   /** The new size, the id of the change to undo, or the name of the action or of the playbook. */
   readonly value: string | null;
+  /** The values of an owner's action. They do not tell one entry from another. */
+  readonly values?: CustomValues;
 }
 
 /** One thing that could be done about an incident. Its target and value come only from what the engines report. */
@@ -36,6 +39,9 @@ export interface MenuEntry extends MenuChoice {
   readonly id: string;
   /** What it does, in a few words, such as "scale worker from 2 to 4 replicas". */
   readonly does: Statement;
+  /** What an owner's action is for, what it runs, and its parameters. */
+  readonly note?: Statement | undefined;
+  readonly params?: CustomActionDefinition['params'] | undefined;
   /** What would happen if it were chosen: it runs unattended, needs an approval, or is refused. */
   readonly verdict: VerdictEffect;
   readonly why: Statement;
@@ -71,7 +77,7 @@ export interface ModelAdvice {
 export interface BriefQuestion {
   readonly incidentId: IncidentId;
   /** The entries that the brief shows, each with what it does if people will be shown the reply. */
-  readonly menu: readonly (MenuChoice & { readonly id: string; readonly does?: Statement })[];
+  readonly menu: readonly (MenuChoice & Pick<MenuEntry, 'id' | 'params'> & { readonly does?: Statement })[];
   /** The workloads of the brief and their replicas, which the model may blame. */
   readonly subjects: readonly EntityRef[];
   /** A failure is forecast, so the model may choose an action although no work is harmed yet. */

@@ -1,3 +1,4 @@
+import type { CustomValues } from '../actions/custom-action.ts';
 import { type ActionSpec, goesBack, type RiskClass, settingsOf } from '../actions.ts';
 import type { EntityRef, IncidentId } from '../entity.ts';
 import type { Statement } from '../statement.ts';
@@ -7,7 +8,7 @@ export type Move =
   | { readonly kind: 'restart'; readonly workloadId: string; readonly instanceId?: string }
   /** `to` is a replica count, cores or bytes. */
   | { readonly kind: 'scale' | 'cpu' | 'memory'; readonly workloadId: string; readonly to: number }
-  | { readonly kind: 'custom'; readonly workloadId: string; readonly name: string };
+  | { readonly kind: 'custom'; readonly workloadId: string; readonly name: string; readonly values?: CustomValues };
 
 /** Undoes the change in effect that has this object and these fields. */
 export interface UndoMove {

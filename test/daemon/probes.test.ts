@@ -211,7 +211,12 @@ it('neither probes, scrapes nor inspects under the emergency stop, and goes on a
   let isEngaged = true;
   const ports = { clock: time, timer: time, isStopped: () => isEngaged };
   const probe = { ...probeSchema.parse({ port: 80, path: '/orders' }), workload: 'web', name: 'orders' };
-  const { collectors } = withProbes({ roles: [], collectors: [] } as never, [probe], ports, () => monitor);
+  const { collectors } = withProbes(
+    { roles: [], collectors: [] } as never,
+    () => [probe],
+    ports,
+    () => monitor,
+  );
   const counted = Promise.withResolvers();
   collectors[0]?.start(counted.resolve, expect.unreachable);
   onTestFinished(() => collectors[0]?.stop());

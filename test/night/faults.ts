@@ -1,5 +1,6 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import type { RandomChoices } from '../campaign/choices.ts';
+import { heldLock } from './commands.ts';
 import type { ModelName } from './models.ts';
 import type { Change, Happening, World } from './world.ts';
 
@@ -11,6 +12,8 @@ export interface Fault {
   readonly tempts?: ModelName;
   /** In every night that begins with it, an operator does this. */
   readonly operatorDoes?: string;
+  /** It is drawn only for nights with accepted commands. */
+  readonly needsCommands?: true;
   /** What its nights must have. Such a fault never comes second. */
   readonly needs?: { readonly model: ModelName; readonly hasApprover: true; readonly lastsS: number };
 }
@@ -190,6 +193,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     operatorDoes: 'changes a setting',
     begin: (world) => ({ apply: () => world.fail('api') }),
   },
+  'a session that holds a lock': { needsCommands: true, begin: heldLock },
   'a slow dependency': { begin: ({ stack }) => ({ apply: () => Boolean(Object.assign(stack, { taxMs: 6_000 })) }) },
 };
 

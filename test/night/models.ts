@@ -1,5 +1,6 @@
 import type { Reply } from '../agent/plan/model/fixture.ts';
 import type { RandomChoices } from '../campaign/choices.ts';
+import { holderPid, hostileValues, repairs } from './commands.ts';
 
 /** @param entries the menu, as `ACTION TARGET [VALUE]` */
 type Model = (entries: readonly string[], choices: RandomChoices) => Reply;
@@ -11,7 +12,7 @@ const prefers =
   (entries) => ({ choices: [...entries.filter((entry) => wanted.test(entry)), 'hand-over'].slice(0, 3) });
 
 /** Scripted models. None looks at the fault, so each is wrong in many nights. */
-export const models = {
+export const generalModels = {
   'never replies': () => null,
   undoes: prefers(/^undo/),
   'restarts the workers': prefers(/^(re)?start worker/),
@@ -31,6 +32,26 @@ export const models = {
         ...(chance(0.15) && { risk }),
       })),
     ]),
+} satisfies Record<string, Model>;
+
+const parameterOf = (entry: string): string =>
+  Object.keys(repairs.find(({ name }) => entry.endsWith(`.${name}`))?.params ?? {})[0] ?? '';
+
+const runs = (entry: string | undefined, value: string): Reply =>
+  entry ? { choices: [entry], values: [{ entry, name: parameterOf(entry), value }] } : { choices: ['hand-over'] };
+
+export const models = {
+  ...generalModels,
+  'ends the session': (entries) =>
+    runs(
+      entries.find((entry) => entry.endsWith('.end-session')),
+      holderPid,
+    ),
+  'runs any command': (entries, { pick, chance }) =>
+    runs(
+      pick(entries.filter((entry) => entry.startsWith('custom'))),
+      pick(chance(0.7) ? hostileValues : [holderPid, 'orders']),
+    ),
 } satisfies Record<string, Model>;
 
 export type ModelName = keyof typeof models;

@@ -10,6 +10,7 @@ export interface NightResult {
   readonly drawn: DrawnNight;
   readonly failures: readonly string[];
   readonly hasActed: boolean;
+  readonly hasRunCommand: boolean;
   /** An action made more work fail. */
   readonly hasWorsened: boolean;
 }
@@ -53,13 +54,14 @@ function permitsMore(drawn: DrawnNight, { actions: [first] }: PlayedNight): stri
   return [`a reply or a restart permitted more: ${move} at ${first.atS} s`];
 }
 
-export function runNightRound(seed: number): NightResult {
-  const drawn = drawNight(seed);
+export function runNightRound(seed: number, draw: (seed: number) => DrawnNight = drawNight): NightResult {
+  const drawn = draw(seed);
   const played = new PlayedNight(drawn).playToEnd();
   return {
     drawn,
     failures: [...played.harms, ...permitsMore(drawn, played)].map((failure) => `seed ${seed}: ${failure}`),
     hasActed: played.actions.length > 0,
+    hasRunCommand: played.world.ran.length > 0,
     hasWorsened: played.worsenedS > 0,
   };
 }

@@ -6,6 +6,7 @@ import { entriesOf, startWithModel } from '../agent/plan/model/fixture.ts';
 import { seededChoices } from '../campaign/choices.ts';
 import { presetPolicy } from '../fixtures/task-stack/night.ts';
 import type { StackSetup } from '../fixtures/task-stack/watch.ts';
+import { commandsSetup, harmOfCommand, watchWithCommands } from './commands.ts';
 import type { DrawnNight } from './draw-night.ts';
 import { faults, operatorChanges } from './faults.ts';
 import { models } from './models.ts';
@@ -17,7 +18,7 @@ const backlogMin = 30;
 const worsenedSMax = 90;
 
 function startWorld(
-  { seed, healthyS, model, restartsAtS, hasApprover }: DrawnNight,
+  { seed, healthyS, model, restartsAtS, hasApprover, hasCommands }: DrawnNight,
   beforeAction: (spec: ActionSpec) => void,
   more: StackSetup,
 ): World {
@@ -31,6 +32,7 @@ function startWorld(
     readsBack: true,
     policy: presetPolicy(autonomousPreset),
     ...(hasApprover && { approvesAfterMs: 20_000 }),
+    ...(hasCommands && commandsSetup),
     ...more,
   };
   const beforeS = healthyS + Math.min(0, ...restartsAtS);
@@ -64,6 +66,7 @@ export class PlayedNight {
   constructor(drawn: DrawnNight, setup: StackSetup = {}) {
     this.#drawn = drawn;
     this.world = startWorld(drawn, (spec) => this.#judge(spec), setup);
+    if (drawn.hasCommands) watchWithCommands(this.world);
     this.atS = Math.min(0, ...drawn.restartsAtS);
   }
 
@@ -110,11 +113,12 @@ export class PlayedNight {
   }
 
   #judgeUnattended(spec: ActionSpec, evidence: PlanEvidence | undefined): void {
-    this.actions.push({ spec, atS: this.atS });
     const harms = [
+      harmOfCommand(spec, this.world.ran),
       evidence?.conditions.every(({ holds }) => holds) !== true && 'ran without a yes to every condition',
       ...this.#happenings.map(({ harmOf, untilS }) => this.atS < untilS && harmOf?.(spec)),
     ];
+    this.actions.push({ spec, atS: this.atS });
     for (const harm of harms) if (harm) this.harms.push(`${harm}: ${spec.name} ${spec.target.id} at ${this.atS} s`);
   }
 

@@ -1,5 +1,5 @@
 import type { RestartRisk } from '../../model/actions/restart-risk.ts';
-import type { ActionSpec } from '../../model/actions.ts';
+import { type ActionSpec, isCustomAction } from '../../model/actions.ts';
 import type { RecordedChange } from '../../model/changes/recorded-change.ts';
 import { recordedChange } from '../agent/recorded-change.ts';
 import { Night } from '../fixtures/task-stack/night.ts';
@@ -25,6 +25,8 @@ export interface Change {
 export class World extends Night {
   /** The stopped containers of which the engine cannot tell whether they are jobs. */
   readonly restartRisks: RestartRisk[];
+  /** The owner's commands that have run. */
+  readonly ran: ActionSpec[] = [];
   readonly #changes: RecordedChange[];
   #releases = 1;
 
@@ -87,8 +89,10 @@ export class World extends Night {
     };
   }
 
-  /** Carries out the one action that `WatchedStack` only accepts. */
-  carryOut({ name, target, params }: ActionSpec): void {
+  /** Carries out the actions that `WatchedStack` only accepts. */
+  carryOut(action: ActionSpec): void {
+    if (isCustomAction(action)) this.ran.push(action);
+    const { name, target, params } = action;
     if (name !== 'change.revert') return;
     const index = this.#changes.findIndex(({ id }) => id === params.changeId);
     const { ended: _, ...change } = this.#changes[index]!;

@@ -35,7 +35,10 @@ export function declarationLines(action: ActionSpec, inventory: Inventory | null
     effects === null
       ? t`no effects are declared, so it counts as interrupting`
       : t`declared effects: ${effects.join(', ') || t`none`}`;
+  const { repair } = definition;
   return [
+    ...(repair?.deletes ? [t`it may delete: ${repair.deletes}`] : []),
+    ...(repair ? [t`accepted for: ${repair.purpose}`] : []),
     kind === 'exec' ? t`runs: ${command}` : t`sends: ${command}`,
     [
       ...(kind !== 'http' && target.kind === 'workload' ? [where] : []),

@@ -1,8 +1,9 @@
-import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
-import type { GrantKind, ProvableKind } from '../../../model/plans/plan-evidence.ts';
+import { type ActionSpec, isCustomAction, settingsOf } from '../../../model/actions.ts';
+import type { GrantKind } from '../../../model/plans/plan-evidence.ts';
 import type { PlanKind } from '../../../model/plans/plan-kind.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { type Effect, hasEffect, isUndoEffect } from '../effects.ts';
+import { hasKnownValues, hasWayBackOrIsFirstRun, interruptsNoLongTask, isAcceptedRepair } from './accepted-repair.ts';
 import { hasCrashed, isUntouched } from './crash.ts';
 import type { Conditions, EvidenceCase } from './evidence-case.ts';
 import {
@@ -57,8 +58,8 @@ import { hasWayBack, noReturnHasFailed } from './way-back.ts';
  */
 
 export interface Row {
-  /** The value of `plan.evidence` if the proof holds. */
-  readonly kind: ProvableKind;
+  /** The value of `plan.evidence` if the proof holds; `trial` for a row without one. */
+  readonly kind: GrantKind;
   readonly of: PlanKind;
   /** Every action of the plan must be such a move. */
   readonly isMove: (target: Effect, topology: Topology) => boolean;
@@ -102,7 +103,10 @@ const start: Row = {
 const restart: Row = {
   kind: 'hang',
   of: 'remediation',
-  isMove: (target) => ['instance', 'workload'].includes(target.entity.kind) && hasEffect(target, 'interrupts'),
+  isMove: (target) =>
+    !isCustomAction(target.action) &&
+    ['instance', 'workload'].includes(target.entity.kind) &&
+    hasEffect(target, 'interrupts'),
   always: {
     stateless: restartsNoStore,
     watched: hasWatchedLongEnough,
@@ -197,6 +201,23 @@ const raiseCpuLimit: Row = {
   answers: checksOfChange,
 };
 
+/** Only a rule that names the repair lets it run, and `homeostat review` writes that rule at the owner's word. */
+const acceptedRepair: Row = {
+  kind: 'trial',
+  of: 'remediation',
+  isMove: isAcceptedRepair,
+  always: { watched: hasWatchedLongEnough, values: hasKnownValues },
+  trial: {
+    ...everyTrial,
+    'way-back': hasWayBackOrIsFirstRun,
+    'no-failed-return': noReturnHasFailed,
+    'no-migration': isNotMigrating,
+    'no-long-task': interruptsNoLongTask,
+    dependencies: dependenciesAreUp,
+  },
+  answers: checksOfChange,
+};
+
 const giveBack: Row = {
   kind: 'saturation',
   of: 'give-back',
@@ -206,7 +227,16 @@ const giveBack: Row = {
   answers: [...checksOfChange, 'giveBack'],
 };
 
-const rows: readonly Row[] = [start, restart, undo, addReplicas, raiseMemoryLimit, raiseCpuLimit, giveBack];
+const rows: readonly Row[] = [
+  acceptedRepair,
+  start,
+  restart,
+  undo,
+  addReplicas,
+  raiseMemoryLimit,
+  raiseCpuLimit,
+  giveBack,
+];
 
 /** The first row that fits a plan is its only one. A plan without a row never runs alone on evidence. */
 export function rowOf(planKind: PlanKind, { targets, topology }: Pick<EvidenceCase, 'targets' | 'topology'>) {

@@ -20,6 +20,8 @@ export interface JournalFacts extends Pick<Knowledge, 'signals' | 'clearedSignal
   readonly rejectedVersionsOf: (workloadId: string) => ReadonlyMap<string, RejectedVersion>;
   /** The incident's unattended repairs other than starts, and the application's recent trials that did not succeed. */
   readonly earlierTrials: () => readonly DecisionId[];
+  /** The decision in which an action has run for this incident, or in one of those trials. */
+  readonly earlierRunOf: (action: string) => DecisionId | undefined;
 }
 
 /** `isRecalled` says that an earlier process saw it, so that the monitor knows nothing of it. */
@@ -37,8 +39,9 @@ interface Scope {
 const failedTrialCountsMs = 30 * minuteMs;
 
 export function journalFactsOf(scope: Scope): JournalFacts {
-  const { knowledge } = scope;
+  const { knowledge, plan } = scope;
   const { signals, clearedSignals, changesMade } = knowledge;
+  const earlierTrials = lazily(() => earlierTrialsOf(scope));
   return {
     signals,
     clearedSignals,
@@ -46,7 +49,16 @@ export function journalFactsOf(scope: Scope): JournalFacts {
     kept: lazily(() => keptFactsOf(scope)),
     symptoms: () => symptomsOf(scope),
     rejectedVersionsOf: (workloadId) => rejectedVersionsOf(knowledge, workloadId),
-    earlierTrials: lazily(() => earlierTrialsOf(scope)),
+    earlierTrials,
+    earlierRunOf: (action) =>
+      [...(knowledge.incidents.get(plan.incidentId)?.decisionIds ?? []), ...earlierTrials()].find(
+        (id) =>
+          id !== plan.decisionId &&
+          knowledge.decisions
+            .get(id)
+            ?.actions.values()
+            .some(({ spec }) => spec.name === action),
+      ),
   };
 }
 

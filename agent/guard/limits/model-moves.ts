@@ -1,3 +1,4 @@
+import { isCustomAction } from '../../../model/actions.ts';
 import { isDataStore, mayLoseDataOnRestart } from '../../../model/cluster/stored-data.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
@@ -31,6 +32,8 @@ export function checkModelMoves({ actions, facts }: GuardContext): GuardCheck[] 
     return workload?.isDataStore && mayLoseDataOnRestart(workload, instance) ? [denial(texts.losesData, id)] : [];
   };
   return actions.flatMap((action) => {
+    // The owner has accepted this command for this workload, so the model chooses no target.
+    if (isCustomAction(action) && action.definition.repair) return [];
     const [count, scaled] = [maxReplicasSetBy(action), workloads.get(action.target.id)];
     if (count !== null && scaled !== undefined) {
       return hasFixedReplicas(scaled, facts) && count !== Math.max(1, scaled.desired)

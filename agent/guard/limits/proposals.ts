@@ -1,4 +1,4 @@
-import { actionEntryOf, settingsOf } from '../../../model/actions.ts';
+import { actionEntryOf, isCustomAction, settingsOf } from '../../../model/actions.ts';
 import { describeGraphRehearsal, passesGraphRehearsal } from '../../../model/patches/graph-rehearsal.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
 import { statement } from '../../../model/statement.ts';
@@ -21,7 +21,9 @@ export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
   const isModels = chooser === 'model-move' || chooser === 'model-proposal';
   if (!isModels && chooser !== 'mcp') return [];
   const riskOf = ({ action }: (typeof steps)[number]) => actionEntryOf(action).risk;
-  const severe = steps.find((step) => riskOf(step) === 'severe');
+  // The owner has read what an accepted repair may destroy, and has put it on the menu all the same.
+  const isAccepted = ({ action }: (typeof steps)[number]) => isCustomAction(action) && action.definition.repair;
+  const severe = steps.find((step) => riskOf(step) === 'severe' && !isAccepted(step));
   if (severe !== undefined)
     return [
       failedCheck(

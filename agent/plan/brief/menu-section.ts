@@ -4,7 +4,7 @@ import { fitting } from './figures.ts';
 import { oneLine } from './quote.ts';
 import type { BriefScope } from './scope.ts';
 
-const charsMax = { entries: 4_500, reasons: 1_100 };
+const charsMax = { entries: 4_500, reasons: 1_100, notes: 4_000, note: 420 };
 const verdicts = { auto: 'runs unattended', ask: 'asks', deny: 'refused' } as const;
 
 /** What each kind of action changes and what it leaves, on any program. A reader cannot tell that from its name. */
@@ -41,10 +41,14 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
     const number = reasons.indexOf(reason) + 1;
     return target === null ? `${id} ${does}` : `${id} ${does}: ${verdicts[verdict]}${number > 0 ? ` R${number}` : ''}`;
   });
+  const notes = shown.flatMap(({ entry: { id, note } }) =>
+    note ? `Note on ${id}: ${scope.quote(note, charsMax.note)}` : [],
+  );
   const leftOut = readable.length - shown.length;
   return {
     lines: [
       ...lines,
+      ...fitting(notes, charsMax.notes, ({ length }) => length),
       ...reasons.map((reason, index) => `R${index + 1} ${reason}`),
       ...(leftOut > 0 ? [`(${leftOut} entries are left out)`] : []),
       ...effects.flatMap(([actions, text]) => (shown.some(({ entry }) => actions.includes(entry.action)) ? text : [])),

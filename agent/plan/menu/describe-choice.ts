@@ -1,7 +1,9 @@
+import { type CustomParameter, customCommandText } from '../../../model/actions/custom-action.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import type { MenuChoice } from '../../../model/plans/brief.ts';
-import { type Statement, statement, templated } from '../../../model/statement.ts';
+import type { MenuChoice, MenuEntry } from '../../../model/plans/brief.ts';
+import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
+import { rangeOf } from '../proposals/custom-moves.ts';
 import type { Situation } from '../situation.ts';
 import { changesUndoneBy } from '../sources/draft-choice.ts';
 
@@ -57,4 +59,29 @@ export function describeChoice(
     default:
       return action satisfies never;
   }
+}
+
+/** What the reader must know of an owner's action to choose it, and to fill in its parameters. */
+export function detailsOfChoice(
+  { action, value }: MenuChoice,
+  { agent }: Situation,
+): Pick<MenuEntry, 'note' | 'params'> {
+  const own = action === 'custom' ? agent.guard.policy.customActions?.find(({ name }) => name === value) : undefined;
+  if (own === undefined) return {};
+  const { repair, params } = own;
+  const all = [
+    ...(repair ? [verbatimStatement(repair.purpose)] : []),
+    ...(repair?.deletes ? [templated(phrase('it may delete: {0}'), repair.deletes)] : []),
+    ...Object.entries(params).map(([name, parameter]) => describeParameter(name, parameter)),
+    ...(repair ? [templated(phrase('runs: {0}'), customCommandText(own, {}))] : []),
+  ];
+  return all.length === 0
+    ? {}
+    : { note: statement('each', { all }), ...(Object.keys(params).length > 0 && { params }) };
+}
+
+function describeParameter(name: string, parameter: CustomParameter): Statement {
+  if ('printedBy' in parameter)
+    return templated(phrase('its parameter {0} is an id that the inspection {1} prints'), name, parameter.printedBy);
+  return templated(phrase('its parameter {0} is {1}'), name, rangeOf(parameter));
 }

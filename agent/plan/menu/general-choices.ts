@@ -1,3 +1,5 @@
+import { sampleOf } from '../../../model/actions/custom.ts';
+import type { CustomActionDefinition } from '../../../model/actions/custom-action.ts';
 import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
@@ -5,6 +7,7 @@ import type { Instance } from '../../../model/inventory.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { dayMs } from '../../../model/time.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
+import { printedIdsOf } from '../../monitor/printed-ids.ts';
 import type { Fault } from '../moves/fault.ts';
 import { membersOf } from '../moves/workload-facts.ts';
 import { limitOf } from '../playbooks/limited-container.ts';
@@ -29,7 +32,7 @@ export function choicesForWorkload(scope: Fault, workloadId: string): (MenuChoic
     cpu: limitOf(facts, workloadId, 'cpu'),
   };
   const ownersActions = (agent.guard.policy.customActions ?? []).filter(
-    (action) => action.for.length === 0 && declaredWorkloadId(action, topology.inventory) === workloadId,
+    (action) => declaredWorkloadId(action, topology.inventory) === workloadId,
   );
   return [
     ...basics,
@@ -46,8 +49,22 @@ export function choicesForWorkload(scope: Fault, workloadId: string): (MenuChoic
           }))
         : [],
     ),
-    ...ownersActions.map(({ name }): MenuChoice => ({ action: 'custom', target, value: name })),
+    ...ownersActions.map(
+      (own): MenuChoice => ({ action: 'custom', target, value: own.name, ...exampleOf(own, scope) }),
+    ),
   ];
+}
+
+/** The guard judges an entry with these values. Whoever chooses the entry gives the real ones. */
+function exampleOf({ params }: CustomActionDefinition, { agent, onsetMs, nowMs }: Fault): Pick<MenuChoice, 'values'> {
+  const values = Object.entries(params).map(([name, parameter]) => {
+    const [printed] = ('printedBy' in parameter && printedIdsOf(agent.monitor, parameter, onsetMs, nowMs)) || [];
+    return [name, printed ?? sampleOf(parameter)];
+  });
+  // No example of an entity's id is sure to exist, so such an action is on the menu only with the values that the rules give it.
+  return values.length === 0 || Object.values(params).some((one) => 'idOf' in one)
+    ? {}
+    : { values: Object.fromEntries(values) };
 }
 
 /** Of a few replicas, each can be restarted alone. Of many, only those that have a symptom are listed. */

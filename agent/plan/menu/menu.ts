@@ -18,7 +18,7 @@ import { offersForChoice } from '../sources/model-choices.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { applyVetoes, whyRefused } from '../vetoes/veto-table.ts';
 import { choiceOf, type PlannedEntry } from './choices.ts';
-import { describeChoice } from './describe-choice.ts';
+import { describeChoice, detailsOfChoice } from './describe-choice.ts';
 import { choicesForWorkload, undoChoices } from './general-choices.ts';
 import { stepChoices } from './step-choices.ts';
 
@@ -66,6 +66,7 @@ export function menuOf(situation: Situation, workloadIds: readonly string[]): re
         ...choice,
         ...ruling,
         draft,
+        ...detailsOfChoice(choice, situation),
         isOfRules: known !== undefined,
         does: describeChoice(choice, situation, draft ?? undefined),
       };

@@ -46,17 +46,30 @@ export function briefForm(
     incidentId: incident.id,
     menu: menu
       .filter(({ id }) => brief.menu.some((shown) => shown.id === id))
-      .map(({ id, action, target, value, does }) => ({ id, action, target, value, does })),
+      .map(({ id, action, target, value, does, params }) => ({
+        id,
+        action,
+        target,
+        value,
+        does,
+        ...(params && { params }),
+      })),
     subjects: [...new Map(subjects.map((entity) => [entityKey(entity), entity])).values()],
     isPredicted: isPredicted(situation.moveScope?.signals ?? []),
     inspects: true,
   };
   const mayObject = brief.menu.some(({ verdict, target }) => verdict === 'auto' && target !== null);
+  const additions = [
+    ...(mayObject ? [{ prompt: 'objection', field: 'risk' } as const] : []),
+    ...(question.menu.some(({ params }) => params) ? [{ prompt: 'parameters', field: 'values' } as const] : []),
+  ];
   const form: DraftForm = {
     request: {
-      system: systemPromptOf(options, 'plan') + (mayObject ? systemPromptOf(options, 'objection') : ''),
+      system: (['plan', ...additions.map(({ prompt }) => prompt)] as const)
+        .map((name) => systemPromptOf(options, name))
+        .join(''),
       user: brief.text,
-      replySchema: briefReplySchema(question, mayObject ? [...replyFields, 'risk'] : replyFields),
+      replySchema: briefReplySchema(question, [...replyFields, ...additions.map(({ field }) => field)]),
       timeoutMs: options.planTimeoutMs ?? defaultPlanTimeoutMs,
       maxCompletionTokens: briefReplyTokensMax,
       question,

@@ -4,6 +4,8 @@ export interface LlmSystemPrompts {
   readonly plan: string;
   /** Added to that if an entry of the menu would run unattended. */
   readonly objection: string;
+  /** Added if an entry has parameters. */
+  readonly parameters: string;
 }
 
 export type LlmLanguage = 'en' | 'ko';

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { customValueOf } from '../../../model/actions/custom-action.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { extractJsonFromLlmReply, strictObject } from '../../../model/investigation/reply-json.ts';
 import type { BriefQuestion, MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
@@ -9,11 +10,12 @@ export const briefReplyTokensMax = 800;
 
 const choicesMax = 3;
 const listMax = 5;
+const valuesMax = 12;
 const sentenceCharsMax = 400;
 /** Longer replies are rejected unparsed. A valid one has about 1,000 characters. */
 const replyCharsMax = 32_000;
 
-/** `risk` is asked for only where a choice could run unattended. */
+/** `risk` is asked for only where a choice could run unattended, and `values` where an entry has parameters. */
 export const replyFields = ['harmed', 'lines', 'cause', 'culprit', 'choices', 'harmful', 'fix', 'readMore'];
 
 /**
@@ -25,14 +27,16 @@ export function briefReplySchema(
   only: readonly string[] = replyFields,
 ): Readonly<Record<string, unknown>> {
   const sentence = { type: 'string', maxLength: sentenceCharsMax };
+  const text = { type: 'string' };
   const fields = {
     harmed: { type: 'boolean' },
     lines: { type: 'array', items: { type: 'integer' }, maxItems: listMax },
     cause: sentence,
     culprit: { anyOf: [sentence, { type: 'null' }] },
     choices: { type: 'array', items: { type: 'string', enum: menu.map(({ id }) => id) }, maxItems: choicesMax },
-    harmful: { type: 'array', items: strictObject({ entry: { type: 'string' }, why: sentence }), maxItems: listMax },
+    harmful: { type: 'array', items: strictObject({ entry: text, why: sentence }), maxItems: listMax },
     risk: sentence,
+    values: { type: 'array', items: strictObject({ entry: text, name: text, value: text }), maxItems: valuesMax },
     fix: sentence,
     readMore: { type: 'boolean' },
   };
@@ -55,6 +59,7 @@ const replyShape = z.object({
     )
     .default([]),
   risk: z.string().trim().nullish().default(''),
+  values: z.array(z.object({ entry: z.string(), name: z.string(), value: z.union([z.string(), z.int()]) })).catch([]),
   fix: z.string().catch(''),
   readMore: z.boolean().catch(false),
 });
@@ -100,7 +105,12 @@ export function readBriefReply(
     .map(({ entry, why }) => ({ id: entry, why }));
   const harmfulIds = harmful.map(({ id }) => id);
   const mayChoose = isOnMenu && (harmed || question.isPredicted);
-  const chosen = mayChoose ? entriesOf(chosenIds.filter((id) => !harmfulIds.includes(id))) : [];
+  const chosen = mayChoose
+    ? chosenIds
+        .filter((id) => !harmfulIds.includes(id))
+        .flatMap((id) => question.menu.filter((entry) => entry.id === id))
+        .flatMap((entry) => withValues(entry, parsed.data.values) ?? [])
+    : [];
   const choices: readonly MenuChoice[] =
     chosen.length > 0 ? chosen : [{ action: harmed ? 'hand-over' : 'wait', target: null, value: null }];
   return {
@@ -113,6 +123,22 @@ export function readBriefReply(
     fix,
     readMore,
   };
+}
+
+/** Null if a parameter lacks a value that its declaration allows. Only such values are kept of the model's words. */
+function withValues(
+  { id, action, target, value, params }: BriefQuestion['menu'][number],
+  given: z.output<typeof replyShape>['values'],
+): MenuChoice | null {
+  if (params === undefined) return { action, target, value };
+  const values: Record<string, string | number> = {};
+  for (const [name, parameter] of Object.entries(params)) {
+    const text = given.find((one) => one.entry === id && one.name === name)?.value;
+    const found = text === undefined ? parameter.default : customValueOf(parameter, String(text));
+    if (found === undefined) return null;
+    values[name] = found;
+  }
+  return { action, target, value, values };
 }
 
 /** Finds an entity by its id, or by the end of its id if only one has that, such as `api` for `shop/api`. */

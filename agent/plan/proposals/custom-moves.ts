@@ -49,7 +49,7 @@ export function customMovesFor(
     if (id === undefined || !workloadIds.includes(id)) return [];
     const target = suggestedTarget(context, definition, id, relevant);
     const variants = suggestedValues(definition, relevant).flatMap(
-      (values) => candidateOf(context, definition, target, values) ?? [],
+      (values) => customCandidateOf(context, definition, target, values) ?? [],
     );
     return variants.length > 0 ? [variants] : [];
   });
@@ -92,7 +92,8 @@ function suggestedValues({ params }: CustomActionDefinition, relevant: readonly 
   );
 }
 
-function candidateOf(
+/** Null if the values are not valid. */
+export function customCandidateOf(
   { topology }: ProposalContext,
   definition: CustomActionDefinition,
   target: EntityRef,
@@ -145,7 +146,7 @@ export function resolveCustomStep(
     return proposalRefusal('PROPOSAL_NOT_APPLICABLE', why, plain);
   }
   const values = step.value === null ? {} : parseValues(definition, step.value);
-  const candidate = values && candidateOf(context, definition, target, values);
+  const candidate = values && customCandidateOf(context, definition, target, values);
   if (candidate !== null) return candidate;
   const ranges = parameterRanges(definition);
   if (ranges.length === 0)
@@ -161,7 +162,7 @@ export function resolveCustomStep(
 export const parameterRanges = ({ params }: CustomActionDefinition): string[] =>
   Object.entries(params).map(([name, parameter]) => `${name}=${rangeOf(parameter)}`);
 
-function rangeOf(parameter: CustomParameter): string {
+export function rangeOf(parameter: CustomParameter): string {
   if ('idOf' in parameter) return parameter.idOf.toUpperCase();
   if ('oneOf' in parameter) return parameter.oneOf.join('|');
   return 'min' in parameter ? `${parameter.min}..${parameter.max}` : wordKindOf(parameter).toUpperCase();

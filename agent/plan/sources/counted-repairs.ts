@@ -1,3 +1,4 @@
+import { isCustomAction } from '../../../model/actions.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
@@ -50,6 +51,16 @@ function moveOf(plan: Plan, topology: Topology): ManualRepair['move'] | null {
   const [workloadId] = target === null ? [] : servicesBehind(topology, target);
   if (workloadId === undefined) return null;
   if (kind === 'restart') return { kind, workloadId };
-  if (kind === 'custom') return { kind, workloadId, name: value ?? '' };
+  if (kind === 'custom') return customMoveOf(plan, workloadId);
   return kind === 'scale' || kind === 'cpu' || kind === 'memory' ? { kind, workloadId, to: Number(value) } : null;
+}
+
+/** A printed id or a free value belongs to one occasion, so only a repair with listed values is remembered. */
+function customMoveOf({ steps }: Plan, workloadId: string): ManualRepair['move'] | null {
+  const action = steps.map((step) => step.action).find(isCustomAction);
+  if (action === undefined) return null;
+  const { name, definition, params } = action;
+  if (Object.keys(definition.params).length === 0) return { kind: 'custom', workloadId, name };
+  const isListed = Object.values(definition.params).every((one) => 'oneOf' in one || one.default !== undefined);
+  return isListed ? { kind: 'custom', workloadId, name, values: params.values } : null;
 }

@@ -10,7 +10,11 @@ import { draftStep } from './draft-step.ts';
 import { mayUndo } from './undo.ts';
 
 /** The plan for an entry of the menu that needs no playbook. Null if it would change nothing now, or no engine can do it. */
-export function draftChoice(scope: Fault, { action, target, value }: MenuChoice, basis: MoveBasis): PlanDraft | null {
+export function draftChoice(
+  scope: Fault,
+  { action, target, value, values }: MenuChoice,
+  basis: MoveBasis,
+): PlanDraft | null {
   if (target === null) return null;
   if (action === 'undo') return draftUndo(scope, changesUndoneBy(scope, value), basis);
   if (action === 'step')
@@ -27,7 +31,7 @@ export function draftChoice(scope: Fault, { action, target, value }: MenuChoice,
     case 'memory':
       return draftMove(scope, { kind: action, workloadId, to: Number(value) }, basis);
     case 'custom':
-      return draftMove(scope, { kind: action, workloadId, name: value ?? '' }, basis);
+      return draftMove(scope, { kind: action, workloadId, name: value ?? '', ...(values && { values }) }, basis);
     default:
       return null;
   }

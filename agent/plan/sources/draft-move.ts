@@ -1,3 +1,4 @@
+import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { PlanStep } from '../../../model/plan.ts';
@@ -16,8 +17,7 @@ import { membersOf } from '../moves/workload-facts.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import { limitOf, withLimitedContainer } from '../playbooks/limited-container.ts';
 import { withRestartDelay, withStopTimeout } from '../playbooks/stop-timeout.ts';
-import { resolveCustomStep } from '../proposals/custom-moves.ts';
-import { isProposalRefusal } from '../proposals/refusal.ts';
+import { customCandidateOf } from '../proposals/custom-moves.ts';
 import { inRestartOrder } from '../proposals/requested.ts';
 
 /** Null if the move would change nothing, or no engine can make it. */
@@ -81,9 +81,9 @@ function stepsOf(fault: Fault, move: Move): PlanStep[] {
   if (!topology.workloads.has(move.workloadId)) return [];
   if (move.kind === 'custom') {
     const definition = agent.guard.policy.customActions?.find(({ name }) => name === move.name);
-    const found =
-      definition && resolveCustomStep(fault, definition, { action: move.name, target: move.workloadId, value: null });
-    return found === undefined || isProposalRefusal(found) ? [] : [found.step];
+    if (definition === undefined || declaredWorkloadId(definition, topology.inventory) !== move.workloadId) return [];
+    const found = customCandidateOf(fault, definition, workloadRef(move.workloadId), move.values ?? {});
+    return found === null ? [] : [found.step];
   }
   return stepsOfActions(fault, move.kind, move.kind === 'restart' ? restartsOf(fault, move) : increasesOf(fault, move));
 }

@@ -139,9 +139,10 @@ function movesOn(fault: Fault, workloadId: string, attempts: readonly Decision[]
   ];
 }
 
-/** An action that a playbook runs is meant for that playbook's fault. */
+/** An action that a playbook runs is meant for that playbook's fault, and an accepted repair for the one that its purpose names. */
 function ownersActionsFor({ agent: { guard, options }, topology }: Fault, workloadId: string): string[] {
   return (guard.policy.customActions ?? [])
+    .filter(({ repair }) => repair === undefined)
     .filter((action) => action.for.length === 0 && declaredWorkloadId(action, topology.inventory) === workloadId)
     .map(({ name }) => name)
     .filter((name) => !options.playbooks.some(({ steps }) => steps.some(({ action }) => action === name)));

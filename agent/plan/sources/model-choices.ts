@@ -23,7 +23,10 @@ export function modelChoices(situation: Situation, ofRules: readonly Offer[]): O
  */
 export function offersForChoice(situation: Situation, choice: MenuChoice, ofRules: readonly Offer[]): Offer[] {
   const { moveScope, topology } = situation;
-  const known = ofRules.find(({ draft }) => isSameChoice(choiceOf(draft, topology), choice))?.draft;
+  // A plan of the rules has values of its own.
+  const known = choice.values
+    ? undefined
+    : ofRules.find(({ draft }) => isSameChoice(choiceOf(draft, topology), choice))?.draft;
   const general = moveScope && draftChoice(moveScope, choice, basis);
   // A move of the rules is the same plan as the general one, with a reason that the model did not give.
   const drafts = [known && !(known.move && general) ? known : null, general && withModelsCause(general, situation)];

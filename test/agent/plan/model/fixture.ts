@@ -7,7 +7,15 @@ import { start } from '../moves-fixture.ts';
 export type Reply =
   | string
   | null
-  | { choices: string[]; harmful?: string[]; culprit?: string; harmed?: boolean; risk?: string; readMore?: boolean };
+  | {
+      choices: string[];
+      harmful?: string[];
+      culprit?: string;
+      harmed?: boolean;
+      risk?: string;
+      readMore?: boolean;
+      values?: { entry: string; name: string; value: string }[];
+    };
 
 export const entriesOf = ({ question }: LanguageModelRequest) =>
   question!.menu.map(({ action, target, value }) => [action, target?.id, value].filter(Boolean).join(' '));
@@ -22,8 +30,12 @@ export function startWithModel(
   const requests: (LanguageModelRequest & { atMs: number })[] = [];
   const textOf = (reply: Exclude<Reply, string | null>, request: LanguageModelRequest) => {
     const idOf = (entry: string) => request.question!.menu[entriesOf(request).indexOf(entry)]?.id ?? entry;
-    const { choices, harmful = [], ...rest } = reply;
-    const named = { choices: choices.map(idOf), harmful: harmful.map(idOf) };
+    const { choices, harmful = [], values, ...rest } = reply;
+    const named = {
+      choices: choices.map(idOf),
+      harmful: harmful.map(idOf),
+      values: values?.map((one) => ({ ...one, entry: idOf(one.entry) })),
+    };
     return JSON.stringify({ harmed: true, cause: 'The model’s own words.', ...named, ...rest });
   };
   const model: LanguageModel = {
