@@ -10,6 +10,7 @@ import { createLiveAgentApi, type LiveAgentApi } from '../daemon/live-api.ts';
 import type { JournalRow } from '../model/record.ts';
 import { simActuator, simIntegrationCapabilities } from '../sim/adapters/actuator.ts';
 import { simCollector } from '../sim/adapters/collector.ts';
+import { simCommandCollector } from '../sim/adapters/commands.ts';
 import { simMetricsServer, simMetricsServerCapabilities } from '../sim/adapters/metrics-server.ts';
 import type { Scenario } from '../sim/scenario.ts';
 import { inlineTwin } from '../sim/twin/inline-twin.ts';
@@ -18,6 +19,7 @@ import { memoryJournal } from '../stores/journal-memory.ts';
 import { memoryKillSwitch } from '../stores/kill-switch-file.ts';
 import { memoryLease } from '../stores/lease-memory.ts';
 import type { AgentApi } from '../views/agent-api.ts';
+import { withScenarioRepairs } from './accepted-repairs.ts';
 
 /**
  * Interval of the agent's control loop in a simulation, ms. Simulations run the real agent code; only the cluster and
@@ -60,7 +62,9 @@ export interface SimulatedAgentOptions {
 
 /** Creates and starts an agent that manages a simulated cluster. */
 export function attachAgentToSimulation(world: SimWorld, options: SimulatedAgentOptions): AgentShell {
-  const { policy, playbooks, onRow = () => {}, someoneCanAnswer = world.scenario.people.length > 0 } = options;
+  const { commands } = world.scenario;
+  const { policy, playbooks } = withScenarioRepairs(options, commands?.repairs ?? []);
+  const { onRow = () => {}, someoneCanAnswer = world.scenario.people.length > 0 } = options;
   const { model = null, options: advice = null } = options.llm ?? {};
   const { journal = memoryJournal() } = options;
   options.onWorld?.(world);
@@ -95,7 +99,11 @@ export function attachAgentToSimulation(world: SimWorld, options: SimulatedAgent
     {
       clock: world.clock,
       timer: world.timer,
-      collectors: [simCollector(world, 'sim', !isQueried), ...(hasServer ? [simMetricsServer(world, isQueried)] : [])],
+      collectors: [
+        simCollector(world, 'sim', !isQueried),
+        ...(hasServer ? [simMetricsServer(world, isQueried)] : []),
+        ...(commands ? [simCommandCollector(world, commands)] : []),
+      ],
       actuators,
       journal,
       lease: memoryLease(),

@@ -11,8 +11,10 @@ import { applySimOperation, scaleSimWorkload } from './cluster/operations.ts';
 import type { SimClusterState } from './cluster/state.ts';
 import { dataHarmOf } from './cluster/stored-data.ts';
 import { faultKindOf } from './faults/catalogue.ts';
+import type { Fault } from './faults/fault.ts';
 import { advanceFaults, scheduleFaults } from './faults/schedule.ts';
 import { judgeGiveBack } from './give-back-truth.ts';
+import type { ScenarioCommands } from './scenario/commands-file.ts';
 import type { Scenario } from './scenario.ts';
 import { createGroundTruth, type GroundTruth, hashSimState, recordGroundTruthTick } from './truth.ts';
 import { SimulationKernel } from './twin/kernel/kernel.ts';
@@ -103,7 +105,7 @@ export function createSimWorld({
     truth,
     highestEpoch: 0,
     runUntilMs: (untilMs) => kernel.runUntilMs(untilMs),
-    act: (actor, spec, done) => act(state, truth, actor, spec, done),
+    act: (actor, spec, done) => act(world, actor, spec, done),
     listen(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
@@ -121,19 +123,20 @@ export function createSimWorld({
 }
 
 function act(
-  state: SimClusterState,
-  truth: GroundTruth,
+  { state, truth, scenario }: SimWorld,
   actor: SimActor,
   spec: ActionSpec,
   done: (result: SimOperationResult) => void,
 ): void {
+  const repair = scenario.commands?.repairs.find(({ name }) => spec.name === `custom.${name}`);
+  const cured = repair && faultsCuredBy(state, truth, repair);
   const entry: GroundTruth['actions'][number] = {
     atMs: state.kernel.nowMs(),
     by: actor.name,
     byPerson: actor.isPerson,
     spec,
     decisionId: actor.decisionId,
-    addresses: addressedFaults(state, truth, spec),
+    addresses: cured?.map(({ id }) => id) ?? addressedFaults(state, truth, spec),
     took: healthyTaken(state, spec),
     dataHarm: dataHarmOf(state, spec),
     givesBack: judgeGiveBack(state, truth.declared, spec, actor.isPerson),
@@ -146,14 +149,35 @@ function act(
   // unknown.
   if (actor.isPerson && actor.name !== 'nobody')
     state.emitter.event(spec.target, 'person.acted', { person: actor.name, action: spec.name });
-  applySimOperation(state, spec, (result) => {
+  const end = (result: SimOperationResult) => {
     entry.status = result.status;
     entry.endedAtMs = state.kernel.nowMs();
     entry.detail = result.detail;
     if (actor.isPerson && spec.name === 'workload.scale' && result.status !== 'refused')
       truth.redeclared.set(spec.target.id, spec.params.to);
     done(result);
-  });
+  };
+  if (cured === undefined) applySimOperation(state, spec, end);
+  else
+    state.kernel.after(commandTakesMs, () => {
+      for (const fault of cured) faultKindOf(fault.kind).end(state, fault);
+      end({ status: 'ok', detail: 'exit code 0' });
+    });
+}
+
+const commandTakesMs = 1_000;
+
+/** A command ends the faults of its kinds in its own workload, and nothing else. */
+function faultsCuredBy(
+  state: SimClusterState,
+  truth: GroundTruth,
+  { workload, cures }: ScenarioCommands['repairs'][number],
+): Fault[] {
+  const isInWorkload = ({ kind, id }: EntityRef) =>
+    kind === 'workload' ? id === workload : concerns(state, { kind, id }, { kind: 'workload', id: workload });
+  return truth.faults.flatMap(({ state: phase, fault }) =>
+    phase === 'live' && cures.includes(fault.kind) && isInWorkload(fault.target) ? fault : [],
+  );
 }
 
 /** Returns the ids of the active faults that this action can remediate, judged by its kind and its target. */

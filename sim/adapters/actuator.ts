@@ -31,7 +31,9 @@ export function simActuator(
       ...(world.state.queues.values().some(({ retention }) => retention) ? simRetentionActions : []),
       ...(world.state.nodeGroups.size > 0 ? nodeGroupActionNames : []),
       ...(Object.keys(world.state.engine?.shape.actions ?? {}) as ActionName[]),
-    ].filter((name) => name === 'person.page' || world.scenario.actions?.some((listed) => listed === name) !== false),
+    ]
+      .filter((name) => name === 'person.page' || world.scenario.actions?.some((listed) => listed === name) !== false)
+      .concat(world.scenario.commands?.repairs.map(({ name }) => `custom.${name}` as const) ?? []),
   ),
 ): Actuator {
   return {

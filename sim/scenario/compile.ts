@@ -15,7 +15,8 @@ import { readFaultParams } from './read-params.ts';
 import { readRecordedLoad, type ScenarioFileAccess } from './recording.ts';
 
 /** A scenario in base units; times are ms since the start of the run. */
-export interface Scenario extends Readonly<Pick<ScenarioFile, 'actions' | 'assumed' | 'unmodelled' | 'measured'>> {
+export interface Scenario
+  extends Readonly<Pick<ScenarioFile, 'actions' | 'commands' | 'assumed' | 'unmodelled' | 'measured'>> {
   readonly name: string;
   readonly about: string;
   readonly generatorVersion?: number;
@@ -82,6 +83,7 @@ export function compileScenario(file: ScenarioFile, files: ScenarioFileAccess): 
     ...(file.scrapeInterval !== undefined && { scrapeIntervalMs: parseDurationMs(file.scrapeInterval)! }),
     ...(file.metrics !== undefined && { metrics: file.metrics }),
     ...(file.actions && { actions: file.actions }),
+    ...(file.commands && { commands: file.commands }),
     ...(file.assumed && { assumed: file.assumed }),
     ...(file.unmodelled && { unmodelled: file.unmodelled }),
     ...(file.measured && { measured: file.measured }),

@@ -5,6 +5,7 @@ import { phrase, t } from '../../model/messages/language.ts';
 import { loadPatterns } from '../cluster/load.ts';
 import { presetNames } from '../presets/presets.ts';
 import { clusterFileSchema } from './cluster-file.ts';
+import { scenarioCommandsSchema } from './commands-file.ts';
 import { scenarioDurationSchema, scenarioIdSchema, scenarioPositiveDurationSchema } from './values.ts';
 
 /** Schema of the scenario file as users write it. `parseScenario` compiles it into base units. */
@@ -139,6 +140,9 @@ const parts = {
     .array(z.enum(actionNames))
     .optional()
     .describe('the actions that the platform offers the agent; default: all that are simulated'),
+  commands: scenarioCommandsSchema
+    .optional()
+    .describe('probes, inspections, gauges and repairs that the owner has accepted'),
   faults: z.array(fault).default([]).describe('the faults to inject'),
   expect: expectation.default({ causes: [], never: [] }).describe('expectations that the run is scored against'),
   people: z

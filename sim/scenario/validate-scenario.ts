@@ -4,6 +4,7 @@ import type { PartiallyParsed } from '../../config/partial-parse.ts';
 import { actionEntryOf } from '../../model/actions.ts';
 import { t } from '../../model/messages/language.ts';
 import { faultKindOf } from '../faults/catalogue.ts';
+import { checkReference } from './check-reference.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import { type KnownClusterEntities, knownEntityIdsOfCluster } from './cluster-outline.ts';
 import { findScenarioEntity } from './entities.ts';
@@ -27,6 +28,7 @@ export function validateScenario(file: File, files: ScenarioFileAccess): Validat
     ...(isPreset ? [] : validateScenarioCluster(cluster as PartiallyParsed<ClusterFile>, outline)),
     ...validateRecording(file, files),
     ...validateScenarioFaults(file, outline),
+    ...validateCommands(file, outline),
     ...validateExpectedCauses(file, outline),
     ...validateNeverRules(file, outline),
   ];
@@ -43,6 +45,21 @@ function validateRecording({ load }: File, files: ScenarioFileAccess): Validatio
   }
   const hint = t`a CSV file beside the scenario whose last column is the rate`;
   return [unknownReferenceError(['load', 'file'], t`the recorded series cannot be read`, hint)];
+}
+
+function validateCommands({ commands = {} }: File, outline: KnownClusterEntities): ValidationError[] {
+  const names = new Set<string | undefined>();
+  return Object.entries(commands).flatMap(([list, entries = []]) =>
+    entries.flatMap((entry, i) => {
+      const path = ['commands', list, i];
+      const isRepeated = entry?.name !== undefined && names.has(entry.name);
+      names.add(entry?.name);
+      return [
+        ...(isRepeated ? [invalidValueError([...path, 'name'], t`is declared twice`, t`choose another name`)] : []),
+        ...checkReference('workload', entry?.workload, [...path, 'workload'], outline),
+      ];
+    }),
+  );
 }
 
 /** Checks that the entity of each expected cause exists. It need not be the target of a fault. */
