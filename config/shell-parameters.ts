@@ -22,7 +22,10 @@ const beforeCode = /(^|[\s;&|(])(-[a-zA-Z]*[ceE]|-{0,2}eval|--command|--execute|
 export function isPastedIntoCode(words: readonly (string | null)[], index: number): boolean {
   const found = scriptIn(words);
   if (found === null || index < found.zeroAt) return false;
-  const { script } = found;
+  // The shell does not expand what is in single quotes, such as the `$1` of an awk program.
+  const script = found.script.replace(/"(?:[^"\\]|\\.)*"|'[^']*'/g, (quoted) =>
+    quoted.startsWith("'") ? "''" : quoted,
+  );
   const position = index - found.zeroAt;
   // These hide which argument goes where.
   if (/\$\{?[@*]|\b(shift|eval)\b|\bfor \w+ *(;|do\b)/.test(script)) return true;

@@ -12,6 +12,7 @@ const isValid = (script: string, parameter: object = { printedBy: 'nodes', is: '
 
 test.each([
   'drain "$1"',
+  `show "$1" | awk '{ print $1 }'`,
   'update node="$1" state=resume',
   'update "node=$1" && echo done',
   'rm -- "/data/$1.lock"',
