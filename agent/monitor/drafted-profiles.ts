@@ -15,39 +15,54 @@ const defines = ({ requests, calls, metrics }: Profile, { name }: Pick<Sli, 'nam
   [requests ?? [], calls].flat().some(({ counters }) => matchesAny(counters, name)) ||
   metrics.some(({ from }) => from === name);
 
-/** Whether an SLI counts without these drafts. `init` suggests SLOs from drafts too. */
-export const isIndependentOf = (drafts: readonly Profile[], sli: Sli): boolean =>
-  sli.isTrusted && sli.source !== 'slo' && !drafts.some((draft) => defines(draft, sli));
+export const unconfirmedDrafts = ({ programs }: Monitor): Profile[] =>
+  programs.profiles.filter(({ draft }) => draft?.confirmed === false);
+
+/** Whether all that a draft measures shows as SLIs. */
+export const countsOnlyWork = ({ metrics, resources, conditions, slis, queues, up }: Profile): boolean =>
+  [metrics, resources, conditions, slis].every(({ length }) => length === 0) && (queues ?? up) === undefined;
+
+/** The workloads that run a draft's program, or whose work it counts. One that no engine runs is undefined. */
+const workloadsOf = (monitor: Monitor, profile: Profile): (string | undefined)[] => [
+  ...(profile.draft?.workloads ?? []).map((name) => idNamed([monitor.engineInventory ?? {}], 'workload', name)),
+  ...monitor.work.list().flatMap((sli) => (defines(profile, sli) ? sli.workloadId : [])),
+  ...instancesWithProfiles(monitor).flatMap((own) =>
+    recognize([profile], own.profile).map(() => own.instance.workloadId),
+  ),
+];
 
 /**
  * A sample does not say which profile mapped it, so a draft is taken to measure every application that runs its program.
  * That of an exporter, or of a workload that no engine runs, may measure any.
+ * @param reach `directly` leaves out the other workloads of those applications
  */
-function mayMeasure(monitor: Monitor, profile: Profile, workloadId: string): boolean {
-  const application = applicationOf(monitor, workloadId);
-  return [
-    ...(profile.draft?.workloads ?? []).map((name) => idNamed([monitor.engineInventory ?? {}], 'workload', name)),
-    ...monitor.work.list().flatMap((sli) => (defines(profile, sli) ? sli.workloadId : [])),
-    ...instancesWithProfiles(monitor).flatMap((own) =>
-      recognize([profile], own.profile).map(() => own.instance.workloadId),
-    ),
-  ].some((id) => id === undefined || infrastructureName.test(id) || applicationOf(monitor, id) === application);
+function mayMeasure(monitor: Monitor, profile: Profile, workloadId: string, reach?: 'directly'): boolean {
+  const isNear = (id: string) =>
+    reach ? id === workloadId : applicationOf(monitor, id) === applicationOf(monitor, workloadId);
+  return workloadsOf(monitor, profile).some((id) => id === undefined || infrastructureName.test(id) || isNear(id));
 }
 
-/** Why the measurements of these targets cannot grant an unattended action. For a node or the like, any draft counts. */
-export function whyMeasuresUnconfirmed(monitor: Monitor, targets: readonly EntityRef[]): Statement | undefined {
+/** Whether an SLI may exist only through these drafts. `init` suggests SLOs from a draft too, for what that measures. */
+export const mayBeCountedBy = (monitor: Monitor, drafts: readonly Profile[], sli: Sli): boolean =>
+  drafts.some((draft) =>
+    sli.source === 'slo' ? mayMeasure(monitor, draft, sli.workloadId, 'directly') : defines(draft, sli),
+  );
+
+/** Why these drafts keep the measurements of the targets from proving a fault. For a node or the like, any draft counts. */
+export function whyMeasuresUnconfirmed(
+  monitor: Monitor,
+  targets: readonly EntityRef[],
+  drafts: readonly Profile[],
+  reach?: 'directly',
+): Statement | undefined {
   const isMeasuredBy = (profile: Profile, { kind, id }: EntityRef) => {
     const instance = kind === 'instance' && monitor.inventory && indexInventory(monitor.inventory).instances.get(id);
     return instance
-      ? mayMeasure(monitor, profile, instance.workloadId)
-      : kind !== 'workload' || mayMeasure(monitor, profile, id);
+      ? mayMeasure(monitor, profile, instance.workloadId, reach)
+      : kind !== 'workload' || mayMeasure(monitor, profile, id, reach);
   };
-  const found = monitor.programs.profiles.find(
-    (profile) => profile.draft?.confirmed === false && targets.some((target) => isMeasuredBy(profile, target)),
-  );
-  return (
-    found && templated(phrase('a model drafted the profile {0}; check it, and set `confirmed: true` in it'), found.name)
-  );
+  const found = drafts.find((profile) => targets.some((target) => isMeasuredBy(profile, target)));
+  return found && templated(phrase('a model drafted the profile {0}; accept it with homeostat review'), found.name);
 }
 
 /** Whether only a model's draft may be what counts a workload's requests. That does not identify its protocol. */
@@ -55,7 +70,8 @@ export function areRequestsDrafted(monitor: Monitor, id: string): boolean {
   const drafts = monitor.programs.profiles.filter(
     (own) => own.draft?.model && (own.requests || own.calls.length > 0) && mayMeasure(monitor, own, id),
   );
-  const isIndependent = (sli: Sli) => sli.workloadId === id && sli.unit !== 'jobs' && isIndependentOf(drafts, sli);
+  const isIndependent = (sli: Sli) =>
+    sli.workloadId === id && sli.unit !== 'jobs' && sli.isTrusted && !mayBeCountedBy(monitor, drafts, sli);
   return drafts.length > 0 && !monitor.work.list().some(isIndependent);
 }
 

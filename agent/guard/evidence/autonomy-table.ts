@@ -40,6 +40,7 @@ import {
 import {
   dependenciesAreUp,
   dependenciesAreWell,
+  harmIsConfirmed,
   hasNotFailed,
   hasTrialsLeft,
   hasWatchedLongEnough,
@@ -49,6 +50,7 @@ import {
 } from './shared-conditions.ts';
 import { isStateless, losesNoDataOnScaleIn, restartsNoStore } from './stateless.ts';
 import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './trial-costs.ts';
+import { withoutDraftedCounts } from './unconfirmed.ts';
 import { hasWayBack, noReturnHasFailed } from './way-back.ts';
 
 /*
@@ -73,7 +75,12 @@ export interface Row {
   readonly answersIfProven?: readonly string[];
 }
 
-const everyTrial: Conditions = { harm: isHarmMeasured, outside: outsideServicesAreWell, bounded: hasTrialsLeft };
+const everyTrial: Conditions = {
+  confirmed: harmIsConfirmed,
+  harm: isHarmMeasured,
+  outside: outsideServicesAreWell,
+  bounded: hasTrialsLeft,
+};
 const wayBack: Conditions = { 'way-back': hasWayBack, 'no-failed-return': noReturnHasFailed };
 
 const checksOfTrust = ['origin', 'evidence', 'rehearsal'];
@@ -112,9 +119,9 @@ const restart: Row = {
     watched: hasWatchedLongEnough,
     host: hostIsWell,
     record: hasNotFailed('hang'),
-    confirmed: measuresAreConfirmed,
   },
   proof: {
+    confirmed: measuresAreConfirmed,
     served: hasServed,
     stuck: failsOrLeavesWork,
     'no-work': finishesNoWork,
@@ -126,7 +133,7 @@ const restart: Row = {
   },
   trial: {
     ...everyTrial,
-    cheap: finishesLittleWork,
+    cheap: (given) => finishesLittleWork(withoutDraftedCounts(given)),
     'no-migration': isNotMigrating,
     'no-long-task': runsNoLongTask,
     dependencies: dependenciesAreUp,
@@ -155,9 +162,8 @@ const undo: Row = {
     'first-undo': isNotRedeployed,
     ...wayBack,
     record: hasNotFailed('regression'),
-    confirmed: measuresAreConfirmed,
   },
-  proof: { 'good-before': wasGoodBefore, 'bad-after': wentBadRightAfter },
+  proof: { confirmed: measuresAreConfirmed, 'good-before': wasGoodBefore, 'bad-after': wentBadRightAfter },
   trial: everyTrial,
   answers: [...checksOfChange, 'recentChange'],
 };
@@ -167,7 +173,6 @@ const everyIncrease: Conditions = {
   'no-scale-down': wasNotScaledDown,
   ...wayBack,
   record: hasNotFailed('saturation'),
-  confirmed: measuresAreConfirmed,
 };
 
 const setsReplicas = (action: ActionSpec): boolean => settingsOf(action).replicas !== undefined;
@@ -177,7 +182,7 @@ const addReplicas: Row = {
   of: 'remediation',
   isMove: ({ action }) => sizeSetBy(action) !== undefined && setsReplicas(action),
   always: { ...everyIncrease, room: nodesHaveRoom },
-  proof: { full: isFull, 'at-most-double': growsAtMost(2) },
+  proof: { confirmed: measuresAreConfirmed, full: isFull, 'at-most-double': growsAtMost(2) },
   trial: { ...everyTrial, cheap: growsAtMost(4), dependencies: dependenciesAreWell },
   answers: checksOfChange,
 };
@@ -187,7 +192,7 @@ const raiseMemoryLimit: Row = {
   of: 'remediation',
   isMove: ({ action }) => sizeSetBy(action) !== undefined && !setsReplicas(action),
   always: { ...everyIncrease, room: nodesHaveRoom, 'no-long-task': replacesNoLongTask },
-  proof: { full: isFull, 'at-most-double': growsAtMost(2) },
+  proof: { confirmed: measuresAreConfirmed, full: isFull, 'at-most-double': growsAtMost(2) },
   trial: { ...everyTrial, cheap: growsAtMost(4), dependencies: dependenciesAreWell },
   answers: checksOfChange,
 };

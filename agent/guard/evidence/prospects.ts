@@ -2,10 +2,11 @@ import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
+import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import { slisBeside } from '../../analyze/slis/bad-work.ts';
-import { whyMeasuresUnconfirmed } from '../../monitor/drafted-profiles.ts';
 import { replicasIn } from './evidence-case.ts';
 import { holdsNoData, type WorkloadMeasures } from './stateless.ts';
+import { whyDraftsMayProve, withoutDraftedCounts } from './unconfirmed.ts';
 
 /** A role that the owner has set permits a restart, but no earlier version on a volume of the workload's own. */
 function whyRoleForbids(kind: ProvableKind, id: string, scope: ServiceScope, requests: boolean): Statement | null {
@@ -14,6 +15,13 @@ function whyRoleForbids(kind: ProvableKind, id: string, scope: ServiceScope, req
   const stateless = holdsNoData(id, scope, requests);
   if (!stateless.holds) return stateless.why;
   return kind === 'regression' && volumes[0] ? statement('older-version-on-data', { workload: id, volumes }) : null;
+}
+
+/** Why nothing but an unconfirmed draft may show this kind of fault, apart from a health check. */
+function whyOnlyDraftsMeasure(kind: ProvableKind, id: string, scope: ServiceScope): Statement | undefined {
+  const why = whyDraftsMayProve(scope, [{ kind: 'workload', id }]);
+  if (!why || kind === 'saturation') return why;
+  return slisServedBy(withoutDraftedCounts(scope), [id]).some(({ isTrusted }) => isTrusted) ? undefined : why;
 }
 
 /** What a workload lacks, whatever its fault, for the guard to prove a kind of evidence; null if nothing. */
@@ -25,11 +33,10 @@ function whyUnprovable(
 ): Statement | null {
   const byRole = whyRoleForbids(kind, id, scope, requests);
   if (byRole || kind === 'crash') return byRole;
-  const unconfirmed = whyMeasuresUnconfirmed(scope.monitor, [{ kind: 'workload', id }]);
-  // The other kinds can be confirmed when the fault comes.
-  if (unconfirmed && kind === 'saturation') return unconfirmed;
-  if (requests || jobs) return null;
   const members = replicasIn(scope, id);
+  const unconfirmed = whyOnlyDraftsMeasure(kind, id, scope);
+  if (unconfirmed && (kind === 'saturation' || members.every(({ ready }) => ready === null))) return unconfirmed;
+  if (requests || jobs) return null;
   if (kind === 'hang' && members.every(({ ready }) => ready === null))
     return templated(phrase('it has no health check, and its work is not counted'));
   if (kind === 'saturation' && members.every(({ memoryLimitBytes }) => memoryLimitBytes === null))
@@ -38,7 +45,7 @@ function whyUnprovable(
 }
 
 const hasTrustedSliBeside = (scope: ServiceScope, id: string): boolean =>
-  slisBeside(scope, [id]).some(({ isTrusted }) => isTrusted);
+  slisBeside(withoutDraftedCounts(scope), [id]).some(({ isTrusted }) => isTrusted);
 
 /** Whether a workload meets the conditions of a bounded trial that do not depend on the fault. */
 function mayBeTried(kind: ProvableKind, id: string, scope: ServiceScope, { requests }: WorkloadMeasures): boolean {
@@ -63,7 +70,6 @@ export const prospectsOf = (
   whyUnprovable: whyUnprovable(kind, id, scope, measures),
   mayBeTried: mayBeTried(kind, id, scope, measures),
   needsCrash:
-    !measures.requests &&
-    !measures.jobs &&
+    ((!measures.requests && !measures.jobs) || whyOnlyDraftsMeasure(kind, id, scope) !== undefined) &&
     (kind === 'saturation' || (kind === 'regression' && !hasTrustedSliBeside(scope, id))),
 });

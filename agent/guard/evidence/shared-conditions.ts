@@ -24,6 +24,7 @@ import {
   unobserved,
   wholeSeconds,
 } from './evidence-case.ts';
+import { withoutDraftedCounts } from './unconfirmed.ts';
 
 export const isHarmMeasured: ConditionTest = (given) => {
   const { monitor, facts, workloadIds } = given;
@@ -67,6 +68,14 @@ export const restartsOneReplica: ConditionTest = (given) => {
 
 export const measuresAreConfirmed: ConditionTest = ({ facts: { unconfirmedMeasures: why } }) =>
   why ? { holds: false, why } : met(phrase('it rests on no drafted profile that awaits confirmation'));
+
+/** A trial needs only harm. If that shows without the unconfirmed drafts, they have permitted nothing. */
+export const harmIsConfirmed: ConditionTest = (given) => {
+  const isIndependent = given.facts.unconfirmedMeasures && isHarmMeasured(withoutDraftedCounts(given)).holds;
+  return measuresAreConfirmed(
+    isIndependent ? { ...given, facts: { ...given.facts, unconfirmedMeasures: undefined } } : given,
+  );
+};
 
 /**
  * A proven repair that has failed on a workload counts until its rule's record is reset. An outcome of `error`, such as an

@@ -216,7 +216,7 @@ export function holdsNoData(
   const judged = workload && judgeRole(workload, scope, clues);
   if (judged?.role === null)
     return (judged.doubt === 'work' ? unobserved : unmet)(
-      phrase('the role of {0} is undecided, because {1}; set or confirm it under `roles`'),
+      phrase('the role of {0} is undecided, because {1}; set it with homeostat review'),
       id,
       judged.why,
     );
