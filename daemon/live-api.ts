@@ -33,7 +33,7 @@ import { onCallPageText, onCallPageTitle } from '../views/on-call-page-text.ts';
 import { liveQueryContext } from '../views/query/query-context.ts';
 import { readAccessOf } from '../views/query/read-access.ts';
 import { currentSourceProblems, type SourceProblem, sourcesView } from '../views/sources.ts';
-import { unreviewedProbes, unreviewedRoles } from './discovery/unreviewed.ts';
+import { unreviewedDrafts, unreviewedProbes, unreviewedRoles } from './discovery/unreviewed.ts';
 import { entityQueries } from './entity-queries.ts';
 import type { LeaderStatus } from './ha/leader-status.ts';
 import { measuredStatusOf } from './measured-status.ts';
@@ -255,13 +255,16 @@ function statusOf(
   const notReadyWhy = selfFault ?? (holdsLease ? unseen : t`on standby: another process holds the lease`);
   const snapshotTimes = Object.entries(monitor.observedInventory?.observedAtMs ?? {});
   const withInventory = agent.options.integrations.filter(({ owns }) => owns.length > 0);
+  const unreviewed = [
+    ...unreviewedDrafts(monitor),
+    ...unreviewedRoles(monitor, nowMs),
+    ...unreviewedProbes(monitor, agent.options.unreviewedProbes ?? []),
+  ].map(({ says, fix }) => `${says}; ${fix}`);
   const warnings = [
     ...warningsOf(agent).map((warning) =>
       escapeForDisplay(redactText(renderStatement(statement('warning', { warning }))), 500),
     ),
-    ...[...unreviewedRoles(monitor, nowMs), ...unreviewedProbes(monitor, agent.options.unreviewedProbes ?? [])].map(
-      ({ says, fix }) => `${says}; ${fix}`,
-    ),
+    ...unreviewed,
     ...diskWarnings(knowledge, nowMs),
     ...nodeGroupViews(knowledge, nowMs).flatMap(({ unused }) =>
       unused.map((one) => escapeForDisplay(renderStatement(one), 500)),
@@ -285,6 +288,7 @@ function statusOf(
     mode: effectiveMode(guard),
     policyName: guard.policy.name,
     policyHash: guard.policy.hash,
+    ...(unreviewed.length > 0 && { unreviewed }),
     ...(guard.policy.ownRequest && { selfApproval: true }),
     ...(guard.policy.limits.undoProtections && { undoProtections: true }),
     ...(declaredActions.length > 0 && { declaredActions }),

@@ -118,6 +118,8 @@ export interface AgentStatus {
   readonly problems?: readonly OwnProblem[];
   /** Warnings about problems that have no impact yet, such as a disk that may fail. Absent if there are none. */
   readonly warnings?: readonly string[];
+  /** The warnings that say what waits for `homeostat review`. Absent if nothing does. */
+  readonly unreviewed?: readonly string[];
   /** Set if the policy lets users approve their own proposals (`approval.ownRequest`). */
   readonly selfApproval?: true;
   /** Absent if the configuration declares none. */

@@ -93,7 +93,11 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
     rollout ? rolloutLines(rollout, width) : [],
     section(t`ALERTS FROM BEFORE THE START`, wrap(view.backgroundAlerts && [view.backgroundAlerts.join(', ')])),
     section(t`POLICY WARNINGS`, wrap(status.policyWarnings)),
-    section(t`FORECASTS`, [...upcomingLines(view, width), ...wrap(status.warnings)]),
+    section(t`WAITS FOR REVIEW`, wrap(status.unreviewed)),
+    section(t`FORECASTS`, [
+      ...upcomingLines(view, width),
+      ...wrap(status.warnings?.filter((text) => !status.unreviewed?.includes(text))),
+    ]),
     ...changeSections(view, layout),
     wrap(view.modelUsage && [modelUsageText(view.modelUsage)]),
   ];

@@ -1,4 +1,5 @@
 import { judgeRole, measuresOf } from '../../agent/guard/evidence/stateless.ts';
+import { unconfirmedDrafts } from '../../agent/monitor/drafted-profiles.ts';
 import type { Monitor } from '../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import type { Probe } from '../../config/sli.ts';
@@ -13,6 +14,8 @@ export interface UnreviewedEntry {
   readonly fix: string;
 }
 
+const namesMax = 5;
+
 /** The roles that `init` guessed and that the evidence does not support now. Their repairs ask. */
 export function unreviewedRoles(monitor: Monitor, nowMs: number): UnreviewedEntry[] {
   if (monitor.inventory === null) return [];
@@ -24,8 +27,8 @@ export function unreviewedRoles(monitor: Monitor, nowMs: number): UnreviewedEntr
     const says = t`the guessed role of ${workload.id} is unreviewed, so its repairs ask: ${renderStatement(why)}`;
     const fix =
       workload.domainId === undefined
-        ? t`to confirm it, delete the comment behind it under \`roles\`, and restart the agent`
-        : t`to confirm it, give the workload the label ${`homeostat.dev/role=${workload.role}`}`;
+        ? t`to confirm it, run homeostat review`
+        : t`to confirm it, run homeostat review, or give the workload the label ${`homeostat.dev/role=${workload.role}`}`;
     return { says: escapeForDisplay(says, 500), fix };
   });
 }
@@ -36,5 +39,23 @@ export const unreviewedProbes = (monitor: Monitor, probes: readonly Probe[]): Un
     .filter((probe) => !isAccepted(monitor, probe))
     .map(({ workload, port, path }) => ({
       says: t`the probe ${`${workload}:${port}${path}`} is unreviewed and is not sent, because \`init\` may have guessed its path`,
-      fix: t`if a GET of that path changes nothing, add \`enabled: true\` to its entry under \`slis\`, and restart the agent`,
+      fix: t`if a GET of that path changes nothing, accept it with homeostat review`,
     }));
+
+/** The drafted commands and profiles that wait for review. */
+export function unreviewedDrafts(monitor: Monitor): UnreviewedEntry[] {
+  const listed = (names: readonly string[]) =>
+    escapeForDisplay(
+      names.length > namesMax
+        ? t`${names.slice(0, namesMax).join(', ')} and ${names.length - namesMax} more`
+        : names.join(', '),
+      500,
+    );
+  const [commands, profiles] = [monitor.waitingCommands, unconfirmedDrafts(monitor).map(({ name }) => name)];
+  return [
+    commands.length > 0 ? t`commands that do not run yet: ${listed(commands)}` : [],
+    profiles.length > 0 ? t`drafted profiles on which no unattended repair rests yet: ${listed(profiles)}` : [],
+  ]
+    .flat()
+    .map((says) => ({ says, fix: t`run homeostat review` }));
+}

@@ -145,7 +145,10 @@ test.each([
     io,
     config((text) => `${text}\n${heading}\nslis:\n  - ${entry}\n`),
   );
-  expect([requested.length > 0, findings.some(({ fix }) => fix?.includes('enabled: true'))]).toEqual([isSent, !isSent]);
+  expect([requested.length > 0, findings.some(({ fix }) => fix?.includes('homeostat review'))]).toEqual([
+    isSent,
+    !isSent,
+  ]);
 });
 
 test.each([{ port: 5432 }, { command: 'redis-server' }, { command: 'mongod' }])(
