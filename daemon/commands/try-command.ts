@@ -16,6 +16,8 @@ interface TriedCommand {
   /** Redacted and bounded. */
   readonly lines: readonly string[];
   readonly problem?: string;
+  /** It was started and did not pass. Without this, a result that is not ok says nothing about the entry. */
+  readonly hasFailed?: true;
 }
 
 const refused = (problem: string): TriedCommand => ({ ok: false, lines: [], problem });
@@ -40,5 +42,6 @@ export async function tryCommand(
     containerOf: containerAccessOf(config, integrations, { calls }),
     commandsFile: config.commands ?? config.file,
   });
-  return { ok: result === 'passed', lines, ...(problem !== undefined && { problem }) };
+  const hasFailed = result === 'failed' || result === 'missing';
+  return { ok: result === 'passed', lines, ...(problem !== undefined && { problem }), ...(hasFailed && { hasFailed }) };
 }

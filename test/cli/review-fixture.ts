@@ -59,7 +59,7 @@ async function serve(replies: unknown[]) {
   return { port: (server.address() as AddressInfo).port, paths };
 }
 
-/** An engine with one container, in which every program works unless its name starts with `broken`. */
+/** An engine with one container, in which every program works unless its name starts with `broken` or is `unsent`. */
 function engineWith(port: number, ran: string[]): Integration {
   const info = { name: 'host', cpuCores: 1, memoryBytes: 1e9, labels: {}, upSinceMs: null };
   const kiln = composeContainer('kiln');
@@ -71,6 +71,7 @@ function engineWith(port: number, ran: string[]): Integration {
   const inspector: Inspector = {
     setup: async () => ({ settings: [], processes: [], files: [], privileges: [], hostMounts: [] }),
     async exec(_, { exec: [program = ''] }) {
+      if (program === 'unsent') throw new Error('the engine is slow');
       ran.push(program);
       return { end: 'exited', code: program.startsWith('broken') ? 1 : 0, lines: ['3 9'], isCut: false };
     },

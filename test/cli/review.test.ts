@@ -1,7 +1,11 @@
+import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import { addDrafts } from '../../cli/commands/review/commands-file.ts';
 import { localPersonId } from '../../cli/local-person.ts';
 import { commandsSchema } from '../../config/commands/schema.ts';
@@ -105,6 +109,31 @@ describe('review by flags', () => {
     expect([kiln.states(), kiln.ran]).toEqual([{ fire: state }, ran]);
   });
 
+  test('an entry that could not be started is neither corrected nor left out', async () => {
+    const kiln = await kilnWith({ commands: { probes: [entry('fire', 'unsent')] }, replies: [correction('mended')] });
+    await kiln.run('review --accept-all');
+    expect([kiln.states(), kiln.ran]).toEqual([{ fire: 'draft' }, []]);
+  });
+
+  test('a changed repair is not accepted while the running agent has the rule that let the old text run alone', async () => {
+    const kiln = await kilnWith({ commands: { repairs: [cool] }, config: settledRole });
+    await kiln.run('review --accept cool --unattended');
+    kiln.edit('commands.yaml', '- cool', '- smash');
+    const statesSeen: string[] = [];
+    const server = createServer((_, response) => {
+      statesSeen.push(kiln.states().cool!);
+      const read = parsePolicy(kiln.read('policy.yaml'), 'policy.yaml');
+      response.end(
+        JSON.stringify({ status: { policyHash: statesSeen.length > 1 && read.ok ? read.policy.hash : 'old' } }),
+      );
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => server.close().closeAllConnections());
+    kiln.edit('homeostat.yaml', 'port: 2', `port: ${(server.address() as AddressInfo).port}`);
+    await kiln.run('review --accept cool');
+    expect([statesSeen, kiln.states()]).toEqual([['changed', 'changed'], { cool: 'accepted' }]);
+  });
+
   test('--accept never accepts or runs a correction', async () => {
     const kiln = await kilnWith({ commands: { probes: [entry('fire', 'broken')] }, replies: [correction('mended')] });
     expect(await kiln.run('review --accept fire')).toMatchObject({ exitCode: 8 });
@@ -190,6 +219,12 @@ describe('review by flags', () => {
     });
     await kiln.run('review --revoke profile:kiln');
     expect([kiln.read('homeostat.yaml').includes('profiles'), await kiln.waiting()]).toEqual([false, []]);
+  });
+
+  test('a commands file that was deleted holds nothing, and is drafted again', async () => {
+    const kiln = await kilnWith({ config: 'commands: ./commands.yaml', replies: [correction('fire')] });
+    await kiln.run('review --draft');
+    expect(kiln.states()).toEqual({ fire: 'draft' });
   });
 
   test('--draft gives an installation without commands its drafts, and runs none', async () => {

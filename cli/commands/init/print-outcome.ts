@@ -3,6 +3,7 @@ import type { Installation } from '../../../model/cluster/installer.ts';
 import { t } from '../../../model/messages/language.ts';
 import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
+import { hanging } from '../../../views/plain-text.ts';
 import { policyOutlookLines } from '../../../views/service-outlook-text.ts';
 import { type CliIo, type CliOptions, printResult, textLayoutOf } from '../../io.ts';
 import { shortList, stackCounts, stackJson, stackSections } from '../../stack-text.ts';
@@ -46,13 +47,18 @@ export function printOutcome(io: CliIo, outcome: InitOutcome, options: CliOption
     options.all === true
       ? [discoveryText(io, known), '', ...policyOutlookLines(unattended)]
       : [serviceTable(known, unattended), ''];
+  // What was learnt would push the table off a terminal.
+  const isTableLast = learnt !== null && io.height !== undefined && options.all !== true;
   printResult(io, result, () =>
     [
-      ...(found ? findings(found) : []),
+      ...(found && !isTableLast ? findings(found) : []),
       ...(learnt ? [learnt.text, ''] : []),
       ...(drafted ? [drafted.text, ''] : []),
-      ...(options.all === true ? allNotes : shortNotes).map((note) => escapeForDisplay(note, 1_000)),
+      ...(options.all === true ? allNotes : shortNotes).flatMap((note) =>
+        hanging('', escapeForDisplay(note, 1_000), textLayoutOf(io).width),
+      ),
       ...written.map((file) => t`wrote ${file}`),
+      ...(found && isTableLast ? ['', ...findings(found)] : []),
     ].join('\n'),
   );
 }

@@ -26,8 +26,9 @@ function validated(text: string, file: string): Commands {
   return parsed.commands;
 }
 
+/** As for the agent, a file that has been deleted holds no command. */
 export const loadCommands = (file: string | undefined): Commands =>
-  file === undefined ? noCommands : validated(readUserFile(file), file);
+  file === undefined || !existsSync(file) ? noCommands : validated(readUserFile(file), file);
 
 export const findCommand = (commands: Commands, name: string): ListedCommand | undefined =>
   listCommands(commands).find(({ entry }) => entry.name === name);

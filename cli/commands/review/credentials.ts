@@ -19,7 +19,9 @@ export function missingCredentials(session: ReviewSession, { credentials = {} }:
     if (session.installed.exists)
       return 'secret' in credential ? [] : { variable, problem: t`the installed agent needs a Secret for ${variable}` };
     const read = resolveCredentials({ [variable]: credential }, session.config().commands!);
-    return read.ok ? [] : { variable, problem: read.problem };
+    return read.ok
+      ? []
+      : { variable, problem: t`it needs ${variable}, and ${credentialText(credential)} cannot be read` };
   });
 }
 

@@ -57,9 +57,15 @@ async function acceptReading(session: ReviewSession, signed: ListedCommand): Pro
   const [config, { name }] = [session.config(), signed.entry];
   const isTriedThere = needsInstalledAgent(session, signed.entry);
   if (hasStopFile(config) && !isTriedThere) return waits(signed, t`nothing is tried under the emergency stop`);
-  const tried = isTriedThere ? null : await tryCommand(config, session.io.integrations, signed);
+  const tried = isTriedThere
+    ? null
+    : await tryCommand(config, session.io.integrations, signed, await session.cluster());
   if (tried?.ok === false)
-    return { ...waits(signed, tried.problem ?? t`it failed`), lines: tried.lines, hasFailed: true };
+    return {
+      ...waits(signed, tried.problem ?? t`it failed`),
+      lines: tried.lines,
+      ...(tried.hasFailed && { hasFailed: true }),
+    };
   if (!replaceEntry(config.commands!, signed, signed)) return waits(signed, changedMeanwhile());
   const untried = t`It was not tried, because only the installed agent can read its Secret. Run \`homeostat doctor\` there.`;
   return { name, result: 'accepted', ...(tried ? { lines: tried.lines } : { notes: [untried] }) };
@@ -98,7 +104,7 @@ export function declineCommand(session: ReviewSession, name: string): Outcome {
   const declined = { kind: listed.kind, entry: { ...undecided(listed).entry, declined: true as const } };
   if (!replaceEntry(config.commands!, listed, declined)) return declineCommand(session, name);
   // The entry goes first, so that a broken policy cannot keep it running.
-  if (listed.kind === 'repairs' && listed.entry.accepted) writeRules(config, name, 'none');
+  if (listed.kind === 'repairs') writeRules(config, name, 'none');
   return { name, result };
 }
 

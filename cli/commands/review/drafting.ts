@@ -1,11 +1,14 @@
 import type { ListedCommand } from '../../../config/commands/acceptance.ts';
 import { correctCommand, draftCommands } from '../../../daemon/drafts/commands/draft-commands.ts';
 import { t } from '../../../model/messages/language.ts';
-import { escapeForDisplay } from '../../../model/text.ts';
+import { type CliIo, textLayoutOf } from '../../io.ts';
 import { addDrafts, replaceEntry } from './commands-file.ts';
 import { undecided } from './decide-command.ts';
+import { wrapped } from './entry-text.ts';
 import { serviceNamed } from './roles.ts';
 import type { Outcome, ReviewSession } from './session.ts';
+
+const sayTo = (io: CliIo, text: string): void => io.log(wrapped('', text, textLayoutOf(io).width).join('\n'));
 
 /**
  * Drafts commands beside those that the file has.
@@ -14,7 +17,7 @@ import type { Outcome, ReviewSession } from './session.ts';
  */
 export async function draftEntries(session: ReviewSession, services: readonly string[]): Promise<string[]> {
   const { io } = session;
-  const say = (text: string) => io.log(escapeForDisplay(text));
+  const say = (text: string) => sayTo(io, text);
   const [config, scanned] = [session.config(), await session.requireScan()];
   const workloads = services.map((name) => serviceNamed(scanned, name, '--draft').id);
   const { commands, notes, tokens } = await draftCommands(config, io.integrations, {
@@ -42,7 +45,8 @@ export async function correctEntry(
   if (config.llm === null) return null;
   const { model, baseUrl, writesRepairs } = config.llm;
   const [name, server] = [failed.entry.name, `${model} (${new URL(baseUrl).origin})`];
-  io.log(
+  sayTo(
+    io,
     writesRepairs
       ? t`Asking ${server} to correct ${name}. It is sent the redacted output.`
       : t`Asking ${server} to correct ${name}.`,

@@ -75,10 +75,15 @@ export function deletionClaim({ kind, entry }: ListedCommand): string | undefine
 
 /** The keys that have a row of their own. Any other is shown as it is written, so that a new key is never hidden. */
 const described = `name workload purpose creates deletes credentials draftedBy accepted declined exec container user
-  timeout every params undo advice`.split(/\s+/);
+  timeout every params undo advice instances effects`.split(/\s+/);
+
+function effectsText(effects: Repair['effects']): string {
+  if (effects === undefined) return t`not stated, so it is taken to interrupt work`;
+  return t`${effects.join(', ') || t`it interrupts nothing`} (as its author claims)`;
+}
 
 function detailRows({ kind, entry }: ListedCommand): Row[] {
-  const { params = {}, undo, advice, every } = entry as Partial<Repair> & { every?: number };
+  const { params = {}, undo, advice, every, instances, effects } = entry as Partial<Repair> & { every?: number };
   const { timeout, credentials = {} } = entry;
   const rest = Object.entries(writtenEntry(entry)).filter(([key]) => !described.includes(key));
   const timing = [
@@ -89,6 +94,8 @@ function detailRows({ kind, entry }: ListedCommand): Row[] {
     ...Object.entries(params).map(([name, values]): Row => [t`Parameter`, `{${name}}: ${parameterText(values)}`]),
     ...Object.entries(credentials).map(([name, from]): Row => [t`Credential`, `$${name}: ${credentialText(from)}`]),
     ...rest.map(([key, value]): Row => [key, typeof value === 'string' ? value : JSON.stringify(value)]),
+    [t`Replicas`, kind !== 'repairs' || 'http' in entry ? undefined : instances === 'one' ? t`one` : t`all that run`],
+    [t`Effects`, kind === 'repairs' ? effectsText(effects) : undefined],
     [t`Timing`, timing.join(', ') || undefined],
     [t`Undo`, kind === 'repairs' ? (undo ?? t`none`) : undefined],
     [t`Advice`, advice && (advice === 'ask' ? t`ask first` : t`may run unattended`)],

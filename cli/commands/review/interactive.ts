@@ -96,8 +96,7 @@ export class InteractiveReview {
 
   #record<Result extends Outcome>(decide: () => Result | Promise<Result>): Promise<Result> {
     return this.#terminal.finishing(async () => {
-      const outcome = await decide();
-      await this.#session.installed.update();
+      const outcome = await this.#session.decide(decide);
       this.outcomes.push(outcome);
       this.#terminal.show(outcomeLines(outcome, this.#terminal.width));
       return outcome;
@@ -108,7 +107,7 @@ export class InteractiveReview {
     const terminal = this.#terminal;
     terminal.show(['', ...cardLines(item, terminal.width, counter)]);
     terminal.say(
-      t`A worker or a gateway holds no data, and may be restarted, copied or replaced unattended. The others are not.`,
+      t`Choose worker or gateway only if it holds no data. It may then be restarted, copied or replaced unattended.`,
     );
     const keys = { broker: 'b', worker: 'w', coordinator: 'c', storage: 'd', gateway: 'g' } as const;
     const choice = await terminal.choose({
@@ -173,7 +172,13 @@ export class InteractiveReview {
 
   async #accept(entry: Entry): Promise<CommandOutcome> {
     const isRepair = entry.kind === 'command' && entry.listed.kind === 'repairs';
-    const accept = (unattended: boolean) => this.#record(() => acceptEntry(this.#session, entry, unattended));
+    const accept = (unattended: boolean) =>
+      this.#record(async () => {
+        const outcome = await acceptEntry(this.#session, entry, unattended);
+        const said = isRepair ? onceAloneNote(entry.listed.entry as Repair) : [];
+        return { ...outcome, notes: outcome.notes?.filter((note) => !said.includes(note)) ?? [] };
+      });
+    if (!isRepair && entry.kind !== 'profile') this.#terminal.say(t`Trying it once.`);
     if (!isRepair) return accept(false);
     const unattended = await this.#asksUnattended(entry.listed.entry as Repair).catch(async (error: unknown) => {
       // The owner has accepted it already, so it is kept as a repair that asks.

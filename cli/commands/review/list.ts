@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { apiTokenFilePath } from '../../../api/tokens.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { durationText, escapeForDisplay } from '../../../model/text.ts';
 import type { CommandRow } from '../../../views/command-results.ts';
@@ -21,8 +23,11 @@ export interface ReviewList {
 }
 
 async function lastResults(session: ReviewSession): Promise<readonly CommandRow[] | null> {
+  const config = session.config();
+  // Before this agent's first start, whatever answers at its port is another one.
+  if (!existsSync(apiTokenFilePath(config.stateDir))) return null;
   try {
-    const answer = await getFromDaemon(session.config(), '/v1/commands');
+    const answer = await getFromDaemon(config, '/v1/commands');
     return answer?.status === 200 ? (answer.body as { commands: CommandRow[] }).commands : null;
   } catch (error) {
     // The review does not need the agent.

@@ -72,9 +72,8 @@ async function decideByFlags(session: ReviewSession, options: CliOptions): Promi
     ...named.map((entry) => () => acceptNamed(session, entry, unattended)),
     ...unread.map((entry) => () => acceptUnread(session, entry, unattended)),
   ]) {
-    const outcome = await decide();
+    const outcome = await session.decide(decide);
     outcomes.push(outcome);
-    await session.installed.update();
     if (!io.json) io.out(outcomeLines(outcome, textLayoutOf(io).width).join('\n'));
   }
   const { lines, ...closing } = await closingOf(session, outcomes);

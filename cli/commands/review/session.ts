@@ -1,11 +1,14 @@
 import type { Commands } from '../../../config/commands/schema.ts';
 import type { Config } from '../../../config/config.ts';
 import type { ScannedStack } from '../../../daemon/drafts/profile/sample-programs.ts';
+import { readCluster } from '../../../daemon/read-cluster.ts';
 import { loadConfig } from '../../config-file.ts';
 import { CliError, type CliIo } from '../../io.ts';
 import { scanStack } from '../scan/scan-stack.ts';
 import { loadCommands } from './commands-file.ts';
 import { InstalledCopy } from './installed-copy.ts';
+
+const clusterAgeMaxMs = 10_000;
 
 /** What came of one decision. */
 export interface Outcome {
@@ -25,6 +28,7 @@ export class ReviewSession {
   readonly io: CliIo;
   readonly installed: InstalledCopy;
   #scan: Promise<ScannedStack | CliError> | undefined;
+  #cluster: (Awaited<ReturnType<typeof readCluster>> & { readonly readAtMs: number }) | undefined;
 
   constructor(io: CliIo) {
     this.io = io;
@@ -39,6 +43,15 @@ export class ReviewSession {
     return loadCommands(this.config().commands);
   }
 
+  /** Takes a decision, and carries into the installed copy whatever of it was written. */
+  async decide<Result extends Outcome>(write: () => Result | Promise<Result>): Promise<Result> {
+    try {
+      return await write();
+    } finally {
+      await this.installed.update();
+    }
+  }
+
   /** The application as it was first read in this run, or why it could not be read. */
   scan(): Promise<ScannedStack | CliError> {
     this.#scan ??= scanStack(this.io, this.config()).catch((error: unknown) => {
@@ -46,6 +59,13 @@ export class ReviewSession {
       throw error;
     });
     return this.#scan;
+  }
+
+  /** The containers in which entries are tried. Trials that follow each other closely share one reading. */
+  async cluster(): ReturnType<typeof readCluster> {
+    if (this.#cluster && this.io.nowMs() - this.#cluster.readAtMs < clusterAgeMaxMs) return this.#cluster;
+    this.#cluster = { ...(await readCluster(this.config(), this.io.integrations)), readAtMs: this.io.nowMs() };
+    return this.#cluster;
   }
 
   async requireScan(): Promise<ScannedStack> {

@@ -1,5 +1,10 @@
 /** `homeostat review`, and the hints that lead to it. */
 export const reviewTexts = {
+  'it needs {0}, and {1} cannot be read': '{0}이(가) 필요하지만 {1}을(를) 읽을 수 없습니다',
+  'Trying it once.': '한 번 시험합니다.',
+  'all that run': '실행 중인 전체',
+  'not stated, so it is taken to interrupt work': '명시되지 않아 작업을 중단시키는 것으로 간주합니다',
+  'it interrupts nothing': '아무것도 중단시키지 않음',
   'Review the drafts now? Nothing runs before you accept it.':
     '지금 초안을 검토할까요? 수락하기 전에는 아무것도 실행되지 않습니다.',
   'the role of {0} is undecided, because {1}; set it with homeostat review':
@@ -131,8 +136,8 @@ export const reviewTexts = {
   'Name of the entry (Enter to go back):': '항목 이름(돌아가려면 Enter):',
   'Services, such as a new one or one with a new image (Enter for all):':
     '서비스(예: 새 서비스나 이미지가 바뀐 서비스, 전체는 Enter):',
-  'A worker or a gateway holds no data, and may be restarted, copied or replaced unattended. The others are not.':
-    'worker와 gateway는 데이터를 보관하지 않으며 무인으로 재시작, 복제, 교체될 수 있습니다. 나머지 역할은 그렇지 않습니다.',
+  'Choose worker or gateway only if it holds no data. It may then be restarted, copied or replaced unattended.':
+    '데이터를 보관하지 않을 때만 worker나 gateway를 고르세요. 그러면 무인으로 재시작, 복제, 교체될 수 있습니다.',
   'data store': '데이터 저장소',
   skip: '건너뛰기',
   'The model has corrected it. Read it again.': '모델이 수정했습니다. 다시 읽어 보세요.',
