@@ -38,6 +38,11 @@ const benches: readonly Bench[] = [
     alias: 'IDLE',
     load: async (count, _, rounds, reference) => (await import('./idle.ts')).benchIdle(reference, count, rounds),
   },
+  {
+    name: 'commands',
+    alias: 'COMMANDS',
+    load: async (_count, _data, rounds) => (await import('./commands.ts')).benchCommands(rounds),
+  },
   { name: 'risks', alias: 'RISKS', load: async (count) => (await import('./risks/main.ts')).benchRisks(count) },
   { name: 'ingest-path', alias: 'P3', load: async (count) => (await import('./ingest.ts')).benchIngest(count) },
   { name: 'otlp-decode', alias: 'P4', load: async () => (await import('./otlp.ts')).benchOtlp() },

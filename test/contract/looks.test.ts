@@ -12,6 +12,7 @@ import { type LookName, type LookPermission, lookNames, lookPermissions } from '
 import { callBudget } from '../../net/call-budget.ts';
 import { until } from '../e2e/fixture/until.ts';
 import { canRun } from '../servers/availability.ts';
+import { buildBusyboxImage } from '../servers/busybox-image.ts';
 
 const run = promisify(execFile);
 const project = `looks-${process.pid}`;
@@ -21,9 +22,6 @@ const compose = (...args: string[]) =>
   });
 const start = (service: string, ...command: string[]) =>
   run('docker', ['exec', '-d', `${project}-${service}-1`, ...command]);
-const busyboxImage = `root=$(mktemp -d); mkdir $root/bin $root/tmp; cp "$(command -v busybox)" $root/bin
-for name in $(busybox --list | grep -vx busybox); do ln -s busybox $root/bin/$name; done
-tar -C $root -c . | docker import --change 'ENV PATH=/bin' - homeostat-test/busybox; rm -r $root`;
 
 describe.runIf(canRun('docker', 'compose', 'example-image'))(
   'inspections of real containers',
@@ -41,7 +39,7 @@ describe.runIf(canRun('docker', 'compose', 'example-image'))(
       await run('docker', ['inspect', 'task-queue/python:bookworm']).catch(() =>
         run('examples/task-queue/build-images'),
       );
-      await run('docker', ['inspect', 'homeostat-test/busybox']).catch(() => run('sh', ['-ec', busyboxImage]));
+      await buildBusyboxImage();
       const down = async () => void (await compose('down', '-t', '0'));
       await compose('up', '-d', '--wait').catch(async (error) => down().then(() => Promise.reject(error)));
       const kinds = [dockerIntegration];
