@@ -5,6 +5,7 @@ import { type Commands, commandsSchema, noCommands } from '../../config/commands
 import { CommandRunner, commandSource } from '../../daemon/commands/command-runner.ts';
 import type { ReadingResult } from '../../daemon/commands/run-reading.ts';
 import { commandProblems, commandRows } from '../../views/command-results.ts';
+import { startWithModel } from '../agent/plan/model/fixture.ts';
 import { Night, presetPolicy } from '../fixtures/task-stack/night.ts';
 import type { StackSetup } from '../fixtures/task-stack/watch.ts';
 
@@ -27,11 +28,13 @@ class Commanded {
   slots = () => 10;
   isStandby = false;
   readonly #runner;
+  readonly idle;
 
   constructor(setup: StackSetup = {}) {
-    const { watched } = new Night({ countsWork: false, policy: presetPolicy('autonomous@2'), ...setup }, 0);
+    const { watched, idle } = new Night({ countsWork: false, policy: presetPolicy('autonomous@2'), ...setup }, 0);
     const { kernel, shell } = watched;
     this.watched = watched;
+    this.idle = idle;
     this.#runner = new CommandRunner({
       clock: kernel,
       commands: () => this.commands,
@@ -155,6 +158,18 @@ describe('a probe', () => {
   });
 });
 
+test('a probe that passes again confirms no repair while another measure is still bad', async () => {
+  const night = new Commanded({ countsWork: true, approvesAfterMs: 3_000 });
+  const { stack } = night.watched;
+  night.probe = () => (stack.workloads.get('worker')?.version === 'v2' ? failed : passed);
+  await night.run(400);
+  stack.deploy('worker', 'v2', 1_000);
+  stack.failedShares.set('worker', 1);
+  const { actions, outcomes } = (await night.run(500)).watched.summary();
+  expect([actions[0], outcomes.length > 0]).toEqual(['workload.rollback worker', true]);
+  expect(outcomes).not.toContain('succeeded');
+});
+
 test('nothing runs on a standby, and entries come and go', async () => {
   const night = new Commanded();
   night.isStandby = true;
@@ -201,4 +216,38 @@ test('a gauge that grows is forecast to reach its limit, and one that sits at it
   await growing.run(1_500);
   expect(growing.brief()).toMatch(/forecast: .*slots/);
   expect((await full.run(1_500)).incidents).toEqual([]);
+});
+
+describe('a model’s restart of a workload other than the probe’s', () => {
+  /** `tax` is stuck until it is restarted, and only the probe shows that. */
+  async function stuck(setup: StackSetup, cores = 'idle') {
+    let night!: Commanded;
+    startWithModel(
+      [{ choices: ['restart tax'] }],
+      { policy: presetPolicy('autonomous@2'), countsWork: false, ...setup },
+      {},
+      (all) => {
+        night = new Commanded(all);
+        return night.watched;
+      },
+    );
+    await night.run(300);
+    if (cores === 'idle') night.idle.add('tax-1');
+    night.probe = () => (night.watched.actions.length > 0 ? passed : failed);
+    return (await night.run(400)).watched.summary();
+  }
+
+  test('runs as a bounded trial, and the probe confirms it', async () => {
+    expect(await stuck({})).toMatchObject({ actions: ['instance.restart tax-1'], outcomes: ['succeeded'] });
+  });
+
+  test('asks while that workload’s own work is counted as good', async () => {
+    const tamper: StackSetup['tamper'] = (_, sent) =>
+      sent.filter((one) => one.kind !== 'work' || one.entity.id === 'tax');
+    expect(await stuck({ countsWork: true, tamper })).toMatchObject({ incidents: ['open'], actions: [] });
+  });
+
+  test('asks while that workload is busy', async () => {
+    expect(await stuck({}, 'busy')).toMatchObject({ incidents: ['open'], actions: [] });
+  });
 });

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { readExecStream } from '../../engines/kubernetes/exec-stream.ts';
+import { processesOfPod, readExecStream } from '../../engines/kubernetes/exec-stream.ts';
 import { BoundedOutput, runInInstances } from '../../engines/shared/instance-commands.ts';
 import { applied, callOf, declared, listen } from './fixture.ts';
 
@@ -78,4 +78,28 @@ test('the stream of a pod is read however it is split, and needs its status', as
   expect(await readExecStream(Readable.from(bytes), output)).toEqual({ status: 'Success' });
   expect(output.lines()).toEqual([`${'a'.repeat(200)}b`]);
   await expect(readExecStream(Readable.from(bytes.slice(0, -1)), output)).rejects.toThrow();
+});
+
+test('a pod gets its input in masked frames, and not in the request', async () => {
+  const [written, paths]: [Buffer[], string[]] = [[], []];
+  const webSocket = async ({ path }: { path: string }) => {
+    paths.push(path);
+    return { write: (part: Buffer) => written.push(part) };
+  };
+  const stdin = `${'placed '.repeat(50)}\n`;
+  await processesOfPod({ webSocket } as never, '/pod', 'main').start(
+    { exec: ['sh'], stdin },
+    new AbortController().signal,
+  );
+  let [rest, received] = [Buffer.concat(written), ''];
+  while (rest.length > 0) {
+    const end = 6 + rest.readUInt8(1) - 0x80;
+    const [channel, ...text] = rest.subarray(6, end).map((byte, index) => byte ^ rest.readUInt8(2 + (index % 4)));
+    expect([rest[0], channel]).toEqual([0x82, 0]);
+    [rest, received] = [rest.subarray(end), received + Buffer.from(text)];
+  }
+  expect([received, paths]).toEqual([
+    stdin,
+    ['/pod/exec?container=main&stdout=true&stderr=true&stdin=true&command=sh'],
+  ]);
 });
