@@ -155,6 +155,13 @@ describe('review by flags', () => {
     expect([kiln.states(), kiln.ran]).toEqual([{ fire: 'draft' }, []]);
   });
 
+  test('line breaks, an address and the name of a credential are shown as they are, and can be accepted', async () => {
+    const exec = ['sh', '-c', 'PGPASSWORD="$KEY" psql -h 127.0.0.1\necho 가마'];
+    const kiln = await kilnWith({ commands: { probes: [{ ...fire, exec }] } });
+    await kiln.run('review --accept fire');
+    expect(kiln.states()).toEqual({ fire: 'accepted' });
+  });
+
   test('nothing is tried or left out under the emergency stop', async () => {
     const kiln = await kilnWith({ commands: { probes: [fire] } });
     kiln.write('STOP', '');

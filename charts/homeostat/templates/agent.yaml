@@ -71,7 +71,7 @@ spec:
       annotations:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
         kubectl.kubernetes.io/default-container: agent
-        # The policy and the commands are reloaded at runtime; a change of the configuration or of read permissions needs a restart.
+        # The policy is reloaded at runtime; a change of the configuration or of read permissions needs a restart.
         checksum/config: {{ include "homeostat.config" . | sha256sum | quote }}
         {{- with .Values.profiles }}
         checksum/profiles: {{ toJson . | sha256sum | quote }}

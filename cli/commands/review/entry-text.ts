@@ -1,4 +1,3 @@
-import { redactText } from '../../../agent/knowledge/redact.ts';
 import type { ListedCommand } from '../../../config/commands/acceptance.ts';
 import type { CommandEntry, CommandKind } from '../../../config/commands/schema.ts';
 import type { CustomParameter } from '../../../model/actions/custom-action.ts';
@@ -29,7 +28,7 @@ const rowLines = (rows: readonly Row[], width: number): string[] =>
   );
 
 /** Each line of the text starts with `|`, and goes on behind `:` where it is too long. No character is left out. */
-export function quotedLines(text: string, width: number, indent = '  '): string[] {
+function quotedLines(text: string, width: number, indent = '  '): string[] {
   const room = width - indent.length - 2;
   return text.split('\n').flatMap((line) => {
     const parts = [''];
@@ -44,7 +43,7 @@ export function quotedLines(text: string, width: number, indent = '  '): string[
 
 /** An argument that would need escapes, such as a script, stands below the command as it is. */
 function commandLines(given: readonly (string | { readonly param: string })[], width: number): string[] {
-  const exec = given.map((word) => (typeof word === 'string' ? redactText(word) : word));
+  const exec = given.map((word) => (typeof word === 'string' ? withoutSecrets(word) : word));
   const long = exec.filter((word) => typeof word === 'string' && (/['\n]/.test(word) || word.length > 40));
   const nameOf = (index: number) => `<${t`text ${index + 1}`}>`;
   const words = exec.map((word) =>

@@ -1,6 +1,6 @@
-import { redactText } from '../../../agent/knowledge/redact.ts';
 import type { CommandEntry } from '../../../config/commands/schema.ts';
 import { t } from '../../../model/messages/language.ts';
+import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { escapeKeepingNewlines } from '../../../model/text.ts';
 
 /** Characters that look like a space or like nothing, and are neither to a program. */
@@ -27,7 +27,7 @@ export function whyNotFaithful(data: unknown): string | null {
 
 /** An approval card and the journal show a command only after redaction, so that must leave it as it is. */
 export function whyCommandNotFaithful(entry: CommandEntry): string | null {
-  const isMasked = textsIn(entry.exec).some((word) => redactText(word) !== word);
+  const isMasked = textsIn(entry.exec).some((word) => withoutSecrets(word) !== word);
   const masked = t`it cannot be shown faithfully, because it holds what may be a secret; pass that under \`credentials\``;
   return whyNotFaithful(entry) ?? (isMasked ? masked : null);
 }

@@ -1,4 +1,3 @@
-import { readsEvidence } from '../../../agent/guard/rules.ts';
 import { closestMatch } from '../../../config/closest-match.ts';
 import { commandState, type ListedCommand, listCommands } from '../../../config/commands/acceptance.ts';
 import { t } from '../../../model/messages/language.ts';
@@ -50,7 +49,8 @@ export function listEntries(session: ReviewSession, suspects: readonly string[] 
 /** A role matters only to a policy that lets evidence stand in for an approver. */
 export async function listRoles(session: ReviewSession): Promise<{ roles: RoleItem[]; notes: string[] }> {
   const config = session.config();
-  if (!readsEvidence(loadPolicy(config)) && config.guessedRoles === undefined) return { roles: [], notes: [] };
+  const usesProof = loadPolicy(config).rules.some(({ evidence }) => evidence === 'proven');
+  if (!usesProof && config.guessedRoles === undefined) return { roles: [], notes: [] };
   const scanned = await session.scan();
   return scanned instanceof CliError
     ? { roles: [], notes: [t`The roles were not checked: ${scanned.message}`] }

@@ -26,7 +26,7 @@ export interface ProfileItem {
 }
 
 /** @throws CliError */
-export function parseProfile(text: string, file: string) {
+function parseProfile(text: string, file: string) {
   const parsed = parseDocumentWithSchema(text, file, { schema: profileSchema, prefix: 'PROFILE' });
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
   return parsed.value;

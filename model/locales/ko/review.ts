@@ -1,5 +1,8 @@
 /** `homeostat review`, and the hints that lead to it. */
 export const reviewTexts = {
+  Replicas: '복제본',
+  one: '하나',
+  Effects: '영향',
   'it needs {0}, and {1} cannot be read': '{0}이(가) 필요하지만 {1}을(를) 읽을 수 없습니다',
   'Trying it once.': '한 번 시험합니다.',
   'all that run': '실행 중인 전체',
