@@ -111,9 +111,6 @@ export const actionFields = z.strictObject({
     .describe('how long to wait for its result; default: 1m'),
 });
 
-/** A declaration without its workload, as a profile suggests it. */
-export const suggestedActionSchema = actionFields.superRefine(checkDeclaration);
-
 export const workloadField = z.string().min(1).max(300).describe('the only workload that it acts on, by id or alias');
 
 export const customActionSchema = actionFields.extend({ workload: workloadField }).superRefine(checkDeclaration);

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { causeIdPattern, programRoles, remedies } from '../model/conditions/condition.ts';
 import { isBuiltInCause } from '../model/incident.ts';
 import { phrase } from '../model/messages/language.ts';
-import { suggestedActionSchema } from './custom-actions.ts';
 import { labelName, linePatterns, metricName, selection } from './profile-patterns.ts';
 import { durationMsSchema } from './units.ts';
 
@@ -44,7 +43,6 @@ const profileCondition = z
     helps: z.array(z.enum(remedies)).default([]),
     futile: z.array(z.enum(remedies)).default([]),
     inHeap: z.boolean().default(false),
-    suggest: suggestedActionSchema.optional(),
   })
   .refine(
     ({ logs, clientLogs, begins, metrics }) => [logs, clientLogs, begins, metrics].flat().length > 0,

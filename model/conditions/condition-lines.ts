@@ -1,7 +1,6 @@
-import { phrase } from '../messages/language.ts';
 import type { Rendered } from '../messages/render.ts';
 import { renderStatement } from '../messages/render-statement.ts';
-import { type Statement, statement, templated } from '../statement.ts';
+import { type Statement, statement } from '../statement.ts';
 import { shellQuote } from '../strings/shell-quote.ts';
 import { escapeForDisplay, isoTime } from '../text.ts';
 import { type Condition, formatEngineObjectRef, type ObjectChange, type ReportedCondition } from './condition.ts';
@@ -51,12 +50,6 @@ export function fixStatements({ fix, runbook }: Pick<DisplayableCondition, 'fix'
   return [
     ...(fix === undefined ? [] : [statement('condition-fix', { why: fix.text })]),
     ...(fix?.command === undefined ? [] : [statement('fix-command', { command: shellQuote(fix.command) })]),
-    ...(fix?.declaration === undefined
-      ? []
-      : [
-          templated(phrase('To be offered this repair, check it and add it under `actions:` in the configuration:')),
-          statement('fix-command', { command: fix.declaration }),
-        ]),
     ...(runbook === undefined ? [] : [statement('condition-runbook', { runbook })]),
   ];
 }

@@ -87,8 +87,6 @@ export interface ConditionFix {
   readonly text: Statement;
   /** Arguments of a command for the operator, shell-quoted when shown. The agent never runs it. */
   readonly command?: readonly string[];
-  /** An entry of `actions:` that a profile suggests, as one line of YAML. Only the owner can declare it. */
-  readonly declaration?: string;
   /** The fix as a `PatchRequest`, if it is certain. */
   readonly patch?: {
     readonly object: ObjectRef;

@@ -59,6 +59,49 @@ conditions:
     logs: ['Timed out waiting for UP message']
     helps: [rollback]
     next: Shorten the handlers of worker_process_init, or raise worker_proc_alive_timeout.
+commands:
+  probes:
+    - name: celery-task
+      purpose: Sends a built-in task to the first queue of this worker, and waits for its result. Not for a queue in which tasks usually wait.
+      creates: One task, and its result, which is removed. It needs a result backend.
+      exec:
+        - sh
+        - -ec
+        - >-
+          flag() { tr '\0' ' ' </proc/1/cmdline | sed -nE "s/.*[ (]($1)[ =]([^ ,)]+).*/\2/p"; }; grep -aq worker /proc/1/cmdline; app=$(flag
+          '-A|--app'); python3 -c 'import sys, socket; from celery.app.utils import find_app; app = find_app(sys.argv[1]); result =
+          app.send_task("celery.accumulate", [1], queue=sys.argv[2] or None, expires=30); result.get(timeout=30); result.forget()'
+          "${app:-$CELERY_APP}" "$(flag '-Q|--queues')"
+      timeout: 45s
+      every: 1m
+      work: jobs
+  inspections:
+    - name: celery-workers
+      purpose: Shows each worker that answers, with its queues and the tasks that it runs.
+      exec:
+        - sh
+        - -ec
+        - >-
+          flag() { tr '\0' ' ' </proc/1/cmdline | sed -nE "s/.*[ (]($1)[ =]([^ ,)]+).*/\2/p"; }; grep -aq worker /proc/1/cmdline; app=$(flag
+          '-A|--app'); python3 -c 'import sys, socket; from celery.app.utils import find_app; app = find_app(sys.argv[1]); ask =
+          app.control.inspect(timeout=2); active = ask.active() or {}; [print(name, "consumes", [q["name"] for q in queues], "runs",
+          [t["name"] for t in active.get(name, [])][:5]) for name, queues in sorted((ask.active_queues() or {}).items())]'
+          "${app:-$CELERY_APP}"
+      timeout: 30s
+  repairs:
+    - name: celery-consume-queue
+      purpose: Lets this worker consume its first queue again, after that consumer was cancelled. Not if a person has paused it on purpose.
+      exec:
+        - sh
+        - -ec
+        - >-
+          flag() { tr '\0' ' ' </proc/1/cmdline | sed -nE "s/.*[ (]($1)[ =]([^ ,)]+).*/\2/p"; }; grep -aq worker /proc/1/cmdline; app=$(flag
+          '-A|--app'); python3 -c 'import sys, socket; from celery.app.utils import find_app; app = find_app(sys.argv[1]); own = [name for
+          name in app.control.inspect(timeout=2).ping() or {} if name.endswith("@" + socket.gethostname())]; sys.exit(not (own and
+          app.control.add_consumer(sys.argv[2] or app.conf.task_default_queue, destination=own, reply=True, timeout=5)))'
+          "${app:-$CELERY_APP}" "$(flag '-Q|--queues')"
+      advice: ask
+      effects: [releases]
 tests:
   - { name: a healthy log, logs: [recorded/healthy.log], causes: [] }
   - { name: task-unregistered in its log, logs: [recorded/task-unregistered.log], causes: [celery-task-unregistered] }

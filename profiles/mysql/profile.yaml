@@ -36,22 +36,6 @@ conditions:
       # Its name in older exporters.
       - all: [{ from: mysql_info_schema_threads_seconds, where: { state: 'waiting.for.*(lock|flush)' }, above: 2 }]
     futile: [memory]
-    suggest:
-      # By default, MariaDB does not show who holds a table, metadata or backup lock. For those, it ends the sessions
-      # that have slept since before the wait and have no uncommitted writes.
-      name: mysql-end-blocking-sessions
-      exec:
-        - sh
-        - -ec
-        - >-
-          export MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-${MYSQL_ROOT_PASSWORD:-$(cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}")}}";
-          sql=$(command -v mariadb || command -v mysql);
-          kills=$($sql -uroot -Ne "select distinct concat('kill ', blocking_pid, ';') from sys.innodb_lock_waits where blocking_trx_started < now() - interval 30 second and blocking_pid not in (select waiting_pid from sys.innodb_lock_waits)
-          union select concat('kill ', id, ';') from information_schema.processlist where command = 'Sleep' and time > 30
-          and time >= (select max(time) from information_schema.processlist where state like 'Waiting for % lock' and time > 2)
-          and id not in (select trx_mysql_thread_id from information_schema.innodb_trx where trx_rows_modified > 0)");
-          echo "$kills" | $sql -uroot -v --force
-      effects: []
     next: Find the blocking session in sys.innodb_lock_waits or SHOW PROCESSLIST, and KILL it. That rolls back its transaction. More clients would only wait too.
   - id: mysql-connections-exhausted
     title: '* has no connection left'
@@ -62,18 +46,6 @@ conditions:
     metrics:
       - all: [{ from: mysql_global_status_threads_connected, over: mysql_global_variables_max_connections, above: 0.99 }]
     futile: [memory]
-    suggest:
-      # It spares sessions that have uncommitted writes.
-      name: mysql-end-idle-sessions
-      exec:
-        - sh
-        - -ec
-        - >-
-          export MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-${MYSQL_ROOT_PASSWORD:-$(cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}")}}";
-          sql=$(command -v mariadb || command -v mysql);
-          kills=$($sql -uroot -Ne "select concat('kill ', id, ';') from information_schema.processlist where command = 'Sleep' and time > 60 and id not in (select trx_mysql_thread_id from information_schema.innodb_trx where trx_rows_modified > 0)");
-          echo "$kills" | $sql -uroot -v --force
-      effects: []
     next: Count SHOW PROCESSLIST by host. Shrink or restart the pool that holds the sleeping sessions; more replicas make it worse.
   - id: mysql-schema-mismatch
     title: '* queries a table or column that does not exist'
@@ -104,32 +76,10 @@ conditions:
     title: '* is read-only and refuses writes'
     clientLogs: ['running with the --(super-)?read-only']
     futile: [memory]
-    suggest:
-      # A server with a source or a binary log may be a replica or a fenced primary, where writes would split the data.
-      name: mysql-allow-writes
-      exec:
-        - sh
-        - -ec
-        - >-
-          export MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-${MYSQL_ROOT_PASSWORD:-$(cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}")}}";
-          sql=$(command -v mariadb || command -v mysql);
-          replication=$($sql -uroot -Ne "show /*M! all replicas status */ /*!80022 replica status */; select 1 from dual where @@log_bin");
-          test -z "$replication" || { echo "refused, because this server may take part in replication"; exit 1; };
-          $sql -uroot -ve "set global read_only = off"
-      effects: []
     next: If it is a replica, point its clients at the primary. Make it writable only if it is meant to be the primary.
   - id: mysql-host-blocked
     title: '* blocks a host after failed connections'
     clientLogs: ['is blocked because of many connection errors']
-    suggest:
-      name: mysql-flush-hosts
-      exec:
-        - sh
-        - -ec
-        - >-
-          export MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-${MYSQL_ROOT_PASSWORD:-$(cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}")}}";
-          $(command -v mariadb-admin || command -v mysqladmin) -uroot flush-hosts
-      effects: []
     next: Run mysqladmin flush-hosts, and find what aborts its handshakes, such as a TCP probe.
   - id: mysql-disk-full
     title: '* has no disk space left'
@@ -255,6 +205,105 @@ conditions:
     role: fatal
     futile: [memory]
     next: Check the owner, the mount and the free space of the folder that the log names.
+commands:
+  probes:
+    - name: mysql-write
+      purpose: Writes a row to a temporary table and reads it, as a client does.
+      creates: A temporary table, which ends with its session.
+      exec:
+        - sh
+        - -ec
+        - >-
+          LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD ||
+          cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN"; $(command -v mariadb || command -v mysql) -uroot -Ne
+          "create temporary table mysql.probe select 1 as n; select n from mysql.probe"
+      every: 30s
+      work: requests
+  inspections:
+    - name: mysql-sessions
+      purpose: Shows whether it accepts writes, and counts the sessions by database, command and state, with the longest time.
+      exec:
+        - sh
+        - -ec
+        - >-
+          LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD ||
+          cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN"; $(command -v mariadb || command -v mysql) -uroot -Ne
+          "select 'read_only', @@read_only; select db, command, state, count(*), concat(max(time), ' s') from information_schema.processlist
+          group by 1, 2, 3 order by 4 desc limit 20"
+  gauges:
+    - name: mysql-connections
+      purpose: Prints the connections in use, and the number at which clients are refused.
+      exec:
+        - sh
+        - -ec
+        - >-
+          LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD ||
+          cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN"; $(command -v mariadb || command -v mysql) -uroot -Ne
+          "select count(*), @@max_connections from information_schema.processlist"
+  repairs:
+    # By default, MariaDB does not show who holds a table, metadata or backup lock. For those, it ends the sessions
+    # that have slept since before the wait and have no uncommitted writes.
+    - name: mysql-end-blocking-sessions
+      purpose: Ends the sessions that have blocked others for more than 30 s. Not while a migration or a backup runs.
+      deletes: The uncommitted writes of those sessions.
+      exec:
+        - sh
+        - -ec
+        - >-
+          LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD ||
+          cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN";
+          sql=$(command -v mariadb || command -v mysql);
+          kills=$($sql -uroot -Ne "select distinct concat('kill ', blocking_pid, ';') from sys.innodb_lock_waits where blocking_trx_started < now() - interval 30 second and blocking_pid not in (select waiting_pid from sys.innodb_lock_waits)
+          union select concat('kill ', id, ';') from information_schema.processlist where command = 'Sleep' and time > 30
+          and time >= (select max(time) from information_schema.processlist where state like 'Waiting for % lock' and time > 2)
+          and id not in (select trx_mysql_thread_id from information_schema.innodb_trx where trx_rows_modified > 0)");
+          echo "$kills" | $sql -uroot -v --force
+      advice: ask
+      effects: []
+      for: [mysql-lock-wait]
+    # It spares sessions that have uncommitted writes.
+    - name: mysql-end-idle-sessions
+      purpose: Ends the sessions that have been idle for a minute, when no connection is left.
+      exec:
+        - sh
+        - -ec
+        - >-
+          LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD ||
+          cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN";
+          sql=$(command -v mariadb || command -v mysql);
+          kills=$($sql -uroot -Ne "select concat('kill ', id, ';') from information_schema.processlist where command = 'Sleep' and time > 60 and id not in (select trx_mysql_thread_id from information_schema.innodb_trx where trx_rows_modified > 0)");
+          echo "$kills" | $sql -uroot -v --force
+      advice: unattended
+      effects: []
+      for: [mysql-connections-exhausted]
+    # A server with a source or a binary log may be a replica or a fenced primary, where writes would split the data.
+    - name: mysql-allow-writes
+      purpose: Turns read_only off on a server that takes no part in replication. Not if a person has set it on purpose.
+      exec:
+        - sh
+        - -ec
+        - >-
+          LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD ||
+          cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN";
+          sql=$(command -v mariadb || command -v mysql);
+          replication=$($sql -uroot -Ne "show /*M! all replicas status */ /*!80022 replica status */; select 1 from dual where @@log_bin");
+          test -z "$replication" || { echo "refused, because this server may take part in replication"; exit 1; };
+          $sql -uroot -ve "set global read_only = off"
+      advice: ask
+      effects: []
+      for: [mysql-read-only]
+    - name: mysql-flush-hosts
+      purpose: Unblocks the hosts that were blocked after failed connections.
+      exec:
+        - sh
+        - -ec
+        - >-
+          LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD ||
+          cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN";
+          $(command -v mariadb-admin || command -v mysqladmin) -uroot flush-hosts
+      advice: unattended
+      effects: []
+      for: [mysql-host-blocked]
 tests:
   - { name: a healthy log, logs: [recorded/healthy.log], causes: [] }
   - { name: lock-wait in a client's log, clientLogs: [recorded/lock-wait.client.log], causes: [mysql-lock-wait] }

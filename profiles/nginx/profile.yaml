@@ -24,7 +24,6 @@ conditions:
     logs: ['connect\(\) (to \S+ )?failed \((2|11[013]|101): .{0,40}while connecting to upstream', '(no live upstreams|timed out\)) while connecting to upstream']
     next: nginx resolves names only when it loads its configuration. If the upstream has a new address, reload nginx; otherwise check the port in proxy_pass.
     helps: [rollback, restart]
-    suggest: { name: reload-nginx, signal: SIGHUP, effects: [] }
   - id: nginx-upstream-timeout
     title: 'The upstream of * answers too late'
     logs: ['upstream timed out .{0,40}while (reading|sending)']
@@ -101,6 +100,33 @@ conditions:
     helps: [rollback]
     futile: [restart, memory]
     next: Check try_files and rewrite, and that the fallback file exists.
+commands:
+  inspections:
+    - name: nginx-configuration
+      purpose: Shows whether the configuration on disk would load, with its limits and timeouts.
+      exec:
+        - sh
+        - -ec
+        - >-
+          conf=$(tr '\0' ' ' </proc/1/cmdline | sed -nE 's/.*nginx.* -c ([^ ]+).*/\1/p'); nginx -T ${conf:+-c "$conf"} 2>&1 | grep -E
+          '^nginx:|^\s*(client_max_body_size|worker_(processes|connections)|limit_(req|conn)|proxy_[a-z]+_timeout) ' | head -30
+  gauges:
+    - name: nginx-connections
+      purpose: Prints the open connections to clients and upstreams, and the number that all workers together can hold.
+      exec:
+        - sh
+        - -ec
+        - >-
+          conf=$(tr '\0' ' ' </proc/1/cmdline | sed -nE 's/.*nginx.* -c ([^ ]+).*/\1/p'); each=$(nginx -T ${conf:+-c "$conf"} 2>/dev/null |
+          sed -nE 's/^[^#]*worker_connections +([0-9]+).*/\1/p'); workers=$(grep -als '^nginx: worker' /proc/[0-9]*/cmdline | wc -l); echo
+          "$(cat /proc/net/tcp* | grep -c ' 01 ' || true) $((workers * ${each:-512}))"
+  repairs:
+    - name: reload-nginx
+      purpose: Reloads the configuration, so that the names of upstreams are resolved again. It also applies any edit that is on disk.
+      signal: SIGHUP
+      advice: unattended
+      effects: []
+      for: [nginx-upstream-unreachable]
 tests:
   - { name: a healthy log, logs: [recorded/healthy.log], causes: [] }
   - { name: upstream-timeout in its log, logs: [recorded/upstream-timeout.log], causes: [nginx-upstream-timeout] }

@@ -54,15 +54,6 @@ conditions:
           - { from: pg_stat_activity_count, where: { state: active, backend_type: '.{0}' }, above: 3 }
     next: Look up the session that holds the lock with pg_blocking_pids(), and end it with pg_terminate_backend(). That rolls back its transaction. More clients would only wait too.
     futile: [memory]
-    suggest:
-      name: end-blocking-sessions
-      exec:
-        - sh
-        - -c
-        - >-
-          psql -Xw -U "${POSTGRES_USER:-postgres}" -d postgres -c
-          "select pg_terminate_backend(pid) from pg_stat_activity where backend_type = 'client backend' and pid in (select unnest(pg_blocking_pids(pid)) from pg_stat_activity) and cardinality(pg_blocking_pids(pid)) = 0 and xact_start < now() - interval '30 seconds'"
-      effects: []
   - id: postgresql-connections-exhausted
     title: '* has no connection left'
     heldByClients: true
@@ -77,16 +68,6 @@ conditions:
     metrics:
       - all: [{ from: pg_stat_activity_count, over: pg_settings_max_connections, above: 0.96 }]
     futile: [memory]
-    suggest:
-      # It spares sessions that have uncommitted writes or hold an advisory lock.
-      name: end-idle-sessions
-      exec:
-        - sh
-        - -c
-        - >-
-          psql -Xw -U "${POSTGRES_USER:-postgres}" -d postgres -c
-          "select pg_terminate_backend(pid) from pg_stat_activity where backend_type = 'client backend' and state like 'idle%' and state_change < now() - interval '1 minute' and backend_xid is null and pid not in (select pid from pg_locks where locktype = 'advisory' and pid is not null)"
-      effects: []
     next: Count pg_stat_activity by client and state. Shrink or restart the pool that holds the idle sessions; more replicas make it worse.
   - id: postgresql-schema-mismatch
     title: '* queries a table or column that does not exist'
@@ -224,6 +205,83 @@ conditions:
     severity: 4
     lasts: 10m
     next: Start its consumer again, or drop the slot before pg_wal fills the disk.
+commands:
+  probes:
+    - name: postgresql-write
+      purpose: Writes a row and commits it, as a client does. On a standby it only connects.
+      creates: A temporary table, which is dropped at once.
+      exec:
+        - sh
+        - -ec
+        - >-
+          psql -XAtqw -F " " -U "${POSTGRES_USER:-postgres}" -d postgres -c 'do $$ begin if not pg_is_in_recovery() then create temporary
+          table probe on commit drop as select 1; end if; end $$'
+      every: 30s
+      work: requests
+  inspections:
+    - name: postgresql-sessions
+      purpose: Counts the sessions by database, state and what they wait for, with the age of the oldest transaction.
+      exec:
+        - sh
+        - -ec
+        - >-
+          psql -XAtqw -F " " -U "${POSTGRES_USER:-postgres}" -d postgres -c "select datname, state, coalesce(wait_event_type, 'running'),
+          count(*) || ' sessions', coalesce(date_trunc('second', max(now() - xact_start))::text, '') from pg_stat_activity where backend_type
+          = 'client backend' group by 1, 2, 3 order by count(*) desc limit 20"
+    - name: postgresql-limits
+      purpose: Shows whether it accepts writes, the settings of databases and roles, and the WAL that each replication slot holds.
+      exec:
+        - sh
+        - -ec
+        - >-
+          psql -XAtqw -F " " -U "${POSTGRES_USER:-postgres}" -d postgres -c "select 'standby', pg_is_in_recovery()::text union all select
+          name, setting from pg_settings where name in ('default_transaction_read_only', 'max_connections', 'statement_timeout',
+          'lock_timeout', 'synchronous_standby_names') union all select 'set for ' || coalesce(datname, setrole::regrole::text), s from
+          pg_db_role_setting left join pg_database d on d.oid = setdatabase, unnest(setconfig) s where s ~
+          '^[a-z_]*(timeout|read_only|search_path)=' union all select 'slot ' || slot_name, 'active=' || active || ' holds ' ||
+          pg_size_pretty(pg_current_wal_lsn() - restart_lsn) from pg_replication_slots where not pg_is_in_recovery()"
+  gauges:
+    - name: postgresql-connections
+      purpose: Prints the connections in use, and the number at which clients are refused.
+      exec:
+        - sh
+        - -ec
+        - >-
+          psql -XAtqw -F " " -U "${POSTGRES_USER:-postgres}" -d postgres -c "select count(*), current_setting('max_connections')::int -
+          current_setting('superuser_reserved_connections')::int from pg_stat_activity where backend_type = 'client backend'"
+    - name: postgresql-transaction-ids
+      purpose: Prints the age of the oldest transaction id, and the age at which writes are refused.
+      exec:
+        - sh
+        - -ec
+        - >-
+          psql -XAtqw -F " " -U "${POSTGRES_USER:-postgres}" -d postgres -c "select max(age(datfrozenxid)), 2140000000 from pg_database"
+      every: 10m
+  repairs:
+    - name: end-blocking-sessions
+      purpose: Ends the sessions that have blocked others with a transaction of more than 30 s. Not while a migration or a backup runs.
+      deletes: The uncommitted writes of those sessions.
+      exec:
+        - sh
+        - -c
+        - >-
+          psql -Xw -U "${POSTGRES_USER:-postgres}" -d postgres -c
+          "select pg_terminate_backend(pid) from pg_stat_activity where backend_type = 'client backend' and pid in (select unnest(pg_blocking_pids(pid)) from pg_stat_activity) and cardinality(pg_blocking_pids(pid)) = 0 and xact_start < now() - interval '30 seconds'"
+      advice: ask
+      effects: []
+      for: [postgresql-lock-wait]
+    # It spares sessions that have uncommitted writes or hold an advisory lock.
+    - name: end-idle-sessions
+      purpose: Ends the sessions that have been idle for a minute, when no connection is left.
+      exec:
+        - sh
+        - -c
+        - >-
+          psql -Xw -U "${POSTGRES_USER:-postgres}" -d postgres -c
+          "select pg_terminate_backend(pid) from pg_stat_activity where backend_type = 'client backend' and state like 'idle%' and state_change < now() - interval '1 minute' and backend_xid is null and pid not in (select pid from pg_locks where locktype = 'advisory' and pid is not null)"
+      advice: unattended
+      effects: []
+      for: [postgresql-connections-exhausted]
 tests:
   - { name: a healthy log, logs: [recorded/healthy.log], causes: [] }
   - { name: connections-exhausted in its log, logs: [recorded/connections-exhausted.log], causes: [postgresql-connections-exhausted] }

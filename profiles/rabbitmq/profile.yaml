@@ -39,17 +39,6 @@ conditions:
       - all: [{ from: rabbitmq_node_mem_alarm, above: 0 }]
     severity: 2
     lasts: 15s
-    suggest:
-      # To 60 % of the container's memory, unless it is higher already. It lasts until the next restart.
-      name: rabbitmq-raise-watermark
-      exec:
-        - sh
-        - -ec
-        - >-
-          limit=$(cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes);
-          rabbitmqctl eval "M = vm_memory_monitor,
-          M:set_vm_memory_high_watermark({absolute, max(M:get_memory_limit(), trunc(0.6 * min(M:get_total_memory(), $limit)))})."
-      effects: []
     next: Drain the longest queues, or raise vm_memory_high_watermark or the memory. Restarting publishers does not help.
   - id: rabbitmq-disk-alarm
     title: '* has a disk alarm and blocks publishers'
@@ -62,14 +51,6 @@ conditions:
     severity: 2
     lasts: 15s
     futile: [memory]
-    suggest:
-      # It keeps room to page out all memory, and at least 1 GB, so the alarm of a disk that is really full stays.
-      name: rabbitmq-lower-disk-limit
-      exec:
-        - rabbitmqctl
-        - eval
-        - D = rabbit_disk_monitor, D:set_disk_free_limit(min(D:get_disk_free_limit(), max(1000000000, vm_memory_monitor:get_memory_limit()))).
-      effects: []
     next: Free disk space, or correct disk_free_limit. Restarting publishers does not help.
   - id: rabbitmq-connections-exhausted
     title: '* has no connection left'
@@ -214,6 +195,51 @@ conditions:
       - all: [{ from: rabbitmq_global_messages_dead_lettered_expired_total, where: { dead_letter_strategy: disabled }, rate: true, over: rabbitmq_global_messages_received_total, above: 0.2 }]
     role: explanation
     next: Check message-ttl and max-length in rabbitmqctl list_policies, and that the consumers keep up.
+commands:
+  inspections:
+    - name: rabbitmq-queues
+      purpose: Shows the alarms, and the longest queues of the default virtual host with their consumers.
+      exec:
+        - sh
+        - -ec
+        - >-
+          rabbitmqctl -q eval "rabbit_alarm:get_alarms()."; rabbitmqctl -s list_queues messages_ready messages_unacknowledged consumers state
+          name | sort -rn | head -20 | awk '{print $5 ": " $1 " ready, " $2 " unacknowledged, " $3 " consumers, " $4}'
+      timeout: 1m
+  gauges:
+    - name: rabbitmq-memory
+      purpose: Prints the memory in use, and the watermark at which publishers are blocked.
+      exec:
+        - sh
+        - -ec
+        - >-
+          rabbitmqctl -q eval "{vm_memory_monitor:get_process_memory(), vm_memory_monitor:get_memory_limit()}." | tr -d '{}'
+      timeout: 1m
+      every: 5m
+  repairs:
+    # To 60 % of the container's memory, unless it is higher already. It lasts until the next restart.
+    - name: rabbitmq-raise-watermark
+      purpose: Raises the memory watermark until the next restart, when a memory alarm blocks publishers. Not if a person has lowered it on purpose.
+      exec:
+        - sh
+        - -ec
+        - >-
+          limit=$(cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes);
+          rabbitmqctl eval "M = vm_memory_monitor,
+          M:set_vm_memory_high_watermark({absolute, max(M:get_memory_limit(), trunc(0.6 * min(M:get_total_memory(), $limit)))})."
+      advice: ask
+      effects: []
+      for: [rabbitmq-memory-alarm]
+    # It keeps room to page out all memory, and at least 1 GB, so the alarm of a disk that is really full stays.
+    - name: rabbitmq-lower-disk-limit
+      purpose: Lowers a disk limit that is set too high until the next restart, when a disk alarm blocks publishers.
+      exec:
+        - rabbitmqctl
+        - eval
+        - D = rabbit_disk_monitor, D:set_disk_free_limit(min(D:get_disk_free_limit(), max(1000000000, vm_memory_monitor:get_memory_limit()))).
+      advice: ask
+      effects: []
+      for: [rabbitmq-disk-alarm]
 tests:
   - { name: a healthy log, logs: [recorded/healthy.log], causes: [] }
   - { name: memory-alarm in its log, logs: [recorded/memory-alarm.log], causes: [rabbitmq-memory-alarm] }

@@ -85,11 +85,6 @@ conditions:
   - id: redis-script-busy
     title: 'A script blocks *'
     clientLogs: ['BUSY \w+ is busy running a script']
-    suggest:
-      name: redis-kill-script
-      # Without -e, redis-cli exits with 0 after an error.
-      exec: [sh, -c, 'test -z "$REDIS_PASSWORD" || export REDISCLI_AUTH="$REDIS_PASSWORD"; redis-cli -e script kill']
-      effects: []
     next: Run SCRIPT KILL, which ends the script unless it has written.
   - id: redis-read-only
     title: '* is read-only and refuses writes'
@@ -181,6 +176,44 @@ conditions:
     role: symptom
     futile: [restart]
     next: Speed up the subscriber or replica that the log names, or raise client-output-buffer-limit.
+commands:
+  probes:
+    - name: redis-write
+      purpose: Writes a key and removes it, as a client does. On a replica it only connects.
+      creates: The key homeostat:probe, which expires after a minute at the latest.
+      exec:
+        - sh
+        - -ec
+        - >-
+          test -z "$REDIS_PASSWORD" || export REDISCLI_AUTH="$REDIS_PASSWORD"; role=$(redis-cli -e role); case $role in master*) redis-cli -e
+          set homeostat:probe 1 ex 60; redis-cli -e del homeostat:probe;; esac
+      work: requests
+  inspections:
+    - name: redis-state
+      purpose: Shows its role, clients, memory, evictions and whether the last save worked.
+      exec:
+        - sh
+        - -ec
+        - >-
+          test -z "$REDIS_PASSWORD" || export REDISCLI_AUTH="$REDIS_PASSWORD"; info=$(redis-cli -e info); echo "$info" | tr -d '\r' | grep -E
+          '^(role|master_link_status|(connected|blocked)_clients|rejected_connections|(used_|max)memory_human|maxmemory_policy|evicted_keys|loading|(rdb|aof)_last_(bgsave|write)_status):'
+  gauges:
+    - name: redis-connections
+      purpose: Prints the connections in use, and the number at which clients are refused.
+      exec:
+        - sh
+        - -ec
+        - >-
+          test -z "$REDIS_PASSWORD" || export REDISCLI_AUTH="$REDIS_PASSWORD"; redis-cli -e info clients | tr -d '\r' | sed -nE
+          's/^(connected_clients|maxclients)://p'
+  repairs:
+    # Without -e, redis-cli exits with 0 after an error.
+    - name: redis-kill-script
+      purpose: Ends a Lua script that blocks all clients. Redis refuses if the script has written anything.
+      exec: [sh, -c, 'test -z "$REDIS_PASSWORD" || export REDISCLI_AUTH="$REDIS_PASSWORD"; redis-cli -e script kill']
+      advice: unattended
+      effects: []
+      for: [redis-script-busy]
 tests:
   - { name: a healthy log, logs: [recorded/healthy.log], causes: [] }
   - { name: maxmemory in a client's log, clientLogs: [recorded/maxmemory.client.log], causes: [redis-maxmemory] }

@@ -1,9 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
 import { incidentExplaining } from '../../agent/analyze/incidents/by-cause.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
-import { customActionsSchema } from '../../config/custom-actions.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
 import { conditionLines, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import type { Observation } from '../../model/observation.ts';
@@ -70,8 +68,8 @@ const unattended = askFirstPolicy.replace('effect: ask', 'effect: auto, evidence
 const unanswered = { approvesAfterMs: 1e7 };
 
 describe.each([false, true])('with sampled logs: %s', (isSampled) => {
-  it('a stale upstream is one SEV2 incident that suggests a reload and ends after it', () => {
-    const { stack, repeat, result, findings, knowledge } = watch({ isSampled, ...unanswered });
+  it('a stale upstream is one SEV2 incident that ends after a reload', () => {
+    const { stack, repeat, result, knowledge } = watch({ isSampled, ...unanswered });
     stack.restart('api-1');
     stack.isUpstreamStale = true;
     repeat('nginx-1', recorded('nginx/upstream-unreachable'), () => stack.isUpstreamStale);
@@ -81,9 +79,6 @@ describe.each([false, true])('with sampled logs: %s', (isSampled) => {
       text: expect.stringContaining(':31199/a'),
     });
     expect(knowledge.incidents.get('INC-0001')?.severity).toBe(2);
-    expect(customActionsSchema.parse(parse(findings()[0]?.fix?.declaration ?? ''))).toMatchObject([
-      { workload: 'nginx', signal: 'SIGHUP', for: ['nginx-upstream-unreachable'] },
-    ]);
     stack.isUpstreamStale = false;
     expect(result(120)).toMatchObject({ incidents: ['recovered'], cause: 'nginx-upstream-unreachable nginx' });
   });

@@ -107,16 +107,6 @@ test('init and doctor list every service whose work is not measured', async () =
   ]);
 });
 
-test.each(['ask', 'stateless'])('--remedies declares the suggested actions, and %s asks before each', async (name) => {
-  const bench = benchWith(shop);
-  await bench.run(`${init.replace('ask', name)} --remedies`);
-  const actions = parse(bench.read('homeostat.yaml')).actions.map(
-    (action: { name: string }) => `custom.${action.name}`,
-  );
-  expect(parse(bench.read('policy.yaml')).rules[0]).toMatchObject({ effect: 'ask', actions });
-  expect(await bench.run('policy lint --strict --config out/homeostat.yaml')).toMatchObject({ exitCode: 0 });
-});
-
 test('init prints one table, says that nobody is paged, and ends with the next step', async () => {
   const bench = benchWith([...shop, service('edge', 'haproxy')]);
   const lines = (await bench.run(`${init.replace('ask', 'autonomous')} --no-probe --no-scrape`)).stdout.split('\n');
@@ -157,24 +147,18 @@ test('--service writes a project of its own, which gets the name of the model’
 test('--service writes nothing if compose.yaml exists, or if no Compose project is named', async () => {
   const bench = benchWith(shop);
   mkdirSync(join(bench.folder, 'out'));
-  for (const name of ['compose.yaml', 'suggested-remedies.yaml']) bench.write(`out/${name}`, 'mine');
+  bench.write('out/compose.yaml', 'mine');
   expect(await bench.run(`${init} --service`)).toMatchObject({ exitCode: 1 });
   expect(await bench.run('init out --service --prometheus server.invalid --no-input')).toMatchObject({ exitCode: 2 });
   expect(existsSync(join(bench.folder, 'out/homeostat.yaml'))).toBe(false);
   expect(await bench.run(init)).toMatchObject({ exitCode: 0 });
-  expect([bench.read('compose.yaml'), bench.read('suggested-remedies.yaml')]).toEqual(['mine', 'mine']);
+  expect(bench.read('compose.yaml')).toBe('mine');
 });
 
-test('suggested actions are in a file of their own, and valid once copied', async () => {
-  const bench = benchWith([...shop, service('edge', 'nginx'), service('db', 'postgres')]);
-  await bench.run(init);
-  const text = bench.read('homeostat.yaml');
-  expect(text).not.toContain('actions:');
-  bench.write('out/homeostat.yaml', text + bench.read('suggested-remedies.yaml'));
-  expect(parse(bench.read('homeostat.yaml')).actions).toContainEqual(
-    expect.objectContaining({ workload: 'edge', signal: 'SIGHUP' }),
-  );
-  expect(await bench.run('config show --config out/homeostat.yaml')).toMatchObject({ exitCode: 0 });
+test('without --learn, init drafts no command, and says for which services the profiles have some', async () => {
+  const bench = benchWith([service('edge', 'nginx'), service('db', 'postgres'), service('app', 'app')]);
+  expect((await bench.run(init)).stdout).toMatch(/^db, edge: .*homeostat review --draft/m);
+  expect(existsSync(join(bench.folder, 'out/commands.yaml'))).toBe(false);
 });
 
 test.each([
@@ -279,7 +263,7 @@ test.each([
     log.append(`${new Date(atMs).toISOString()} [error] ${text}`, atMs);
   }
   const { stdout } = await benchWith(shop, [0], { logs: log.take() }).run('scan compose=shop -o json');
-  expect(JSON.parse(stdout).findings).toMatchObject(types.map((type) => ({ type, declaration: expect.any(String) })));
+  expect(JSON.parse(stdout).findings).toMatchObject(types.map((type) => ({ type })));
   expect(stdout).not.toContain('hunter2');
 });
 

@@ -57,6 +57,14 @@ const probes = {
     install: 'Debian: mariadb-server rabbitmq-server jq python3-pip',
   },
   postgres: { command: ['sh', '-c', 'ls /usr/lib/postgresql/*/bin/initdb'], install: 'Debian: postgresql' },
+  'profiled-servers': {
+    command: [
+      'sh',
+      '-c',
+      'mariadb --version && test -x /usr/sbin/mariadbd && test -x /usr/lib/rabbitmq/bin/rabbitmq-server',
+    ],
+    install: 'Debian: mariadb-server-core mariadb-client rabbitmq-server',
+  },
   pgbouncer: { command: ['pgbouncer', '--version'], install: 'Debian: pgbouncer' },
   shells: { command: ['sh', '-c', 'zsh --version && fish --version'], install: 'Debian: zsh fish' },
   chromium: { command: ['/usr/bin/chromium', '--version'], install: 'Debian: chromium' },

@@ -1,4 +1,3 @@
-import { stringify } from 'yaml';
 import type { Condition, Remedy } from '../../../model/conditions/condition.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { errorSignatureOf, unknownErrorHint } from '../../../model/logs/error-signatures.ts';
@@ -100,13 +99,6 @@ function remedyOf(scope: ServiceScope, fault: ProgramFault): Remedy | undefined 
   return rule.helps.find((remedy) => isPossible[remedy]);
 }
 
-function declarationOf({ rule: { suggest, id }, entity }: ProgramFault): string | undefined {
-  if (suggest === undefined || entity.kind !== 'workload') return undefined;
-  const { name, timeout, ...rest } = suggest;
-  const declared = { name, workload: entity.id, ...rest, ...(timeout && { timeout: `${timeout}ms` }), for: [id] };
-  return `- ${stringify(declared, { collectionStyle: 'flow', lineWidth: 0 }).trim()}`;
-}
-
 /** Clients can get text into a log, so a line is proof only if that process then failed by itself. */
 function isConfirmed({ topology }: ServiceScope, { rule, entity, sightings, measured }: ProgramFault): boolean {
   const hasFailed = ({ hasExited, witness, run }: Sighting) =>
@@ -130,7 +122,7 @@ export function describeFault(scope: ServiceScope, fault: ProgramFault): Current
     );
   const headline = statement('diagnosed-title', { template: title, entity: entity.id, trust: null });
   const [first = headline, ...others] = [...quotes, ...(measured ? [measured.summary, ...measured.evidence] : [])];
-  const [remedy, declaration] = isCulprit ? [remedyOf(scope, fault), declarationOf(fault)] : [];
+  const remedy = isCulprit ? remedyOf(scope, fault) : undefined;
   const futile = isCulprit ? rule.futile : [];
   const isSure = isConfirmed(scope, fault);
   const isRoot = role === 'fault' || role === 'fatal';
@@ -140,7 +132,7 @@ export function describeFault(scope: ServiceScope, fault: ProgramFault): Current
     explains: [...reachOf(scope, fault)].filter((other) => other !== entity.id).map(workloadRef),
     summary: templated('{0}: {1}', headline, first),
     evidence: [...others, ...futile.map((useless) => templated(futility[useless], entity.id))],
-    fix: { text: templated(rule.next), ...(declaration && { declaration }) },
+    fix: { text: templated(rule.next) },
     confidence: confidences[isRoot ? (isSure ? 'confirmed' : 'fault') : rank],
     program: {
       profile: rule.profile.name,

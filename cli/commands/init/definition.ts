@@ -14,7 +14,6 @@ export const initCommands: readonly CliCommandEntry[] = [
         phrase('find the services and queues on this machine or at the addresses given, and suggest SLOs'),
       ],
       ['--learn', phrase('draft a profile for each program that has none, with the model of --llm if given')],
-      ['--remedies', phrase('declare the remedies for the programs found, each with an approval')],
       ['--looks', phrase('allow the fixed, read-only commands inside containers')],
       ['--probe', phrase('probe / at the published HTTP ports')],
       ['--no-probe', phrase('write the probes only as comments')],

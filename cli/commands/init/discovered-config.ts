@@ -12,8 +12,6 @@ import { yamlText } from './yaml-text.ts';
 
 /** Keeps the file short. The agent also watches services that have no SLO. */
 const suggestionsMax = 10;
-/** Each gets all its remedies. For further services, an incident suggests them. */
-const remediedServicesMax = 20;
 /** Off by default, so that an older configuration sends a model nothing new. */
 const optIns = ['alertsAreSymptoms', 'watchCounters', 'findLimits'];
 
@@ -21,10 +19,7 @@ export const optInsOf = ({ example }: Integration) =>
   Object.fromEntries(optIns.filter((key) => key in example).map((key) => [key, true]));
 
 /** The integrations, SLOs and suggestions for a discovered stack, as paragraphs of `homeostat.yaml`. */
-export function discoveredSections(
-  { scans, stack, slis, hasOwnProfiles }: DiscoveryWithSlis,
-  declaresRemedies = false,
-): string[] {
+export function discoveredSections({ scans, stack, slis, hasOwnProfiles }: DiscoveryWithSlis): string[] {
   const declare = (isAssigned: boolean) =>
     stack.queues.flatMap((queue) => (queue.consumers.length > 0 === isAssigned ? declarationOf(stack, queue) : []));
   const [queues, unassigned] = [declare(true), declare(false).slice(0, suggestionsMax)];
@@ -46,7 +41,6 @@ export function discoveredSections(
   const slos = suggestedSlos(stack);
   // One look cannot tell whether the workers are idle at night.
   const ifBusy = serviceSlos(stack, 'working');
-  const actions = suggestedActions(stack);
   const spots = blindSpotsOf(stack).map((spot) => `- ${blindSpotText(spot)}`);
   return [
     hasOwnProfiles ? 'profiles: [./profiles]' : [],
@@ -62,16 +56,8 @@ export function discoveredSections(
           `# ${t`Uncomment if some task must finish every five minutes, day and night.`}\n${yamlText(ifBusy)}`,
         )
       : [],
-    actions.length > 0 && declaresRemedies ? yamlText({ actions }) : [],
     spots.length > 0 ? prefixed('# ', [t`NOT VISIBLE`, ...spots].join('\n')) : [],
   ].flat();
-}
-
-/** The remedies that the owner has not declared, as a file that the agent never reads. Null if there are none. */
-export function suggestedRemediesText(stack: Stack): string | null {
-  const actions = suggestedActions(stack);
-  const advice = t`Suggested remedies. To use one, copy it to \`actions\` in homeostat.yaml, and name custom.NAME in a rule of the policy.`;
-  return actions.length === 0 ? null : `# ${advice}\n${yamlText({ actions })}\n`;
 }
 
 const prefixed = (prefix: string, text: string): string => text.replace(/^/gm, prefix);
@@ -119,26 +105,4 @@ export function suggestedSlos(stack: Stack) {
     ...serviceSlos(stack, 'fast'),
     ...serviceSlos(stack, 'done'),
   ];
-}
-
-export function suggestedActions({ services }: Stack) {
-  const all = services
-    .filter(({ isManaged, isInfrastructure }) => isManaged && !isInfrastructure)
-    .filter(({ programs }) => programs.some(({ conditions }) => conditions.some(({ suggest }) => suggest)))
-    .slice(0, remediedServicesMax)
-    .flatMap(({ name: workload, programs }) => {
-      const remedies = programs
-        .flatMap(({ conditions }) => conditions)
-        .flatMap(({ id, suggest }) => (suggest ? { id, suggest } : []));
-      return [...Map.groupBy(remedies, ({ suggest }) => suggest.name)].map(([name, causes]) => ({
-        name,
-        workload,
-        ...causes[0]?.suggest,
-        for: [...new Set(causes.map(({ id }) => id))],
-      }));
-    });
-  const isShared = (name: string) => all.filter((action) => action.name === name).length > 1;
-  return all.map((action) =>
-    isShared(action.name) ? { ...action, name: `${action.name}-${slugOf(action.workload)}` } : action,
-  );
 }

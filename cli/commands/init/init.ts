@@ -11,13 +11,13 @@ import { CliError, type CliIo, type CliOptions, exitCodes, textOption, usageErro
 import { chooseLlm, type LlmChoice, llmDisclosure, llmFromFlags, llmProviderNames } from '../../llm-providers.ts';
 import { selectorOption } from '../../select-cluster.ts';
 import { prepareAgentService } from './agent-service.ts';
-import { type Discovery, discover, offerLocalStacks, sourceFlags, withSources } from './discover.ts';
-import { discoveredSections, suggestedActions, suggestedRemediesText } from './discovered-config.ts';
+import { discover, offerLocalStacks, sourceFlags, withSources } from './discover.ts';
+import { discoveredSections } from './discovered-config.ts';
 import { finish } from './finish.ts';
 import { planInstallation, writeInstallation } from './installation.ts';
 import { notifyExample, withoutExampleTopic } from './notify-example.ts';
 import { setUpSlis } from './set-up-slis.ts';
-import { startingPolicyText, withRuleForActions } from './starting-policy.ts';
+import { startingPolicyText } from './starting-policy.ts';
 import { yamlText } from './yaml-text.ts';
 
 const clusterIdPattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
@@ -27,7 +27,6 @@ const writtenRandomId = /^cluster: \{ id: (cluster-[\da-f]{6}) /m;
 const discoveryFlags = [
   'discover',
   'learn',
-  'remedies',
   'probe',
   'probePath',
   'scrape',
@@ -80,18 +79,16 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
       : null;
   written.push(...(learnt?.files ?? []));
   const found = learnt?.found ?? first;
-  const remedies = found ? await acceptedRemedies(io, found, options) : [];
-  const sections = found ? discoveredSections(found, remedies.length > 0) : [templateText(io.integrations)];
-  const extraFiles = [found && remedies.length === 0 ? suggestedRemediesFile(folder, found) : [], service ?? []].flat();
+  const sections = found ? discoveredSections(found) : [templateText(io.integrations)];
   mkdirSync(folder, { recursive: true });
   const flag = mayReplace() ? 'w' : 'wx';
-  const texts = { configText: textOf(sections), policyText: withRuleForActions(policy, remedies) };
+  const texts = { configText: textOf(sections), policyText: policy };
   writeFileSync(configFile, texts.configText, { flag });
   writeFileSync(policyFile, texts.policyText, { flag });
   const install = plan && writeInstallation(plan, { ...texts, keyVariable }, ownProfiles);
   if (install) written.push(install.file);
-  for (const { file: path, text } of extraFiles) writeFileSync(path, text, { flag: 'wx' });
-  written.push(...extraFiles.map(({ file: path }) => path));
+  if (service) writeFileSync(service.file, service.text, { flag: 'wx' });
+  if (service) written.push(service.file);
   const drafted = file
     ? await (await import('./learn.ts')).learnCommands(io, { ...file, text: texts.configText })
     : null;
@@ -102,12 +99,6 @@ export async function initCommand(io: CliIo, args: readonly string[], given: Cli
     { ...outcome, llmNotes: llm ? llmNotes(llm) : [], isPolicyChosen: startingPoint !== null },
     options,
   );
-}
-
-/** The suggested remedies go into a file of their own, unless that would replace a file of the user's. */
-function suggestedRemediesFile(folder: string, { stack }: Discovery): { file: string; text: string }[] {
-  const [file, text] = [join(folder, 'suggested-remedies.yaml'), suggestedRemediesText(stack)];
-  return text === null || lstatSync(file, { throwIfNoEntry: false }) ? [] : [{ file, text }];
 }
 
 const configText = (head: string, sections: readonly string[], llm: LlmChoice | null): string =>
@@ -136,18 +127,6 @@ function refuseExisting(folder: string, files: readonly string[]): void {
     where: folder,
     hint: t`choose another folder, or edit the existing files`,
   });
-}
-
-/** The names of the profiles' remedies, if the owner declares them. The question shows what each would run. */
-async function acceptedRemedies({ ask }: CliIo, { stack }: Discovery, options: CliOptions): Promise<string[]> {
-  const actions = suggestedActions(stack);
-  const names = actions.map(({ name }) => name);
-  if (names.length === 0 || options.remedies === true) return names;
-  const lines = yamlText({ actions })
-    .split('\n')
-    .map((line) => escapeForDisplay(line, 1_000));
-  const answer = await ask?.(`${lines.join('\n')}\n${t`Declare these remedies? Each run needs an approval.`} [y/N] `);
-  return /^y(es)?$/i.test(answer?.trim() ?? '') ? names : [];
 }
 
 async function askForLlm({ ask, env }: CliIo, model: string | null): Promise<LlmChoice | null> {

@@ -1,4 +1,5 @@
 import { policyOutlookOf } from '../../../daemon/discovery/policy-outlook.ts';
+import { operatedServices, suggestedCommands } from '../../../daemon/drafts/commands/suggested-commands.ts';
 import type { Installation } from '../../../model/cluster/installer.ts';
 import { t } from '../../../model/messages/language.ts';
 import { shellQuote } from '../../../model/strings/shell-quote.ts';
@@ -69,11 +70,14 @@ function nightNote(hasModel: boolean): string {
   return hasModel ? roles : `${roles} ${restarts}`;
 }
 
-function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: boolean): string[] {
+function notesOf({ found, drafted, llmNotes, isPolicyChosen }: InitOutcome, withDetails: boolean): string[] {
   const paging = t`Nobody will be paged until you add a receiver under \`notify\` in homeostat.yaml.`;
   if (found === null) return [...llmNotes, paging];
   const { probes, scraping, survey, night } = found.slis;
   const lacking = shortList(survey.applicationsWithoutSli);
+  const known = shortList([
+    ...new Set(suggestedCommands(operatedServices(found.stack), []).map(({ entry }) => entry.workload)),
+  ]);
   const unbound = shortList(
     found.ports.flatMap(({ service, port, isUnbound }) => (isUnbound ? `${service.name}:${port}` : [])),
   );
@@ -88,6 +92,7 @@ function notesOf({ found, llmNotes, isPolicyChosen }: InitOutcome, withDetails: 
     lacking === '' || withDetails
       ? []
       : t`${lacking}: No work is counted, so no repair can be confirmed. Add a probe under \`slis\`.`,
+    known === '' || drafted ? [] : t`${known}: To be offered probes and repairs, run homeostat review --draft.`,
     isPolicyChosen ? [] : t`This policy only observes. To be offered repairs, set \`extends: ask@2\` in it.`,
     paging,
   ].flat();

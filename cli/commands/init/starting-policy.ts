@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { autonomousPreset, type PresetName, presetNames } from '../../../agent/policy/presets.ts';
 import { packageRoot } from '../../../daemon/agent-files.ts';
-import { phrase, t } from '../../../model/messages/language.ts';
+import { t } from '../../../model/messages/language.ts';
 import { type CliOptions, textOption, usageError } from '../../io.ts';
 
 function presetChosenBy(choice: string): PresetName | undefined {
@@ -36,12 +36,4 @@ people:
   oncall: { users: ["token:local"], role: admin } # ${t`the token that the first start writes`}
 approval: { ownRequest: true } # ${t`you may approve your own proposals; remove this once there is a second approver`}
 `;
-}
-
-/** Adds a rule for the owner's actions, which only their names grant. */
-export function withRuleForActions(policy: string, names: readonly string[]): string {
-  if (names.length === 0) return policy;
-  const actions = names.map((name) => `custom.${name}`).join(', ');
-  const rules = `rules:\n  - { id: own-actions, effect: ask, actions: [${actions}], why: ${phrase('An operator approves this change.')} }\n`;
-  return /^rules:\n/m.test(policy) ? policy.replace(/^rules:\n/m, rules) : policy + rules;
 }

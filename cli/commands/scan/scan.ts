@@ -118,7 +118,6 @@ function toFinding({
     ],
     fix: fix ? [renderStatement(fix.text), command].filter(Boolean).join(': ') : '',
     command,
-    ...(fix?.declaration && { declaration: fix.declaration }),
     type,
     severity,
     confidence,

@@ -31,10 +31,10 @@ export function suggestedCommands(
     ].map(({ entry }) => entry.name);
     const ownNames = present.filter(isOwn).map(({ entry }) => entry.name);
     const suffix = workload.toLowerCase().replace(/[^a-z0-9]+/g, '-');
+    const suffixed = (name: string) => `${name}-${suffix.slice(name.length - 62)}`.slice(0, 63);
     const nameOf = (name: string) =>
-      othersNames.includes(name) && !ownNames.includes(name)
-        ? `${name}-${suffix.slice(name.length - 62)}`.slice(0, 63)
-        : name;
+      [name, suffixed(name)].find((own) => ownNames.includes(own)) ??
+      (othersNames.includes(name) ? suffixed(name) : name);
     return suggestionsOf(service)
       .map(({ kind, entry: { name, ...rest }, profile }) => {
         const entry = { name: nameOf(name), workload, ...rest, draftedBy: profile };

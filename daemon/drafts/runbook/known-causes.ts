@@ -55,12 +55,13 @@ export function bestKnownCause(
   const [title, opening, steps] = [stemsOf(fault.title), stemsOf(fault.opening.join(' ')), stemsOf(fault.steps)];
   const wordScore = (stems: Set<string>) =>
     causeScores.suggested * stems.intersection(title).size + stems.difference(title).intersection(opening).size;
-  const ofProfiles = profilesInvolved(fault, profiles).flatMap(({ name, conditions }) =>
-    conditions.map(({ id, title: says, logs, clientLogs, begins, suggest }) => {
+  const ofProfiles = profilesInvolved(fault, profiles).flatMap(({ name, conditions, commands }) =>
+    conditions.map(({ id, title: says, logs, clientLogs, begins }) => {
       const own = (text: string) => stemsOf(text).difference(stemsOf(name));
       const patterns = [...logs, ...clientLogs, ...begins];
       const isQuoted = texts.some((text) => matchesAny(patterns, text)) || isTitleOf(fault.title, id, patterns);
-      const remedy = own(textsOfCall(suggest).join(' '));
+      const repair = commands.repairs.find((one) => one.for?.includes(id));
+      const remedy = own(textsOfCall([repair?.name, repair?.signal, repair?.exec]).join(' '));
       const shared = remedy.size === 0 ? 0 : remedy.intersection(steps).size / Math.min(remedy.size, remedyWordsMax);
       const bonus = (isQuoted ? causeScores.likely : 0) + (shared > 1 / 3 ? causeScores.suggested : 0);
       return { id, score: wordScore(own(`${id} ${says}`)) + bonus + shared / 2 };
@@ -92,8 +93,8 @@ function profilesInvolved(
   const words = [...wordsOf([title, ...opening, steps].join(' ')), ...programs];
   const running = recognize(profiles, { programs: words });
   // A client, such as psql, is known by the commands that the profile suggests.
-  const clientsOf = ({ conditions }: Profile) =>
-    conditions.flatMap(({ suggest }) => commandsRunBy(textsOfCall(suggest?.exec)).at(-1)?.[0] ?? []);
+  const clientsOf = ({ commands }: Profile) =>
+    commands.repairs.flatMap(({ exec, for: causes }) => commandsRunBy(textsOfCall(causes && exec)).at(-1)?.[0] ?? []);
   return profiles.filter(
     (profile) =>
       running.includes(profile) || [profile.name, ...clientsOf(profile)].some((name) => words.includes(name)),

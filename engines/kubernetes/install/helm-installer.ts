@@ -22,7 +22,6 @@ interface ScannedCluster extends KubeClusterAccess {
 interface WrittenConfig {
   readonly integrations: readonly { readonly kind: string; readonly url?: string; readonly looks?: boolean }[];
   readonly llm?: { readonly baseUrl: string };
-  readonly actions?: readonly object[];
 }
 
 /** Also the name of its namespace. */
@@ -68,7 +67,7 @@ function installationOf(scanned: ScannedCluster, request: InstallRequest): Insta
     ...(scanned.watched.length > 0 && { namespaces: scanned.watched }),
     writeNamespaces,
     ...(policy.extends && { undoNamespaces: writeNamespaces.filter((name) => !systemNamespace.test(name)) }),
-    ...((own?.looks || config.actions) && { execNamespaces: writeNamespaces }),
+    ...(own?.looks && { execNamespaces: writeNamespaces }),
     // Null removes the chart's default. As a written limit, that would make every undo of a bad release ask.
     policy: { ...without(policy, 'version', 'mode'), limits: { personQuiet: null, ...policy.limits } },
     ...(!policy.extends && { omitDefaultLimits: true }),

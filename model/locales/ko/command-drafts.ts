@@ -3,6 +3,8 @@ export const commandDraftTexts: Readonly<Record<string, string>> = {
     '`llm.writesRepairs`가 켜져 있으면 민감 정보를 가린 설정 파일과 명령 출력도 전송됩니다.',
   'Drafted commands: probes {0}, inspections {1}, gauges {2}, repairs {3}. None runs before it is accepted.':
     '명령 초안: 프로브 {0}개, 점검 {1}개, 게이지 {2}개, 복구 {3}개. 수락하기 전에는 아무것도 실행되지 않습니다.',
+  '{0}: To be offered probes and repairs, run homeostat review --draft.':
+    '{0}: 프로브와 복구 제안을 받으려면 homeostat review --draft를 실행하세요.',
   'Reading {0}.': '{0} 읽는 중입니다.',
   'Asking the model for the commands of {0}. This may take a few minutes.':
     '모델에 {0}의 명령을 요청하는 중입니다. 몇 분 걸릴 수 있습니다.',

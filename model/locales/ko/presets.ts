@@ -1,15 +1,11 @@
 export const presetTexts = {
   'An operator approves this change.': '운영자가 이 변경을 승인합니다.',
   'A bounded change of a workload without data.': '데이터가 없는 워크로드에 대한 제한된 변경입니다.',
-  'declare the remedies for the programs found, each with an approval':
-    '발견한 프로그램의 복구 조치를 선언(실행마다 승인 필요)',
   'no Compose service is written for these sources': '이 소스에는 Compose 서비스를 작성하지 않습니다',
   'use --compose without --kubeconfig': '--kubeconfig 없이 --compose를 사용하세요',
   'also write compose.yaml, a Compose service that keeps the agent running':
     '에이전트를 계속 실행하는 Compose 서비스인 compose.yaml도 작성합니다',
   'also print queues, SLIs, blind spots and the reasons of the policy': '큐, SLI, 사각지대, 정책의 이유도 출력합니다',
-  'Suggested remedies. To use one, copy it to `actions` in homeostat.yaml, and name custom.NAME in a rule of the policy.':
-    '추천 조치입니다. 사용하려면 homeostat.yaml의 `actions`에 복사하고, 정책의 규칙에 custom.NAME을 적으세요.',
   'Nobody is paged until you uncomment `notify` and one receiver. Reference: docs/integrations/receivers.md':
     '`notify`와 수신처 하나의 주석을 풀기 전에는 아무도 호출되지 않습니다. 참고: docs/integrations/receivers.md',
   'The agent will probe {0}.': '에이전트가 프로브할 주소: {0}.',
@@ -32,7 +28,6 @@ export const presetTexts = {
     '{0} 이미지가 필요합니다. 체크아웃에서 `npm run image && docker load --input out/homeostat.tar` 명령을 실행하세요.',
   'This policy only observes. To be offered repairs, set `extends: ask@2` in it.':
     '이 정책은 관찰만 합니다. 복구 제안을 받으려면 정책에 `extends: ask@2`을 설정하세요.',
-  'Declare these remedies? Each run needs an approval.': '이 복구 조치를 선언할까요? 실행할 때마다 승인이 필요합니다.',
   'What the agent may do. `homeostat policy expand` prints all of it.':
     '에이전트가 할 수 있는 일입니다. `homeostat policy expand`가 전체를 출력합니다.',
   'the token that the first start writes': '처음 시작할 때 생성되는 토큰',

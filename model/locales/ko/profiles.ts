@@ -29,8 +29,6 @@ export const profileTexts = {
     '이를 설명하는 로그가 없습니다. 명령, 인수, 마지막 변경을 확인하세요',
   'The server does not serve the path of the probe: correct httpGet.path':
     '서버가 프로브의 경로를 제공하지 않습니다. httpGet.path를 고치세요',
-  'To be offered this repair, check it and add it under `actions:` in the configuration:':
-    '이 복구를 제안받으려면 내용을 검토한 뒤 설정의 `actions:` 아래에 추가하세요:',
   'The server has no connection left: shrink the pools of its clients, or raise its limit':
     '서버에 남은 연결이 없습니다. 클라이언트의 풀을 줄이거나 서버의 한도를 올리세요',
   'A data file is damaged: copy it, then repair it as the log says, or restore a backup':

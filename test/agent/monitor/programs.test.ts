@@ -12,7 +12,6 @@ import { compileLogFilePattern } from '../../../collectors/logs/file-pattern.ts'
 import { LogFilesTailer } from '../../../collectors/logs/followed-files.ts';
 import { builtInProfiles } from '../../../config/profile-files.ts';
 import { recognize } from '../../../config/profile-recognition.ts';
-import { withoutAdoptedSuggestions } from '../../../config/profile-suggestions.ts';
 import { basePodProfile } from '../../../engines/kubernetes/profile.ts';
 import { switchesIn } from '../../../engines/shared/instance-profile.ts';
 import { testCluster } from '../guard/fixture.ts';
@@ -100,17 +99,6 @@ test.each([
   const line = { ...stamp, kind: 'log', entity, severity: 'error', text: 'FATAL ERROR: JavaScript heap out of memory' };
   ingestObservations(monitor, 1e9, Array(100).fill(line));
   expect(scanProgramConditions(monitor, 1e9).map(({ program }) => program?.remedy)).toEqual([remedy]);
-});
-
-test('an action is not suggested for a cause that has one', () => {
-  const own = { name: 'reload', workload: 'proxy', signal: 'SIGHUP', for: ['nginx-upstream-unreachable'] };
-  const conditions = withoutAdoptedSuggestions(profiles, [own]).flatMap((profile) => profile.conditions);
-  const names = conditions.map(({ suggest }) => suggest?.name);
-  expect(names).toContain('end-blocking-sessions');
-  expect(names).not.toContain('reload-nginx');
-  expect(JSON.stringify(withoutAdoptedSuggestions(profiles, [], ['postgresql-lock-wait']))).not.toContain(
-    '"end-blocking-sessions"',
-  );
 });
 
 test.each([
