@@ -1,6 +1,6 @@
 import type { CommandObservation } from '../../model/observation.ts';
 import { sum } from '../../model/statistics.ts';
-import type { Sli } from '../../model/telemetry/sli.ts';
+import { probeNameOf, probeSliPrefix, type Sli } from '../../model/telemetry/sli.ts';
 import { secondMs } from '../../model/time.ts';
 
 /** What one accepted probe, inspection or gauge has shown. */
@@ -14,13 +14,6 @@ export interface CommandResults {
   suspicion: 'missing' | 'work-is-good' | null;
 }
 
-/** An HTTP probe of the same workload may have the same name. */
-const sliPrefix = 'command-';
-
-export const sliNameOfProbe = (name: string): string => `${sliPrefix}${name}`;
-
-export const probeNameOf = ({ name }: Sli): string => name.slice(sliPrefix.length);
-
 type Results = { readonly commands: ReadonlyMap<string, CommandResults> };
 
 export const resultsOfSli = ({ commands }: Results, sli: Sli): CommandResults | undefined =>
@@ -28,7 +21,7 @@ export const resultsOfSli = ({ commands }: Results, sli: Sli): CommandResults | 
 
 /** Whether this is the name of a command probe's SLI, and no run of that probe is known. */
 export const isUnknownProbe = ({ commands }: Results, sliName: string | null): boolean =>
-  sliName?.startsWith(sliPrefix) === true && !commands.has(sliName.slice(sliPrefix.length));
+  sliName?.startsWith(probeSliPrefix) === true && !commands.has(sliName.slice(probeSliPrefix.length));
 
 /** A shorter run does not show in the median of an instance's CPU samples. */
 const longRunMs = 8 * secondMs;

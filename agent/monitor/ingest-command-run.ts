@@ -1,6 +1,7 @@
 import type { CommandObservation } from '../../model/observation.ts';
 import { resourceKindOf, resourceType } from '../../model/prediction/resource.ts';
-import { type CommandResults, sliNameOfProbe } from './command-results.ts';
+import { sliNameOfProbe } from '../../model/telemetry/sli.ts';
+import type { CommandResults } from './command-results.ts';
 import type { Monitor } from './monitor.ts';
 import { ingestWork } from './slis/ingest-work.ts';
 

@@ -9,6 +9,7 @@ import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { RandomStreams } from '../../sim/twin/kernel/random.ts';
 import { memoryKillSwitch } from '../../stores/kill-switch-file.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
+import { commandSource } from '../commands/command-runner.ts';
 import { discardingJournal } from './discarding-journal.ts';
 import type { SourceBatch } from './past-polls.ts';
 
@@ -52,7 +53,9 @@ export function createReplayAgent(options: ReplayAgentOptions): ReplayAgent {
     {
       clock: kernel,
       timer: kernel,
-      collectors: agent.integrations.map(({ name }) => replayCollector(name, emitters)),
+      collectors: [...agent.integrations.map(({ name }) => name), commandSource].map((name) =>
+        replayCollector(name, emitters),
+      ),
       actuators: [],
       journal: discardingJournal(),
       lease: memoryLease(),

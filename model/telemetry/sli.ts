@@ -47,6 +47,11 @@ export interface TrustedLogSli {
 export const accessLogName = 'access-log';
 export const logLineName = 'log-line';
 
+/** The SLI of a command probe has this prefix, because an HTTP probe of the same workload may have the same name. */
+export const probeSliPrefix = 'command-';
+export const sliNameOfProbe = (name: string): string => `${probeSliPrefix}${name}`;
+export const probeNameOf = ({ name }: WorkMeasure): string => name.slice(probeSliPrefix.length);
+
 export const isLogSli = ({ source }: WorkMeasure): boolean => source === 'access-log' || source === 'log';
 
 export interface WorkCounts {

@@ -7,8 +7,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ApplicationWork, SliStatus } from '../../../model/telemetry/application-work.ts';
-import { totalWork } from '../../../model/telemetry/sli.ts';
-import { probeNameOf } from '../../monitor/command-results.ts';
+import { probeNameOf, totalWork } from '../../../model/telemetry/sli.ts';
 
 type Members = Pick<ApplicationWork, 'workloadIds'>;
 
