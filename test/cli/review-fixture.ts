@@ -111,6 +111,7 @@ export async function kilnWith({ commands, preset = 'autonomous@2', config = '',
   return {
     ...bench,
     kinds,
+    url: `http://127.0.0.1:${port}/v1`,
     ran,
     paths,
     read,
@@ -124,7 +125,7 @@ export async function kilnWith({ commands, preset = 'autonomous@2', config = '',
     waiting: async () =>
       JSON.parse((await bench.run('review --list -o json')).stdout).waiting.map(({ name }: { name: string }) => name),
     /** Runs the interactive review. An answer may first do something, and Ctrl-C follows the last one. */
-    async answer(answers: (string | (() => string))[], env = {}) {
+    async answer(answers: (string | (() => string))[], env = {}, command = (io: CliIo) => reviewCommand(io, [], {})) {
       const screen: string[] = [];
       const io: CliIo = {
         ...createTestIo(bench.folder, screen, false),
@@ -142,7 +143,7 @@ export async function kilnWith({ commands, preset = 'autonomous@2', config = '',
           return typeof next === 'string' ? next : next();
         },
       };
-      return { exitCode: await reviewCommand(io, [], {}), screen: screen.join('\n') };
+      return { exitCode: await command(io), screen: screen.join('\n') };
     },
   };
 }

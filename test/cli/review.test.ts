@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { parsePolicy } from '../../agent/guard/parse-policy.ts';
+import { initCommand } from '../../cli/commands/init/init.ts';
 import { addDrafts } from '../../cli/commands/review/commands-file.ts';
 import { localPersonId } from '../../cli/local-person.ts';
 import { commandsSchema } from '../../config/commands/schema.ts';
@@ -327,6 +328,24 @@ describe('review in a terminal', () => {
     await kiln.run('review --accept slots');
     expect((await kiln.answer(['o', 'slots', 'r', 'd', '', 'a', 'q'])).exitCode).toBe(0);
     expect(kiln.states()).toEqual({ slots: 'declined', fire: 'accepted' });
+  });
+
+  test.each([
+    [['', 's', 'r', 'a'], ['fire'], 'doctor'],
+    [['n'], [], 'review'],
+  ])('init --learn goes on into the review, and with the answers %j runs %j', async (answers, ran, next) => {
+    const kiln = await kilnWith({ replies: Array(3).fill({ claims: [], ...correction('fire') }) });
+    const options = {
+      compose: 'shop',
+      policy: 'autonomous',
+      learn: true,
+      probe: false,
+      scrape: false,
+      llm: kiln.url,
+      model: 'm',
+    };
+    const { screen } = await kiln.answer([...answers], {}, (io) => initCommand(io, ['out'], options));
+    expect([kiln.ran, screen]).toEqual([ran, expect.stringContaining(`next: homeostat ${next}`)]);
   });
 
   test('a long script is shown whole within the terminal', async () => {

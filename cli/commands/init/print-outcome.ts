@@ -1,3 +1,4 @@
+import type { Commands } from '../../../config/commands/schema.ts';
 import { policyOutlookOf } from '../../../daemon/discovery/policy-outlook.ts';
 import { operatedServices, suggestedCommands } from '../../../daemon/drafts/commands/suggested-commands.ts';
 import type { Installation } from '../../../model/cluster/installer.ts';
@@ -23,7 +24,7 @@ export interface InitOutcome {
   readonly policy: string;
   readonly isPolicyChosen: boolean;
   readonly learnt: { readonly drafts: readonly object[]; readonly text: string } | null;
-  readonly drafted: { readonly result: object; readonly text: string } | null;
+  readonly drafted: { readonly result: Pick<Commands, 'probes'>; readonly text: string } | null;
   readonly llmNotes: readonly string[];
   readonly install: WrittenInstallation | null;
   readonly service: WrittenInstallation | null;
@@ -91,7 +92,9 @@ function notesOf({ found, drafted, llmNotes, isPolicyChosen }: InitOutcome, with
     night?.roles.length ? nightNote(llmNotes.length > 0) : [],
     lacking === '' || withDetails
       ? []
-      : t`${lacking}: No work is counted, so no repair can be confirmed. Add a probe under \`slis\`.`,
+      : drafted?.result.probes.length
+        ? t`${lacking}: No work is counted until you accept a probe in the review.`
+        : t`${lacking}: No work is counted, so no repair can be confirmed. Add a probe under \`slis\`.`,
     known === '' || drafted ? [] : t`${known}: To be offered probes and repairs, run homeostat review --draft.`,
     isPolicyChosen ? [] : t`This policy only observes. To be offered repairs, set \`extends: ask@2\` in it.`,
     paging,

@@ -1,5 +1,7 @@
 /** `homeostat review`, and the hints that lead to it. */
 export const reviewTexts = {
+  '{0}: No work is counted until you accept a probe in the review.':
+    '{0}: 검토에서 프로브를 수락하기 전에는 작업이 집계되지 않습니다.',
   Replicas: '복제본',
   one: '하나',
   Effects: '영향',
